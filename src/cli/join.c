@@ -107,6 +107,7 @@ const struct yk_verb yk_verb_join = {
     .words = "[TOKEN]",
     .word_values = {YK_VALUE_TEXT},
     .repeats = true,
+    .needs_none = true,
     .takes = YK_TAKES_INTERFACE,
     .summary = "take this host into a site that \"yoke invite\" names",
     .about =

@@ -58,6 +58,7 @@ const struct yk_verb yk_verb_keygen = {
     .words = "[FILE]",
     .word_values = {YK_VALUE_FILE},
     .repeats = true,
+    .needs_none = true,
     .takes = YK_TAKES_INTERFACE,
     .summary = "begin a site: make its key",
     .about =
