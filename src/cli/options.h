@@ -11,6 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
+#define YK_OPTIONS_MAX 96 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
