@@ -13,9 +13,6 @@
 #include "cli/verbs.h"
 #include "cli/writer.h"
 
-#define EXPLAINED_MAX \
-    8 /* consumers whose failure is explained; each has a line of its own anyway */
-
 /* One consumer. */
 struct target {
     struct yk_request operation;
@@ -459,7 +456,7 @@ const struct yk_verb yk_verb_pair = {
         "A producer that is off is paired with, and shown when it returns. One that is neither "
         "heard\n"
         "nor remembered, and that no consumer is paired with, is probably a typing error: it is\n"
-        "refused, except with --blind.\n",
+        "refused, except with --blind. A host without an agent listens for it until --timeout.\n",
     .exit_statuses = EXIT_STATUSES("active", ";\n"
                                              "      or nobody knows the producer, and nothing was "
                                              "sent"),

@@ -43,6 +43,13 @@ static bool is_paired(const struct yk_peers *peers, const struct yk_id *producer
     return false;
 }
 
+/* How long an unknown producer is listened for. A host that knows every node may have missed one that
+ * started just now; another one may have lost the only announcement that it could hear. */
+static yk_time search_until(const struct yk_request *operation)
+{
+    return operation->options.is_complete ? operation->learn_until : operation->deadline;
+}
+
 /* No known node has this word as its id or name. It may be the name of a node that announces itself
  * later, so it is used as an id only at the last chance, or if a consumer shows the producer of this id.
  * A producer that nobody knows is probably a typing error. */
@@ -61,8 +68,7 @@ static void settle_unheard(struct yk_request *operation, struct yk_endpoint_arg 
         end->settled = true;
     } else if (last_chance) {
         end->settled = operation->options.is_blind || is_paired(peers, &end->id, false);
-        /* Even a host that knows every node may have missed one that started just now. */
-        if (!end->settled && now >= operation->learn_until) {
+        if (!end->settled && now >= search_until(operation)) {
             refuse_usage(operation, YK_USAGE_ERROR_NO_PRODUCER, end, now);
         }
     }
@@ -186,6 +192,7 @@ static void learn(struct yk_request *operation, yk_time now)
     struct yk_endpoint_arg *producer = &operation->producer;
     bool is_pair = operation->options.op == YK_OP_PAIR;
 
+    operation->has_listened = now >= operation->learn_until;
     /* Checks both arguments, so that an error in either is reported at once. */
     bool settled = settle(operation, consumer, last_chance, now);
 
@@ -434,7 +441,8 @@ yk_time yk_request_deadline(const struct yk_request *operation)
 {
     yk_time next = operation->phase == YK_PHASE_SEND ? operation->next_send : operation->deadline;
 
-    if ((operation->phase == YK_PHASE_LEARN || operation->producer_unconfirmed) &&
+    if (((operation->phase == YK_PHASE_LEARN && !operation->has_listened) ||
+         operation->producer_unconfirmed) &&
         operation->learn_until < next) {
         next = operation->learn_until;
     }

@@ -84,6 +84,7 @@ struct yk_request {
     const struct yk_observer *observer;
     enum yk_phase phase;
     yk_time started, learn_until, deadline, next_send, retry, ended;
+    bool has_listened; /* until `learn_until` */
     struct yk_endpoint_arg consumer, producer;
     struct yk_intent intent; /* version.n is 0 until the intent is written */
     size_t authored;

@@ -79,7 +79,7 @@ def test_a_mistyped_producer_switches_nothing(lab):
     enc, dec = case.encoder(lab, "player-1"), case.decoder(lab)
     case.wait_both(enc, dec)
     before = case.pair(dec, "dec", "player-1")["version"]
-    done = dec.yoke("pair", "dec", "playr-1")
+    done = dec.yoke("pair", "dec", "playr-1", "--timeout", "5")
     case.refused(done, 69, "playr-1: nobody knows this producer", "did you mean player-1", "--blind")
     equal((done.out, dec.saved()["pairing"]["version"]), ("", before), "what was printed and switched")
     enc.stop()

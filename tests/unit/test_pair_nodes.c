@@ -176,6 +176,19 @@ START_TEST(a_producer_that_nobody_knows_is_refused_when_it_had_the_time_to_speak
 }
 END_TEST
 
+START_TEST(without_an_agent_one_lost_announcement_makes_no_typing_error)
+{
+    pair_room();
+    pair.rig.is_complete = false;
+    pair_start_pair("dec-1", "enc-9");
+    ck_assert_uint_eq(pair_pass(pair.operation.deadline - 1), 0);
+    ck_assert_int_eq(pair.operation.outcome, YK_OUTCOME_NONE);
+    ck_assert_uint_eq(yk_request_deadline(&pair.operation), pair.operation.deadline);
+    pair.rig.now = pair.operation.deadline;
+    IS_MISTAKE(YK_USAGE_ERROR_NO_PRODUCER);
+}
+END_TEST
+
 START_TEST(a_producer_that_speaks_while_it_is_looked_for_is_taken)
 {
     pair_room();
@@ -318,6 +331,7 @@ int main(void)
         a_producer_heard_after_the_save_ends_the_waiting,
         a_word_nobody_used_as_an_id_may_be_a_name_still_to_be_heard,
         a_producer_that_nobody_knows_is_refused_when_it_had_the_time_to_speak,
+        without_an_agent_one_lost_announcement_makes_no_typing_error,
         a_producer_that_speaks_while_it_is_looked_for_is_taken,
         a_producer_that_is_off_is_taken_at_once,
         human_names_are_taken_when_everybody_had_time_to_speak,
