@@ -131,6 +131,26 @@ def test_a_replugged_device_is_exported_and_imported_again(building):
     usb.press_until_seen(building.desk, building.screen)
 
 
+def test_a_device_that_is_named_by_its_serial_is_found_in_another_socket(building):
+    desk, keyboard = building.desk, {**KEYBOARD, "serial": "K1"}
+    desk.plug("3.2", keyboard)  # the keyboard in socket 1 has the same vendor and product
+    devices, seat = paired(building, {"id": "0627:0001", "serial": "K1"})
+    desk.unplug("3.2")
+    devices.wait_me("says what is missing", lambda me: "0627:0001:K1: not plugged in" in (me["err"] or ""))
+    usb.wait_ports(building.screen, 0)
+    desk.plug("3.3", keyboard)
+    case.equal(devices.wait_state("active")["media"]["busids"], ["1-3.3"], "what is exported")
+    seat.wait_state("active", LONG_S)
+    usb.press_until_seen(desk, building.screen)
+    desk.plug("3.2", MOUSE)
+    wait_for("the next device in the old socket has a driver", lambda: usb.driver_of(desk, "1-3.2"))
+    wait_for("it is its own one", lambda: usb.driver_of(desk, "1-3.2") == "usb")
+    devices.stop()
+    for socket in ("3.2", "3.3"):
+        desk.unplug(socket)
+    desk.run("rmmod usbip-host && modprobe usbip-host")  # its table keeps the socket that was left (ADR 18)
+
+
 def test_a_stop_while_the_device_is_unplugged_harms_no_kernel(building):
     """Nor does one in the middle of a binding: usbip-host follows pointers to devices that it never had."""
     devices = usb.export(building, "1-1")

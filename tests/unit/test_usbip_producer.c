@@ -72,7 +72,7 @@ START_TEST(what_is_wrong_is_refused_with_place_value_and_remedy)
         {"{\"busids\":[\"1-1\",\"../2\"]}", "driver.busids[1]: \"../2\" is not a busid"},
         {"{\"busids\":[\"1-1\",\"1-1\"]}", "driver.busids[1]: \"1-1\" is there twice"},
         {"{\"busids\":[7]}", "driver.busids[0]"},
-        {"{\"busids\":[{\"id\":\"046d:c31c\"}]}", "driver.busids[0].busid"},
+        {"{\"busids\":[{\"serial\":\"A1\"}]}", "driver.busids[0].id"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":\"46d:c31c\"}]}", "is not a vendor and product"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":\"046d:c31g\"}]}", "is not a vendor and product"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":7}]}", "driver.busids[0].id"},
@@ -373,6 +373,47 @@ START_TEST(no_other_user_takes_the_place_of_usbipd)
 }
 END_TEST
 
+static void move_device(unsigned from, unsigned to)
+{
+    char before[128], after[128];
+
+    snprintf(before, sizeof before, "%s/1-%u", devices, from);
+    snprintf(after, sizeof after, "%s/1-%u", devices, to);
+    ck_assert_int_eq(rename(before, after), 0);
+}
+
+START_TEST(a_device_without_a_busid_is_followed_through_any_number_of_sockets)
+{
+    char busids[32];
+
+    make_tree();
+    put("devices/1-1/usbip_status", "2\n", 0600); /* in use, so usbipd is not asked */
+    open_producer("{\"busids\":[{\"id\":\"0627:0001\",\"serial\":\"A1\"}]}");
+    for (unsigned socket = 2; socket < 2 * YK_USBIP_ITEMS_MAX; socket++) {
+        move_device(socket - 1, socket);
+        yk_driver_usbip_producer.poll(driver);
+        snprintf(busids, sizeof busids, "[\"1-%u\"]", socket);
+        ck_assert_msg(status == YK_REPORT_ACTIVE && strstr(announced, busids) != NULL, "%s",
+                      detail);
+    }
+    put("real/1-1/serial", "B2\n", 0600);
+    expect_report(YK_REPORT_ERROR, "0627:0001:A1: not plugged in");
+    ck_assert_str_eq(announced, "");
+    close_producer();
+}
+END_TEST
+
+START_TEST(one_device_serves_the_entry_that_names_it_most_exactly)
+{
+    make_tree();
+    put("devices/1-1/usbip_status", "2\n", 0600);
+    open_producer("{\"busids\":[{\"id\":\"0627:0001\"},{\"id\":\"0627:0001\",\"serial\":\"A1\"}]}");
+    expect_report(YK_REPORT_ERROR, "0627:0001: not plugged in");
+    ck_assert_ptr_nonnull(strstr(announced, "[\"1-1\"]"));
+    close_producer();
+}
+END_TEST
+
 START_TEST(what_is_missing_is_said_device_by_device)
 {
     make_tree();
@@ -468,6 +509,8 @@ int main(void)
         a_device_is_seen_as_it_stands_in_sysfs,
         what_is_bound_and_listed_is_ready_and_announced,
         no_other_user_takes_the_place_of_usbipd,
+        a_device_without_a_busid_is_followed_through_any_number_of_sockets,
+        one_device_serves_the_entry_that_names_it_most_exactly,
         what_is_missing_is_said_device_by_device,
         an_imported_device_is_ready_though_usbipd_hides_it,
         a_usbipd_that_cannot_be_started_is_said,

@@ -8,32 +8,56 @@ bool yk_usbip_item_is_bound(const struct yk_usbip_item *item)
     return item->seen.present && strcmp(item->seen.driver, YK_USBIP_HOST_DRIVER) == 0;
 }
 
-bool yk_usbip_item_is_right(const struct yk_usbip_item *item)
+bool yk_usbip_device_is(const struct yk_usbip_device *seen,
+                        const struct yk_usbip_identity *identity)
 {
-    const struct yk_usbip_identity *identity = &item->identity;
-    const struct yk_usbip_device *seen = &item->seen;
-
     return seen->present && !seen->hub && !seen->imported &&
            (!identity->has_id ||
             (identity->vendor == seen->vendor && identity->product == seen->product)) &&
            (identity->serial[0] == 0 || strcmp(identity->serial, seen->serial) == 0);
 }
 
+bool yk_usbip_item_is_right(const struct yk_usbip_item *item)
+{
+    return yk_usbip_device_is(&item->seen, &item->identity);
+}
+
+struct yk_usbip_item *yk_usbip_binder_find(struct yk_usbip_binder *binder, const char *busid)
+{
+    for (size_t i = 0; i < binder->count; i++) {
+        if (strcmp(binder->items[i].busid, busid) == 0) {
+            return &binder->items[i];
+        }
+    }
+    return NULL;
+}
+
+/* A new item, else that of a socket which a device has left; NULL: there is none. */
+static struct yk_usbip_item *find_room(struct yk_usbip_binder *binder)
+{
+    if (binder->count < YK_USBIP_ITEMS_MAX) {
+        return &binder->items[binder->count++];
+    }
+    for (size_t i = 0; i < binder->count; i++) {
+        struct yk_usbip_item *item = &binder->items[i];
+
+        if (!item->wanted && item->hold == YK_USBIP_NOT_OURS && !item->entered) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
 bool yk_usbip_binder_want(struct yk_usbip_binder *binder, const char *busid,
                           const struct yk_usbip_identity *identity)
 {
-    struct yk_usbip_item *item = NULL;
+    struct yk_usbip_item *item = yk_usbip_binder_find(binder, busid);
 
-    for (size_t i = 0; i < binder->count; i++) {
-        if (strcmp(binder->items[i].busid, busid) == 0) {
-            item = &binder->items[i];
-        }
-    }
     if (item == NULL) {
-        if (binder->count == YK_USBIP_ITEMS_MAX) {
+        item = find_room(binder);
+        if (item == NULL) {
             return false;
         }
-        item = &binder->items[binder->count++];
         memset(item, 0, sizeof *item);
         snprintf(item->busid, sizeof item->busid, "%s", busid);
     }

@@ -97,6 +97,8 @@ struct yk_usbip_binder {
  * there is no room. */
 bool yk_usbip_binder_want(struct yk_usbip_binder *binder, const char *busid,
                           const struct yk_usbip_identity *identity);
+/* Returns the item of a socket; NULL: there is none. */
+struct yk_usbip_item *yk_usbip_binder_find(struct yk_usbip_binder *binder, const char *busid);
 /* Starts a new attempt; failed steps are tried again. `on`: see struct yk_usbip_binder. */
 void yk_usbip_binder_begin(struct yk_usbip_binder *binder, bool on);
 /* Updates the items after yk_usbip_binder_scan has set `loaded`, `table_used` and `seen`.
@@ -113,6 +115,9 @@ void yk_usbip_binder_done(struct yk_usbip_binder *binder, struct yk_usbip_item *
  * drawing conclusions. */
 bool yk_usbip_binder_is_unsettled(const struct yk_usbip_binder *binder);
 
+/* True when the device has this identity, and can be exported. */
+bool yk_usbip_device_is(const struct yk_usbip_device *seen,
+                        const struct yk_usbip_identity *identity);
 bool yk_usbip_item_is_bound(const struct yk_usbip_item *item);
 /* True when the configured device is at this busid, and can be exported. */
 bool yk_usbip_item_is_right(const struct yk_usbip_item *item);

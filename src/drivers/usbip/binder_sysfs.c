@@ -1,5 +1,6 @@
 #include "drivers/usbip/binder_sysfs.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -52,7 +53,7 @@ static void read_link(const char *folder, const char *busid, const char *name, c
     out[got > 0 ? got : 0] = 0;
 }
 
-static void read_device(struct yk_usbip_device *seen, const char *busid, const char *devices)
+void yk_usbip_device_read(struct yk_usbip_device *seen, const char *busid, const char *devices)
 {
     char text[PATH_MAX];
     const char *slash;
@@ -85,6 +86,34 @@ static void read_device(struct yk_usbip_device *seen, const char *busid, const c
     }
 }
 
+void yk_usbip_devices_each(const char *devices, void *owner,
+                           void (*found)(void *owner, const char *busid,
+                                         const struct yk_usbip_device *device))
+{
+    struct dirent **entries = NULL;
+    int count = scandir(devices, &entries, NULL, versionsort);
+
+    for (int i = 0; i < count; i++) {
+        struct yk_usbip_device device = {.present = false};
+        char busid[YK_USBIP_BUSID_MAX + 1];
+
+        if (yk_usbip_busid_parse(busid, yk_slice_of(entries[i]->d_name))) {
+            yk_usbip_device_read(&device, busid, devices);
+        }
+        if (device.present && !device.hub && !device.imported) {
+            found(owner, busid, &device);
+        }
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+void yk_usbip_device_name(char *out, size_t capacity, const char *busid, const char *devices)
+{
+    read_text(devices, busid, "product", out, capacity);
+    out[strcspn(out, "\n")] = 0;
+}
+
 bool yk_usbip_table_has(struct yk_slice text, const char *busid, size_t *count)
 {
     struct yk_slice wanted = yk_slice_of(busid);
@@ -115,7 +144,7 @@ void yk_usbip_binder_scan(struct yk_usbip_binder *binder, const struct yk_usbip_
     for (size_t i = 0; i < binder->count; i++) {
         struct yk_usbip_item *item = &binder->items[i];
 
-        read_device(&item->seen, item->busid, paths->devices);
+        yk_usbip_device_read(&item->seen, item->busid, paths->devices);
         item->seen.in_table = yk_usbip_table_has(text, item->busid, &binder->table_used);
     }
 }

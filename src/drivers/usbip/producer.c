@@ -9,6 +9,7 @@
 #include "base/saver.h"
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/locate.h"
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/producer_daemon.h"
 #include "drivers/usbip/seen.h"
@@ -220,6 +221,9 @@ static void start_step(struct producer *self, enum yk_usbip_step step, struct yk
 
 static void scan(struct producer *self)
 {
+    if (self->loaded) {
+        yk_usbip_locate(&self->settings, &self->binder, self->paths);
+    }
     yk_usbip_binder_scan(&self->binder, self->paths);
     yk_usbip_binder_see(&self->binder, self->env.is_paired(self->env.host), uv_hrtime());
 }
@@ -328,7 +332,9 @@ static void load(struct producer *self)
     for (size_t i = 0; i < self->settings.count; i++) {
         const struct yk_usbip_export *one = &self->settings.exports[i];
 
-        yk_usbip_binder_want(&self->binder, one->busid, &one->identity); /* there is always room */
+        if (!one->is_anywhere) { /* there is always room */
+            yk_usbip_binder_want(&self->binder, one->busid, &one->identity);
+        }
     }
 }
 

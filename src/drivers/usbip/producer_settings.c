@@ -54,9 +54,10 @@ static bool parse_object(struct yk_usbip_export *out, const json_t *object, cons
         !yk_member_string(object, json_path, "serial", YK_USBIP_SERIAL_MAX, &serial, why)) {
         return false;
     }
-    if (*busid == NULL) {
-        return yk_member_missing(json_path, "busid",
-                                 "the device's place, as \"usbip list -l\" says", why);
+    if (*busid == NULL && !out->identity.has_id) {
+        return yk_member_missing(
+            json_path, "id", "vendor and product as \"lsusb\" says them, or a socket as \"busid\"",
+            why);
     }
     snprintf(out->identity.serial, sizeof out->identity.serial, "%s", serial);
     return true;
@@ -71,13 +72,14 @@ static bool parse_export(struct yk_usbip_settings *settings, const json_t *value
     if (busid == NULL && !parse_object(out, value, json_path, &busid, why)) {
         return false;
     }
-    if (!yk_usbip_busid_parse(out->busid, yk_slice_of(busid))) {
+    out->is_anywhere = busid == NULL;
+    if (!out->is_anywhere && !yk_usbip_busid_parse(out->busid, yk_slice_of(busid))) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: %s is not a busid; write one that \"usbip list -l\" says, like "
                          "\"1-1.2\"",
                          json_path, YK_SHOWN(value));
     }
-    for (size_t i = 0; i < settings->count; i++) {
+    for (size_t i = 0; i < settings->count && !out->is_anywhere; i++) {
         if (strcmp(settings->exports[i].busid, out->busid) == 0) {
             return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is there twice; remove one", json_path,
                              YK_SHOWN(value));

@@ -10,6 +10,7 @@
 struct yk_usbip_export {
     char busid[YK_USBIP_BUSID_MAX + 1];
     struct yk_usbip_identity identity;
+    bool is_anywhere; /* no busid is configured: locate.h sets it */
 };
 
 struct yk_usbip_settings {

@@ -2,13 +2,16 @@
 
 #include <stdio.h>
 
+#define LONGEST_BUSID "63-255.31.31.31.31.31" /* USB allows five hubs in a row */
+
 void yk_usbip_media_text(char out[YK_FRAME_MAX], const struct yk_usbip_facts *facts, bool all)
 {
     size_t used = (size_t)snprintf(out, YK_FRAME_MAX, "{\"busids\":[");
     bool any = false;
 
     for (size_t i = 0; i < facts->settings->count; i++) {
-        const char *busid = facts->settings->exports[i].busid;
+        const struct yk_usbip_export *export = &facts->settings->exports[i];
+        const char *busid = all && export->is_anywhere ? LONGEST_BUSID : export->busid;
         bool bound = all;
 
         for (size_t j = 0; j < facts->binder->count; j++) {
@@ -65,6 +68,21 @@ static void describe_view(const struct yk_usbip_facts *facts, char problem[YK_US
     }
 }
 
+/* Adds the devices that may be in any socket, and are in none. */
+static void describe_absent(const struct yk_usbip_settings *settings,
+                            char problem[YK_USBIP_MESSAGE_MAX])
+{
+    for (size_t i = 0; i < settings->count; i++) {
+        const struct yk_usbip_identity *identity = &settings->exports[i].identity;
+
+        if (settings->exports[i].busid[0] == 0) {
+            yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ", "%04x:%04x%s%.40s: not plugged in",
+                      identity->vendor, identity->product, identity->serial[0] != 0 ? ":" : "",
+                      identity->serial);
+        }
+    }
+}
+
 void yk_usbip_problem_text(const struct yk_usbip_facts *facts, char problem[YK_USBIP_MESSAGE_MAX],
                            bool *waits)
 {
@@ -84,6 +102,7 @@ void yk_usbip_problem_text(const struct yk_usbip_facts *facts, char problem[YK_U
             yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ", "%s", text);
         }
     }
+    describe_absent(facts->settings, problem);
     if (facts->host[0] == 0) {
         yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
                   "no IPv4 address on \"%.32s\"; give it one, or set driver.host",
