@@ -42,6 +42,12 @@ struct yk_driver_env {
                                                       const char *format, ...);
 };
 
+/* What an appliance says of itself. */
+struct yk_device_facts {
+    enum yk_role role;
+    uint16_t channel;
+};
+
 struct yk_driver_ops {
     const char *name; /* driver.type of the configuration */
     /* Longest time from detach(STOP) to its report, and from close to closed. */
@@ -93,6 +99,8 @@ struct yk_driver_ops {
      * False and `why` when the device cannot be used. NULL in a driver without a device. */
     bool (*inspect)(void *self, void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why);
+    /* For "yoke add", like `inspect`: asks the device what it is, whatever role `parse` was given. */
+    bool (*discover)(void *self, struct yk_device_facts *facts, struct yk_refusal *why);
 };
 
 /* Returns the driver with this name (driver.type) for nodes of that role, or NULL and `why` when

@@ -118,6 +118,48 @@ static void closed(void *context)
     (void)context;
 }
 
+static void end_inspection(struct inspection *inspection)
+{
+    if (inspection->client != NULL) {
+        yk_jap_client_close(inspection->client, closed);
+    }
+    uv_run(&inspection->loop, UV_RUN_DEFAULT);
+    uv_loop_close(&inspection->loop);
+}
+
+/* After a success, end_inspection has to follow. */
+static bool begin_inspection(struct inspection *inspection, const struct yk_jap_settings *settings,
+                             struct yk_refusal *why)
+{
+    if (uv_loop_init(&inspection->loop) != 0) {
+        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free memory");
+    }
+    inspection->client = yk_jap_client_open(&inspection->loop, settings->host, settings->port,
+                                            inspection, answered, why);
+    if (inspection->client == NULL) {
+        end_inspection(inspection);
+    }
+    return inspection->client != NULL;
+}
+
+bool yk_jap_discover(const struct yk_jap_settings *settings, struct yk_device_facts *facts,
+                     struct yk_refusal *why)
+{
+    struct inspection inspection;
+    const struct yk_jap_answer *answer = &inspection.answer;
+
+    if (!begin_inspection(&inspection, settings, why)) {
+        return false;
+    }
+    if (ask(&inspection, YK_JAP_ASK_DEVICE)->fate == YK_JAP_ANSWERED) {
+        facts->role = answer->device.kind == YK_JAP_ENCODER ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER;
+        facts->channel = ask(&inspection, YK_JAP_ASK_CHANNEL)->channel;
+    }
+    end_inspection(&inspection);
+    return answer->fate == YK_JAP_ANSWERED ||
+           yk_refuse(why, YK_EXIT_CONFIG, "--host: %s %s", settings->host, answer->reason);
+}
+
 bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, int announced,
                     void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why)
@@ -125,20 +167,14 @@ bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, i
     struct inspection inspection;
     bool ok;
 
-    if (uv_loop_init(&inspection.loop) != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free memory");
+    if (!begin_inspection(&inspection, settings, why)) {
+        return false;
     }
-    inspection.client = yk_jap_client_open(&inspection.loop, settings->host, settings->port,
-                                           &inspection, answered, why);
-    ok = inspection.client != NULL && inspect_device(&inspection, settings, role, fact, warn, why);
+    ok = inspect_device(&inspection, settings, role, fact, warn, why);
     if (ok) {
         inspect_system(&inspection, settings, warn);
         ok = inspect_channel(&inspection, settings, role, announced, fact, why);
     }
-    if (inspection.client != NULL) {
-        yk_jap_client_close(inspection.client, closed);
-    }
-    uv_run(&inspection.loop, UV_RUN_DEFAULT);
-    uv_loop_close(&inspection.loop);
+    end_inspection(&inspection);
     return ok;
 }

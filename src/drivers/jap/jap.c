@@ -233,6 +233,13 @@ static bool inspect(void *context, void (*fact)(const char *line), void (*warn)(
     return yk_jap_inspect(&self->settings, self->site.role, self->announced, fact, warn, why);
 }
 
+static bool discover(void *context, struct yk_device_facts *facts, struct yk_refusal *why)
+{
+    struct jap *self = context;
+
+    return yk_jap_discover(&self->settings, facts, why);
+}
+
 const struct yk_driver_ops yk_driver_jap = {
     .name = "jap",
     .stop_limit_ms = STOP_LIMIT_MS,
@@ -244,6 +251,7 @@ const struct yk_driver_ops yk_driver_jap = {
     .poll = poll_driver,
     .close = close_driver,
     .inspect = inspect,
+    .discover = discover,
     .free = free,
 };
 YK_MODULE(yk_driver_jap);
