@@ -49,7 +49,7 @@ PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
-ARCHIVED := base core diagnosis shell drivers cli snooper screen
+ARCHIVED := base core diagnosis shell drivers cli setup snooper screen
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c window.c)
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
@@ -64,7 +64,7 @@ include tests/scale/scale.mk
 include bench/bench.mk
 include tools/install.mk
 
-PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
+PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so
 UNIT_TESTS := $(patsubst tests/unit/%.c,$(BUILD)/tests/%,$(wildcard tests/unit/test_*.c))
@@ -96,7 +96,7 @@ encoder: ## build yoke-encoder, which sends a test picture, a desktop, a capture
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/yoke-encoder
 
-screen-test: screen encoder ## what a viewer sees: real pictures on a screen that is looked at
+screen-test: screen encoder deb ## what a viewer sees: real pictures on a screen that is looked at
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) --no-print-directory $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
@@ -180,11 +180,15 @@ $(foreach folder,$(ARCHIVED),$(eval $(call archive,$(folder))))
 .PHONY: force
 $(BUILD)/facts: force
 	@mkdir -p $(@D)
-	@echo '$(COMMIT) $(LIBEXECDIR)' | cmp -s - $@ || echo '$(COMMIT) $(LIBEXECDIR)' >$@
+	@echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' | cmp -s - $@ || echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' >$@
 $(BUILD)/commit.o: CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD_TIME=$(BUILD_TIME)
-$(BUILD)/commit.o $(BUILD)/main.o: $(BUILD)/facts
+$(BUILD)/setup/service.o: CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
+$(BUILD)/commit.o $(BUILD)/main.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
-$(BUILD)/yoke: $(BUILD)/main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke: $(BUILD)/main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+
+$(BUILD)/yoke-add: $(BUILD)/add_main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BUILD)/yoke-agent: $(BUILD)/agent_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)

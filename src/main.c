@@ -13,6 +13,7 @@
 #include "cli/complete.h"
 #include "cli/print.h"
 #include "cli/verbs.h"
+#include "setup/setup.h"
 
 #ifndef YK_LIBEXECDIR
 #error "YK_LIBEXECDIR: where the programs beside yoke are installed"
@@ -39,9 +40,9 @@ static const struct yk_verb verb_complete = {
 };
 
 static const struct yk_verb *const verbs[] = {
-    &yk_verb_agent, &yk_verb_screen,  &yk_verb_snoop,    &yk_verb_pair,   &yk_verb_unpair,
-    &yk_verb_list,  &yk_verb_why,     &yk_verb_identify, &yk_verb_keygen, &yk_verb_invite,
-    &yk_verb_join,  &yk_verb_version, &verb_complete,
+    &yk_verb_add,    &yk_verb_remove, &yk_verb_invite, &yk_verb_join,     &yk_verb_pair,
+    &yk_verb_unpair, &yk_verb_list,   &yk_verb_why,    &yk_verb_identify, &yk_verb_snoop,
+    &yk_verb_agent,  &yk_verb_screen, &yk_verb_keygen, &yk_verb_version,  &verb_complete,
 };
 #define VERB_COUNT (sizeof verbs / sizeof verbs[0])
 

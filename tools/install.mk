@@ -22,7 +22,7 @@ install: install-programs install-units install-manuals install-completions $(if
 install-programs: programs
 	$(Q)install -d '$(DESTDIR)$(BINDIR)' '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)install $(BUILD)/yoke '$(DESTDIR)$(BINDIR)'
-	$(Q)install $(BUILD)/yoke-agent $(BUILD)/yoke-snoop '$(DESTDIR)$(LIBEXECDIR)'
+	$(Q)install $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-snoop '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)$(if $(MODULES),install -m 644 $(MODULES) '$(DESTDIR)$(LIBEXECDIR)')
 
 install-screen: programs $(BUILD)/yoke-player.so
@@ -79,6 +79,7 @@ deb: ## Debian packages of what is here, in build/deb; lintian has to like them
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
 	$(Q)cd $(DEB)/yoke-$(VERSION) && COMMIT=$(COMMIT) dpkg-buildpackage -b -us -uc
 	$(Q)lintian --fail-on error,warning --suppress-tags $(NO_MAIL) $(DEB)/yoke_$(VERSION)_*.changes
+	$(Q)mkdir $(DEB)/debug && find $(DEB) -maxdepth 1 -name '*-dbgsym_*' -exec mv -t $(DEB)/debug {} +
 	$(Q)ls $(DEB)/*.deb
 
 .PHONY: package-test

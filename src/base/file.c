@@ -310,6 +310,13 @@ static bool is_executable(const char *path)
     return stat(path, &facts) == 0 && S_ISREG(facts.st_mode) && access(path, X_OK) == 0;
 }
 
+bool yk_file_is_there(const char *path)
+{
+    struct stat facts;
+
+    return lstat(path, &facts) == 0;
+}
+
 bool yk_file_is_program(const char *name)
 {
     const char *at = getenv("PATH");

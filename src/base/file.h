@@ -37,6 +37,8 @@ const char *yk_file_remedy(int error, const char *otherwise);
 
 /* Writes the directory part of `path`, or "." if it has none. False when `out` is too small. */
 bool yk_file_directory(const char *path, char *out, size_t capacity);
+/* True when something has this path, even a link to nothing. */
+bool yk_file_is_there(const char *path);
 /* True when `name` can be started: a path, or a name that is searched in PATH as execvp does. */
 bool yk_file_is_program(const char *name);
 /* The part of the path after the last slash. */

@@ -136,6 +136,29 @@ unsigned yk_interface_prefix(struct in_addr address)
     return prefix;
 }
 
+unsigned yk_interface_list(char *names, size_t capacity)
+{
+    const unsigned wanted = IFF_UP | IFF_MULTICAST;
+    struct ifaddrs *list;
+    unsigned count = 0, last = 0;
+
+    names[0] = 0;
+    if (getifaddrs(&list) != 0) {
+        return 0;
+    }
+    for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
+        /* The addresses of one interface follow each other. */
+        if (is_ipv4(entry) && (entry->ifa_flags & (wanted | IFF_LOOPBACK)) == wanted &&
+            if_nametoindex(entry->ifa_name) != last) {
+            yk_append(names, capacity, ", ", "%s", entry->ifa_name);
+            last = if_nametoindex(entry->ifa_name);
+            count++;
+        }
+    }
+    freeifaddrs(list);
+    return count;
+}
+
 _Bool yk_interface_in(struct in_addr network, unsigned prefix, char name[IF_NAMESIZE])
 {
     uint32_t mask = prefix == 0 ? 0 : UINT32_MAX << (32 - prefix);

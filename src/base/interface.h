@@ -21,6 +21,9 @@ unsigned yk_interface_prefix(struct in_addr address);
 /* Finds the first interface that is up and has an address in a network, which any address there and its prefix
  * name. False when this host is not in it. */
 _Bool yk_interface_in(struct in_addr network, unsigned prefix, char name[IF_NAMESIZE]);
+/* Writes the names of the interfaces that are up, have an IPv4 address and can reach other hosts by
+ * multicast, with commas between them. Returns their number. */
+unsigned yk_interface_list(char *names, size_t capacity);
 /* False while there is no carrier. The kernel then stays a member of its groups, but does not
  * report them to the switch when the carrier returns. */
 _Bool yk_interface_has_carrier(int ifindex);

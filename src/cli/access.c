@@ -101,7 +101,7 @@ bool yk_access_read(struct yk_access *access, const struct yk_options *options,
     if (!read_network(access, options, why)) {
         return false;
     }
-    if (access->open) {
+    if (access->open && !options->may_lack_key) {
         yk_print_error("OPEN: no site key, so nothing is signed or checked; %s",
                        geteuid() == 0 ? "--psk-file or --config names one"
                                       : "root (sudo) uses the one of this host");

@@ -1,5 +1,6 @@
 #include "cli/complete.h"
 
+#include <glob.h>
 #include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +10,7 @@
 #include "cli/context.h"
 #include "cli/local.h"
 #include "cli/print.h"
+#include "shell/site_file.h"
 
 #define WORDS_MAX 256 /* words of a command line; a longer one is not completed */
 
@@ -110,6 +112,27 @@ static void print_interfaces(void)
     if_freenameindex(list);
 }
 
+static void print_own_nodes(void)
+{
+    glob_t found = {0};
+    struct yk_id id;
+
+    glob(YK_SITE_FOLDER "/*.json", 0, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        if (yk_config_id_of(found.gl_pathv[i], &id) && !yk_site_file_reserves(id.text)) {
+            puts(id.text);
+        }
+    }
+    globfree(&found);
+}
+
+static void print_choices(const struct yk_choice *choices)
+{
+    for (const struct yk_choice *at = choices; at->word != NULL; at++) {
+        puts(at->word);
+    }
+}
+
 static void print_options(const struct yk_verb *verb)
 {
     const struct yk_option *option = NULL;
@@ -135,9 +158,13 @@ static int print_value(const struct yk_options *options, enum yk_value value)
         print_interfaces();
         break;
     case YK_VALUE_CHOICE:
-        for (const struct yk_choice *at = options->open->choices; at->word != NULL; at++) {
-            puts(at->word);
-        }
+        print_choices(options->open->choices);
+        break;
+    case YK_VALUE_ADD_KIND:
+        print_choices(yk_add_kinds);
+        break;
+    case YK_VALUE_OWN_NODE:
+        print_own_nodes();
         break;
     case YK_VALUE_NONE:
     case YK_VALUE_TEXT:

@@ -80,8 +80,8 @@ static void wait_readable(struct yk_context *context, yk_time until)
     ppoll(&fd, 1, &timeout, NULL);
 }
 
-void yk_context_listen(struct yk_context *context, yk_time until, void *owner,
-                       void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now))
+size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
+                         void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now))
 {
     size_t count;
     yk_time now;
@@ -103,6 +103,7 @@ void yk_context_listen(struct yk_context *context, yk_time until, void *owner,
             on_frame(owner, &received.frame, now);
         }
     }
+    return count;
 }
 
 const char *yk_context_network(const struct yk_context *context)

@@ -33,9 +33,10 @@ void yk_context_close(struct yk_context *context);
 bool yk_context_join(struct yk_context *context, struct yk_refusal *why);
 
 /* Waits until a datagram arrives or the time `until` is reached. Records each accepted frame
- * that is not our own, then calls `on_frame` with it (may be NULL). */
-void yk_context_listen(struct yk_context *context, yk_time until, void *owner,
-                       void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now));
+ * that is not our own, then calls `on_frame` with it (may be NULL). Returns how many datagrams of
+ * any kind came; they are in `socket.batch`. */
+size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
+                         void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now));
 
 /* Returns a text like "239.121.111.107:9753 on eth0". It is valid until the next call. */
 const char *yk_context_network(const struct yk_context *context);

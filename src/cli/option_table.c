@@ -129,6 +129,20 @@ static bool add_mpv(struct yk_options *options, const char *value, struct yk_ref
     return true;
 }
 
+static bool set_devices(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    bool is_first = options->devices == NULL;
+
+    options->devices = value;
+    return is_first ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--device: is given too often; give it once, with commas between the devices");
+}
+
+const struct yk_choice yk_add_kinds[] = {
+    {"screen", YK_ADD_SCREEN},       {"source", YK_ADD_SOURCE},
+    {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
+    {"appliance", YK_ADD_APPLIANCE}, {NULL, 0}};
 static const struct yk_choice log_levels[] = {{"error", YK_LOG_ERROR},
                                               {"warning", YK_LOG_WARNING},
                                               {"info", YK_LOG_INFO},
@@ -146,6 +160,7 @@ static const struct yk_choice until_idle[] = {
 
 #define FLAG(member) YK_VALUE_NONE, offsetof(struct yk_options, member), NULL, NULL
 #define FILE_NAME(member) YK_VALUE_FILE, offsetof(struct yk_options, member), NULL, NULL
+#define TEXT(member) YK_VALUE_TEXT, offsetof(struct yk_options, member), NULL, NULL
 #define CHOICE(member, list) YK_VALUE_CHOICE, offsetof(struct yk_options, member), list, NULL
 #define SET(value, function) value, 0, NULL, function
 
@@ -197,6 +212,21 @@ static const struct yk_option rows[] = {
     {YK_TAKES_SNOOP, "--http-name", "HOST",
      "with --http: a name of this host to answer to; may be repeated",
      SET(YK_VALUE_TEXT, add_http_name)},
+    {YK_TAKES_ADD, "--name", "TEXT", "its name for people; its id unless given", TEXT(name)},
+    {YK_TAKES_ADD, "--from", "WHAT", "source: test, desktop, capture:/dev/video0 or file:/PATH",
+     TEXT(from)},
+    {YK_TAKES_ADD, "--stream", "ADDR:PORT", "source: its multicast group; a free one unless given",
+     TEXT(stream)},
+    {YK_TAKES_ADD, "--display", "NAME",
+     "screen, desktop: the X server, like :0; found unless given", TEXT(display)},
+    {YK_TAKES_ADD, "--device", "LIST",
+     "usb-device: VENDOR:PRODUCT[:SERIAL] or sockets, with commas",
+     SET(YK_VALUE_TEXT, set_devices)},
+    {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: its IPv4 address", TEXT(host)},
+    {YK_TAKES_ADD, "--no-service", NULL, "only make the files, for a host without systemd",
+     FLAG(no_service)},
+    {YK_TAKES_DRY_RUN, "--dry-run", NULL, "show files and commands, and change nothing",
+     FLAG(dry_run)},
     {YK_TAKES_PAIR, "--wait", "WHAT", "applied (saved; the default) or active",
      CHOICE(wait, until_active)},
     {YK_TAKES_PAIR, "--blind", NULL, "pair also with a producer that nobody knows", FLAG(blind)},

@@ -82,7 +82,7 @@ static bool set(struct yk_options *options, const struct yk_option *option, cons
         return true;
     }
     *(const char **)member = value;
-    return value[0] != '\0' || refuse_empty(option->name, why);
+    return value[0] != '\0' || option->value != YK_VALUE_FILE || refuse_empty(option->name, why);
 }
 
 /* Parses the option arguments[*at] and its value, which is joined to it by "=" or is the next

@@ -27,12 +27,14 @@ enum yk_takes {
     YK_TAKES_PAIR = 16, /* the options that only yoke pair has */
     YK_TAKES_WAIT_IDLE = 32,
     YK_TAKES_FOR = 64,
-    YK_TAKES_AGENT = 128,     /* the options that only yoke agent has */
-    YK_TAKES_SNOOP = 256,     /* the options that only yoke snoop has */
-    YK_TAKES_REST = 512,      /* any words after "--" */
-    YK_TAKES_SCREEN = 1024,   /* the options that only yoke screen has */
-    YK_TAKES_IDENTIFY = 2048, /* the options that only yoke identify has */
-    YK_TAKES_INTERFACE = 4096 /* --interface alone */
+    YK_TAKES_AGENT = 128,      /* the options that only yoke agent has */
+    YK_TAKES_SNOOP = 256,      /* the options that only yoke snoop has */
+    YK_TAKES_REST = 512,       /* any words after "--" */
+    YK_TAKES_SCREEN = 1024,    /* the options that only yoke screen has */
+    YK_TAKES_IDENTIFY = 2048,  /* the options that only yoke identify has */
+    YK_TAKES_INTERFACE = 4096, /* --interface alone */
+    YK_TAKES_ADD = 8192,       /* the options that only yoke add has */
+    YK_TAKES_DRY_RUN = 16384
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -43,8 +45,10 @@ enum yk_value {
     YK_VALUE_INTERFACE,
     YK_VALUE_CONSUMER,
     YK_VALUE_PRODUCER,
-    YK_VALUE_NODE,  /* another consumer, or the producer */
-    YK_VALUE_CHOICE /* one of the option's choices */
+    YK_VALUE_NODE,     /* another consumer, or the producer */
+    YK_VALUE_OWN_NODE, /* one that has a file in /etc/yoke */
+    YK_VALUE_ADD_KIND, /* one of yk_add_kinds */
+    YK_VALUE_CHOICE    /* one of the option's choices */
 };
 
 enum yk_topology_form {
@@ -79,6 +83,13 @@ struct yk_options {
 
     bool check; /* agent: its configuration; screen: its devices; snoop: the received frames */
 
+    bool dry_run;
+    bool may_lack_key; /* the tool makes a key where there is none: no warning */
+
+    /* add; NULL: not given */
+    const char *name, *from, *stream, *display, *devices, *host;
+    bool no_service;
+
     /* agent */
     bool commission;
     bool device;
@@ -111,6 +122,16 @@ struct yk_choice {
     const char *word; /* NULL: the end of the list */
     int value;
 };
+
+/* What `yoke add` makes. */
+enum yk_add_kind {
+    YK_ADD_SCREEN,
+    YK_ADD_SOURCE,
+    YK_ADD_USB_PORT,
+    YK_ADD_USB_DEVICE,
+    YK_ADD_APPLIANCE
+};
+extern const struct yk_choice yk_add_kinds[];
 
 /* One option. */
 struct yk_option {

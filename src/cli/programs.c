@@ -1,5 +1,41 @@
-/* agent, screen and snoop: verbs that separate programs run. */
+/* add, agent, screen and snoop: verbs that separate programs run. */
 #include "cli/verbs.h"
+
+const struct yk_verb yk_verb_add = {
+    .name = "add",
+    .program = "yoke-add",
+    .words = "KIND ID",
+    .word_values = {YK_VALUE_ADD_KIND, YK_VALUE_TEXT},
+    .needs_none = true,
+    .takes = YK_TAKES_ADD | YK_TAKES_DRY_RUN | YK_TAKES_INTERFACE,
+    .summary = "make a node on this host, and start it",
+    .about =
+        "Writes the configuration of a node, starts it now and at each boot, waits until it is\n"
+        "heard, and says what to do next. Run it as root. On a terminal it asks for what is\n"
+        "missing. It overwrites nothing, and when a step fails it undoes the others.\n"
+        "\n"
+        "  yoke add screen lobby-1 --name \"Lobby screen\"\n"
+        "  yoke add source player-1 --from desktop\n"
+        "  yoke add source camera-1 --stream 239.10.0.5:5004\n"
+        "  yoke add usb-port seat-1\n"
+        "  yoke add usb-device kvm-1 --device 046d:c31c\n"
+        "  yoke add appliance wall-1 --host 10.0.5.20\n"
+        "\n"
+        "A source with --stream alone is an encoder that sends by itself. An appliance (Just\n"
+        "Add Power) is asked whether it is a screen or a source, and for its channel.\n"
+        "\n"
+        "A host without a key listens for 3 s. If nothing arrives, it begins a new site.\n"
+        "Otherwise it has to join the one that is there first: see \"yoke join\".\n",
+    .exit_statuses =
+        "  0   done\n"
+        "  64  the command line is wrong\n"
+        "  69  the node was not heard, and is removed again\n"
+        "  70  internal fault, or standard output cannot be written\n"
+        "  73  its id, name or stream is taken, or a file cannot be made\n"
+        "  75  it was added and does not work yet; or interrupted, and nothing is left\n"
+        "  77  a configuration or key file is not safe from others\n"
+        "  78  a value is wrong, or this host lacks something: key, device, clock, systemd\n",
+};
 
 const struct yk_verb yk_verb_agent = {
     .name = "agent",

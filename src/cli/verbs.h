@@ -3,7 +3,8 @@
 
 #include "cli/options.h"
 
-/* Agent, screen and snoop have no `run` here: their programs set it. */
+/* Add, agent, screen and snoop have no `run` here: their programs set it. */
+extern const struct yk_verb yk_verb_add;
 extern const struct yk_verb yk_verb_agent;
 extern const struct yk_verb yk_verb_screen;
 extern const struct yk_verb yk_verb_snoop;

@@ -275,7 +275,12 @@ static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *w
 bool yk_config_load(struct yk_config *config, const char *path, const char *site,
                     struct yk_refusal *why)
 {
-    json_t *root = yk_config_read(path, why);
+    return yk_config_parse(config, yk_config_read(path, why), path, site, why);
+}
+
+bool yk_config_parse(struct yk_config *config, json_t *root, const char *path, const char *site,
+                     struct yk_refusal *why)
+{
     bool ok;
 
     memset(config, 0, sizeof *config);

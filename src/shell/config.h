@@ -68,6 +68,9 @@ struct yk_config {
  * released with yk_config_fini. */
 bool yk_config_load(struct yk_config *config, const char *path, const char *site,
                     struct yk_refusal *why);
+/* The same for a document that is to become that file. `root` belongs to `config` from now on. */
+bool yk_config_parse(struct yk_config *config, json_t *root, const char *path, const char *site,
+                     struct yk_refusal *why);
 void yk_config_fini(struct yk_config *config);
 
 /* For tools: reads only "network" and the names of the key files, and ignores all other members.

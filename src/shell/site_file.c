@@ -25,6 +25,11 @@ struct writing {
     struct yk_auth auth;
 };
 
+bool yk_site_file_reserves(const char *name)
+{
+    return strcmp(name, "site") == 0 || strcmp(name, "snoop") == 0 || strcmp(name, "control") == 0;
+}
+
 bool yk_site_file_check(const char *folder, struct yk_refusal *why)
 {
     return faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) == 0 ||
@@ -32,13 +37,6 @@ bool yk_site_file_check(const char *folder, struct yk_refusal *why)
                      errno == ENOENT ? "does not exist" : strerror(errno),
                      errno == ENOENT ? "install the package, or make this folder"
                                      : "run this as root (sudo)");
-}
-
-static bool is_there(const char *path)
-{
-    struct stat facts;
-
-    return lstat(path, &facts) == 0;
 }
 
 static void ignore(const char *warning)
@@ -254,9 +252,9 @@ static bool write_file(const struct writing *writing, struct yk_refusal *why)
 
 static bool write_both(struct writing *writing, struct yk_slice key, struct yk_refusal *why)
 {
-    bool has_key = is_there(writing->key_file);
+    bool has_key = yk_file_is_there(writing->key_file);
 
-    if (is_there(writing->file)) {
+    if (yk_file_is_there(writing->file)) {
         return compare_file(writing, why);
     }
     if ((has_key && !compare_key(writing, why)) || !check_nodes(writing, why) ||

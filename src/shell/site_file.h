@@ -6,6 +6,7 @@
 #include "shell/config.h"
 
 #define YK_SITE_FOLDER "/etc/yoke" /* of YK_SITE_FILE */
+#define YK_SITE_KEY YK_SITE_FOLDER "/site.psk"
 
 struct yk_site_file {
     const char *folder; /* YK_SITE_FOLDER */
@@ -15,6 +16,9 @@ struct yk_site_file {
         was_there; /* gets true when this host had the same site already, and nothing was written */
     char fingerprint[YK_FINGERPRINT_SIZE]; /* gets that of the key */
 };
+
+/* True when NAME.json in the folder is not for a node. */
+bool yk_site_file_reserves(const char *name);
 
 /* Refuses, before anybody is asked for a key, a folder that is missing or closed to this user. */
 bool yk_site_file_check(const char *folder, struct yk_refusal *why);

@@ -1,0 +1,49 @@
+#include "setup/ask.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#define QUESTIONS_MAX 8
+#define ANSWER_MAX 4098 /* a terminal's longest line */
+
+bool yk_can_ask(void)
+{
+    return isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
+}
+
+/* Returns the next line without the blanks around it; NULL at the end of the input. */
+static const char *read_answer(void)
+{
+    static char answers[QUESTIONS_MAX][ANSWER_MAX];
+    static size_t count;
+    char *line;
+
+    assert(count < QUESTIONS_MAX);
+    line = fgets(answers[count++], ANSWER_MAX, stdin);
+    if (line == NULL) {
+        fputc('\n', stderr);
+        return NULL;
+    }
+    for (size_t size = strlen(line); size > 0 && strchr(" \t\r\n", line[size - 1]) != NULL;
+         size--) {
+        line[size - 1] = 0;
+    }
+    return line + strspn(line, " \t");
+}
+
+bool yk_ask(const char **value, const char *question, const char *usual, const char *missing,
+            struct yk_refusal *why)
+{
+    if (*value == NULL && yk_can_ask()) {
+        fprintf(stderr, "%s ", question);
+        if (usual != NULL) {
+            fprintf(stderr, "[%s] ", usual);
+        }
+        *value = read_answer();
+        *value = *value != NULL && **value == 0 ? usual : *value;
+    }
+    return *value != NULL ||
+           yk_refuse(why, YK_EXIT_USAGE, "add: something is missing; give %s", missing);
+}

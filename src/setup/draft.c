@@ -1,0 +1,293 @@
+#include "setup/draft.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/module.h"
+#include "setup/ask.h"
+#include "setup/usb.h"
+
+#define KINDS "screen, source, usb-port, usb-device or appliance"
+#define SOURCES "test, desktop, capture:/dev/video0 or file:/PATH"
+#define X_SOCKETS "/tmp/.X11-unix/X"
+#define DISPLAY_MAX 16
+#define JAP_GROUPS "239.92" /* how they come from the factory */
+
+static bool set_text(json_t *object, const char *member, const char *text, struct yk_refusal *why)
+{
+    return json_object_set_new(object, member, json_string(text)) == 0 ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "\"%.80s\" is not UTF-8; set the terminal to that encoding", text);
+}
+
+static bool need_package(bool is_there, const char *package, struct yk_refusal *why)
+{
+    return is_there ||
+           yk_refuse(why, YK_EXIT_CONFIG, "add: such a node needs the package %s; install it first",
+                     package);
+}
+
+static bool need_own_package(const char *file, const char *package, struct yk_refusal *why)
+{
+    char path[YK_PATH_MAX];
+
+    return yk_module_path(path, sizeof path, file, why) &&
+           need_package(yk_file_is_there(path), package, why);
+}
+
+/* ---- screens and sources */
+
+static bool is_local_display(const char *name)
+{
+    return name != NULL && name[0] == ':' && name[1] != 0 && strlen(name) < DISPLAY_MAX &&
+           name[1 + strspn(name + 1, "0123456789.")] == 0;
+}
+
+/* The X server of this terminal, else the first one of this host; NULL: none runs. */
+static const char *find_display(void)
+{
+    static char name[DISPLAY_MAX];
+    glob_t found = {0};
+
+    if (is_local_display(getenv("DISPLAY"))) {
+        return getenv("DISPLAY");
+    }
+    if (glob(X_SOCKETS "[0-9]*", 0, NULL, &found) == 0) {
+        snprintf(name, sizeof name, ":%.8s", found.gl_pathv[0] + strlen(X_SOCKETS));
+    }
+    globfree(&found);
+    return is_local_display(name) ? name : NULL;
+}
+
+static bool choose_display(struct yk_draft *draft, const char *given, struct yk_refusal *why)
+{
+    draft->service.display = given != NULL ? given : find_display();
+    return given == NULL || is_local_display(given) ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--display: \"%.64s\" is not an X server of this host; give one like :0",
+                     given);
+}
+
+static bool refuse_no_display(const char *missing, struct yk_refusal *why)
+{
+    return yk_refuse(
+        why, YK_EXIT_CONFIG,
+        "add: this host has %s; start its desktop, or name the one that will run with --display :0",
+        missing);
+}
+
+static bool make_screen(struct yk_draft *draft, const struct yk_options *options,
+                        struct yk_refusal *why)
+{
+    draft->service.has_screen = true;
+    return need_own_package("yoke-player.so", "yoke-screen", why) &&
+           choose_display(draft, options->display, why) &&
+           (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
+            refuse_no_display("no X server and no graphics card", why)) &&
+           set_text(draft->driver, "player", "screen", why);
+}
+
+/* The driver checks both values. */
+static bool set_stream(struct yk_draft *draft, const char *text, struct yk_refusal *why)
+{
+    char group[INET_ADDRSTRLEN], port[6];
+    int used = 0;
+
+    if (sscanf(text, "%15[0-9.]:%5[0-9]%n", group, port, &used) != 2 || text[used] != 0) {
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "--stream: \"%.64s\" is not a group and a port; give them like 239.10.0.5:5004", text);
+    }
+    json_object_set_new(draft->document, "media",
+                        json_pack("{s:s, s:i}", "group", group, "port", atoi(port)));
+    return true;
+}
+
+/* The agent's unit hides these folders. */
+static bool check_source_path(const char *path, struct yk_refusal *why)
+{
+    static const char *const closed[] = {"/home/",    "/root/",           "/tmp/",
+                                         "/var/tmp/", YK_SITE_FOLDER "/", YK_STATE_DIRECTORY "/"};
+
+    if (access(path, F_OK) != 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "--from: %s: %s; plug it in, or name another one",
+                         path, strerror(errno));
+    }
+    for (size_t i = 0; i < sizeof closed / sizeof *closed; i++) {
+        if (strncmp(path, closed[i], strlen(closed[i])) == 0) {
+            return yk_refuse(
+                why, YK_EXIT_CONFIG,
+                "--from: %s is closed to the encoder; put the file into a folder like /srv/films",
+                closed[i]);
+        }
+    }
+    return true;
+}
+
+static bool make_source(struct yk_draft *draft, const struct yk_options *options,
+                        struct yk_refusal *why)
+{
+    const char *from = options->from, *path;
+
+    draft->needs_group = options->stream == NULL;
+    if (options->stream != NULL && !set_stream(draft, options->stream, why)) {
+        return false;
+    }
+    if (options->stream != NULL && from == NULL) {
+        return true; /* its encoder sends by itself */
+    }
+    if (!yk_ask(&from, "What does it send: " SOURCES "?", "test", "--from " SOURCES, why) ||
+        !need_own_package("yoke-encoder", "yoke-encoder", why) ||
+        !set_text(draft->driver, "source", from, why)) {
+        return false;
+    }
+    draft->service.drop_in = "stream";
+    if (strcmp(from, "desktop") == 0) {
+        return choose_display(draft, options->display, why) &&
+               (draft->service.display != NULL || refuse_no_display("no X server", why));
+    }
+    path = strstr(from, ":/");
+    return path == NULL || check_source_path(path + 1, why);
+}
+
+/* ---- USB */
+
+static bool use_usbip(struct yk_draft *draft, const char *module, struct yk_refusal *why)
+{
+    draft->service = (struct yk_service){.drop_in = "usbip", .module = module};
+    return need_package(yk_file_is_program("usbip"), "usbip", why);
+}
+
+static bool make_usb_port(struct yk_draft *draft, const struct yk_options *options,
+                          struct yk_refusal *why)
+{
+    (void)options;
+    return use_usbip(draft, "vhci_hcd", why);
+}
+
+static bool make_usb_device(struct yk_draft *draft, const struct yk_options *options,
+                            struct yk_refusal *why)
+{
+    return yk_usb_choose(draft->driver, options->devices, why) &&
+           use_usbip(draft, "usbip_host", why);
+}
+
+/* ---- appliances */
+
+static bool make_appliance(struct yk_draft *draft, const struct yk_options *options,
+                           struct yk_refusal *why)
+{
+    const struct yk_driver_facts facts = {
+        .role = YK_ROLE_CONSUMER, .kind = YK_KIND_HDMI, .node_id = draft->id};
+    const struct yk_driver_ops *driver = yk_driver_find("jap", facts.role, why);
+    const char *host = options->host;
+    struct yk_device_facts device;
+    void *self;
+    bool good;
+
+    if (driver == NULL ||
+        !yk_ask(&host, "Its IPv4 address?", NULL, "its address, like --host 10.0.5.20", why) ||
+        !set_text(draft->driver, "host", host, why) ||
+        (self = driver->parse(draft->driver, &facts, why)) == NULL) {
+        return false;
+    }
+    good = driver->discover(self, &device, why);
+    driver->free(self);
+    if (good && device.role == YK_ROLE_PRODUCER) {
+        json_object_set_new(draft->document, "media",
+                            json_pack("{s:i, s:o}", "channel", device.channel, "group",
+                                      json_sprintf(JAP_GROUPS ".%d.%d", device.channel / 100,
+                                                   device.channel % 100)));
+    }
+    return good && set_text(draft->node, "role", yk_role_name(device.role), why);
+}
+
+/* ---- all kinds */
+
+static const struct recipe {
+    const char *role, *kind, *driver;
+    const char *options; /* which it takes of those in check_options */
+    bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
+} recipes[] = {
+    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display", make_screen},
+    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", "--from --stream --display", make_source},
+    [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
+    [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host", make_appliance},
+};
+
+static bool check_options(const struct recipe *recipe, const char *kind,
+                          const struct yk_options *options, struct yk_refusal *why)
+{
+    const char *const given[][2] = {{"--from", options->from},
+                                    {"--stream", options->stream},
+                                    {"--display", options->display},
+                                    {"--device", options->devices},
+                                    {"--host", options->host}};
+
+    for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
+        if (given[i][1] != NULL && strstr(recipe->options, given[i][0]) == NULL) {
+            return yk_refuse(why, YK_EXIT_USAGE,
+                             "%s: yoke add %s has no such option; see yoke add --help", given[i][0],
+                             kind);
+        }
+    }
+    return true;
+}
+
+static const struct recipe *choose_recipe(const struct yk_options *options, struct yk_refusal *why)
+{
+    const char *word = options->words[0];
+
+    if (!yk_ask(&word, "What is it: " KINDS "?", "screen", "its kind: " KINDS, why)) {
+        return NULL;
+    }
+    for (const struct yk_choice *kind = yk_add_kinds; kind->word != NULL; kind++) {
+        if (strcmp(word, kind->word) == 0) {
+            return check_options(&recipes[kind->value], word, options, why) ? &recipes[kind->value]
+                                                                            : NULL;
+        }
+    }
+    yk_refuse(why, YK_EXIT_USAGE, "add: \"%.64s\" is unknown; give " KINDS, word);
+    return NULL;
+}
+
+static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
+                      struct yk_refusal *why)
+{
+    draft->id = options->words[1];
+    if (!yk_ask(&draft->id, "Its id, like lobby-1?", NULL, "its id after its kind, like lobby-1",
+                why) ||
+        !yk_service_check_id(draft->id, why)) {
+        return false;
+    }
+    snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
+    return !yk_file_is_there(draft->file) ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: this host has that node already; give another id, or run \"yoke remove "
+                     "%s\" first",
+                     draft->id, draft->id);
+}
+
+bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why)
+{
+    const struct recipe *recipe = choose_recipe(options, why);
+    const char *name = options->name;
+
+    /* Who typed the id knows the command, and did not want a name. */
+    if (recipe == NULL || !choose_id(draft, options, why) ||
+        (options->words[1] == NULL &&
+         !yk_ask(&name, "Its name for people?", draft->id, "--name", why))) {
+        return false;
+    }
+    draft->document = json_pack("{s:{s:s, s:s}, s:{s:s}}", "node", "role", recipe->role, "kind",
+                                recipe->kind, "driver", "type", recipe->driver);
+    draft->node = json_object_get(draft->document, "node");
+    draft->driver = json_object_get(draft->document, "driver");
+    return (name == NULL || set_text(draft->node, "name", name, why)) &&
+           recipe->make(draft, options, why);
+}

@@ -1,0 +1,19 @@
+/* draft.h - a node that is to be made: its configuration and what its services need. */
+#pragma once
+
+#include "cli/options.h"
+#include "setup/service.h"
+
+struct yk_draft {
+    const char *id;
+    char file[YK_PATH_MAX];
+    json_t *document;      /* of the file; the caller releases it, also after a failure */
+    json_t *node, *driver; /* its members */
+    struct yk_service service;
+    bool needs_group; /* it sends a stream, and nobody said where to */
+};
+
+/* Makes the draft from the command line, from answers at the terminal, and from the devices
+ * themselves. Changes nothing. False and `why` when this host cannot have such a node. */
+bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options,
+                   struct yk_refusal *why);

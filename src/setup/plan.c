@@ -1,0 +1,250 @@
+#include "setup/plan.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/atomic.h"
+#include "base/owner.h"
+#include "base/process.h"
+#include "cli/print.h"
+#include "shell/store.h"
+
+#define COMMAND_WORDS_MAX 8
+#define COMMAND_LIMIT_MS 120000 /* systemd itself gives up on a start after 90 s */
+
+static volatile sig_atomic_t is_interrupted;
+
+void yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind, const char *with, const char *format,
+                 ...)
+{
+    struct yk_step *step = &plan->steps[plan->count++];
+    va_list arguments;
+
+    assert(plan->count <= YK_STEPS_MAX);
+    step->kind = kind;
+    snprintf(step->with, sizeof step->with, "%s", with);
+    va_start(arguments, format);
+    vsnprintf(step->what, sizeof step->what, format, arguments);
+    va_end(arguments);
+}
+
+void yk_plan_print(const struct yk_plan *plan)
+{
+    for (const struct yk_step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        switch (step->kind) {
+        case YK_STEP_SITE:
+            yk_print(stdout, "yoke keygen --interface %s", plan->site.network.interface);
+            break;
+        case YK_STEP_FILE:
+            printf("cat >%s <<'END'\n%sEND\n", step->what, step->with);
+            break;
+        case YK_STEP_STATE:
+            yk_print(stdout, "yoke agent --config %s --commission", step->with);
+            break;
+        case YK_STEP_FOLDER:
+            yk_print(stdout, "mkdir %s", step->what);
+            break;
+        case YK_STEP_LINK:
+            yk_print(stdout, "ln -s %s %s", step->with, step->what);
+            break;
+        case YK_STEP_RUN:
+            yk_print(stdout, "%s", step->what);
+            break;
+        case YK_STEP_FORGET:
+            yk_print(stdout, "rm -f %s{,.lock,.usbip}", step->what);
+            break;
+        case YK_STEP_DELETE:
+            yk_print(stdout, "rm -d %s", step->what);
+            break;
+        }
+    }
+}
+
+/* ---- commands */
+
+struct command {
+    const char *line;
+    struct yk_process *process;
+    struct yk_refusal *why;
+    bool has_worked;
+};
+
+static void on_command(void *owner, enum yk_process_event event, const char *text)
+{
+    struct command *command = owner;
+
+    if (event == YK_PROCESS_OVERDUE) {
+        yk_process_abandon(command->process);
+    } else if (event == YK_PROCESS_ENDED) {
+        const struct yk_process_end *end = yk_process_end(command->process);
+
+        command->has_worked =
+            (end->way == YK_PROCESS_EXITED && end->number == 0) ||
+            yk_refuse(command->why, YK_EXIT_CONFIG, "\"%s\" did not work; %s", command->line,
+                      end->last_line[0] != 0 ? end->last_line : text);
+    }
+}
+
+static bool run_command(const char *line, struct yk_refusal *why)
+{
+    const struct yk_spawn_how how = {.keep = -1, .leaves = true, .limit_ms = COMMAND_LIMIT_MS};
+    struct command command = {.line = line, .why = why};
+    const char *argv[COMMAND_WORDS_MAX + 1] = {NULL};
+    char words[2 * YK_PATH_MAX], *rest = words;
+    uv_loop_t loop;
+
+    snprintf(words, sizeof words, "%s", line);
+    for (size_t i = 0; i < COMMAND_WORDS_MAX; i++) {
+        argv[i] = strsep(&rest, " ");
+    }
+    if (uv_loop_init(&loop) != 0) {
+        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free memory");
+    }
+    command.process = yk_process_start(&loop, argv, &how, &command, on_command, why);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    uv_loop_close(&loop);
+    return command.has_worked;
+}
+
+/* ---- files */
+
+static bool was_made(const char *path, int error, struct yk_refusal *why)
+{
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: cannot be made: %s; its directory must exist, be writable and have room",
+                     path, strerror(error));
+}
+
+/* A folder stays while somebody's own files are in it. */
+static bool remove_path(const char *path, struct yk_refusal *why)
+{
+    return remove(path) == 0 || errno == ENOENT || errno == ENOTEMPTY ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot be removed: %s; remove it by hand", path,
+                     strerror(errno));
+}
+
+/* With the lock and the journal that its agent has made beside it. */
+static bool remove_state(const char *state, struct yk_refusal *why)
+{
+    static const char *const endings[] = {".usbip", ".lock", ""};
+    char path[YK_PATH_MAX + 8];
+    bool good = true;
+
+    for (size_t i = 0; i < sizeof endings / sizeof *endings && good; i++) {
+        snprintf(path, sizeof path, "%s%s", state, endings[i]);
+        good = remove_path(path, why);
+    }
+    return good;
+}
+
+static bool forget_state(const char *state, struct yk_refusal *why)
+{
+    int lease = yk_lease_acquire(state, why);
+    bool good = lease >= 0 && remove_state(state, why);
+
+    if (lease >= 0) {
+        close(lease);
+    }
+    return good;
+}
+
+/* ---- steps */
+
+static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_refusal *why)
+{
+    const char *part;
+    bool good = false;
+
+    switch (step->kind) {
+    case YK_STEP_SITE:
+        return yk_site_file_begin(&plan->site, why);
+    case YK_STEP_FILE:
+        return was_made(step->what,
+                        yk_atomic_write(step->what, step->with, strlen(step->with),
+                                        YK_ATOMIC_CREATE_PUBLIC, &part),
+                        why);
+    case YK_STEP_STATE:
+        return yk_statefile_commission(step->what, why);
+    case YK_STEP_FOLDER:
+        return was_made(step->what, mkdir(step->what, 0755) == 0 ? 0 : errno, why);
+    case YK_STEP_LINK:
+        return was_made(step->what, symlink(step->with, step->what) == 0 ? 0 : errno, why);
+    case YK_STEP_RUN:
+        return run_command(step->what, why);
+    case YK_STEP_DELETE:
+        return remove_path(step->what, why);
+    case YK_STEP_FORGET:
+        yk_owner_begin(); /* a configuration names the file */
+        good = forget_state(step->what, why);
+        yk_owner_end();
+        break;
+    }
+    return good;
+}
+
+static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
+{
+    switch (step->kind) {
+    case YK_STEP_SITE:
+        return remove_path(YK_SITE_FILE, why) && remove_path(YK_SITE_KEY, why);
+    case YK_STEP_STATE:
+        return remove_state(step->what, why);
+    case YK_STEP_FILE:
+    case YK_STEP_FOLDER:
+    case YK_STEP_LINK:
+        return remove_path(step->what, why);
+    case YK_STEP_RUN:
+        return step->with[0] == 0 || run_command(step->with, why);
+    case YK_STEP_FORGET:
+    case YK_STEP_DELETE:
+        break;
+    }
+    return true;
+}
+
+void yk_plan_undo(struct yk_plan *plan)
+{
+    struct yk_refusal why;
+
+    while (plan->done > 0) {
+        if (!undo_step(&plan->steps[--plan->done], &why)) {
+            yk_print_error("%s", why.text);
+        }
+    }
+}
+
+static void on_signal(int number)
+{
+    (void)number;
+    is_interrupted = true;
+}
+
+bool yk_plan_may_go_on(struct yk_refusal *why)
+{
+    return !is_interrupted ||
+           yk_refuse(why, YK_EXIT_NOT_YET, "interrupted before the end; run it again");
+}
+
+bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why)
+{
+    bool good = true;
+
+    signal(SIGINT, on_signal);
+    signal(SIGTERM, on_signal);
+    signal(SIGHUP, on_signal);
+    while (good && plan->done < plan->count && (good = yk_plan_may_go_on(why))) {
+        const struct yk_step *step = &plan->steps[plan->done];
+
+        good = do_step(plan, step, why);
+        plan->done += good || step->kind == YK_STEP_RUN; /* a command may fail half way */
+    }
+    if (!good) {
+        yk_plan_undo(plan);
+    }
+    return good;
+}

@@ -1,0 +1,46 @@
+/* plan.h - changes of this host, as a list of steps: they can be printed, or done all or none. */
+#pragma once
+
+#include "base/file.h"
+#include "shell/site_file.h"
+
+#define YK_STEPS_MAX 24
+
+enum yk_step_kind {
+    YK_STEP_SITE = 1, /* begins `site` of the plan: its key and its file */
+    YK_STEP_FILE,     /* makes the file `what` with the content `with` */
+    YK_STEP_STATE,    /* commissions the configuration `with`: makes its state file `what` */
+    YK_STEP_FOLDER,   /* makes the folder `what` */
+    YK_STEP_LINK,     /* makes `what` a link to `with` */
+    YK_STEP_RUN,      /* runs the command `what`; the command `with` undoes it, unless it is "" */
+    YK_STEP_FORGET,   /* removes the state file `what` for good, unless an agent uses it */
+    YK_STEP_DELETE    /* removes the file or empty folder `what` for good */
+};
+
+struct yk_step {
+    enum yk_step_kind kind;
+    /* The words of a command are separated by blanks; no shell reads them. */
+    char what[YK_PATH_MAX];
+    char with[2 * YK_PATH_MAX];
+};
+
+struct yk_plan {
+    struct yk_site_file site;
+    size_t count, done;
+    struct yk_step steps[YK_STEPS_MAX];
+};
+
+/* Appends a step; `format` makes its `what`. */
+__attribute__((format(printf, 4, 5))) void yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind,
+                                                       const char *with, const char *format, ...);
+
+/* Prints the steps as commands of a shell. */
+void yk_plan_print(const struct yk_plan *plan);
+
+/* Does the steps in order. When one fails, or somebody interrupts, undoes them, and returns false and
+ * `why`. From now on only yk_plan_may_go_on notices SIGINT, SIGTERM and SIGHUP. */
+bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why);
+/* False and `why` after such a signal. */
+bool yk_plan_may_go_on(struct yk_refusal *why);
+/* Undoes the steps that were done, last first. Prints what cannot be undone. */
+void yk_plan_undo(struct yk_plan *plan);

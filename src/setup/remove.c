@@ -1,0 +1,78 @@
+/* remove: stops a node of this host, and removes its files. */
+#include "cli/print.h"
+#include "setup/service.h"
+#include "setup/setup.h"
+#include "shell/config_defaults.h"
+#include "shell/config_site.h"
+
+/* A configuration that is damaged has its state in the usual place. */
+static void find_state(char state[YK_PATH_MAX], const char *file, const char *id)
+{
+    struct yk_refusal why;
+    json_t *root = yk_config_read(file, &why);
+
+    yk_config_add_own(root, file);
+    if (!yk_config_set_path(root, "state_file", YK_PATH_MAX - 1, state, &why) || state[0] == 0) {
+        snprintf(state, YK_PATH_MAX, YK_STATE_DIRECTORY "/%s.json", id);
+    }
+    json_decref(root);
+}
+
+static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *why)
+{
+    char file[YK_PATH_MAX], state[YK_PATH_MAX];
+
+    if (!yk_service_check_id(id, why) || !yk_site_file_check(YK_SITE_FOLDER, why)) {
+        return false;
+    }
+    snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
+    if (!yk_file_is_there(file)) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: this host has no such node; run this on its own host, whose address "
+                         "\"yoke list\" shows",
+                         id);
+    }
+    find_state(state, file, id);
+    yk_service_remove(plan, id);
+    if (yk_file_is_there(state)) {
+        yk_plan_add(plan, YK_STEP_FORGET, "", "%s", state);
+    }
+    yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file); /* last: until then this can be run again */
+    return true;
+}
+
+static int run_remove(const struct yk_options *options)
+{
+    static struct yk_plan plan; /* too large for the stack */
+    struct yk_refusal why;
+
+    if (!make_plan(&plan, options->words[0], &why) ||
+        (!options->dry_run && !yk_plan_run(&plan, &why))) {
+        yk_print_error("%s", why.text);
+        return (int)why.exit;
+    }
+    if (options->dry_run) {
+        yk_plan_print(&plan);
+    } else {
+        yk_print(stdout, "removed: %s; this host stays in its site", options->words[0]);
+    }
+    return YK_EXIT_OK;
+}
+
+const struct yk_verb yk_verb_remove = {
+    .name = "remove",
+    .words = "ID",
+    .word_values = {YK_VALUE_OWN_NODE},
+    .takes = YK_TAKES_DRY_RUN,
+    .summary = "stop a node of this host, and remove its files",
+    .about = "Undoes \"yoke add\": stops and disables the node's services, and removes its\n"
+             "configuration and its state, with the pairing. The site's key stays, and so do\n"
+             "drop-ins that somebody else wrote. Other hosts list the node as gone for a day.\n",
+    .exit_statuses = "  0   done\n"
+                     "  64  the command line is wrong, or this host has no such node\n"
+                     "  70  internal fault, or standard output cannot be written\n"
+                     "  73  a file cannot be removed\n"
+                     "  75  its agent was started by hand and still runs, or this was interrupted\n"
+                     "  78  systemd did not stop it\n",
+    .run = run_remove,
+};

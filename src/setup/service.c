@@ -1,0 +1,111 @@
+#include "setup/service.h"
+
+#include <string.h>
+
+#ifndef YK_SHAREDIR
+#error "YK_SHAREDIR: where the folder of the drop-ins is installed"
+#endif
+
+#define UNITS "/etc/systemd/system"
+#define FOLDER UNITS "/%s@%s.service.d"
+/* Our drop-ins sort before override.conf of "systemctl edit", which so has the last word. */
+#define OWN "/10-yoke-add.conf"
+#define LINKED "/10-yoke-add-driver.conf"
+#define TEXT_MAX 512
+
+bool yk_has_systemd(void)
+{
+    return yk_file_is_there("/run/systemd/system");
+}
+
+bool yk_service_check_id(const char *id, struct yk_refusal *why)
+{
+    struct yk_id parsed;
+
+    if (yk_site_file_reserves(id)) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: " YK_SITE_FOLDER "/%s.json is not for a node; give another id", id,
+                         id);
+    }
+    return yk_id_parse(&parsed, yk_slice_of(id)) ||
+           yk_refuse(
+               why, YK_EXIT_USAGE,
+               "\"%.80s\" is not a node id; write 1 to %d ASCII letters, digits, \".\", \"_\" or "
+               "\"-\", like lobby-1",
+               id, YK_ID_MAX);
+}
+
+static void add_drop_ins(struct yk_plan *plan, const char *unit, const char *id,
+                         const struct yk_service *service)
+{
+    char folder[TEXT_MAX], target[YK_PATH_MAX], text[TEXT_MAX] = "";
+
+    if (service->module != NULL) {
+        snprintf(text, sizeof text,
+                 "[Unit]\nWants=modprobe@%s.service\nAfter=modprobe@%s.service\n", service->module,
+                 service->module);
+    } else if (service->display != NULL) {
+        snprintf(text, sizeof text, "[Service]\nEnvironment=DISPLAY=%s\n", service->display);
+    }
+    snprintf(folder, sizeof folder, FOLDER, unit, id);
+    if ((text[0] != 0 || service->drop_in != NULL) && !yk_file_is_there(folder)) {
+        yk_plan_add(plan, YK_STEP_FOLDER, "", "%s", folder);
+    }
+    if (text[0] != 0) {
+        yk_plan_add(plan, YK_STEP_FILE, text, "%s" OWN, folder);
+    }
+    if (service->drop_in != NULL) { /* a link, so that upgrades reach it */
+        snprintf(target, sizeof target, YK_SHAREDIR "/drop-ins/%s.conf", service->drop_in);
+        yk_plan_add(plan, YK_STEP_LINK, target, "%s" LINKED, folder);
+    }
+}
+
+static void add_start(struct yk_plan *plan, const char *unit, const char *id)
+{
+    char undo[TEXT_MAX];
+
+    snprintf(undo, sizeof undo, "systemctl disable --now %s@%s.service", unit, id);
+    yk_plan_add(plan, YK_STEP_RUN, undo, "systemctl enable --now %s@%s.service", unit, id);
+}
+
+void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service)
+{
+    if (service->module != NULL) { /* modprobe@.service does not say when it fails */
+        yk_plan_add(plan, YK_STEP_RUN, "", "modprobe %s", service->module);
+    }
+    add_drop_ins(plan, service->has_screen ? "yoke-screen" : "yoke-agent", id, service);
+    if (service->has_screen) {
+        add_start(plan, "yoke-screen", id);
+    }
+    add_start(plan, "yoke-agent", id);
+}
+
+static bool is_installed(const char *unit)
+{
+    char path[YK_PATH_MAX];
+
+    snprintf(path, sizeof path, YK_LIBEXECDIR "/%s", unit); /* the program has the unit's name */
+    return yk_file_is_there(path);
+}
+
+static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
+{
+    static const char *const names[] = {OWN, LINKED, ""};
+    char path[TEXT_MAX];
+
+    if (yk_has_systemd() && is_installed(unit)) {
+        yk_plan_add(plan, YK_STEP_RUN, "", "systemctl disable --now %s@%s.service", unit, id);
+    }
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        snprintf(path, sizeof path, FOLDER "%s", unit, id, names[i]);
+        if (yk_file_is_there(path)) {
+            yk_plan_add(plan, YK_STEP_DELETE, "", "%s", path);
+        }
+    }
+}
+
+void yk_service_remove(struct yk_plan *plan, const char *id)
+{
+    remove_unit(plan, "yoke-agent", id);
+    remove_unit(plan, "yoke-screen", id);
+}

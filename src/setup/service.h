@@ -1,0 +1,22 @@
+/* service.h - what systemd needs to run a node, as steps of a plan. */
+#pragma once
+
+#include "setup/plan.h"
+
+/* What a node needs besides the plain unit of its agent. NULL: nothing of that kind. */
+struct yk_service {
+    const char *drop_in; /* one that is installed: "stream" or "usbip" */
+    const char *module;  /* of the kernel, with "_" for "-" */
+    const char *display; /* the X server of its player, or else of its encoder */
+    bool has_screen;     /* yoke-screen@ID runs too */
+};
+
+/* True when systemd manages this host. */
+bool yk_has_systemd(void);
+/* Refuses a word that cannot be the id of a node with a file in /etc/yoke. */
+bool yk_service_check_id(const char *id, struct yk_refusal *why);
+
+/* Appends the steps that enable and start the services of a node. */
+void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service);
+/* Appends the steps that stop them, and remove what yk_service_add made. */
+void yk_service_remove(struct yk_plan *plan, const char *id);

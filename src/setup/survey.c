@@ -1,0 +1,259 @@
+#include "setup/survey.h"
+
+#include <arpa/inet.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/local.h"
+#include "cli/print.h"
+#include "diagnosis/media.h"
+#include "setup/ask.h"
+#include "shell/key.h"
+
+#define STREAM_PORT 5004
+#define GROUPS (250 * 250) /* 239.10.1.1 to 239.10.250.250 */
+
+/* ---- the network and key of this host */
+
+static bool begins_site(const struct yk_context *context)
+{
+    return context->access.open && !yk_file_is_there(YK_SITE_FILE);
+}
+
+/* The only one, else the one that the person names: the route to the internet says nothing about
+ * where the screens are. */
+static bool choose_interface(struct yk_network *network, struct yk_refusal *why)
+{
+    char names[256], question[320], missing[320];
+    unsigned count = yk_interface_list(names, sizeof names);
+    const char *name = count == 1 ? names : NULL;
+
+    if (count == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "add: this host is in no network; plug it in and give it an IPv4 address");
+    }
+    snprintf(question, sizeof question, "Which interface leads to the other hosts: %s?", names);
+    snprintf(missing, sizeof missing, "--interface and the one that leads to the other hosts: %s",
+             names);
+    return yk_ask(&name, question, NULL, missing, why) &&
+           yk_network_set_interface(network, name, "interface", why);
+}
+
+/* A host that was set up without a site's file says both in the file of each node. */
+static void copy_site(struct yk_draft *draft, const struct yk_access *access)
+{
+    const struct yk_network *network = &access->network;
+    char group[INET_ADDRSTRLEN];
+
+    inet_ntop(AF_INET, network->group, group, sizeof group);
+    json_object_update_new(draft->document,
+                           json_pack("{s:{s:s, s:i, s:s}, s:s}", "network", "group", group, "port",
+                                     network->port, "interface", network->interface, "psk_file",
+                                     access->psk_file));
+}
+
+static bool settle_site(struct yk_context *context, struct yk_draft *draft, struct yk_plan *plan,
+                        struct yk_refusal *why)
+{
+    struct yk_access *access = &context->access;
+
+    if (yk_file_is_there(YK_SITE_FILE)) {
+        if (access->interface_given) {
+            json_object_set_new(draft->document, "network",
+                                json_pack("{s:s}", "interface", access->network.interface));
+        }
+        return true;
+    }
+    if (strcmp(access->network.interface, YK_INTERFACE_ANY) == 0 &&
+        !choose_interface(&access->network, why)) {
+        return false;
+    }
+    if (access->open && yk_file_is_there(YK_SITE_KEY)) { /* somebody copied it here */
+        strcpy(access->psk_file, YK_SITE_KEY);
+        access->open = false;
+        if (!yk_key_load(&access->auth, YK_SITE_KEY, "", yk_access_warn, why)) {
+            return false;
+        }
+    }
+    if (access->open) {
+        plan->site = (struct yk_site_file){.folder = YK_SITE_FOLDER, .network = access->network};
+        yk_plan_add(plan, YK_STEP_SITE, "", YK_SITE_FILE);
+    } else {
+        copy_site(draft, access);
+    }
+    return true;
+}
+
+struct yk_context *yk_survey_open(struct yk_draft *draft, struct yk_plan *plan,
+                                  const struct yk_options *options, struct yk_refusal *why)
+{
+    struct yk_options of_host = {.network = options->network,
+                                 .interface_given = options->interface_given,
+                                 .may_lack_key = !yk_file_is_there(YK_SITE_FILE)};
+    struct yk_context *context = yk_context_open(&of_host, why);
+
+    if (context != NULL &&
+        (!settle_site(context, draft, plan, why) || !yk_context_join(context, why))) {
+        yk_context_close(context);
+        return NULL;
+    }
+    return context;
+}
+
+/* ---- what is heard */
+
+/* Two keys in one network would be two sites that do not see each other. So any datagram counts, and
+ * silence only with a cable. */
+static bool check_silence(struct yk_context *context, struct yk_refusal *why)
+{
+    const char *interface = context->access.network.interface;
+    yk_time until = yk_now() + YK_LISTEN_DEFAULT;
+    char host[INET_ADDRSTRLEN];
+    struct in_addr address;
+    int ifindex;
+
+    if (!yk_interface_find(interface, &ifindex, &address, why)) {
+        return false;
+    }
+    if (!yk_interface_has_carrier(ifindex)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "interface \"%s\": no carrier; check cable and switch", interface);
+    }
+    yk_progress("listening on %s whether a site is here", interface);
+    while (yk_now() < until) {
+        if (yk_context_listen(context, until, NULL, NULL) > 0) {
+            inet_ntop(AF_INET, context->socket.batch[0].from.ip, host, sizeof host);
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             "add: a site is here, and this host does not have its key; run \"yoke "
+                             "invite\" on %s and \"yoke join\" here",
+                             host);
+        }
+    }
+    return true;
+}
+
+static void learn_site(struct yk_context *context)
+{
+    static struct yk_local local;
+    yk_time until = yk_now() + YK_LISTEN_DEFAULT;
+
+    yk_local_learn(&local, context);
+    /* An agent that hears nobody may be refusing everybody. */
+    while ((!context->is_complete || context->observer->site.peers.live_count <= local.agents) &&
+           yk_now() < until) {
+        yk_context_listen(context, until, NULL, NULL);
+    }
+}
+
+/* A node that starts with a wrong clock uses up numbers, and stays unheard when the clock is right. */
+static bool check_findings(struct yk_context *context, struct yk_refusal *why)
+{
+    struct yk_findings findings;
+
+    yk_context_diagnose(context, &findings);
+    for (size_t i = 0; i < findings.count; i++) {
+        enum yk_cause cause = findings.list[i].cause;
+
+        if (cause == YK_CAUSE_CLOCK_UNSET || cause == YK_CAUSE_CLOCK_APART ||
+            cause == YK_CAUSE_CLOCK_BEHIND) {
+            return yk_refuse(why, YK_EXIT_CONFIG, "%s", findings.list[i].text);
+        }
+        if (cause == YK_CAUSE_OTHER_KEY || cause == YK_CAUSE_PATH_FILTER) {
+            yk_print_error("%s", findings.list[i].text);
+        }
+    }
+    return true;
+}
+
+static bool is_called(const struct yk_peer *peer, const char *word)
+{
+    return word != NULL && (strcmp(peer->entry.id.text, word) == 0 ||
+                            yk_slice_equal(yk_peer_text(peer).name, yk_slice_of(word)));
+}
+
+/* A node that is off does not count: the new one may be its replacement. */
+static bool check_names(const struct yk_peers *peers, const struct yk_draft *draft,
+                        struct yk_refusal *why)
+{
+    const char *name = json_string_value(json_object_get(draft->node, "name"));
+    const struct yk_peer *peer = NULL;
+    char host[INET_ADDRSTRLEN], label[YK_LABEL_MAX];
+
+    while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
+        if (is_called(peer, draft->id) || is_called(peer, name)) {
+            inet_ntop(AF_INET, peer->source.address.ip, host, sizeof host);
+            return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                             "%s: the site has that node already, at %s; give another %s",
+                             yk_label(label, peers, &peer->entry.id), host,
+                             is_called(peer, draft->id) ? "id" : "--name");
+        }
+    }
+    return true;
+}
+
+static bool check_media(const struct yk_peers *peers, const struct yk_draft *draft,
+                        struct yk_refusal *why)
+{
+    char *media =
+        json_dumps(json_object_get(draft->document, "media"), JSON_COMPACT | JSON_SORT_KEYS);
+    const struct yk_peer *peer =
+        media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), NULL);
+
+    free(media);
+    return peer == NULL || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                                     "%s: announces the same stream already; give each encoder a "
+                                     "group or channel of its own",
+                                     peer->entry.id.text);
+}
+
+static bool is_announced(const struct yk_peers *peers, const uint8_t group[4])
+{
+    const struct yk_peer *peer = NULL;
+    uint8_t used[4];
+    uint16_t port;
+
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        if (yk_media_group(yk_peer_text(peer).media, used, &port) &&
+            memcmp(used, group, sizeof used) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The search begins at a place that depends on the id: the first free group would often be that of a
+ * source that is off, or that somebody adds at the same time. */
+static void choose_group(const struct yk_peers *peers, struct yk_draft *draft)
+{
+    uint8_t group[4] = {239, 10};
+    char text[INET_ADDRSTRLEN];
+    unsigned place = 0;
+
+    for (const char *at = draft->id; *at != 0; at++) {
+        place = (place * 131 + (unsigned char)*at) % GROUPS;
+    }
+    do { /* ends, for there are more groups than peers */
+        group[2] = (uint8_t)(1 + place / 250);
+        group[3] = (uint8_t)(1 + place % 250);
+        place = (place + 1) % GROUPS;
+    } while (is_announced(peers, group));
+    inet_ntop(AF_INET, group, text, sizeof text);
+    json_object_set_new(draft->document, "media",
+                        json_pack("{s:s, s:i}", "group", text, "port", STREAM_PORT));
+}
+
+bool yk_survey(struct yk_context *context, struct yk_draft *draft, struct yk_refusal *why)
+{
+    const struct yk_peers *peers = &context->observer->site.peers;
+
+    if (!begins_site(context)) {
+        learn_site(context);
+    } else if (!check_silence(context, why)) {
+        return false;
+    }
+    if (draft->needs_group) {
+        choose_group(peers, draft);
+    }
+    return check_findings(context, why) && check_names(peers, draft, why) &&
+           check_media(peers, draft, why);
+}
