@@ -1,0 +1,58 @@
+"""yoke add and yoke remove with the packages and a real systemd. One test, for its Debian takes a minute."""
+
+import subprocess
+
+import agent
+import machine
+from case import equal, exits, refused, true
+from lab import BUILD, ROOT, wait_for
+from screen import need_everything
+
+TRACES = "find /etc/yoke /var/lib/yoke /etc/systemd/system | sort; pgrep -l yoke; true"
+
+
+def a_service_that_fails(box):
+    box.run("mkdir /run/systemd/system/yoke-agent@bad.service.d && "
+            "printf '[Service]\\nExecStartPre=false\\n' >/run/systemd/system/yoke-agent@bad.service.d/fail.conf")
+    refused(box.type("yoke add screen bad --display :5"), 78, "yoke-agent@bad", "journalctl")
+
+
+def an_interruption(box):
+    with subprocess.Popen(box.inside("exec yoke add source cut --from test"), stderr=subprocess.PIPE, text=True) as adding:
+        wait_for("its agent runs", (box.root / "run/yoke/cut.sock").exists)
+        box.run("pkill -INT -o -x yoke-add")
+        true("interrupted" in adding.communicate()[1], "it says so")
+
+
+def a_firewall(box):
+    box.host.lose(100, agent.PORT)
+    refused(box.type("yoke add source deaf --from test"), 69, "is not heard", "firewall")
+    box.host.run(["nft", "delete table ip lab"])
+
+
+def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "xvfb"))
+    box.run("apt install ./yoke*.deb")
+    before = box.run(TRACES)
+    for trouble in (a_service_that_fails, an_interruption, a_firewall):
+        trouble(box)
+        equal(box.run(TRACES), before, f"what is left after {trouble.__name__}")
+
+    box.run("yoke keygen && systemd-run Xvfb :1 -ac && systemd-run Xvfb :2 -ac && echo text >/srv/film.mp4")
+    wait_for("both X servers", lambda: len(list((box.root / "tmp/.X11-unix").iterdir())) == 2)
+    before = box.run(TRACES)
+    shown = (ROOT / "DEPLOYMENT.md").read_text(encoding="utf-8")
+    for line in ("yoke add source player-2 --from test --dry-run", "yoke add source player-2 --from test", "yoke remove player-2"):
+        said = box.run(line)
+        true(f"# {line}\n{said}" in shown, f"DEPLOYMENT.md shows what {line} prints: {said}")
+    true("desktop :1" in box.run("yoke add source desk --from desktop"), "the desktop is found")
+    true("next: yoke pair wall desk" in box.run("yoke add screen wall --display :2"), "the next command")
+    box.run("yoke pair wall desk --wait active --timeout 60")
+    true("does not work yet" in exits(box.type("yoke add source film --from file:/srv/film.mp4"), 75, "no film").out, "it says so")
+    equal(box.run("systemctl is-enabled yoke-agent@desk yoke-agent@wall yoke-screen@wall").split(), ["enabled"] * 3, "at the next boot")
+    box.run("yoke remove desk && yoke remove wall && yoke remove film")
+    equal(box.run(TRACES), before, "what is left after yoke remove")
+
+    box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
+    equal(box.run("find /etc -name '*yoke*'"), "", "what is left after the packages")
