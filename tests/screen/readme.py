@@ -43,7 +43,7 @@ def commands():
 
 def without_figures(text):
     """Keys and times differ from run to run."""
-    return re.sub(r"\S*\d\S*( m?s\b)?", "N", re.sub(r"key [0-9a-f]{8}", "key 0", text))
+    return re.sub(r"\S*\d\S*( m?s\b)?", "N", re.sub(r"(?<=key )[0-9a-f]{8}|^yoke\S+$", "0", text))
 
 
 def test_the_first_room_has_a_moving_picture_after_eight_commands(lab):

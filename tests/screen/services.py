@@ -2,7 +2,6 @@
 
 import subprocess
 
-import agent
 import machine
 from case import equal, exits, refused, true
 from lab import BUILD, ROOT, wait_for
@@ -25,9 +24,9 @@ def an_interruption(box):
 
 
 def a_firewall(box):
-    box.host.lose(100, agent.PORT)
+    box.host.ignore(box.host.address)
     refused(box.type("yoke add source deaf --from test"), 69, "is not heard", "firewall")
-    box.host.run(["nft", "delete table ip lab"])
+    box.host.ignore(None)
 
 
 def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
