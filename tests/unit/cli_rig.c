@@ -22,6 +22,7 @@ void cli_rig_init(struct cli_rig *rig)
 void cli_rig_fini(struct cli_rig *rig)
 {
     free(rig->memory);
+    rig->memory = NULL;
 }
 
 struct yk_id cli_id(const char *text)

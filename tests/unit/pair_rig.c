@@ -69,12 +69,14 @@ unsigned pair_pass(yk_time until)
 
 void pair_empty_room(void)
 {
+    cli_rig_fini(&pair.rig);
     cli_rig_init(&pair.rig);
     pair.is_blind = true;
 }
 
 void pair_room(void)
 {
+    cli_rig_fini(&pair.rig);
     cli_rig_init(&pair.rig);
     pair.is_blind = false;
     cli_hear(&pair.rig, cli_consumer("dec-1", "Room 3", YK_STATE_IDLE, NULL, 6, "op-before"));
