@@ -117,8 +117,7 @@ _Bool yk_members_check(const json_t *object, const char *json_path, const char *
         return refuse_type(object, json_path[0] != 0 ? json_path : "the whole file", "an object",
                            why);
     }
-    json_object_foreach((json_t *)object, name, value)
-    {
+    json_object_foreach ((json_t *)object, name, value) {
         if (!is_known(name, known, count)) {
             return refuse_unknown(json_path, name, known, count, why);
         }

@@ -154,8 +154,7 @@ bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
         good = add_device(chosen, strsep(&rest, ","), why);
     }
     busids = json_array();
-    json_object_foreach(chosen, socket, entry)
-    {
+    json_object_foreach (chosen, socket, entry) {
         json_array_append(busids, entry);
     }
     json_decref(chosen);

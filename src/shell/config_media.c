@@ -22,8 +22,7 @@ static bool check_members(struct walk *walk, json_t *object, unsigned level)
     const char *name;
     json_t *member;
 
-    json_object_foreach(object, name, member)
-    {
+    json_object_foreach (object, name, member) {
         size_t before = yk_json_path_enter(walk->json_path, name, strlen(name), 0);
 
         if (!check_value(walk, member, level + 1)) {
@@ -39,8 +38,7 @@ static bool check_elements(struct walk *walk, json_t *array, unsigned level)
     size_t index;
     json_t *element;
 
-    json_array_foreach(array, index, element)
-    {
+    json_array_foreach (array, index, element) {
         size_t before = yk_json_path_enter(walk->json_path, NULL, 0, index);
 
         if (!check_value(walk, element, level + 1)) {

@@ -69,12 +69,10 @@ static void compare(const char *json_path, const char *name, const json_t *old, 
         log_left(full);
         return;
     }
-    json_object_foreach((json_t *)new, inner, member)
-    {
+    json_object_foreach ((json_t *)new, inner, member) {
         compare(name, inner, json_object_get(old, inner), member);
     }
-    json_object_foreach((json_t *)old, inner, member)
-    {
+    json_object_foreach ((json_t *)old, inner, member) {
         if (json_object_get(new, inner) == NULL) {
             compare(name, inner, member, NULL);
         }
@@ -87,14 +85,12 @@ static void adopt_document(struct yk_reload *reload, json_t *fresh)
     const char *name;
     json_t *member;
 
-    json_object_foreach(fresh, name, member)
-    {
+    json_object_foreach (fresh, name, member) {
         if (!is_live(name)) {
             compare("", name, json_object_get(reload->in_force, name), member);
         }
     }
-    json_object_foreach(reload->in_force, name, member)
-    {
+    json_object_foreach (reload->in_force, name, member) {
         if (!is_live(name) && json_object_get(fresh, name) == NULL) {
             compare("", name, member, NULL);
         }

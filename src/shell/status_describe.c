@@ -38,14 +38,12 @@ static bool has_real(const json_t *value)
     json_t *member;
     size_t index;
 
-    json_object_foreach((json_t *)value, name, member)
-    {
+    json_object_foreach ((json_t *)value, name, member) {
         if (has_real(member)) {
             return true;
         }
     }
-    json_array_foreach(value, index, member)
-    {
+    json_array_foreach (value, index, member) {
         if (has_real(member)) {
             return true;
         }

@@ -18,8 +18,7 @@ static json_t *notes_of(const json_t *warnings)
     json_t *warning;
     size_t index;
 
-    json_array_foreach(warnings, index, warning)
-    {
+    json_array_foreach (warnings, index, warning) {
         json_array_append_new(notes, json_pack("{s:s,s:O}", "what", "warning", "text", warning));
     }
     return notes;

@@ -34,13 +34,11 @@ static void measure(const json_t *value, unsigned depth, struct extent *extent)
     if (depth > extent->depth) {
         extent->depth = depth;
     }
-    json_object_foreach((json_t *)(uintptr_t)value, key, member)
-    {
+    json_object_foreach ((json_t *)(uintptr_t)value, key, member) {
         extent->tokens++;
         measure(member, depth + 1, extent);
     }
-    json_array_foreach(value, index, member)
-    {
+    json_array_foreach (value, index, member) {
         measure(member, depth + 1, extent);
     }
 }

@@ -109,8 +109,7 @@ static bool parse_busids(struct yk_usbip_settings *settings, const json_t *confi
                                    "[\"1-1.2\"]",
                          YK_SHOWN(list), YK_USBIP_BUSIDS_MAX);
     }
-    json_array_foreach(list, index, value)
-    {
+    json_array_foreach (list, index, value) {
         char json_path[YK_JSON_PATH_MAX];
 
         snprintf(json_path, sizeof json_path, JSON_PATH ".busids[%zu]", index);
