@@ -73,7 +73,7 @@ def _make_group(name):
 
 
 class Machine:
-    """Boots on a host, and runs until the lab closes."""
+    """Boots on a host, and runs until its power is cut or the lab closes."""
 
     def __init__(self, host, debian, has_display=False):
         self.host = host
@@ -108,6 +108,8 @@ class Machine:
 
     def cut_power(self):
         self.process.kill()
+        if not self.group.exists():
+            return
         wait_for("all its processes have ended", lambda: "populated 0" in (self.group / "cgroup.events").read_text())
         for folder, _, _ in os.walk(self.group, topdown=False):
             os.rmdir(folder)

@@ -75,6 +75,8 @@ def test_the_first_room_has_a_moving_picture_after_eight_commands(lab):
     case.true(screen.eye.colours() >= COLOURS_MIN, "it is still the test picture")
     if os.environ.get("PICTURES"):  # for a person to look at
         screen.eye.save(f"{os.environ['PICTURES']}/first-room.png")
+    for one in machines.values():
+        one.cut_power()
 
 
 test_the_first_room_has_a_moving_picture_after_eight_commands.limit_s = machine.INSTALL_LIMIT_S

@@ -55,3 +55,4 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
     equal(box.run("find /etc -name '*yoke*'"), "", "what is left after the packages")
+    box.cut_power()
