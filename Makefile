@@ -49,7 +49,7 @@ PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
-ARCHIVED := base core diagnosis shell drivers cli setup snooper screen
+ARCHIVED := base core diagnosis shell drivers cli setup control snooper screen
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c window.c)
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
@@ -64,7 +64,7 @@ include tests/scale/scale.mk
 include bench/bench.mk
 include tools/install.mk
 
-PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
+PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so
 UNIT_TESTS := $(patsubst tests/unit/%.c,$(BUILD)/tests/%,$(wildcard tests/unit/test_*.c))
@@ -86,7 +86,7 @@ all: ## build the programs (installs missing packages first)
 	$(Q)$(MAKE) --no-print-directory programs
 
 programs: $(PROGRAMS) $(MODULES)
-tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SCALE) $(BENCH_PROGRAMS)
+tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
 screen: ## build yoke-player.so, which shows the picture of yoke screen (installs libmpv first)
 	$(Q)tools/deps screen
@@ -143,8 +143,10 @@ format: ## write the sources as the formatter wants them
 check-format: ## fail when the formatter would change a file
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
 
-check-pure: $(BUILD)/core.o ## fail when the core calls anything but what the list allows
-	$(Q)tests/check-pure $<
+check-pure: $(BUILD)/core.o $(call objects,control/core) ## fail when a core calls anything but what its list allows
+	$(Q)tests/check-pure tests/core-symbols.allow $<
+	$(Q)$(LD) -r -o $(BUILD)/control-core.o $^
+	$(Q)tests/check-pure tests/control-symbols.allow $(BUILD)/control-core.o
 
 check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## fail when an object of the snooper could transmit
 	$(Q)tests/check-silent $^
@@ -194,6 +196,9 @@ $(BUILD)/yoke-add: $(BUILD)/add_main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(B
 $(BUILD)/yoke-agent: $(BUILD)/agent_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
+$(BUILD)/yoke-control: $(BUILD)/control_main.o $(BUILD)/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmicrohttpd sqlite3)
+
 $(BUILD)/yoke-screen: $(BUILD)/screen_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
@@ -233,7 +238,7 @@ $(BUILD)/tests/%.o: tests/unit/%.c
 	$(Q)$(CC) $(CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(CFLAGS) -MMD -MP -c -o $@ $<
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(UNIT_RIG) $(ARCHIVES)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $< $(UNIT_RIG) $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
+	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $< $(UNIT_RIG) $(BUILD)/libcontrol.a $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 	@mkdir -p $(@D)

@@ -10,14 +10,15 @@ ZSHDIR ?= $(PREFIX)/share/zsh/site-functions
 MANDIR ?= $(PREFIX)/share/man
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
-MANUALS := $(filter-out $(SCREEN_MANUAL),$(wildcard docs/man/*.[1578]))
+CONTROL_MANUAL := docs/man/yoke-control.8
+MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL),$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-snoop.service
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
-.PHONY: install install-screen install-encoder install-programs install-units install-manuals install-completions
+.PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-completions
 
 # Screen and encoder go where they were built.
-install: install-programs install-units install-manuals install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
+install: install-control install-programs install-units install-manuals install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
 
 install-programs: programs
 	$(Q)install -d '$(DESTDIR)$(BINDIR)' '$(DESTDIR)$(LIBEXECDIR)'
@@ -34,6 +35,13 @@ install-screen: programs $(BUILD)/yoke-player.so
 	$(Q)install -m 644 systemd/yoke-x.service '$(DESTDIR)$(UNITDIR)'
 	$(Q)install -D -m 644 systemd/sysusers-screen.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-screen.conf'
 	$(Q)install -D -m 644 $(SCREEN_MANUAL) '$(DESTDIR)$(MANDIR)/man8/yoke-screen.8'
+
+install-control: programs
+	$(Q)install -D $(BUILD)/yoke-control '$(DESTDIR)$(LIBEXECDIR)/yoke-control'
+	$(Q)install -D -m 644 systemd/yoke-control.service '$(DESTDIR)$(UNITDIR)/yoke-control.service'
+	$(Q)sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' '$(DESTDIR)$(UNITDIR)/yoke-control.service'
+	$(Q)install -D -m 644 systemd/sysusers-control.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-control.conf'
+	$(Q)install -D -m 644 $(CONTROL_MANUAL) '$(DESTDIR)$(MANDIR)/man8/yoke-control.8'
 
 install-encoder: $(BUILD)/yoke-encoder
 	$(Q)install -d '$(DESTDIR)$(LIBEXECDIR)'
@@ -54,6 +62,7 @@ install-manuals:
 	    install -D -m 644 "$$page" '$(DESTDIR)$(MANDIR)'/man"$${page##*.}/$${page##*/}" || exit; \
 	done
 	$(Q)ln -sf yoke-pair.1 '$(DESTDIR)$(MANDIR)/man1/yoke-unpair.1'
+	$(Q)for verb in undo salvo lock log account; do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
 
 # Where each shell looks by itself.
 install-completions:

@@ -8,6 +8,7 @@
 
 #include "base/natural.h"
 #include "cli/context.h"
+#include "cli/control/client.h"
 #include "cli/local.h"
 #include "cli/print.h"
 #include "shell/site_file.h"
@@ -126,6 +127,22 @@ static void print_own_nodes(void)
     globfree(&found);
 }
 
+/* Prints what control has in one of its lists, as far as it needs no quotes. */
+static void print_controlled(const char *path, const char *list)
+{
+    struct yk_refusal why;
+    json_t *answer = yk_client_ask("GET", path, NULL, &why), *item;
+    struct yk_id id;
+    size_t i;
+
+    json_array_foreach (json_object_get(answer, list), i, item) {
+        if (yk_id_parse(&id, yk_slice_of(yk_client_text(item, "id", "")))) {
+            puts(id.text);
+        }
+    }
+    json_decref(answer);
+}
+
 static void print_choices(const struct yk_choice *choices)
 {
     for (const struct yk_choice *at = choices; at->word != NULL; at++) {
@@ -162,6 +179,18 @@ static int print_value(const struct yk_options *options, enum yk_value value)
         break;
     case YK_VALUE_ADD_KIND:
         print_choices(yk_add_kinds);
+        break;
+    case YK_VALUE_SCREEN:
+        print_controlled("/state", "screens");
+        break;
+    case YK_VALUE_SOURCE:
+        print_controlled("/state", "sources");
+        break;
+    case YK_VALUE_SALVO:
+        print_controlled("/state", options->word_count == 0 ? "salvos" : "screens");
+        break;
+    case YK_VALUE_ACCOUNT:
+        print_controlled("/accounts", "accounts");
         break;
     case YK_VALUE_OWN_NODE:
         print_own_nodes();

@@ -139,6 +139,14 @@ static bool set_devices(struct yk_options *options, const char *value, struct yk
                      "--device: is given too often; give it once, with commas between the devices");
 }
 
+static bool set_minutes(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->minutes = number_between(value, 1, 24 * 60);
+    return options->minutes != 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--minutes: \"%s\" is not a time; give 1 to 1440", value);
+}
+
+const struct yk_choice yk_roles[] = {{"viewer", 1}, {"operator", 2}, {"admin", 3}, {NULL, 0}};
 const struct yk_choice yk_add_kinds[] = {
     {"screen", YK_ADD_SCREEN},       {"source", YK_ADD_SOURCE},
     {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
@@ -161,6 +169,7 @@ static const struct yk_choice until_idle[] = {
 #define FLAG(member) YK_VALUE_NONE, offsetof(struct yk_options, member), NULL, NULL
 #define FILE_NAME(member) YK_VALUE_FILE, offsetof(struct yk_options, member), NULL, NULL
 #define TEXT(member) YK_VALUE_TEXT, offsetof(struct yk_options, member), NULL, NULL
+#define NAME(value, member) value, offsetof(struct yk_options, member), NULL, NULL
 #define CHOICE(member, list) YK_VALUE_CHOICE, offsetof(struct yk_options, member), list, NULL
 #define SET(value, function) value, 0, NULL, function
 
@@ -227,6 +236,33 @@ static const struct yk_option rows[] = {
      FLAG(no_service)},
     {YK_TAKES_DRY_RUN, "--dry-run", NULL, "show files and commands, and change nothing",
      FLAG(dry_run)},
+    {YK_TAKES_CONTROL, "--config", "FILE", "its configuration; /etc/yoke/control.json unless given",
+     FILE_NAME(config)},
+    {YK_TAKES_CONTROL, "--backup", "FILE",
+     "copy the database to a new file and exit; control may run", FILE_NAME(backup)},
+    {YK_TAKES_SWITCH, "--to", "SOURCE", "show this source, by its id or name",
+     NAME(YK_VALUE_SOURCE, to)},
+    {YK_TAKES_SWITCH, "--off", NULL, "show no source", FLAG(off)},
+    {YK_TAKES_SWITCH, "--previous", NULL, "show what each showed before its last switch",
+     FLAG(previous)},
+    {YK_TAKES_SWITCH | YK_TAKES_SALVO, "--dry", NULL, "say what would happen, and switch nothing",
+     FLAG(dry_run)},
+    {YK_TAKES_SALVO, "--list", NULL, "list the salvos with their lines", FLAG(list)},
+    {YK_TAKES_SALVO, "--record", NULL, "keep as NAME what the SCREENs show now; all unless given",
+     FLAG(records)},
+    {YK_TAKES_LOCK, "--minutes", "N", "for so long, 1 to 1440; 30 unless given",
+     SET(YK_VALUE_TEXT, set_minutes)},
+    {YK_TAKES_LOCK, "--reason", "TEXT", "what the others are told", TEXT(reason)},
+    {YK_TAKES_LOCK, "--end", NULL, "end the locks now", FLAG(end)},
+    {YK_TAKES_LOG, "--screen", "SCREEN", "only this screen, pattern or room:NAME",
+     NAME(YK_VALUE_SCREEN, screen)},
+    {YK_TAKES_LOG, "--since", "TIME", "all rows from then on: 10:30, 2h or 2026-12-24T18:00",
+     TEXT(since)},
+    {YK_TAKES_LOG, "--follow", NULL, "go on with new rows until interrupted", FLAG(follow)},
+    {YK_TAKES_ACCOUNT, "--role", "ROLE", "viewer, operator or admin", CHOICE(role, yk_roles)},
+    {YK_TAKES_ACCOUNT, "--rooms", "LIST",
+     "its rooms, with commas; '*' is all, as for a new account", TEXT(rooms)},
+    {YK_TAKES_SALVO | YK_TAKES_ACCOUNT, "--remove", NULL, "remove it", FLAG(remove)},
     {YK_TAKES_PAIR, "--wait", "WHAT", "applied (saved; the default) or active",
      CHOICE(wait, until_active)},
     {YK_TAKES_PAIR, "--blind", NULL, "pair also with a producer that nobody knows", FLAG(blind)},

@@ -34,7 +34,14 @@ enum yk_takes {
     YK_TAKES_IDENTIFY = 2048,  /* the options that only yoke identify has */
     YK_TAKES_INTERFACE = 4096, /* --interface alone */
     YK_TAKES_ADD = 8192,       /* the options that only yoke add has */
-    YK_TAKES_DRY_RUN = 16384
+    YK_TAKES_DRY_RUN = 16384,
+    /* The options that only the verb of this name has. */
+    YK_TAKES_CONTROL = 1 << 15,
+    YK_TAKES_SWITCH = 1 << 16,
+    YK_TAKES_SALVO = 1 << 17,
+    YK_TAKES_LOCK = 1 << 18,
+    YK_TAKES_LOG = 1 << 19,
+    YK_TAKES_ACCOUNT = 1 << 20
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -48,7 +55,11 @@ enum yk_value {
     YK_VALUE_NODE,     /* another consumer, or the producer */
     YK_VALUE_OWN_NODE, /* one that has a file in /etc/yoke */
     YK_VALUE_ADD_KIND, /* one of yk_add_kinds */
-    YK_VALUE_CHOICE    /* one of the option's choices */
+    YK_VALUE_SCREEN,   /* this and the next three: as control knows them */
+    YK_VALUE_SOURCE,
+    YK_VALUE_SALVO,
+    YK_VALUE_ACCOUNT,
+    YK_VALUE_CHOICE /* one of the option's choices */
 };
 
 enum yk_topology_form {
@@ -89,6 +100,12 @@ struct yk_options {
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host;
     bool no_service;
+
+    /* control, and the verbs that call it; NULL and 0: not given */
+    const char *backup, *to, *reason, *screen, *since, *rooms;
+    bool off, previous, list, records, remove, end, follow;
+    uint32_t minutes;
+    int role; /* its place in yk_roles, from 1 */
 
     /* agent */
     bool commission;
@@ -132,6 +149,8 @@ enum yk_add_kind {
     YK_ADD_APPLIANCE
 };
 extern const struct yk_choice yk_add_kinds[];
+/* Of the accounts of control. */
+extern const struct yk_choice yk_roles[];
 
 /* One option. */
 struct yk_option {

@@ -1,4 +1,4 @@
-/* add, agent, screen and snoop: verbs that separate programs run. */
+/* add, agent, control, screen and snoop: verbs that separate programs run. */
 #include "cli/verbs.h"
 
 const struct yk_verb yk_verb_add = {
@@ -55,6 +55,25 @@ const struct yk_verb yk_verb_agent = {
                      "pass: try again\n"
                      "  77  a configuration, key or state file with unsafe owner or mode\n"
                      "  78  configuration, key or state is wrong\n",
+};
+
+const struct yk_verb yk_verb_control = {
+    .name = "control",
+    .program = "yoke-control",
+    .words = "",
+    .takes = YK_TAKES_CONTROL,
+    .summary = "run the one place that decides who may switch what",
+    .about =
+        "Runs control in the foreground, on one host of a site: accounts, rooms, locks, salvos,\n"
+        "undo and a log for \"yoke switch\" and other programs of this host. Nothing depends on\n"
+        "it: screens keep their pictures without it, and \"yoke pair\" works.\n",
+    .exit_statuses = "  0   stopped, or the backup is made\n"
+                     "  64  the command line is wrong\n"
+                     "  70  internal fault\n"
+                     "  73  the socket or the backup cannot be made\n"
+                     "  75  it runs already, or what stands in the way may pass: try again\n"
+                     "  77  a configuration or key file is not safe from others\n"
+                     "  78  configuration or key is wrong, or the database cannot be copied\n",
 };
 
 const struct yk_verb yk_verb_screen = {

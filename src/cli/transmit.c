@@ -1,5 +1,6 @@
 #include "cli/transmit.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -22,18 +23,13 @@ bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why)
     return true;
 }
 
-/* Makes an origin, cli-HOST-HEX. */
-static bool make_origin(struct yk_id *origin, struct yk_refusal *why)
+void yk_host_for_origin(char *host, size_t capacity)
 {
-    /* The host's name is cut so that the dash and the digits fit. */
-    char prefix[YK_ID_MAX - 2 * RANDOM_BYTES] = "cli-";
-    char *host = prefix + 4;
-    size_t room = sizeof prefix - 4;
+    char whole[HOST_NAME_MAX + 1] = "";
 
-    if (gethostname(host, room) != 0) {
-        host[0] = '\0';
-    }
-    host[room - 1] = '\0';
+    gethostname(whole, sizeof whole);
+    host[0] = '\0';
+    yk_append(host, capacity, "", "%s", whole[0] != '\0' ? whole : "host");
     for (char *at = host; *at != '\0'; at++) {
         struct yk_id one;
 
@@ -42,9 +38,15 @@ static bool make_origin(struct yk_id *origin, struct yk_refusal *why)
             *at = '-';
         }
     }
-    if (host[0] == '\0') {
-        strcpy(host, "host");
-    }
+}
+
+/* Makes an origin, cli-HOST-HEX. */
+static bool make_origin(struct yk_id *origin, struct yk_refusal *why)
+{
+    /* The host's name is cut so that the dash and the digits fit. */
+    char prefix[YK_ID_MAX - 2 * RANDOM_BYTES] = "cli-";
+
+    yk_host_for_origin(prefix + 4, sizeof prefix - 4);
     return yk_make_id(origin, prefix, why);
 }
 

@@ -3,9 +3,10 @@
 
 #include "cli/options.h"
 
-/* Add, agent, screen and snoop have no `run` here: their programs set it. */
+/* Add, agent, control, screen and snoop have no `run` here: their programs set it. */
 extern const struct yk_verb yk_verb_add;
 extern const struct yk_verb yk_verb_agent;
+extern const struct yk_verb yk_verb_control;
 extern const struct yk_verb yk_verb_screen;
 extern const struct yk_verb yk_verb_snoop;
 extern const struct yk_verb yk_verb_pair;
@@ -17,3 +18,9 @@ extern const struct yk_verb yk_verb_keygen;
 extern const struct yk_verb yk_verb_invite;
 extern const struct yk_verb yk_verb_join;
 extern const struct yk_verb yk_verb_version;
+extern const struct yk_verb yk_verb_switch;
+extern const struct yk_verb yk_verb_undo;
+extern const struct yk_verb yk_verb_salvo;
+extern const struct yk_verb yk_verb_lock;
+extern const struct yk_verb yk_verb_log;
+extern const struct yk_verb yk_verb_account;

@@ -150,7 +150,8 @@ static void make_program_absolute(const char *directory, const json_t *command)
 
 static void settle_paths(const char *path, const json_t *root)
 {
-    static const char *const files[] = {"psk_file", "psk_file_next", "state_file", "status_socket"};
+    static const char *const files[] = {"psk_file", "psk_file_next", "state_file", "status_socket",
+                                        "database"};
     const json_t *driver = json_object_get(root, "driver");
     char directory[YK_PATH_MAX];
 

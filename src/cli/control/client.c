@@ -1,0 +1,180 @@
+#include "cli/control/client.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/escape.h"
+#include "cli/print.h"
+#include "control/place.h"
+
+#define SILENCE_S 30 /* a switch and its followers take 11 s at most */
+
+void yk_client_append(char *path, const char *before, const char *text)
+{
+    yk_append(path, YK_CLIENT_PATH_MAX, "", "%s", text != NULL ? before : "");
+    for (size_t i = 0; text != NULL && text[i] != 0 && i < YK_CLIENT_PATH_MAX; i++) {
+        yk_append(path, YK_CLIENT_PATH_MAX, "", "%%%02X", (unsigned char)text[i]);
+    }
+}
+
+static FILE *connect_to_control(struct yk_refusal *why)
+{
+    const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
+    const struct timeval limit = {.tv_sec = SILENCE_S};
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    FILE *connection;
+
+    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+    setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
+    if (connect(fd, (const struct sockaddr *)&address, sizeof address) == 0 &&
+        (connection = fdopen(fd, "r")) != NULL) {
+        return connection;
+    }
+    if (errno == EACCES) {
+        yk_refuse(why, YK_EXIT_NO,
+                  "control: is for members of the group " YK_CONTROL_GROUP
+                  "; root can run \"usermod -aG " YK_CONTROL_GROUP " USER\", then log in again");
+    } else {
+        yk_refuse(why, YK_EXIT_UNANSWERED,
+                  "control: does not run on this host; start it with \"systemctl start "
+                  "yoke-control\", or switch with \"yoke pair\"");
+    }
+    close(fd);
+    return NULL;
+}
+
+static void refuse_silence(struct yk_refusal *why)
+{
+    yk_refuse(why, YK_EXIT_UNANSWERED,
+              "control: gave no answer, and may have done it all the same; look at \"yoke log\", "
+              "or switch with \"yoke pair\"");
+}
+
+FILE *yk_client_open(const char *method, const char *path, json_t *body, struct yk_refusal *why)
+{
+    char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL, line[256] = "";
+    FILE *connection = NULL;
+
+    if (text == NULL && (strcmp(method, "PUT") == 0 || strcmp(method, "POST") == 0)) {
+        yk_refuse(why, YK_EXIT_USAGE, "a word is not UTF-8; set the terminal to that encoding");
+    } else if ((connection = connect_to_control(why)) != NULL) {
+        /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
+        dprintf(fileno(connection),
+                "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s", method, path,
+                text != NULL ? strlen(text) : 0, text != NULL ? text : "");
+    }
+    free(text);
+    json_decref(body);
+    while (connection != NULL && strcmp(line, "\r\n") != 0) {
+        if (fgets(line, sizeof line, connection) == NULL) {
+            refuse_silence(why);
+            fclose(connection);
+            return NULL;
+        }
+    }
+    return connection;
+}
+
+json_t *yk_client_ask(const char *method, const char *path, json_t *body, struct yk_refusal *why)
+{
+    FILE *connection = yk_client_open(method, path, body, why);
+    json_t *answer = NULL;
+
+    if (connection != NULL) {
+        answer = json_loadf(connection, JSON_DISABLE_EOF_CHECK, NULL);
+        refuse_silence(why);
+        fclose(connection);
+    }
+    return answer;
+}
+
+void yk_client_print_json(const json_t *value)
+{
+    char *text = json_dumps(value, YK_CONTROL_DUMP);
+
+    if (text != NULL) {
+        yk_escape_json(stdout, text, strlen(text));
+        putchar('\n');
+    }
+    free(text);
+}
+
+void yk_client_print_notes(const json_t *answer)
+{
+    const json_t *note;
+    size_t i;
+
+    json_array_foreach (json_object_get(answer, "notes"), i, note) {
+        const char *id = yk_client_text(note, "id", "");
+
+        yk_print_error("%s%s%s", id, id[0] != 0 ? ": " : "", yk_client_text(note, "text", ""));
+    }
+}
+
+json_t *yk_client_call(const struct yk_options *options, const char *method, const char *path,
+                       json_t *body, int *status)
+{
+    struct yk_refusal why;
+    json_t *answer = yk_client_ask(method, path, body, &why);
+    const char *error = yk_client_text(answer, "error", NULL);
+
+    if (answer != NULL && options->json) {
+        yk_client_print_json(answer);
+    }
+    if (answer != NULL && error == NULL) {
+        return answer;
+    }
+    yk_print_error("%s", yk_client_text(answer, "text", why.text));
+    *status = error == NULL                  ? (int)why.exit
+              : strcmp(error, "locked") == 0 ? YK_EXIT_NOT_YET
+                                             : YK_EXIT_NO;
+    json_decref(answer);
+    return NULL;
+}
+
+const char *yk_client_text(const json_t *object, const char *member, const char *otherwise)
+{
+    const char *text = json_string_value(json_object_get(object, member));
+
+    return text != NULL ? text : otherwise;
+}
+
+json_t *yk_client_words(const struct yk_options *options, size_t first)
+{
+    json_t *words = json_array();
+
+    for (size_t i = first; i < options->word_count; i++) {
+        if (json_array_append_new(words, json_string(options->words[i])) != 0) {
+            json_decref(words);
+            return NULL;
+        }
+    }
+    return words;
+}
+
+const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
+{
+    const char *text = yk_client_text(line, "text", NULL),
+               *outcome = yk_client_text(line, "outcome", "");
+
+    snprintf(out, YK_REFUSAL_MAX, "%s", yk_client_text(line, "screen", ""));
+    if (json_object_get(line, "source") != NULL && strcmp(outcome, "forbidden") != 0 &&
+        strcmp(outcome, "refused") != 0) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "%sto %s",
+                  json_object_get(line, "follower") != NULL ? "follows " : "",
+                  yk_client_text(line, "source", "no source"));
+    }
+    if (text != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, ": ", "%s", text);
+    }
+    return out;
+}
+
+int yk_client_usage(const char *usage)
+{
+    yk_print_error("these words and options do not make a command; give one of: %s", usage);
+    return YK_EXIT_USAGE;
+}

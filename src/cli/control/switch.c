@@ -1,0 +1,188 @@
+/* switch, undo and salvo: the verbs that have control switch screens. */
+#include "cli/control/client.h"
+#include "cli/print.h"
+#include "cli/verbs.h"
+
+#define EXIT_STATUSES                                                               \
+    YK_CLIENT_EXIT_STATUSES("all have acknowledged", ", or screens did not answer", \
+                            YK_CLIENT_EXIT_LOCKED)
+
+static const struct outcome {
+    const char *word, *in_dry_run;
+    enum yk_exit status;
+} outcomes[] = {
+    {"saved", "will switch", YK_EXIT_OK},
+    {"active", "there already", YK_EXIT_OK},
+    {"pending", "", YK_EXIT_OK},
+    {"error", "", YK_EXIT_OK},
+    {"locked", "will stay", YK_EXIT_NOT_YET},
+    {"waiting", "will wait", YK_EXIT_UNANSWERED},
+    {"unanswered", "will stay", YK_EXIT_UNANSWERED},
+    {NULL, "will stay", YK_EXIT_NO},
+};
+
+/* Makes a call whose answer has a line for each screen. Mixed reasons are a plain refusal. */
+static int run_switching(const struct yk_options *options, const char *path, json_t *body)
+{
+    int status = YK_EXIT_OK;
+    json_t *answer = yk_client_call(options, "POST", path, body, &status), *line;
+    const char *last_lock = "";
+    char text[YK_REFUSAL_MAX];
+    size_t i;
+
+    json_array_foreach (json_object_get(answer, "results"), i, line) {
+        const char *word = yk_client_text(line, "outcome", "");
+        const struct outcome *outcome = outcomes;
+
+        while (outcome->word != NULL && strcmp(outcome->word, word) != 0) {
+            outcome++;
+        }
+        if (outcome->status != YK_EXIT_OK) {
+            status = status == YK_EXIT_OK || status == (int)outcome->status ? (int)outcome->status
+                                                                            : YK_EXIT_NO;
+        }
+        if (!options->json) {
+            yk_print(stdout, "%s: %s", options->dry_run ? outcome->in_dry_run : word,
+                     yk_client_line(text, line));
+        }
+    }
+    fflush(stdout);
+    json_array_foreach (json_object_get(answer, "results"), i, line) {
+        if (json_object_get(line, "by") != NULL &&
+            strcmp(last_lock, yk_client_text(line, "text", "")) != 0) {
+            last_lock = yk_client_text(line, "text", "");
+            yk_print_error("%s; its owner or an admin can run: yoke lock %s --end", last_lock,
+                           yk_client_text(line, "screen", ""));
+        }
+    }
+    json_decref(answer);
+    return status;
+}
+
+static int run_switch(const struct yk_options *options)
+{
+    if ((options->to != NULL) + options->off + options->previous != 1) {
+        return yk_client_usage("--to SOURCE, --off, --previous");
+    }
+    return run_switching(options, "/switch",
+                         json_pack("{s:o, s:o, s:b, s:b}", "screens", yk_client_words(options, 0),
+                                   options->previous ? "previous" : "source",
+                                   options->previous ? json_true()
+                                   : options->off    ? json_null()
+                                                     : json_string(options->to),
+                                   "partial", true, "dry", options->dry_run));
+}
+
+static int run_undo(const struct yk_options *options)
+{
+    return run_switching(options, "/undo", json_object());
+}
+
+static void print_salvo(const json_t *salvo)
+{
+    const json_t *line;
+    size_t i;
+
+    yk_print(stdout, "%s%s", yk_client_text(salvo, "name", ""),
+             json_object_get(salvo, "gone") != NULL ? ": removed" : "");
+    json_array_foreach (json_object_get(salvo, "lines"), i, line) {
+        yk_print(stdout, "    %s to %s", yk_client_text(line, "screen", ""),
+                 yk_client_text(line, "source",
+                                json_object_get(line, "source") != NULL ? "no source"
+                                                                        : "the previous source"));
+    }
+}
+
+static int list_salvos(const struct yk_options *options)
+{
+    int status = YK_EXIT_OK;
+    json_t *state = yk_client_call(options, "GET", "/state", NULL, &status),
+           *salvos = json_object_get(state, "salvos");
+
+    for (size_t i = 0; !options->json && i < json_array_size(salvos); i++) {
+        print_salvo(json_array_get(salvos, i));
+    }
+    yk_client_print_notes(state);
+    if (state != NULL && json_array_size(salvos) == 0) {
+        yk_progress(
+            "there is no salvo; \"yoke salvo --record NAME\" keeps what the screens show now");
+    }
+    json_decref(state);
+    return status;
+}
+
+static int run_salvo(const struct yk_options *options)
+{
+    char path[YK_CLIENT_PATH_MAX] = "";
+    int status = YK_EXIT_OK;
+    json_t *answer;
+
+    if (options->list + options->records + options->remove + options->dry_run > 1 ||
+        options->list != (options->word_count == 0) ||
+        (!options->records && options->word_count > 1)) {
+        return yk_client_usage("NAME [--dry], --list, --record NAME [SCREEN...], NAME --remove");
+    }
+    if (options->list) {
+        return list_salvos(options);
+    }
+    yk_client_append(path, "/salvos/", options->words[0]);
+    if (!options->records && !options->remove) {
+        yk_client_append(path, "/run", "");
+        return run_switching(options, path,
+                             json_pack("{s:b, s:b}", "partial", true, "dry", options->dry_run));
+    }
+    answer = options->remove
+                 ? yk_client_call(options, "DELETE", path, NULL, &status)
+                 : yk_client_call(options, "PUT", path,
+                                  json_pack("{s:o}", "record",
+                                            options->word_count > 1 ? yk_client_words(options, 1)
+                                                                    : json_pack("[s]", "*")),
+                                  &status);
+    if (answer != NULL && !options->json) {
+        print_salvo(answer);
+    }
+    json_decref(answer);
+    return status;
+}
+
+const struct yk_verb yk_verb_switch = {
+    .name = "switch",
+    .words = "SCREEN...",
+    .word_values = {YK_VALUE_SCREEN},
+    .repeats = true,
+    .takes = YK_TAKES_SWITCH | YK_TAKES_JSON,
+    .summary = "switch screens through control: locks, log and undo apply",
+    .about =
+        "Has the control of this host switch screens, under the account of your name. A SCREEN\n"
+        "is an id, a name, a pattern between quotes like 'bar-*', or room:NAME. Each has a line\n"
+        "in the output; those that are locked or off hold up no other.\n",
+    .exit_statuses = EXIT_STATUSES,
+    .run = run_switch,
+};
+
+const struct yk_verb yk_verb_undo = {
+    .name = "undo",
+    .words = "",
+    .takes = YK_TAKES_JSON,
+    .summary = "take back your last switch",
+    .about = "Takes back your last \"yoke switch\" or \"yoke salvo\"; again: the one before, 20 at "
+             "most,\n"
+             "for 12 hours. A screen that somebody else has switched or locked since stays.\n",
+    .exit_statuses = EXIT_STATUSES,
+    .run = run_undo,
+};
+
+const struct yk_verb yk_verb_salvo = {
+    .name = "salvo",
+    .words = "NAME [SCREEN...]",
+    .word_values = {YK_VALUE_SALVO},
+    .repeats = true,
+    .needs_none = true,
+    .takes = YK_TAKES_SALVO | YK_TAKES_JSON,
+    .summary = "run or record a named list of switches",
+    .about =
+        "Runs a salvo: all its screens switch at one moment, and each has a line in the output.\n"
+        "For a schedule, run this from cron or a timer of systemd.\n",
+    .exit_statuses = EXIT_STATUSES,
+    .run = run_salvo,
+};

@@ -1,0 +1,333 @@
+#include "control/core/answers.h"
+
+#include <stdio.h>
+
+#include "control/core/route.h"
+#include "diagnosis/label.h"
+#include "diagnosis/trouble.h"
+
+#define NUMBER_DELAY (10 * YK_SECOND) /* what is first heard within it is numbered together */
+
+static const struct yk_operation *find_operation(const struct yk_control *control,
+                                                 const struct yk_device *screen,
+                                                 const struct yk_version *version)
+{
+    const struct yk_operation *list[YK_OPERATIONS_MAX];
+    size_t count = yk_operations_of(&control->observer.operations, &screen->entry.id, list);
+
+    for (size_t i = 0; i < count; i++) {
+        if (yk_version_compare(&list[i]->version, version) == 0 && list[i]->op != YK_OP_NONE) {
+            return list[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- a screen has a new pairing */
+
+/* Returns the line of a switch that no call waits for. Screens that one sender switches together share a
+ * row. It owns `who`. */
+static struct yk_switch_line *add_heard(struct yk_control *control, const struct yk_device *screen,
+                                        struct yk_id source, json_t *who)
+{
+    struct yk_switch *request = control->switches;
+    struct yk_switch_line *line;
+
+    while (request != NULL && request->next != NULL) {
+        request = request->next;
+    }
+    if (request == NULL || request->is_answered || yk_switch_find(request, screen) != NULL ||
+        request->request < screen->position.request ||
+        !yk_text_is(yk_text_of(request->row, "sender"), yk_text_of(who, "sender"))) {
+        request = yk_switch_new(control, who, "switch");
+        yk_switch_keep(request);
+    }
+    json_decref(who);
+    line = yk_switch_add(request, screen, source);
+    yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
+    return line;
+}
+
+static void move_to(struct yk_device *screen, struct yk_position position)
+{
+    bool stays = yk_id_equal(&position.source, &screen->position.source);
+
+    position.before = stays ? screen->position.before : screen->position.source;
+    position.has_before = !stays || screen->position.has_before;
+    screen->position = position;
+}
+
+static void confirm_ours(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_asked *asked = &screen->asked;
+    struct yk_switch_line *line = screen->sent;
+    bool may_follow =
+        line != NULL || control->now >= control->heard_at; /* nothing is switched by a start */
+
+    if (line == NULL) { /* it was asked long ago, or before a restart */
+        line = add_heard(control, screen, asked->position.source,
+                         json_pack("{s:o, s:s}", "account", yk_text_value(asked->account),
+                                   "surface", "network"));
+        line->of->undoes = asked->undoes;
+        line->of->panel = asked->position.panel;
+        line->wanted = asked->position;
+        yk_switch_hold(&screen->sent, line);
+    }
+    asked->version.n = 0;
+    line->before = screen->position.source;
+    line->send_at = YK_TIME_NEVER;
+    if (line->restores) {
+        screen->position = line->wanted;
+    } else {
+        move_to(screen, line->wanted);
+    }
+    yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
+    if (may_follow) {
+        yk_route_follow(line);
+    }
+}
+
+static void log_foreign(struct yk_control *control, struct yk_device *screen,
+                        const struct yk_pairing *pairing, const struct yk_operation *operation,
+                        const char *sender)
+{
+    const uint8_t *ip = operation != NULL ? operation->from.ip : NULL;
+    struct yk_switch_line *line = add_heard(
+        control, screen, pairing->producer,
+        json_pack("{s:s, s:s, s:o?}", "surface", "network", "sender", sender, "address",
+                  ip != NULL ? json_sprintf("%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]) : NULL));
+
+    if (yk_lock_against(control, screen, NULL) != NULL) {
+        json_object_set(line->of->row, "past_lock", json_true());
+    }
+    screen->position =
+        yk_position_after(&screen->position, &screen->position, pairing->producer, line->of);
+    if (screen->checksum != 0 || operation != NULL) { /* else it was made before our start */
+        yk_route_follow(line);
+    }
+}
+
+/* A higher version than ours governs. One that we could not know of is no answer to the request. */
+static void give_way(struct yk_control *control, struct yk_device *screen, const char *sender,
+                     bool was_heard)
+{
+    struct yk_switch_line *line = screen->sent;
+
+    if (line != NULL && line->result == YK_RESULT_OPEN && line->is_guessed && !was_heard &&
+        line->of->undoes == 0 && yk_lock_against(control, screen, line->of->account) == NULL) {
+        line->wanted.request = line->of->request;
+        line->wanted.panel = line->of->panel;
+        yk_switch_remember(line, &screen->position);
+        yk_route_author(control, screen);
+    } else {
+        screen->asked.version.n = 0;
+        yk_route_supersede(&screen->sent, sender);
+    }
+}
+
+static void confirm(struct yk_control *control, struct yk_device *screen,
+                    const struct yk_pairing *pairing)
+{
+    const struct yk_operation *operation = find_operation(control, screen, &pairing->version);
+    const char *sender = operation != NULL ? operation->sender.text : pairing->version.author.text;
+    int order = yk_version_compare(&pairing->version, &screen->asked.version);
+
+    if (yk_version_compare(&pairing->version, &screen->foreign.version) >= 0) {
+        screen->foreign.version.n = 0;
+    }
+    screen->version = pairing->version;
+    screen->confirmed_at = control->now;
+    yk_device_changed(control, screen);
+    if (order == 0 && yk_id_equal(&pairing->producer, &screen->asked.position.source)) {
+        confirm_ours(control, screen);
+        return;
+    }
+    if (yk_id_equal(&pairing->version.author, &control->author)) { /* a line that was given up */
+        move_to(screen, (struct yk_position){.source = pairing->producer,
+                                             .request = yk_control_next_request(control)});
+    } else {
+        log_foreign(control, screen, pairing, operation, sender);
+    }
+    if (order >= 0) {
+        give_way(control, screen, sender, operation != NULL);
+    }
+}
+
+/* ---- acknowledgments */
+
+static void on_ack(struct yk_control *control, struct yk_device *screen, const struct yk_ack *ack)
+{
+    const struct yk_operation *operation = find_operation(control, screen, &ack->version);
+
+    if (ack->applied && operation != NULL &&
+        yk_version_compare(&ack->version, &screen->version) > 0) {
+        confirm(control, screen, &(struct yk_pairing){operation->producer, ack->version});
+    }
+    if (!ack->applied && ack->reason != YK_REASON_SUPERSEDED &&
+        yk_version_compare(&ack->version, &screen->foreign.version) == 0) {
+        screen->foreign.version.n = 0;
+        yk_device_changed(control, screen);
+    }
+    /* After "superseded" the screen announces soon by what (ADR 9). */
+    if (!ack->applied && ack->reason != YK_REASON_SUPERSEDED &&
+        yk_version_compare(&ack->version, &screen->asked.version) == 0) {
+        screen->asked.version.n = 0;
+        yk_device_changed(control, screen);
+        if (screen->sent != NULL) {
+            yk_switch_decide(
+                screen->sent, YK_RESULT_REFUSED, yk_reason_name(ack->reason),
+                json_sprintf("the screen has refused it: %s", yk_reason_name(ack->reason)));
+            yk_switch_remember(screen->sent, NULL);
+            yk_switch_hold(&screen->sent, NULL);
+        }
+    }
+    yk_route_advance(control, screen);
+}
+
+/* ---- announcements */
+
+/* The line that was acknowledged gets the screen's state, until that is well. */
+static void note_state(struct yk_control *control, struct yk_device *screen,
+                       const struct yk_peer *peer)
+{
+    enum yk_result result = peer->state == YK_STATE_PENDING ? YK_RESULT_PENDING : YK_RESULT_ERROR;
+    char trouble[YK_TROUBLE_MAX] = "";
+
+    if (peer->state == (screen->position.source.size > 0 ? YK_STATE_ACTIVE : YK_STATE_IDLE)) {
+        yk_switch_decide(screen->sent, YK_RESULT_ACTIVE, NULL, NULL);
+        yk_switch_hold(&screen->sent, NULL);
+    } else if ((peer->state == YK_STATE_PENDING || peer->state == YK_STATE_ERROR) &&
+               screen->sent->result != result && screen->sent->result != YK_RESULT_ERROR) {
+        yk_trouble_of(trouble, &control->observer.site, peer, control->now);
+        yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble));
+    }
+}
+
+static void on_pairing(struct yk_control *control, struct yk_device *screen,
+                       const struct yk_peer *peer)
+{
+    int order = yk_version_compare(&peer->pairing.version, &screen->version);
+
+    if (order > 0) {
+        confirm(control, screen, &peer->pairing);
+    } else if (order < 0 && (screen->confirmed_at == 0 ||
+                             control->now > screen->confirmed_at + YK_PEER_TIMEOUT)) {
+        /* It is no late announcement: the screen has lost its state. */
+        screen->last_counter =
+            screen->version.n > screen->last_counter ? screen->version.n : screen->last_counter;
+        screen->version = peer->pairing.version;
+        move_to(screen, (struct yk_position){.source = peer->pairing.producer,
+                                             .request = yk_control_next_request(control)});
+        yk_switch_hold(&screen->sent, screen->asked.version.n != 0 ? screen->sent : NULL);
+        yk_device_changed(control, screen);
+    }
+    if (yk_is_asked(control, &screen->asked) && screen->asked.is_promised) {
+        yk_route_repeat(control,
+                        screen); /* the agents that were to remember it may have been off too */
+    } else if (order >= 0 && screen->sent != NULL && screen->asked.version.n == 0) {
+        note_state(control, screen, peer);
+    }
+    yk_route_advance(control, screen);
+}
+
+static void note_facts(struct yk_control *control, struct yk_device *device,
+                       const struct yk_peer *peer)
+{
+    char name[sizeof device->announced_name];
+
+    yk_plain(name, sizeof name, yk_peer_text(peer).name);
+    if (device->role != peer->role || device->kind != peer->kind ||
+        strcmp(name, device->announced_name) != 0) {
+        device->role = peer->role;
+        device->kind = peer->kind;
+        memcpy(device->announced_name, name, sizeof name);
+        control->is_ordered = false;
+        yk_device_changed(control, device);
+    }
+    if (device->kind == YK_KIND_HDMI && yk_integer_of(device->settings, "number") == 0 &&
+        control->number_at == YK_TIME_NEVER) {
+        control->number_at = control->now + NUMBER_DELAY;
+    }
+}
+
+void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer)
+{
+    struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
+    struct yk_peer_text text = yk_peer_text(peer);
+    json_int_t checksum =
+        yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence);
+
+    if (device == NULL) {
+        device = yk_device_add(control, &peer->entry.id);
+        if (device == NULL) {
+            return;
+        }
+        device->version = peer->pairing.version;
+        device->position.source = peer->pairing.producer;
+    }
+    note_facts(control, device, peer);
+    if (device->role == YK_ROLE_CONSUMER) {
+        on_pairing(control, device, peer);
+    }
+    if (checksum != device->checksum) {
+        device->checksum = checksum;
+        yk_record_show(control, "devices", yk_device_id(device));
+    }
+}
+
+/* ---- intents of others */
+
+/* From now on undo leaves the screen alone, even while it is off. */
+static void on_intent(struct yk_control *control, const struct yk_intent *intent)
+{
+    struct yk_device *screen = yk_table_find(&control->devices, &intent->consumer);
+    const struct yk_version *version = &intent->version;
+
+    if (screen != NULL && !yk_id_equal(&version->author, &control->author) &&
+        yk_version_compare(version, &screen->version) > 0 &&
+        yk_version_compare(version, &screen->asked.version) > 0 &&
+        yk_version_compare(version, &screen->foreign.version) > 0) {
+        const struct yk_switch request = {.request = yk_control_next_request(control)};
+
+        screen->foreign =
+            (struct yk_asked){.version = *version,
+                              .position = yk_position_after(&screen->position, &screen->position,
+                                                            intent->producer, &request),
+                              .until = control->now + YK_INTENT_CACHE_TTL};
+        yk_record_save(control, "devices", yk_device_id(screen));
+    }
+}
+
+static void note_other_control(struct yk_control *control, const struct yk_frame *frame,
+                               struct yk_address from)
+{
+    char text[YK_REFUSAL_MAX];
+
+    if (strncmp(frame->origin.text, "control-", strlen("control-")) == 0 &&
+        !yk_id_equal(&frame->origin, &control->observer.site.self) &&
+        !yk_id_equal(&frame->as.intent.version.author, &control->author)) {
+        snprintf(text, sizeof text,
+                 "another control has switched here: %s at %u.%u.%u.%u; it does not know our "
+                 "locks, so stop one of the two",
+                 frame->origin.text, from.ip[0], from.ip[1], from.ip[2], from.ip[3]);
+        yk_control_note(control, "other-control", text);
+    }
+}
+
+void yk_answers_receive(struct yk_control *control, const struct yk_frame *frame,
+                        struct yk_address from)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &frame->origin);
+    struct yk_device *device = yk_table_find(&control->devices, &frame->origin);
+
+    if (frame->type == YK_TYPE_ANN && peer != NULL) {
+        yk_answers_announced(control, peer);
+    } else if (frame->type == YK_TYPE_ACK && device != NULL) {
+        on_ack(control, device, &frame->as.ack);
+    } else if (frame->type == YK_TYPE_INTENT) {
+        on_intent(control, &frame->as.intent);
+        if (device == NULL) {
+            note_other_control(control, frame, from);
+        }
+    }
+}

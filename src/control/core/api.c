@@ -1,0 +1,128 @@
+#include "control/core/api.h"
+
+#include <stdlib.h>
+
+#include "control/core/events.h"
+#include "control/core/handlers.h"
+#include "control/core/names.h"
+
+#define HOW "partial:b dry:b timeout_ms:i"
+#define SETTINGS "name:sn place:in note:sn number:in replaces:s"
+
+struct yk_api_row {
+    const char *method, *path; /* "#" stands for a name */
+    enum yk_rank rank;
+    void (*handle)(struct yk_call *call);
+    const char *table; /* of the name */
+    const char *form;  /* of the body, see yk_call_check */
+};
+
+static const struct yk_api_row rows[] = {
+    {"GET", "/state", YK_RANK_VIEWER, yk_get_state, NULL, ""},
+    {"GET", "/events", YK_RANK_VIEWER, yk_get_events, NULL, ""},
+    {"GET", "/log", YK_RANK_VIEWER, yk_get_log, NULL,
+     "screen:s account:s since:s before:s limit:s"},
+    {"POST", "/switch", YK_RANK_OPERATOR, yk_post_switch, NULL,
+     "lines:a screens:l source:sn previous:b " HOW},
+    {"POST", "/undo", YK_RANK_OPERATOR, yk_post_undo, NULL, "request:i partial:b timeout_ms:i"},
+    {"POST", "/identify", YK_RANK_OPERATOR, yk_post_identify, NULL, "screens:l"},
+    {"PUT", "/locks", YK_RANK_OPERATOR, yk_put_locks, NULL, "screens:l minutes:i reason:sn"},
+    {"DELETE", "/locks/#", YK_RANK_OPERATOR, yk_delete_lock, NULL, "reason:s"},
+    {"GET", "/salvos/#", YK_RANK_VIEWER, yk_get_record, "salvos", ""},
+    {"PUT", "/salvos/#", YK_RANK_OPERATOR, yk_put_salvo, "salvos", "lines:a record:l ask:b"},
+    {"DELETE", "/salvos/#", YK_RANK_OPERATOR, yk_delete_salvo, "salvos", ""},
+    {"POST", "/salvos/#/run", YK_RANK_OPERATOR, yk_run_salvo, "salvos", HOW},
+    {"GET", "/rooms/#", YK_RANK_VIEWER, yk_get_record, "rooms", ""},
+    {"PUT", "/rooms/#", YK_RANK_ADMIN, yk_put_room, "rooms", "screens:l sources:l place:in"},
+    {"DELETE", "/rooms/#", YK_RANK_ADMIN, yk_delete_room, "rooms", ""},
+    {"PUT", "/screens/#", YK_RANK_OPERATOR, yk_put_screen, "devices", SETTINGS " follows:sn"},
+    {"PUT", "/sources/#", YK_RANK_OPERATOR, yk_put_source, "devices", SETTINGS " belongs:sn"},
+    {"GET", "/accounts", YK_RANK_ADMIN, yk_get_accounts, NULL, ""},
+    {"GET", "/accounts/#", YK_RANK_VIEWER, yk_get_record, "accounts", ""},
+    {"PUT", "/accounts/#", YK_RANK_ADMIN, yk_put_account, "accounts", "role:s rooms:ln"},
+    {"DELETE", "/accounts/#", YK_RANK_ADMIN, yk_delete_account, "accounts", ""},
+};
+
+/* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */
+static const char *read_name(char name[YK_NAME_BYTES_MAX + 1], const char *at)
+{
+    size_t size = 0;
+
+    for (; *at != 0 && *at != '/' && size < YK_NAME_BYTES_MAX; size++) {
+        bool is_escape = at[0] == '%' && strspn(at + 1, "0123456789abcdefABCDEF") >= 2;
+
+        name[size] = is_escape ? (char)strtol((char[]){at[1], at[2], 0}, NULL, 16) : *at;
+        at += is_escape ? 3 : 1;
+    }
+    name[size] = 0;
+    return size > 0 && strlen(name) == size && yk_utf8_valid(yk_slice_of(name), NULL) ? at : NULL;
+}
+
+static bool has_path(const struct yk_api_row *row, const char *path,
+                     char name[YK_NAME_BYTES_MAX + 1])
+{
+    size_t size = strcspn(row->path, "#");
+
+    if (row->path[size] == 0) {
+        return yk_text_is(path, row->path);
+    }
+    return strncmp(path, row->path, size) == 0 &&
+           yk_text_is(read_name(name, path + size), row->path + size + 1);
+}
+
+struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input)
+{
+    const struct yk_caller *caller = &input->as.call.caller;
+    struct yk_call *call = yk_allocate(sizeof *call);
+
+    call->control = control;
+    call->ticket = input->as.call.ticket;
+    call->who = json_pack("{s:s, s:s, s:s?}", "account", caller->account, "surface",
+                          caller->surface, "address", caller->address);
+    call->panel = yk_checksum(0, yk_slice_of(caller->panel));
+    call->body = json_incref(input->as.call.body);
+    for (call->api = rows;
+         !input->as.call.is_too_large && call->api < rows + sizeof rows / sizeof *rows;
+         call->api++) {
+        if (yk_text_is(input->as.call.method, call->api->method) &&
+            has_path(call->api, input->as.call.path, call->name)) {
+            call->table = call->api->table;
+            return call;
+        }
+    }
+    if (input->as.call.is_too_large) {
+        yk_call_refuse(call, YK_ERROR_TOO_LARGE,
+                       "the body has more than 1 MiB; give less at a time");
+    } else {
+        yk_call_refuse(
+            call, YK_ERROR_UNKNOWN,
+            "there is no such call, or its name is empty or too long; control.md lists the calls");
+    }
+    yk_call_free(call);
+    return NULL;
+}
+
+bool yk_api_needs_store(const struct yk_call *call)
+{
+    const struct yk_api_row *api = call->api;
+
+    return yk_text_is(api->method, "PUT") || yk_text_is(api->method, "DELETE") ||
+           api->handle == yk_get_log || api->handle == yk_get_accounts ||
+           json_object_get(call->body, "request") != NULL;
+}
+
+void yk_api_handle(struct yk_call *call)
+{
+    /* Accounts are the host's users, for whom the case counts. */
+    if (call->table != NULL && !yk_text_is(call->table, "accounts")) {
+        const char *key = yk_name_key(call->control, call->table, call->name);
+        size_t size = strnlen(key, YK_NAME_BYTES_MAX);
+
+        memmove(call->name, key, size);
+        call->name[size] = 0;
+    }
+    if (yk_call_check_rank(call, call->api->rank) &&
+        yk_call_check(call, call->body, call->api->form)) {
+        call->api->handle(call);
+    }
+}

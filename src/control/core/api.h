@@ -1,0 +1,11 @@
+/* api.h - the table of the API's calls. */
+#pragma once
+
+#include "control/core/call.h"
+
+/* Returns a new call; NULL: there is no such call, and that was answered. */
+struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input);
+/* True when the call has to wait until the store is free. */
+bool yk_api_needs_store(const struct yk_call *call);
+/* Checks role and body, and runs the handler. */
+void yk_api_handle(struct yk_call *call);

@@ -1,0 +1,76 @@
+/* call.h - one call of the API, from its arrival until it is answered or has become a switch. */
+#pragma once
+
+#include "control/core/rights.h"
+
+#define YK_LIST_MAX 1000 /* items of a list in a call */
+
+struct yk_call {
+    struct yk_call *next;
+    struct yk_control *control;
+    uint64_t ticket;  /* 0: the core's own, or answered */
+    json_t *who;      /* account, surface and address, as in the log */
+    json_int_t panel; /* checksum of its name */
+    const struct yk_api_row *api;
+    const char *table;                /* in which `name` is a key; NULL: none */
+    char name[YK_NAME_BYTES_MAX + 1]; /* the part of the path that names something */
+    json_t *body;
+    struct yk_rights rights; /* as they are when a handler runs */
+
+    /* A handler that needs the store sets some of these, and does not answer. */
+    json_t *changes; /* records, as in a job */
+    json_t *row;     /* for the log */
+    json_t *query;
+    void (*then)(struct yk_call *call, json_t *result); /* answers when all went well */
+};
+
+enum yk_error {
+    YK_ERROR_SYNTAX,
+    YK_ERROR_TWICE,
+    YK_ERROR_REASON_MISSING,
+    YK_ERROR_FORBIDDEN,
+    YK_ERROR_UNKNOWN,
+    YK_ERROR_LOCKED,
+    YK_ERROR_KIND_MISMATCH,
+    YK_ERROR_NO_PREVIOUS,
+    YK_ERROR_NOTHING_TO_UNDO,
+    YK_ERROR_TOO_LARGE,
+    YK_ERROR_WAIT,
+    YK_ERROR_DATABASE,
+    YK_ERROR_NETWORK
+};
+const char *yk_error_word(enum yk_error error);
+
+void yk_call_free(struct yk_call *call);
+
+/* Returns a new object with `v`, `type` and the members of `more`, which it owns; that may be NULL. */
+json_t *yk_document_of(const char *type, json_t *more);
+/* Answers with status 200 and such an object. */
+void yk_call_answer(struct yk_call *call, const char *type, json_t *more);
+/* Answers with an error, and returns false. Nothing that the call has put counts. */
+__attribute__((format(printf, 3, 4))) bool yk_call_refuse(struct yk_call *call, enum yk_error error,
+                                                          const char *format, ...);
+/* The same with the text and further members in `more`, which it owns. */
+bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more);
+
+/* Sets the call's `rights`, and refuses it unless its account has this role. What needs an admin concerns
+ * the whole site, so it needs all rooms too. */
+bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank);
+/* Refuses unless `object` has only the members of `form`, which is like "screens:l source:sn". Types: s a
+ * string, i an integer, b a boolean, n null, l a list of strings, a a list of anything. */
+bool yk_call_check(struct yk_call *call, json_t *object, const char *form);
+/* Reads an integer of the body; `value` stays when there is none. */
+bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least, json_int_t most,
+                     json_int_t *value);
+/* Refuses a text with control characters, blanks at an end, or not 1 to `most` characters. NULL is fine. */
+bool yk_call_check_text(struct yk_call *call, const char *what, const char *text, size_t most);
+/* Refuses a new record under the call's name when that is unfit, or the table is full. */
+bool yk_call_check_key(struct yk_call *call, const char *table);
+
+/* Puts a record, which it owns, among the call's changes; NULL removes it. */
+void yk_call_put(struct yk_call *call, const char *table, const char *key, json_t *record);
+/* Puts a copy of a record there, unless one is, and returns it to be changed. */
+json_t *yk_call_edit(struct yk_call *call, const char *table, const char *key);
+
+/* Returns a new row for the log, with a new request and no lines. `who` is as in a call. */
+json_t *yk_row_new(struct yk_control *control, json_t *who, const char *what);

@@ -1,0 +1,198 @@
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "control/core/answers.h"
+#include "control/core/api.h"
+#include "control/core/events.h"
+#include "control/core/route.h"
+#include "control/core/saving.h"
+
+/* The numbers of an origin cannot go back with the clock, and those from the future are dropped
+ * (docs/protocol.md#sequence-numbers). A new origin begins at the clock. */
+static void choose_origin(struct yk_control *control)
+{
+    struct yk_site *site = &control->observer.site;
+    char text[YK_ID_MAX + 1];
+
+    snprintf(text, sizeof text, "control-%s-%016" PRIx64, control->host,
+             yk_rng_next(&control->rng));
+    site->self = yk_id_from(text);
+    control->seq = yk_wall_at(&site->receiver.wall, control->now);
+}
+
+struct yk_control *yk_control_new(const struct yk_control_options *options)
+{
+    const struct yk_observer_options observing = {.auth = options->auth,
+                                                  .tracked = options->tracked,
+                                                  .wall = options->wall,
+                                                  .hash_seed = options->seed};
+    struct yk_control *control = yk_allocate(sizeof *control);
+    size_t observer_size = yk_observer_memory(options->tracked);
+
+    control->memory =
+        yk_allocate(observer_size + yk_table_memory(options->tracked, sizeof(struct yk_device)));
+    yk_observer_init(&control->observer, control->memory, &observing);
+    yk_table_init(&control->devices, (uint8_t *)control->memory + observer_size, options->tracked,
+                  sizeof(struct yk_device), options->seed);
+    control->order = yk_allocate((options->tracked + 1) * sizeof *control->order);
+    control->now = control->due = control->save_at = options->wall.at;
+    control->heard_at = control->now + YK_LISTEN_TIME;
+    control->number_at = control->open_at = YK_TIME_NEVER;
+    control->rng.state = options->origin_seed;
+    snprintf(control->host, sizeof control->host, "%s", options->host);
+    choose_origin(control);
+    control->author = control->observer.site.self;
+    control->site = json_pack("{s:s?, s:s?}", "name", yk_text_of(options->site, "name"),
+                              "time_zone", yk_text_of(options->site, "time_zone"));
+    control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);
+    control->records = json_object();
+    control->unsaved = json_object();
+    control->rows = json_object();
+    control->changed = json_object();
+    control->new_rows = json_array();
+    control->audiences = json_object();
+    return control;
+}
+
+static void clear_effects(struct yk_control *control)
+{
+    for (struct yk_control_effect *effect; (effect = control->effects) != NULL; free(effect)) {
+        control->effects = effect->next;
+        json_decref(effect->json);
+        json_decref(effect->account);
+    }
+    control->effects_end = &control->effects;
+}
+
+void yk_control_free(struct yk_control *control)
+{
+    json_t *const values[] = {control->site,    control->notes,    control->records,
+                              control->unsaved, control->rows,     control->job,
+                              control->changed, control->new_rows, control->audiences};
+
+    clear_effects(control);
+    for (struct yk_switch *request; (request = control->switches) != NULL;
+         yk_switch_free(request)) {
+        control->switches = request->next;
+    }
+    for (struct yk_call *call; (call = control->calls) != NULL; yk_call_free(call)) {
+        control->calls = call->next;
+    }
+    if (control->served != NULL) {
+        yk_call_free(control->served);
+    }
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        json_decref(values[i]);
+    }
+    free(control->order);
+    free(control->memory);
+    free(control);
+}
+
+/* ---- inputs */
+
+static void show_presence(struct yk_control *control)
+{
+    for (size_t i = 0; i < control->observer.change_count; i++) {
+        const struct yk_change *change = &control->observer.changes[i];
+
+        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
+            change->kind == YK_CHANGE_RETURNED) {
+            yk_record_show(control, "devices", change->id.text);
+        }
+    }
+}
+
+static void on_datagram(struct yk_control *control, struct yk_slice bytes, struct yk_address from)
+{
+    struct yk_received_frame received;
+
+    yk_observer_receive(&control->observer, bytes, from, control->now, &received);
+    show_presence(control);
+    if (received.verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
+        yk_answers_receive(control, &received.frame, from);
+    }
+}
+
+static void on_tick(struct yk_control *control)
+{
+    yk_observer_tick(&control->observer, control->now);
+    show_presence(control);
+    if (control->due <= control->now) {
+        control->due = YK_TIME_NEVER; /* whatever is not due yet asks again */
+        yk_routes_advance(control);
+        yk_records_expire(control);
+    }
+}
+
+static void on_wall(struct yk_control *control, int64_t wall_ns)
+{
+    json_int_t step_ms = -yk_control_wall_ms(control);
+
+    yk_observer_wall(&control->observer, (struct yk_wall){wall_ns, control->now});
+    step_ms += yk_control_wall_ms(control);
+    yk_records_shift(control, control->records, step_ms);
+    yk_records_shift(control, control->served != NULL ? control->served->changes : NULL, step_ms);
+    if (control->seq > yk_wall_at(&control->observer.site.receiver.wall, control->now)) {
+        choose_origin(control);
+    }
+}
+
+static void on_network(struct yk_control *control, const char *problem)
+{
+    if (problem[0] == 0 && json_object_get(control->notes, "network") != NULL) {
+        control->heard_at = control->now + YK_LISTEN_TIME;
+    }
+    yk_control_note(control, "network", problem);
+}
+
+const struct yk_control_effect *yk_control_step(struct yk_control *control,
+                                                const struct yk_control_input *input)
+{
+    struct yk_call *call;
+
+    clear_effects(control);
+    control->now = input->now > control->now ? input->now : control->now;
+    switch (input->kind) {
+    case YK_CONTROL_DATAGRAM:
+        on_datagram(control, input->as.datagram.bytes, input->as.datagram.from);
+        break;
+    case YK_CONTROL_TICK:
+        on_tick(control);
+        break;
+    case YK_CONTROL_WALL:
+        on_wall(control, input->as.wall_ns);
+        break;
+    case YK_CONTROL_NETWORK:
+        on_network(control, input->as.network_problem);
+        break;
+    case YK_CONTROL_CALL:
+        if ((call = yk_api_accept(control, input)) != NULL) {
+            yk_saving_queue(call);
+        }
+        break;
+    case YK_CONTROL_UNWATCH:
+        yk_events_unwatch(control, input->as.account);
+        break;
+    case YK_CONTROL_STORED:
+        yk_saving_ended(control, input->as.stored.problem, input->as.stored.result);
+        break;
+    case YK_CONTROL_STOP:
+        control->is_stopping = true;
+        break;
+    }
+    yk_saving_advance(control);
+    yk_events_send(control);
+    if (control->is_stopping && control->job == NULL) {
+        yk_control_emit(control, YK_CONTROL_STOPPED, NULL);
+    }
+    return control->effects;
+}
+
+yk_time yk_control_deadline(const struct yk_control *control)
+{
+    yk_time observed = yk_observer_deadline(&control->observer);
+
+    return observed < control->due ? observed : control->due;
+}

@@ -1,0 +1,104 @@
+/* control.h - the control core: who may switch what, and what became of it (docs/control.md). Inputs in,
+ * effects out; no I/O and no clock, so the same inputs give the same effects. It uses the heap, and
+ * aborts when that is used up (ADR 35). */
+#pragma once
+
+#include <jansson.h>
+
+#include "core/site/receiver.h"
+
+#define YK_CONTROL_ROOT "root" /* the account that is always an admin */
+#define YK_CONTROL_OPEN \
+    "OPEN: no site key, so anybody on this network can switch; run \"yoke join\""
+
+struct yk_control;
+
+struct yk_control_options {
+    const struct yk_auth *auth; /* borrowed until the end */
+    const char *host;           /* its name in the origin of our frames; characters of an id */
+    json_t *site;               /* object with name and time_zone, shown in the state; copied */
+    uint32_t tracked;           /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
+    uint64_t seed;              /* secret, for the tables */
+    uint64_t origin_seed;       /* another one at each start */
+    struct yk_wall wall;        /* now */
+};
+
+/* Who calls, as the surface has established it. All are UTF-8. */
+struct yk_caller {
+    const char *account;
+    const char *panel;             /* calls with the same text share their undo */
+    const char *surface, *address; /* for the log; `address` may be NULL */
+};
+
+enum yk_control_input_kind {
+    YK_CONTROL_DATAGRAM = 1,
+    YK_CONTROL_TICK,    /* yk_control_deadline has passed; an early one does no harm */
+    YK_CONTROL_WALL,    /* the wall clock was set */
+    YK_CONTROL_NETWORK, /* frames can no longer be sent, or again */
+    YK_CONTROL_CALL,    /* of the API; gets exactly one YK_CONTROL_ANSWER or YK_CONTROL_STREAM */
+    YK_CONTROL_UNWATCH, /* a stream of this account has ended */
+    YK_CONTROL_STORED,  /* the job of YK_CONTROL_STORE has ended */
+    YK_CONTROL_STOP     /* save what is left; YK_CONTROL_STOPPED follows */
+};
+
+/* Everything in it is borrowed for the call, and is not changed afterwards. */
+struct yk_control_input {
+    enum yk_control_input_kind kind;
+    yk_time now;
+    union {
+        struct {
+            struct yk_slice bytes;
+            struct yk_address from;
+        } datagram;
+        int64_t wall_ns;
+        const char *network_problem; /* "": none */
+        struct {
+            uint64_t ticket; /* above 0; comes back with the answer */
+            struct yk_caller caller;
+            const char *method, *path; /* the path after /api/v1, with its %-escapes */
+            json_t *body;              /* of GET and DELETE: the query's values; NULL: not JSON */
+            bool is_too_large;         /* the body had more than 1 MiB */
+        } call;
+        const char *account;
+        struct {
+            const char *problem; /* why nothing was written or loaded; "": it was */
+            json_t *result;      /* of "load" or "query"; NULL: none could be had */
+        } stored;
+    } as;
+};
+
+/* A job for the store is an object with some of these members:
+ *   load: true; the result is {"records": as below, "last": the highest request in the log}
+ *   records: {TABLE: {KEY: object, or null to remove it}}
+ *   log: {any key: row}; a row replaces the one with the same `request`
+ *   query: {request, before, account, since, screens, limit}, all optional but limit; the result is
+ *     {"rows": newest first, "before": where to go on, unless that was all}
+ * Records and log are written all or none, and before the query is run. */
+enum yk_control_effect_kind {
+    YK_CONTROL_SEND = 1, /* `json` is a string with the bytes of a frame */
+    YK_CONTROL_ANSWER,   /* `ticket`, HTTP's `status`, and the body */
+    YK_CONTROL_STREAM,   /* the call `ticket` gets its account's events from now on */
+    YK_CONTROL_EVENT,    /* for the streams of `account`; NULL: they have to end */
+    YK_CONTROL_STORE,    /* do this job; one at a time */
+    YK_CONTROL_NOTE,     /* a string for the local log */
+    YK_CONTROL_STOPPED
+};
+
+struct yk_control_effect {
+    struct yk_control_effect *next;
+    enum yk_control_effect_kind kind;
+    uint64_t ticket;
+    unsigned status;
+    json_t *json;    /* shared with the core: another thread needs a deep copy */
+    json_t *account; /* a string */
+};
+
+struct yk_control *yk_control_new(const struct yk_control_options *options);
+void yk_control_free(struct yk_control *control);
+
+/* Handles one input. Returns the first effect, or NULL; they are to be performed in order, and are
+ * valid until the next step. */
+const struct yk_control_effect *yk_control_step(struct yk_control *control,
+                                                const struct yk_control_input *input);
+/* When the next YK_CONTROL_TICK is needed; YK_TIME_NEVER: nothing is due. */
+yk_time yk_control_deadline(const struct yk_control *control);

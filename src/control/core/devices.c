@@ -1,0 +1,216 @@
+#include "control/core/devices.h"
+
+#include <stdlib.h>
+
+#include "base/natural.h"
+#include "diagnosis/label.h"
+
+struct yk_device *yk_device_find(const struct yk_control *control, const char *id)
+{
+    struct yk_id parsed = yk_id_from(id);
+
+    return yk_table_find(&control->devices, &parsed);
+}
+
+struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *id)
+{
+    struct yk_device *device = yk_table_add(&control->devices, id);
+
+    control->is_ordered = false;
+    yk_control_note(control, "full",
+                    device != NULL ? ""
+                                   : "new nodes are ignored, for too many are known; free the "
+                                     "numbers of those that are gone");
+    return device;
+}
+
+static int by_name(const void *a, const void *b)
+{
+    const struct yk_device *const *left = a, *const *right = b;
+    int order = yk_natural_compare(yk_device_name(*left), yk_device_name(*right));
+
+    return order != 0 ? order : yk_natural_compare(yk_device_id(*left), yk_device_id(*right));
+}
+
+struct yk_device **yk_devices_in_order(struct yk_control *control)
+{
+    size_t count = 0;
+
+    if (!control->is_ordered) {
+        for (void *at = yk_table_oldest(&control->devices); at != NULL;
+             at = yk_table_next(&control->devices, at)) {
+            control->order[count++] = at;
+        }
+        control->order[count] = NULL;
+        qsort(control->order, count, sizeof *control->order, by_name);
+        control->is_ordered = true;
+    }
+    return control->order;
+}
+
+static void index_members(struct yk_control *control, const char *room, const json_t *ids)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        struct yk_device *device =
+            yk_device_find(control, json_string_value(json_array_get(ids, i)));
+
+        if (device != NULL) {
+            device->room = room;
+        }
+    }
+}
+
+void yk_devices_index(struct yk_control *control)
+{
+    const char *name;
+    json_t *room;
+
+    control->is_ordered = false;
+    for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        at->settings = yk_record(control, "settings", yk_device_id(at));
+        at->room = NULL;
+    }
+    json_object_foreach (yk_records(control, "rooms"), name, room) {
+        index_members(control, name, json_object_get(room, "screens"));
+        index_members(control, name, json_object_get(room, "sources"));
+    }
+}
+
+void yk_device_changed(struct yk_control *control, const struct yk_device *device)
+{
+    yk_record_save(control, "devices", yk_device_id(device));
+    yk_record_show(control, "devices", yk_device_id(device));
+}
+
+const char *yk_device_id(const struct yk_device *device)
+{
+    return device != NULL ? device->entry.id.text : "";
+}
+
+const char *yk_device_name(const struct yk_device *device)
+{
+    const char *given = yk_text_of(device->settings, "name");
+
+    return given != NULL                    ? given
+           : device->announced_name[0] != 0 ? device->announced_name
+                                            : yk_device_id(device);
+}
+
+bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device)
+{
+    return yk_peers_is_live(&control->observer.site.peers, &device->entry.id);
+}
+
+bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked)
+{
+    return asked->version.n != 0 && control->now < asked->until;
+}
+
+const char *yk_role_word(enum yk_role role)
+{
+    return role == YK_ROLE_CONSUMER ? "screen" : "source";
+}
+
+/* ---- for the store */
+
+json_t *yk_position_write(const struct yk_position *position)
+{
+    return json_pack("[s, s?, I, I, I]", position->source.text,
+                     position->has_before ? position->before.text : NULL, position->request,
+                     position->panel, position->others);
+}
+
+struct yk_position yk_position_read(const json_t *written)
+{
+    const char *before = json_string_value(json_array_get(written, 1));
+
+    return (struct yk_position){.source = yk_id_from(json_string_value(json_array_get(written, 0))),
+                                .before = yk_id_from(before),
+                                .has_before = before != NULL,
+                                .request = json_integer_value(json_array_get(written, 2)),
+                                .panel = json_integer_value(json_array_get(written, 3)),
+                                .others = json_integer_value(json_array_get(written, 4))};
+}
+
+static json_t *write_pairing(const struct yk_version *version, const struct yk_position *position)
+{
+    return json_pack("{s:I, s:s, s:o}", "counter", (json_int_t)version->n, "author",
+                     version->author.text, "position", yk_position_write(position));
+}
+
+static void read_pairing(struct yk_control *control, struct yk_version *version,
+                         struct yk_position *position, const json_t *written)
+{
+    version->n = (uint64_t)yk_integer_of(written, "counter");
+    version->author = yk_id_from(yk_text_of(written, "author"));
+    *position = yk_position_read(json_object_get(written, "position"));
+    if (position->request > control->last_request) { /* it may have no row in the log */
+        control->last_request = position->request;
+    }
+}
+
+static json_t *write_asked(const struct yk_control *control, const struct yk_asked *asked)
+{
+    json_t *written;
+
+    if (!yk_is_asked(control, asked)) {
+        return NULL;
+    }
+    written = write_pairing(&asked->version, &asked->position);
+    json_object_update_new(written,
+                           json_pack("{s:s, s:I, s:b, s:I}", "account", asked->account, "undoes",
+                                     asked->undoes, "promised", asked->is_promised, "until_ms",
+                                     yk_control_wall_ms(control) +
+                                         (json_int_t)((asked->until - control->now) / YK_MS)));
+    return written;
+}
+
+json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device)
+{
+    json_t *record = write_pairing(&device->version, &device->position);
+
+    json_object_update_new(
+        record, json_pack("{s:s, s:s, s:s, s:o*, s:o*}", "role", yk_role_name(device->role), "kind",
+                          yk_kind_name(device->kind), "name", device->announced_name, "asked",
+                          write_asked(control, &device->asked), "foreign",
+                          write_asked(control, &device->foreign)));
+    return record;
+}
+
+static struct yk_slice slice_of(const json_t *object, const char *member)
+{
+    const char *text = yk_text_of(object, member);
+
+    return yk_slice_of(text != NULL ? text : "");
+}
+
+static void read_asked(struct yk_control *control, struct yk_asked *asked, const json_t *written)
+{
+    json_int_t left_ms = yk_integer_of(written, "until_ms") - yk_control_wall_ms(control);
+    yk_time left = left_ms > 0 ? yk_time_of_ms((uint64_t)left_ms) : 0;
+
+    read_pairing(control, &asked->version, &asked->position, written);
+    yk_plain(asked->account, sizeof asked->account, slice_of(written, "account"));
+    asked->undoes = yk_integer_of(written, "undoes");
+    asked->is_promised = yk_flag_of(written, "promised");
+    asked->until = control->now + (left < YK_INTENT_CACHE_TTL ? left : YK_INTENT_CACHE_TTL);
+}
+
+void yk_device_read(struct yk_control *control, const char *id, const json_t *record)
+{
+    struct yk_id parsed = yk_id_from(id);
+    struct yk_device *device;
+
+    if (parsed.size == 0 || yk_device_find(control, id) != NULL ||
+        (device = yk_device_add(control, &parsed)) == NULL) {
+        return;
+    }
+    device->role = yk_role_from_string(slice_of(record, "role"));
+    device->kind = yk_kind_from_string(slice_of(record, "kind"));
+    yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
+    read_pairing(control, &device->version, &device->position, record);
+    read_asked(control, &device->asked, json_object_get(record, "asked"));
+    read_asked(control, &device->foreign, json_object_get(record, "foreign"));
+    device->last_counter = device->asked.version.n;
+}

@@ -1,0 +1,72 @@
+/* devices.h - the screens and sources that were ever heard. What a node announces now is in its peer
+ * (core/site/peers.h); here is what outlasts that, and a restart. */
+#pragma once
+
+#include "control/core/state.h"
+
+/* What a screen shows, and how that came about. */
+struct yk_position {
+    struct yk_id source; /* "none": nothing */
+    struct yk_id before; /* for "previous" */
+    bool has_before;
+    json_int_t request; /* that changed the source last; an undo puts the earlier one back */
+    json_int_t panel;   /* of that request (yk_call.panel); 0: it did not come through control */
+    json_int_t others;  /* the last request before it that was not of this panel */
+};
+
+/* An intent for a screen, until the screen has answered it or another one has won. */
+struct yk_asked {
+    struct yk_version version; /* n 0: there is none */
+    struct yk_position position;
+    char account[YK_NAME_BYTES_MAX + 1];
+    json_int_t undoes; /* the request that it takes back; 0: none */
+    yk_time until;     /* when the agents forget it */
+    bool is_promised;  /* somebody was told that the screen follows when it is back */
+};
+
+struct yk_device {
+    struct yk_entry entry; /* entry.id is the node's */
+    enum yk_role role;
+    enum yk_kind kind;
+    char announced_name[YK_NAME_BYTES_MAX + 1];
+    json_int_t checksum; /* of what it announced last; 0: nothing since the start */
+
+    /* From the records, by yk_devices_index. */
+    const json_t *settings;
+    const char *room; /* of a screen; any one of a source; NULL: none */
+
+    /* Screens only; see route.h. */
+    struct yk_version version; /* that it has confirmed */
+    struct yk_position position;
+    yk_time confirmed_at;
+    uint64_t last_counter;   /* of the versions that we wrote */
+    struct yk_asked asked;   /* our last one */
+    struct yk_asked foreign; /* the newest one that was sent past control */
+    struct yk_switch_line *sent, *queued;
+};
+
+/* NULL: there is none; `id` may be NULL. */
+struct yk_device *yk_device_find(const struct yk_control *control, const char *id);
+/* Adds a device; NULL when there is no room. */
+struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *id);
+/* All devices in the natural order of their names, then NULL. Valid until one changes. */
+struct yk_device **yk_devices_in_order(struct yk_control *control);
+/* To be called after settings or rooms have changed. */
+void yk_devices_index(struct yk_control *control);
+/* Saves the device soon, and shows it again. */
+void yk_device_changed(struct yk_control *control, const struct yk_device *device);
+
+/* Its id; "" for NULL. */
+const char *yk_device_id(const struct yk_device *device);
+const char *yk_device_name(const struct yk_device *device);
+bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device);
+/* True while the intent may still reach its screen. */
+bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked);
+/* "screen" or "source". */
+const char *yk_role_word(enum yk_role role);
+
+/* The forms for the store. A device that is known already is not read. */
+json_t *yk_position_write(const struct yk_position *position);
+struct yk_position yk_position_read(const json_t *written);
+json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device);
+void yk_device_read(struct yk_control *control, const char *id, const json_t *record);

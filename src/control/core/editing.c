@@ -1,0 +1,241 @@
+/* The calls that change salvos, rooms and accounts. What a call leaves out stays. */
+#include "control/core/handlers.h"
+#include "control/core/names.h"
+
+/* ---- salvos */
+
+/* Returns the new word that a salvo keeps for screens. Names become ids, for names change. */
+static json_t *keep_screens(struct yk_call *call, const char *word)
+{
+    const struct yk_device *screen;
+    const char *room = yk_room_in(word);
+
+    if (room != NULL) {
+        return json_sprintf(YK_ROOM_PREFIX "%s", yk_name_key(call->control, "rooms", room));
+    }
+    if (!yk_names_one(&call->rights, word)) {
+        return json_string(word);
+    }
+    screen = yk_call_device(call, word, YK_ROLE_CONSUMER);
+    return screen != NULL ? json_string(yk_device_id(screen)) : NULL;
+}
+
+static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
+{
+    json_t *line;
+    size_t i;
+
+    if (!yk_check_lines(call, given)) {
+        return false;
+    }
+    json_object_set_new(salvo, "lines", json_deep_copy(given));
+    json_array_foreach (json_object_get(salvo, "lines"), i, line) {
+        const char *word = yk_text_of(line, "source");
+        const struct yk_device *source = NULL;
+
+        if (json_object_set_new(line, "screen", keep_screens(call, yk_text_of(line, "screen"))) !=
+                0 ||
+            (word != NULL && (source = yk_call_device(call, word, YK_ROLE_PRODUCER)) == NULL)) {
+            return false;
+        }
+        if (source != NULL) {
+            json_object_set_new(line, "source", json_string(yk_device_id(source)));
+        }
+    }
+    return true;
+}
+
+static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *words)
+{
+    json_t *screens = yk_call_screens(call, words, YK_KIND_HDMI), *lines = json_array(), *value;
+    const char *id;
+
+    json_object_foreach (screens, id, value) {
+        json_array_append_new(
+            lines,
+            json_pack("{s:s, s:o}", "screen", id, "source",
+                      yk_text_value(yk_device_find(call->control, id)->position.source.text)));
+    }
+    json_object_set_new(salvo, "lines", lines);
+    json_decref(screens);
+    return json_array_size(lines) > 0;
+}
+
+static bool check_keeper(struct yk_call *call, const json_t *salvo)
+{
+    return yk_keeps_salvo(&call->rights, salvo) ||
+           yk_call_refuse(
+               call, YK_ERROR_FORBIDDEN,
+               "%s: reaches beyond the rooms of %s; an account with all rooms keeps such a salvo",
+               call->name, call->rights.account);
+}
+
+void yk_put_salvo(struct yk_call *call)
+{
+    json_t *salvo = yk_call_edit(call, "salvos", call->name),
+           *words = json_object_get(call->body, "record");
+    const json_t *lines = json_object_get(call->body, "lines");
+    bool good = yk_call_check_key(call, "salvos") && check_keeper(call, salvo);
+
+    if (words != NULL) {
+        good = good && yk_call_check(call, call->body, "record:l ask:b") &&
+               record_lines(call, salvo, words);
+    } else if (lines != NULL || json_object_size(salvo) == 0) {
+        good = good && set_lines(call, salvo, lines);
+    }
+    if (good && check_keeper(call, salvo)) {
+        json_object_set(
+            salvo, "ask",
+            json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,
+                                    "ask")));
+        yk_keep_edit(call);
+    }
+}
+
+void yk_delete_salvo(struct yk_call *call)
+{
+    if (yk_check_record(call) &&
+        check_keeper(call, yk_record(call->control, "salvos", call->name))) {
+        yk_call_put(call, "salvos", call->name, NULL);
+        yk_keep_edit(call);
+    }
+}
+
+/* ---- rooms */
+
+static void remove_from(json_t *record, const char *member, const char *item)
+{
+    json_object_set_new(record, member,
+                        yk_list_replace(json_object_get(record, member), item, NULL));
+}
+
+static bool set_screens(struct yk_call *call, json_t *room, const json_t *words)
+{
+    json_t *screens =
+        json_array_size(words) > 0 ? yk_call_screens(call, words, YK_KIND_NONE) : json_object();
+    json_t *ids = json_array(), *value;
+    bool good = screens != NULL;
+    const char *id;
+
+    json_object_foreach (screens, id, value) {
+        const char *before = yk_device_find(call->control, id)->room;
+
+        if (before != NULL &&
+            !yk_text_is(before, call->name)) { /* a screen is in one room at most */
+            remove_from(yk_call_edit(call, "rooms", before), "screens", id);
+        }
+        json_array_append_new(ids, json_string(id));
+    }
+    json_object_set_new(room, "screens", ids);
+    json_decref(screens);
+    return good;
+}
+
+static bool set_sources(struct yk_call *call, json_t *room, const json_t *words)
+{
+    json_t *ids = json_array();
+
+    json_object_set_new(room, "sources", ids);
+    for (size_t i = 0; i < json_array_size(words); i++) {
+        const struct yk_device *source =
+            yk_call_device(call, json_string_value(json_array_get(words, i)), YK_ROLE_PRODUCER);
+
+        if (source == NULL) {
+            return false;
+        }
+        if (!yk_list_has(ids, yk_device_id(source))) {
+            json_array_append_new(ids, json_string(yk_device_id(source)));
+            json_object_set(yk_call_edit(call, "settings", yk_device_id(source)), "was_in_room",
+                            json_true());
+        }
+    }
+    return true;
+}
+
+void yk_put_room(struct yk_call *call)
+{
+    const json_t *screens = json_object_get(call->body, "screens"),
+                 *sources = json_object_get(call->body, "sources");
+    json_t *room = yk_call_edit(call, "rooms", call->name);
+
+    json_object_set(room, "place", json_object_get(call->body, "place"));
+    json_object_update_missing_new(room,
+                                   json_pack("{s:[], s:[], s:n}", "screens", "sources", "place"));
+    if (yk_call_check_key(call, "rooms") && (screens == NULL || set_screens(call, room, screens)) &&
+        (sources == NULL || set_sources(call, room, sources))) {
+        yk_keep_edit(call);
+    }
+}
+
+void yk_delete_room(struct yk_call *call)
+{
+    const char *name;
+    json_t *account;
+
+    if (!yk_check_record(call)) {
+        return;
+    }
+    json_object_foreach (yk_records(call->control, "accounts"), name, account) {
+        if (yk_list_has(json_object_get(account, "rooms"),
+                        call->name)) { /* an empty list is no room, not all */
+            remove_from(yk_call_edit(call, "accounts", name), "rooms", call->name);
+        }
+    }
+    yk_call_put(call, "rooms", call->name, NULL);
+    yk_keep_edit(call);
+}
+
+/* ---- accounts */
+
+static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words)
+{
+    json_t *rooms;
+
+    if (json_is_null(words)) {
+        json_object_del(account, "rooms");
+        return true;
+    }
+    rooms = json_array();
+    json_object_set_new(account, "rooms", rooms);
+    for (size_t i = 0; i < json_array_size(words); i++) {
+        const char *room =
+            yk_name_key(call->control, "rooms", json_string_value(json_array_get(words, i)));
+
+        if (yk_record(call->control, "rooms", room) == NULL) {
+            return yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                                  "%s: there is no such room; make it first", room);
+        }
+        if (!yk_list_has(rooms, room)) {
+            json_array_append_new(rooms, json_string(room));
+        }
+    }
+    return true;
+}
+
+void yk_put_account(struct yk_call *call)
+{
+    json_t *account = yk_call_edit(call, "accounts", call->name),
+           *rooms = json_object_get(call->body, "rooms");
+
+    json_object_set(account, "role", json_object_get(call->body, "role"));
+    if (strchr(call->name, '@') != NULL || yk_text_is(call->name, YK_CONTROL_ROOT)) {
+        yk_call_refuse(
+            call, YK_ERROR_SYNTAX,
+            "%s: an account's name has no @, and root is always an admin; give another name",
+            call->name);
+    } else if (yk_rank_from(yk_text_of(account, "role")) == YK_RANK_NONE) {
+        yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: needs a role; give viewer, operator or admin",
+                       call->name);
+    } else if (yk_call_check_key(call, "accounts") &&
+               (rooms == NULL || set_rooms(call, account, rooms))) {
+        yk_keep_edit(call);
+    }
+}
+
+void yk_delete_account(struct yk_call *call)
+{
+    if (yk_check_record(call)) {
+        yk_call_put(call, "accounts", call->name, NULL);
+        yk_keep_edit(call);
+    }
+}

@@ -1,0 +1,123 @@
+#include "control/core/events.h"
+
+#include "control/core/views.h"
+
+static void send_change(const struct yk_rights *rights, const char *what, json_t *object)
+{
+    json_t *event =
+        yk_document_of("change", json_pack("{s:f, s:s, s:o}", "time",
+                                           (double)yk_control_wall_ms(rights->control) / 1000,
+                                           "what", what, what, object));
+
+    yk_control_emit(rights->control, YK_CONTROL_EVENT, event)->account =
+        json_string(rights->account);
+}
+
+/* `known` has the type of each key that the account has seen: nothing else is reported as gone. */
+static void send_record(const struct yk_rights *rights, json_t *known, const char *table,
+                        const char *key)
+{
+    const char *type = yk_view_type(rights, table, key), *before = yk_text_of(known, key);
+
+    if (before != NULL && !yk_text_is(before, type)) {
+        send_change(rights, before, yk_view_gone(table, key));
+        json_object_del(known, key);
+    }
+    if (type != NULL) {
+        send_change(rights, type, yk_view(rights, table, key));
+        json_object_set_new(known, key, json_string(type));
+    }
+}
+
+/* Finds what the account sees now and did not see before, and the reverse. */
+static void review(const struct yk_rights *rights, json_t *known, const char *table, bool is_quiet)
+{
+    json_t *keys = yk_view_keys(rights->control, table);
+
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        const char *key = json_string_value(json_array_get(keys, i)),
+                   *type = yk_view_type(rights, table, key);
+
+        if (is_quiet) {
+            json_object_set_new(known, key, json_string(type));
+        } else if ((type == NULL) != (json_object_get(known, key) == NULL)) {
+            send_record(rights, known, table, key);
+        }
+    }
+    json_decref(keys);
+}
+
+static void count_streams(json_t *audience, int more)
+{
+    json_object_set_new(audience, "streams",
+                        json_integer(yk_integer_of(audience, "streams") + more));
+}
+
+void yk_get_events(struct yk_call *call)
+{
+    json_t *audience = yk_object_in(call->control->audiences, call->rights.account);
+
+    for (const char *const *table = yk_shown_tables;
+         *table != NULL && yk_integer_of(audience, "streams") == 0; table++) {
+        review(&call->rights, yk_object_in(audience, *table), *table, true);
+    }
+    count_streams(audience, 1);
+    yk_control_emit(call->control, YK_CONTROL_STREAM, NULL)->ticket = call->ticket;
+    call->ticket = 0;
+}
+
+void yk_events_unwatch(struct yk_control *control, const char *account)
+{
+    json_t *audience = json_object_get(control->audiences, account);
+
+    count_streams(audience, -1);
+    if (yk_integer_of(audience, "streams") == 0) {
+        json_object_del(control->audiences, account);
+    }
+}
+
+static void send_changes(const struct yk_rights *rights, json_t *audience)
+{
+    json_t *changed = rights->control->changed, *value;
+    bool has_new_rights =
+        json_object_get(changed, "rooms") != NULL || json_object_get(changed, "accounts") != NULL;
+    const char *key;
+    size_t i;
+
+    for (const char *const *table = yk_shown_tables; *table != NULL; table++) {
+        json_object_foreach (json_object_get(changed, *table), key, value) {
+            send_record(rights, json_object_get(audience, *table), *table, key);
+        }
+        if (has_new_rights) {
+            review(rights, json_object_get(audience, *table), *table, false);
+        }
+    }
+    json_array_foreach (rights->control->new_rows, i, value) {
+        json_t *row = yk_view_row(rights, value);
+
+        if (row != NULL) {
+            send_change(rights, "switch", row);
+        }
+    }
+}
+
+void yk_events_send(struct yk_control *control)
+{
+    const char *account;
+    json_t *audience;
+
+    if (json_object_size(control->changed) == 0 && json_array_size(control->new_rows) == 0) {
+        return;
+    }
+    json_object_foreach (control->audiences, account, audience) {
+        struct yk_rights rights = yk_rights_of(control, account);
+
+        if (rights.rank != YK_RANK_NONE) {
+            send_changes(&rights, audience);
+        } else {
+            yk_control_emit(control, YK_CONTROL_EVENT, NULL)->account = json_string(account);
+        }
+    }
+    json_object_clear(control->changed);
+    json_array_clear(control->new_rows);
+}

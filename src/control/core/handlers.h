@@ -1,0 +1,42 @@
+/* handlers.h - what the calls of the API do (docs/control.md#the-socket). api.c has checked the role, and
+ * the types in the body. A handler answers, makes a switch of the call, or sets its `then`. */
+#pragma once
+
+#include "control/core/call.h"
+
+/* switching.c */
+void yk_post_switch(struct yk_call *call);
+void yk_run_salvo(struct yk_call *call);
+void yk_post_undo(struct yk_call *call);
+void yk_post_identify(struct yk_call *call);
+/* Refuses a list that does not have the form of a switch's lines. */
+bool yk_check_lines(struct yk_call *call, const json_t *lines);
+
+/* locks.c */
+void yk_put_locks(struct yk_call *call);
+void yk_delete_lock(struct yk_call *call);
+
+/* editing.c */
+void yk_put_salvo(struct yk_call *call);
+void yk_delete_salvo(struct yk_call *call);
+void yk_put_room(struct yk_call *call);
+void yk_delete_room(struct yk_call *call);
+void yk_put_account(struct yk_call *call);
+void yk_delete_account(struct yk_call *call);
+
+/* settings.c */
+void yk_put_screen(struct yk_call *call);
+void yk_put_source(struct yk_call *call);
+/* For the core's own call: gives numbers to the devices that have none. */
+void yk_give_numbers(struct yk_call *call);
+
+/* reading.c */
+void yk_get_state(struct yk_call *call);
+void yk_get_accounts(struct yk_call *call);
+void yk_get_log(struct yk_call *call);
+/* Answers with what the call names in its table, or refuses it as unknown. */
+void yk_get_record(struct yk_call *call);
+/* True when there is such a record, and the account sees it; else the call is refused. */
+bool yk_check_record(struct yk_call *call);
+/* Has the call's changes kept and logged as an edit, and then answers with what it names. */
+void yk_keep_edit(struct yk_call *call);

@@ -1,0 +1,24 @@
+/* names.h - finds what people mean by a word: an id, a name in either case, a pattern or a room.
+ * `problem` gets a new object with `text` and `near`, for the error "unknown". */
+#pragma once
+
+#include "control/core/call.h"
+
+/* Finds one device; NULL and `problem` when the word means none or several. It may be in another
+ * account's room. */
+struct yk_device *yk_name_device(const struct yk_rights *rights, const char *word,
+                                 enum yk_role role, json_t **problem);
+/* The same for a call, which is refused when the device is unknown or not the account's. */
+struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk_role role);
+
+/* True for a word that is neither a pattern nor a room. */
+bool yk_names_one(const struct yk_rights *rights, const char *word);
+/* Returns a new list with the ids that a word stands for, or NULL and `problem`. A pattern or a room
+ * stands for the account's screens of `kind`, of all kinds for YK_KIND_NONE. */
+json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
+                        json_t **problem);
+/* Returns a new object whose keys are the ids that a list of words stands for, or refuses the call. */
+json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind kind);
+
+/* The key in a table that is this word, in either case; `word` itself when there is none. */
+const char *yk_name_key(const struct yk_control *control, const char *table, const char *word);

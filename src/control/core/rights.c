@@ -1,0 +1,115 @@
+#include "control/core/rights.h"
+
+static const char *const rank_names[] = {NULL, "viewer", "operator", "admin"};
+
+enum yk_rank yk_rank_from(const char *role)
+{
+    enum yk_rank rank = YK_RANK_ADMIN;
+
+    while (rank != YK_RANK_NONE && !yk_text_is(role, rank_names[rank])) {
+        rank--;
+    }
+    return rank;
+}
+
+const char *yk_rank_name(enum yk_rank rank)
+{
+    return rank_names[rank];
+}
+
+struct yk_rights yk_rights_of(struct yk_control *control, const char *account)
+{
+    const json_t *record = yk_record(control, "accounts", account);
+
+    return (struct yk_rights){.control = control,
+                              .account = account,
+                              .rank = yk_text_is(account, YK_CONTROL_ROOT)
+                                          ? YK_RANK_ADMIN
+                                          : yk_rank_from(yk_text_of(record, "role")),
+                              .rooms = json_object_get(record, "rooms")};
+}
+
+const char *yk_room_in(const char *word)
+{
+    return word != NULL && strncmp(word, YK_ROOM_PREFIX, strlen(YK_ROOM_PREFIX)) == 0
+               ? word + strlen(YK_ROOM_PREFIX)
+               : NULL;
+}
+
+bool yk_is_pattern(const char *word)
+{
+    return word != NULL && yk_room_in(word) == NULL && strpbrk(word, "*?[") != NULL;
+}
+
+bool yk_has_room(const struct yk_rights *rights, const char *room)
+{
+    return rights->rooms == NULL || yk_list_has(rights->rooms, room);
+}
+
+static bool is_offered_in(const struct yk_rights *rights, const char *room,
+                          const struct yk_device *source)
+{
+    if (source->room == NULL) {
+        return rights->rooms == NULL || !yk_flag_of(source->settings, "was_in_room");
+    }
+    return yk_list_has(json_object_get(yk_record(rights->control, "rooms", room), "sources"),
+                       yk_device_id(source));
+}
+
+bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *screen,
+                   const struct yk_device *source)
+{
+    return source == NULL || is_offered_in(rights, screen->room, source);
+}
+
+bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *device)
+{
+    if (rights->rooms == NULL || device == NULL || device->role == YK_ROLE_CONSUMER) {
+        return yk_has_room(rights, device != NULL ? device->room : NULL);
+    }
+    for (size_t i = 0; i < json_array_size(rights->rooms); i++) {
+        if (is_offered_in(rights, json_string_value(json_array_get(rights->rooms, i)), device)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True when the salvo names nothing of other rooms. */
+static bool is_within(const struct yk_rights *rights, const json_t *salvo, bool may_have_patterns)
+{
+    const json_t *line;
+    size_t i;
+
+    json_array_foreach (json_object_get(salvo, "lines"), i, line) {
+        const char *screen = yk_text_of(line, "screen"), *source = yk_text_of(line, "source");
+        bool is_theirs = yk_is_pattern(screen) ? may_have_patterns
+                         : yk_room_in(screen) != NULL
+                             ? yk_has_room(rights, yk_room_in(screen))
+                             : yk_sees_device(rights, yk_device_find(rights->control, screen));
+
+        if (!is_theirs ||
+            (source != NULL && !yk_sees_device(rights, yk_device_find(rights->control, source)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool yk_sees_salvo(const struct yk_rights *rights, const json_t *salvo)
+{
+    return rights->rooms == NULL || is_within(rights, salvo, true);
+}
+
+bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo)
+{
+    return rights->rooms == NULL || is_within(rights, salvo, false);
+}
+
+json_t *yk_lock_against(const struct yk_control *control, const struct yk_device *screen,
+                        const char *account)
+{
+    json_t *lock = yk_record(control, "locks", yk_device_id(screen));
+
+    return yk_text_is(yk_text_of(lock, "by"), account) ? NULL : lock;
+}

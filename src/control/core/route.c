@@ -1,0 +1,304 @@
+#include "control/core/route.h"
+
+#define PAUSE_MIN (10 * YK_MS) /* between two copies of an intent; it doubles */
+#define PAUSE_MAX (250 * YK_MS)
+#define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
+#define ABSENT_SENDING \
+    YK_SECOND /* for a screen that is not there: until the agents have heard it */
+
+/* ---- where a screen is going */
+
+const struct yk_position *yk_route_goal(const struct yk_control *control,
+                                        const struct yk_device *screen)
+{
+    const struct yk_asked *newest =
+        yk_version_compare(&screen->foreign.version, &screen->asked.version) > 0 ? &screen->foreign
+                                                                                 : &screen->asked;
+
+    return screen->queued != NULL         ? &screen->queued->wanted
+           : yk_is_asked(control, newest) ? &newest->position
+                                          : &screen->position;
+}
+
+/* True when another panel, or somebody past control, has switched the screen after what `undo` takes back. */
+static bool is_switched_since(const struct yk_switch *undo, const struct yk_device *screen)
+{
+    const struct yk_position *goal = yk_route_goal(undo->control, screen);
+
+    return (goal->panel == undo->panel ? goal->others : goal->request) > undo->undoes;
+}
+
+struct yk_position yk_position_after(const struct yk_position *shown,
+                                     const struct yk_position *goal, struct yk_id source,
+                                     const struct yk_switch *request)
+{
+    bool stays = yk_id_equal(&shown->source, &source);
+
+    return (struct yk_position){
+        .source = source,
+        .before = stays ? shown->before : shown->source,
+        .has_before = !stays || shown->has_before,
+        /* a follower may come after a newer request */
+        .request = request->request > goal->request ? request->request : goal->request + 1,
+        .panel = request->panel,
+        .others = goal->panel == request->panel ? goal->others : goal->request};
+}
+
+/* What is shown already, or what this panel has asked for already, is sent again, and changes neither
+ * previous nor undo. */
+static void choose_position(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    const struct yk_position *goal = yk_route_goal(line->of->control, screen),
+                             *shown = &screen->position;
+    bool is_again = yk_id_equal(&goal->source, &line->wanted.source) &&
+                    (yk_id_equal(&shown->source, &goal->source) || goal->panel == line->of->panel);
+
+    if (!line->restores) {
+        line->wanted =
+            is_again ? *goal : yk_position_after(shown, goal, line->wanted.source, line->of);
+        yk_switch_remember(line, is_again ? NULL : goal);
+    }
+}
+
+/* ---- sending */
+
+static struct yk_frame intent_of(const struct yk_control *control, const struct yk_device *screen)
+{
+    const struct yk_asked *asked = &screen->asked;
+
+    return (struct yk_frame){
+        .type = YK_TYPE_INTENT,
+        .origin = control->observer.site.self,
+        .as.intent = {.op = asked->position.source.size > 0 ? YK_OP_PAIR : YK_OP_UNPAIR,
+                      .consumer = screen->entry.id,
+                      .producer = asked->position.source,
+                      .version = asked->version}};
+}
+
+void yk_route_repeat(struct yk_control *control, const struct yk_device *screen)
+{
+    struct yk_frame frame = intent_of(control, screen);
+
+    yk_control_send(control, &frame);
+}
+
+void yk_route_author(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->sent;
+    uint64_t n = yk_observer_version(&control->observer, &screen->entry.id, NULL).n;
+    struct yk_frame frame;
+
+    n = n > screen->version.n ? n : screen->version.n;
+    n = n > screen->last_counter ? n : screen->last_counter;
+    n = n > screen->foreign.version.n ? n : screen->foreign.version.n;
+    if (n >= YK_INT_MAX) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "superseded",
+                         json_string("its versions are used up; commission it again"));
+        yk_switch_remember(line, NULL);
+        yk_switch_hold(&screen->sent, NULL);
+        return;
+    }
+    screen->last_counter = n + 1;
+    screen->asked = (struct yk_asked){.version = {n + 1, control->author},
+                                      .position = line->wanted,
+                                      .undoes = line->of->undoes,
+                                      .until = control->now + YK_INTENT_CACHE_TTL};
+    yk_append(screen->asked.account, sizeof screen->asked.account, "", "%s",
+              line->of->account != NULL ? line->of->account : "");
+    line->is_guessed = !yk_device_is_live(control, screen);
+    line->send_at = control->now;
+    line->pause = PAUSE_MIN;
+    frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
+    yk_observer_learn(&control->observer, &frame, (struct yk_address){.port = 0}, "", control->now);
+    yk_device_changed(control, screen);
+}
+
+void yk_route_supersede(struct yk_switch_line **place, const char *by)
+{
+    struct yk_switch_line *line = *place;
+
+    if (line != NULL && (line->result == YK_RESULT_OPEN || line->result == YK_RESULT_WAITING ||
+                         line->result == YK_RESULT_UNANSWERED)) {
+        yk_switch_decide(
+            line, YK_RESULT_SUPERSEDED, NULL,
+            json_sprintf("%s has switched it meanwhile", by != NULL ? by : "somebody"));
+    }
+    yk_switch_hold(place, NULL);
+}
+
+/* Following needs no right to the follower. */
+static struct yk_rights rights_for(const struct yk_switch_line *line)
+{
+    const struct yk_switch *request = line->of;
+
+    return line->is_follower ? (struct yk_rights){.control = request->control,
+                                                  .account = request->account,
+                                                  .rank = YK_RANK_OPERATOR}
+                             : yk_rights_of(request->control, request->account);
+}
+
+/* Asked at the last moment, for a line may have waited in the queue. */
+static bool may_leave(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    struct yk_rights rights = rights_for(line);
+
+    if (yk_switch_admit(line, &rights) && line->of->undoes != 0 &&
+        is_switched_since(line->of, screen)) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_string("somebody else has switched it since"));
+    }
+    return line->result == YK_RESULT_OPEN;
+}
+
+static void send_queued(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->queued;
+
+    yk_switch_hold(&screen->queued, NULL);
+    if (!may_leave(line, screen)) {
+        yk_switch_remember(line, NULL);
+        return;
+    }
+    choose_position(line, screen); /* somebody else may have come between */
+    yk_route_supersede(&screen->sent, line->of->account);
+    yk_switch_hold(&screen->sent, line);
+    line->sent_at = control->now;
+    yk_route_author(control, screen);
+}
+
+/* Decides a line for a screen that is not there; false when it may be. */
+static bool decide_absent(struct yk_control *control, struct yk_switch_line *line)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+
+    if (yk_peers_is_live(peers, &line->screen) || !yk_control_is_due(control, control->heard_at)) {
+        return false;
+    }
+    if (peers->live_count > 0) { /* they remember the intent */
+        yk_switch_decide(line, YK_RESULT_WAITING, NULL,
+                         json_string("not reached: follows when it is back within 24 h"));
+    } else {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL,
+                         json_string("not reached: switch again when it is back"));
+    }
+    return true;
+}
+
+static void advance_sent(struct yk_control *control, struct yk_device *screen,
+                         struct yk_switch_line *line)
+{
+    if (yk_control_is_due(control, line->send_at)) {
+        bool goes_on =
+            line->result == YK_RESULT_OPEN || control->now < line->sent_at + ABSENT_SENDING;
+
+        yk_route_repeat(control, screen);
+        line->send_at = goes_on ? control->now + line->pause : YK_TIME_NEVER;
+        line->pause = 2 * line->pause < PAUSE_MAX ? 2 * line->pause : PAUSE_MAX;
+        yk_control_is_due(control, line->send_at);
+    }
+    if (line->result != YK_RESULT_OPEN) {
+        return;
+    }
+    if (decide_absent(control, line)) {
+        screen->asked.is_promised = line->result == YK_RESULT_WAITING;
+        yk_device_changed(control, screen);
+    } else if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no answer yet"));
+        line->send_at = YK_TIME_NEVER;
+        yk_device_changed(control, screen);
+    }
+}
+
+static bool is_under_way(struct yk_control *control, const struct yk_switch_line *line)
+{
+    return line != NULL && line->result == YK_RESULT_OPEN &&
+           !yk_control_is_due(control, line->sent_at + UNDER_WAY_MAX);
+}
+
+void yk_route_advance(struct yk_control *control, struct yk_device *screen)
+{
+    if (screen->sent != NULL) {
+        advance_sent(control, screen, screen->sent);
+    }
+    if (screen->queued != NULL && !is_under_way(control, screen->sent)) {
+        send_queued(control, screen);
+        yk_route_advance(control, screen);
+    }
+}
+
+void yk_routes_advance(struct yk_control *control)
+{
+    for (void *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        yk_route_advance(control, at);
+    }
+}
+
+/* ---- new lines */
+
+void yk_route_submit(struct yk_switch_line *line)
+{
+    struct yk_control *control = line->of->control;
+    struct yk_device *screen = yk_device_find(control, line->screen.text);
+
+    if (!may_leave(line, screen)) {
+        return;
+    }
+    if (line->of->is_dry) {
+        if (!decide_absent(control, line)) {
+            yk_switch_decide(line,
+                             yk_id_equal(&screen->position.source, &line->wanted.source)
+                                 ? YK_RESULT_ACTIVE
+                                 : YK_RESULT_SAVED,
+                             NULL, NULL);
+            yk_route_follow(line);
+        }
+        return;
+    }
+    if (screen->queued != NULL) {
+        yk_switch_remember(screen->queued, NULL);
+        yk_route_supersede(&screen->queued, line->of->account);
+    }
+    choose_position(line, screen);
+    yk_switch_hold(&screen->queued, line);
+    yk_route_advance(control, screen);
+}
+
+/* A follower of the source's kind shows the same; a USB port gets the devices that belong to it. */
+static struct yk_id source_for(struct yk_control *control, const struct yk_device *follower,
+                               const struct yk_switch_line *leader)
+{
+    if (yk_device_find(control, leader->screen.text)->kind == follower->kind) {
+        return leader->wanted.source;
+    }
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if ((*at)->kind == follower->kind &&
+            yk_text_is(yk_text_of((*at)->settings, "belongs"), leader->wanted.source.text)) {
+            return (*at)->entry.id;
+        }
+    }
+    return yk_id_from(NULL);
+}
+
+void yk_route_follow(const struct yk_switch_line *leader)
+{
+    struct yk_switch *request = leader->of;
+
+    for (struct yk_device **at = yk_devices_in_order(request->control); *at != NULL; at++) {
+        struct yk_switch_line *line;
+        struct yk_position before;
+        const json_t *way;
+
+        if (!yk_text_is(yk_text_of((*at)->settings, "follows"), leader->screen.text) ||
+            (*at)->role != YK_ROLE_CONSUMER || yk_switch_find(request, *at) != NULL) {
+            continue;
+        }
+        line = yk_switch_add(request, *at, source_for(request->control, *at, leader));
+        line->is_follower = true;
+        way = json_object_get(request->followers, yk_device_id(*at));
+        before = yk_position_read(json_array_get(way, 1));
+        line->restores = way != NULL && yk_id_equal(&before.source, &line->wanted.source);
+        line->wanted = line->restores ? before : line->wanted;
+        yk_route_submit(line);
+    }
+}

@@ -1,0 +1,28 @@
+/* route.h - brings a screen to its source: sends the intent of one line at a time, and repeats it
+ * (docs/protocol.md#tools). answers.h handles what comes back. */
+#pragma once
+
+#include "control/core/switch.h"
+
+/* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it gets
+ * the result that would come. */
+void yk_route_submit(struct yk_switch_line *line);
+/* Gives the screen's `sent` line a version above all that are known, and sends it. */
+void yk_route_author(struct yk_control *control, struct yk_device *screen);
+/* Sends what the screen is asked, once more. */
+void yk_route_repeat(struct yk_control *control, const struct yk_device *screen);
+/* Does what is due for one screen, or for all. */
+void yk_route_advance(struct yk_control *control, struct yk_device *screen);
+void yk_routes_advance(struct yk_control *control);
+/* Lets go of a line that a newer switch has overtaken; `by` names who made that. */
+void yk_route_supersede(struct yk_switch_line **place, const char *by);
+/* Gives lines to the followers of a screen that has acknowledged this line. */
+void yk_route_follow(const struct yk_switch_line *leader);
+
+/* Where the screen will be when all that was asked has arrived. */
+const struct yk_position *yk_route_goal(const struct yk_control *control,
+                                        const struct yk_device *screen);
+/* The position that a request leads to from `goal`, on a screen that shows `shown`. */
+struct yk_position yk_position_after(const struct yk_position *shown,
+                                     const struct yk_position *goal, struct yk_id source,
+                                     const struct yk_switch *request);

@@ -1,0 +1,260 @@
+#include "control/core/saving.h"
+
+#include "control/core/answers.h"
+#include "control/core/api.h"
+#include "control/core/handlers.h"
+#include "control/core/route.h"
+
+#define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
+#define SLOW (10 * YK_SECOND)       /* a job that takes longer has hung */
+
+/* ---- jobs */
+
+static json_t *record_now(const struct yk_control *control, const char *table, const char *key)
+{
+    const struct yk_device *device =
+        yk_text_is(table, "devices") ? yk_device_find(control, key) : NULL;
+    json_t *record = device != NULL ? yk_device_write(control, device)
+                                    : json_incref(yk_record(control, table, key));
+
+    return record != NULL ? record : json_null();
+}
+
+static void begin_job(struct yk_control *control, json_t *job, struct yk_call *call)
+{
+    control->job = job;
+    control->job_at = control->now;
+    control->served = call;
+    control->save_at = YK_TIME_NEVER;
+    yk_control_emit(control, YK_CONTROL_STORE, json_incref(job));
+}
+
+/* Saves all that is not saved yet, together with what the call needs; `call` may be NULL. */
+static void begin_save(struct yk_control *control, struct yk_call *call)
+{
+    json_t *records = control->unsaved, *rows = control->rows, *keys, *value;
+    const char *table, *key;
+
+    control->unsaved = json_object();
+    control->rows = json_object();
+    json_object_foreach (records, table, keys) {
+        json_object_foreach (keys, key, value) {
+            json_object_set_new(keys, key, record_now(control, table, key));
+        }
+    }
+    if (call != NULL) {
+        json_object_foreach (call->changes, table, keys) {
+            json_object_update(yk_object_in(records, table), keys);
+        }
+        json_object_set(rows, "call", call->row);
+    }
+    begin_job(control,
+              json_pack("{s:o, s:o, s:O*}", "records", records, "log", rows, "query",
+                        call != NULL ? call->query : NULL),
+              call);
+}
+
+/* The call's records are written again too, as they were: the disk may have them in spite of its error. */
+static void save_again(struct yk_control *control)
+{
+    json_t *keys, *value, *rows = json_copy(json_object_get(control->job, "log"));
+    const char *table, *key;
+
+    json_object_foreach (json_object_get(control->job, "records"), table, keys) {
+        json_object_foreach (keys, key, value) {
+            yk_record_save(control, table, key);
+        }
+    }
+    if (rows != NULL) {
+        json_object_del(rows, "call");
+        json_object_update_new(rows, control->rows);
+        control->rows = rows;
+    }
+    control->save_at = control->is_stopping ? YK_TIME_NEVER : control->now + RETRY_PAUSE;
+}
+
+/* ---- records that count from now on */
+
+static void forget_device(struct yk_control *control, struct yk_device *device)
+{
+    if (device != NULL) {
+        yk_route_supersede(&device->sent, "an admin");
+        yk_route_supersede(&device->queued, "an admin");
+        yk_table_remove(&control->devices, device);
+    }
+}
+
+/* A screen shows in which room it is. */
+static void show_screens(struct yk_control *control, const json_t *room)
+{
+    const json_t *id;
+    size_t i;
+
+    json_array_foreach (json_object_get(room, "screens"), i, id) {
+        yk_record_show(control, "devices", json_string_value(id));
+    }
+}
+
+static void apply(struct yk_control *control, json_t *changes)
+{
+    const char *table, *key;
+    json_t *records, *record;
+
+    json_object_foreach (changes, table, records) {
+        bool are_devices = yk_text_is(table, "devices");
+
+        json_object_foreach (records, key, record) {
+            yk_record_show(control, table, key);
+            show_screens(control, yk_record(control, table, key));
+            show_screens(control, record);
+            if (json_is_null(record)) {
+                forget_device(control, are_devices ? yk_device_find(control, key) : NULL);
+                json_object_del(yk_records(control, table), key);
+            } else if (are_devices) {
+                yk_device_read(control, key, record);
+            } else {
+                json_object_set(yk_records(control, table), key, record);
+            }
+        }
+    }
+    yk_devices_index(control);
+    yk_records_expire(control);
+}
+
+/* After the first try to load, whatever came of it. Where no device is known, calls wait until all
+ * had the time to announce themselves. */
+static void open_up(struct yk_control *control)
+{
+    const struct yk_peer *peer = NULL;
+
+    if (control->open_at == YK_TIME_NEVER) {
+        control->open_at = control->devices.count > 0 ? control->now : control->heard_at;
+        while ((peer = yk_peers_next(&control->observer.site.peers, peer)) != NULL) {
+            yk_answers_announced(control, peer);
+        }
+    }
+}
+
+static void load(struct yk_control *control, const json_t *result)
+{
+    json_t *records = json_object_get(result, "records");
+    json_int_t last = yk_integer_of(result, "last");
+
+    control->is_loaded = true;
+    control->last_request = last > control->last_request ? last : control->last_request;
+    control->save_at = control->now + YK_SAVE_DELAY;
+    yk_records_shift(control, records, 0); /* the clock may be behind after a boot */
+    apply(control, records);
+}
+
+static void serve(struct yk_call *call, const char *problem, json_t *result)
+{
+    struct yk_control *control = call->control;
+
+    if (call->query != NULL ? result == NULL : problem[0] != 0) {
+        yk_call_refuse(call, YK_ERROR_DATABASE, "%s", yk_text_of(control->notes, "database"));
+        return;
+    }
+    apply(control, call->changes);
+    json_array_append(control->new_rows, call->row);
+    call->rights = yk_rights_of(control, yk_text_of(call->who, "account"));
+    if (call->then != NULL) {
+        call->then(call, result);
+    }
+}
+
+void yk_saving_ended(struct yk_control *control, const char *problem, json_t *result)
+{
+    yk_control_note(control, "database", problem);
+    if (problem[0] != 0) {
+        save_again(control);
+    } else if (!control->is_loaded) {
+        load(control, result);
+    }
+    open_up(control);
+    if (control->served != NULL) {
+        serve(control->served, problem, result);
+        yk_call_free(control->served);
+    }
+    json_decref(control->job);
+    control->job = NULL;
+    control->served = NULL;
+}
+
+/* ---- calls */
+
+void yk_saving_queue(struct yk_call *call)
+{
+    struct yk_call **end = &call->control->calls;
+
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = call;
+}
+
+/* False when the call has to wait. */
+static bool handle(struct yk_control *control, struct yk_call *call, bool has_hung)
+{
+    bool needs_store = yk_api_needs_store(call);
+
+    if (control->is_stopping) {
+        yk_call_refuse(call, YK_ERROR_WAIT, "control stops; try again when it runs");
+    } else if (!yk_control_is_due(control, control->open_at) ||
+               (needs_store && control->job != NULL && !has_hung)) {
+        return false;
+    } else if (!needs_store || (control->is_loaded && !has_hung)) {
+        yk_api_handle(call);
+    } else if (yk_call_check_rank(call, YK_RANK_VIEWER)) {
+        yk_call_refuse(call, YK_ERROR_DATABASE, "%s", yk_text_of(control->notes, "database"));
+    }
+    return true;
+}
+
+static void begin_own_job(struct yk_control *control)
+{
+    if (control->is_loaded && !control->is_stopping &&
+        yk_control_is_due(control, control->number_at)) {
+        struct yk_call *call = yk_allocate(sizeof *call);
+
+        control->number_at = YK_TIME_NEVER;
+        call->control = control;
+        yk_give_numbers(call);
+        begin_save(control, call);
+    } else if (control->is_stopping ? control->save_at != YK_TIME_NEVER
+                                    : yk_control_is_due(control, control->save_at)) {
+        if (control->is_loaded) {
+            begin_save(control, NULL);
+        } else {
+            begin_job(control, json_pack("{s:b}", "load", true), NULL);
+        }
+    }
+}
+
+void yk_saving_advance(struct yk_control *control)
+{
+    bool has_hung = control->job != NULL && yk_control_is_due(control, control->job_at + SLOW);
+
+    if (has_hung) {
+        yk_control_note(control, "database",
+                        "database: the disk does not answer; switching goes on, look at \"dmesg\"");
+        open_up(control);
+    }
+    for (struct yk_call **at = &control->calls, *call; (call = *at) != NULL;) {
+        if (!handle(control, call, has_hung)) {
+            at = &call->next;
+            continue;
+        }
+        *at = call->next;
+        if (call->then != NULL) {
+            begin_save(control, call);
+        } else {
+            yk_call_free(call);
+        }
+    }
+    yk_switches_report(control);
+    if (control->job == NULL) {
+        begin_own_job(control);
+    }
+    yk_control_is_due(control, control->job != NULL ? control->job_at + SLOW : YK_TIME_NEVER);
+}

@@ -1,0 +1,88 @@
+/* switch.h - a switch: one request with a line for each screen, its answer, its row in the log, and
+ * what its undo needs. */
+#pragma once
+
+#include "control/core/call.h"
+
+enum yk_result {
+    YK_RESULT_OPEN, /* nothing was heard yet */
+    YK_RESULT_SAVED,
+    YK_RESULT_ACTIVE, /* this and the next two follow YK_RESULT_SAVED */
+    YK_RESULT_PENDING,
+    YK_RESULT_ERROR,
+    YK_RESULT_REFUSED,
+    YK_RESULT_SUPERSEDED,
+    YK_RESULT_WAITING,
+    YK_RESULT_UNANSWERED,
+    YK_RESULT_LOCKED,
+    YK_RESULT_FORBIDDEN
+};
+
+struct yk_switch_line {
+    struct yk_switch_line *next;
+    struct yk_switch *of;
+    struct yk_id screen;
+    struct yk_id before;
+    struct yk_position wanted; /* only its source, until it is submitted or `restores` */
+    bool restores;             /* an undo: `wanted` is as it was once */
+    bool is_named, is_follower;
+
+    enum yk_result result;
+    const char *reason; /* a word that lasts; NULL: none */
+    json_t *more;       /* members for its answer: the text, and those of a lock */
+    yk_time decided_at;
+
+    /* See route.h. */
+    bool is_guessed; /* its version was written without having heard the screen */
+    yk_time sent_at, send_at, pause;
+};
+
+struct yk_switch {
+    struct yk_switch *next;
+    struct yk_control *control;
+    json_t *row; /* without its lines */
+    json_int_t request, panel;
+    const char *account; /* NULL: it did not come through control */
+    uint64_t ticket;     /* of its call; 0: nobody waits */
+    bool is_dry, is_undoable, is_answered;
+    json_int_t undoes; /* the request that it takes back; 0: none */
+    json_t *followers; /* of that request's record for undo; may be NULL */
+    yk_time started, timeout;
+    yk_time report_at; /* when its changes go to log and streams; YK_TIME_NEVER: there are none */
+    struct yk_switch_line *lines, **lines_end;
+    size_t open; /* lines without a result */
+    size_t held; /* lines that their screens point to */
+};
+
+/* Makes a switch without lines; `who` is as in a call. It is the caller's until yk_switch_keep. */
+struct yk_switch *yk_switch_new(struct yk_control *control, json_t *who, const char *what);
+void yk_switch_free(struct yk_switch *request);
+/* Gives it to the core, which answers it, and frees it when no line can change any more. */
+void yk_switch_keep(struct yk_switch *request);
+/* Answers, logs and frees what is ready for that. To be called at the end of each step. */
+void yk_switches_report(struct yk_control *control);
+/* True when too many switches are not answered to begin another. */
+bool yk_switches_are_many(const struct yk_control *control);
+
+/* Appends a line. `screen` is NULL for one that is not known. */
+struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_device *screen,
+                                     struct yk_id source);
+struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
+                                      const struct yk_device *screen);
+/* Returns the new list of its lines, as the API shows them; `has_open`: also those without a result. */
+json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
+const char *yk_result_word(enum yk_result result);
+
+/* Sets the result of a line. It owns `text`, a string or NULL. */
+void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
+                      json_t *text);
+/* Decides that a line is forbidden, locked or of the wrong kind, and returns false; or true: it may go. */
+bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
+/* Makes a screen's `sent` or `queued` point to this line, or NULL. */
+void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
+
+/* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after all. */
+void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position);
+/* Returns a new object with by, reason, until and left_ms of a lock; and a new sentence about it. */
+json_t *yk_lock_view(const struct yk_control *control, const json_t *lock);
+json_t *yk_lock_text(const struct yk_control *control, const json_t *lock);

@@ -1,0 +1,407 @@
+/* The calls that switch: from words to lines, and whether they may go. */
+#include <stdlib.h>
+
+#include "control/core/handlers.h"
+#include "control/core/names.h"
+#include "control/core/route.h"
+#include "control/core/views.h"
+#include "core/wire/identify_event.h"
+
+#define TIMEOUT_MAX_MS 60000
+#define MATCHES_MAX 10000 /* of all words of a request together */
+#define IDENTIFY_SECONDS 60
+#define IDENTIFY_COPIES 2
+
+/* A switch while its lines are made. */
+struct making {
+    struct yk_call *call;
+    struct yk_switch *request;
+    bool is_lenient; /* what is unknown gets a line, and stops nothing */
+    bool is_named;   /* the words that are read now name one screen each */
+    size_t matches;
+};
+
+static bool check_network(struct yk_call *call)
+{
+    const char *problem = yk_text_of(call->control->notes, "network");
+
+    return problem == NULL || yk_call_refuse(call, YK_ERROR_NETWORK, "%s", problem);
+}
+
+/* Returns the call's switch, without lines; NULL: it was refused. */
+static struct yk_switch *begin(struct yk_call *call, const char *what)
+{
+    bool is_dry = yk_flag_of(call->body, "dry");
+    struct yk_switch *request;
+    json_int_t timeout_ms = 0;
+
+    if (!yk_call_integer(call, "timeout_ms", 1, TIMEOUT_MAX_MS, &timeout_ms) ||
+        (!is_dry && !check_network(call))) {
+        return NULL;
+    }
+    if (yk_switches_are_many(call->control)) {
+        yk_call_refuse(call, YK_ERROR_WAIT,
+                       "too many switches are under way; try again in a second");
+        return NULL;
+    }
+    request = yk_switch_new(call->control, call->who, what);
+    request->panel = call->panel;
+    request->is_dry = is_dry;
+    request->is_undoable = true;
+    request->timeout = timeout_ms != 0 ? (yk_time)timeout_ms * YK_MS : request->timeout;
+    return request;
+}
+
+static void release(struct yk_call *call, struct yk_switch *request)
+{
+    request->ticket = call->ticket;
+    call->ticket = 0;
+    yk_switch_keep(request);
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->result == YK_RESULT_OPEN) {
+            yk_route_submit(line);
+        }
+    }
+}
+
+/* ---- from words to lines */
+
+bool yk_check_lines(struct yk_call *call, const json_t *lines)
+{
+    json_t *line;
+    size_t i;
+
+    json_array_foreach (lines, i, line) {
+        if (!yk_call_check(call, line, "screen:s source:sn previous:b")) {
+            return false;
+        }
+        if (json_object_get(line, "screen") == NULL ||
+            (json_object_get(line, "source") != NULL) == yk_flag_of(line, "previous")) {
+            return yk_call_refuse(
+                call, YK_ERROR_SYNTAX,
+                "line %zu: give a screen, and either \"source\" (null: none) or \"previous\": true",
+                i + 1);
+        }
+    }
+    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "no screen is named; give at least one");
+}
+
+static void add_unknown(struct yk_switch *request, const struct yk_device *screen, const char *word,
+                        const char *source, json_t *text)
+{
+    struct yk_switch_line *line = yk_switch_add(request, screen, yk_id_from(source));
+
+    line->is_named = true;
+    yk_switch_decide(line, YK_RESULT_REFUSED, "unknown", text);
+    json_object_set_new(line->more, "screen", json_string(word));
+}
+
+static bool add_screen(struct making *making, const struct yk_device *screen,
+                       const struct yk_device *source, bool goes_back)
+{
+    const struct yk_position *goal = yk_route_goal(making->call->control, screen);
+    struct yk_id wanted = goes_back ? goal->before : yk_id_from(yk_device_id(source));
+    struct yk_switch_line *line = yk_switch_find(making->request, screen);
+
+    if (++making->matches > MATCHES_MAX) {
+        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
+                              "the patterns name the same screens too often; give fewer");
+    }
+    if (line != NULL) {
+        return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
+               yk_id_equal(&line->wanted.source, &wanted) ||
+               yk_call_refuse(making->call, YK_ERROR_TWICE,
+                              "%s: is given two sources; name it once, by itself",
+                              yk_device_id(screen));
+    }
+    line = yk_switch_add(making->request, screen, wanted);
+    line->is_named = making->is_named;
+    if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous",
+                         json_string("what it showed before is not known"));
+    }
+    return true;
+}
+
+static bool add_line(struct making *making, const json_t *given)
+{
+    const struct yk_rights *rights = &making->call->rights;
+    const char *word = yk_text_of(given, "screen"), *source_word = yk_text_of(given, "source");
+    json_t *problem = NULL, *ids = NULL;
+    const struct yk_device *source =
+        source_word != NULL ? yk_name_device(rights, source_word, YK_ROLE_PRODUCER, &problem)
+                            : NULL;
+    bool good = true;
+
+    if (problem == NULL) {
+        ids = yk_name_screens(rights, word, source != NULL ? source->kind : YK_KIND_HDMI, &problem);
+    }
+    if (problem != NULL && !making->is_lenient) {
+        return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);
+    }
+    if (problem != NULL) {
+        const struct yk_device *screen = yk_device_find(rights->control, word);
+
+        add_unknown(making->request, screen, word, source_word,
+                    json_incref(json_object_get(problem, "text")));
+    }
+    for (size_t i = 0; good && i < json_array_size(ids); i++) {
+        good = add_screen(
+            making, yk_device_find(rights->control, json_string_value(json_array_get(ids, i))),
+            source, yk_flag_of(given, "previous"));
+    }
+    json_decref(ids);
+    json_decref(problem);
+    return good;
+}
+
+/* Named screens come first: they are no part of the patterns beside them. */
+static bool add_lines(struct making *making, const json_t *lines, bool are_named)
+{
+    const json_t *line;
+    size_t i;
+
+    making->is_named = are_named;
+    json_array_foreach (lines, i, line) {
+        if (yk_names_one(&making->call->rights, yk_text_of(line, "screen")) == are_named &&
+            !add_line(making, line)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Without `partial`, one line that may not go stops all. */
+static bool check_whole(struct yk_call *call, const struct yk_switch *request)
+{
+    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN, YK_ERROR_LOCKED,
+                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_NO_PREVIOUS};
+
+    for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
+        for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+            if (yk_text_is(line->reason != NULL ? line->reason : yk_result_word(line->result),
+                           yk_error_word(order[i]))) {
+                json_t *more = json_copy(line->more);
+
+                json_object_set_new(more, "text",
+                                    json_sprintf("%s: %s; nothing was switched", line->screen.text,
+                                                 yk_text_of(line->more, "text")));
+                json_object_set_new(more, "results", yk_switch_results(request, false));
+                return yk_call_refuse_with(call, order[i], more);
+            }
+        }
+    }
+    return true;
+}
+
+static void run_lines(struct yk_call *call, const json_t *lines, bool is_salvo)
+{
+    /* The dry run of a salvo answers for every line. */
+    bool is_partial =
+        yk_flag_of(call->body, "partial") || (is_salvo && yk_flag_of(call->body, "dry"));
+    struct making making = {.call = call, .is_lenient = is_salvo && is_partial};
+
+    if (!yk_check_lines(call, lines) ||
+        (making.request = begin(call, is_salvo ? "salvo" : "switch")) == NULL) {
+        return;
+    }
+    if (is_salvo) {
+        json_object_set_new(making.request->row, "salvo", json_string(call->name));
+    }
+    if (add_lines(&making, lines, true) && add_lines(&making, lines, false) &&
+        (is_partial || check_whole(call, making.request))) {
+        release(call, making.request);
+    } else {
+        yk_switch_free(making.request);
+    }
+}
+
+void yk_post_switch(struct yk_call *call)
+{
+    json_t *lines = json_object_get(call->body, "lines"), *screen;
+    size_t i;
+
+    if (lines != NULL) {
+        if (yk_call_check(call, call->body, "lines:a partial:b dry:b timeout_ms:i")) {
+            run_lines(call, lines, false);
+        }
+        return;
+    }
+    lines = json_array();
+    json_array_foreach (json_object_get(call->body, "screens"), i, screen) {
+        json_array_append_new(lines, json_pack("{s:O, s:O*, s:O*}", "screen", screen, "source",
+                                               json_object_get(call->body, "source"), "previous",
+                                               json_object_get(call->body, "previous")));
+    }
+    run_lines(call, lines, false);
+    json_decref(lines);
+}
+
+void yk_run_salvo(struct yk_call *call)
+{
+    if (yk_check_record(call)) {
+        run_lines(call, json_object_get(yk_record(call->control, "salvos", call->name), "lines"),
+                  true);
+    }
+}
+
+/* ---- undo */
+
+/* Adds the line that takes a screen from `source` back to `before`. NULL: it stays. */
+static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
+                                           const char *id, const char *source, struct yk_id before)
+{
+    const struct yk_device *screen = yk_device_find(call->control, id);
+    struct yk_id switched_to = yk_id_from(source);
+    const struct yk_position *goal;
+    struct yk_switch_line *line;
+
+    if (screen == NULL) {
+        add_unknown(undo, NULL, id, before.text,
+                    json_string("this screen does not exist any more"));
+        return NULL;
+    }
+    line = yk_switch_add(undo, screen, before);
+    goal = yk_route_goal(call->control, screen);
+    /* Somebody else's undo leaves an older request there. */
+    if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
+        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before)) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_string("somebody else has switched it since"));
+    }
+    return line->result == YK_RESULT_OPEN ? line : NULL;
+}
+
+static void undo_last(struct yk_call *call)
+{
+    const char *key, *last = NULL, *id;
+    struct yk_switch *undo;
+    json_t *record, *way;
+
+    json_object_foreach (yk_records(call->control, "undo"), key, record) {
+        if (yk_integer_of(yk_record(call->control, "undo", key), "panel") == call->panel &&
+            (last == NULL || strcmp(key, last) > 0)) {
+            last = key;
+        }
+    }
+    if (last == NULL) {
+        yk_call_refuse(
+            call, YK_ERROR_NOTHING_TO_UNDO,
+            "no switch of the last 12 h is left to undo here; older ones are in the log");
+    } else if ((undo = begin(call, "undo")) != NULL) {
+        undo->undoes = strtoll(last, NULL, 10);
+        undo->is_undoable = false;
+        record = yk_record(call->control, "undo", last);
+        undo->followers = json_incref(json_object_get(record, "followers"));
+        json_object_foreach (json_object_get(record, "lines"), id, way) {
+            struct yk_position before = yk_position_read(json_array_get(way, 1));
+            struct yk_switch_line *line = add_way_back(
+                call, undo, id, json_string_value(json_array_get(way, 0)), before.source);
+
+            if (line != NULL) {
+                line->wanted = before;
+                line->restores = true;
+            }
+        }
+        yk_record_drop(call->control, "undo", last);
+        release(call, undo);
+    }
+}
+
+static bool has_switched(const json_t *line)
+{
+    static const enum yk_result sent[] = {YK_RESULT_SAVED, YK_RESULT_ACTIVE,  YK_RESULT_PENDING,
+                                          YK_RESULT_ERROR, YK_RESULT_WAITING, YK_RESULT_UNANSWERED};
+
+    for (size_t i = 0; i < sizeof sent / sizeof *sent; i++) {
+        if (yk_text_is(yk_text_of(line, "outcome"), yk_result_word(sent[i]))) {
+            return !yk_flag_of(line, "follower") &&
+                   !json_equal(json_object_get(line, "source"), json_object_get(line, "before"));
+        }
+    }
+    return false;
+}
+
+static void undo_logged(struct yk_call *call, json_t *result)
+{
+    json_t *row = yk_view_row(&call->rights, json_array_get(json_object_get(result, "rows"), 0)),
+           *line;
+    struct yk_switch *undo = NULL;
+    size_t i;
+
+    if (row == NULL) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "the log has no such request; give the number of one of its rows");
+    } else if ((undo = begin(call, "undo")) != NULL) {
+        undo->undoes = yk_integer_of(row, "request");
+        json_array_foreach (json_object_get(row, "lines"), i, line) {
+            if (has_switched(line)) {
+                add_way_back(call, undo, yk_text_of(line, "screen"), yk_text_of(line, "source"),
+                             yk_id_from(yk_text_of(line, "before")));
+            }
+        }
+        if (undo->lines != NULL) {
+            release(call, undo);
+        } else {
+            yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
+                           "that request has changed no screen; give another one");
+            yk_switch_free(undo);
+        }
+    }
+    json_decref(row);
+}
+
+void yk_post_undo(struct yk_call *call)
+{
+    if (json_object_get(call->body, "request") == NULL) {
+        undo_last(call);
+    } else {
+        call->query =
+            json_pack("{s:O, s:i}", "request", json_object_get(call->body, "request"), "limit", 1);
+        call->then = undo_logged;
+    }
+}
+
+/* ---- identify */
+
+static void send_identify(struct yk_control *control, const struct yk_id *screens, size_t count)
+{
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_frame frame = {
+        .type = YK_TYPE_EVT,
+        .as.evt = {
+            .event = YK_EVENT_IDENTIFY,
+            .detail = {detail, yk_identify_write(screens, count, IDENTIFY_SECONDS, detail)}}};
+
+    for (int i = 0; i < IDENTIFY_COPIES; i++) {
+        yk_control_send(control, &frame);
+    }
+}
+
+void yk_post_identify(struct yk_call *call)
+{
+    json_t *all = json_pack("[s]", "*"), *words = json_object_get(call->body, "screens"),
+           *asked = json_array(), *value;
+    json_t *screens = check_network(call)
+                          ? yk_call_screens(call, words != NULL ? words : all, YK_KIND_HDMI)
+                          : NULL;
+    struct yk_id batch[YK_IDENTIFY_SCREENS_MAX];
+    size_t count = 0;
+    const char *id;
+
+    json_object_foreach (screens, id, value) {
+        batch[count++] = yk_id_from(id);
+        json_array_append_new(asked, json_string(id));
+        if (count == YK_IDENTIFY_SCREENS_MAX ||
+            json_array_size(asked) == json_object_size(screens)) {
+            send_identify(call->control, batch, count);
+            count = 0;
+        }
+    }
+    if (screens != NULL) {
+        yk_call_answer(call, "identify", json_pack("{s:O}", "asked", asked));
+    }
+    json_decref(asked);
+    json_decref(screens);
+    json_decref(all);
+}

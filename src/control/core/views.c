@@ -1,0 +1,241 @@
+#include "control/core/views.h"
+
+#include "base/natural.h"
+#include "control/core/route.h"
+#include "diagnosis/label.h"
+#include "diagnosis/trouble.h"
+
+/* How a player's evidence says that its picture is damaged (drivers/igmp/screen.c). */
+#define LOSS_WORDS "of its packets are lost"
+
+const char *const yk_shown_tables[] = {"rooms", "devices", "salvos", "locks", "accounts", NULL};
+
+const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key)
+{
+    const struct yk_device *device = yk_device_find(rights->control, key);
+    const json_t *record = yk_record(rights->control, table, key);
+
+    if (yk_text_is(table, "devices")) {
+        return device != NULL && yk_sees_device(rights, device) ? yk_role_word(device->role) : NULL;
+    }
+    if (record == NULL) {
+        return NULL;
+    }
+    if (yk_text_is(table, "locks")) {
+        return yk_sees_device(rights, device) ? "lock" : NULL;
+    }
+    if (yk_text_is(table, "rooms")) {
+        return yk_has_room(rights, key) ? "room" : NULL;
+    }
+    if (yk_text_is(table, "salvos")) {
+        return yk_sees_salvo(rights, record) ? "salvo" : NULL;
+    }
+    return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
+                   yk_text_is(key, rights->account)
+               ? "account"
+               : NULL;
+}
+
+/* ---- devices */
+
+static double seconds_ago(const struct yk_control *control, yk_time age)
+{
+    return (double)(yk_control_wall_ms(control) - (json_int_t)(age / YK_MS)) / 1000;
+}
+
+/* Returns the look of a device, and writes why it is not "ok". */
+static const char *look_of(const struct yk_control *control, const struct yk_device *device,
+                           const struct yk_peer *peer, char why[YK_TROUBLE_MAX])
+{
+    const struct yk_site *site = &control->observer.site;
+    bool has_trouble = peer != NULL && yk_trouble_of(why, site, peer, control->now);
+
+    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
+        yk_append(why, YK_TROUBLE_MAX, "", "%s", has_trouble ? "" : "not heard");
+        return "unreached";
+    }
+    if (yk_version_compare(&peer->pairing.version, &device->version) < 0 &&
+        device->role == YK_ROLE_CONSUMER) {
+        strcpy(why, "its driver has not confirmed the picture yet");
+        return "nostream";
+    }
+    if (peer->state == YK_STATE_ERROR) {
+        return "failed";
+    }
+    if (peer->state == YK_STATE_PENDING) {
+        return device->position.source.size > 0 &&
+                       !yk_peers_is_live(&site->peers, &device->position.source)
+                   ? "nosource"
+                   : "nostream";
+    }
+    if (has_trouble ||
+        strstr(yk_plain(why, YK_TROUBLE_MAX, yk_peer_text(peer).evidence), LOSS_WORDS) != NULL) {
+        return "broken";
+    }
+    why[0] = 0;
+    return "ok";
+}
+
+static json_t *view_asked(const struct yk_control *control, const struct yk_device *screen)
+{
+    const struct yk_asked *asked = &screen->asked;
+
+    if (!yk_is_asked(control, &screen->asked) ||
+        !(asked->is_promised || (screen->sent != NULL && screen->sent->result == YK_RESULT_OPEN))) {
+        return NULL;
+    }
+    return json_pack("{s:o, s:f}", "source", yk_text_value(asked->position.source.text), "at",
+                     seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
+}
+
+/* The id in a member of the settings, unless that device is another account's. */
+static const char *linked(const struct yk_rights *rights, const struct yk_device *device,
+                          const char *member)
+{
+    const char *id = yk_text_of(device->settings, member);
+
+    return yk_sees_device(rights, yk_device_find(rights->control, id)) ? id : NULL;
+}
+
+static json_t *view_device(const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_control *control = rights->control;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+    const json_t *settings = device->settings,
+                 *lock = yk_record(control, "locks", yk_device_id(device));
+    char why[YK_TROUBLE_MAX] = "";
+    const char *look = look_of(control, device, peer, why);
+    json_t *since =
+        peer == NULL
+            ? NULL
+            : json_real(seconds_ago(control, control->now - (peer->presence == YK_PRESENCE_LIVE
+                                                                 ? peer->state_since
+                                                                 : peer->last_ann)));
+    json_t *view = json_pack(
+        "{s:s, s:s, s:O?, s:O?, s:O?, s:s, s:s, s:o, s:o?}", "id", yk_device_id(device), "name",
+        yk_device_name(device), "number", json_object_get(settings, "number"), "place",
+        json_object_get(settings, "place"), "note", json_object_get(settings, "note"), "kind",
+        yk_kind_name(device->kind), "look", look, "why", yk_text_value(why), "since", since);
+
+    if (device->role != YK_ROLE_CONSUMER) {
+        json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
+        return view;
+    }
+    json_object_update_new(view,
+                           json_pack("{s:s?, s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
+                                     "follows", linked(rights, device, "follows"), "shows",
+                                     yk_text_value(device->position.source.text), "before",
+                                     yk_text_value(device->position.before.text), "asked",
+                                     view_asked(control, device), "lock",
+                                     lock != NULL ? yk_lock_view(control, lock) : NULL));
+    return view;
+}
+
+/* ---- all tables */
+
+static json_t *view_key(const char *table, const char *key)
+{
+    return yk_text_is(table, "devices")
+               ? json_pack("{s:s}", "id", key)
+               : json_pack("{s:s, s:s}", "id", key, yk_text_is(table, "locks") ? "screen" : "name",
+                           key);
+}
+
+json_t *yk_view(const struct yk_rights *rights, const char *table, const char *key)
+{
+    json_t *record = yk_record(rights->control, table, key), *view;
+
+    if (yk_text_is(table, "devices")) {
+        return view_device(rights, yk_device_find(rights->control, key));
+    }
+    view = view_key(table, key);
+    if (yk_text_is(table, "accounts")) {
+        json_object_set(view, "rooms", json_null());
+    }
+    json_object_update_new(view, yk_text_is(table, "locks") ? yk_lock_view(rights->control, record)
+                                                            : json_incref(record));
+    return view;
+}
+
+json_t *yk_view_gone(const char *table, const char *key)
+{
+    json_t *view = view_key(table, key);
+
+    json_object_set(view, "gone", json_true());
+    return view;
+}
+
+/* Rooms with a place come first, in that order. */
+static bool is_before(const json_t *records, const char *a, const char *b)
+{
+    const json_t *left = json_object_get(json_object_get(records, a), "place"),
+                 *right = json_object_get(json_object_get(records, b), "place");
+
+    if (left == NULL || json_equal(left, right)) {
+        return yk_natural_compare(a, b) < 0;
+    }
+    return json_is_integer(left) &&
+           (!json_is_integer(right) || json_integer_value(left) < json_integer_value(right));
+}
+
+json_t *yk_view_keys(struct yk_control *control, const char *table)
+{
+    json_t *keys = json_array(), *records = yk_records(control, table), *record;
+    const char *key;
+
+    if (yk_text_is(table, "devices") || yk_text_is(table, "locks")) {
+        for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+            json_array_append_new(keys, json_string(yk_device_id(*at)));
+        }
+        return keys;
+    }
+    json_object_foreach (records, key, record) {
+        size_t place = json_array_size(keys);
+
+        while (place > 0 &&
+               is_before(records, key, json_string_value(json_array_get(keys, place - 1)))) {
+            place--;
+        }
+        json_array_insert_new(keys, place, json_string(key));
+    }
+    return keys;
+}
+
+json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
+{
+    json_t *view, *lines, *line;
+    size_t i;
+
+    if (rights->rooms == NULL) {
+        return json_incref(row);
+    }
+    lines = json_array();
+    json_array_foreach (json_object_get(row, "lines"), i, line) {
+        if (yk_sees_device(rights, yk_device_find(rights->control, yk_text_of(line, "screen")))) {
+            json_array_append(lines, line);
+        }
+    }
+    view = json_array_size(lines) > 0 ? json_copy(row) : NULL;
+    json_object_set_new(view, "lines", lines);
+    if (yk_view_type(rights, "salvos", yk_text_of(row, "salvo")) == NULL) {
+        json_object_del(view, "salvo");
+    }
+    return view;
+}
+
+json_t *yk_view_notes(const struct yk_rights *rights)
+{
+    json_t *notes = json_array(), *value;
+    const char *key;
+
+    json_object_foreach (rights->control->notes, key, value) {
+        json_array_append_new(notes, json_pack("{s:s, s:O}", "what", key, "text", value));
+    }
+    json_object_foreach (yk_records(rights->control, "notices"), key, value) {
+        if (yk_text_is(yk_text_of(value, "account"), rights->account)) {
+            json_array_append_new(notes, json_pack("{s:s, s:s, s:s?}", "what", "lock-ended", "id",
+                                                   key, "text", yk_text_of(value, "text")));
+        }
+    }
+    return notes;
+}

@@ -1,0 +1,255 @@
+#include "control/loop.h"
+
+#include "base/handle.h"
+#include "base/owner.h"
+#include "base/work.h"
+#include "cli/transmit.h"
+#include "control/server.h"
+#include "control/store.h"
+#include "shell/coalescer.h"
+#include "shell/join.h"
+#include "shell/log.h"
+#include "shell/notify.h"
+#include "shell/wall.h"
+
+#define BATCHES_MAX 16           /* read at once, so that calls and timers have their turn */
+#define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
+
+struct service {
+    struct yk_control *core;
+    struct yk_server *server;
+    uv_loop_t loop;
+    uv_timer_t due;
+    uv_signal_t terminate, interrupt;
+    struct yk_socket socket;
+    struct yk_coalescer coalescer;
+    struct yk_join join;
+    struct yk_wall_watch wall;
+    struct yk_notify notify;
+    yk_time eager_until;
+    bool has_stopped; /* the core has saved all; no frame may give it more to save */
+
+    /* The thread's, while it runs. */
+    struct yk_work work;
+    struct yk_store store;
+    json_t *job, *result;
+    struct yk_refusal problem;
+};
+
+static void step(void *owner, struct yk_control_input *input);
+
+/* ---- effects */
+
+static void do_job(void *owner)
+{
+    struct service *service = owner;
+
+    yk_owner_begin();
+    service->result = yk_store_do(&service->store, service->job, &service->problem);
+    yk_owner_end();
+    json_decref(service->job);
+}
+
+static void on_job_done(void *owner)
+{
+    struct service *service = owner;
+    struct yk_refusal problem = service->problem; /* the step may begin the next job */
+    json_t *result = service->result;
+
+    step(service, &(struct yk_control_input){.kind = YK_CONTROL_STORED,
+                                             .as.stored = {problem.text, result}});
+    json_decref(result);
+}
+
+static void send_frame(struct service *service, const json_t *bytes)
+{
+    int error = yk_socket_send(
+        &service->socket,
+        (struct yk_slice){(const uint8_t *)json_string_value(bytes), json_string_length(bytes)});
+
+    service->eager_until = yk_now() + EAGER_TIME;
+    if (error != 0 && error != EAGAIN) { /* intents are repeated */
+        yk_log(YK_LOG_WARNING, "a switch cannot be sent: %s; look at interface and firewall",
+               strerror(error));
+    }
+}
+
+static void perform(struct service *service, const struct yk_control_effect *effect)
+{
+    for (; effect != NULL; effect = effect->next) {
+        switch (effect->kind) {
+        case YK_CONTROL_SEND:
+            send_frame(service, effect->json);
+            break;
+        case YK_CONTROL_ANSWER:
+        case YK_CONTROL_STREAM:
+        case YK_CONTROL_EVENT:
+            yk_server_perform(service->server, effect);
+            break;
+        case YK_CONTROL_STORE:
+            service->job = json_deep_copy(effect->json);
+            yk_work_begin(&service->work, &service->loop, service, do_job, on_job_done);
+            break;
+        case YK_CONTROL_NOTE:
+            yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
+            break;
+        case YK_CONTROL_STOPPED:
+            service->has_stopped = true;
+            uv_stop(&service->loop);
+            break;
+        }
+    }
+}
+
+/* ---- inputs */
+
+static void read_datagrams(struct service *service)
+{
+    struct yk_control_input input = {.kind = YK_CONTROL_DATAGRAM};
+    size_t count = YK_SOCKET_BATCH;
+
+    for (int batch = 0; !service->has_stopped && batch < BATCHES_MAX && count == YK_SOCKET_BATCH;
+         batch++) {
+        count = yk_coalescer_read(&service->coalescer);
+        input.now = yk_now();
+        for (size_t i = 0; i < count; i++) {
+            input.as.datagram.bytes = service->socket.batch[i].bytes;
+            input.as.datagram.from = service->socket.batch[i].from;
+            perform(service, yk_control_step(service->core, &input));
+        }
+    }
+}
+
+static void on_readable(void *owner)
+{
+    struct service *service = owner;
+
+    if (service->socket.read_error != 0) {
+        yk_coalescer_renew(&service->coalescer);
+    }
+    step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
+}
+
+static void on_due(uv_timer_t *timer)
+{
+    step(timer->data, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
+    yk_log_flush(yk_now());
+}
+
+/* What has arrived comes first: no call and no time limit is decided without it. */
+static void step(void *owner, struct yk_control_input *input)
+{
+    struct service *service = owner;
+    yk_time due;
+
+    read_datagrams(service);
+    input->now = yk_now();
+    perform(service, yk_control_step(service->core, input));
+    due = input->now < service->eager_until && service->coalescer.pause_ms > 1
+              ? input->now
+              : yk_control_deadline(service->core);
+    uv_update_time(&service->loop);
+    uv_timer_start(&service->due, on_due, (due > input->now ? due - input->now : 0) / YK_MS + 1, 0);
+}
+
+static void on_network(void *owner)
+{
+    struct service *service = owner;
+
+    step(service, &(struct yk_control_input){.kind = YK_CONTROL_NETWORK,
+                                             .as.network_problem = service->join.problem});
+}
+
+static void on_wall(void *service)
+{
+    step(service, &(struct yk_control_input){.kind = YK_CONTROL_WALL, .as.wall_ns = yk_wall_now()});
+}
+
+static void on_signal(uv_signal_t *handle, int number)
+{
+    (void)number;
+    step(handle->data, &(struct yk_control_input){.kind = YK_CONTROL_STOP});
+}
+
+/* ---- start and end */
+
+static int watch_signal(struct service *service, uv_signal_t *handle, int number)
+{
+    int error = uv_signal_init(&service->loop, handle);
+
+    handle->data = service;
+    return error != 0 ? error : uv_signal_start(handle, on_signal, number);
+}
+
+static bool open_handles(struct service *service, const struct yk_network *network,
+                         struct yk_refusal *why)
+{
+    uv_loop_t *loop = &service->loop;
+    int error = uv_loop_init(loop);
+
+    service->due.data = service;
+    error = error != 0 ? error : uv_timer_init(loop, &service->due);
+    error = error != 0 ? error : watch_signal(service, &service->terminate, SIGTERM);
+    error = error != 0 ? error : watch_signal(service, &service->interrupt, SIGINT);
+    error = error != 0 ? error : yk_wall_open(&service->wall, loop, service, on_wall);
+    error = error != 0 ? error
+                       : yk_coalescer_open(&service->coalescer, loop, &service->socket, service,
+                                           on_readable);
+    if (error != 0) {
+        return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
+                         uv_strerror(error));
+    }
+    service->server = yk_server_open(loop, service, step, why);
+    return service->server != NULL && yk_join_open(&service->join, loop, &service->socket,
+                                                   network->interface, service, on_network, why);
+}
+
+static void close_all(struct service *service)
+{
+    yk_notify_stopping(&service->notify);
+    yk_server_close(service->server);
+    yk_notify_close(&service->notify);
+    yk_join_close(&service->join);
+    yk_coalescer_close(&service->coalescer);
+    yk_wall_close(&service->wall);
+    yk_handle_close(&service->terminate);
+    yk_handle_close(&service->interrupt);
+    yk_handle_close(&service->due);
+    do { /* a pending uv_stop makes the first run return at once */
+        uv_run(&service->loop, UV_RUN_DEFAULT);
+    } while (uv_loop_close(&service->loop) == UV_EBUSY);
+    yk_socket_close(&service->socket);
+    yk_control_free(service->core);
+}
+
+bool yk_control_run(const struct yk_control_config *config, const struct yk_auth *auth,
+                    struct yk_refusal *why)
+{
+    static struct service service; /* too large for the stack; this function runs once */
+    char host[YK_ID_MAX + 1];
+    struct yk_control_options options = {.auth = auth,
+                                         .host = host,
+                                         .site = json_object_get(config->document, "site"),
+                                         .tracked = YK_TRACKED_DEFAULT};
+
+    if (!yk_random(&options.seed, sizeof options.seed, why) ||
+        !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
+        !yk_socket_open(&service.socket, &config->shared.network, why) ||
+        !open_handles(&service, &config->shared.network, why)) {
+        return false;
+    }
+    yk_host_for_origin(host, sizeof host);
+    options.wall = (struct yk_wall){yk_wall_now(), yk_now()};
+    service.core = yk_control_new(&options);
+    service.store = (struct yk_store){
+        .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
+    yk_notify_open(&service.notify, &service.loop);
+    yk_notify_ready(&service.notify);
+    yk_coalescer_want(&service.coalescer, true);
+    yk_log(YK_LOG_INFO, "control has started: key %s, database %s",
+           auth->key.set ? auth->key.fingerprint : "none", config->database);
+    on_network(&service);
+    uv_run(&service.loop, UV_RUN_DEFAULT);
+    close_all(&service);
+    return true;
+}

@@ -1,0 +1,367 @@
+#include "control/store.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <sqlite3.h>
+#include <sys/fsuid.h>
+#include <unistd.h>
+
+#include "base/atomic.h"
+#include "base/clock.h"
+#include "base/file.h"
+#include "control/core/values.h"
+#include "control/place.h"
+
+#define APPLICATION_ID 2037345125 /* "yoke" */
+#define BUSY_MS 2000              /* waiting for somebody else's lock */
+#define QUERY_TIME (500 * YK_MS)  /* saves wait meanwhile */
+#define QUERY_BYTES (1024 * 1024)
+#define RESTORE "stop yoke-control, put a backup in its place or move it away, and start again"
+
+/* Each brings the database to the next version. Append only. */
+static const char *const upgrades[] = {
+    "CREATE TABLE stamp (value INTEGER NOT NULL); INSERT INTO stamp VALUES (0);"
+    "CREATE TABLE records (kind TEXT, key TEXT, value TEXT NOT NULL, PRIMARY KEY (kind, key));"
+    "CREATE TABLE log (place INTEGER PRIMARY KEY, request INTEGER UNIQUE, time REAL, account TEXT, "
+    "value TEXT NOT NULL);"
+    "CREATE TABLE log_screens (request INTEGER, screen TEXT, PRIMARY KEY (request, screen)) "
+    "WITHOUT ROWID;"
+    "CREATE TRIGGER log_ends AFTER DELETE ON log BEGIN DELETE FROM log_screens WHERE request = "
+    "old.request; END;",
+};
+#define VERSION ((int)(sizeof upgrades / sizeof *upgrades))
+
+/* The open database. After the first error nothing more is done with it. */
+struct session {
+    struct yk_store *store;
+    sqlite3 *db;
+    struct yk_refusal *why;
+    bool is_good;
+};
+
+static bool refuse(struct session *session, const char *cause, const char *remedy)
+{
+    if (session->is_good) {
+        session->is_good = yk_refuse(session->why, YK_EXIT_CONFIG, "database %s: %s; %s",
+                                     session->store->path, cause, remedy);
+    }
+    return false;
+}
+
+static void leave_alone(struct session *session, const char *cause, const char *remedy)
+{
+    if (session->is_good) {
+        refuse(session, cause, remedy);
+        session->store->damage = *session->why;
+    }
+}
+
+static bool check(struct session *session, int code)
+{
+    if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
+        code == SQLITE_ERROR) { /* the last: a table is missing */
+        leave_alone(session, "is damaged, and is left as it is", RESTORE);
+    } else if (code == SQLITE_BUSY) {
+        refuse(session, "is locked by another program", "end that one");
+    } else if (code == SQLITE_CANTOPEN) {
+        refuse(session, strerror(sqlite3_system_errno(session->db)),
+               "it is tried again, so put the file or its folder back");
+    } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
+        refuse(session, sqlite3_errstr(code),
+               "it is tried again, so make room or let it be written");
+    }
+    return session->is_good;
+}
+
+static bool run(struct session *session, const char *sql)
+{
+    return session->is_good && check(session, sqlite3_exec(session->db, sql, NULL, NULL, NULL));
+}
+
+/* `argument` becomes ?1, as JSON; it may be NULL. Returns NULL after an error. */
+static sqlite3_stmt *prepare(struct session *session, const char *sql, const json_t *argument)
+{
+    sqlite3_stmt *statement = NULL;
+
+    if (session->is_good &&
+        check(session, sqlite3_prepare_v2(session->db, sql, -1, &statement, NULL)) &&
+        argument != NULL) {
+        check(session,
+              sqlite3_bind_text(statement, 1, json_dumps(argument, YK_CONTROL_DUMP), -1, free));
+    }
+    return statement;
+}
+
+static bool next_row(struct session *session, sqlite3_stmt *statement)
+{
+    int code = session->is_good ? sqlite3_step(statement) : SQLITE_DONE;
+
+    return check(session, code) && code == SQLITE_ROW;
+}
+
+/* Runs one statement, and returns the number that it gives first, or 0. */
+static int64_t ask(struct session *session, const char *sql, const json_t *argument)
+{
+    sqlite3_stmt *statement = prepare(session, sql, argument);
+    int64_t number = next_row(session, statement) ? sqlite3_column_int64(statement, 0) : 0;
+
+    sqlite3_finalize(statement);
+    return number;
+}
+
+static json_t *object_in(struct session *session, sqlite3_stmt *statement, int column)
+{
+    json_t *object = json_loads((const char *)sqlite3_column_text(statement, column), 0, NULL);
+
+    check(session, json_is_object(object) ? SQLITE_OK : SQLITE_CORRUPT);
+    return object;
+}
+
+static struct session open_session(struct yk_store *store, int flags, struct yk_refusal *why)
+{
+    struct session session = {.store = store, .why = why, .is_good = store->damage.text[0] == 0};
+
+    *why = store->damage;
+    if (session.is_good &&
+        check(&session, sqlite3_open_v2(store->path, &session.db, flags, NULL))) {
+        sqlite3_busy_timeout(session.db, BUSY_MS);
+    }
+    if (ask(&session, "PRAGMA user_version", NULL) > VERSION) {
+        leave_alone(&session, "is of a newer yoke, and is left as it is",
+                    "install that version again");
+    }
+    run(&session, "PRAGMA synchronous = EXTRA"); /* a commit is the removal of the journal */
+    return session;
+}
+
+/* ---- loading */
+
+static void check_whole(struct session *session)
+{
+    check(session, ask(session, "SELECT quick_check = 'ok' FROM pragma_quick_check", NULL) == 1
+                       ? SQLITE_OK
+                       : SQLITE_CORRUPT);
+}
+
+static bool write_copy(const char *path, unsigned char *bytes, sqlite3_int64 size,
+                       enum yk_atomic_mode mode, struct yk_refusal *why)
+{
+    const char *step = "reading the database";
+    int error = bytes != NULL ? yk_atomic_write(path, bytes, (size_t)size, mode, &step) : ENOMEM;
+
+    sqlite3_free(bytes);
+    return error == 0 ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: cannot be made: %s: %s; it has to be a new file, in a folder with room",
+                     path, step, strerror(error));
+}
+
+static void upgrade(struct session *session)
+{
+    int64_t version = ask(session, "PRAGMA user_version", NULL);
+    bool is_new = ask(session, "PRAGMA page_count", NULL) == 0;
+    char text[PATH_MAX + 32];
+    sqlite3_int64 size = 0;
+
+    if (!is_new && (version < 0 || ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID)) {
+        leave_alone(session, "is another program's, and is left as it is", RESTORE);
+    }
+    if (!session->is_good || version == VERSION) {
+        return;
+    }
+    if (!is_new) {
+        unsigned char *bytes = sqlite3_serialize(session->db, "main", &size, 0);
+
+        snprintf(text, sizeof text, "%s.version-%d", session->store->path, (int)version);
+        session->is_good = write_copy(text, bytes, size, YK_ATOMIC_REPLACE, session->why);
+    }
+    run(session, "BEGIN IMMEDIATE");
+    for (; version >= 0 && version < VERSION; version++) {
+        run(session, upgrades[version]);
+    }
+    snprintf(text, sizeof text, "PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT",
+             APPLICATION_ID, VERSION);
+    run(session, text);
+}
+
+static json_t *load(struct session *session)
+{
+    json_t *records = json_object(), *result;
+    sqlite3_stmt *statement;
+
+    check_whole(session);
+    upgrade(session);
+    run(session, "BEGIN");
+    session->store->stamp = session->store->tried_stamp =
+        ask(session, "SELECT value FROM stamp", NULL);
+    result = json_pack("{s:o, s:I}", "records", records, "last",
+                       (json_int_t)ask(session, "SELECT max(request) FROM log", NULL));
+    statement = prepare(session, "SELECT kind, key, value FROM records ORDER BY kind, key", NULL);
+    while (next_row(session, statement)) {
+        json_object_set_new(yk_object_in(records, (const char *)sqlite3_column_text(statement, 0)),
+                            (const char *)sqlite3_column_text(statement, 1),
+                            object_in(session, statement, 2));
+    }
+    sqlite3_finalize(statement);
+    return result;
+}
+
+/* ---- saving */
+
+static void check_stamp(struct session *session)
+{
+    struct yk_store *store = session->store;
+    int64_t stamp = ask(session, "SELECT value FROM stamp", NULL);
+
+    if (stamp != store->stamp && stamp != store->tried_stamp) {
+        refuse(session, "was replaced while control runs",
+               "put the file back, or restart yoke-control to use this one");
+    } else if (session->is_good) {
+        store->stamp = stamp;
+    }
+}
+
+/* A few at a time: so no save takes long, and a clock that is wrong for a moment does not empty the log. */
+static void prune(struct session *session)
+{
+    const struct yk_store *store = session->store;
+    json_t *limits = json_pack("[I, I]", store->log_rows,
+                               yk_wall_now() / (json_int_t)YK_SECOND - store->log_days * 86400);
+
+    ask(session,
+        "DELETE FROM log WHERE place IN (SELECT place FROM log ORDER BY place LIMIT 1000) AND "
+        "place <= (SELECT max(place) FROM log) - (?1 ->> 0)",
+        limits);
+    ask(session,
+        "DELETE FROM log WHERE place IN (SELECT place FROM log ORDER BY place LIMIT 100) AND time "
+        "< (?1 ->> 1)",
+        limits);
+    json_decref(limits);
+}
+
+static void save(struct session *session, const json_t *records, const json_t *rows)
+{
+    struct yk_store *store = session->store;
+
+    run(session, "BEGIN IMMEDIATE");
+    check_stamp(session);
+    ask(session,
+        "DELETE FROM records WHERE (kind, key) IN (SELECT t.key, r.key FROM json_each(?1) t, "
+        "json_each(t.value) r)",
+        records);
+    ask(session,
+        "INSERT INTO records SELECT t.key, r.key, r.value FROM json_each(?1) t, json_each(t.value) "
+        "r WHERE r.type = 'object'",
+        records);
+    ask(session,
+        "INSERT INTO log (request, time, account, value) SELECT value ->> 'request', value ->> "
+        "'time', value ->> 'account', value "
+        "FROM json_each(?1) WHERE true ON CONFLICT (request) DO UPDATE SET value = excluded.value",
+        rows);
+    ask(session,
+        "WITH r AS MATERIALIZED (SELECT value ->> 'request' AS request, value FROM json_each(?1)) "
+        "INSERT OR IGNORE INTO log_screens SELECT r.request, l.value ->> 'screen' FROM r, "
+        "json_each(r.value, '$.lines') l",
+        rows);
+    prune(session);
+    if (run(session, "UPDATE stamp SET value = random()")) {
+        store->tried_stamp = ask(session, "SELECT value FROM stamp", NULL);
+    }
+    if (run(session, "COMMIT")) {
+        store->stamp = store->tried_stamp;
+    }
+}
+
+/* ---- the log */
+
+/* Every row is given, with whether it fits, so that the search can end when its time is over. */
+static const char query_sql[] =
+    "SELECT request, CASE WHEN time >= coalesce(?1 ->> 'since', 0) AND (?1 ->> 'account' IS NULL "
+    "OR account = ?1 ->> 'account') "
+    "AND (?1 -> 'screens' IS NULL OR EXISTS (SELECT 1 FROM log_screens s WHERE s.request = "
+    "log.request AND +s.screen IN "
+    "(SELECT value FROM json_each(?1, '$.screens')))) THEN value END FROM log "
+    "WHERE request BETWEEN coalesce(?1 ->> 'request', 0) AND coalesce(?1 ->> 'request', (?1 ->> "
+    "'before') - 1, 9e18) ORDER BY request DESC";
+
+static json_t *search(struct session *session, const json_t *query)
+{
+    size_t limit = (size_t)json_number_value(json_object_get(query, "limit")), bytes = 0;
+    yk_time until = yk_now() + QUERY_TIME;
+    json_t *rows = json_array();
+    sqlite3_stmt *statement;
+    json_int_t last = 0;
+    bool has_more;
+
+    check_stamp(session);
+    statement = prepare(session, query_sql, query);
+    while ((has_more = next_row(session, statement)) && json_array_size(rows) < limit &&
+           bytes < QUERY_BYTES && (last == 0 || yk_now() < until)) {
+        last = sqlite3_column_int64(statement, 0);
+        if (sqlite3_column_type(statement, 1) != SQLITE_NULL) {
+            json_array_append_new(rows, object_in(session, statement, 1));
+            bytes += (size_t)sqlite3_column_bytes(statement, 1);
+        }
+    }
+    sqlite3_finalize(statement);
+    return json_pack("{s:o, s:o*}", "rows", rows, "before", has_more ? json_integer(last) : NULL);
+}
+
+/* Takes back what is not committed. Returns the result, or NULL after an error. */
+static json_t *close_session(struct session *session, json_t *result)
+{
+    sqlite3_close(session->db);
+    if (!session->is_good) {
+        json_decref(result);
+    }
+    return session->is_good ? result : NULL;
+}
+
+json_t *yk_store_do(struct yk_store *store, json_t *job, struct yk_refusal *why)
+{
+    const json_t *records = json_object_get(job, "records"), *rows = json_object_get(job, "log"),
+                 *query = json_object_get(job, "query");
+    struct yk_refusal later;
+    struct session session;
+
+    if (json_object_get(job, "load") != NULL) {
+        session = open_session(store, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, why);
+        return close_session(&session, load(&session));
+    }
+    why->text[0] = 0;
+    if (query == NULL || json_object_size(records) + json_object_size(rows) > 0) {
+        session = open_session(store, SQLITE_OPEN_READWRITE, why);
+        save(&session, records, rows);
+        close_session(&session, NULL);
+    }
+    if (query == NULL) {
+        return NULL;
+    }
+    session = open_session(store, SQLITE_OPEN_READWRITE,
+                           why->text[0] == 0 ? why : &later); /* a full disk can still be read */
+    return close_session(&session, search(&session, query));
+}
+
+bool yk_store_back_up(const char *path, const char *copy, struct yk_refusal *why)
+{
+    struct yk_store store = {.path = path};
+    unsigned char *bytes = NULL;
+    char folder[PATH_MAX];
+    struct session session;
+    sqlite3_int64 size = 0;
+    struct stat facts;
+
+    /* The folder's owner could put a link there to what only root may read. */
+    if (yk_file_directory(path, folder, sizeof folder) && stat(folder, &facts) == 0) {
+        setfsuid(facts.st_uid);
+    }
+    session = open_session(&store, SQLITE_OPEN_READWRITE, why);
+    run(&session, "BEGIN");
+    check_whole(&session);
+    if (session.is_good) {
+        bytes = sqlite3_serialize(session.db, "main", &size, 0);
+    }
+    close_session(&session, NULL);
+    setfsuid(geteuid());
+    return session.is_good && write_copy(copy, bytes, size, YK_ATOMIC_CREATE, why);
+}
