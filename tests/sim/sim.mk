@@ -34,6 +34,16 @@ $(BUILD)/tests/sim/main.o: $(BUILD)/facts
 $(SIM): $(SIM_OBJECTS) $(SIM_CORE)
 	$(Q)$(CC) $(CFLAGS) $(SIM_OPT) $(LDFLAGS) -o $@ $^ $(shell pkg-config --libs libcrypto)
 
+# Control among real node cores.
+SIM_CONTROL = $(BUILD)/tests/sim/sim-control
+.PHONY: sim-control
+
+sim-control: $(SIM_CONTROL) ## simulate control and hold it to its laws [SEED=1] [RUNS=1]
+	$(Q)$(SIM_CONTROL) $(or $(SEED),1) $(or $(RUNS),1)
+
+$(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/control_rig.o $(BUILD)/libcontrol.a $(LIBS)
+	$(Q)$(CC) $(CFLAGS) $(SIM_OPT) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+
 .PHONY: mutants
 
 mutants: ## small wrong changes to the core, and which check catches each

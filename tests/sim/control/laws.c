@@ -1,0 +1,293 @@
+#include "laws.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "control/core/switch.h"
+
+#define EVENTS_MAX 4096 /* of one screen */
+
+/* An intent that control has sent, or heard. */
+struct event {
+    struct yk_pairing pairing;
+    yk_time at;
+    json_int_t request, panel; /* panel 0: foreign, and `request` is the last one before it */
+    json_int_t undoes;
+    bool is_lost; /* control may have forgotten it */
+    bool changes; /* the source, and was neither undone nor lost in a crash */
+};
+
+static struct screen {
+    struct event events[EVENTS_MAX];
+    struct yk_pairing saved[EVENTS_MAX];
+    size_t event_count, saved_count;
+    const char *owner;
+    yk_time locked_until;
+} screens[BAR_SCREENS];
+
+static struct {
+    uint64_t seed;
+    size_t first_call; /* of this run of control */
+    size_t followed;   /* the leader's pairing that was followed last */
+    json_t *refused;   /* "REQUEST SCREEN" */
+    unsigned saved, stopped, undone, follows;
+} laws;
+
+static void print_events(const struct screen *screen)
+{
+    for (size_t i = screen->event_count > 8 ? screen->event_count - 8 : 0; i < screen->event_count;
+         i++) {
+        const struct event *event = &screen->events[i];
+
+        printf("%9.3f %-4s version %" PRIu64 " %s request %lld panel %lld undoes %lld%s\n",
+               (double)event->at / 1e9, event->pairing.producer.text, event->pairing.version.n,
+               event->pairing.version.author.text, event->request, event->panel % 1000,
+               event->undoes, event->changes ? " changes" : "");
+    }
+}
+
+static void require(bool holds, const char *law, const char *screen)
+{
+    if (!holds) {
+        for (size_t i = 0; i < BAR_SCREENS; i++) {
+            if (yk_text_is(bar.nodes[i].id, screen)) {
+                print_events(&screens[i]);
+            }
+        }
+        printf("FAILED %s: %s at %.3f s; again: make sim-control SEED=%" PRIu64 "\n", law, screen,
+               (double)bar.now / 1e9, laws.seed);
+        exit(1);
+    }
+}
+
+static struct screen *screen_of(const char *id)
+{
+    return &screens[bar_node(id) - bar.nodes];
+}
+
+static void add_event(const struct yk_intent *intent, json_int_t request, json_int_t panel,
+                      json_int_t undoes)
+{
+    struct screen *screen = screen_of(intent->consumer.text);
+    const struct event *last = &screen->events[screen->event_count - 1];
+    const struct yk_pairing *shown = &bar_node(intent->consumer.text)->disk.pairing;
+    bool is_new = !last->is_lost && !yk_id_equal(&last->pairing.producer, &intent->producer) &&
+                  (panel == 0 || !yk_id_equal(&shown->producer, &intent->producer));
+
+    require(screen->event_count < EVENTS_MAX, "bounded", intent->consumer.text);
+    screen->events[screen->event_count++] = (struct event){{intent->producer, intent->version},
+                                                           bar.now,
+                                                           request,
+                                                           panel,
+                                                           undoes,
+                                                           false,
+                                                           undoes == 0 && is_new};
+}
+
+static void on_heard(const struct yk_frame *frame)
+{
+    if (frame->type == YK_TYPE_INTENT && frame->as.intent.version.author.text[0] == 'o') {
+        const struct screen *screen = screen_of(frame->as.intent.consumer.text);
+
+        if (yk_version_compare(&frame->as.intent.version,
+                               &screen->events[screen->event_count - 1].pairing.version) > 0) {
+            add_event(&frame->as.intent, bar.control->last_request, 0, 0);
+        }
+    }
+}
+
+static void on_saved(const struct bar_node *node)
+{
+    if (node->role == YK_ROLE_CONSUMER) {
+        struct screen *screen = screen_of(node->id);
+
+        require(screen->saved_count < EVENTS_MAX, "bounded", node->id);
+        screen->saved[screen->saved_count++] = node->disk.pairing;
+    }
+}
+
+static void check_undo(const struct yk_switch *undo, const char *id)
+{
+    struct screen *screen = screen_of(id);
+    size_t i = screen->event_count;
+    bool stays = yk_id_equal(&screen->events[i - 1].pairing.producer,
+                             &screen->events[i - 2].pairing.producer);
+
+    while (i > 0 &&
+           (screen->events[i - 1].request != undo->undoes || screen->events[i - 1].panel == 0)) {
+        i--;
+    }
+    for (struct event *event = screen->events + i - (i > 0);
+         i > 0 && event < screen->events + screen->event_count; event++) {
+        require(stays || !event->changes || event->panel == undo->panel,
+                "undo-takes-back-nothing-of-others", id);
+        event->changes = false;
+    }
+    laws.undone++;
+}
+
+/* tv-2 follows tv-1: to a source that this has saved, and to none before the last. */
+static void check_follower(const struct yk_intent *intent)
+{
+    const struct screen *leader = screen_of("tv-1");
+
+    while (laws.followed < leader->saved_count &&
+           !yk_id_equal(&leader->saved[laws.followed].producer, &intent->producer)) {
+        laws.followed++;
+    }
+    require(laws.followed < leader->saved_count, "a-follower-goes-where-its-leader-went",
+            intent->consumer.text);
+    laws.follows++;
+}
+
+static void on_intent(const struct yk_intent *intent)
+{
+    const char *id = intent->consumer.text;
+    const struct screen *screen = screen_of(id);
+    const struct yk_switch_line *line = yk_device_find(bar.control, id)->sent;
+
+    if (!yk_id_equal(&intent->version.author, &bar.control->author)) {
+        return; /* a promise of an earlier run, which was judged then */
+    }
+    require(line != NULL && !line->of->is_dry, "what-was-refused-never-happened", id);
+    require(!yk_list_has(json_object_get(laws.refused, YK_KEY_OF(line->of->request)), id),
+            "what-was-refused-never-happened", id);
+    require(bar.now >= screen->locked_until || yk_text_is(screen->owner, line->of->account),
+            "nobody-passes-a-lock", id);
+    require(!yk_text_is(line->of->account, "vera") &&
+                (!yk_text_is(line->of->account, "anna") || line->is_follower ||
+                 strncmp(id, "tv-1", 4) == 0),
+            "nobody-leaves-their-rooms", id);
+    add_event(intent, line->of->request, line->of->panel, line->of->undoes);
+    if (line->is_follower) {
+        check_follower(intent);
+    }
+    if (line->of->undoes != 0) {
+        check_undo(line->of, id);
+    }
+}
+
+static bool has_saved(const struct screen *screen, const struct event *event, struct yk_id source)
+{
+    for (size_t i = 0; i < screen->saved_count; i++) {
+        if (yk_version_compare(&screen->saved[i].version, &event->pairing.version) == 0) {
+            return yk_id_equal(&screen->saved[i].producer, &source);
+        }
+    }
+    return false;
+}
+
+static void check_result(json_int_t request, const json_t *line)
+{
+    const char *id = yk_text_of(line, "screen"), *outcome = yk_text_of(line, "outcome");
+    const struct screen *screen = screen_of(id);
+    bool was_sent = false, was_saved = false;
+
+    for (const struct event *event = screen->events; event < screen->events + screen->event_count;
+         event++) {
+        if (event->request == request &&
+            yk_id_equal(&event->pairing.version.author, &bar.control->author)) {
+            was_sent = true;
+            was_saved =
+                was_saved || has_saved(screen, event, yk_id_from(yk_text_of(line, "source")));
+        }
+    }
+    if (strstr("saved active pending error", outcome) != NULL) {
+        require(was_saved, "what-was-answered-saved-is-so", id);
+        laws.saved++;
+    } else if (strstr("locked forbidden refused", outcome) != NULL) {
+        require(!was_sent, "what-was-refused-never-happened", id);
+        json_object_update_missing_new(laws.refused, json_pack("{s:[]}", YK_KEY_OF(request)));
+        json_array_append_new(json_object_get(laws.refused, YK_KEY_OF(request)), json_string(id));
+        laws.stopped++;
+    }
+}
+
+static void on_answer(uint64_t ticket, const json_t *answer)
+{
+    json_int_t request = yk_integer_of(answer, "request");
+    const json_t *line;
+    size_t i;
+
+    json_array_foreach (request != 0 ? json_object_get(answer, "results") : NULL, i, line) {
+        check_result(request, line);
+    }
+    json_array_foreach (
+        yk_text_is(yk_text_of(answer, "type"), "locks") ? json_object_get(answer, "locks") : NULL,
+        i, line) {
+        struct screen *screen = screen_of(yk_text_of(line, "screen"));
+
+        screen->owner = yk_text_of(line, "by");
+        screen->locked_until = yk_text_is(yk_text_of(line, "outcome"), "locked")
+                                   ? bar.now + 59 * YK_SECOND
+                                   : 0; /* its minute began before the save */
+    }
+    for (const struct yk_switch *at = bar.control->switches; at != NULL; at = at->next) {
+        require(at->ticket != ticket, "what-was-refused-never-happened", "a whole request");
+    }
+}
+
+void laws_begin(uint64_t seed)
+{
+    static const char *const calls[] = {
+        "rooms/Bar {'screens':['tv-1','tv-10']}",
+        "accounts/anna {'role':'operator','rooms':['Bar']}", "accounts/marc {'role':'operator'}",
+        "accounts/vera {'role':'viewer'}", "screens/tv-2 {'follows':'tv-1'}"};
+
+    json_decref(laws.refused);
+    memset(&laws, 0, sizeof laws);
+    laws.seed = seed;
+    laws.refused = json_object();
+    for (struct screen *screen = screens; screen < screens + BAR_SCREENS; screen++) {
+        screen->event_count = 1; /* it shows nothing */
+        screen->saved_count = screen->locked_until = 0;
+    }
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        require(yk_integer_of(bar_wait(bar_call("root PUT /%s", calls[i])), "status") == 200,
+                "set-up", calls[i]);
+    }
+    bar.on_intent = on_intent;
+    bar.on_heard = on_heard;
+    bar.on_saved = on_saved;
+    bar.on_answer = on_answer;
+}
+
+void laws_killed(yk_time lost)
+{
+    laws.first_call = json_array_size(bar.answers);
+    laws.followed = 0;
+    json_object_clear(
+        laws.refused); /* with a clock that went back, a lost request's number comes again */
+    for (struct screen *screen = screens; screen < screens + BAR_SCREENS; screen++) {
+        for (struct event *event = screen->events; event < screen->events + screen->event_count;
+             event++) {
+            event->is_lost = event->is_lost || event->at + lost >= bar.now;
+            event->changes = event->changes && !event->is_lost;
+        }
+    }
+}
+
+const char *laws_end(void)
+{
+    static char counts[128];
+    const json_t *state = bar_wait(bar_call("root GET /state")), *screen;
+    size_t i;
+
+    for (i = laws.first_call; i < json_array_size(bar.answers); i++) {
+        require(json_array_get(bar.answers, i) != json_null(), "each-call-is-answered", "a call");
+    }
+    require(json_array_size(json_object_get(state, "screens")) == BAR_SCREENS, "the-state-is-true",
+            "all screens");
+    json_array_foreach (json_object_get(state, "screens"), i, screen) {
+        struct yk_id shows = yk_id_from(yk_text_of(screen, "shows"));
+
+        require(yk_id_equal(&shows, &bar_node(yk_text_of(screen, "id"))->disk.pairing.producer) &&
+                    yk_text_is(yk_text_of(screen, "look"), "ok") &&
+                    json_object_get(screen, "asked") == json_null(),
+                "the-state-is-true", yk_text_of(screen, "id"));
+    }
+    snprintf(counts, sizeof counts, "saved=%u refused=%u undone=%u followed=%u", laws.saved,
+             laws.stopped, laws.undone, laws.follows);
+    return counts;
+}

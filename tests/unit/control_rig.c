@@ -1,0 +1,405 @@
+#include "control_rig.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define EPOCH_NS (INT64_C(1800000000) * (int64_t)YK_SECOND)
+#define DELAY (2 * YK_MS) /* of a datagram */
+#define FLYING_MAX 1024
+
+struct bar bar;
+
+static const struct yk_auth open_mode;
+static struct {
+    struct flying {
+        yk_time at;
+        uint8_t sender, bytes[YK_FRAME_MAX];
+        size_t size;
+    } list[FLYING_MAX];
+    size_t first, end;
+} air;
+static json_t *job;
+static yk_time job_ends;
+static struct yk_version last_sent[BAR_NODES];
+
+static void send_bytes(struct yk_slice bytes, size_t sender)
+{
+    struct flying *flying = &air.list[air.end++ % FLYING_MAX];
+
+    assert(air.end - air.first < FLYING_MAX);
+    flying->at = bar.now + DELAY;
+    flying->sender = (uint8_t)sender;
+    flying->size = bytes.size;
+    memcpy(flying->bytes, bytes.data, bytes.size);
+}
+
+static struct yk_frame frame_in(struct yk_slice bytes)
+{
+    static struct yk_decoder decoder;
+    struct yk_frame frame;
+
+    if (yk_frame_read_envelope(&decoder, bytes, YK_PATH_AUTO, &frame) != YK_DROP_NONE ||
+        !yk_frame_read_body(&decoder, &frame)) {
+        abort();
+    }
+    return frame;
+}
+
+/* ---- nodes: disk and driver answer at once */
+
+static struct yk_input report_of(const struct bar_node *node, uint64_t generation)
+{
+    enum yk_report status = !node->is_attached  ? YK_REPORT_IDLE
+                            : node->driver != 0 ? node->driver
+                                                : YK_REPORT_ACTIVE;
+
+    return (struct yk_input){
+        .kind = YK_INPUT_REPORT,
+        .as.report = {generation, status, yk_slice_of(node->driver != 0 ? "no display" : "")}};
+}
+
+static void step_node(struct bar_node *node, struct yk_input input)
+{
+    static struct yk_effects effects;
+    struct yk_input next[YK_EFFECTS_MAX];
+    size_t count = 0;
+
+    input.now = bar.now;
+    yk_node_step(node->core, &input, &effects);
+    for (const struct yk_effect *effect = effects.list; effect < effects.list + effects.count;
+         effect++) {
+        if (effect->kind == YK_EFFECT_SEND) {
+            send_bytes(effect->as.send.bytes, (size_t)(node - bar.nodes));
+        } else if (effect->kind == YK_EFFECT_PERSIST) {
+            node->disk = effect->as.persist.state;
+            next[count++] = (struct yk_input){.kind = YK_INPUT_PERSISTED,
+                                              .as.persisted = {effect->as.persist.request, true}};
+            if (bar.on_saved != NULL) {
+                bar.on_saved(node);
+            }
+        } else if (effect->kind == YK_EFFECT_ATTACH || effect->kind == YK_EFFECT_DETACH ||
+                   effect->kind == YK_EFFECT_POLL) {
+            node->is_attached = effect->kind == YK_EFFECT_POLL ? node->is_attached
+                                                               : effect->kind == YK_EFFECT_ATTACH;
+            next[count++] =
+                report_of(node, effect->as.poll.generation); /* the first member of all three */
+        }
+    }
+    for (size_t i = 0; i < count; i++) {
+        step_node(node, next[i]);
+    }
+}
+
+struct bar_node *bar_node(const char *id)
+{
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+        if (yk_text_is(node->id, id)) {
+            return node;
+        }
+    }
+    abort();
+}
+
+void bar_power(const char *id, bool on)
+{
+    struct bar_node *node = bar_node(id);
+    char media[32];
+    struct yk_node_options options = {.id = yk_id_from(id),
+                                      .name = yk_slice_of(node->name),
+                                      .role = node->role,
+                                      .kind = node->kind,
+                                      .auth = &open_mode,
+                                      .tracked = 64,
+                                      .seed = dice_roll(&bar.dice)};
+
+    snprintf(media, sizeof media, "{\"of\":\"%s\"}", id);
+    options.media = yk_slice_of(node->role == YK_ROLE_PRODUCER ? media : "");
+    free(node->core);
+    node->core = on ? yk_node_init(yk_allocate(yk_node_memory(options.tracked)), &options) : NULL;
+    if (on) {
+        step_node(node, (struct yk_input){.kind = YK_INPUT_START,
+                                          .as.start = {.wall_ns = EPOCH_NS + (int64_t)bar.now,
+                                                       .state = node->disk}});
+    }
+}
+
+void bar_pair(const char *screen, const char *source)
+{
+    static unsigned count;
+    const struct bar_node *node = bar_node(screen);
+    uint64_t saved = node->disk.pairing.version.n, sent = last_sent[node - bar.nodes].n;
+    struct yk_frame frame = {.type = YK_TYPE_INTENT,
+                             .origin = yk_id_from("cli-desk"),
+                             .seq = (uint64_t)EPOCH_NS + bar.now + ++count};
+    uint8_t bytes[YK_FRAME_MAX];
+    char author[16];
+
+    snprintf(author, sizeof author, "op-%08x", count);
+    frame.as.intent = (struct yk_intent){YK_OP_PAIR,
+                                         yk_id_from(screen),
+                                         yk_id_from(source),
+                                         {(saved > sent ? saved : sent) + 1, yk_id_from(author)}};
+    send_bytes((struct yk_slice){bytes, yk_frame_encode(&frame, &open_mode, bytes)}, BAR_NODES + 1);
+}
+
+/* ---- control */
+
+static void send_for_control(struct yk_slice bytes)
+{
+    struct yk_frame frame = frame_in(bytes);
+    const struct yk_intent *intent = &frame.as.intent;
+    struct yk_version *last = frame.type == YK_TYPE_INTENT
+                                  ? &last_sent[bar_node(intent->consumer.text) - bar.nodes]
+                                  : NULL;
+
+    send_bytes(bytes, BAR_NODES);
+    if (last != NULL && yk_version_compare(last, &intent->version) != 0) {
+        *last = intent->version;
+        json_array_append_new(bar.intents,
+                              json_sprintf("%s>%s", intent->consumer.text, intent->producer.text));
+        if (bar.on_intent != NULL) {
+            bar.on_intent(intent);
+        }
+    }
+}
+
+static void note_answer(const struct yk_control_effect *effect)
+{
+    json_t *answer = effect->json != NULL ? json_deep_copy(effect->json) : json_object();
+
+    assert(json_array_get(bar.answers, effect->ticket - 1) == json_null());
+    json_object_set_new(answer, "status",
+                        json_integer(effect->json != NULL ? effect->status : 200));
+    json_array_set_new(bar.answers, effect->ticket - 1, answer);
+    if (bar.on_answer != NULL) {
+        bar.on_answer(effect->ticket, answer);
+    }
+}
+
+void bar_step(struct yk_control_input input)
+{
+    input.now = bar.now;
+    for (const struct yk_control_effect *effect = yk_control_step(bar.control, &input);
+         effect != NULL; effect = effect->next) {
+        if (effect->kind == YK_CONTROL_SEND) {
+            send_for_control((struct yk_slice){(const uint8_t *)json_string_value(effect->json),
+                                               json_string_length(effect->json)});
+        } else if (effect->kind == YK_CONTROL_ANSWER || effect->kind == YK_CONTROL_STREAM) {
+            note_answer(effect);
+        } else if (effect->kind == YK_CONTROL_EVENT) {
+            json_array_append_new(
+                bar.events, json_pack("[O, o?]", effect->account, json_deep_copy(effect->json)));
+        } else if (effect->kind == YK_CONTROL_STORE) {
+            assert(job == NULL);
+            job = json_deep_copy(effect->json);
+            job_ends = bar.now + bar.disk_time;
+        }
+    }
+}
+
+static void write_disk(json_t *records, json_t *log)
+{
+    const char *table, *key;
+    json_t *keys, *value;
+
+    json_object_foreach (json_object_get(job, "records"), table, keys) {
+        json_object_foreach (keys, key, value) {
+            json_object_set(yk_object_in(records, table), key, value);
+            json_object_del(json_is_null(value) ? json_object_get(records, table) : NULL, key);
+        }
+    }
+    json_object_foreach (json_object_get(job, "log"), key, value) {
+        json_int_t request = yk_integer_of(value, "request");
+        size_t place = 0;
+
+        while (yk_integer_of(json_array_get(log, place), "request") > request) {
+            place++;
+        }
+        (yk_integer_of(json_array_get(log, place), "request") == request
+             ? json_array_set_new
+             : json_array_insert_new)(log, place, json_incref(value));
+    }
+}
+
+/* Of a query it knows `request` alone; tests/netns has the real database. */
+static void end_job(void)
+{
+    json_t *records = json_object_get(bar.disk, "records"), *log = json_object_get(bar.disk, "log"),
+           *result = NULL, *row;
+    const json_t *query = json_object_get(job, "query"),
+                 *request = json_object_get(query, "request");
+    size_t i;
+
+    if (bar.disk_problem[0] == 0) {
+        write_disk(records, log);
+        result = json_pack("{s:o*, s:I, s:[]}", "records",
+                           yk_flag_of(job, "load") ? json_deep_copy(records) : NULL, "last",
+                           yk_integer_of(json_array_get(log, 0), "request"), "rows");
+    }
+    json_array_foreach (query != NULL ? log : NULL, i, row) {
+        if (request == NULL || json_equal(request, json_object_get(row, "request"))) {
+            json_array_append(json_object_get(result, "rows"), row);
+        }
+    }
+    json_decref(job);
+    job = NULL;
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_STORED,
+                                       .as.stored = {bar.disk_problem, result}});
+    json_decref(result);
+}
+
+static int64_t control_wall_ns(void)
+{
+    return EPOCH_NS + (int64_t)bar.now + bar.clock_ahead_ns;
+}
+
+void bar_control(bool on)
+{
+    const struct yk_control_options options = {.auth = &open_mode,
+                                               .host = "bar",
+                                               .tracked = 64,
+                                               .origin_seed = dice_roll(&bar.dice),
+                                               .wall = {control_wall_ns(), bar.now}};
+
+    if (bar.control != NULL) {
+        yk_control_free(bar.control);
+    }
+    json_decref(job);
+    job = NULL;
+    bar.control = on ? yk_control_new(&options) : NULL;
+}
+
+void bar_step_clock(int64_t seconds)
+{
+    bar.clock_ahead_ns += seconds * (int64_t)YK_SECOND;
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_WALL, .as.wall_ns = control_wall_ns()});
+}
+
+uint64_t bar_call(const char *format, ...)
+{
+    char line[2048], panel[32], account[32], method[8], path[512];
+    struct yk_control_input input = {
+        .kind = YK_CONTROL_CALL,
+        .as.call = {
+            json_array_size(bar.answers) + 1, {account, panel, "test", NULL}, method, path}};
+    va_list arguments;
+    int used = 0;
+
+    va_start(arguments, format);
+    vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    for (char *quote = line; (quote = strchr(quote, '\'')) != NULL;) {
+        *quote = '"';
+    }
+    if (sscanf(line, "%31s %7s %511s%n", panel, method, path, &used) != 3 ||
+        sscanf(panel, "%31[^@]", account) != 1) {
+        abort();
+    }
+    input.as.call.body = line[used] != 0 ? json_loads(line + used, 0, NULL) : json_object();
+    json_array_append(bar.answers, json_null());
+    bar_step(input);
+    json_decref(input.as.call.body);
+    return input.as.call.ticket;
+}
+
+/* ---- time */
+
+static void deliver(const struct flying *flying)
+{
+    struct yk_slice bytes = {flying->bytes, flying->size};
+    struct yk_address from = {{10, 0, 0, (uint8_t)(1 + flying->sender)}, 9753};
+
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+        if (node->core != NULL && !node->is_deaf && !dice_chance(&bar.dice, bar.loss)) {
+            step_node(node,
+                      (struct yk_input){.kind = YK_INPUT_DATAGRAM, .as.datagram = {bytes, from}});
+        }
+    }
+    if (bar.control != NULL && !dice_chance(&bar.dice, bar.loss)) {
+        if (bar.on_heard != NULL) {
+            struct yk_frame frame = frame_in(bytes);
+
+            bar.on_heard(&frame);
+        }
+        bar_step(
+            (struct yk_control_input){.kind = YK_CONTROL_DATAGRAM, .as.datagram = {bytes, from}});
+    }
+}
+
+/* True when that time has come; otherwise it may be the `next` one. */
+static bool has_come(yk_time at, yk_time *next)
+{
+    *next = at < *next ? at : *next;
+    return at <= bar.now;
+}
+
+/* Does what is due; when nothing is, the time goes on, to `until` at most. */
+static void turn(yk_time until)
+{
+    if (air.first < air.end && has_come(air.list[air.first % FLYING_MAX].at, &until)) {
+        deliver(&air.list[air.first++ % FLYING_MAX]);
+    }
+    if (job != NULL && has_come(job_ends, &until)) {
+        end_job();
+    }
+    if (bar.control != NULL && has_come(yk_control_deadline(bar.control), &until)) {
+        bar_step((struct yk_control_input){.kind = YK_CONTROL_TICK});
+    }
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+        if (node->core != NULL && has_come(yk_node_deadline(node->core), &until)) {
+            step_node(node, (struct yk_input){.kind = YK_INPUT_TICK});
+        }
+    }
+    bar.now = until > bar.now ? until : bar.now;
+}
+
+void bar_pass(yk_time time)
+{
+    for (yk_time until = bar.now + time; bar.now < until;) {
+        turn(until);
+    }
+}
+
+json_t *bar_wait(uint64_t ticket)
+{
+    for (yk_time until = bar.now + 120 * YK_SECOND;
+         bar.now < until && json_array_get(bar.answers, ticket - 1) == json_null();) {
+        turn(until);
+    }
+    return json_array_get(bar.answers, ticket - 1);
+}
+
+void bar_open(uint64_t seed)
+{
+    static const char *const names[BAR_NODES][2] = {
+        {"tv-1", "TV 1"},   {"tv-2", "TV 2"}, {"tv-10", "TV 10"},
+        {"patio", "Patio"}, {"seat", "Seat"}, {"sat", "Satellite"},
+        {"news", "News"},   {"pc", "PC"},     {"keys", "Keys"}};
+
+    bar_control(false);
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        free(bar.nodes[i].core);
+    }
+    json_decref(json_pack("[o*, o*, o*, o*]", bar.disk, bar.answers, bar.events, bar.intents));
+    memset(last_sent, 0, sizeof last_sent);
+    air.first = air.end;
+    bar = (struct bar){.now = YK_SECOND,
+                       .dice = dice_of(seed, 0),
+                       .disk = json_pack("{s:{}, s:[]}", "records", "log"),
+                       .disk_problem = "",
+                       .disk_time = 10 * YK_MS,
+                       .answers = json_array(),
+                       .events = json_array(),
+                       .intents = json_array()};
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar.nodes[i] = (struct bar_node){
+            .id = names[i][0],
+            .name = names[i][1],
+            .role = i < BAR_SCREENS ? YK_ROLE_CONSUMER : YK_ROLE_PRODUCER,
+            .kind = i == BAR_SCREENS - 1 || i == BAR_NODES - 1 ? YK_KIND_USB : YK_KIND_HDMI};
+        bar_power(names[i][0], true);
+    }
+    bar_control(true);
+}

@@ -1,0 +1,67 @@
+/* control_rig.h - a site in virtual time: the control core, real node cores, a network and a database in
+ * memory. For the unit tests of control, and for its simulator. JSON is written with ' for ".
+ *
+ * Its nodes: the screens tv-1, tv-2, tv-10 ("TV 1" ...) and patio, the USB port seat, the sources sat,
+ * news and pc, and the USB source keys. */
+#pragma once
+
+#include "control/core/control.h"
+#include "control/core/values.h"
+#include "core/node/node.h"
+#include "sim/dice.h"
+
+#define BAR_NODES 9
+#define BAR_SCREENS 5 /* the first nodes */
+
+struct bar_node {
+    const char *id, *name;
+    enum yk_role role;
+    enum yk_kind kind;
+    struct yk_node *core; /* NULL: it is off */
+    struct yk_durable disk;
+    enum yk_report driver; /* what it reports of an attachment; 0: active */
+    bool is_attached;
+    bool is_deaf;
+};
+
+struct bar {
+    yk_time now;
+    int64_t clock_ahead_ns; /* of control's host */
+    struct dice dice;
+    unsigned loss; /* per mille, for each receiver */
+    struct bar_node nodes[BAR_NODES];
+
+    struct yk_control *control; /* NULL: it does not run */
+    json_t *disk;               /* {records, log} */
+    const char *disk_problem;   /* "": none */
+    yk_time disk_time;          /* that a job takes */
+    json_t *answers;            /* by ticket - 1: null, or the body with `status` */
+    json_t *events;             /* [account, event] */
+    json_t *intents;            /* "SCREEN>SOURCE" for each version that control wrote */
+
+    /* Each may be NULL. */
+    void (*on_intent)(const struct yk_intent *intent); /* control sends a new version */
+    void (*on_heard)(const struct yk_frame *frame);    /* control receives a frame */
+    void (*on_saved)(const struct bar_node *node);
+    void (*on_answer)(uint64_t ticket, const json_t *answer);
+};
+extern struct bar bar;
+
+/* Starts the nodes, and control with an empty database; ends what ran before. */
+void bar_open(uint64_t seed);
+void bar_pass(yk_time time);
+
+struct bar_node *bar_node(const char *id);
+void bar_power(const char *id, bool on);
+/* Sends an intent as `yoke pair` does, from the origin cli-desk. */
+void bar_pair(const char *screen, const char *source);
+
+/* Kills control; starts it again with `on`. */
+void bar_control(bool on);
+void bar_step(struct yk_control_input input);
+void bar_step_clock(int64_t seconds);
+
+/* Makes a call like "anna POST /undo {}", and returns its ticket. "anna@2" is a second panel. */
+__attribute__((format(printf, 1, 2))) uint64_t bar_call(const char *format, ...);
+/* Lets time pass until the call is answered, two minutes at most. Returns the answer, or null. */
+json_t *bar_wait(uint64_t ticket);
