@@ -125,7 +125,7 @@ def nothing_of_ours_is_left(building):
 def press_until_seen(keyboard_at, seat):
     """A key pressed on the emulated keyboard of one guest reaches the input device of another."""
     event = seat.wait_for("the keyboard is an input device",
-                          "grep -A 4 'S: Sysfs=/devices/platform/vhci_hcd' /proc/bus/input/devices "
+                          "grep -A 5 'Name=.*Keyboard' /proc/bus/input/devices | grep -A 2 Sysfs=/devices/platform/vhci_hcd "
                           "| grep -o 'event[0-9]*'", USE_S).split()[0]
     request = seat.send(f"timeout {USE_S} head -c 24 /dev/input/{event} | wc -c")
     seat.wait_for("somebody reads the input device", f"ls -l /proc/[0-9]*/fd | grep -q /dev/input/{event}")

@@ -1,5 +1,6 @@
-"""yoke add and yoke remove with the packages and a real systemd. One test, for its Debian takes a minute."""
+"""The packages with a real systemd: yoke add, yoke remove and control. Few tests, for a Debian takes a minute."""
 
+import re
 import subprocess
 
 import machine
@@ -55,4 +56,26 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
     equal(box.run("find /etc -name '*yoke*'"), "", "what is left after the packages")
+    box.cut_power()
+
+
+def test_control_serves_its_group_as_deployment_shows(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "curl"))
+    box.run("apt install ./yoke*.deb && useradd anna && useradd -G yoke-control bert && useradd carl && "
+            "yoke add source sat-3 --stream 239.10.0.5:5004 && yoke add screen bar-1 --display :5 && yoke add screen bar-2 --display :5")
+    chapter = (ROOT / "DEPLOYMENT.md").read_text(encoding="utf-8").split("## Control\n")[1].split("\n## ")[0]
+    for prompt, line, shown in re.findall(r"^([#$]) (.*)\n((?:[^#$`].*\n)*)", chapter, re.MULTILINE):
+        equal(box.run(line if prompt == "#" else f"runuser -u anna -- {line}"), shown, line)
+    equal(re.findall(r"anna: (\w+)$", box.run("yoke log --screen bar-1"), re.MULTILINE), ["switch", "lock"], "under her name")
+    box.run("yoke account carl --role admin")
+    for user, said in (("bert", "has no account"), ("carl", "group"), ("yoke", "group")):
+        for line in ("switch bar-2 --off", "lock bar-2"):
+            refused(box.type(f"runuser -u {user} -- yoke {line}"), 1, said)
+    for user, path in (("anna", "/var/lib/yoke-control/control.db"), ("yoke-control", "/var/lib/yoke/bar-1.json")):
+        true("Permission denied" in box.type(f"runuser -u {user} -- cat {path}").err, f"{path} is closed to {user}")
+    box.run("\n".join(re.findall(r"^    (put.*)", chapter, re.MULTILINE)[:2]) + "\nyoke account anna --rooms Bar")
+    box.run("yoke control --backup FILE && rm -r /var/lib/yoke-control")
+    box.run(" && ".join(re.findall(r"^    (.*)", chapter.split("**Backup.**")[1], re.MULTILINE)))
+    refused(box.type("yoke switch room:Bar --off"), 75, "locked by anna")
     box.cut_power()

@@ -1,0 +1,83 @@
+"""yoke control on a host of the lab, and its API."""
+
+import http.client
+import json
+import pathlib
+import socket
+import tempfile
+
+import agent
+import case
+from lab import DEADLINE_S, wait_for
+
+SOCKET = "run/yoke-control/api.sock"
+
+
+class Control:
+    """Not started. Its database is alone in `folder`."""
+
+    def __init__(self, host, **more):
+        self.host = host
+        self.id = f"control-{host.name}"
+        self.folder = pathlib.Path(tempfile.mkdtemp(dir=host.lab.agent_dir))
+        self.database = self.folder / "control.db"
+        self.config_file = host.lab.agent_dir / f"{self.id}.json"
+        self.config_file.write_text(json.dumps({"network": {"interface": "eth0"}, "database": str(self.database),
+                                                "psk_file": str(agent.key_file(host.lab.agent_dir)), **more}))
+        self.process = None
+        self.lives = 0
+        host.lab.agents.append(self)  # so that it is seen to stop in an orderly way
+
+    def start(self, env=None):
+        self.lives += 1
+        self.process = self.host.spawn(f"{self.id}.{self.lives}", [agent.YOKE, "control", "--config", self.config_file],
+                                       {**agent.SANITIZER_ENV, **(env or {})})
+        self.process.wait_log("control has started")
+        return self
+
+    def send(self, method, path, body=None):
+        """Gives the connection, on which the answer will come."""
+        connection = http.client.HTTPConnection("localhost")
+        connection.sock = socket.socket(socket.AF_UNIX)
+        connection.sock.connect(str(self.host.root / SOCKET))
+        connection.sock.settimeout(2 * DEADLINE_S)
+        connection.request(method, f"/api/v1{path}", body if body is None or isinstance(body, bytes) else json.dumps(body))
+        return connection
+
+    def call(self, method, path, body=None, status=200):
+        """As root. `status` None: any."""
+        response = self.send(method, path, body).getresponse()
+        answer = json.loads(response.read())
+        case.true(status in (None, response.status), f"{method} {path}: {response.status} {answer}")
+        return answer
+
+    def switch(self, screens, source, **more):
+        """screen -> outcome. A busy machine gets more time than usual."""
+        return outcomes(self.call("POST", "/switch", {"screens": screens, "source": source, "partial": True, "timeout_ms": 60000, **more}))
+
+    def devices(self):
+        state = self.call("GET", "/state")
+        return {device["id"]: device for device in state["screens"] + state["sources"]}
+
+    def wait_heard(self, *ids, heard=True):
+        def is_so():
+            devices = self.devices()
+            return all(one in devices and (devices[one]["look"] != "unreached") == heard for one in ids)
+        wait_for(f"{self.id}: heard is {heard} of {ids[:5]}", is_so)
+
+    def yoke(self, *words):
+        return agent.yoke(self.host, *words)
+
+
+def outcomes(answer):
+    """Of an answer, or of a row of the log."""
+    return {line["screen"]: line["outcome"] for line in answer.get("results", answer.get("lines"))}
+
+
+def many_screens(host, count):
+    """Real agents tv-1 ... on one host, started."""
+    made = [agent.Agent(host, f"tv-{number + 1}", "consumer", more={"log_level": "error"}) for number in range(count)]
+    for one in made:
+        one.state_file.write_bytes(agent.state_text())
+        one.state_file.chmod(0o600)
+    return [one.start(wait=False) for one in made]
