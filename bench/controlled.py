@@ -1,0 +1,66 @@
+"""What control costs: one click beside `yoke pair`, sixty screens, and its rest among a thousand nodes."""
+
+import statistics
+import tempfile
+import time
+
+import agent
+import case
+from control import Control, many_screens
+from figures import BUILD, Samples, say
+from lab import Lab, wait_for
+from rest import WINDOW_S, announce, cpu_s, private_kib
+from switch import pair_command, ready_pair
+from timing import spawn
+
+SCREENS = 60
+NODES = 1000
+STREAMS = 256
+
+
+def click(args):
+    with Lab() as lab:
+        _, dec = ready_pair(lab)
+        Control(dec.host).start().wait_heard("enc", "dec")
+        switch, pair = spawn(dec.host, 10 * args.rounds, ("exit", [BUILD / "yoke", "switch", "dec", "--to", "enc"]), ("exit", pair_command(dec)))
+    say("control-click", ms=switch.median_ms, pair_ms=pair.median_ms, of_pair=switch.of(pair), wanted=1.0)
+
+
+def wall(args):
+    """Real agents. Each has a disk of its own on a site; here they save into memory, not one after the other."""
+    tempfile.tempdir, usual = "/dev/shm", tempfile.tempdir
+    with Lab() as lab:
+        tempfile.tempdir = usual
+        running = Control(lab.host("office")).start()
+        sources = [case.encoder(lab, name, running.host, media={"of": name}).id for name in ("sat", "pc")]
+        running.wait_heard(*sources, *(one.id for one in many_screens(lab.host("wall"), SCREENS)))
+        times = []
+        for number in range(args.rounds):
+            time.sleep(0.5)  # nobody clicks faster
+            start = time.monotonic()
+            case.equal(set(running.switch(["*"], sources[number % 2]).values()), {"saved"}, "outcomes")
+            times.append(1000 * (time.monotonic() - start))
+    say("control-wall", screens=SCREENS, ms=statistics.median(times), most_ms=max(times), wanted_ms=200)
+
+
+def at_rest(args):
+    samples = Samples()
+    with Lab() as lab:
+        running, key = Control(lab.host("office")).start(), agent.key_file(lab.agent_dir)
+        processes = {"control": running.process,
+                     "snooper": lab.host("snoop").spawn("snooper", [BUILD / "yoke-snoop", "-q", "--interface", "eth0", "--psk-file", key])}
+        announce(lab.host("crowd"), key, NODES)
+        wait_for("all have numbers", lambda: sum(bool(device["number"]) for device in running.devices().values()) == NODES)
+        streams = [running.send("GET", "/events").getresponse() for _ in range(STREAMS)]
+        for _ in range(args.rounds):
+            before = {name: cpu_s(process.pid) for name, process in processes.items()}
+            time.sleep(WINDOW_S)  # what is measured is what they do meanwhile
+            samples.add({name: cpu_s(process.pid) - before[name] for name, process in processes.items()})
+        memory = private_kib(running.process.pid)
+    say("control-rest", nodes=NODES, streams=len(streams), cpu_percent=100 * samples.median("control") / WINDOW_S,
+        of_snooper=samples.ratio("control", "snooper"), wanted=2.0, private_kib=memory, wanted_kib=16384)
+
+
+def control(args):
+    for figure in (click, wall, at_rest):
+        figure(args)
