@@ -17,13 +17,12 @@ static bool is_id_character(uint8_t c)
     return c < 0x80 && (id_characters[c >> 6] >> (c & 63) & 1) != 0;
 }
 
-/* The number of valid characters at the start of the text. Stops soon
- * after the longest valid id. */
+/* The number of valid characters at the start of the text. */
 static size_t id_span(struct yk_slice text)
 {
     size_t at = 0;
 
-    while (at < text.size && at <= YK_ID_MAX && is_id_character(text.data[at])) {
+    while (at < text.size && is_id_character(text.data[at])) {
         at++;
     }
     return at;
