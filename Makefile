@@ -163,7 +163,8 @@ check-gen: ## fail when that differs from what is there
 	$(Q)tools/gen-protocol --check
 	$(Q)tools/gen-powers --check
 
-$(call objects,core): CFLAGS += $(CORE_OPT)
+# CORE_CFLAGS is for tests/cover, which instruments only the core.
+$(call objects,core): CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)
 $(BUILD)/core.o: $(call objects,core)
 	$(Q)$(if $(CORE_OPT),$(CC) $(CFLAGS) $(CORE_OPT) -r -flinker-output=nolto-rel,$(LD) -r) -o $@ $^
 

@@ -26,7 +26,7 @@ $(BUILD)/tests/sim/%.o: tests/sim/%.c
 
 $(BUILD)/tests/sim/%.o: src/%.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(CFLAGS) $(SIM_OPT) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(CPPFLAGS) $(CFLAGS) $(SIM_OPT) $(CORE_CFLAGS) -MMD -MP -c -o $@ $<
 
 $(BUILD)/tests/sim/main.o: CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"'
 $(BUILD)/tests/sim/main.o: $(BUILD)/facts
@@ -57,6 +57,6 @@ sim-same: ## the same seeds give the same traces however core and simulator are 
 	$(Q)tools/deps fuzz
 	$(Q)tests/sim/same-hash
 
-cover: ## what the core's unit tests and the simulator run of src/core, and what they do not
+cover: ## what the unit tests and the simulator run of src/core, and what they do not
 	$(Q)tools/deps check
 	$(Q)tests/cover
