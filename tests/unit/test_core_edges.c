@@ -2,6 +2,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/node/attachment.h"
+#include "core/wire/identify_event.h"
 #include "core/wire/number.h"
 #include "lib/suite.h"
 #include "unit/rig.h"
@@ -442,6 +444,69 @@ START_TEST(empty_key_is_a_key_like_any_other)
 }
 END_TEST
 
+START_TEST(escaped_slash_is_json_but_not_canonical)
+{
+    static struct yk_json json;
+
+    ck_assert(yk_json_index(&json, yk_slice_of("{\"a\":\"\\/\"}")));
+    ck_assert(!yk_json_index_canonical(&json, yk_slice_of("{\"a\":\"\\/\"}")));
+    ck_assert(yk_json_index_canonical(&json, yk_slice_of("{\"a\":\"/\"}")));
+}
+END_TEST
+
+START_TEST(detail_that_is_cut_short_identifies_no_screen)
+{
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_id id;
+    size_t size;
+
+    ck_assert(yk_id_parse(&id, yk_slice_of("dec-1")));
+    size = yk_identify_write(&id, 1, 5, detail);
+    ck_assert_uint_eq(yk_identify_read((struct yk_slice){detail, size}, &id), 5);
+    ck_assert_uint_eq(yk_identify_read((struct yk_slice){detail, size - 1}, &id), 0);
+}
+END_TEST
+
+/* ---- what a node concludes */
+
+START_TEST(producer_is_found_by_its_own_media_only)
+{
+    started(YK_ROLE_CONSUMER);
+    rig_hear_producer(&rig, "enc-5", YK_KIND_HDMI, MEDIA_5);
+    ck_assert_ptr_nonnull(yk_peers_with_media(view().peers, yk_slice_of(MEDIA_5), NULL));
+    ck_assert_ptr_null(yk_peers_with_media(view().peers, yk_slice_of(MEDIA_6), NULL));
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(node_that_listens_to_clocks_before_1970_starts_at_the_saved_bound)
+{
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.disk.seq = 1000;
+    rig.state_age = 48 * YK_HOUR;
+    rig_start(&rig);
+    rig.wall_ns = -(int64_t)YK_HOUR; /* the wall clock of the frames made here */
+    rig_hear_producer(&rig, "enc-5", YK_KIND_HDMI, MEDIA_5);
+    rig_hear_producer(&rig, "enc-6", YK_KIND_HDMI, MEDIA_6);
+    ck_assert(view().listening);
+    rig_pass(&rig, YK_PEER_TIMEOUT);
+    ck_assert_uint_eq(rig.disk.seq, 1000 + YK_SEQ_BLOCK);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(free_attachment_is_idle_only_when_nothing_is_wanted)
+{
+    const struct yk_attachment attachment = {.phase = YK_ATTACHMENT_FREE};
+    struct yk_status_text status;
+
+    yk_attachment_status(&attachment, false, &status);
+    ck_assert_int_eq(status.state, YK_STATE_IDLE);
+    yk_attachment_status(&attachment, true, &status);
+    ck_assert_int_eq(status.state, YK_STATE_PENDING);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -466,6 +531,11 @@ int main(void)
         invalid_utf8_and_broken_escapes_are_malformed,
         digits_beyond_every_halfway_point_still_count,
         empty_key_is_a_key_like_any_other,
+        escaped_slash_is_json_but_not_canonical,
+        detail_that_is_cut_short_identifies_no_screen,
+        producer_is_found_by_its_own_media_only,
+        node_that_listens_to_clocks_before_1970_starts_at_the_saved_bound,
+        free_attachment_is_idle_only_when_nothing_is_wanted,
         NULL,
     };
 

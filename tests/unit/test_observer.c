@@ -5,6 +5,14 @@
 
 static struct snoop_rig rig;
 
+static struct yk_id id_of(const char *text)
+{
+    struct yk_id id;
+
+    ck_assert(yk_id_parse(&id, yk_slice_of(text)));
+    return id;
+}
+
 static const struct yk_operation *newest_of(const char *consumer)
 {
     const struct yk_operation *list[YK_OPERATIONS_MAX];
@@ -457,6 +465,76 @@ START_TEST(time_never_goes_back)
 }
 END_TEST
 
+/* ---- rare cases */
+
+START_TEST(a_frame_numbered_zero_has_no_envelope)
+{
+    const char *frame = "{\"body\":{},\"origin\":\"enc-1\",\"seq\":0,\"sig\":\"\",\"ts\":1,"
+                        "\"type\":\"bye\",\"v\":1}";
+
+    snoop_init_keys(&rig, "", "");
+    ck_assert_int_eq(snoop_bytes(&rig, frame, strlen(frame)), YK_DROP_MALFORMED);
+    ck_assert_str_eq(rig.received.frame.origin.text, "enc-1");
+    ck_assert(!rig.received.has_envelope);
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_tool_does_not_record_its_own_frames)
+{
+    snoop_init(&rig);
+    rig.observer->site.self = id_of("cli-1");
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-1", 1, "op-a");
+    ck_assert_int_eq(rig.received.verdict, YK_DROP_NONE);
+    snoop_expect(&rig, "");
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(an_outcome_that_is_not_on_the_list_has_no_name)
+{
+    ck_assert_str_eq(yk_operation_outcome_name(0), "");
+    ck_assert_str_eq(yk_operation_outcome_name(YK_SEEN_END), "");
+}
+END_TEST
+
+START_TEST(the_count_of_intents_does_not_wrap)
+{
+    snoop_init(&rig);
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-1", 1, "op-a");
+    ((struct yk_operation *)newest_of("dec-1"))->intents = UINT32_MAX;
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-1", 1, "op-a");
+    ck_assert_uint_eq(newest_of("dec-1")->intents, UINT32_MAX);
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(one_call_forgets_a_limited_number_of_operations)
+{
+    snoop_init(&rig);
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-1", 1, "op-a");
+    snoop_intent(&rig, "cli-1", "dec-2", "enc-1", 1, "op-a");
+    yk_operations_expire(&rig.observer->operations, rig.now + YK_INTENT_CACHE_TTL, 1);
+    ck_assert_uint_eq(rig.observer->operations.table.count, 1);
+    ck_assert_uint_eq(newest_of("dec-2")->intents, 1);
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_refused_frame_is_remembered_for_a_short_time_under_its_origin)
+{
+    struct yk_id id = id_of("enc-1"), none = {.size = 0};
+
+    snoop_init_keys(&rig, "the key of the others", "the key that we have");
+    snoop_producer(&rig, "enc-1", YK_STATE_IDLE);
+    ck_assert_ptr_nonnull(
+        yk_site_refused(&rig.observer->site, &id, rig.now + YK_REFUSED_RECENT - 1));
+    ck_assert_ptr_null(yk_site_refused(&rig.observer->site, &id, rig.now + YK_REFUSED_RECENT));
+    ck_assert_ptr_null(yk_site_refused(&rig.observer->site, &none, 0)); /* not a free entry */
+    snoop_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -486,6 +564,12 @@ int main(void)
         the_words_of_changes_are_slugs,
         a_flood_of_origins_stays_within_the_tables_and_is_counted,
         time_never_goes_back,
+        a_frame_numbered_zero_has_no_envelope,
+        a_tool_does_not_record_its_own_frames,
+        an_outcome_that_is_not_on_the_list_has_no_name,
+        the_count_of_intents_does_not_wrap,
+        one_call_forgets_a_limited_number_of_operations,
+        a_refused_frame_is_remembered_for_a_short_time_under_its_origin,
         NULL,
     };
 
