@@ -42,6 +42,9 @@ int clock_gettime(clockid_t clock, struct timespec *out)
     int64_t shift = 0, ns;
     int result = (int)syscall(SYS_clock_gettime, clock, out);
 
+    if (ahead == NULL) { /* the constructor of a library may come before ours */
+        open_clock();
+    }
     if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) {
         shift = ahead[WALL];
     } else if (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE ||
