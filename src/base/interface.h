@@ -18,8 +18,8 @@ _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *add
 _Bool yk_interface_towards(struct in_addr group, int *ifindex, struct in_addr *address);
 /* Returns how many bits of an address of this host are its network's; 0: unknown. */
 unsigned yk_interface_prefix(struct in_addr address);
-/* Finds the first interface that is up and has an address in a network, which any address there and its prefix
- * name. False when this host is not in it. */
+/* Finds the first interface that is up and has an address in a network, which any address there and
+ * its prefix name. False when this host is not in it. */
 _Bool yk_interface_in(struct in_addr network, unsigned prefix, char name[IF_NAMESIZE]);
 /* Writes the names of the interfaces that are up, have an IPv4 address and can reach other hosts by
  * multicast, with commas between them. Returns their number. */

@@ -49,8 +49,8 @@ static int by_id(const void *a, const void *b)
     return yk_natural_compare(left->text, right->text);
 }
 
-/* Prints those nodes that are not on the command line: only their ids, as a name may contain characters
- * that the shell interprets. */
+/* Prints those nodes that are not on the command line: only their ids, as a name may contain
+ * characters that the shell interprets. */
 static bool print_ids(const struct yk_options *options, const struct yk_peers *peers,
                       enum yk_role role, struct yk_refusal *why)
 {

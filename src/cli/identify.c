@@ -67,8 +67,8 @@ static bool knows_named(const struct run *run)
     return true;
 }
 
-/* Adds the screens that the command line names. Explains the first word that is no screen, and returns
- * false, when there is one. */
+/* Adds the screens that the command line names. Explains the first word that is no screen, and
+ * returns false, when there is one. */
 static bool add_named(struct run *run)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;

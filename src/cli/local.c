@@ -376,8 +376,8 @@ static bool knows(const json_t *status, const char *word)
     return found;
 }
 
-/* Keeps the agents of one network: that of the given interface, else that of an agent which
- * knows the node on the command line, else that of the site's file, else that of the first agent. */
+/* Keeps the agents of one network: that of the given interface, else that of an agent which knows
+ * the node on the command line, else that of the site's file, else that of the first agent. */
 static void keep_one_network(const struct yk_context *context, struct answers *answers)
 {
     size_t kept = 0, first = 0;

@@ -30,6 +30,6 @@ void yk_names_find(const struct yk_peers *peers, const char *word, struct yk_nam
 bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_role role,
                       struct yk_id *id, char *name);
 
-/* Returns false and fills `why` when `word` can be neither an id nor a name: it is empty, too long or
- * not UTF-8. */
+/* Returns false and fills `why` when `word` can be neither an id nor a name: it is empty, too long
+ * or not UTF-8. */
 bool yk_names_check(const char *word, struct yk_refusal *why);

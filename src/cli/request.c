@@ -28,8 +28,8 @@ static void refuse(struct yk_request *operation, enum yk_reason reason, yk_time 
     finish(operation, YK_OUTCOME_REFUSED, now);
 }
 
-/* True when a consumer is paired with this id: then it is a producer's. `shown`: only one that shows
- * it counts. */
+/* True when a consumer is paired with this id: then it is a producer's. `shown`: only one that
+ * shows it counts. */
 static bool is_paired(const struct yk_peers *peers, const struct yk_id *producer, bool shown)
 {
     const struct yk_peer *peer = NULL;
@@ -43,16 +43,16 @@ static bool is_paired(const struct yk_peers *peers, const struct yk_id *producer
     return false;
 }
 
-/* How long an unknown producer is listened for. A host that knows every node may have missed one that
- * started just now; another one may have lost the only announcement that it could hear. */
+/* How long an unknown producer is listened for. A host that knows every node may have missed one
+ * that started just now; another one may have lost the only announcement that it could hear. */
 static yk_time search_until(const struct yk_request *operation)
 {
     return operation->options.is_complete ? operation->learn_until : operation->deadline;
 }
 
 /* No known node has this word as its id or name. It may be the name of a node that announces itself
- * later, so it is used as an id only at the last chance, or if a consumer shows the producer of this id.
- * A producer that nobody knows is probably a typing error. */
+ * later, so it is used as an id only at the last chance, or if a consumer shows the producer of
+ * this id. A producer that nobody knows is probably a typing error. */
 static void settle_unheard(struct yk_request *operation, struct yk_endpoint_arg *end,
                            bool last_chance, yk_time now)
 {

@@ -1,6 +1,6 @@
-/* request.h - the pairing or unpairing of one consumer, from finding the nodes to the outcome: decides
- * what to send and when, and what the answers mean. No I/O, no clock, no randomness: the caller supplies
- * frames, times and new ids, and does what yk_request_next returns. */
+/* request.h - the pairing or unpairing of one consumer, from finding the nodes to the outcome:
+ * decides what to send and when, and what the answers mean. No I/O, no clock, no randomness: the
+ * caller supplies frames, times and new ids, and does what yk_request_next returns. */
 #pragma once
 
 #include "cli/names.h"
@@ -127,7 +127,8 @@ void yk_request_receive(struct yk_request *operation, const struct yk_frame *fra
 /* Returns what the caller has to do at `now`. To be called again until it returns YK_WANT_WAIT,
  * YK_WANT_RELEASE or YK_WANT_NOTHING. */
 enum yk_want yk_request_next(struct yk_request *operation, yk_time now);
-/* Lets a request send that wants YK_WANT_RELEASE. Several that are released together leave together. */
+/* Lets a request send that wants YK_WANT_RELEASE. Several that are released together leave
+ * together. */
 void yk_request_release(struct yk_request *operation, yk_time now);
 /* Returns when to call yk_request_next again if no frame arrives. */
 yk_time yk_request_deadline(const struct yk_request *operation);

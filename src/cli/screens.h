@@ -20,13 +20,13 @@ bool yk_screens_is_pattern(const char *word);
 bool yk_screens_check_quotes(const struct yk_peers *peers, const char *const *words, size_t count,
                              struct yk_refusal *why);
 
-/* Returns the kind of the consumers for a producer, given by its id or name: its own kind, or that of a
- * consumer which is paired with it. YK_KIND_NONE: nobody knows it. */
+/* Returns the kind of the consumers for a producer, given by its id or name: its own kind, or that
+ * of a consumer which is paired with it. YK_KIND_NONE: nobody knows it. */
 enum yk_kind yk_screens_kind_for(const struct yk_peers *peers, const char *producer);
 
-/* Fills `screens`; `words` must stay valid as long. To be called when all nodes are known. A pattern
- * stands for the consumers of that kind; YK_KIND_NONE: of any. Returns false and fills `why` when a
- * pattern matches nothing, or there are too many consumers. */
+/* Fills `screens`; `words` must stay valid as long. To be called when all nodes are known. A
+ * pattern stands for the consumers of that kind; YK_KIND_NONE: of any. Returns false and fills
+ * `why` when a pattern matches nothing, or there are too many consumers. */
 bool yk_screens_find(struct yk_screens *screens, const struct yk_peers *peers,
                      const char *const *words, size_t count, enum yk_kind kind,
                      struct yk_refusal *why);

@@ -3,6 +3,6 @@
 
 #include "base/refusal.h"
 
-/* Reads a line that a terminal does not show, after `prompt`; from a file or pipe, all there is. The
- * caller wipes `text`. */
+/* Reads a line that a terminal does not show, after `prompt`; from a file or pipe, all there is.
+ * The caller wipes `text`. */
 _Bool yk_secret_read(char *text, size_t capacity, const char *prompt, struct yk_refusal *why);

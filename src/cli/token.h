@@ -12,7 +12,8 @@
 struct yk_token {
     uint8_t group[4];
     uint16_t port;
-    /* An address of the host that invites, and how many of its bits are the network's; 0: unknown */
+    /* An address of the host that invites, and how many of its bits are the network's; 0:
+     * unknown */
     uint8_t address[4];
     uint8_t prefix;
     uint8_t key[YK_TOKEN_KEY_MAX];

@@ -11,7 +11,8 @@
 #define USUAL_FILE "/etc/yoke/control.json"
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 
-/* Writes the path of a credential; false: there is none. The unit gives a line end for a missing file. */
+/* Writes the path of a credential; false: there is none. The unit gives a line end for a missing
+ * file. */
 static bool find_credential(char out[YK_PATH_MAX], const char *name)
 {
     const char *folder = getenv("CREDENTIALS_DIRECTORY");

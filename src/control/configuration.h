@@ -13,7 +13,8 @@ struct yk_control_config {
     json_t *document; /* the caller releases it, also after a failure */
 };
 
-/* Reads the file at `path`; NULL: the usual one, which need not be there. What it leaves out comes from
- * the site's file. Credentials of systemd count more than both usual files, and than the keys they name. */
+/* Reads the file at `path`; NULL: the usual one, which need not be there. What it leaves out comes
+ * from the site's file. Credentials of systemd count more than both usual files, and than the keys
+ * they name. */
 bool yk_control_config_load(struct yk_control_config *config, const char *path,
                             struct yk_refusal *why);

@@ -3,6 +3,6 @@
 
 #include "base/refusal.h"
 
-/* Returns a descriptor that listens at YK_CONTROL_SOCKET, or -1 and `why`. No other control can have it
- * until this process ends. */
+/* Returns a descriptor that listens at YK_CONTROL_SOCKET, or -1 and `why`. No other control can
+ * have it until this process ends. */
 int yk_listener_open(struct yk_refusal *why);

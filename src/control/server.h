@@ -1,5 +1,5 @@
-/* server.h - the API on this host: HTTP on a Unix socket, where the kernel says who calls. It translates
- * between connections and the core's inputs and effects, and decides nothing. */
+/* server.h - the API on this host: HTTP on a Unix socket, where the kernel says who calls. It
+ * translates between connections and the core's inputs and effects, and decides nothing. */
 #pragma once
 
 #include <uv.h>
@@ -9,8 +9,9 @@
 
 struct yk_server;
 
-/* Listens at YK_CONTROL_SOCKET. `step` is called from the loop with each call and each end of a stream, and
- * has to set `now`. NULL and `why` on an error, or when another control runs on this host. */
+/* Listens at YK_CONTROL_SOCKET. `step` is called from the loop with each call and each end of a
+ * stream, and has to set `now`. NULL and `why` on an error, or when another control runs on this
+ * host. */
 struct yk_server *yk_server_open(uv_loop_t *loop, void *owner,
                                  void (*step)(void *owner, struct yk_control_input *input),
                                  struct yk_refusal *why);

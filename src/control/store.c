@@ -221,7 +221,8 @@ static void check_stamp(struct session *session)
     }
 }
 
-/* A few at a time: so no save takes long, and a clock that is wrong for a moment does not empty the log. */
+/* A few at a time: so no save takes long, and a clock that is wrong for a moment does not empty the
+ * log. */
 static void prune(struct session *session)
 {
     const struct yk_store *store = session->store;

@@ -99,7 +99,8 @@ struct yk_driver_ops {
      * False and `why` when the device cannot be used. NULL in a driver without a device. */
     bool (*inspect)(void *self, void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why);
-    /* For "yoke add", like `inspect`: asks the device what it is, whatever role `parse` was given. */
+    /* For "yoke add", like `inspect`: asks the device what it is, whatever role `parse` was
+     * given. */
     bool (*discover)(void *self, struct yk_device_facts *facts, struct yk_refusal *why);
 };
 

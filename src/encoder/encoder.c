@@ -104,8 +104,8 @@ static void complain(const struct yk_refusal *why)
     fprintf(stderr, "%s\n", why->text);
 }
 
-/* From here on, this process can use no file but the source's, open no socket, and send to the group
- * only. Where a kernel or a service forbids to give that up, it goes on. */
+/* From here on, this process can use no file but the source's, open no socket, and send to the
+ * group only. Where a kernel or a service forbids to give that up, it goes on. */
 static void give_up_rights(const struct yk_source *source)
 {
     const char *const files[] = {source->path, NULL};

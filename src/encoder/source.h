@@ -1,4 +1,5 @@
-/* source.h - opens what "driver.source" names: "test", "desktop", "capture:DEVICE" or "file:PATH". */
+/* source.h - opens what "driver.source" names: "test", "desktop", "capture:DEVICE" or
+ * "file:PATH". */
 #pragma once
 
 #include <stdbool.h>

@@ -119,8 +119,8 @@ static void describe_entry(char out[GRAPH_MAX], const AVFrame *frame, bool is_so
              frame->sample_rate, av_get_sample_fmt_name(frame->format), channels);
 }
 
-/* Makes the filters for frames like the one that was decoded. The shape may change within a film, and
- * the filters rely on it: they would write beyond the memory of their pictures. */
+/* Makes the filters for frames like the one that was decoded. The shape may change within a film,
+ * and the filters rely on it: they would write beyond the memory of their pictures. */
 static int adapt_filters(struct yk_track *track)
 {
     bool is_sound = track->decoder->codec_type == AVMEDIA_TYPE_AUDIO;
@@ -223,8 +223,8 @@ static int advance(struct yk_track *track)
     return result < 0 ? result : av_buffersrc_add_frame(track->entry, track->decoded);
 }
 
-/* Gets a frame from the filters. New ones may begin with a time that was given already: such a frame is
- * left out. */
+/* Gets a frame from the filters. New ones may begin with a time that was given already: such a
+ * frame is left out. */
 static int next_frame(struct yk_track *track)
 {
     int result =

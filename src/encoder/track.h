@@ -16,7 +16,8 @@ struct yk_track_source {
 
 struct yk_track;
 
-/* Opens a source, and copies what it has to keep. NULL and an error of libav when it has no such track, or cannot be used. */
+/* Opens a source, and copies what it has to keep. NULL and an error of libav when it has no such
+ * track, or cannot be used. */
 struct yk_track *yk_track_open(const struct yk_track_source *source, int *error);
 
 /* Gives the next frame, and its time in microseconds since the beginning. It is the same one until

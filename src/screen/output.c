@@ -4,8 +4,8 @@
 #include <xcb/dpms.h>
 #include <xcb/xcb.h>
 
-/* The player first has to stop keeping the screen on: that would switch the output on again, and the
- * server would not know. */
+/* The player first has to stop keeping the screen on: that would switch the output on again, and
+ * the server would not know. */
 #define BLACK_TIME (2 * YK_SECOND)
 
 void yk_output_open(struct yk_output *output, yk_time after, yk_time now)

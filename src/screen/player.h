@@ -19,7 +19,7 @@ struct yk_player_options {
 struct yk_player {
     /* Runs until the connection `control` ends, and returns the exit status. */
     int (*run)(int control, const struct yk_player_options *options);
-    /* Prints which output, decoder and sound device are used. Returns the exit status, and `why` when
-     * there is no output. */
+    /* Prints which output, decoder and sound device are used. Returns the exit status, and `why`
+     * when there is no output. */
     int (*check)(const struct yk_player_options *options, struct yk_refusal *why);
 };

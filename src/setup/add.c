@@ -137,8 +137,8 @@ static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
                       adding->draft.id, adding->draft.id));
 }
 
-/* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is left
- * alone. */
+/* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is
+ * left alone. */
 static const char *find_partner(const struct adding *adding)
 {
     const struct yk_peer *peer = NULL;

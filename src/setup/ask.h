@@ -8,8 +8,8 @@
 /* True when standard input and standard error are a terminal. */
 bool yk_can_ask(void);
 
-/* Sets `*value`, unless it is set, to the answer to `question`; an empty answer means `usual`, which
- * may be NULL. The text lasts as long as the program. Without a value in the end, returns false and
- * a `why` that names the `missing` part of the command line. */
+/* Sets `*value`, unless it is set, to the answer to `question`; an empty answer means `usual`,
+ * which may be NULL. The text lasts as long as the program. Without a value in the end, returns
+ * false and a `why` that names the `missing` part of the command line. */
 bool yk_ask(const char **value, const char *question, const char *usual, const char *missing,
             struct yk_refusal *why);

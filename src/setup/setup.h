@@ -3,7 +3,8 @@
 
 #include "cli/options.h"
 
-/* Runs `yoke add` and returns its exit status. It needs the drivers, so it is a program of its own. */
+/* Runs `yoke add` and returns its exit status. It needs the drivers, so it is a program of its
+ * own. */
 int yk_add(const struct yk_options *options);
 
 extern const struct yk_verb yk_verb_remove;

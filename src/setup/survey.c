@@ -102,8 +102,8 @@ struct yk_context *yk_survey_open(struct yk_draft *draft, struct yk_plan *plan,
 
 /* ---- what is heard */
 
-/* Two keys in one network would be two sites that do not see each other. So any datagram counts, and
- * silence only with a cable. */
+/* Two keys in one network would be two sites that do not see each other. So any datagram counts,
+ * and silence only with a cable. */
 static bool check_silence(struct yk_context *context, struct yk_refusal *why)
 {
     const char *interface = context->access.network.interface;
@@ -145,7 +145,8 @@ static void learn_site(struct yk_context *context)
     }
 }
 
-/* A node that starts with a wrong clock uses up numbers, and stays unheard when the clock is right. */
+/* A node that starts with a wrong clock uses up numbers, and stays unheard when the clock is
+ * right. */
 static bool check_findings(struct yk_context *context, struct yk_refusal *why)
 {
     struct yk_findings findings;
@@ -221,8 +222,8 @@ static bool is_announced(const struct yk_peers *peers, const uint8_t group[4])
     return false;
 }
 
-/* The search begins at a place that depends on the id: the first free group would often be that of a
- * source that is off, or that somebody adds at the same time. */
+/* The search begins at a place that depends on the id: the first free group would often be that of
+ * a source that is off, or that somebody adds at the same time. */
 static void choose_group(const struct yk_peers *peers, struct yk_draft *draft)
 {
     uint8_t group[4] = {239, 10};

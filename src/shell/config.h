@@ -83,5 +83,6 @@ bool yk_config_load_network(struct yk_config *config, const char *path, const ch
 bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,
                          void (*warn)(const char *line), struct yk_refusal *why);
 
-/* Reads the node's id from the name of its file, /etc/yoke/ID.json. False when that is not an id. */
+/* Reads the node's id from the name of its file, /etc/yoke/ID.json. False when that is not an
+ * id. */
 bool yk_config_id_of(const char *path, struct yk_id *id);

@@ -117,7 +117,8 @@ static int index_of(const struct yk_network *network)
     return ifindex != 0 || yk_interface_towards(group, &ifindex, &address) ? ifindex : 0;
 }
 
-/* Returns the member of "network" that the node leaves out and the site would change; NULL: none. */
+/* Returns the member of "network" that the node leaves out and the site would change; NULL:
+ * none. */
 static const char *find_change(const json_t *root, const struct yk_network *site)
 {
     const json_t *network = json_object_get(root, "network");

@@ -23,9 +23,9 @@ bool yk_site_file_reserves(const char *name);
 /* Refuses, before anybody is asked for a key, a folder that is missing or closed to this user. */
 bool yk_site_file_check(const char *folder, struct yk_refusal *why);
 
-/* Writes the key and then the file that names it, or neither; a file is never replaced. Refuses when
- * this host is in another site, and when one of its nodes would change: one without a psk_file, or one
- * that would move to another network. The refusal names the file. */
+/* Writes the key and then the file that names it, or neither; a file is never replaced. Refuses
+ * when this host is in another site, and when one of its nodes would change: one without a
+ * psk_file, or one that would move to another network. The refusal names the file. */
 bool yk_site_file_write(struct yk_site_file *site, struct yk_slice key, struct yk_refusal *why);
 
 /* The same with a new key: the beginning of a site. */

@@ -100,7 +100,8 @@ static bool is_capable(void)
     return position != NULL && position != (char *)-1; /* -1: terminfo has no such capability */
 }
 
-/* False for a terminal newer than this host, as may happen over ssh. Asked before newterm, which leaks when it fails. */
+/* False for a terminal newer than this host, as may happen over ssh. Asked before newterm, which
+ * leaks when it fails. */
 static bool is_known(const char *terminal)
 {
     int error;

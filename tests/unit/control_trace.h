@@ -1,5 +1,6 @@
-/* control_trace.h - calls, answers and the state of control_rig.h as short texts, for tests that read as
- * traces. An answer is "SCREEN>SOURCE outcome" for each line, after "STATUS word" of an error. */
+/* control_trace.h - calls, answers and the state of control_rig.h as short texts, for tests that
+ * read as traces. An answer is "SCREEN>SOURCE outcome" for each line, after "STATUS word" of an
+ * error. */
 #pragma once
 
 #include "base/refusal.h"

@@ -7,16 +7,17 @@
 
 #define YK_CLIENT_PATH_MAX 4096
 
-/* Appends `before` to a path of YK_CLIENT_PATH_MAX bytes, and then `text` with escapes; nothing for NULL. */
+/* Appends `before` to a path of YK_CLIENT_PATH_MAX bytes, and then `text` with escapes; nothing for
+ * NULL. */
 void yk_client_append(char *path, const char *before, const char *text);
 
-/* Sends a call, and returns the connection at the beginning of the answer's body. It owns `body`, which
- * is NULL for GET and DELETE. NULL and `why` when there is no answer. */
+/* Sends a call, and returns the connection at the beginning of the answer's body. It owns `body`,
+ * which is NULL for GET and DELETE. NULL and `why` when there is no answer. */
 FILE *yk_client_open(const char *method, const char *path, json_t *body, struct yk_refusal *why);
 /* The same; returns the new answer, which may be an error of the API. */
 json_t *yk_client_ask(const char *method, const char *path, json_t *body, struct yk_refusal *why);
-/* The same for a verb: prints errors, and with --json the answer. Returns a good answer, or NULL and sets
- * the exit `status`. */
+/* The same for a verb: prints errors, and with --json the answer. Returns a good answer, or NULL
+ * and sets the exit `status`. */
 json_t *yk_client_call(const struct yk_options *options, const char *method, const char *path,
                        json_t *body, int *status);
 void yk_client_print_json(const json_t *value);
@@ -25,7 +26,8 @@ void yk_client_print_notes(const json_t *answer);
 
 /* A string in an answer; `otherwise` when there is none. */
 const char *yk_client_text(const json_t *object, const char *member, const char *otherwise);
-/* Returns the new list of the command line's words from the `first` one on; NULL: one is not UTF-8. */
+/* Returns the new list of the command line's words from the `first` one on; NULL: one is not
+ * UTF-8. */
 json_t *yk_client_words(const struct yk_options *options, size_t first);
 /* Writes a line of an answer or of the log for people, and returns `out`. */
 const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line);

@@ -25,8 +25,8 @@ static const struct yk_operation *find_operation(const struct yk_control *contro
 
 /* ---- a screen has a new pairing */
 
-/* Returns the line of a switch that no call waits for. Screens that one sender switches together share a
- * row. It owns `who`. */
+/* Returns the line of a switch that no call waits for. Screens that one sender switches together
+ * share a row. It owns `who`. */
 static struct yk_switch_line *add_heard(struct yk_control *control, const struct yk_device *screen,
                                         struct yk_id source, json_t *who)
 {

@@ -1,5 +1,5 @@
-/* answers.h - what the frames of the site mean for devices and switches: new nodes, acknowledgments,
- * pictures, and switches that were made past control. */
+/* answers.h - what the frames of the site mean for devices and switches: new nodes,
+ * acknowledgments, pictures, and switches that were made past control. */
 #pragma once
 
 #include "control/core/state.h"

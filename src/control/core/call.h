@@ -43,7 +43,8 @@ const char *yk_error_word(enum yk_error error);
 
 void yk_call_free(struct yk_call *call);
 
-/* Returns a new object with `v`, `type` and the members of `more`, which it owns; that may be NULL. */
+/* Returns a new object with `v`, `type` and the members of `more`, which it owns; that may be
+ * NULL. */
 json_t *yk_document_of(const char *type, json_t *more);
 /* Answers with status 200 and such an object. */
 void yk_call_answer(struct yk_call *call, const char *type, json_t *more);
@@ -53,16 +54,18 @@ __attribute__((format(printf, 3, 4))) bool yk_call_refuse(struct yk_call *call, 
 /* The same with the text and further members in `more`, which it owns. */
 bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more);
 
-/* Sets the call's `rights`, and refuses it unless its account has this role. What needs an admin concerns
- * the whole site, so it needs all rooms too. */
+/* Sets the call's `rights`, and refuses it unless its account has this role. What needs an admin
+ * concerns the whole site, so it needs all rooms too. */
 bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank);
-/* Refuses unless `object` has only the members of `form`, which is like "screens:l source:sn". Types: s a
- * string, i an integer, b a boolean, n null, l a list of strings, a a list of anything. */
+/* Refuses unless `object` has only the members of `form`, which is like "screens:l source:sn".
+ * Types: s a string, i an integer, b a boolean, n null, l a list of strings, a a list of
+ * anything. */
 bool yk_call_check(struct yk_call *call, json_t *object, const char *form);
 /* Reads an integer of the body; `value` stays when there is none. */
 bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least, json_int_t most,
                      json_int_t *value);
-/* Refuses a text with control characters, blanks at an end, or not 1 to `most` characters. NULL is fine. */
+/* Refuses a text with control characters, blanks at an end, or not 1 to `most` characters. NULL is
+ * fine. */
 bool yk_call_check_text(struct yk_call *call, const char *what, const char *text, size_t most);
 /* Refuses a new record under the call's name when that is unfit, or the table is full. */
 bool yk_call_check_key(struct yk_call *call, const char *table);

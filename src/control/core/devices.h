@@ -1,5 +1,5 @@
-/* devices.h - the screens and sources that were ever heard. What a node announces now is in its peer
- * (core/site/peers.h); here is what outlasts that, and a restart. */
+/* devices.h - the screens and sources that were ever heard. What a node announces now is in its
+ * peer (core/site/peers.h); here is what outlasts that, and a restart. */
 #pragma once
 
 #include "control/core/state.h"

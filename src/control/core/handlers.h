@@ -1,5 +1,6 @@
-/* handlers.h - what the calls of the API do (docs/control.md#the-socket). api.c has checked the role, and
- * the types in the body. A handler answers, makes a switch of the call, or sets its `then`. */
+/* handlers.h - what the calls of the API do (docs/control.md#the-socket). api.c has checked the
+ * role, and the types in the body. A handler answers, makes a switch of the call, or sets its
+ * `then`. */
 #pragma once
 
 #include "control/core/call.h"

@@ -33,7 +33,8 @@ const char *yk_name_key(const struct yk_control *control, const char *table, con
 
 /* ---- one device */
 
-/* An id wins over a name, and of equal names the account's own device. 0: the word does not mean it. */
+/* An id wins over a name, and of equal names the account's own device. 0: the word does not mean
+ * it. */
 static int rank_of(const struct yk_rights *rights, const struct yk_device *device, const char *word)
 {
     return is_same_name(yk_device_id(device), word)     ? 3
@@ -41,7 +42,8 @@ static int rank_of(const struct yk_rights *rights, const struct yk_device *devic
                                                         : 0;
 }
 
-/* Returns the first of the devices that fit best, and puts those that the account sees into `equal`. */
+/* Returns the first of the devices that fit best, and puts those that the account sees into
+ * `equal`. */
 static struct yk_device *find_best(const struct yk_rights *rights, const char *word,
                                    enum yk_role role, json_t *equal)
 {

@@ -13,11 +13,12 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
 
 /* True for a word that is neither a pattern nor a room. */
 bool yk_names_one(const struct yk_rights *rights, const char *word);
-/* Returns a new list with the ids that a word stands for, or NULL and `problem`. A pattern or a room
- * stands for the account's screens of `kind`, of all kinds for YK_KIND_NONE. */
+/* Returns a new list with the ids that a word stands for, or NULL and `problem`. A pattern or a
+ * room stands for the account's screens of `kind`, of all kinds for YK_KIND_NONE. */
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
                         json_t **problem);
-/* Returns a new object whose keys are the ids that a list of words stands for, or refuses the call. */
+/* Returns a new object whose keys are the ids that a list of words stands for, or refuses the
+ * call. */
 json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind kind);
 
 /* The key in a table that is this word, in either case; `word` itself when there is none. */

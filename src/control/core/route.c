@@ -20,7 +20,8 @@ const struct yk_position *yk_route_goal(const struct yk_control *control,
                                           : &screen->position;
 }
 
-/* True when another panel, or somebody past control, has switched the screen after what `undo` takes back. */
+/* True when another panel, or somebody past control, has switched the screen after what `undo`
+ * takes back. */
 static bool is_switched_since(const struct yk_switch *undo, const struct yk_device *screen)
 {
     const struct yk_position *goal = yk_route_goal(undo->control, screen);
@@ -44,8 +45,8 @@ struct yk_position yk_position_after(const struct yk_position *shown,
         .others = goal->panel == request->panel ? goal->others : goal->request};
 }
 
-/* What is shown already, or what this panel has asked for already, is sent again, and changes neither
- * previous nor undo. */
+/* What is shown already, or what this panel has asked for already, is sent again, and changes
+ * neither previous nor undo. */
 static void choose_position(struct yk_switch_line *line, const struct yk_device *screen)
 {
     const struct yk_position *goal = yk_route_goal(line->of->control, screen),

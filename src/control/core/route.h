@@ -4,8 +4,8 @@
 
 #include "control/core/switch.h"
 
-/* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it gets
- * the result that would come. */
+/* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it
+ * gets the result that would come. */
 void yk_route_submit(struct yk_switch_line *line);
 /* Gives the screen's `sent` line a version above all that are known, and sends it. */
 void yk_route_author(struct yk_control *control, struct yk_device *screen);

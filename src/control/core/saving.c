@@ -54,7 +54,8 @@ static void begin_save(struct yk_control *control, struct yk_call *call)
               call);
 }
 
-/* The call's records are written again too, as they were: the disk may have them in spite of its error. */
+/* The call's records are written again too, as they were: the disk may have them in spite of its
+ * error. */
 static void save_again(struct yk_control *control)
 {
     json_t *keys, *value, *rows = json_copy(json_object_get(control->job, "log"));

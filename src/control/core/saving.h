@@ -1,6 +1,6 @@
 /* saving.h - the order of calls and jobs of the store. A call that changes a record is handled when
- * the store is free, and its changes count when they are on the disk. So each one builds on what was
- * kept, and one that is refused has changed nothing. No other call waits for the disk. */
+ * the store is free, and its changes count when they are on the disk. So each one builds on what
+ * was kept, and one that is refused has changed nothing. No other call waits for the disk. */
 #pragma once
 
 #include "control/core/call.h"

@@ -92,7 +92,8 @@ void yk_record_show(struct yk_control *control, const char *table, const char *k
 void yk_record_drop(struct yk_control *control, const char *table, const char *key);
 /* Removes the records whose time is over. */
 void yk_records_expire(struct yk_control *control);
-/* Moves the ends in `records` by a step of the wall clock. None lasts longer than it was made for. */
+/* Moves the ends in `records` by a step of the wall clock. None lasts longer than it was made
+ * for. */
 void yk_records_shift(struct yk_control *control, json_t *records, json_int_t step_ms);
 
 /* Saves a row of the log soon. */

@@ -69,20 +69,24 @@ struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_
                                      struct yk_id source);
 struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
                                       const struct yk_device *screen);
-/* Returns the new list of its lines, as the API shows them; `has_open`: also those without a result. */
+/* Returns the new list of its lines, as the API shows them; `has_open`: also those without a
+ * result. */
 json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
 const char *yk_result_word(enum yk_result result);
 
 /* Sets the result of a line. It owns `text`, a string or NULL. */
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
                       json_t *text);
-/* Decides that a line is forbidden, locked or of the wrong kind, and returns false; or true: it may go. */
+/* Decides that a line is forbidden, locked or of the wrong kind, and returns false; or true: it may
+ * go. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
 /* Makes a screen's `sent` or `queued` point to this line, or NULL. */
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
 
-/* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after all. */
+/* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after
+ * all. */
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position);
-/* Returns a new object with by, reason, until and left_ms of a lock; and a new sentence about it. */
+/* Returns a new object with by, reason, until and left_ms of a lock; and a new sentence about
+ * it. */
 json_t *yk_lock_view(const struct yk_control *control, const json_t *lock);
 json_t *yk_lock_text(const struct yk_control *control, const json_t *lock);

@@ -1,5 +1,5 @@
-/* values.h - reads and makes JSON values. NULL stands for a member that is missing or null, and may be
- * given wherever a value or a text is read. */
+/* values.h - reads and makes JSON values. NULL stands for a member that is missing or null, and may
+ * be given wherever a value or a text is read. */
 #pragma once
 
 #include <jansson.h>
@@ -25,5 +25,6 @@ json_t *yk_text_value(const char *text);
 json_t *yk_object_in(json_t *object, const char *member);
 
 bool yk_list_has(const json_t *list, const char *text);
-/* A new list of strings with `to` in the place of `from`, and nowhere else; NULL: without `from`. */
+/* A new list of strings with `to` in the place of `from`, and nowhere else; NULL: without
+ * `from`. */
 json_t *yk_list_replace(const json_t *list, const char *from, const char *to);

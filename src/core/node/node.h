@@ -146,8 +146,8 @@ struct yk_node_view {
     enum yk_state state;
     struct yk_slice err;      /* size 0: none */
     struct yk_slice evidence; /* size 0: none */
-    /* The driver proves that the media is shown or sent. A picture goes on while its producer is not
-     * heard; the state is `pending` then. */
+    /* The driver proves that the media is shown or sent. A picture goes on while its producer is
+     * not heard; the state is `pending` then. */
     bool is_attached;
     const struct yk_pairing *pairing; /* in effect, and saved */
     const uint64_t *drops;            /* a counter for each enum yk_drop; YK_DROP_END of them */

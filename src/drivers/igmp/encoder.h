@@ -16,8 +16,8 @@ struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
 /* The loop has to run once more, to free the memory. */
 void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder);
 
-/* False until all other producers have had the time to announce themselves. So the log says which of
- * them has the same group before two encoders send to it. */
+/* False until all other producers have had the time to announce themselves. So the log says which
+ * of them has the same group before two encoders send to it. */
 bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder);
 /* True while the encoder says that it sends. */
 bool yk_igmp_encoder_sends(const struct yk_igmp_encoder *encoder);

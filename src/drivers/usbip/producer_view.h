@@ -26,8 +26,8 @@ struct yk_usbip_view {
 void yk_usbip_view_init(struct yk_usbip_view *view, const struct yk_usbip_paths *paths,
                         uint16_t port, const struct yk_usbip_binder *binder, void *owner,
                         void (*seen)(void *owner));
-/* Call this after each scan. Looks who listens at the port, forgets devices that are no longer bound, and starts a request when
- * one is due. */
+/* Call this after each scan. Looks who listens at the port, forgets devices that are no longer
+ * bound, and starts a request when one is due. */
 void yk_usbip_view_update(struct yk_usbip_view *view, uv_loop_t *loop, yk_time now);
 /* True when the item is listed, or imported: usbipd does not list imported devices. */
 bool yk_usbip_view_has(const struct yk_usbip_view *view, size_t item);

@@ -1,5 +1,6 @@
 /* sim-control SEED RUNS: random evenings of a site with control. Many panels, lost frames, foreign
- * switches, restarts, a disk that fails, a clock that steps; one in 16 has a screen off for a day. */
+ * switches, restarts, a disk that fails, a clock that steps; one in 16 has a screen off for a
+ * day. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
