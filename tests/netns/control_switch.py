@@ -68,6 +68,8 @@ def test_the_verbs_switch_record_undo_and_show_the_log(lab):
     follower.wait_log("edit salvo open: removed")
     equal(outcomes(*control.yoke("switch", "tv-2", "--to", "pc", "--json").json()), {"tv-2": "saved"}, "one line of JSON")
     follower.wait_log("tv-2 to pc")
+    exits(control.yoke("lock", "tv-*"), 0, "lock")
+    equal([len(line["locks"]) for line in control.yoke("lock", "tv-1", "tv-2", "--end", "--json").json()], [2], "one line for both")
     refused(control.yoke("switch", "tv-1", "--to", "sad"), 1, "did you mean sat")
     exits(control.yoke("switch", "seat", "--to", "sat"), 1, "another kind")
     refused(control.yoke("switch", "tv-1"), 64, "--to SOURCE")

@@ -114,25 +114,34 @@ void yk_client_print_notes(const json_t *answer)
     }
 }
 
+int yk_client_status(const json_t *answer, const struct yk_refusal *why)
+{
+    const char *error = yk_client_text(answer, "error", NULL);
+
+    if (answer != NULL && error == NULL) {
+        return YK_EXIT_OK;
+    }
+    yk_print_error("%s", yk_client_text(answer, "text", why->text));
+    return error == NULL                  ? (int)why->exit
+           : strcmp(error, "locked") == 0 ? YK_EXIT_NOT_YET
+                                          : YK_EXIT_NO;
+}
+
 json_t *yk_client_call(const struct yk_options *options, const char *method, const char *path,
                        json_t *body, int *status)
 {
     struct yk_refusal why;
     json_t *answer = yk_client_ask(method, path, body, &why);
-    const char *error = yk_client_text(answer, "error", NULL);
 
     if (answer != NULL && options->json) {
         yk_client_print_json(answer);
     }
-    if (answer != NULL && error == NULL) {
-        return answer;
+    *status = yk_client_status(answer, &why);
+    if (*status != YK_EXIT_OK) {
+        json_decref(answer);
+        return NULL;
     }
-    yk_print_error("%s", yk_client_text(answer, "text", why.text));
-    *status = error == NULL                  ? (int)why.exit
-              : strcmp(error, "locked") == 0 ? YK_EXIT_NOT_YET
-                                             : YK_EXIT_NO;
-    json_decref(answer);
-    return NULL;
+    return answer;
 }
 
 const char *yk_client_text(const json_t *object, const char *member, const char *otherwise)

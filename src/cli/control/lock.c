@@ -3,28 +3,32 @@
 #include "cli/print.h"
 #include "cli/verbs.h"
 
-static void call(const struct yk_options *options, const char *method, const char *path,
-                 json_t *body, int *status)
+/* Makes a call, and adds its locks to `all`, which becomes an error when one call is. */
+static void call(json_t *all, const char *method, const char *path, json_t *body, int *status)
 {
-    json_t *answer = yk_client_call(options, method, path, body, status),
-           *locks = json_object_get(answer, "locks");
-    char text[YK_REFUSAL_MAX];
+    struct yk_refusal why;
+    json_t *answer = yk_client_ask(method, path, body, &why);
+    int own = yk_client_status(answer, &why);
 
-    for (size_t i = 0; !options->json && i < json_array_size(locks); i++) {
-        yk_print(stdout, "%s", yk_client_line(text, json_array_get(locks, i)));
-    }
+    *status = own == YK_EXIT_OK || *status == YK_EXIT_NO ? *status : own;
+    json_array_extend(json_object_get(all, "locks"), json_object_get(answer, "locks"));
+    (own == YK_EXIT_OK ? json_object_update_missing : json_object_update)(all, answer);
     json_decref(answer);
 }
 
 static int run_lock(const struct yk_options *options)
 {
+    char text[YK_REFUSAL_MAX];
     int status = YK_EXIT_OK;
+    json_t *all, *locks;
 
     if (options->end && options->minutes != 0) {
         return yk_client_usage("--minutes N, --end");
     }
+    locks = json_array();
+    all = json_pack("{s:o}", "locks", locks);
     if (!options->end) {
-        call(options, "PUT", "/locks",
+        call(all, "PUT", "/locks",
              json_pack("{s:o, s:o*, s:s}", "screens", yk_client_words(options, 0), "minutes",
                        options->minutes != 0 ? json_integer(options->minutes) : NULL, "reason",
                        options->reason != NULL ? options->reason : ""),
@@ -33,13 +37,18 @@ static int run_lock(const struct yk_options *options)
     for (size_t i = 0; options->end && i < options->word_count && status != YK_EXIT_UNANSWERED;
          i++) {
         char path[YK_CLIENT_PATH_MAX] = "";
-        int before = status;
 
         yk_client_append(path, "/locks/", options->words[i]);
         yk_client_append(path, "?reason=", options->reason);
-        call(options, "DELETE", path, NULL, &status);
-        status = before == YK_EXIT_NO ? before : status;
+        call(all, "DELETE", path, NULL, &status);
     }
+    if (options->json && json_object_get(all, "v") != NULL) {
+        yk_client_print_json(all);
+    }
+    for (size_t i = 0; !options->json && i < json_array_size(locks); i++) {
+        yk_print(stdout, "%s", yk_client_line(text, json_array_get(locks, i)));
+    }
+    json_decref(all);
     return status;
 }
 
