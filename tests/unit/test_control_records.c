@@ -249,6 +249,66 @@ START_TEST(without_its_database_control_works_for_root_alone)
 }
 END_TEST
 
+START_TEST(a_database_that_comes_late_still_has_previous_and_undo)
+{
+    trace_open();
+    CALL(SWITCH("anna", "tv-1','tv-2", "pc"), "tv-1>pc saved, tv-2>pc saved");
+    CALL(SWITCH("marc", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(SWITCH("marc", "tv-1", "pc"), "tv-1>pc saved");
+    bar_pass(YK_SECOND);
+    bar.disk_problem = "locked";
+    bar_control(true);
+    bar_pass(5 * YK_SECOND);
+    bar.disk_problem = "";
+    bar_pass(5 * YK_SECOND);
+    STATE("anna", "screens", "before", "sat - -");
+    CALL("anna POST /undo", "tv-1> superseded, tv-2> saved");
+}
+END_TEST
+
+START_TEST(what_is_forgotten_takes_no_salvo_with_it_and_is_not_switched_to)
+{
+    trace_open();
+    CALL("anna PUT /salvos/dark {'record':['*']}", "ok");
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    trace_switch_off("tv-2");
+    trace_switch_off("sat");
+    CALL("root PUT /screens/tv-2 {'number':null}", "ok");
+    CALL("root PUT /sources/sat {'number':null}", "ok");
+    CALL("anna POST /salvos/dark/run {'partial':true}", "tv-1> saved, tv-2> unknown, tv-10> saved");
+    CALL("anna POST /undo", "tv-1>sat unknown");
+    CALL("anna DELETE /salvos/dark", "ok");
+}
+END_TEST
+
+START_TEST(an_id_that_comes_back_in_another_role_has_neither_room_nor_number)
+{
+    trace_open();
+    CALL("root PUT /rooms/Bar {'sources':['pc']}", "ok");
+    bar_pass(10 * YK_SECOND);
+    bar_node("pc")->role = YK_ROLE_CONSUMER;
+    bar_power("pc", true);
+    bar_pass(15 * YK_SECOND);
+    CALL(SWITCH("anna", "pc", "sat"), "pc> forbidden");
+    STATE("root", "screens", "number", "5 1 - 2 3 4");
+}
+END_TEST
+
+START_TEST(patterns_are_few_and_short)
+{
+    char words[512] = "";
+
+    trace_open();
+    for (int i = 0; i < 65; i++) {
+        yk_append(words, sizeof words, "','", "*");
+    }
+    ANSWER(bar_call(SWITCH("anna", "%s", "sat"), words), "413 too-large");
+    ANSWER(bar_call("anna PUT /locks {'screens':['%s']}", words), "413 too-large");
+    ANSWER(bar_call("marc PUT /salvos/long {'lines':[{'screen':'*%064d','source':null}]}", 0),
+           "413 too-large");
+}
+END_TEST
+
 START_TEST(calls_of_the_wrong_form_change_nothing)
 {
     static const char *const wrong[] = {
@@ -300,6 +360,10 @@ int main(void)
         what_the_database_refuses_has_not_happened_and_switching_goes_on,
         a_disk_that_hangs_holds_up_no_switch,
         without_its_database_control_works_for_root_alone,
+        a_database_that_comes_late_still_has_previous_and_undo,
+        what_is_forgotten_takes_no_salvo_with_it_and_is_not_switched_to,
+        an_id_that_comes_back_in_another_role_has_neither_room_nor_number,
+        patterns_are_few_and_short,
         calls_of_the_wrong_form_change_nothing,
         NULL,
     };

@@ -192,6 +192,21 @@ START_TEST(what_is_shown_is_sent_again_and_changes_neither_previous_nor_undo)
 }
 END_TEST
 
+START_TEST(a_screen_that_has_lost_its_state_is_believed)
+{
+    trace_open();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_pass(YK_SECOND);
+    bar_node("tv-1")->disk.pairing = (struct yk_pairing){.version.n = 0};
+    bar_node("tv-1")->is_deaf = true;
+    bar_power("tv-1", true);
+    bar_pass(YK_SECOND);
+    STATE("anna", "screens", "shows", "sat - -"); /* it may be an older announcement */
+    bar_pass(10 * YK_SECOND);
+    STATE("anna", "screens", "shows", "- - -");
+}
+END_TEST
+
 START_TEST(a_version_that_was_guessed_is_written_again)
 {
     trace_open();
@@ -369,6 +384,7 @@ int main(void)
         of_the_switches_that_come_meanwhile_only_the_newest_is_sent,
         a_switch_without_an_answer_holds_up_the_next_for_500_ms,
         what_is_shown_is_sent_again_and_changes_neither_previous_nor_undo,
+        a_screen_that_has_lost_its_state_is_believed,
         a_version_that_was_guessed_is_written_again,
         a_foreign_switch_supersedes_and_is_logged_with_its_sender,
         a_follower_goes_after_its_leader_and_needs_no_right,

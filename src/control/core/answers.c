@@ -238,8 +238,15 @@ static void note_facts(struct yk_control *control, struct yk_device *device,
     yk_plain(name, sizeof name, yk_peer_text(peer).name);
     if (device->role != peer->role || device->kind != peer->kind ||
         strcmp(name, device->announced_name) != 0) {
+        bool is_another = device->role != YK_ROLE_NONE &&
+                          (device->role != peer->role || device->kind != peer->kind);
+
         device->role = peer->role;
         device->kind = peer->kind;
+        if (is_another) { /* its id is used again; number and follows were the old device's */
+            yk_record_drop(control, "settings", yk_device_id(device));
+            yk_devices_index(control);
+        }
         memcpy(device->announced_name, name, sizeof name);
         control->is_ordered = false;
         yk_device_changed(control, device);

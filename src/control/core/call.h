@@ -15,6 +15,7 @@ struct yk_call {
     const char *table;                /* in which `name` is a key; NULL: none */
     char name[YK_NAME_BYTES_MAX + 1]; /* the part of the path that names something */
     json_t *body;
+    unsigned patterns;       /* that it has named so far */
     struct yk_rights rights; /* as they are when a handler runs */
 
     /* A handler that needs the store sets some of these, and does not answer. */

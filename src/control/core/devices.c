@@ -48,13 +48,14 @@ struct yk_device **yk_devices_in_order(struct yk_control *control)
     return control->order;
 }
 
-static void index_members(struct yk_control *control, const char *room, const json_t *ids)
+static void index_members(struct yk_control *control, const char *room, const json_t *ids,
+                          enum yk_role role)
 {
     for (size_t i = 0; i < json_array_size(ids); i++) {
         struct yk_device *device =
             yk_device_find(control, json_string_value(json_array_get(ids, i)));
 
-        if (device != NULL) {
+        if (device != NULL && device->role == role) {
             device->room = room;
         }
     }
@@ -72,8 +73,8 @@ void yk_devices_index(struct yk_control *control)
         at->room = NULL;
     }
     json_object_foreach (yk_records(control, "rooms"), name, room) {
-        index_members(control, name, json_object_get(room, "screens"));
-        index_members(control, name, json_object_get(room, "sources"));
+        index_members(control, name, json_object_get(room, "screens"), YK_ROLE_CONSUMER);
+        index_members(control, name, json_object_get(room, "sources"), YK_ROLE_PRODUCER);
     }
 }
 
@@ -199,17 +200,25 @@ static void read_asked(struct yk_control *control, struct yk_asked *asked, const
 
 void yk_device_read(struct yk_control *control, const char *id, const json_t *record)
 {
-    struct yk_id parsed = yk_id_from(id);
-    struct yk_device *device;
+    struct yk_device *device = yk_device_find(control, id), kept = {.entry.id = yk_id_from(id)};
 
-    if (parsed.size == 0 || yk_device_find(control, id) != NULL ||
-        (device = yk_device_add(control, &parsed)) == NULL) {
+    read_pairing(control, &kept.version, &kept.position, record);
+    if (device == NULL) {
+        if (kept.entry.id.size == 0 || (device = yk_device_add(control, &kept.entry.id)) == NULL) {
+            return;
+        }
+        device->role = yk_role_from_string(slice_of(record, "role"));
+        device->kind = yk_kind_from_string(slice_of(record, "kind"));
+        yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
+    } else if (yk_version_compare(&kept.version, &device->version) != 0 ||
+               device->last_counter != 0 || device->foreign.version.n != 0) {
+        /* It was switched while the store was away: no undo may go back past that. */
+        device->position.request = device->position.others = device->asked.position.others =
+            yk_control_next_request(control);
         return;
     }
-    device->role = yk_role_from_string(slice_of(record, "role"));
-    device->kind = yk_kind_from_string(slice_of(record, "kind"));
-    yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
-    read_pairing(control, &device->version, &device->position, record);
+    device->version = kept.version;
+    device->position = kept.position;
     read_asked(control, &device->asked, json_object_get(record, "asked"));
     read_asked(control, &device->foreign, json_object_get(record, "foreign"));
     device->last_counter = device->asked.version.n;

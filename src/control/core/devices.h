@@ -65,7 +65,7 @@ bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked)
 /* "screen" or "source". */
 const char *yk_role_word(enum yk_role role);
 
-/* The forms for the store. A device that is known already is not read. */
+/* The forms for the store. What was heard of a device since counts more than its record. */
 json_t *yk_position_write(const struct yk_position *position);
 struct yk_position yk_position_read(const json_t *written);
 json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device);

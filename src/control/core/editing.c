@@ -11,7 +11,13 @@ static json_t *keep_screens(struct yk_call *call, const char *word)
     const char *room = yk_room_in(word);
 
     if (room != NULL) {
-        return json_sprintf(YK_ROOM_PREFIX "%s", yk_name_key(call->control, "rooms", room));
+        room = yk_name_key(call->control, "rooms", room);
+        return yk_has_room(&call->rights, room) ||
+                       yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                                      "%s: is not a room of %s; ask an admin", room,
+                                      call->rights.account)
+                   ? json_sprintf(YK_ROOM_PREFIX "%s", room)
+                   : NULL;
     }
     if (!yk_names_one(&call->rights, word)) {
         return json_string(word);

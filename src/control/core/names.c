@@ -7,6 +7,9 @@
 #include "base/nearest.h"
 #include "base/utf8.h"
 
+#define PATTERNS_MAX 64 /* in one call or salvo */
+#define PATTERN_BYTES_MAX 64
+
 static bool is_same_name(const char *a, const char *b)
 {
     uint32_t left = 0, right = 0;
@@ -152,6 +155,22 @@ bool yk_names_one(const struct yk_rights *rights, const char *word)
            (!yk_is_pattern(word) || find_best(rights, word, YK_ROLE_CONSUMER, NULL) != NULL);
 }
 
+bool yk_call_check_word(struct yk_call *call, const char *word)
+{
+    bool is_pattern = yk_is_pattern(word) && !yk_names_one(&call->rights, word);
+    size_t most = is_pattern ? PATTERN_BYTES_MAX : strlen(YK_ROOM_PREFIX) + YK_NAME_BYTES_MAX;
+
+    call->patterns += is_pattern;
+    if (call->patterns > PATTERNS_MAX) {
+        return yk_call_refuse(call, YK_ERROR_TOO_LARGE,
+                              "there are more than %d patterns; name screens or rooms",
+                              PATTERNS_MAX);
+    }
+    return strlen(word) <= most ||
+           yk_call_refuse(call, YK_ERROR_TOO_LARGE,
+                          "%s: has more than %zu bytes; give a shorter word", word, most);
+}
+
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
                         json_t **problem)
 {
@@ -180,6 +199,9 @@ json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind 
     bool good = json_array_size(words) > 0 ||
                 yk_call_refuse(call, YK_ERROR_SYNTAX, "no screen is named; give at least one");
 
+    for (size_t i = 0; good && i < json_array_size(words); i++) {
+        good = yk_call_check_word(call, json_string_value(json_array_get(words, i)));
+    }
     for (size_t i = 0; good && i < json_array_size(words); i++) {
         const char *word = json_string_value(json_array_get(words, i));
         json_t *ids = yk_name_screens(&call->rights, word, kind, &problem);

@@ -13,6 +13,8 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
 
 /* True for a word that is neither a pattern nor a room. */
 bool yk_names_one(const struct yk_rights *rights, const char *word);
+/* Refuses a word for screens that is too long, or one pattern too many: matching takes time. */
+bool yk_call_check_word(struct yk_call *call, const char *word);
 /* Returns a new list with the ids that a word stands for, or NULL and `problem`. A pattern or a
  * room stands for the account's screens of `kind`, of all kinds for YK_KIND_NONE. */
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,

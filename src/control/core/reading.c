@@ -155,6 +155,9 @@ static bool choose_screens(struct yk_call *call)
     if (word == NULL && call->rights.rooms == NULL) {
         return true;
     }
+    if (word != NULL && !yk_call_check_word(call, word)) {
+        return false;
+    }
     if (word != NULL && yk_names_one(&call->rights, word) &&
         yk_call_device(call, word, YK_ROLE_CONSUMER) == NULL) {
         return false;

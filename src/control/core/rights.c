@@ -75,25 +75,35 @@ bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *devi
     return false;
 }
 
-/* True when the salvo names nothing of other rooms. */
+/* What does not exist any more is nobody's. */
+static bool is_anothers(const struct yk_rights *rights, const char *word)
+{
+    const struct yk_device *device = yk_device_find(rights->control, word);
+    const char *room = yk_room_in(word);
+
+    return device != NULL
+               ? !yk_sees_device(rights, device)
+               : yk_record(rights->control, "rooms", room) != NULL && !yk_has_room(rights, room);
+}
+
+/* True when the salvo names something of the account's rooms, and nothing of others. */
 static bool is_within(const struct yk_rights *rights, const json_t *salvo, bool may_have_patterns)
 {
+    bool has_own = json_object_size(salvo) == 0; /* it is new */
     const json_t *line;
     size_t i;
 
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
-        const char *screen = yk_text_of(line, "screen"), *source = yk_text_of(line, "source");
-        bool is_theirs = yk_is_pattern(screen) ? may_have_patterns
-                         : yk_room_in(screen) != NULL
-                             ? yk_has_room(rights, yk_room_in(screen))
-                             : yk_sees_device(rights, yk_device_find(rights->control, screen));
+        const char *screen = yk_text_of(line, "screen");
 
-        if (!is_theirs ||
-            (source != NULL && !yk_sees_device(rights, yk_device_find(rights->control, source)))) {
+        if (is_anothers(rights, screen) || is_anothers(rights, yk_text_of(line, "source")) ||
+            (yk_is_pattern(screen) && !may_have_patterns)) {
             return false;
         }
+        has_own = has_own || yk_is_pattern(screen) || yk_has_room(rights, yk_room_in(screen)) ||
+                  yk_device_find(rights->control, screen) != NULL;
     }
-    return true;
+    return has_own;
 }
 
 bool yk_sees_salvo(const struct yk_rights *rights, const json_t *salvo)

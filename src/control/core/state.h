@@ -1,7 +1,7 @@
 /* state.h - all that the control core knows, its records, and its effects.
  *
- * A record is a JSON object with a key in a table. Those that people make are on the disk before they
- * count (yk_call_put):
+ * A record is a JSON object with a key in a table. Those that people make are on the disk before
+ * they count (yk_call_put):
  *   settings  ID: name, number, place, note, follows, belongs, was_in_room
  *   rooms     NAME: screens, sources, place
  *   salvos    NAME: lines, ask

@@ -148,6 +148,10 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     } else if (lock != NULL) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
+    } else if (line->wanted.source.size > 0 &&
+               (source == NULL || source->role != YK_ROLE_PRODUCER)) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "unknown",
+                         json_sprintf("there is no source %s", line->wanted.source.text));
     } else if (source != NULL && source->kind != screen->kind) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "kind-mismatch",
                          json_sprintf("it is %s, and %s is %s", yk_kind_name(screen->kind),

@@ -82,6 +82,9 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
                 "line %zu: give a screen, and either \"source\" (null: none) or \"previous\": true",
                 i + 1);
         }
+        if (!yk_call_check_word(call, yk_text_of(line, "screen"))) {
+            return false;
+        }
     }
     return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "no screen is named; give at least one");
 }
@@ -175,7 +178,8 @@ static bool add_lines(struct making *making, const json_t *lines, bool are_named
 static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 {
     static const enum yk_error order[] = {YK_ERROR_FORBIDDEN, YK_ERROR_LOCKED,
-                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_NO_PREVIOUS};
+                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_NO_PREVIOUS,
+                                          YK_ERROR_UNKNOWN};
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
@@ -256,7 +260,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     const struct yk_position *goal;
     struct yk_switch_line *line;
 
-    if (screen == NULL) {
+    if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
         add_unknown(undo, NULL, id, before.text,
                     json_string("this screen does not exist any more"));
         return NULL;
