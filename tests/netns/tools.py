@@ -42,7 +42,7 @@ def test_usage_errors_exit_64(lab):
                  ["pair", "dec", "dec", *usable], ["pair", ".bad", "enc", *usable],
                  ["pair", "dec", "enc", "--wait", "never", *usable],
                  ["pair", "dec", "enc", "--timeout", "x", *usable],
-                 ["list", "--for", "-1", *usable], ["list", "--frobnicate"], ["keygen"],
+                 ["list", "--for", "-1", *usable], ["list", "--frobnicate"], ["keygen", "a", "b"],
                  ["agent"], ["agent", "--konfig", "x"]):
         done = exits(agent.yoke(host, *args), 64, " ".join(map(str, args)))
         equal(done.out, "", f"{args}: standard output")
