@@ -229,7 +229,7 @@ static void learn_reports(struct yk_context *context, struct reports *reports, y
             yk_peers_note_two(&context->observer->site.peers, &node->frame.origin, node->address.ip,
                               node->also_at.ip, now);
         }
-        if (!node->live && node->age < YK_PEER_TIMEOUT) {
+        if (node->is_gone) {
             yk_observer_learn(context->observer, &bye, node->address, node->key, now);
         }
         free(node->media);

@@ -12,6 +12,7 @@ struct yk_node_parsed {
     struct yk_address also_at; /* address of a second sender with this id; zero: there is none */
     char key[YK_FINGERPRINT_SIZE];
     bool live;
+    bool is_gone; /* it said goodbye */
     yk_time age;
     bool has_clock;
     int64_t clock_ahead_ms; /* its clock minus this host's */

@@ -10,6 +10,7 @@
  *   seq_bound, kernel_drops, receive_buffer, drops {malformed ... dup},
  *   self: a node object as in `yoke list --json`, without v and type, and with
  *     `also_at`: a second address that uses this node's id, or null,
+ *     `gone`: true for a peer that said goodbye, else missing,
  *     `clock_ahead_ms`: the node's clock minus this host's, or null when it is not known,
  *     `stream`: what a decoder receives, or null when that is not known: {"arrives": bool}, and with the player
  *       yoke-screen the numbers of base/stream.h and "second_sender": another encoder in the group, or null,

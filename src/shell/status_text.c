@@ -63,6 +63,9 @@ static void put_peer(const struct yk_peer *peer, yk_time now, FILE *out)
     if (!whole) {
         yk_line_text(&part, "media_text", true, media);
     }
+    if (peer->presence == YK_PRESENCE_GONE) {
+        yk_line_bool(&part, "gone", true);
+    }
     yk_json_key(&part, "clock_ahead_ms");
     if (peer->has_clock) {
         yk_json_signed(&part, peer->clock_ahead_ms);

@@ -198,3 +198,11 @@ def test_an_agent_that_others_ask_all_the_time_is_not_said_to_hang(lab):
     true(text in said and "restart" not in said, said)
     dec.process.signal(signal.SIGCONT)
     lab_module.wait_for("list hears from it again", lambda: text not in dec.yoke("list").err)
+
+
+def test_a_node_that_said_goodbye_is_not_called_lost_later(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+    enc.stop()
+    dec.wait_status("its time is over", lambda status: status["nodes"][0]["age_ms"] > 7000)
+    lab_module.wait_for("the list says so", lambda: "said goodbye" in dec.yoke("list").out)
