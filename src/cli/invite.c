@@ -57,7 +57,8 @@ static bool make_token(struct yk_token *token, const struct yk_access *access,
 {
     if (access->open) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "invite: this host has no site key; \"yoke keygen\" begins a site");
+                         "invite: this host has no site key; run this on a host of the site and "
+                         "\"yoke join\" here, or begin one with \"yoke add\"");
     }
     if (access->auth.next.set) {
         return yk_refuse(

@@ -293,11 +293,11 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
     if (is_other_key && evidence->key[0] == '\0') {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
                "nobody is heard: the site has a key, and this host has none; give it the site's "
-               "(psk_file, --psk-file)");
+               "(\"yoke join\", psk_file, --psk-file)");
     } else if (is_other_key) {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
                "nobody is heard: the site has another key than %s; give this host the site's "
-               "(psk_file, --psk-file)",
+               "(\"yoke join\", psk_file, --psk-file)",
                evidence->key);
     } else if (is_refused(evidence, YK_REFUSED_AHEAD)) {
         report(findings, YK_CAUSE_CLOCK_BEHIND, NULL,

@@ -38,7 +38,8 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
                 key);
             return out;
         }
-        why = "signed, and this host has no key; give it the site's (psk_file, --psk-file)";
+        why = "signed, and this host has no key; give it the site's (\"yoke join\", psk_file, "
+              "--psk-file)";
         break;
     case YK_REFUSED_AHEAD:
         why = "numbered over an hour ahead of this host's clock; set the clocks right";

@@ -5,6 +5,7 @@
 
 #include "base/owner.h"
 #include "base/path_owner.h"
+#include "cli/local.h"
 #include "cli/print.h"
 #include "diagnosis/trouble.h"
 #include "setup/setup.h"
@@ -12,7 +13,7 @@
 #include "shell/guard.h"
 #include "shell/key.h"
 
-#define HEARD_LIMIT (30 * YK_SECOND) /* from the start of its service; usual is under a second */
+#define HEARD_LIMIT (15 * YK_SECOND) /* from the start of its service; usual is under a second */
 
 struct adding {
     const struct yk_options *options;
@@ -116,6 +117,26 @@ static bool is_starting(const struct yk_peer *peer)
                             peer->state != YK_STATE_ERROR);
 }
 
+/* Its agent may know why. */
+static bool refuse_unheard(struct adding *adding, struct yk_refusal *why)
+{
+    static struct yk_local local;
+    const char *cause = "look at this host's firewall";
+    struct yk_findings findings;
+
+    yk_local_learn(&local, adding->context);
+    yk_local_findings_of(&local, &adding->config.id, &findings);
+    for (size_t i = 0; i < findings.count; i++) {
+        if (findings.list[i].cause >= YK_CAUSE_NETWORK &&
+            findings.list[i].cause <= YK_CAUSE_SAVING) {
+            cause = findings.list[i].text;
+        }
+    }
+    return yk_refuse(why, YK_EXIT_UNANSWERED,
+                     "%s: was started and is not heard, so it is removed again; %s",
+                     adding->draft.id, cause);
+}
+
 static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
 {
     yk_time until = yk_now() + HEARD_LIMIT;
@@ -129,12 +150,7 @@ static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
     while (is_starting(adding->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
         yk_context_listen(adding->context, until, adding, on_frame);
     }
-    return yk_plan_may_go_on(why) &&
-           (adding->peer != NULL ||
-            yk_refuse(why, YK_EXIT_UNANSWERED,
-                      "%s: was started and is not heard, so it is removed again; look at this "
-                      "host's firewall, and at \"journalctl -u yoke-agent@%s\"",
-                      adding->draft.id, adding->draft.id));
+    return yk_plan_may_go_on(why) && (adding->peer != NULL || refuse_unheard(adding, why));
 }
 
 /* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is

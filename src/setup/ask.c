@@ -5,7 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#define QUESTIONS_MAX 8
+#include "cli/print.h"
+
+#define TRIES_MAX 5
+#define QUESTIONS_MAX (8 * TRIES_MAX)
 #define ANSWER_MAX 4098 /* a terminal's longest line */
 
 bool yk_can_ask(void)
@@ -46,4 +49,20 @@ bool yk_ask(const char **value, const char *question, const char *usual, const c
     }
     return *value != NULL ||
            yk_refuse(why, YK_EXIT_USAGE, "add: something is missing; give %s", missing);
+}
+
+bool yk_ask_checked(const char **value, const char *question, const char *usual,
+                    const char *missing, bool (*check)(const char *value, struct yk_refusal *why),
+                    struct yk_refusal *why)
+{
+    for (int left = *value == NULL ? TRIES_MAX : 1; yk_ask(value, question, usual, missing, why);
+         *value = NULL) {
+        bool good = check(*value, why);
+
+        if (good || --left == 0) {
+            return good;
+        }
+        yk_print_error("%s", why->text);
+    }
+    return false;
 }

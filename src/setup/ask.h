@@ -13,3 +13,7 @@ bool yk_can_ask(void);
  * false and a `why` that names the `missing` part of the command line. */
 bool yk_ask(const char **value, const char *question, const char *usual, const char *missing,
             struct yk_refusal *why);
+/* The same, and refuses a value that fails `check`; after such an answer it asks again. */
+bool yk_ask_checked(const char **value, const char *question, const char *usual,
+                    const char *missing, bool (*check)(const char *value, struct yk_refusal *why),
+                    struct yk_refusal *why);

@@ -128,10 +128,20 @@ static bool check_source_path(const char *path, struct yk_refusal *why)
     return true;
 }
 
+static bool check_source(const char *from, struct yk_refusal *why)
+{
+    if (strncmp(from, "file:/", strlen("file:/")) == 0 ||
+        strncmp(from, "capture:/", strlen("capture:/")) == 0) {
+        return check_source_path(strchr(from, '/'), why);
+    }
+    return strcmp(from, "test") == 0 || strcmp(from, "desktop") == 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--from: \"%.64s\" is unknown; give " SOURCES, from);
+}
+
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
                         struct yk_refusal *why)
 {
-    const char *from = options->from, *path;
+    const char *from = options->from;
 
     draft->needs_group = options->stream == NULL;
     if (options->stream != NULL && !set_stream(draft, options->stream, why)) {
@@ -140,7 +150,8 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
     if (options->stream != NULL && from == NULL) {
         return true; /* its encoder sends by itself */
     }
-    if (!yk_ask(&from, "What does it send: " SOURCES "?", "test", "--from " SOURCES, why) ||
+    if (!yk_ask_checked(&from, "What does it send: " SOURCES "?", "test", "--from " SOURCES,
+                        check_source, why) ||
         !need_own_package("yoke-encoder", "yoke-encoder", why) ||
         !set_text(draft->driver, "source", from, why)) {
         return false;
@@ -150,8 +161,7 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
         return choose_display(draft, options->display, why) &&
                (draft->service.display != NULL || refuse_no_display("no X server", why));
     }
-    path = strstr(from, ":/");
-    return path == NULL || check_source_path(path + 1, why);
+    return true;
 }
 
 /* ---- USB */
@@ -239,30 +249,41 @@ static bool check_options(const struct recipe *recipe, const char *kind,
     return true;
 }
 
+static const struct yk_choice *find_kind(const char *word)
+{
+    const struct yk_choice *kind = yk_add_kinds;
+
+    while (kind->word != NULL && strcmp(word, kind->word) != 0) {
+        kind++;
+    }
+    return kind;
+}
+
+static bool check_kind(const char *word, struct yk_refusal *why)
+{
+    return find_kind(word)->word != NULL ||
+           yk_refuse(why, YK_EXIT_USAGE, "add: \"%.64s\" is unknown; give " KINDS, word);
+}
+
 static const struct recipe *choose_recipe(const struct yk_options *options, struct yk_refusal *why)
 {
     const char *word = options->words[0];
+    const struct recipe *recipe;
 
-    if (!yk_ask(&word, "What is it: " KINDS "?", "screen", "its kind: " KINDS, why)) {
+    if (!yk_ask_checked(&word, "What is it: " KINDS "?", "screen", "its kind: " KINDS, check_kind,
+                        why)) {
         return NULL;
     }
-    for (const struct yk_choice *kind = yk_add_kinds; kind->word != NULL; kind++) {
-        if (strcmp(word, kind->word) == 0) {
-            return check_options(&recipes[kind->value], word, options, why) ? &recipes[kind->value]
-                                                                            : NULL;
-        }
-    }
-    yk_refuse(why, YK_EXIT_USAGE, "add: \"%.64s\" is unknown; give " KINDS, word);
-    return NULL;
+    recipe = &recipes[find_kind(word)->value];
+    return check_options(recipe, word, options, why) ? recipe : NULL;
 }
 
 static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
                       struct yk_refusal *why)
 {
     draft->id = options->words[1];
-    if (!yk_ask(&draft->id, "Its id, like lobby-1?", NULL, "its id after its kind, like lobby-1",
-                why) ||
-        !yk_service_check_id(draft->id, why)) {
+    if (!yk_ask_checked(&draft->id, "Its id, like lobby-1?", NULL,
+                        "its id after its kind, like lobby-1", yk_service_check_id, why)) {
         return false;
     }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);

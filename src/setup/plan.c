@@ -89,7 +89,7 @@ static void on_command(void *owner, enum yk_process_event event, const char *tex
     }
 }
 
-static bool run_command(const char *line, struct yk_refusal *why)
+static bool run_one(const char *line, struct yk_refusal *why)
 {
     const struct yk_spawn_how how = {.keep = -1, .leaves = true, .limit_ms = COMMAND_LIMIT_MS};
     struct command command = {.line = line, .why = why};
@@ -108,6 +108,21 @@ static bool run_command(const char *line, struct yk_refusal *why)
     uv_run(&loop, UV_RUN_DEFAULT);
     uv_loop_close(&loop);
     return command.has_worked;
+}
+
+static bool run_command(const char *line, struct yk_refusal *why)
+{
+    int size = (int)strcspn(line, ";");
+    char first[2 * YK_PATH_MAX];
+    struct yk_refusal ignored;
+    bool good;
+
+    snprintf(first, sizeof first, "%.*s", size, line);
+    good = run_one(first, why);
+    if (line[size] != 0) {
+        run_one(line + size + strlen("; "), &ignored);
+    }
+    return good;
 }
 
 /* ---- files */

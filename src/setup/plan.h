@@ -19,7 +19,8 @@ enum yk_step_kind {
 
 struct yk_step {
     enum yk_step_kind kind;
-    /* The words of a command are separated by blanks; no shell reads them. */
+    /* The words of a command are separated by blanks; no shell reads them. One after "; " may
+     * fail. */
     char what[YK_PATH_MAX];
     char with[2 * YK_PATH_MAX];
 };

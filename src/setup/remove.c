@@ -1,20 +1,26 @@
 /* remove: stops a node of this host, and removes its files. */
+#include "base/owner.h"
 #include "cli/print.h"
 #include "setup/service.h"
 #include "setup/setup.h"
 #include "shell/config_defaults.h"
 #include "shell/config_site.h"
+#include "shell/store.h"
 
-/* A configuration that is damaged has its state in the usual place. */
+/* Another place than the usual one counts only when a state is there: it could be the key's. */
 static void find_state(char state[YK_PATH_MAX], const char *file, const char *id)
 {
     struct yk_refusal why;
+    struct yk_durable saved;
     json_t *root = yk_config_read(file, &why);
 
     yk_config_add_own(root, file);
-    if (!yk_config_set_path(root, "state_file", YK_PATH_MAX - 1, state, &why) || state[0] == 0) {
+    yk_owner_begin();
+    if (!yk_config_set_path(root, "state_file", YK_PATH_MAX - 1, state, &why) ||
+        !yk_statefile_load(state, &saved, &why)) {
         snprintf(state, YK_PATH_MAX, YK_STATE_DIRECTORY "/%s.json", id);
     }
+    yk_owner_end();
     json_decref(root);
 }
 
@@ -26,7 +32,7 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
         return false;
     }
     snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
-    if (!yk_file_is_there(file)) {
+    if (!yk_file_is_there(file) && !yk_service_is_enabled(id)) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "%s: this host has no such node; run this on its own host, whose address "
                          "\"yoke list\" shows",
@@ -65,9 +71,11 @@ const struct yk_verb yk_verb_remove = {
     .word_values = {YK_VALUE_OWN_NODE},
     .takes = YK_TAKES_DRY_RUN,
     .summary = "stop a node of this host, and remove its files",
-    .about = "Undoes \"yoke add\": stops and disables the node's services, and removes its\n"
-             "configuration and its state, with the pairing. The site's key stays, and so do\n"
-             "drop-ins that somebody else wrote. Other hosts list the node as gone for a day.\n",
+    .about =
+        "Undoes \"yoke add\": stops and disables the node's services, and removes its\n"
+        "configuration and its state. The site's key stays, and so do drop-ins that somebody\n"
+        "else wrote. For a day the other hosts list the node as gone, and give its pairing to\n"
+        "a new node of the same id.\n",
     .exit_statuses = "  0   done\n"
                      "  64  the command line is wrong, or this host has no such node\n"
                      "  70  internal fault, or standard output cannot be written\n"

@@ -11,11 +11,20 @@
 /* Our drop-ins sort before override.conf of "systemctl edit", which so has the last word. */
 #define OWN "/10-yoke-add.conf"
 #define LINKED "/10-yoke-add-driver.conf"
+#define STOP "systemctl disable --now %s@%s.service; systemctl reset-failed %s@%s.service"
 #define TEXT_MAX 512
 
 bool yk_has_systemd(void)
 {
     return yk_file_is_there("/run/systemd/system");
+}
+
+bool yk_service_is_enabled(const char *id)
+{
+    char path[TEXT_MAX];
+
+    snprintf(path, sizeof path, UNITS "/multi-user.target.wants/yoke-agent@%s.service", id);
+    return yk_file_is_there(path);
 }
 
 bool yk_service_check_id(const char *id, struct yk_refusal *why)
@@ -64,7 +73,7 @@ static void add_start(struct yk_plan *plan, const char *unit, const char *id)
 {
     char undo[TEXT_MAX];
 
-    snprintf(undo, sizeof undo, "systemctl disable --now %s@%s.service", unit, id);
+    snprintf(undo, sizeof undo, STOP, unit, id, unit, id);
     yk_plan_add(plan, YK_STEP_RUN, undo, "systemctl enable --now %s@%s.service", unit, id);
 }
 
@@ -94,7 +103,7 @@ static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
     char path[TEXT_MAX];
 
     if (yk_has_systemd() && is_installed(unit)) {
-        yk_plan_add(plan, YK_STEP_RUN, "", "systemctl disable --now %s@%s.service", unit, id);
+        yk_plan_add(plan, YK_STEP_RUN, "", STOP, unit, id, unit, id);
     }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         snprintf(path, sizeof path, FOLDER "%s", unit, id, names[i]);

@@ -13,6 +13,8 @@ struct yk_service {
 
 /* True when systemd manages this host. */
 bool yk_has_systemd(void);
+/* True when the agent of this node starts at each boot. */
+bool yk_service_is_enabled(const char *id);
 /* Refuses a word that cannot be the id of a node with a file in /etc/yoke. */
 bool yk_service_check_id(const char *id, struct yk_refusal *why);
 

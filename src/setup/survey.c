@@ -102,10 +102,11 @@ struct yk_context *yk_survey_open(struct yk_draft *draft, struct yk_plan *plan,
 
 /* ---- what is heard */
 
-/* Two keys in one network would be two sites that do not see each other. So any datagram counts,
+/* Two keys in one network would be two sites that do not see each other. So any frame counts,
  * and silence only with a cable. */
 static bool check_silence(struct yk_context *context, struct yk_refusal *why)
 {
+    const uint64_t *frames = context->observer->site.receiver.drops;
     const char *interface = context->access.network.interface;
     yk_time until = yk_now() + YK_LISTEN_DEFAULT;
     char host[INET_ADDRSTRLEN];
@@ -121,7 +122,10 @@ static bool check_silence(struct yk_context *context, struct yk_refusal *why)
     }
     yk_progress("listening on %s whether a site is here", interface);
     while (yk_now() < until) {
-        if (yk_context_listen(context, until, NULL, NULL) > 0) {
+        if (yk_context_listen(context, until, NULL, NULL) > 0 &&
+            frames[YK_DROP_NONE] + frames[YK_DROP_AUTH] + frames[YK_DROP_VERSION] +
+                    frames[YK_DROP_STALE] >
+                0) {
             inet_ntop(AF_INET, context->socket.batch[0].from.ip, host, sizeof host);
             return yk_refuse(why, YK_EXIT_CONFIG,
                              "add: a site is here, and this host does not have its key; run \"yoke "

@@ -63,6 +63,8 @@ def test_the_first_node_begins_a_site_and_remove_leaves_only_that(lab):
     true("/etc/yoke/camera-1.json" in exits(box.yoke("remove", "camera-1", "--dry-run"), 0, "dry").out, "its file is named")
     exits(box.yoke("remove", "camera-1"), 0, "remove")
     refused(box.yoke("remove", "camera-1"), 64, "no such node")
+    box.write("odd.json", {"state_file": "site.psk"})
+    exits(box.yoke("remove", "odd"), 0, "one whose state is none")
     refused(box.yoke("remove", "site"), 64, "not for a node")
     equal(files(box), ["etc/site.json", "etc/site.psk"], "what is left")
 
@@ -173,7 +175,8 @@ def test_a_terminal_is_asked_for_what_is_missing(lab):
                           env={**os.environ, **env}) as process:
         os.close(theirs)
         said = b""
-        for question, answer in ((b"What is it", b"usb-device"), (b"Its id", b" kvm-1 "), (b"Its name", b""), (b"Which device", b"046d:c31c")):
+        for question, answer in ((b"What is it", b"keyboard"), (b"is unknown", b"usb-device"),
+                                 (b"Its id", b" kvm-1 "), (b"Its name", b""), (b"Which device", b"046d:c31c")):
             while question not in said:
                 said += os.read(ours, 4096)
             os.write(ours, answer + b"\n")

@@ -103,4 +103,4 @@ def test_a_host_without_a_key_or_in_the_middle_of_a_change_invites_nobody(lab):
     one.write("new.psk", b"another key", 0o600)
     one.write("site.json", {"psk_file": "site.psk", "psk_file_next": "new.psk"})
     refused(one.yoke("invite"), 75, "psk_file_next")
-    refused(Box(lab, "two").yoke("invite"), 78, "keygen")
+    refused(Box(lab, "two").yoke("invite"), 78, "yoke join", "yoke add")

@@ -8,7 +8,7 @@ from case import equal, exits, refused, true
 from lab import BUILD, ROOT, wait_for
 from screen import need_everything
 
-TRACES = "find /etc/yoke /var/lib/yoke /etc/systemd/system | sort; pgrep -l yoke; true"
+TRACES = "find /etc/yoke /var/lib/yoke /etc/systemd/system | sort; pgrep -l yoke; systemctl --failed | grep yoke; true"
 
 
 def a_service_that_fails(box):
@@ -30,16 +30,23 @@ def a_firewall(box):
     box.host.ignore(None)
 
 
+def a_disk_with_room_for_one_file(box):
+    box.run("mount -t tmpfs -o size=4k,mode=750,uid=yoke tmpfs /var/lib/yoke")
+    refused(box.type("yoke add source full --from test"), 69, "No space left")
+    equal(box.run("ls -A /var/lib/yoke && umount /var/lib/yoke"), "", "what is left there")
+
+
 def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     need_everything()
-    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "xvfb"))
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "xvfb", "xauth", "x11-xserver-utils"))
     box.run("apt install ./yoke*.deb")
     before = box.run(TRACES)
-    for trouble in (a_service_that_fails, an_interruption, a_firewall):
+    for trouble in (a_service_that_fails, an_interruption, a_firewall, a_disk_with_room_for_one_file):
         trouble(box)
         equal(box.run(TRACES), before, f"what is left after {trouble.__name__}")
 
-    box.run("yoke keygen && systemd-run Xvfb :1 -ac && systemd-run Xvfb :2 -ac && echo text >/srv/film.mp4")
+    box.run("yoke keygen && systemd-run Xvfb :1 -ac && xauth -f /root/x add :2 . $(mcookie) && "
+            "systemd-run Xvfb :2 -auth /root/x -noreset && echo text >/srv/film.mp4")
     wait_for("both X servers", lambda: len(list((box.root / "tmp/.X11-unix").iterdir())) == 2)
     before = box.run(TRACES)
     shown = (ROOT / "DEPLOYMENT.md").read_text(encoding="utf-8")
@@ -48,10 +55,12 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
         true(f"# {line}\n{said}" in shown, f"DEPLOYMENT.md shows what {line} prints: {said}")
     true("desktop :1" in box.run("yoke add source desk --from desktop"), "the desktop is found")
     true("next: yoke pair wall desk" in box.run("yoke add screen wall --display :2"), "the next command")
+    exits(box.type("yoke pair wall desk --wait active"), 75, "before the desktop lets the player in")
+    box.run("DISPLAY=:2 XAUTHORITY=/root/x xhost +si:localuser:yoke-screen")
     box.run("yoke pair wall desk --wait active --timeout 60")
     true("does not work yet" in exits(box.type("yoke add source film --from file:/srv/film.mp4"), 75, "no film").out, "it says so")
     equal(box.run("systemctl is-enabled yoke-agent@desk yoke-agent@wall yoke-screen@wall").split(), ["enabled"] * 3, "at the next boot")
-    box.run("yoke remove desk && yoke remove wall && yoke remove film")
+    box.run("rm /etc/yoke/desk.json && yoke remove desk && yoke remove wall && yoke remove film")
     equal(box.run(TRACES), before, "what is left after yoke remove")
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
