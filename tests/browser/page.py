@@ -379,8 +379,9 @@ def test_it_answers_under_a_flood_from_10000_origins(lab):
         took = []
         for _ in range(5):
             start = time.monotonic()
-            seen.run("document.querySelector('.node').click()")
-            seen.wait("the details", lambda: seen.text("#details"))
+            # In one step: the flood may push the node out at any moment, and its details close with it.
+            seen.wait("the details", lambda: seen.run("document.querySelector('.node').click();"
+                                                      "return document.querySelector('#details').getClientRects().length"))
             seen.keys("Escape")
             took.append(time.monotonic() - start)
         flood.end()
