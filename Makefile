@@ -108,7 +108,7 @@ check: ## unit tests, vectors, network tests in namespaces; ends with the totals
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## everything there is: virtual machines, other processors, wrong versions of the core; about 75 minutes
+check-all: ## everything there is: virtual machines, other processors, wrong versions of the core; about an hour
 	$(Q)tests/all --long
 
 soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier; [MINUTES=60], eleven at least
