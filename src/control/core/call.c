@@ -95,6 +95,12 @@ bool yk_call_refuse(struct yk_call *call, enum yk_error error, const char *forma
                                          error == YK_ERROR_UNKNOWN ? json_array() : NULL));
 }
 
+bool yk_call_refuse_database(struct yk_call *call)
+{
+    return yk_call_refuse(call, YK_ERROR_DATABASE, "%s",
+                          yk_text_of(call->control->notes, "database"));
+}
+
 /* ---- what is given */
 
 bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
@@ -106,8 +112,7 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
         return true;
     }
     if (!call->control->is_loaded) {
-        return yk_call_refuse(call, YK_ERROR_DATABASE, "%s",
-                              yk_text_of(call->control->notes, "database"));
+        return yk_call_refuse_database(call);
     }
     return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
                           "%s %s; an admin can run: yoke account %s --role %s", account,

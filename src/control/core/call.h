@@ -54,6 +54,8 @@ __attribute__((format(printf, 3, 4))) bool yk_call_refuse(struct yk_call *call, 
                                                           const char *format, ...);
 /* The same with the text and further members in `more`, which it owns. */
 bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more);
+/* The same with what is wrong with the database now. */
+bool yk_call_refuse_database(struct yk_call *call);
 
 /* Sets the call's `rights`, and refuses it unless its account has this role. What needs an admin
  * concerns the whole site, so it needs all rooms too. */

@@ -57,8 +57,7 @@ bool yk_check_record(struct yk_call *call)
         return true;
     }
     if (!call->control->is_loaded) {
-        return yk_call_refuse(call, YK_ERROR_DATABASE, "%s",
-                              yk_text_of(call->control->notes, "database"));
+        return yk_call_refuse_database(call);
     }
     near = json_array();
     json_object_foreach (yk_records(call->control, call->table), key, record) {

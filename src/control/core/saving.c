@@ -153,7 +153,7 @@ static void serve(struct yk_call *call, const char *problem, json_t *result)
     struct yk_control *control = call->control;
 
     if (call->query != NULL ? result == NULL : problem[0] != 0) {
-        yk_call_refuse(call, YK_ERROR_DATABASE, "%s", yk_text_of(control->notes, "database"));
+        yk_call_refuse_database(call);
         return;
     }
     apply(control, call->changes);
@@ -207,7 +207,7 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
     } else if (!needs_store || (control->is_loaded && !has_hung)) {
         yk_api_handle(call);
     } else if (yk_call_check_rank(call, YK_RANK_VIEWER)) {
-        yk_call_refuse(call, YK_ERROR_DATABASE, "%s", yk_text_of(control->notes, "database"));
+        yk_call_refuse_database(call);
     }
     return true;
 }
