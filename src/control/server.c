@@ -13,7 +13,7 @@
 #include "control/place.h"
 
 #define CONNECTIONS_MAX 512
-#define A_USER_MAX 64 /* of these, but for root */
+#define A_USER_MAX 64 /* of these; root has no limit */
 #define CONNECTION_BYTES (8 * 1024)
 #define BUFFER_MAX \
     (1024 * 1024) /* a request's body; and what a stream has not read, before it is ended */

@@ -8,7 +8,7 @@
 
 #include "base/refusal.h"
 
-/* Zeroed but for the first three members. */
+/* Zeroed, except the first three members. */
 struct yk_store {
     const char *path;
     json_int_t log_days, log_rows; /* how much of the log is kept */

@@ -168,7 +168,7 @@ static int encode(struct yk_sender *sender, AVCodecContext *encoder, int stream,
 
     while (result >= 0 && (result = avcodec_receive_packet(encoder, packet)) >= 0) {
         if (stream == 0 && (packet->flags & AV_PKT_FLAG_KEY) != 0) {
-            /* Who joins for this picture knows nothing of the stream yet. */
+            /* A receiver that joins for this picture knows nothing of the stream yet. */
             av_opt_set(sender->muxer->priv_data, "mpegts_flags", "+resend_headers", 0);
         }
         packet->stream_index = stream;

@@ -299,7 +299,7 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     const struct recipe *recipe = choose_recipe(options, why);
     const char *name = options->name;
 
-    /* Who typed the id knows the command, and did not want a name. */
+    /* A person who typed the id knows the command, and did not want a name. */
     if (recipe == NULL || !choose_id(draft, options, why) ||
         (options->words[1] == NULL &&
          !yk_ask(&name, "Its name for people?", draft->id, "--name", why))) {

@@ -28,7 +28,7 @@ static const struct {
     [YK_ERROR_NETWORK] = {503, "network"},
 };
 
-const char *yk_error_word(enum yk_error error)
+const char *yk_error_name(enum yk_error error)
 {
     return errors[error].word;
 }

@@ -40,7 +40,7 @@ enum yk_error {
     YK_ERROR_DATABASE,
     YK_ERROR_NETWORK
 };
-const char *yk_error_word(enum yk_error error);
+const char *yk_error_name(enum yk_error error);
 
 void yk_call_free(struct yk_call *call);
 

@@ -14,7 +14,7 @@ void yk_route_repeat(struct yk_control *control, const struct yk_device *screen)
 /* Does what is due for one screen, or for all. */
 void yk_route_advance(struct yk_control *control, struct yk_device *screen);
 void yk_routes_advance(struct yk_control *control);
-/* Lets go of a line that a newer switch has overtaken; `by` names who made that. */
+/* Releases a line that a newer switch has overtaken; `by` names who made that. */
 void yk_route_supersede(struct yk_switch_line **place, const char *by);
 /* Gives lines to the followers of a screen that has acknowledged this line. */
 void yk_route_follow(const struct yk_switch_line *leader);

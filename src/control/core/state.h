@@ -37,7 +37,7 @@ struct yk_control {
     json_t *site;
     json_t *notes; /* {WORD: text}: what is wrong now */
 
-    json_t *records; /* {TABLE: {KEY: record}}, but for devices */
+    json_t *records; /* {TABLE: {KEY: record}}, except devices */
     struct yk_table devices;
     struct yk_device **order; /* see yk_devices_in_order */
     bool is_ordered;

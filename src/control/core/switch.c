@@ -8,7 +8,7 @@
 #define UNDO_A_PANEL_MAX 20
 #define UNDO_MAX 2000
 
-const char *yk_result_word(enum yk_result result)
+const char *yk_result_name(enum yk_result result)
 {
     static const char *const words[] = {
         [YK_RESULT_OPEN] = "unanswered",       [YK_RESULT_SAVED] = "saved",
@@ -171,7 +171,7 @@ json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
         json_t *result = json_pack(
             "{s:s, s:o, s:o, s:s, s:s?, s:n, s:I, s:o*}", "screen", line->screen.text, "source",
             yk_text_value(line->wanted.source.text), "before", yk_text_value(line->before.text),
-            "outcome", yk_result_word(line->result), "reason", line->reason, "text", "elapsed_ms",
+            "outcome", yk_result_name(line->result), "reason", line->reason, "text", "elapsed_ms",
             (json_int_t)((end - request->started) / YK_MS), "follower",
             line->is_follower ? json_true() : NULL);
 
@@ -269,7 +269,7 @@ static void answer(struct yk_switch *request)
         if (!request->is_dry && line->result > YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR) {
             json_object_update_new(
                 json_array_get(results, i),
-                json_pack("{s:s, s:n}", "outcome", yk_result_word(YK_RESULT_SAVED), "text"));
+                json_pack("{s:s, s:n}", "outcome", yk_result_name(YK_RESULT_SAVED), "text"));
         }
     }
     yk_call_answer(&call, "switch",

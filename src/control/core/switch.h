@@ -72,7 +72,7 @@ struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
 /* Returns the new list of its lines, as the API shows them; `has_open`: also those without a
  * result. */
 json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
-const char *yk_result_word(enum yk_result result);
+const char *yk_result_name(enum yk_result result);
 
 /* Sets the result of a line. It owns `text`, a string or NULL. */
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,

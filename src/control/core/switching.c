@@ -183,8 +183,8 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-            if (yk_text_is(line->reason != NULL ? line->reason : yk_result_word(line->result),
-                           yk_error_word(order[i]))) {
+            if (yk_text_is(line->reason != NULL ? line->reason : yk_result_name(line->result),
+                           yk_error_name(order[i]))) {
                 json_t *more = json_copy(line->more);
 
                 json_object_set_new(more, "text",
@@ -318,7 +318,7 @@ static bool has_switched(const json_t *line)
                                           YK_RESULT_ERROR, YK_RESULT_WAITING, YK_RESULT_UNANSWERED};
 
     for (size_t i = 0; i < sizeof sent / sizeof *sent; i++) {
-        if (yk_text_is(yk_text_of(line, "outcome"), yk_result_word(sent[i]))) {
+        if (yk_text_is(yk_text_of(line, "outcome"), yk_result_name(sent[i]))) {
             return !yk_flag_of(line, "follower") &&
                    !json_equal(json_object_get(line, "source"), json_object_get(line, "before"));
         }
