@@ -77,7 +77,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs screen screen-test tests deps check check-run check-all soak browser demo lab format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs screen screen-test tests deps check check-run check-all soak browser control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -121,6 +121,11 @@ browser: ## the page of yoke snoop --http in a real browser
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
+
+control-test: ## control's web API and panels, with other people's clients
+	$(Q)tools/deps control-test
+	$(Q)$(MAKE) --no-print-directory programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
 demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are
 	$(Q)tools/deps demo
