@@ -163,6 +163,29 @@ START_TEST(a_source_in_rooms_is_shown_by_their_screens_only)
     CALL("root DELETE /rooms/Yard", "ok");
     CALL(SWITCH("anna", "tv-1", "pc"), "tv-1>pc forbidden");
     CALL(SWITCH("marc", "tv-1", "pc"), "tv-1>pc saved");
+    CALL("root PUT /rooms/Yard {'sources':['pc']}", "ok");
+    CALL("marc PUT /sources/pc {'everywhere':true}", "403 forbidden");
+    CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+}
+END_TEST
+
+START_TEST(accounts_and_salvos_follow_a_room_to_its_new_name)
+{
+    trace_open();
+    CALL("anna PUT /salvos/close {'lines':[{'screen':'room:Bar','source':null}]}", "ok");
+    CALL("marc PUT /salvos/outside {'record':['patio']}", "ok");
+    CALL("root PUT /rooms/Bar {'name':''}", "400 syntax");
+    CALL("root PUT /rooms/Yard {'name':'Garden'}", "404 unknown");
+    CALL("root PUT /rooms/Bar {'name':'Lounge'}", "ok");
+    CALL("anna PUT /salvos/close {'name':'OUTSIDE'}", "400 twice");
+    CALL("anna PUT /salvos/outside {'name':'mine'}", "403 forbidden");
+    CALL("anna PUT /salvos/close {'name':'Close'}", "ok");
+    bar_control(true);
+    bar_pass(10 * YK_SECOND);
+    STATE("root", "rooms", "name", "Lounge");
+    STATE("anna", "salvos", "name", "Close");
+    CALL("anna POST /salvos/close/run", "tv-1> saved, tv-2> saved, tv-10> saved");
 }
 END_TEST
 
@@ -355,6 +378,7 @@ int main(void)
         an_account_sees_its_rooms_in_state_stream_and_log,
         a_deleted_room_leaves_none_and_never_all,
         a_source_in_rooms_is_shown_by_their_screens_only,
+        accounts_and_salvos_follow_a_room_to_its_new_name,
         numbers_are_given_together_and_kept_before_they_are_shown,
         a_successor_gets_the_place_of_a_dead_node,
         what_the_database_refuses_has_not_happened_and_switching_goes_on,

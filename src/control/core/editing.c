@@ -84,12 +84,12 @@ void yk_put_salvo(struct yk_call *call)
     bool good = yk_call_check_key(call, "salvos") && check_keeper(call, salvo);
 
     if (words != NULL) {
-        good = good && yk_call_check(call, call->body, "record:l ask:b") &&
+        good = good && yk_call_check(call, call->body, "record:l ask:b name:s") &&
                record_lines(call, salvo, words);
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
     }
-    if (good && check_keeper(call, salvo)) {
+    if (good && check_keeper(call, salvo) && yk_rename(call)) {
         json_object_set(
             salvo, "ask",
             json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,
@@ -168,7 +168,7 @@ void yk_put_room(struct yk_call *call)
     json_object_update_missing_new(room,
                                    json_pack("{s:[], s:[], s:n}", "screens", "sources", "place"));
     if (yk_call_check_key(call, "rooms") && (screens == NULL || set_screens(call, room, screens)) &&
-        (sources == NULL || set_sources(call, room, sources))) {
+        (sources == NULL || set_sources(call, room, sources)) && yk_rename(call)) {
         yk_keep_edit(call);
     }
 }

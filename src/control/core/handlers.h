@@ -25,6 +25,9 @@ void yk_delete_room(struct yk_call *call);
 void yk_put_account(struct yk_call *call);
 void yk_delete_account(struct yk_call *call);
 
+/* renaming.c: moves the call's room or salvo to the body's `name`, if any. False: refused. */
+bool yk_rename(struct yk_call *call);
+
 /* settings.c */
 void yk_put_screen(struct yk_call *call);
 void yk_put_source(struct yk_call *call);

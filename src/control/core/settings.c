@@ -229,6 +229,13 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
     if (yk_text_is(member, "number")) {
         return set_number(call, device, value);
     }
+    if (yk_text_is(member, "everywhere")) {
+        if (json_is_true(value)) {
+            hand_over_lists(call, device, NULL); /* it leaves its rooms */
+        }
+        set(call, device, "was_in_room", json_is_true(value) ? NULL : json_true());
+        return true;
+    }
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {
         return set_link(call, device, member);
     }

@@ -119,6 +119,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
     if (device->role != YK_ROLE_CONSUMER) {
         json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
+        json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
         return view;
     }
     json_object_update_new(view,
