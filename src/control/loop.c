@@ -17,7 +17,7 @@
 
 struct service {
     struct yk_control *core;
-    struct yk_server *server;
+    struct yk_surfaces surfaces;
     uv_loop_t loop;
     uv_timer_t due;
     uv_signal_t terminate, interrupt;
@@ -84,7 +84,7 @@ static void perform(struct service *service, const struct yk_control_effect *eff
         case YK_CONTROL_ANSWER:
         case YK_CONTROL_STREAM:
         case YK_CONTROL_EVENT:
-            yk_server_perform(service->server, effect);
+            yk_surfaces_perform(&service->surfaces, effect);
             break;
         case YK_CONTROL_STORE:
             service->job = json_deep_copy(effect->json);
@@ -199,15 +199,16 @@ static bool open_handles(struct service *service, const struct yk_network *netwo
         return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
                          uv_strerror(error));
     }
-    service->server = yk_server_open(loop, service, step, why);
-    return service->server != NULL && yk_join_open(&service->join, loop, &service->socket,
-                                                   network->interface, service, on_network, why);
+    service->surfaces = (struct yk_surfaces){.loop = loop, .owner = service, .step = step};
+    return yk_server_open(&service->surfaces, why) &&
+           yk_join_open(&service->join, loop, &service->socket, network->interface, service,
+                        on_network, why);
 }
 
 static void close_all(struct service *service)
 {
     yk_notify_stopping(&service->notify);
-    yk_server_close(service->server);
+    yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_join_close(&service->join);
     yk_coalescer_close(&service->coalescer);
@@ -249,6 +250,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_log(YK_LOG_INFO, "control has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     on_network(&service);
+    yk_surfaces_start(&service.surfaces);
     uv_run(&service.loop, UV_RUN_DEFAULT);
     close_all(&service);
     return true;

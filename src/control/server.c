@@ -38,15 +38,13 @@ struct client {
 };
 
 struct yk_server {
-    void *owner;
-    void (*step)(void *owner, struct yk_control_input *input);
+    struct yk_surface surface;
     struct MHD_Daemon *daemon;
     uv_poll_t poll;
     uv_idle_t again; /* while libmicrohttpd has work that no descriptor shows */
     uv_timer_t heartbeat;
     unsigned handles;
     LIST_HEAD(, client) clients;
-    uint64_t last_ticket;
 };
 
 /* ---- turns */
@@ -166,8 +164,9 @@ static void send_event(struct yk_server *server, const char *account, const json
     free(text);
 }
 
-void yk_server_perform(struct yk_server *server, const struct yk_control_effect *effect)
+static void perform(struct yk_surface *surface, const struct yk_control_effect *effect)
 {
+    struct yk_server *server = (struct yk_server *)surface;
     struct client *client;
 
     if (effect->kind == YK_CONTROL_EVENT) {
@@ -263,7 +262,7 @@ static void make_call(struct client *client, const char *method, const char *pat
         client->size > 0 ? yk_document_parse(client->buffer, client->size, &error) : json_object();
     struct yk_control_input input = {
         .kind = YK_CONTROL_CALL,
-        .as.call = {.ticket = ++client->server->last_ticket,
+        .as.call = {.ticket = yk_surface_ticket(&client->server->surface),
                     .caller = {.account = client->account, .panel = panel, .surface = "socket"},
                     .method = method,
                     .path = strncmp(path, YK_CONTROL_API, prefix) == 0 ? path + prefix : "",
@@ -275,7 +274,7 @@ static void make_call(struct client *client, const char *method, const char *pat
     clear(client);
     client->ticket = input.as.call.ticket;
     client->phase = WAITING;
-    client->server->step(client->server->owner, &input);
+    yk_surface_step(&client->server->surface, &input);
     json_decref(body);
 }
 
@@ -323,8 +322,9 @@ static void on_completed(void *owner, struct MHD_Connection *connection, void **
         client->has_ended = false;
     }
     if (was_stream) {
-        server->step(server->owner, &(struct yk_control_input){.kind = YK_CONTROL_UNWATCH,
-                                                               .as.account = client->account});
+        yk_surface_step(
+            &server->surface,
+            &(struct yk_control_input){.kind = YK_CONTROL_UNWATCH, .as.account = client->account});
     }
 }
 
@@ -383,42 +383,6 @@ static void on_connection(void *server, struct MHD_Connection *connection, void 
     }
 }
 
-struct yk_server *yk_server_open(uv_loop_t *loop, void *owner,
-                                 void (*step)(void *owner, struct yk_control_input *input),
-                                 struct yk_refusal *why)
-{
-    int listener = yk_listener_open(why);
-    struct yk_server *server;
-
-    if (listener < 0) {
-        return NULL;
-    }
-    server = yk_allocate(sizeof *server);
-    *server = (struct yk_server){
-        .owner = owner, .step = step, .again.data = server, .heartbeat.data = server};
-    server->daemon = MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, server,
-        MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX,
-        MHD_OPTION_CONNECTION_TIMEOUT, IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, leave_escaped, NULL,
-        MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_NOTIFY_COMPLETED,
-        on_completed, server, MHD_OPTION_END);
-    if (server->daemon == NULL ||
-        yk_poll_open(loop, &server->poll,
-                     MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd,
-                     server, on_readable) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET,
-                  YK_CONTROL_SOCKET ": the server cannot start: %s; free memory and descriptors",
-                  strerror(errno));
-        free(server);
-        return NULL;
-    }
-    uv_idle_init(loop, &server->again);
-    uv_timer_init(loop, &server->heartbeat);
-    uv_timer_start(&server->heartbeat, on_heartbeat, HEARTBEAT_MS, HEARTBEAT_MS);
-    return server;
-}
-
 static void on_closed(uv_handle_t *handle)
 {
     struct yk_server *server = handle->data;
@@ -428,8 +392,9 @@ static void on_closed(uv_handle_t *handle)
     }
 }
 
-void yk_server_close(struct yk_server *server)
+static void close_server(struct yk_surface *surface)
 {
+    struct yk_server *server = (struct yk_server *)surface;
     struct client *client;
 
     unlink(YK_CONTROL_SOCKET);
@@ -446,4 +411,42 @@ void yk_server_close(struct yk_server *server)
     MHD_stop_daemon(server->daemon);
     uv_close((uv_handle_t *)&server->again, on_closed);
     uv_close((uv_handle_t *)&server->heartbeat, on_closed);
+}
+
+bool yk_server_open(struct yk_surfaces *all, struct yk_refusal *why)
+{
+    uv_loop_t *loop = all->loop;
+    int listener = yk_listener_open(why);
+    struct yk_server *server;
+
+    if (listener < 0) {
+        return false;
+    }
+    server = yk_allocate(sizeof *server);
+    *server =
+        (struct yk_server){.surface = {.name = "socket", .perform = perform, .close = close_server},
+                           .again.data = server,
+                           .heartbeat.data = server};
+    server->daemon = MHD_start_daemon(
+        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, server,
+        MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX,
+        MHD_OPTION_CONNECTION_TIMEOUT, IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, leave_escaped, NULL,
+        MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_NOTIFY_COMPLETED,
+        on_completed, server, MHD_OPTION_END);
+    if (server->daemon == NULL ||
+        yk_poll_open(loop, &server->poll,
+                     MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd,
+                     server, on_readable) != 0) {
+        yk_refuse(why, YK_EXIT_NOT_YET,
+                  YK_CONTROL_SOCKET ": the server cannot start: %s; free memory and descriptors",
+                  strerror(errno));
+        free(server);
+        return false;
+    }
+    uv_idle_init(loop, &server->again);
+    uv_timer_init(loop, &server->heartbeat);
+    uv_timer_start(&server->heartbeat, on_heartbeat, HEARTBEAT_MS, HEARTBEAT_MS);
+    yk_surfaces_add(all, &server->surface);
+    return true;
 }

@@ -81,6 +81,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
     call->who = json_pack("{s:s, s:s, s:s?}", "account", caller->account, "surface",
                           caller->surface, "address", caller->address);
     call->panel = yk_checksum(0, yk_slice_of(caller->panel));
+    call->is_read_only = caller->is_read_only;
     call->body = json_incref(input->as.call.body);
     for (call->api = rows;
          !input->as.call.is_too_large && call->api < rows + sizeof rows / sizeof *rows;
@@ -112,6 +113,14 @@ bool yk_api_needs_store(const struct yk_call *call)
            json_object_get(call->body, "request") != NULL;
 }
 
+static bool check_surface(struct yk_call *call)
+{
+    return !call->is_read_only || yk_text_is(call->api->method, "GET") ||
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "%s: is read-only; an admin can take read_only out of the configuration",
+                          yk_text_of(call->who, "surface"));
+}
+
 void yk_api_handle(struct yk_call *call)
 {
     /* Accounts are the host's users, for whom the case counts. */
@@ -122,7 +131,7 @@ void yk_api_handle(struct yk_call *call)
         memmove(call->name, key, size);
         call->name[size] = 0;
     }
-    if (yk_call_check_rank(call, call->api->rank) &&
+    if (yk_call_check_rank(call, call->api->rank) && check_surface(call) &&
         yk_call_check(call, call->body, call->api->form)) {
         call->api->handle(call);
     }

@@ -8,9 +8,10 @@
 struct yk_call {
     struct yk_call *next;
     struct yk_control *control;
-    uint64_t ticket;  /* 0: the core's own, or answered */
-    json_t *who;      /* account, surface and address, as in the log */
-    json_int_t panel; /* checksum of its name */
+    uint64_t ticket;   /* 0: the core's own, or answered */
+    json_t *who;       /* account, surface and address, as in the log */
+    json_int_t panel;  /* checksum of its name */
+    bool is_read_only; /* its surface is */
     const struct yk_api_row *api;
     const char *table;                /* in which `name` is a key; NULL: none */
     char name[YK_NAME_BYTES_MAX + 1]; /* the part of the path that names something */

@@ -147,6 +147,17 @@ static void on_network(struct yk_control *control, const char *problem)
     yk_control_note(control, "network", problem);
 }
 
+static void on_surface(struct yk_control *control, json_t *facts)
+{
+    const char *name = yk_text_of(facts, "name"), *why = yk_text_of(facts, "why");
+
+    if (!json_equal(facts, yk_record(control, "surfaces", name))) {
+        json_object_set(yk_records(control, "surfaces"), name, facts);
+        yk_record_show(control, "surfaces", name);
+        yk_control_note(control, name, why != NULL ? why : "");
+    }
+}
+
 const struct yk_control_effect *yk_control_step(struct yk_control *control,
                                                 const struct yk_control_input *input)
 {
@@ -166,6 +177,9 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
         break;
     case YK_CONTROL_NETWORK:
         on_network(control, input->as.network_problem);
+        break;
+    case YK_CONTROL_SURFACE:
+        on_surface(control, input->as.surface);
         break;
     case YK_CONTROL_CALL:
         if ((call = yk_api_accept(control, input)) != NULL) {

@@ -28,6 +28,7 @@ struct yk_caller {
     const char *account;
     const char *panel;             /* calls with the same text share their undo */
     const char *surface, *address; /* for the log; `address` may be NULL */
+    bool is_read_only;             /* of the surface: it changes nothing, whatever the role */
 };
 
 enum yk_control_input_kind {
@@ -35,6 +36,7 @@ enum yk_control_input_kind {
     YK_CONTROL_TICK,    /* yk_control_deadline has passed; an early one does no harm */
     YK_CONTROL_WALL,    /* the wall clock was set */
     YK_CONTROL_NETWORK, /* frames can no longer be sent, or again */
+    YK_CONTROL_SURFACE, /* a surface has opened, or cannot */
     YK_CONTROL_CALL,    /* of the API; gets exactly one YK_CONTROL_ANSWER or YK_CONTROL_STREAM */
     YK_CONTROL_UNWATCH, /* a stream of this account has ended */
     YK_CONTROL_STORED,  /* the job of YK_CONTROL_STORE has ended */
@@ -52,6 +54,7 @@ struct yk_control_input {
         } datagram;
         int64_t wall_ns;
         const char *network_problem; /* "": none */
+        json_t *surface;             /* as the state shows it, with `name` and `why` */
         struct {
             uint64_t ticket; /* above 0; comes back with the answer */
             struct yk_caller caller;

@@ -31,13 +31,15 @@ void yk_get_state(struct yk_call *call)
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
     yk_call_answer(
         call, "state",
-        json_pack("{s:{s:s, s:s, s:O?, s:n}, s:o, s:o, s:o, s:o, s:o, s:o, s:[], s:o}", "me",
-                  "account", rights->account, "role", yk_rank_name(rights->rank), "rooms",
+        json_pack("{s:{s:s, s:s, s:O?, s:n}, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me",
+                  "account", rights->account, "role",
+                  yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights->rank), "rooms",
                   rights->rooms, "panel", "site", site, "rooms", list_of(rights, "rooms", "room"),
                   "screens", list_of(rights, "devices", "screen"), "sources",
                   list_of(rights, "devices", "source"), "salvos",
                   list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
-                  "surfaces", "notes", yk_view_notes(rights)));
+                  "surfaces", list_of(rights, "surfaces", "surface"), "notes",
+                  yk_view_notes(rights)));
 }
 
 void yk_get_accounts(struct yk_call *call)

@@ -11,6 +11,8 @@
  * Those that switches make count at once, and are saved soon after:
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}
+ * Never saved:
+ *   surfaces  NAME: listen, read_only, open, why
  * Locks, notices and undo end at `until_ms`, and last `for_ms` at most. */
 #pragma once
 

@@ -8,7 +8,8 @@
 /* How a player's evidence says that its picture is damaged (drivers/igmp/screen.c). */
 #define LOSS_WORDS "of its packets are lost"
 
-const char *const yk_shown_tables[] = {"rooms", "devices", "salvos", "locks", "accounts", NULL};
+const char *const yk_shown_tables[] = {"rooms",    "devices",  "salvos", "locks",
+                                       "accounts", "surfaces", NULL};
 
 const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key)
 {
@@ -26,6 +27,9 @@ const char *yk_view_type(const struct yk_rights *rights, const char *table, cons
     }
     if (yk_text_is(table, "rooms")) {
         return yk_has_room(rights, key) ? "room" : NULL;
+    }
+    if (yk_text_is(table, "surfaces")) {
+        return "surface";
     }
     if (yk_text_is(table, "salvos")) {
         return yk_sees_salvo(rights, record) ? "salvo" : NULL;
