@@ -78,7 +78,7 @@ static struct yk_socket client;
 
 /* Replace the C library's functions, to see what the agent sends while others have left the group. */
 static atomic_bool has_left;
-static _Atomic yk_time returned_at;
+static _Atomic yk_time silent_until; /* of the silence during which it joined again */
 static atomic_uint leaves, sent, sent_in_vain;
 
 int setsockopt(int fd, int level, int name, const void *value, socklen_t size)
@@ -88,9 +88,11 @@ int setsockopt(int fd, int level, int name, const void *value, socklen_t size)
     *(void **)&next = dlsym(RTLD_NEXT, "setsockopt");
     if (fd != client.fd && level == IPPROTO_IP &&
         (name == IP_DROP_MEMBERSHIP || name == IP_ADD_MEMBERSHIP)) {
+        yk_time now = uv_hrtime(), age = yk_refresh_age((uint64_t)yk_wall_now());
+
         has_left = name == IP_DROP_MEMBERSHIP;
         leaves += has_left;
-        returned_at = has_left ? 0 : uv_hrtime();
+        silent_until = age < YK_REFRESH_SILENCE ? now + YK_REFRESH_SILENCE - age : 0;
     }
     return next(fd, level, name, value, size);
 }
@@ -99,8 +101,7 @@ ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
 {
     if (fd != client.fd) {
         sent++;
-        sent_in_vain += has_left || (uv_hrtime() - returned_at < YK_REFRESH_SILENCE &&
-                                     yk_refresh_age((uint64_t)yk_wall_now()) < YK_REFRESH_SILENCE);
+        sent_in_vain += has_left || uv_hrtime() < silent_until;
     }
     return syscall(SYS_sendmsg, fd, message, flags);
 }
