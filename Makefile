@@ -49,14 +49,14 @@ PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
-ARCHIVED := base core diagnosis shell drivers cli setup control snooper screen
+ARCHIVED := base core diagnosis shell drivers monitor cli setup control snooper screen
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c window.c)
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
-LIBS = $(BUILD)/libshell.a $(BUILD)/libdiagnosis.a $(BUILD)/libdrivers.a $(BUILD)/libscreen.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+LIBS = $(BUILD)/libmonitor.a $(BUILD)/libshell.a $(BUILD)/libdiagnosis.a $(BUILD)/libdrivers.a $(BUILD)/libscreen.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk

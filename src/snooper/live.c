@@ -54,12 +54,9 @@ static void pass(struct live *live, struct yk_timestamp at)
 {
     yk_time due;
 
-    live->snoop->kernel_drops = live->socket.kernel_drops;
-    live->snoop->network_problem = live->join.problem;
-    live->snoop->receive_error = live->socket.read_error;
-    live->snoop->is_loopback = live->join.is_loopback;
+    yk_reception_update(&live->snoop->reception, &live->join);
     if (yk_snoop_diagnosis_is_due(live->snoop, at.now)) { /* reading it takes longer than a frame */
-        live->snoop->filtered = yk_path_filter_recent(&live->path_filter, at.now);
+        live->snoop->reception.filtered = yk_path_filter_recent(&live->path_filter, at.now);
     }
     yk_snoop_pass(live->snoop, at);
     if (live->snoop->over) {
@@ -176,7 +173,6 @@ static bool open_socket(struct live *live, struct yk_refusal *why)
                          "that we do not listen",
                          strerror(errno));
     }
-    live->snoop->receive_buffer = live->socket.granted;
     if (!yk_socket_join(&live->socket, ifindex, address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: cannot join the group: %s; name the interface of the control network "
@@ -289,7 +285,7 @@ static bool run(struct live *live, struct yk_refusal *why)
         return false;
     }
     snoop->started = true;
-    snoop->listening_since = yk_now();
+    snoop->reception.listening_since = yk_now();
     pass(live, yk_live_now());
     uv_run(&live->loop, UV_RUN_DEFAULT);
     snoop->diagnosed_at = 0; /* makes a last diagnosis, however short the run was */
@@ -318,7 +314,7 @@ bool yk_live_run(struct yk_snoop *snoop, struct yk_refusal *why)
         good = open_socket(live, why) && run(live, why);
         hold_sigterm();
         close_all(live);
-        snoop->network_problem = ""; /* the text belonged to `live` */
+        snoop->reception.network_problem = ""; /* the text belonged to `live` */
     }
     yk_socket_close(&live->socket);
     free(live);

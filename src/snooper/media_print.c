@@ -5,9 +5,9 @@
 #include <stdio.h>
 
 #include "cli/print.h"
+#include "monitor/words.h"
 #include "shell/line.h"
 #include "snooper/output_json.h"
-#include "snooper/words.h"
 
 #define PLACE_MAX (INET_ADDRSTRLEN + 8)
 

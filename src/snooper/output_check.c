@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "cli/print.h"
+#include "monitor/words.h"
 #include "shell/line.h"
 #include "snooper/conformance/conformance.h"
 #include "snooper/output_json.h"
-#include "snooper/words.h"
 
 #define WORD_WIDTH 18 /* columns for a rule's id; the longest has 16 */
 
@@ -120,7 +120,7 @@ static void sum_line(const struct output *output, const struct yk_snoop *snoop)
     }
     yk_snoop_sum(snoop, sum);
     yk_print(stdout, "%s", sum);
-    if (snoop->received == 0) {
+    if (snoop->reception.received == 0) {
         yk_print(stdout, "nothing was heard, so nothing was checked");
     } else if (broken == 0) {
         yk_print(stdout, "none of %d rules was broken, as far as was heard", YK_RULE_END - 1);
@@ -136,8 +136,8 @@ static void sum_json(const struct output *output, const struct yk_snoop *snoop)
     struct yk_json_writer line;
 
     yk_line_open(&line, bytes, sizeof bytes, "conformance");
-    yk_line_unsigned(&line, "heard", snoop->received);
-    yk_line_unsigned(&line, "lost", snoop->kernel_drops);
+    yk_line_unsigned(&line, "heard", snoop->reception.received);
+    yk_line_unsigned(&line, "lost", snoop->reception.kernel_drops);
     yk_line_unsigned(&line, "not_kept", output->check.discarded);
     yk_line_unsigned(&line, "violations", output->check.totals[YK_RULE_NONE]);
     yk_json_key(&line, "rules");

@@ -5,8 +5,8 @@
 #include "base/build.h"
 #include "base/module.h"
 #include "cli/print.h"
+#include "monitor/http_view.h"
 #include "shell/metrics.h"
-#include "snooper/http_view.h"
 #include "snooper/page.h"
 
 #define HEARTBEAT (2 * YK_SECOND)
@@ -16,7 +16,6 @@ struct output {
     struct yk_http_view view;
     const struct yk_http_table *table;
     struct yk_http *http;
-    void *memory;         /* memory of view.rates */
     uint64_t woken;       /* number of the newest event that the server was told about */
     yk_time heartbeat_at; /* time of the last heartbeat */
 };
@@ -72,20 +71,6 @@ static const struct yk_http_document documents[] = {
 
 /* ---- the output */
 
-static bool prepare(struct output *output, const struct yk_snoop *snoop, struct yk_refusal *why)
-{
-    uint32_t tracked = snoop->observer->site.peers.table.capacity;
-    uint64_t random[2];
-
-    if (!yk_random(random, sizeof random, why) ||
-        (output->memory = yk_new(yk_top_memory(tracked), why)) == NULL) {
-        return false;
-    }
-    yk_top_init(&output->view.rates, output->memory, tracked, random[0]);
-    yk_event_log_init(&output->view.event_log, random[1]);
-    return true;
-}
-
 static bool serve(struct output *output, const struct yk_options *options, struct yk_refusal *why)
 {
     struct yk_http_content content = {.owner = output,
@@ -125,8 +110,7 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
     if (output->http != NULL) {
         output->table->close(output->http);
     }
-    yk_event_log_fini(&output->view.event_log);
-    free(output->memory);
+    yk_http_view_fini(&output->view);
     return YK_EXIT_OK;
 }
 
@@ -134,9 +118,12 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
 {
     struct output *output = self;
 
-    output->view.snoop = snoop;
-    output->view.commit = yk_build_commit;
-    if (!prepare(output, snoop, why) || !serve(output, snoop->options, why)) {
+    output->view = (struct yk_http_view){.observer = snoop->observer,
+                                         .reception = &snoop->reception,
+                                         .source = "snooper",
+                                         .program = "yoke-snoop",
+                                         .commit = yk_build_commit};
+    if (!yk_http_view_init(&output->view, why) || !serve(output, snoop->options, why)) {
         close_output(output, snoop, output->view.at);
         return false;
     }
@@ -159,7 +146,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
 
     (void)snoop;
     (void)at;
-    yk_top_receive(&output->view.rates, received);
+    yk_rates_receive(&output->view.rates, received);
 }
 
 static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
@@ -176,7 +163,7 @@ static bool flush(void *self, const struct yk_snoop *snoop, struct yk_refusal *w
 
     (void)why;
     set_time(output, snoop->passed);
-    yk_top_pass(&output->view.rates, snoop->passed.now);
+    yk_rates_pass(&output->view.rates, snoop->passed.now);
     if (heartbeats) {
         heartbeat(output, snoop->passed.now);
     }

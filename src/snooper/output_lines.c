@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "cli/print.h"
+#include "monitor/words.h"
 #include "snooper/output_json.h"
 #include "snooper/severity.h"
-#include "snooper/words.h"
 
 #define ORIGIN_COLUMNS 24 /* longer ids push the rest to the right */
 
@@ -99,7 +99,7 @@ static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestam
     char words[YK_TEXT_MAX_BYTES];
 
     if (snoop->options->quiet || change->kind != YK_CHANGE_EVENT) {
-        yk_change_text(words, snoop, change);
+        yk_change_text(words, snoop->observer, change);
         print(self, yk_severity_of_change(change), at, "", change->id.text, "*", words);
     }
 }
@@ -111,7 +111,7 @@ static void print_sum(const struct yk_snoop *snoop)
     fflush(stdout);
     yk_snoop_sum(snoop, sum);
     yk_print_error("%s", sum);
-    if (snoop->received == 0 && snoop->options->read == NULL) {
+    if (snoop->reception.received == 0 && snoop->options->read == NULL) {
         yk_print_error(
             "nothing at all was heard at %s; check cable and --interface, and that agents run",
             yk_access_network(&snoop->access.network));

@@ -37,11 +37,11 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     struct output *output = self;
     const struct yk_table *table = &snoop->observer->site.peers.table;
 
-    output->memory = yk_new(yk_top_memory(table->capacity), why);
+    output->memory = yk_new(yk_rates_memory(table->capacity), why);
     if (output->memory == NULL) {
         return false;
     }
-    yk_top_init(&output->top, output->memory, table->capacity, table->seed);
+    yk_rates_init(&output->top.rates, output->memory, table->capacity, table->seed);
     output->screen = yk_screen_open();
     return true;
 }
@@ -53,7 +53,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
 
     (void)snoop;
     (void)at;
-    yk_top_receive(&output->top, received);
+    yk_rates_receive(&output->top.rates, received);
 }
 
 static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
@@ -167,7 +167,7 @@ static bool flush(void *self, const struct yk_snoop *snoop, struct yk_refusal *w
     struct output *output = self;
     struct yk_timestamp at = snoop->passed;
 
-    yk_top_pass(&output->top, at.now);
+    yk_rates_pass(&output->top.rates, at.now);
     if (snoop->options->read != NULL ? !snoop->ended : at.now < output->due) {
         return true; /* a capture is read too fast to watch: only its end is drawn */
     }

@@ -40,7 +40,7 @@ static void receive(struct yk_snoop *snoop, const struct yk_captured *captured,
     if (captured->stepped) {
         yk_observer_wall(snoop->observer, captured->wall);
     }
-    if (snoop->received % FLUSH_EVERY == 0 || yk_snoop_deadline(snoop) <= at.now) {
+    if (snoop->reception.received % FLUSH_EVERY == 0 || yk_snoop_deadline(snoop) <= at.now) {
         yk_snoop_pass(snoop, at);
     }
     yk_snoop_receive(snoop, &captured->datagram, at);
@@ -92,7 +92,7 @@ bool yk_playback_run(struct yk_snoop *snoop, const char *path, struct yk_timesta
     snoop->started = true;
     while ((result = yk_capture_next(reader, &captured, why)) == YK_CAPTURE_DATAGRAM &&
            interrupted == 0 && !snoop->over) {
-        first = snoop->received == 0 ? captured.now : first;
+        first = snoop->reception.received == 0 ? captured.now : first;
         if (is_time_over(snoop, first, captured.now)) {
             break;
         }

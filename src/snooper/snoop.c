@@ -9,8 +9,6 @@
 
 #define NOTICE_PAUSE (2 * YK_SECOND) /* time between two notices about losses */
 #define DIAGNOSIS_PAUSE YK_SECOND    /* time between two diagnoses */
-/* Long enough for a switch that starts with its spanning tree. */
-#define SETTLED_AFTER (40 * YK_SECOND)
 
 bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
                    const struct yk_output *const *outputs, size_t count, struct yk_timestamp start,
@@ -18,7 +16,8 @@ bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
 {
     memset(snoop, 0, sizeof *snoop);
     snoop->options = options;
-    snoop->network_problem = "";
+    snoop->reception.network = &snoop->access.network;
+    snoop->reception.network_problem = "";
     if (!yk_access_read(&snoop->access, options, why)) {
         return false;
     }
@@ -75,27 +74,6 @@ static void report_changes(struct yk_snoop *snoop, struct yk_timestamp at)
     }
 }
 
-void yk_snoop_diagnose(const struct yk_snoop *snoop, struct yk_timestamp at,
-                       struct yk_findings *findings)
-{
-    struct yk_evidence evidence = {.site = &snoop->observer->site,
-                                   .key = snoop->access.auth.key.fingerprint,
-                                   .now = at.now,
-                                   .is_settled = snoop->listening_since != 0 &&
-                                                 at.now >= snoop->listening_since + SETTLED_AFTER,
-                                   .interface = snoop->access.network.interface,
-                                   .network_problem = snoop->network_problem,
-                                   .is_loopback = snoop->is_loopback,
-                                   .receive_error = snoop->receive_error,
-                                   .send_failure = "",
-                                   .save_failure = "",
-                                   .filtered = snoop->filtered,
-                                   .kernel_drops = snoop->kernel_drops,
-                                   .receive_buffer = snoop->receive_buffer};
-
-    yk_diagnose(findings, &evidence);
-}
-
 /* Prints only causes of silence. The others are shown with their nodes or were printed already. */
 static void print_finding(void *owner, enum yk_cause cause, bool has_begun, const char *text)
 {
@@ -117,7 +95,7 @@ static void print_findings(struct yk_snoop *snoop, struct yk_timestamp at)
 
     if (yk_snoop_diagnosis_is_due(snoop, at.now)) {
         snoop->diagnosed_at = at.now;
-        yk_snoop_diagnose(snoop, at, &findings);
+        yk_reception_diagnose(&snoop->reception, &snoop->observer->site, at.now, &findings);
         yk_findings_follow(&snoop->reported, &findings, snoop, print_finding);
     }
 }
@@ -125,7 +103,7 @@ static void print_findings(struct yk_snoop *snoop, struct yk_timestamp at)
 static void count_refused(struct yk_snoop *snoop, enum yk_drop verdict, yk_time now)
 {
     snoop->surplus = 0;
-    if (verdict == YK_DROP_NONE || snoop->listening_since == 0) {
+    if (verdict == YK_DROP_NONE || snoop->reception.listening_since == 0) {
         return;
     }
     if (now >= snoop->minute + 60 * YK_SECOND) {
@@ -142,7 +120,7 @@ void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram
 {
     struct yk_received_frame received;
 
-    snoop->received++;
+    snoop->reception.received++;
     yk_observer_receive(snoop->observer, datagram->bytes, datagram->from, at.now, &received);
     count_refused(snoop, received.verdict, at.now);
     for (size_t i = 0; i < snoop->output_count; i++) {
@@ -163,12 +141,12 @@ static void print_losses(struct yk_snoop *snoop, yk_time now)
     if (now < snoop->notices_due) {
         return;
     }
-    if (snoop->kernel_drops != snoop->drops_printed) {
+    if (snoop->reception.kernel_drops != snoop->drops_printed) {
         yk_print_error(
             "%llu datagrams were lost before we could read them (receive buffer %d bytes): "
             "raise net.core.rmem_max, or show less (-q)",
-            (unsigned long long)snoop->kernel_drops, snoop->receive_buffer);
-        snoop->drops_printed = snoop->kernel_drops;
+            (unsigned long long)snoop->reception.kernel_drops, snoop->reception.receive_buffer);
+        snoop->drops_printed = snoop->reception.kernel_drops;
         snoop->notices_due = now + NOTICE_PAUSE;
     }
     if (discarded != snoop->discarded_reported) {
@@ -237,11 +215,12 @@ bool yk_snoop_flush_output(void *self, const struct yk_snoop *snoop, struct yk_r
 void yk_snoop_sum(const struct yk_snoop *snoop, char *out)
 {
     const uint64_t *drops = snoop->observer->site.receiver.drops;
-    unsigned long long dropped = snoop->received - drops[YK_DROP_NONE];
+    unsigned long long dropped = snoop->reception.received - drops[YK_DROP_NONE];
     const char *between = " (";
 
     snprintf(out, YK_REFUSAL_MAX, "%llu frames: %llu accepted, %llu dropped",
-             (unsigned long long)snoop->received, (unsigned long long)drops[YK_DROP_NONE], dropped);
+             (unsigned long long)snoop->reception.received, (unsigned long long)drops[YK_DROP_NONE],
+             dropped);
     for (int drop = YK_DROP_NONE + 1; drop < YK_DROP_END; drop++) {
         if (drops[drop] > 0) {
             yk_append(out, YK_REFUSAL_MAX, between, "%llu %s", (unsigned long long)drops[drop],
@@ -251,6 +230,6 @@ void yk_snoop_sum(const struct yk_snoop *snoop, char *out)
     }
     yk_append(out, YK_REFUSAL_MAX, dropped > 0 ? ")" : "",
               "; %llu lost before we could read them; %llu nodes and operations not kept",
-              (unsigned long long)snoop->kernel_drops,
+              (unsigned long long)snoop->reception.kernel_drops,
               (unsigned long long)yk_observer_discarded(snoop->observer));
 }

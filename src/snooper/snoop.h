@@ -3,18 +3,10 @@
 #pragma once
 
 #include "cli/access.h"
-#include "core/site/observer.h"
-#include "diagnosis/diagnosis.h"
-#include "shell/socket.h"
+#include "monitor/reception.h"
 #include "snooper/options.h"
 
 #define YK_OUTPUTS_MAX 8
-
-/* One point in time on both clocks. */
-struct yk_timestamp {
-    yk_time now;
-    int64_t unix_ns;
-};
 
 struct yk_snoop;
 
@@ -59,35 +51,24 @@ struct yk_snoop {
     const struct yk_options *options;
     struct yk_access access; /* network and keys */
     struct yk_observer *observer;
+    struct yk_reception reception;
     struct yk_open_output outputs[YK_OUTPUTS_MAX];
     size_t output_count;
     struct yk_timestamp passed; /* time of the last yk_snoop_pass, for `flush` */
     bool started;               /* the source was opened successfully */
-    uint64_t received;          /* datagrams */
     yk_time minute;             /* when the minute began in which refused ones are counted */
     uint64_t refused;           /* in that minute; 0 when a capture is read */
     uint64_t
         surplus; /* number of the present datagram among those that are too many; 0: it is not */
-    uint64_t kernel_drops; /* datagrams that the kernel dropped before we read them */
-    int receive_buffer;    /* bytes of the socket's receive buffer; 0: a capture is read */
     uint64_t drops_printed, discarded_reported; /* the counts in the last notices */
     yk_time notices_due;
     uint32_t reported; /* bits of the causes that were printed and still exist (diagnosis.h) */
     yk_time diagnosed_at;
-    yk_time listening_since; /* when listening began; 0: a capture is read */
-    /* Why the group is not joined or that the cable is unplugged; "": all is well. */
-    const char *network_problem;
-    bool is_loopback;
-    int receive_error;     /* errno of the last read; 0: it succeeded */
-    uint64_t filtered;     /* packets that the kernel's reverse path filter dropped recently */
     bool ended;            /* the capture was read to its end */
     bool over;             /* an output has failed: the snooper has to end */
     struct yk_refusal why; /* the reason for `over` */
 };
 
-/* Fills `findings` with the problems that the snooper can see. */
-void yk_snoop_diagnose(const struct yk_snoop *snoop, struct yk_timestamp at,
-                       struct yk_findings *findings);
 /* True when the next yk_snoop_pass makes a diagnosis, so that `filtered` has to be current. */
 bool yk_snoop_diagnosis_is_due(const struct yk_snoop *snoop, yk_time now);
 

@@ -7,9 +7,9 @@
 #include "cli/print.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
+#include "monitor/words.h"
 #include "snooper/top.h"
 #include "snooper/topology.h"
-#include "snooper/words.h"
 
 #define HEAD 4          /* lines above the nodes */
 #define COMPACT_ROWS 16 /* with fewer rows only nodes are shown below the heading */
@@ -120,7 +120,7 @@ static void add_head(struct layout *layout)
     const struct yk_snoop *snoop = layout->view->snoop;
     const struct yk_observer *observer = snoop->observer;
     uint64_t accepted = observer->site.receiver.drops[YK_DROP_NONE];
-    unsigned rate = yk_top_rate(top, &top->received);
+    unsigned rate = yk_rates_tenths(&top->rates, &top->rates.received);
     struct yk_top_line *line = next_line(layout, YK_SEVERITY_STRONG);
     char clock[16];
 
@@ -131,14 +131,15 @@ static void add_head(struct layout *layout)
     line = next_line(layout, YK_SEVERITY_PLAIN);
     add(layout, line, "%u nodes, %u live   %llu frames, %u.%u/s   %llu dropped, %u.%u/s",
         observer->site.peers.table.count, observer->site.peers.live_count,
-        (unsigned long long)snoop->received, rate / 10, rate % 10,
-        (unsigned long long)(snoop->received - accepted), yk_top_rate(top, &top->dropped) / 10,
-        yk_top_rate(top, &top->dropped) % 10);
+        (unsigned long long)snoop->reception.received, rate / 10, rate % 10,
+        (unsigned long long)(snoop->reception.received - accepted),
+        yk_rates_tenths(&top->rates, &top->rates.dropped) / 10,
+        yk_rates_tenths(&top->rates, &top->rates.dropped) % 10);
     add_drops(layout, line);
     line = next_line(layout, YK_SEVERITY_BAD);
-    if (snoop->kernel_drops + yk_observer_discarded(observer) > 0) {
+    if (snoop->reception.kernel_drops + yk_observer_discarded(observer) > 0) {
         add(layout, line, "%llu lost before they could be read, %llu not kept  ",
-            (unsigned long long)snoop->kernel_drops,
+            (unsigned long long)snoop->reception.kernel_drops,
             (unsigned long long)yk_observer_discarded(observer));
     }
     add(layout, line, "%s", top->notice);
@@ -200,11 +201,10 @@ static void reason_of(const struct layout *layout, const struct yk_peer *peer,
 static void add_node(struct layout *layout, const struct yk_peer *peer)
 {
     const struct yk_peers *peers = &layout->view->snoop->observer->site.peers;
-    const struct yk_top_sender *sender = yk_table_find(&layout->top->senders, &peer->entry.id);
     enum yk_severity severity =
         peer->presence == YK_PRESENCE_LIVE ? yk_severity_of_state(peer->state) : YK_SEVERITY_FAINT;
     struct yk_top_line *line = node_line(layout, severity);
-    unsigned rate = sender != NULL ? yk_top_rate(layout->top, &sender->frames) : 0;
+    unsigned rate = yk_rates_of(&layout->top->rates, &peer->entry.id);
     char label[YK_LABEL_MAX + 4] = "", age[32], reason[YK_TROUBLE_MAX];
     size_t indent = peer->role == YK_ROLE_CONSUMER ? 3 : 0;
 
@@ -295,7 +295,7 @@ static void add_operations(struct layout *layout, const struct yk_operation *ope
             .kind = YK_CHANGE_OPERATION, .id = open[i].consumer, .operation = open[i]};
         struct yk_top_line *line = next_line(layout, yk_severity_of_change(&change));
 
-        yk_change_text(words, layout->view->snoop, &change);
+        yk_change_text(words, layout->view->snoop->observer, &change);
         add(layout, line, "%8s  %s  ", yk_duration(age, layout->view->at.now - open[i].asked),
             open[i].consumer.text);
         put_escaped(layout, line, words, YK_TOP_COLUMNS_MAX);

@@ -1,7 +1,7 @@
 #include <stdio.h>
 
 #include "lib/suite.h"
-#include "snooper/event_log.h"
+#include "monitor/event_log.h"
 
 static struct yk_event_log event_log;
 static struct yk_http_cursor cursor;

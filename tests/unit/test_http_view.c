@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "lib/suite.h"
-#include "snooper/http_view.h"
+#include "monitor/http_view.h"
 #include "unit/snoop_rig.h"
 
 /* Escape sequence, right-to-left override, zero width, HTML, quotes, line ends, control, and astral
@@ -12,29 +12,31 @@
     "\x1b[2J\u202e\u200b</b>&\"\\\n\r\u2028\x07" ASTRAL ASTRAL ASTRAL ASTRAL ASTRAL "1234567"
 
 static struct snoop_rig rig;
-static struct yk_options options;
-static struct yk_snoop snoop;
+static struct yk_network network;
+static struct yk_reception reception;
 static struct yk_http_view view;
 static const struct yk_http_counts no_counts;
 
 static void start(void)
 {
-    uint32_t tracked = SNOOP_TRACKED;
+    struct yk_refusal why;
 
     snoop_init(&rig);
-    snoop = (struct yk_snoop){.options = &options, .observer = rig.observer, .network_problem = ""};
-    snoop.access.auth = rig.auth;
-    snoop.access.network = YK_NETWORK_DEFAULT;
-    view = (struct yk_http_view){.snoop = &snoop, .commit = "0a1b2c3"};
-    yk_top_init(&view.rates, calloc(1, yk_top_memory(tracked)), tracked, 1);
+    network = YK_NETWORK_DEFAULT;
+    reception = (struct yk_reception){.network = &network, .network_problem = ""};
+    view = (struct yk_http_view){.observer = rig.observer,
+                                 .reception = &reception,
+                                 .source = "snooper",
+                                 .program = "yoke-snoop",
+                                 .commit = "0a1b2c3"};
+    ck_assert(yk_http_view_init(&view, &why));
     yk_event_log_init(&view.event_log, 0xabc);
     view.started = (struct yk_timestamp){.now = rig.now, .unix_ns = SNOOP_WALL_NS};
 }
 
 static void stop(void)
 {
-    free(view.rates.senders.records);
-    yk_event_log_fini(&view.event_log);
+    yk_http_view_fini(&view);
     snoop_fini(&rig);
 }
 
@@ -43,8 +45,8 @@ static void tell(void)
 {
     struct yk_timestamp at = {.now = rig.now, .unix_ns = SNOOP_WALL_NS};
 
-    snoop.received++;
-    yk_top_receive(&view.rates, &rig.received);
+    reception.received++;
+    yk_rates_receive(&view.rates, &rig.received);
     for (size_t i = 0; i < rig.observer->change_count; i++) {
         yk_http_view_changed(&view, at, &rig.observer->changes[i]);
     }
@@ -282,9 +284,9 @@ START_TEST(notes_say_what_an_operator_should_know)
     json_t *object;
 
     start();
-    yk_auth_fini(&snoop.access.auth); /* open mode */
-    snoop.kernel_drops = 3;
+    reception.kernel_drops = 3;
     snoop_two_senders(&rig, "enc-1");
+    yk_auth_fini(&rig.auth); /* open mode */
     for (int i = 0; i < 4; i++) { /* as many frames */
         tell();
     }

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 
 #include "lib/suite.h"
+#include "monitor/words.h"
 #include "snooper/output_json.h"
 #include "snooper/topology.h"
-#include "snooper/words.h"
 #include "unit/snoop_rig.h"
 
 /* Escape sequence, right-to-left override, zero width, HTML, quotes, line end, control, astral. */
@@ -18,7 +18,8 @@ static const struct yk_timestamp noon = {.now = YK_SECOND, .unix_ns = SNOOP_WALL
 static void start(void)
 {
     snoop_init(&rig);
-    snoop = (struct yk_snoop){.options = &options, .observer = rig.observer, .network_problem = ""};
+    snoop = (struct yk_snoop){
+        .options = &options, .observer = rig.observer, .reception.network_problem = ""};
 }
 
 static void stop(void)
@@ -52,7 +53,7 @@ static const char *change_words(void)
     static char words[YK_TEXT_MAX_BYTES];
 
     ck_assert_uint_ge(rig.observer->change_count, 1);
-    yk_change_text(words, &snoop, &rig.observer->changes[0]);
+    yk_change_text(words, rig.observer, &rig.observer->changes[0]);
     return words;
 }
 
@@ -314,8 +315,8 @@ START_TEST(the_sum_names_every_drop_and_what_is_missing)
     snoop_bye(&rig, "dec-1");
     snoop_again(&rig);
     snoop_bytes(&rig, "x", 1);
-    snoop.received = 3;
-    snoop.kernel_drops = 5;
+    snoop.reception.received = 3;
+    snoop.reception.kernel_drops = 5;
     yk_snoop_sum(&snoop, sum);
     ck_assert_str_eq(sum, "3 frames: 1 accepted, 2 dropped (1 malformed, 1 dup); 5 lost before we "
                           "could read them; 0 nodes and operations not kept");

@@ -20,10 +20,12 @@ static void *memory;
 static void start(void)
 {
     snoop_init(&rig);
-    snoop = (struct yk_snoop){.options = &options, .observer = rig.observer, .network_problem = ""};
-    memory = calloc(1, yk_top_memory(SNOOP_TRACKED));
+    snoop = (struct yk_snoop){
+        .options = &options, .observer = rig.observer, .reception.network_problem = ""};
+    memory = calloc(1, yk_rates_memory(SNOOP_TRACKED));
     ck_assert_ptr_nonnull(memory);
-    yk_top_init(&top, memory, SNOOP_TRACKED, 7);
+    memset(&top, 0, sizeof top);
+    yk_rates_init(&top.rates, memory, SNOOP_TRACKED, 7);
 }
 
 static void stop(void)
@@ -40,11 +42,11 @@ static struct yk_timestamp now(void)
 /* Gives the screen the last datagram and its changes. */
 static void show(void)
 {
-    yk_top_receive(&top, &rig.received);
+    yk_rates_receive(&top.rates, &rig.received);
     for (size_t i = 0; i < rig.observer->change_count; i++) {
         yk_top_changed(&top, &snoop, now(), &rig.observer->changes[i]);
     }
-    snoop.received++;
+    snoop.reception.received++;
 }
 
 static void lay(size_t rows, size_t columns, size_t scroll)
@@ -243,28 +245,30 @@ END_TEST
 START_TEST(rates_are_of_whole_windows_and_fade)
 {
     start();
-    yk_top_pass(&top, rig.now);
+    yk_rates_pass(&top.rates, rig.now);
     for (int i = 0; i < 4; i++) { /* two in each window */
         snoop_producer(&rig, "enc-1", YK_STATE_IDLE);
         show();
-        snoop_pass(&rig, YK_TOP_WINDOW / 2);
-        yk_top_pass(&top, rig.now);
+        snoop_pass(&rig, YK_RATE_WINDOW / 2);
+        yk_rates_pass(&top.rates, rig.now);
     }
-    ck_assert_uint_eq(yk_top_rate(&top, &top.received), 10);
+    ck_assert_uint_eq(yk_rates_tenths(&top.rates, &top.rates.received), 10);
     lay(24, 80, 0);
     expect_line("enc-1 ", " 1.0 ");
     expect_line("nodes", "4 frames, 1.0/s");
     snoop_bytes(&rig, "junk", 4);
     show();
-    rig.now += YK_TOP_WINDOW;
-    yk_top_pass(&top, rig.now);
-    ck_assert_uint_gt(yk_top_rate(&top, &top.dropped), 0);
+    rig.now += YK_RATE_WINDOW;
+    yk_rates_pass(&top.rates, rig.now);
+    ck_assert_uint_gt(yk_rates_tenths(&top.rates, &top.rates.dropped), 0);
     lay(24, 80, 0);
     expect_line("nodes", "(1 malformed)");
     rig.now += YK_HOUR;
-    yk_top_pass(&top, rig.now);
-    ck_assert_uint_eq(yk_top_rate(&top, &top.received) + yk_top_rate(&top, &top.dropped), 0);
-    ck_assert(top.window_end > rig.now);
+    yk_rates_pass(&top.rates, rig.now);
+    ck_assert_uint_eq(yk_rates_tenths(&top.rates, &top.rates.received) +
+                          yk_rates_tenths(&top.rates, &top.rates.dropped),
+                      0);
+    ck_assert(top.rates.window_end > rig.now);
     stop();
 }
 END_TEST
@@ -272,7 +276,7 @@ END_TEST
 START_TEST(what_is_missing_and_what_was_said_is_shown)
 {
     start();
-    snoop.kernel_drops = 12;
+    snoop.reception.kernel_drops = 12;
     snprintf(top.notice, sizeof top.notice, "yoke: \x1b every frame fails");
     lay(24, 80, 0);
     expect_line("12 lost before", "\\x1b every frame fails");
@@ -304,7 +308,7 @@ START_TEST(more_senders_than_are_kept_push_out_the_oldest)
         snoop_producer(&rig, id, YK_STATE_IDLE);
         show();
     }
-    ck_assert_uint_eq(top.senders.count, SNOOP_TRACKED);
+    ck_assert_uint_eq(top.rates.senders.count, SNOOP_TRACKED);
     lay(24, 80, 0);
     expect_line("not kept", "32 not kept");
     stop();

@@ -1,4 +1,4 @@
-#include "snooper/words.h"
+#include "monitor/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -6,14 +6,14 @@
 #include <time.h>
 
 #include "base/escape.h"
-#include "cli/print.h"
+#include "diagnosis/label.h"
 #include "diagnosis/media.h"
 
 #define RAW_SHOWN 48 /* bytes shown of a datagram that is not a frame */
 
 /* A text that is being written, not escaped yet. */
 struct words {
-    char text[YK_PRINT_MAX];
+    char text[4 * YK_TEXT_MAX_BYTES];
     size_t size;
 };
 
@@ -173,10 +173,10 @@ static void add_operation(struct words *words, const struct yk_operation *operat
     add(words, ", by %s", operation->sender.text);
 }
 
-void yk_change_text(char out[YK_TEXT_MAX_BYTES], const struct yk_snoop *snoop,
+void yk_change_text(char out[YK_TEXT_MAX_BYTES], const struct yk_observer *observer,
                     const struct yk_change *change)
 {
-    const struct yk_peers *peers = &snoop->observer->site.peers;
+    const struct yk_peers *peers = &observer->site.peers;
     struct words words;
 
     words.size = 0;

@@ -3,19 +3,36 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
-#include "cli/access.h"
 #include "diagnosis/trouble.h"
+#include "monitor/change_json.h"
+#include "monitor/http_view.h"
+#include "monitor/words.h"
 #include "shell/line.h"
-#include "snooper/http_view.h"
-#include "snooper/output_json.h"
-#include "snooper/words.h"
 
 #define NODES_A_PART 32
 #define NOTE_MAX 512 /* bytes of a note's text */
 /* Room for a change with its node and its description. */
 #define EVENT_MAX (YK_SNOOP_LINE_MAX + YK_LINE_MAX + 8 * YK_TEXT_MAX_BYTES)
-/* Room for the frame counts, the notes and the members around them. */
-#define HEAD_MAX (8192 + 2 * YK_FINDINGS_MAX * YK_FINDING_MAX)
+
+bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why)
+{
+    uint32_t tracked = view->observer->site.peers.table.capacity;
+    uint64_t random[2];
+
+    if (!yk_random(random, sizeof random, why) ||
+        (view->memory = yk_new(yk_rates_memory(tracked), why)) == NULL) {
+        return false;
+    }
+    yk_rates_init(&view->rates, view->memory, tracked, random[0]);
+    yk_event_log_init(&view->event_log, random[1]);
+    return true;
+}
+
+void yk_http_view_fini(struct yk_http_view *view)
+{
+    yk_event_log_fini(&view->event_log);
+    free(view->memory);
+}
 
 static uint64_t ms_since(const struct yk_http_view *view, yk_time when)
 {
@@ -58,13 +75,13 @@ static const char *note_name(enum yk_cause cause)
 
 static void write_notes(const struct yk_http_view *view, struct yk_json_writer *line)
 {
-    uint64_t discarded = yk_observer_discarded(view->snoop->observer);
+    uint64_t discarded = yk_observer_discarded(view->observer);
     struct yk_findings findings;
     char text[NOTE_MAX];
 
     yk_json_key(line, "notes");
     yk_json_open(line, '[');
-    yk_snoop_diagnose(view->snoop, view->at, &findings);
+    yk_reception_diagnose(view->reception, &view->observer->site, view->at.now, &findings);
     for (size_t i = 0; i < findings.count; i++) {
         const struct yk_finding *finding = &findings.list[i];
 
@@ -76,7 +93,7 @@ static void write_notes(const struct yk_http_view *view, struct yk_json_writer *
     }
     if (discarded > 0) {
         snprintf(text, sizeof text, "%llu nodes and operations could not be kept: %u of each are",
-                 (unsigned long long)discarded, view->snoop->observer->site.peers.table.capacity);
+                 (unsigned long long)discarded, view->observer->site.peers.table.capacity);
         open_note(line, "not-kept", text);
         yk_json_close(line, '}');
     }
@@ -87,25 +104,25 @@ static void write_notes(const struct yk_http_view *view, struct yk_json_writer *
 
 static void write_frames(const struct yk_http_view *view, struct yk_json_writer *line)
 {
-    const struct yk_snoop *snoop = view->snoop;
-    const uint64_t *drops = snoop->observer->site.receiver.drops;
+    const struct yk_reception *reception = view->reception;
+    const uint64_t *drops = view->observer->site.receiver.drops;
 
     yk_json_key(line, "frames");
     yk_json_open(line, '{');
-    yk_line_unsigned(line, "heard", snoop->received);
+    yk_line_unsigned(line, "heard", reception->received);
     yk_line_unsigned(line, "accepted", drops[YK_DROP_NONE]);
-    yk_line_unsigned(line, "dropped", snoop->received - drops[YK_DROP_NONE]);
+    yk_line_unsigned(line, "dropped", reception->received - drops[YK_DROP_NONE]);
     yk_json_key(line, "drops");
     yk_json_open(line, '{');
     for (int drop = YK_DROP_NONE + 1; drop < YK_DROP_END; drop++) {
         yk_line_unsigned(line, yk_drop_name((enum yk_drop)drop), drops[drop]);
     }
     yk_json_close(line, '}');
-    write_tenths(line, "heard_per_s", yk_top_rate(&view->rates, &view->rates.received));
-    write_tenths(line, "dropped_per_s", yk_top_rate(&view->rates, &view->rates.dropped));
-    yk_line_unsigned(line, "lost_before_reading", snoop->kernel_drops);
-    yk_line_unsigned(line, "receive_buffer", (uint64_t)snoop->receive_buffer);
-    yk_line_unsigned(line, "not_kept", yk_observer_discarded(snoop->observer));
+    write_tenths(line, "heard_per_s", yk_rates_tenths(&view->rates, &view->rates.received));
+    write_tenths(line, "dropped_per_s", yk_rates_tenths(&view->rates, &view->rates.dropped));
+    yk_line_unsigned(line, "lost_before_reading", reception->kernel_drops);
+    yk_line_unsigned(line, "receive_buffer", (uint64_t)reception->receive_buffer);
+    yk_line_unsigned(line, "not_kept", yk_observer_discarded(view->observer));
     yk_json_close(line, '}');
 }
 
@@ -120,7 +137,7 @@ static int by_id(const void *a, const void *b)
 
 struct yk_http_view_nodes *yk_http_view_nodes(const struct yk_http_view *view)
 {
-    const struct yk_peers *peers = &view->snoop->observer->site.peers;
+    const struct yk_peers *peers = &view->observer->site.peers;
     struct yk_http_view_nodes *nodes =
         malloc(sizeof *nodes + peers->table.count * sizeof nodes->ids[0]);
     const struct yk_peer *peer = NULL;
@@ -138,8 +155,7 @@ struct yk_http_view_nodes *yk_http_view_nodes(const struct yk_http_view *view)
 static void write_node(const struct yk_http_view *view, struct yk_json_writer *line,
                        const struct yk_peer *peer)
 {
-    const struct yk_observer *observer = view->snoop->observer;
-    const struct yk_top_sender *sender = yk_table_find(&view->rates.senders, &peer->entry.id);
+    const struct yk_observer *observer = view->observer;
     char trouble[YK_TROUBLE_MAX];
     bool troubled = yk_trouble_of(trouble, &observer->site, peer, view->at.now);
 
@@ -148,8 +164,7 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     yk_line_name(line, "presence",
                  peer->presence == YK_PRESENCE_LIVE ? "live" : yk_presence_name(peer));
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
-    write_tenths(line, "frames_per_s",
-                 sender != NULL ? yk_top_rate(&view->rates, &sender->frames) : 0);
+    write_tenths(line, "frames_per_s", yk_rates_of(&view->rates, &peer->entry.id));
     yk_json_close(line, '}');
 }
 
@@ -170,7 +185,7 @@ static bool put_nodes(const struct yk_http_view *view, FILE *out, struct yk_http
 
     for (; making->next < nodes->count && making->next < end; making->next++) {
         const struct yk_peer *peer =
-            yk_peers_find(&view->snoop->observer->site.peers, &nodes->ids[making->next]);
+            yk_peers_find(&view->observer->site.peers, &nodes->ids[making->next]);
 
         if (peer != NULL) {
             yk_json_writer_init(&part, bytes, sizeof bytes);
@@ -219,7 +234,7 @@ static void put_operations(const struct yk_http_view *view, FILE *out)
 {
     uint8_t bytes[2048];
     size_t count, published;
-    const struct yk_operation **list = list_operations(&view->snoop->observer->operations, &count);
+    const struct yk_operation **list = list_operations(&view->observer->operations, &count);
     struct yk_json_writer part;
 
     published = count < YK_VIEW_OPERATIONS_MAX ? count : YK_VIEW_OPERATIONS_MAX;
@@ -257,23 +272,23 @@ static void put_events(const struct yk_http_view *view, FILE *out)
 
 static void write_network(const struct yk_http_view *view, struct yk_json_writer *line)
 {
-    const struct yk_access *access = &view->snoop->access;
+    const struct yk_network *network = view->reception->network;
     char group[INET_ADDRSTRLEN];
 
-    inet_ntop(AF_INET, access->network.group, group, sizeof group);
+    inet_ntop(AF_INET, network->group, group, sizeof group);
     yk_json_key(line, "build");
     yk_json_open(line, '{');
-    yk_line_name(line, "program", "yoke-snoop");
+    yk_line_name(line, "program", view->program);
     yk_line_name(line, "version", YK_VERSION);
     yk_line_name(line, "commit", view->commit);
     yk_json_close(line, '}');
     yk_json_key(line, "network");
     yk_json_open(line, '{');
     yk_line_name(line, "group", group);
-    yk_line_unsigned(line, "port", access->network.port);
-    yk_line_text(line, "interface", true, yk_slice_of(access->network.interface));
+    yk_line_unsigned(line, "port", network->port);
+    yk_line_text(line, "interface", true, yk_slice_of(network->interface));
     yk_json_close(line, '}');
-    yk_line_name(line, "key", access->auth.key.fingerprint);
+    yk_line_name(line, "key", view->observer->site.receiver.auth->key.fingerprint);
 }
 
 static void write_now(const struct yk_http_view *view, struct yk_json_writer *line)
@@ -285,28 +300,19 @@ static void write_now(const struct yk_http_view *view, struct yk_json_writer *li
     write_notes(view, line);
 }
 
-static bool put_head(const struct yk_http_view *view, FILE *out, struct yk_http_making *making)
+void yk_http_view_head(const struct yk_http_view *view, struct yk_json_writer *line)
 {
-    uint8_t bytes[HEAD_MAX];
-    struct yk_json_writer head;
-
-    making->memory = yk_http_view_nodes(view);
-    yk_line_open(&head, bytes, sizeof bytes, "state");
-    yk_line_name(&head, "source", "snooper");
-    write_network(view, &head);
-    write_now(view, &head);
-    put(&head, out);
-    fputs(",\"nodes\":[", out);
-    return making->memory != NULL && !head.full;
+    yk_line_name(line, "source", view->source);
+    write_network(view, line);
+    write_now(view, line);
 }
 
-bool yk_http_view_state(const struct yk_http_view *view, FILE *out, struct yk_http_making *making)
+bool yk_http_view_lists(const struct yk_http_view *view, FILE *out, struct yk_http_making *making)
 {
-    bool good = true;
-
     switch (making->part) {
     case 0:
-        good = put_head(view, out, making);
+        making->memory = yk_http_view_nodes(view);
+        fputs(",\"nodes\":[", out);
         making->part++;
         break;
     case 1:
@@ -321,12 +327,25 @@ bool yk_http_view_state(const struct yk_http_view *view, FILE *out, struct yk_ht
         making->done = true;
         break;
     }
-    return good;
+    return making->memory != NULL;
+}
+
+bool yk_http_view_state(const struct yk_http_view *view, FILE *out, struct yk_http_making *making)
+{
+    uint8_t bytes[YK_VIEW_HEAD_MAX];
+    struct yk_json_writer head = {.full = false};
+
+    if (making->part == 0) {
+        yk_line_open(&head, bytes, sizeof bytes, "state");
+        yk_http_view_head(view, &head);
+        put(&head, out);
+    }
+    return !head.full && yk_http_view_lists(view, out, making);
 }
 
 void yk_http_view_heartbeat(struct yk_http_view *view)
 {
-    uint8_t bytes[HEAD_MAX];
+    uint8_t bytes[YK_VIEW_HEAD_MAX];
     struct yk_json_writer line;
 
     yk_line_open(&line, bytes, sizeof bytes, "beat");
@@ -361,7 +380,7 @@ static void count_change(struct yk_http_view_counts *counts, const struct yk_cha
 void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
                           const struct yk_change *change)
 {
-    const struct yk_peer *peer = yk_peers_find(&view->snoop->observer->site.peers, &change->id);
+    const struct yk_peer *peer = yk_peers_find(&view->observer->site.peers, &change->id);
     uint8_t bytes[EVENT_MAX];
     char words[YK_TEXT_MAX_BYTES];
     struct yk_json_writer line;
@@ -372,8 +391,8 @@ void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
         return;
     }
     yk_line_open(&line, bytes, sizeof bytes, "change");
-    yk_change_members(&line, view->snoop, at, change);
-    yk_change_text(words, view->snoop, change);
+    yk_change_members(&line, view->observer, at, change);
+    yk_change_text(words, view->observer, change);
     yk_line_text(&line, "text", true, yk_slice_of(words));
     write_event_id(view, &line);
     if (peer != NULL) {

@@ -1,18 +1,20 @@
-/* http_view.h - writes the documents that the snooper serves over HTTP (docs/http-api.md). No
- * I/O. */
+/* http_view.h - writes the documents that snooper and control serve over HTTP
+ * (docs/http-api.md). No I/O. */
 #pragma once
 
 #include <stdio.h>
 
-#include "snooper/event_log.h"
-#include "snooper/snoop.h"
-#include "snooper/top.h"
+#include "monitor/event_log.h"
+#include "monitor/rates.h"
+#include "monitor/reception.h"
 
 /* The most entries of each kind in a document; those left out are counted. */
 #define YK_VIEW_OPERATIONS_MAX 256
 #define YK_VIEW_EVENTS_MAX 64
 #define YK_VIEW_NOTES_MAX 8           /* there could be one note on two senders for each node */
 #define YK_VIEW_METRICS_NODES_MAX 512 /* nodes with metrics of their own */
+/* Room for the frame counts, the notes and the members around them. */
+#define YK_VIEW_HEAD_MAX (8192 + 2 * YK_FINDINGS_MAX * YK_FINDING_MAX)
 
 /* Counts for the metrics, which the observer does not keep. */
 struct yk_http_view_counts {
@@ -22,13 +24,21 @@ struct yk_http_view_counts {
 };
 
 struct yk_http_view {
-    const struct yk_snoop *snoop;
+    const struct yk_observer *observer;
+    const struct yk_reception *reception;
+    const char *source, *program;    /* "snooper", "yoke-snoop" */
     const char *commit;              /* the commit of this build */
     struct yk_timestamp started, at; /* `at`: the time for which documents are written */
-    struct yk_top rates;             /* only its frame rates are used */
+    void *memory;                    /* of `rates` */
+    struct yk_rates rates;
     struct yk_event_log event_log;
     struct yk_http_view_counts counts;
 };
+
+/* Prepares a view whose members up to `commit` are set, and whose others are zero. Returns false
+ * and fills `why` on an error. yk_http_view_fini frees it in both cases. */
+bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why);
+void yk_http_view_fini(struct yk_http_view *view);
 
 /* Counts a change and adds it to the event log. */
 void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
@@ -41,6 +51,12 @@ void yk_http_view_heartbeat(struct yk_http_view *view);
 bool yk_http_view_state(const struct yk_http_view *view, FILE *out, struct yk_http_making *making);
 bool yk_http_view_metrics(const struct yk_http_view *view, const struct yk_http_counts *http,
                           FILE *out, struct yk_http_making *making);
+
+/* The state in two halves, for a program that adds members. The first writes its members without
+ * the long lists into the open object, in YK_VIEW_HEAD_MAX bytes at most. The second writes a comma,
+ * these lists and the end of the object, in parts. */
+void yk_http_view_head(const struct yk_http_view *view, struct yk_json_writer *line);
+bool yk_http_view_lists(const struct yk_http_view *view, FILE *out, struct yk_http_making *making);
 
 /* The nodes of a document, sorted by id. Nodes may disappear while it is made. */
 struct yk_http_view_nodes {

@@ -1,4 +1,4 @@
-#include "snooper/event_log.h"
+#include "monitor/event_log.h"
 
 #include <inttypes.h>
 #include <stdio.h>

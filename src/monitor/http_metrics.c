@@ -1,6 +1,6 @@
 /* Metrics: a few series that always exist, and some for each node. */
+#include "monitor/http_view.h"
 #include "shell/metrics.h"
-#include "snooper/http_view.h"
 
 /* Writes the count of changes by event, whether a node announced the event or the observer
  * concluded it. All unknown events share one series. */
@@ -35,8 +35,7 @@ each_node(const struct yk_http_view *view, const struct yk_http_view_nodes *node
           void (*write)(const struct yk_http_view *view, const struct yk_peer *peer, FILE *out))
 {
     for (size_t i = 0; i < nodes->count && i < YK_VIEW_METRICS_NODES_MAX; i++) {
-        const struct yk_peer *peer =
-            yk_peers_find(&view->snoop->observer->site.peers, &nodes->ids[i]);
+        const struct yk_peer *peer = yk_peers_find(&view->observer->site.peers, &nodes->ids[i]);
 
         if (peer != NULL) {
             write(view, peer, out);
@@ -82,18 +81,18 @@ static void write_age(const struct yk_http_view *view, const struct yk_peer *pee
 static bool write_all(const struct yk_http_view *view, const struct yk_http_counts *http, FILE *out,
                       struct yk_http_making *making)
 {
-    const struct yk_observer *observer = view->snoop->observer;
+    const struct yk_observer *observer = view->observer;
     const struct yk_http_view_nodes *nodes = making->memory = yk_http_view_nodes(view);
 
     if (nodes == NULL) {
         return false;
     }
-    yk_metrics_build(out, "yoke-snoop", view->commit);
+    yk_metrics_build(out, view->program, view->commit);
     yk_metric(out, "yoke_uptime_seconds", "gauge", "How long this has been running.");
     yk_sample_seconds(out, "yoke_uptime_seconds", NULL, 0, view->at.now - view->started.now);
     yk_metrics_frames(out, observer->site.receiver.drops[YK_DROP_NONE],
-                      observer->site.receiver.drops, view->snoop->kernel_drops);
-    yk_metrics_network(out, view->snoop->network_problem);
+                      observer->site.receiver.drops, view->reception->kernel_drops);
+    yk_metrics_network(out, view->reception->network_problem);
     yk_metric_value(out, "yoke_not_kept_total", "counter",
                     "Nodes and operations that were pushed out of full tables.",
                     yk_observer_discarded(observer));
