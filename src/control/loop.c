@@ -4,6 +4,7 @@
 #include "base/owner.h"
 #include "base/work.h"
 #include "cli/transmit.h"
+#include "control/monitoring.h"
 #include "control/server.h"
 #include "control/store.h"
 #include "shell/coalescer.h"
@@ -26,6 +27,7 @@ struct service {
     struct yk_join join;
     struct yk_wall_watch wall;
     struct yk_notify notify;
+    struct yk_monitoring monitoring;
     yk_time eager_until;
     bool has_stopped; /* the core has saved all; no frame may give it more to save */
 
@@ -92,6 +94,10 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             break;
         case YK_CONTROL_NOTE:
             yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
+            break;
+        case YK_CONTROL_RECEIVED:
+        case YK_CONTROL_OBSERVED:
+            yk_monitoring_perform(&service->monitoring, effect);
             break;
         case YK_CONTROL_STOPPED:
             service->has_stopped = true;
@@ -210,6 +216,7 @@ static void close_all(struct service *service)
     yk_notify_stopping(&service->notify);
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
+    yk_monitoring_close(&service->monitoring);
     yk_join_close(&service->join);
     yk_coalescer_close(&service->coalescer);
     yk_wall_close(&service->wall);
@@ -242,6 +249,10 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_host_for_origin(host, sizeof host);
     options.wall = (struct yk_wall){yk_wall_now(), yk_now()};
     service.core = yk_control_new(&options);
+    if (!yk_monitoring_open(&service.monitoring, &service.loop, service.core, &service.join,
+                            &config->shared.network, why)) {
+        return false;
+    }
     service.store = (struct yk_store){
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
     yk_notify_open(&service.notify, &service.loop);

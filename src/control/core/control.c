@@ -48,6 +48,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);
     control->records = json_object();
     control->unsaved = json_object();
+    control->outcomes = json_object();
     control->rows = json_object();
     control->changed = json_object();
     control->new_rows = json_array();
@@ -61,6 +62,7 @@ static void clear_effects(struct yk_control *control)
         control->effects = effect->next;
         json_decref(effect->json);
         json_decref(effect->account);
+        free(effect->change);
     }
     control->effects_end = &control->effects;
 }
@@ -85,6 +87,7 @@ void yk_control_free(struct yk_control *control)
     for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
         json_decref(values[i]);
     }
+    json_decref(control->outcomes);
     free(control->order);
     free(control->memory);
     free(control);
@@ -92,33 +95,22 @@ void yk_control_free(struct yk_control *control)
 
 /* ---- inputs */
 
-static void show_presence(struct yk_control *control)
-{
-    for (size_t i = 0; i < control->observer.change_count; i++) {
-        const struct yk_change *change = &control->observer.changes[i];
-
-        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
-            change->kind == YK_CHANGE_RETURNED) {
-            yk_record_show(control, "devices", change->id.text);
-        }
-    }
-}
-
 static void on_datagram(struct yk_control *control, struct yk_slice bytes, struct yk_address from)
 {
-    struct yk_received_frame received;
+    struct yk_received_frame *received = &control->received;
 
-    yk_observer_receive(&control->observer, bytes, from, control->now, &received);
-    show_presence(control);
-    if (received.verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
-        yk_answers_receive(control, &received.frame, from);
+    yk_observer_receive(&control->observer, bytes, from, control->now, received);
+    yk_control_emit(control, YK_CONTROL_RECEIVED, NULL)->received = received;
+    yk_control_observed(control);
+    if (received->verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
+        yk_answers_receive(control, &received->frame, from);
     }
 }
 
 static void on_tick(struct yk_control *control)
 {
     yk_observer_tick(&control->observer, control->now);
-    show_presence(control);
+    yk_control_observed(control);
     if (control->due <= control->now) {
         control->due = YK_TIME_NEVER; /* whatever is not due yet asks again */
         yk_routes_advance(control);
@@ -209,4 +201,14 @@ yk_time yk_control_deadline(const struct yk_control *control)
     yk_time observed = yk_observer_deadline(&control->observer);
 
     return observed < control->due ? observed : control->due;
+}
+
+const struct yk_observer *yk_control_observer(const struct yk_control *control)
+{
+    return &control->observer;
+}
+
+json_t *yk_control_outcomes(const struct yk_control *control)
+{
+    return control->outcomes;
 }

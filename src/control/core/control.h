@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "core/site/receiver.h"
+#include "core/site/observer.h"
 
 #define YK_CONTROL_ROOT "root" /* the account that is always an admin */
 #define YK_CONTROL_OPEN \
@@ -84,6 +84,8 @@ enum yk_control_effect_kind {
     YK_CONTROL_EVENT,    /* for the streams of `account`; NULL: they have to end */
     YK_CONTROL_STORE,    /* do this job; one at a time */
     YK_CONTROL_NOTE,     /* a string for the local log */
+    YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
+    YK_CONTROL_OBSERVED, /* for monitoring: the observer has reported `change` */
     YK_CONTROL_STOPPED
 };
 
@@ -94,6 +96,8 @@ struct yk_control_effect {
     unsigned status;
     json_t *json;    /* shared with the core: another thread needs a deep copy */
     json_t *account; /* a string */
+    const struct yk_received_frame *received;
+    struct yk_change *change;
 };
 
 struct yk_control *yk_control_new(const struct yk_control_options *options);
@@ -105,3 +109,9 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
                                                 const struct yk_control_input *input);
 /* When the next YK_CONTROL_TICK is needed; YK_TIME_NEVER: nothing is due. */
 yk_time yk_control_deadline(const struct yk_control *control);
+
+/* What it has heard of the site. */
+const struct yk_observer *yk_control_observer(const struct yk_control *control);
+/* The lines of all switches since the start, as they were answered: {SURFACE: {OUTCOME: count}}.
+ * Borrowed. */
+json_t *yk_control_outcomes(const struct yk_control *control);

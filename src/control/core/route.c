@@ -111,6 +111,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     line->pause = PAUSE_MIN;
     frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
     yk_observer_learn(&control->observer, &frame, (struct yk_address){.port = 0}, "", control->now);
+    yk_control_observed(control);
     yk_device_changed(control, screen);
 }
 

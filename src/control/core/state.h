@@ -27,8 +27,9 @@
 #define YK_SAVE_DELAY (200 * YK_MS) /* from a switch until its save begins */
 
 struct yk_control {
-    struct yk_observer observer; /* `site.self` is the origin of our frames */
-    void *memory;                /* of observer and devices */
+    struct yk_observer observer;       /* `site.self` is the origin of our frames */
+    void *memory;                      /* of observer and devices */
+    struct yk_received_frame received; /* in this step */
     struct yk_rng rng;
     char host[40];
     struct yk_id author; /* of our versions */
@@ -47,6 +48,7 @@ struct yk_control {
 
     struct yk_switch *switches; /* that can still change, oldest first */
     json_int_t last_request;
+    json_t *outcomes;      /* see yk_control_outcomes */
     struct yk_call *calls; /* that wait for the store, oldest first */
 
     /* See saving.h. */
@@ -70,6 +72,8 @@ struct yk_control {
 /* Appends an effect, which owns `json`. */
 struct yk_control_effect *yk_control_emit(struct yk_control *control,
                                           enum yk_control_effect_kind kind, json_t *json);
+/* Passes on the changes that the last call of the observer has reported. */
+void yk_control_observed(struct yk_control *control);
 /* Signs and sends a frame whose type and body are set. */
 void yk_control_send(struct yk_control *control, struct yk_frame *frame);
 /* Sets a note, or removes it for "". A new text is logged. */

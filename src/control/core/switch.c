@@ -258,6 +258,17 @@ bool yk_switches_are_many(const struct yk_control *control)
     return count_switches(control, true) >= SWITCHES_MAX;
 }
 
+static void count_outcomes(const struct yk_switch *request, const json_t *results)
+{
+    json_t *counts = yk_object_in(request->control->outcomes, yk_text_of(request->row, "surface"));
+
+    for (size_t i = 0; !request->is_dry && i < json_array_size(results); i++) {
+        const char *outcome = yk_text_of(json_array_get(results, i), "outcome");
+
+        json_object_set_new(counts, outcome, json_integer(yk_integer_of(counts, outcome) + 1));
+    }
+}
+
 /* The answer is about acknowledgments, however far the first screens have got meanwhile. */
 static void answer(struct yk_switch *request)
 {
@@ -272,6 +283,7 @@ static void answer(struct yk_switch *request)
                 json_pack("{s:s, s:n}", "outcome", yk_result_name(YK_RESULT_SAVED), "text"));
         }
     }
+    count_outcomes(request, results);
     yk_call_answer(&call, "switch",
                    json_pack("{s:o, s:o}", "request",
                              request->is_dry ? json_null() : json_integer(request->request),
