@@ -58,6 +58,7 @@ ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
 LIBS = $(BUILD)/libmonitor.a $(BUILD)/libshell.a $(BUILD)/libdiagnosis.a $(BUILD)/libdrivers.a $(BUILD)/libscreen.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 
+include src/page/page.mk
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk

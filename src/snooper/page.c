@@ -1,17 +1,11 @@
 #include "snooper/page.h"
 
-/* The assembler includes the files unchanged; the Makefile has the dependency on them. */
-#define PART(name, file)                                            \
-    __asm__(".section .rodata\n"                                    \
-            "page_" #name ": .incbin \"" YK_PAGE_FOLDER file "\"\n" \
-            "page_" #name "_end: .byte 0\n"                         \
-            ".previous\n");                                         \
-    extern __attribute__((visibility("hidden"))) const char page_##name[], page_##name##_end[]
+#include "page/embed.h"
 
-PART(html, "index.html");
-PART(css, "page.css");
-PART(js, "page.js");
-PART(icon, "icon.svg");
+YK_PAGE_EMBED(html, "index.html");
+YK_PAGE_EMBED(css, "page.css");
+YK_PAGE_EMBED(js, "page.js");
+YK_PAGE_EMBED(icon, "icon.svg");
 
 const struct yk_http_file yk_page_files[] = {
     {"/", "text/html; charset=utf-8", page_html, page_html_end},

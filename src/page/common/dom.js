@@ -1,0 +1,151 @@
+// dom.js - elements and text. What others announced gets into the document by textContent alone, with
+// every character made visible that could hide or reorder what is read.
+"use strict";
+
+const SVG = "http://www.w3.org/2000/svg";
+const TEXT_MAX = 2000; // characters of one text that are shown
+
+// Controls, format characters (zero width, direction) and separators, as the other faces escape them.
+const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
+
+// Marks stacked so high that they would be drawn over the lines above.
+const STACKED = /(\p{M}{4})\p{M}+/gu;
+
+function escapeOne(character) {
+  const point = character.codePointAt(0);
+  const hex = point.toString(16);
+  if (point < 0x80) {
+    return { 9: "\\t", 10: "\\n", 13: "\\r" }[point] || "\\x" + hex.padStart(2, "0");
+  }
+  return point > 0xffff ? "\\U" + hex.padStart(8, "0") : "\\u" + hex.padStart(4, "0");
+}
+
+// Text of somebody else, fit to be shown.
+function plain(text) {
+  const whole = String(text);
+  const shown = whole.length > TEXT_MAX ? whole.slice(0, TEXT_MAX) + "\u2026" : whole;
+  return shown.replace(HIDDEN, escapeOne).replace(STACKED, "$1\u2026");
+}
+
+function byId(id) {
+  return document.getElementById(id);
+}
+
+// An element with a class and a text, both optional.
+function make(tag, className, text) {
+  const element = document.createElement(tag);
+  if (className) {
+    element.className = className;
+  }
+  if (text !== undefined) {
+    element.textContent = text;
+  }
+  return element;
+}
+
+function draw(tag, attributes) {
+  const element = document.createElementNS(SVG, tag);
+  for (const [name, value] of Object.entries(attributes)) {
+    element.setAttribute(name, value);
+  }
+  return element;
+}
+
+// A name, isolated: its direction cannot reach what stands beside it.
+function bdi(text, className) {
+  return make("bdi", className, plain(text));
+}
+
+// Only what differs is touched: selections, focus and screen readers are left in peace.
+function setText(element, text) {
+  if (element.textContent !== text) {
+    element.textContent = text;
+  }
+}
+
+function setHidden(element, hidden) {
+  if (element.hidden !== hidden) {
+    element.hidden = hidden;
+  }
+}
+
+// Makes the children of `list` those of `items`: an element a key, made by create(item), brought up to
+// date by update(element, item). An element that is moved loses the keyboard: it gets it back.
+function setRows(list, items, keyOf, create, update) {
+  const old = new Map();
+  const focused = list.contains(document.activeElement) ? document.activeElement : null;
+  for (const element of list.children) {
+    old.set(element.rowKey, element);
+  }
+  items.forEach((item, index) => {
+    const key = keyOf(item);
+    let element = old.get(key);
+    if (element) {
+      old.delete(key);
+    } else {
+      element = create(item);
+      element.rowKey = key;
+    }
+    update(element, item);
+    if (list.children[index] !== element) {
+      list.insertBefore(element, list.children[index] || null);
+    }
+  });
+  while (list.children.length > items.length) {
+    list.lastElementChild.remove();
+  }
+  if (focused && focused.isConnected && focused !== document.activeElement) {
+    focused.focus({ preventScroll: true });
+  }
+}
+
+// A signature of children that are created again as a whole when they change.
+function setParts(element, signature, parts) {
+  if (element.partsAre !== signature) {
+    element.partsAre = signature;
+    element.replaceChildren(...parts());
+  }
+}
+
+// null removes it.
+function setAttribute(element, name, value) {
+  if (value === null) {
+    element.removeAttribute(name);
+  } else if (element.getAttribute(name) !== String(value)) {
+    element.setAttribute(name, value);
+  }
+}
+
+function setStyle(element, property, value) {
+  if (element.style.getPropertyValue(property) !== String(value)) {
+    element.style.setProperty(property, value);
+  }
+}
+
+function nest(parent, ...children) {
+  parent.append(...children);
+  return parent;
+}
+
+function count(number, one, many) {
+  return number + " " + (number === 1 ? one : many || one + "s");
+}
+
+// Compares two names: TV 2 comes before TV 10.
+const natural = new Intl.Collator("en", { numeric: true }).compare;
+
+// Paths in a square of 20.
+const GLYPHS = {
+  asked: "M3 10h13M11 5l5 5-5 5",
+  nosource: "M1.5 10H4M7.5 6v8H4V6zM18.5 10H16M12.5 6v8H16V6z",
+  nostream: "M3 5h14v10H3zM4 14l12-8",
+  broken: "M2 11h3l2.5-6 4 10 2.5-6h4",
+  failed: "M10 4v7M10 15.5v.2",
+  unreached: "M5 5l10 10M15 5L5 15",
+  locked: "M5 9h10v8H5zM7 9V6a3 3 0 0 1 6 0v3",
+  menu: "M3 5h14M3 10h14M3 15h14",
+};
+
+function glyph(name) {
+  return nest(draw("svg", { viewBox: "0 0 20 20", class: "glyph", "aria-hidden": "true" }), draw("path", { d: GLYPHS[name] || "" }));
+}

@@ -1,0 +1,210 @@
+// frame.js - what is around all tabs: head, bars and the answer box; and when the page is drawn.
+
+const PAGES_IN_HEAD = matchMedia("(min-width: 1001px)");
+const ANSWER_MS = 30000; // how long an answer stays
+const PASSED_LOCKS_MAX = 3;
+
+const frame = {
+  tabs: [],
+  shown: null, // the tab
+  isDue: false,
+  wantsSignIn: false,
+  said: null, // {bold, text, severity}
+  answerTimer: 0,
+  passedLocks: [], // rows of the log
+  read: new Set(), // texts of bars that were closed
+};
+
+// A tab has id, title, build(root), called before it is first shown, and render(). Optional: may(me),
+// show(), hide(), key(event), and fillsHead(), which sends the list of pages into the menu.
+function addTab(tab) {
+  frame.tabs.push(tab);
+}
+
+function wantRender() {
+  if (!frame.isDue) {
+    frame.isDue = true;
+    requestAnimationFrame(renderFrame);
+  }
+}
+
+function wantRenderAfter(ms) {
+  setTimeout(wantRender, ms + 1);
+}
+
+// ---- controls
+
+function button(text, onPress, className) {
+  return onPressOf(make("button", className ? "button " + className : "button", text), onPress);
+}
+
+function onPressOf(element, onPress) {
+  element.type = "button";
+  element.addEventListener("click", (event) => {
+    if (element.getAttribute("aria-disabled") !== "true") {
+      onPress(event);
+      wantRender();
+    }
+  });
+  return element;
+}
+
+// Unlike a disabled button, it keeps the focus.
+function setUsable(element, isUsable) {
+  setAttribute(element, "aria-disabled", isUsable ? null : true);
+}
+
+// A text that may be cut: all of it is in the title.
+function setCutText(element, text) {
+  setText(element, text);
+  setAttribute(element, "title", text);
+}
+
+// Moves an element, unless it is in that parent already.
+function setParent(element, parent, before = parent.firstChild) {
+  if (element.parentNode !== parent) {
+    parent.insertBefore(element, before);
+  }
+}
+
+function closePopups(except) {
+  for (const popup of document.querySelectorAll(".popup[open]")) {
+    if (popup !== except) {
+      if (popup.contains(document.activeElement)) {
+        popup.firstElementChild.focus();
+      }
+      popup.open = false;
+    }
+  }
+}
+
+// ---- the answer box
+
+function answerBox() {
+  const box = nest(make("div", "answer"), make("b"), " ", make("span"));
+  box.setAttribute("role", "status");
+  box.tabIndex = 0; // a long answer scrolls
+  return box;
+}
+
+// `severity` is "busy", "good" or "bad". Returns what was said, which is frame.said until the next word.
+function say(bold, text, severity) {
+  unsay();
+  frame.said = { bold, text, severity };
+  frame.answerTimer = setTimeout(unsay, ANSWER_MS);
+  return frame.said;
+}
+
+function unsay() {
+  clearTimeout(frame.answerTimer);
+  frame.said = null;
+  wantRender();
+}
+
+// Shows these words, unless the server is away or something was said.
+function showAnswer(box, bold, text, severity) {
+  const away = model.status === "signed-out" ? "Sign in to switch" : "Switching comes back with the server";
+  const shown = model.status === "live" ? frame.said || { bold, text, severity } : { bold: "To look at only", text: away };
+  setText(box.firstChild, shown.bold);
+  setText(box.lastChild, shown.text || "");
+  setAttribute(box, "data-severity", shown.severity || null);
+}
+
+// ---- bars: {text, isGrave, actions: {label: function}}
+
+function statusBars() {
+  if (model.status === "lost") {
+    const since = timeText(server.heardAt / 1000 + model.clockOffset, true);
+    const then = model.me ? "; you see how it was then" : "";
+    return [{ isGrave: true, text: `No connection to the server since ${since}. Screens keep their pictures${then}. Trying again by itself.` }];
+  }
+  const actions = { "Sign in": () => { frame.wantsSignIn = true; } };
+  return model.status === "signed-out" ? [{ isGrave: true, text: "You are signed out. You see how it was then.", actions }] : [];
+}
+
+function noteBar(note) {
+  if (note.what !== "lock-ended") {
+    return { text: sentence(note.text) };
+  }
+  const text = plain(note.text);
+  const ids = model.notes.filter((other) => other.text === note.text).map((other) => other.id);
+  const whole = `${screensText(ids)}: ${text}`;
+  return note.id !== ids[0] || frame.read.has(whole) ? [] : { text: whole, actions: { Close: () => frame.read.add(whole) } };
+}
+
+function passedLockBar(row) {
+  const Close = () => { frame.passedLocks = frame.passedLocks.filter((other) => other !== row); };
+  const putBack = () => { Close(); undo(row.request); };
+  return {
+    text: `${screensText(row.lines.map((line) => line.screen))}: switched past a lock at ${timeText(row.time, true)}, by ${plain(row.sender)}.`,
+    actions: maySwitch() ? { "Put back": putBack, Close } : { Close },
+  };
+}
+
+onChange((what, row) => {
+  if (what === "switch" && row.past_lock) {
+    frame.passedLocks = [...frame.passedLocks.filter((other) => other.request !== row.request), row].slice(-PASSED_LOCKS_MAX);
+  }
+});
+
+function renderBars(bars) {
+  const create = ({ text, isGrave, actions = {} }) => nest(make("p", isGrave ? "alert grave" : "alert"),
+    make("span", "", text), ...Object.entries(actions).map(([label, act]) => button(label, act)));
+  setRows(byId("bars"), bars, (bar) => bar.text, create, () => {});
+}
+
+// ---- head and tabs
+
+function showTab(tab) {
+  if (frame.shown) {
+    frame.shown.root.hidden = true;
+    frame.shown.hide?.();
+  }
+  frame.shown = tab;
+  unsay();
+  if (tab && !tab.root) {
+    tab.root = byId("tabs").appendChild(make("section", "tab"));
+    tab.root.id = "tab-" + tab.id;
+    tab.build(tab.root);
+  }
+  if (tab) {
+    tab.root.hidden = false;
+    tab.show?.();
+  }
+}
+
+function renderHead(tabs) {
+  const { account, role, rooms, panel } = model.me;
+  const site = plain(rooms?.length === 1 ? rooms[0] : model.site.name || "yoke");
+  const isRoomy = PAGES_IN_HEAD.matches && !frame.shown.fillsHead?.();
+  setText(document.querySelector("title"), `${frame.shown.title} - ${site}`);
+  setCutText(byId("site"), site);
+  setCutText(byId("person-name"), isRoomy ? plain(account) : "Menu");
+  setAttribute(byId("person-name"), "class", isRoomy ? "cut" : "unseen");
+  setText(byId("person-facts"), `Signed in as ${nameText(account)} (${role})${panel ? " on " + nameText(panel) : ""}`);
+  setParent(byId("pages"), ...(isRoomy ? [byId("head"), byId("person")] : [byId("menu")]));
+  setRows(byId("pages"), tabs, (tab) => tab.id, (tab) => Object.assign(make("a", "", tab.title), { href: "#" + tab.id }),
+    (link, tab) => setAttribute(link, "aria-current", tab === frame.shown ? "page" : null));
+}
+
+function renderFrame() {
+  frame.isDue = false;
+  const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
+  const tabs = model.me && !signsIn ? frame.tabs.filter((tab) => !tab.may || tab.may(model.me)) : [];
+  const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;
+  setAttribute(document.body, "data-status", model.status);
+  setHidden(byId("head"), !wanted);
+  setHidden(byId("tabs"), !wanted);
+  if (byId("sign-in").hidden === signsIn) {
+    byId("sign-in").hidden = !signsIn;
+    byId("sign-in").querySelector("input").focus();
+  }
+  renderBars(signsIn ? [] : [...statusBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.map(passedLockBar)]);
+  if (wanted !== frame.shown) {
+    showTab(wanted);
+  }
+  if (wanted) {
+    renderHead(tabs);
+    wanted.render();
+  }
+}

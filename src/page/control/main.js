@@ -1,0 +1,89 @@
+// main.js - signing in and out, and the start.
+
+// `wrong` is what to say when the server does not know the caller.
+async function signIn(body, wrong) {
+  setText(byId("sign-in-problem"), "");
+  const answer = await api("POST", "/session", body);
+  if (answer.error) {
+    const wait = `Too many tries. Wait ${count(Number(answer.retryAfter), "second")}.`;
+    setText(byId("sign-in-problem"), { "sign-in": wrong, wait }[answer.error] || sentence(answer.text));
+  } else if (model.me) {
+    location.reload(); // nothing of the account before stays in the page
+  } else {
+    connect();
+  }
+  return answer;
+}
+
+async function signOut() {
+  const answer = await api("DELETE", "/session");
+  if (answer.error && answer.error !== "sign-in") {
+    say("Still signed in", sentence(answer.text), "bad");
+  } else {
+    location.reload();
+  }
+}
+
+// A link that is used up does no harm where its session is still there.
+async function useToken(token) {
+  disconnect(model.status);
+  const { error } = await signIn({ token }, "This link does not work any more. Ask for a new one.");
+  if (error === "no-answer") {
+    disconnect("lost");
+    server.timer = setTimeout(useToken, Math.max(...RECONNECT_MS), token);
+  } else if (error) {
+    connect();
+  }
+}
+
+// Returns whether the address was a link. Its token does not stay in the address.
+function followLink() {
+  const token = new URLSearchParams(location.hash.slice(1)).get("token");
+  if (token) {
+    history.replaceState(null, "", location.pathname + location.search);
+    useToken(token);
+  }
+  wantRender();
+  return Boolean(token);
+}
+
+function listenToForm(form) {
+  const { account, password, stay, panel } = form.elements;
+  stay.addEventListener("change", () => {
+    panel.parentNode.hidden = !stay.checked;
+    panel.required = stay.checked;
+  });
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    signIn({ name: account.value.trim(), password: password.value, ...(stay.checked && { panel: panel.value }) }, "Name or password is wrong.");
+    password.value = "";
+    password.focus();
+  });
+}
+
+function startPage() {
+  byId("too-old").remove();
+  byId("person-name").before(glyph("menu"));
+  byId("sign-out").addEventListener("click", signOut);
+  listenToForm(byId("sign-in").firstElementChild);
+  addEventListener("hashchange", followLink);
+  addEventListener("resize", wantRender);
+  addEventListener("click", ({ target }) => closePopups(target.closest("a, button") ? null : target.closest(".popup")));
+  addEventListener("keydown", (event) => {
+    if (event.key === "Escape" && document.querySelector(".popup[open]")) {
+      closePopups();
+    } else {
+      frame.shown?.key?.(event);
+    }
+  });
+  document.addEventListener("visibilitychange", () => model.status === "signed-out" || connect());
+  setInterval(noticeSleep, 500);
+  if (!followLink()) {
+    connect();
+  }
+}
+
+// A browser that lacks these, or cannot read this script, keeps the sentence in index.html.
+if (window.HTMLDialogElement && CSS.supports("aspect-ratio", "1")) {
+  startPage();
+}

@@ -1,0 +1,77 @@
+// switching.js - switches, salvos and undo, and their answers in words. Each resolves to the server's answer.
+
+// The request that the answer box is about: {request, title, lines, said}.
+let lastSwitch = {};
+
+// "All of Bar: Satellite 3. Terrace TV 1: News"
+function linesText(lines, textOf = (line) => line.previous ? "the source before" : sourceName(line.source)) {
+  return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join(". ");
+}
+
+function reportOutcome({ title, lines }) {
+  const failed = lines.filter(refusalText);
+  if (failed.length === 0) {
+    return say(title, linesText(lines), "good");
+  }
+  const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
+  return say(bold, linesText(failed, refusalText) + ".", "bad");
+}
+
+function reportError(bold, answer) {
+  return answer.error === "no-answer"
+    ? say("No answer from the server", "It may still happen. Look at the screens before you press again.", "bad")
+    : say(bold, sentence(answer.text), "bad");
+}
+
+// `said` announces the call. Its success does not replace what a later press has put into the box.
+async function sendSwitch(path, body, said, title) {
+  const answer = await api("POST", path, body);
+  if (answer.error === "nothing-to-undo") {
+    model.me.may_undo &&= "request" in body;
+    reportError("Nothing to undo", answer);
+  } else if (answer.error) {
+    reportError("Not switched", answer);
+  } else {
+    model.me.may_undo = answer.may_undo ?? true;
+    if (frame.said === said || answer.results.some(refusalText)) {
+      lastSwitch = { request: answer.request, title, lines: answer.results };
+      lastSwitch.said = reportOutcome(lastSwitch);
+    }
+  }
+  wantRender();
+  return answer;
+}
+
+// What the screens announce after their acknowledgment corrects the answer.
+onChange((what, row) => {
+  if (what === "switch" && row.request === lastSwitch.request && frame.said === lastSwitch.said) {
+    lastSwitch.lines = row.lines;
+    lastSwitch.said = reportOutcome(lastSwitch);
+  }
+});
+
+// A line is {screen, source} or {screen, previous: true}, with ids.
+async function switchLines(lines) {
+  const at = performance.now();
+  const free = lines.filter((line) => model.screens.has(line.screen) && !lockedOut(model.screens.get(line.screen)));
+  for (const { screen, source, previous } of free) {
+    model.sent.set(screen, { source: previous ? model.screens.get(screen).before : source, at });
+  }
+  wantRenderAfter(ASKED_AFTER_MS);
+  const said = say("Switching " + count(free.length || lines.length, "screen"), linesText(lines), "busy");
+  const answer = await sendSwitch("/switch", { lines, partial: true }, said, "Done");
+  free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));
+  return answer;
+}
+
+function runSalvo(name) {
+  const said = say("Running " + nameText(name), "", "busy");
+  return sendSwitch(`/salvos/${encodeURIComponent(name)}/run`, { partial: true }, said, nameText(name) + ": done");
+}
+
+const mayUndo = () => maySwitch() && Boolean(model.me.may_undo);
+
+// This panel's last request, or that one of the log.
+function undo(request) {
+  return sendSwitch("/undo", typeof request === "number" ? { request } : {}, say("Undoing", "", "busy"), "Undone");
+}

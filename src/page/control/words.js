@@ -1,0 +1,178 @@
+// words.js - names, times, colours and sentences. All that these functions return is fit to be shown.
+
+const DAY_S = 86400;
+const NAMES_MAX = 8; // of one room in one sentence
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+const FAULT_NOTES = { nosource: "Source lost", nostream: "No picture", broken: "Bad picture", failed: "Player failed", unreached: "Not reached" };
+
+// Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
+const SOURCE_COLOURS = [[216, 62, 40], [33, 80, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
+
+function colourOf(sourceId) {
+  const index = ordered().sourceIndex.get(sourceId);
+  if (index === undefined) {
+    return "hsl(220, 10%, 38%)";
+  }
+  const [hue, saturation, lightness] = SOURCE_COLOURS[index % SOURCE_COLOURS.length];
+  const [greyer, darker] = [[1, 1], [1, 0.62], [0.3, 1.05]][Math.floor(index / SOURCE_COLOURS.length) % 3];
+  return `hsl(${hue}, ${Math.round(saturation * greyer)}%, ${Math.round(lightness * darker)}%)`;
+}
+
+// ---- times
+
+const timeFormats = new Map();
+
+// In the site's time zone; in the browser's if that is not set or not known.
+function formatTime(unixSeconds, options) {
+  const timeZone = model.site.time_zone || undefined;
+  const key = JSON.stringify([timeZone, options]);
+  if (!timeFormats.has(key)) {
+    try {
+      timeFormats.set(key, new Intl.DateTimeFormat("en-GB", { ...options, timeZone }));
+    } catch {
+      timeFormats.set(key, new Intl.DateTimeFormat("en-GB", options));
+    }
+  }
+  return timeFormats.get(key).format(unixSeconds * 1000);
+}
+
+// "22:00" within twelve hours from now; beyond them with the day, unless that is today.
+function timeText(unixSeconds, withSeconds) {
+  const clock = formatTime(unixSeconds, { timeStyle: withSeconds ? "medium" : "short" });
+  if (Math.abs(unixSeconds - serverNow()) < DAY_S / 2) {
+    return clock;
+  }
+  const dayOf = (time) => formatTime(time, { dateStyle: "medium" });
+  const near = [-DAY_S, 0, DAY_S].findIndex((offset) => dayOf(serverNow() + offset) === dayOf(unixSeconds));
+  return (["yesterday ", "", "tomorrow "][near] ?? dayOf(unixSeconds) + " ") + clock;
+}
+
+// ---- names
+
+// A name for a sentence: its direction does not reach the words beside it.
+function nameText(name) {
+  return RIGHT_TO_LEFT.test(name) ? "\u2068" + plain(name) + "\u2069" : plain(name);
+}
+
+function sourceName(id) {
+  return id === null ? "No source" : nameText(model.sources.get(id)?.name ?? id);
+}
+
+// For under the heading of its room.
+function shortName({ name, room }) {
+  return nameText((room && name.startsWith(room + " ") && name.slice(room.length + 1)) || name);
+}
+
+function screenName(id) {
+  const screen = model.screens.get(id) || { name: id };
+  return (screen.room && screen.room !== screen.name ? nameText(screen.room) + " " : "") + shortName(screen);
+}
+
+// "TV 1-3, 7, Window"
+function joinNames(names) {
+  const runs = [];
+  for (const name of names) {
+    const [, stem, digits] = name.match(/^(.*?)(\d*)$/);
+    const last = runs[runs.length - 1];
+    const isAlike = digits && last?.digits && last.stem === stem;
+    if (isAlike && digits - last.digits === 1) {
+      Object.assign(last, { digits, size: last.size + 1 });
+    } else {
+      runs.push({ stem, digits, first: isAlike ? digits : name, size: 1 });
+    }
+  }
+  const more = runs.splice(NAMES_MAX).reduce((sum, run) => sum + run.size, 0);
+  return runs.map((run) => run.first + (run.size > 1 ? "-" + run.digits : "")).join(", ") + (more ? ` and ${more} more` : "");
+}
+
+// "All of Bar; Terrace TV 1-3". A room is whole without its USB ports.
+function screensText(ids) {
+  const chosen = new Set(ids);
+  const isWhole = (screens) => screens.every((screen) => chosen.has(screen.id) || screen.kind !== "hdmi") &&
+    screens.filter((screen) => screen.kind === "hdmi").length > 1;
+  const unknown = [...chosen].filter((id) => !model.screens.has(id)).map(nameText);
+  if (isWhole(screenList()) && (roomList().length > 1 || roomList()[0].name === null)) {
+    return ["All screens", ...unknown].join("; ");
+  }
+  return roomList().flatMap((room) => {
+    const names = room.screens.filter((screen) => chosen.has(screen.id)).map(shortName);
+    if (names.length === 0) {
+      return [];
+    }
+    if (room.name === null) {
+      return joinNames(names);
+    }
+    return isWhole(room.screens) ? "All of " + room.title : room.title + " " + joinNames(names);
+  }).concat(unknown).join("; ");
+}
+
+// ---- a screen
+
+const sentence = (text) => plain(text).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, ".");
+const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
+const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
+
+// The one note of a tile: {glyph, text}, or null.
+function noteOf(screen) {
+  const asked = askedOf(screen);
+  const fault = faultOf(screen);
+  if (asked) {
+    return { glyph: "asked", text: sourceName(asked.source) };
+  }
+  if (fault) {
+    return { glyph: fault, text: FAULT_NOTES[fault] };
+  }
+  return screen.lock ? { glyph: "locked", text: lockText(screen.lock) } : null;
+}
+
+function faultText(screen) {
+  switch (faultOf(screen)) {
+  case null:
+    return "";
+  case "unreached":
+    return `Not reached${sinceText(screen)}.` +
+      (screen.asked ? ` It follows when it is back, until ${timeText(screen.asked.at + DAY_S)}.` : " Press again when it is back.");
+  case "nosource":
+    return `${sourceName(screen.shows)} is not heard${sinceText(model.sources.get(screen.shows))}: its box or its network is down.`;
+  default:
+    return sentence(screen.why);
+  }
+}
+
+// All that is to be said of a screen, as one text.
+function sentencesOf(screen) {
+  const asked = askedOf(screen);
+  const { lock, shows } = screen;
+  return [
+    asked && `Switching to ${sourceName(asked.source)}.`,
+    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : "Shows"} ${sourceName(shows)}.`),
+    faultText(screen),
+    lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
+  ].filter(Boolean).join(" ");
+}
+
+// Why a line of a switch did not go, or null when it went.
+function refusalText(line) {
+  const screen = model.screens.get(line.screen);
+  const given = plain(line.text ?? line.reason ?? line.outcome);
+  switch (line.outcome === "refused" ? line.reason : line.outcome) {
+  case "saved": case "active": case "pending":
+    return null;
+  case "locked":
+    return "locked by " + lockText(line);
+  case "kind-mismatch":
+    return screen?.kind === "usb" ? "a picture, not USB" : "USB, not a picture";
+  case "superseded":
+    return "somebody switched it a moment later" + (screen ? ": it shows " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
+  case "unknown": case "unknown-producer":
+    return screen ? "this source does not exist any more" : given;
+  case "waiting":
+    return "not reached: follows when it is back";
+  case "unanswered":
+    return screen?.look === "unreached" ? "not reached: press again when it is back" : "no answer yet";
+  case "forbidden":
+    return line.source ? sourceName(line.source) + " is not offered in this room" : given;
+  default:
+    return given;
+  }
+}

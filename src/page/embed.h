@@ -1,0 +1,11 @@
+/* embed.h - puts the files of a page into a program. */
+#pragma once
+
+/* Defines page_NAME and page_NAME_end around the bytes of `file` in YK_PAGE_FOLDER. The assembler
+ * includes it unchanged; page.mk has the dependency on it. */
+#define YK_PAGE_EMBED(name, file)                                   \
+    __asm__(".section .rodata\n"                                    \
+            "page_" #name ": .incbin \"" YK_PAGE_FOLDER file "\"\n" \
+            "page_" #name "_end: .byte 0\n"                         \
+            ".previous\n");                                         \
+    extern __attribute__((visibility("hidden"))) const char page_##name[], page_##name##_end[]

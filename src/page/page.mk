@@ -1,0 +1,25 @@
+# The pages as they are served: one script and one style sheet out of several files, in this order.
+
+CONTROL_SCRIPTS := common/dom.js $(addprefix control/,model.js words.js server.js frame.js switching.js)
+CONTROL_STYLES := common/base.css control/frame.css
+
+# Screens
+
+# Grid, Salvos, Log, Set up
+
+# Monitoring
+
+CONTROL_SCRIPTS += control/main.js
+CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json)
+
+$(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS))
+$(BUILD)/page/control/page.css: $(addprefix src/page/,$(CONTROL_STYLES))
+$(BUILD)/page/control/index.html: src/page/control/index.html
+$(BUILD)/page/control/manifest.json: src/page/control/manifest.json
+$(BUILD)/page/control/icon.svg: src/page/common/icon.svg
+$(BUILD)/control/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
+$(BUILD)/control/page.o: $(CONTROL_PAGE)
+
+$(CONTROL_PAGE): src/page/page.mk
+	@mkdir -p $(@D)
+	$(Q)cat $(filter-out %.mk,$^) >$@
