@@ -1,6 +1,10 @@
 #include "base/hostname.h"
 
+#include <arpa/inet.h>
+#include <limits.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
 
@@ -44,4 +48,61 @@ bool yk_hostnames_add(struct yk_hostnames *names, const char *name, const char *
     }
     names->names[names->count++] = name;
     return true;
+}
+
+bool yk_hostname_is_own(const char *name)
+{
+    char own[HOST_NAME_MAX + 1], local[sizeof own + sizeof ".local"];
+
+    if (gethostname(own, sizeof own) != 0 || own[0] == '\0') {
+        return false;
+    }
+    if (yk_hostname_equal(name, own)) {
+        return true;
+    }
+    own[strcspn(own, ".")] = '\0';
+    snprintf(local, sizeof local, "%s.local", own);
+    return yk_hostname_equal(name, own) || yk_hostname_equal(name, local);
+}
+
+static bool is_allowed_name(const struct yk_hostnames *names, const char *name)
+{
+    for (size_t i = 0; names != NULL && i < names->count; i++) {
+        if (yk_hostname_equal(name, names->names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_port(const char *text)
+{
+    return text[0] == '\0' || (text[0] == ':' && text[1 + strspn(text + 1, "0123456789")] == '\0');
+}
+
+static bool cut_and_check(const struct yk_hostnames *names, char *host)
+{
+    char *end = host + (host[0] == '[' ? strcspn(host, "]") : strcspn(host, ":"));
+    struct in6_addr ip; /* large enough for IPv4 and IPv6 */
+
+    if (*end == ']') {
+        *end = '\0';
+        return inet_pton(AF_INET6, host + 1, &ip) == 1 && is_port(end + 1);
+    }
+    if (host[0] == '\0' || !is_port(end)) {
+        return false;
+    }
+    *end = '\0';
+    return inet_pton(AF_INET, host, &ip) == 1 || yk_hostname_equal(host, "localhost") ||
+           is_allowed_name(names, host);
+}
+
+bool yk_hostnames_allow(const struct yk_hostnames *names, const char *asked, size_t size,
+                        char host[YK_HOST_MAX + 1])
+{
+    memset(host, 0, YK_HOST_MAX + 1);
+    for (size_t i = 0; i < size && i < YK_HOST_MAX; i++) {
+        host[i] = asked[i] > ' ' && asked[i] <= '~' ? asked[i] : '?';
+    }
+    return size <= YK_HOST_MAX && cut_and_check(names, host);
 }

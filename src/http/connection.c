@@ -1,223 +1,152 @@
-/* Connections and their time limits. The time limits of libmicrohttpd cover only silence: a
- * client that sends a byte now and then would stay connected for ever. */
+/* Connections and their limits. The time limits of libmicrohttpd cover only silence: a client that
+ * sends a byte now and then would stay connected for ever. */
+#include <netinet/in.h>
 #include <poll.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/socket.h>
 
 #include "http/internal.h"
 
-static void end_stream(struct connection *connection)
+#define REQUEST_LIMIT (10 * SECOND) /* for the headers to arrive, and again for the body */
+#define SURPLUS_LIMIT (2 * SECOND)  /* the same, of a surplus connection */
+#define ANSWER_LIMIT (30 * SECOND)  /* for the client to read an answer */
+#define STREAM_LIMIT (10 * SECOND)  /* for the client to read what its stream has */
+
+static void want_turn(struct yk_http *http)
 {
-    if (connection->stream != NULL) {
-        free(connection->stream);
-        connection->stream = NULL;
-        connection->http->counts.streams--;
+    if (http->due != 0 && http->turns.rest_until == 0) {
+        yk_turns_wait(&http->turns, 0);
+    }
+    http->due = 0;
+}
+
+void connection_enter(struct connection *connection, enum phase phase)
+{
+    connection->http->counts.streams += (phase == STREAMING) - (connection->phase == STREAMING);
+    connection->phase = phase;
+    connection->deadline = yk_now() + (phase == STREAMING       ? STREAM_LIMIT
+                                       : phase >= WAITING       ? ANSWER_LIMIT
+                                       : connection->is_surplus ? SURPLUS_LIMIT
+                                                                : REQUEST_LIMIT);
+    if (connection->is_suspended) {
+        connection->is_suspended = false;
+        MHD_resume_connection(connection->mhd);
+        want_turn(connection->http);
     }
 }
 
-static uint64_t request_deadline(const struct yk_http *http)
+void connection_suspend(struct connection *connection)
 {
-    bool is_crowded = http->counts.connections * 4 > http->connections_max * 3;
+    connection->deadline = NEVER;
+    connection->is_suspended = true;
+    MHD_suspend_connection(connection->mhd);
+}
 
-    return yk_now() + (is_crowded ? CROWDED_LIMIT : REQUEST_LIMIT);
+/* Libmicrohttpd notices the shutdown and closes the connection. */
+void connection_cut(struct connection *connection)
+{
+    shutdown(connection->fd, SHUT_RDWR);
+    connection->http->counts.cut_total += !connection->is_cut;
+    connection->is_cut = true;
+    connection_enter(connection, connection->phase);
+}
+
+/* Otherwise that is noticed when there is something to send. A page of another site can open
+ * streams, which its browser closes at once. */
+bool connections_cut_gone(struct yk_http *http)
+{
+    uint64_t before = http->counts.cut_total;
+    struct connection *connection;
+
+    TAILQ_FOREACH (connection, &http->connections, link) {
+        if (connection->phase == STREAMING &&
+            poll(&(struct pollfd){.fd = connection->fd, .events = POLLRDHUP}, 1, 0) > 0) {
+            connection_cut(connection);
+        }
+    }
+    return http->counts.cut_total > before;
+}
+
+/* Sets `client`. Returns false on the loopback interface, where all clients have one address. */
+static bool identify(struct connection *connection)
+{
+    const struct sockaddr_in *address =
+        (const void *)MHD_get_connection_info(connection->mhd, MHD_CONNECTION_INFO_CLIENT_ADDRESS)
+            ->client_addr;
+    struct ucred peer = {.uid = (uid_t)-1};
+
+    if (address != NULL && address->sin_family == AF_INET) {
+        connection->request.client = ntohl(address->sin_addr.s_addr);
+        return connection->request.client != INADDR_LOOPBACK;
+    }
+    getsockopt(connection->fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer});
+    connection->request.client = peer.uid;
+    return peer.uid != 0;
+}
+
+/* Three quarters of the places are safe, and one client gets half of all. On the others a newcomer
+ * replaces the oldest, so a flood neither ends those who were there nor shuts out those who come. */
+static void give_place(struct yk_http *http, struct connection *newcomer)
+{
+    unsigned most = http->content.connections_max, safe = 0, own = 0, surplus = 0;
+    bool is_one_client = identify(newcomer);
+    struct connection *other, *oldest = NULL;
+
+    TAILQ_FOREACH (other, &http->connections, link) {
+        if (!other->is_surplus || other->phase == WAITING || other->phase == STREAMING) {
+            safe++;
+            own += is_one_client && other->request.client == newcomer->request.client;
+        } else if (!other->is_cut && surplus++ == 0) {
+            oldest = other;
+        }
+    }
+    if (oldest != NULL && (surplus * 4 >= most || safe + surplus + 1 >= most)) {
+        connection_cut(oldest);
+    }
+    newcomer->is_surplus = safe * 4 >= most * 3 || own * 2 >= most;
+    TAILQ_INSERT_TAIL(&http->connections, newcomer, link);
+    http->counts.connections++;
+    http->counts.connections_total++;
+}
+
+void connection_completed(void *owner, struct MHD_Connection *mhd, void **slot,
+                          enum MHD_RequestTerminationCode code)
+{
+    const struct yk_http_content *content = &((struct yk_http *)owner)->content;
+    struct connection *connection = *slot;
+
+    (void)mhd;
+    (void)code;
+    if (connection == NULL || connection->phase == IDLE) {
+        return;
+    }
+    if (content->end != NULL) {
+        content->end(content->owner, &connection->request);
+    }
+    MHD_destroy_response(connection->response);
+    connection->response = NULL;
+    free(connection->request.body);
+    connection->request = (struct yk_http_request){.client = connection->request.client};
+    connection_enter(connection, IDLE);
 }
 
 void connection_notified(void *owner, struct MHD_Connection *mhd, void **slot,
                          enum MHD_ConnectionNotificationCode code)
 {
-    struct yk_http *http = owner;
+    int fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     struct connection *connection = *slot;
+    struct yk_http *http = owner;
 
-    if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
-        if (connection != NULL) {
-            end_stream(connection);
-            memset(connection, 0, sizeof *connection);
-            http->counts.connections--;
-        }
-        return;
-    }
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX && *slot == NULL; i++) {
-        connection = &http->connections[i];
-        if (connection->mhd == NULL) {
-            *connection =
-                (struct connection){.http = http, .mhd = mhd, .deadline = request_deadline(http)};
-            *slot = connection;
-            http->counts.connections++;
-            http->counts.connections_total++;
-        }
-    }
-}
-
-struct connection *connection_of(struct MHD_Connection *mhd)
-{
-    const union MHD_ConnectionInfo *info =
-        MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
-
-    return info != NULL ? info->socket_context : NULL;
-}
-
-void connection_request_over(void *owner, struct MHD_Connection *mhd, void **request,
-                             enum MHD_RequestTerminationCode code)
-{
-    struct connection *connection = connection_of(mhd);
-
-    (void)request;
-    (void)code;
     if (connection != NULL) {
-        connection->deadline = request_deadline(owner);
-        end_stream(connection);
+        connection_completed(http, mhd, slot, MHD_REQUEST_TERMINATED_WITH_ERROR);
+        TAILQ_REMOVE(&http->connections, connection, link);
+        free(connection);
+        http->counts.connections--;
+        want_turn(http); /* at its limit, libmicrohttpd has stopped listening */
+    } else if (code == MHD_CONNECTION_NOTIFY_STARTED &&
+               (*slot = connection = malloc(sizeof *connection)) != NULL) {
+        *connection = (struct connection){.http = http, .mhd = mhd, .fd = fd};
+        give_place(http, connection);
+        connection_enter(connection, IDLE);
+    } else {
+        shutdown(fd, SHUT_RDWR);
     }
-}
-
-static void resume(struct connection *connection)
-{
-    connection->suspended = false;
-    connection->waits = NULL;
-    MHD_resume_connection(connection->mhd);
-}
-
-static int descriptor_of(const struct connection *connection)
-{
-    const union MHD_ConnectionInfo *info =
-        MHD_get_connection_info(connection->mhd, MHD_CONNECTION_INFO_CONNECTION_FD);
-
-    return info != NULL ? info->connect_fd : -1;
-}
-
-/* Shuts the socket down in both directions; libmicrohttpd notices that and closes the
- * connection. */
-static void cut(struct connection *connection)
-{
-    shutdown(descriptor_of(connection), SHUT_RDWR);
-    connection->cut = true;
-    connection->deadline = NEVER;
-    connection->http->counts.cut_total++;
-    if (connection->suspended) {
-        resume(connection);
-    }
-}
-
-bool connections_cut_gone(struct yk_http *http)
-{
-    bool found = false;
-
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX; i++) {
-        struct connection *connection = &http->connections[i];
-        struct pollfd client = {.fd = -1, .events = POLLRDHUP};
-
-        if (connection->stream != NULL && connection->suspended && !connection->cut) {
-            client.fd = descriptor_of(connection);
-        }
-        if (poll(&client, 1, 0) > 0) {
-            cut(connection);
-            found = true;
-        }
-    }
-    return found;
-}
-
-void connections_expire(struct yk_http *http, uint64_t now)
-{
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX; i++) {
-        struct connection *connection = &http->connections[i];
-
-        if (connection->mhd != NULL && connection->deadline <= now) {
-            cut(connection);
-        }
-    }
-}
-
-uint64_t connections_due(const struct yk_http *http)
-{
-    uint64_t due = NEVER;
-
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX; i++) {
-        const struct connection *connection = &http->connections[i];
-
-        if (connection->mhd != NULL && connection->deadline < due) {
-            due = connection->deadline;
-        }
-    }
-    return due;
-}
-
-static void suspend(struct connection *connection)
-{
-    connection->suspended = true;
-    MHD_suspend_connection(connection->mhd);
-}
-
-void connections_wake_streams(struct yk_http *http, uint64_t now)
-{
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX; i++) {
-        struct connection *connection = &http->connections[i];
-
-        if (connection->suspended && connection->stream != NULL) {
-            connection->deadline = now + STREAM_LIMIT;
-            resume(connection);
-        }
-    }
-}
-
-void connections_wake_waiting(struct yk_http *http, const struct answer *answer)
-{
-    for (size_t i = 0; i < YK_HTTP_CONNECTIONS_MAX; i++) {
-        struct connection *connection = &http->connections[i];
-
-        if (connection->waits != NULL && (answer == NULL || connection->waits == answer)) {
-            resume(connection);
-        }
-    }
-}
-
-void connection_wait(struct connection *connection, struct answer *answer)
-{
-    connection->waits = answer;
-    suspend(connection);
-}
-
-struct stream *stream_begin(struct connection *connection, const char *after)
-{
-    const struct yk_http_content *content = &connection->http->content;
-    struct stream *stream = calloc(1, sizeof *stream);
-
-    if (stream != NULL) {
-        stream->connection = connection;
-        content->stream_begin(content->owner, &stream->cursor, after);
-        connection->stream = stream;
-        connection->deadline = yk_now() + STREAM_LIMIT;
-        connection->http->counts.streams++;
-    }
-    return stream;
-}
-
-ssize_t stream_read(void *owner, uint64_t at, char *out, size_t room)
-{
-    struct stream *stream = owner; /* NULL only for HEAD, where this is not called */
-    struct connection *connection = stream->connection;
-    struct yk_http *http = connection->http;
-    size_t part;
-
-    (void)at;
-    if (connection->cut || http->closing) {
-        return MHD_CONTENT_READER_END_WITH_ERROR;
-    }
-    if (stream->taken == stream->size) {
-        stream->taken = 0;
-        stream->size =
-            http->content.stream_read(http->content.owner, &stream->cursor, stream->message);
-    }
-    if (stream->size == 0) {
-        /* No time limit for the client while we have nothing to send. */
-        connection->deadline = NEVER;
-        suspend(connection);
-        return 0;
-    }
-    connection->deadline = yk_now() + STREAM_LIMIT;
-    part = stream->size - stream->taken;
-    part = part < room ? part : room;
-    memcpy(out, stream->message + stream->taken, part);
-    stream->taken += part;
-    return (ssize_t)part;
 }

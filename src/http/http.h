@@ -1,19 +1,16 @@
-/* http.h - the interface of the HTTP server: the content that a user gives it, and the table of
- * functions of the module yoke-http.so. The server answers GET and HEAD only and knows nothing
- * of the protocol. It has no threads: the user watches its one descriptor and calls `run` when
- * that is readable. */
+/* http.h - the HTTP server of agent, snooper and control: the content that a user gives it, and
+ * the functions of the module yoke-http.so (ADR 36). It knows nothing of the protocol and has no
+ * threads: the user watches its one descriptor and calls `run` when that is readable. */
 #pragma once
 
-#include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 
-#include "base/endpoint.h"
 #include "base/hostname.h"
 #include "base/refusal.h"
 
 #define YK_HTTP_MODULE "http"
+#define YK_HTTP_STREAM_TYPE "text/event-stream; charset=utf-8"
 /* Limits, documented in docs/http-api.md. */
 #define YK_HTTP_CONNECTIONS_MAX 128
 #define YK_HTTP_STREAMS_MAX 32
@@ -50,6 +47,17 @@ struct yk_http_cursor {
     bool lost;
 };
 
+/* A request. It and its texts are valid from the content's `begin` until its `end`. */
+struct yk_http_request {
+    struct yk_http_cursor cursor; /* first: `stream_read` may take it for the request */
+    const char *method, *path;    /* the path keeps its %-escapes */
+    uint32_t client;              /* its IPv4 address; on a Unix socket its user */
+    size_t body_max;              /* `begin` may set it; what is beyond is read and dropped */
+    char *body;
+    size_t size; /* of the body; above `body_max`: it was dropped */
+    void *data;  /* for the user */
+};
+
 struct yk_http_content {
     void *owner;
     /* The host names that requests may use besides addresses and this host's own names (NULL:
@@ -64,9 +72,19 @@ struct yk_http_content {
     /* Sets the position of a new client. `after` is the id of the last event it knows; NULL:
      * none. */
     void (*stream_begin)(void *owner, struct yk_http_cursor *cursor, const char *after);
-    /* Writes the client's next whole messages to `out` (YK_HTTP_MESSAGE_MAX bytes). Returns
-     * their size; 0: there is nothing new. */
+    /* Writes the client's next bytes to `out` (YK_HTTP_MESSAGE_MAX bytes). Returns
+     * their size; 0: there is nothing new; SIZE_MAX: the stream ends. */
     size_t (*stream_read)(void *owner, struct yk_http_cursor *cursor, char *out);
+
+    /* For a user that decides on requests itself, their host too; otherwise only GET and HEAD are
+     * answered. `begin` gets each request after its headers, and may answer it. If it does not,
+     * and no file has the path, `call` gets it with its body, to answer it now or later. Such a
+     * server does not rest between its turns. */
+    void (*begin)(void *owner, struct yk_http_request *request);
+    void (*call)(void *owner, struct yk_http_request *request);
+    void (*end)(void *owner, struct yk_http_request *request);
+    unsigned connections_max;      /* 0: YK_HTTP_CONNECTIONS_MAX */
+    const char *certificate, *key; /* PEM; NULL: no TLS */
 };
 
 struct yk_http_counts {
@@ -78,14 +96,10 @@ struct yk_http;
 
 /* The functions of the module. */
 struct yk_http_table {
-    /* Opens the server at `endpoint`. `content` is copied; what it points to must stay valid
-     * until `close`. `slot` is the option ("--http") that the refusal names. Returns NULL and
-     * fills `why` on an error. */
-    struct yk_http *(*open)(const struct yk_http_content *content,
-                            const struct yk_endpoint *endpoint, const char *slot,
+    /* Opens the server on a listening socket, which it owns, also after an error. `content` is
+     * copied; what it points to must stay valid until `close`. NULL and `why` on an error. */
+    struct yk_http *(*open)(const struct yk_http_content *content, int listener,
                             struct yk_refusal *why);
-    /* Returns the address and the port, also when the kernel chose the port. */
-    struct yk_endpoint (*endpoint)(const struct yk_http *http);
     /* Returns the descriptor to watch for reading; it stays the same until `close`. */
     int (*descriptor)(const struct yk_http *http);
     /* To be called when the descriptor is readable: does what is due, for a limited share of the
@@ -94,5 +108,17 @@ struct yk_http_table {
     /* To be called when there are new messages for the streams. */
     void (*wake)(struct yk_http *http);
     struct yk_http_counts (*counts)(const struct yk_http *http);
+    /* Sends what can be sent at once, and ends all connections. */
     void (*close)(struct yk_http *http);
+
+    /* Returns the last header of this name, or NULL. `count`, unless NULL, gets their number. */
+    const char *(*header)(struct yk_http_request *request, const char *name, unsigned *count);
+    const char *(*cookie)(struct yk_http_request *request, const char *name);
+    /* Calls `take` for each value of the query, without its escapes. */
+    void (*query)(struct yk_http_request *request, void *owner,
+                  void (*take)(void *owner, const char *name, const char *value));
+    /* Answers with a copy of `text`; NULL: with the stream. `header`, unless NULL, is the name and
+     * the value of one more. */
+    void (*answer)(struct yk_http_request *request, unsigned status, const char *type,
+                   const char *text, const char *const header[2]);
 };

@@ -2,6 +2,7 @@
 
 #include "base/build.h"
 #include "base/handle.h"
+#include "base/listen.h"
 #include "base/module.h"
 #include "shell/log.h"
 #include "shell/metrics.h"
@@ -197,17 +198,16 @@ bool yk_telemetry_open(struct yk_telemetry *telemetry, uv_loop_t *loop,
                                       .documents = documents,
                                       .document_count = COUNT(documents)};
     char text[YK_ENDPOINT_TEXT_MAX];
-    struct yk_endpoint at;
-    int error;
+    struct yk_endpoint at = config->telemetry_at;
+    int listener, error;
 
     telemetry->owner = owner;
     telemetry->look = look;
     telemetry->table = yk_module_table(YK_HTTP_MODULE, sizeof *telemetry->table, why);
-    if (telemetry->table == NULL) {
+    if (telemetry->table == NULL || (listener = yk_listen(&at, "telemetry.listen", why)) < 0) {
         return false;
     }
-    telemetry->http =
-        telemetry->table->open(&content, &config->telemetry_at, "telemetry.listen", why);
+    telemetry->http = telemetry->table->open(&content, listener, why);
     if (telemetry->http == NULL) {
         return false;
     }
@@ -218,7 +218,6 @@ bool yk_telemetry_open(struct yk_telemetry *telemetry, uv_loop_t *loop,
         return yk_refuse(why, YK_EXIT_INTERNAL, "telemetry: %s; free descriptors",
                          uv_strerror(error));
     }
-    at = telemetry->table->endpoint(telemetry->http);
     yk_log(YK_LOG_INFO, "telemetry: http://%s" YK_METRICS_PATH "%s", yk_endpoint_text(text, &at),
            yk_endpoint_is_loopback(&at) ? "" : ", for everybody who reaches that address");
     return true;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/build.h"
+#include "base/listen.h"
 #include "base/module.h"
 #include "cli/print.h"
 #include "monitor/http_view.h"
@@ -83,22 +84,19 @@ static bool serve(struct output *output, const struct yk_options *options, struc
                                       .stream_path = "/api/v1/events",
                                       .stream_begin = begin_stream,
                                       .stream_read = read_stream};
+    struct yk_endpoint endpoint = options->http_at;
+    char text[YK_ENDPOINT_TEXT_MAX];
+    int listener;
 
     output->table = yk_module_table(YK_HTTP_MODULE, sizeof *output->table, why);
-    if (output->table != NULL) {
-        output->http = output->table->open(&content, &options->http_at, "--http", why);
+    if (output->table == NULL || (listener = yk_listen(&endpoint, "--http", why)) < 0 ||
+        (output->http = output->table->open(&content, listener, why)) == NULL) {
+        return false;
     }
-    return output->http != NULL;
-}
-
-static void print_where(const struct output *output)
-{
-    struct yk_endpoint endpoint = output->table->endpoint(output->http);
-    char text[YK_ENDPOINT_TEXT_MAX];
-
     yk_print_error("http://%s/ shows this%s", yk_endpoint_text(text, &endpoint),
                    yk_endpoint_is_loopback(&endpoint) ? ""
                                                       : ", to everybody who reaches that address");
+    return true;
 }
 
 static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struct yk_timestamp at)
@@ -127,7 +125,6 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
         close_output(output, snoop, output->view.at);
         return false;
     }
-    print_where(output);
     return true;
 }
 

@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/listen.h"
 #include "base/module.h"
 #include "http/http.h"
 #include "lib/suite.h"
@@ -119,9 +120,8 @@ static void start_with(const struct yk_http_content *served)
     table = yk_module_load(path, sizeof *table, &why);
     ck_assert_msg(table != NULL, "%s", why.text);
     ck_assert(yk_endpoint_parse(&endpoint, "0", "test", YK_EXIT_USAGE, &why));
-    http = table->open(served, &endpoint, "test", &why);
+    http = table->open(served, yk_listen(&endpoint, "test", &why), &why);
     ck_assert_msg(http != NULL, "%s", why.text);
-    endpoint = table->endpoint(http);
     ck_assert_uint_ne(endpoint.port, 0);
 }
 

@@ -286,7 +286,7 @@ START_TEST(notes_say_what_an_operator_should_know)
     start();
     reception.kernel_drops = 3;
     snoop_two_senders(&rig, "enc-1");
-    yk_auth_fini(&rig.auth); /* open mode */
+    yk_auth_fini(&rig.auth);      /* open mode */
     for (int i = 0; i < 4; i++) { /* as many frames */
         tell();
     }

@@ -1,0 +1,214 @@
+/* What is received: headers, query and body, and who answers them. */
+#include <strings.h>
+
+#include "http/internal.h"
+
+#define SCHEME "http://"
+
+struct search {
+    const char *name, *last;
+    unsigned count;
+    void *owner;
+    void (*take)(void *owner, const char *name, const char *value);
+};
+
+static enum MHD_Result visit(void *owner, enum MHD_ValueKind kind, const char *name,
+                             const char *value)
+{
+    struct search *search = owner;
+    char text[YK_HTTP_REQUEST_BYTES];
+
+    value = value != NULL ? value : "";
+    if (kind == MHD_GET_ARGUMENT_KIND) {
+        snprintf(text, sizeof text, "%s", value);
+        MHD_http_unescape(text);
+        search->take(search->owner, name, text);
+    } else if (strcasecmp(name, search->name) == 0) {
+        search->last = value;
+        search->count++;
+    }
+    return MHD_YES;
+}
+
+const char *request_header(struct yk_http_request *request, const char *name, unsigned *count)
+{
+    struct search search = {.name = name};
+
+    MHD_get_connection_values(((struct connection *)request)->mhd, MHD_HEADER_KIND, visit, &search);
+    if (count != NULL) {
+        *count = search.count;
+    }
+    return search.last;
+}
+
+const char *request_cookie(struct yk_http_request *request, const char *name)
+{
+    return MHD_lookup_connection_value(((struct connection *)request)->mhd, MHD_COOKIE_KIND, name);
+}
+
+void request_query(struct yk_http_request *request, void *owner,
+                   void (*take)(void *owner, const char *name, const char *value))
+{
+    MHD_get_connection_values(((struct connection *)request)->mhd, MHD_GET_ARGUMENT_KIND, visit,
+                              &(struct search){.owner = owner, .take = take});
+}
+
+static bool is_reading(const struct yk_http_request *request)
+{
+    return strcmp(request->method, "GET") == 0 || strcmp(request->method, "HEAD") == 0;
+}
+
+/* ---- content that is only read */
+
+/* HTTP/1.0 requests may name no host; no browser uses HTTP/1.0. */
+static bool check_host(struct connection *connection, const char *asked)
+{
+    const struct yk_http_content *content = &connection->http->content;
+    char host[YK_HOST_MAX + 1], text[YK_REFUSAL_MAX];
+
+    if (asked == NULL || yk_hostnames_allow(content->names, asked, strcspn(asked, "/"), host) ||
+        yk_hostname_is_own(host)) {
+        return true;
+    }
+    snprintf(text, sizeof text,
+             "this server does not answer to the name \"%s\"; use an IP address, or allow the "
+             "name with %s",
+             host, content->names_option);
+    response_refuse(connection, MHD_HTTP_MISDIRECTED_REQUEST, text);
+    return false;
+}
+
+static void begin_reading(struct connection *connection)
+{
+    struct yk_http_request *request = &connection->request;
+    unsigned hosts;
+    const char *host = request_header(request, "Host", &hosts),
+               *length = request_header(request, "Content-Length", NULL);
+
+    if (!is_reading(request)) {
+        response_refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+                        "this is only to be read; use GET or HEAD");
+    } else if (request_header(request, "Transfer-Encoding", NULL) != NULL ||
+               (length != NULL && strcmp(length, "0") != 0)) {
+        response_refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE,
+                        "nothing is taken here; send no body");
+    } else if (hosts > 1) {
+        response_refuse(connection, MHD_HTTP_BAD_REQUEST, "more than one Host header; send one");
+    } else if (check_host(connection, host) &&
+               strncasecmp(request->path, SCHEME, strlen(SCHEME)) == 0) {
+        host = request->path + strlen(SCHEME);
+        request->path = strchr(host, '/') != NULL ? strchr(host, '/') : "/";
+        check_host(connection, host);
+    }
+}
+
+static void begin_stream(struct connection *connection)
+{
+    const char *after = request_header(&connection->request, "Last-Event-ID", NULL);
+    struct yk_http *http = connection->http;
+
+    if (http->counts.streams >= YK_HTTP_STREAMS_MAX && !connections_cut_gone(http)) {
+        response_refuse(connection, MHD_HTTP_SERVICE_UNAVAILABLE,
+                        "others have all event streams open; close one");
+        return;
+    }
+    if (after == NULL) {
+        after = MHD_lookup_connection_value(connection->mhd, MHD_GET_ARGUMENT_KIND, "after");
+    }
+    http->content.stream_begin(http->content.owner, &connection->request.cursor, after);
+    response_answer(&connection->request, MHD_HTTP_OK, YK_HTTP_STREAM_TYPE, NULL, NULL);
+}
+
+/* ---- any content */
+
+/* Answers a whole request, or leaves it waiting. Returns a document, which stays the server's. */
+static struct MHD_Response *route(struct connection *connection)
+{
+    const struct yk_http_content *content = &connection->http->content;
+    struct yk_http_request *request = &connection->request;
+
+    connection_enter(connection, WAITING);
+    connection->status = MHD_HTTP_OK;
+    for (size_t i = 0; i < content->document_count; i++) {
+        if (strcmp(request->path, content->documents[i].path) == 0) {
+            return document_get(connection, i);
+        }
+    }
+    for (size_t i = 0; i < content->file_count && is_reading(request); i++) {
+        const struct yk_http_file *file = &content->files[i];
+
+        if (strcmp(request->path, file->path) == 0) {
+            connection->response =
+                response_finish(MHD_create_response_from_buffer((size_t)(file->end - file->bytes),
+                                                                (void *)(uintptr_t)file->bytes,
+                                                                MHD_RESPMEM_PERSISTENT),
+                                file->type);
+            connection_enter(connection, ANSWERED);
+            return NULL;
+        }
+    }
+    if (content->call != NULL) {
+        content->call(content->owner, request);
+    } else if (content->stream_path != NULL && strcmp(request->path, content->stream_path) == 0) {
+        begin_stream(connection);
+    } else {
+        response_refuse(connection, MHD_HTTP_NOT_FOUND, "there is nothing of that name");
+    }
+    return NULL;
+}
+
+static enum MHD_Result add_to_body(struct yk_http_request *request, const char *bytes, size_t *size)
+{
+    char *grown;
+
+    if (request->size + *size > request->body_max) {
+        request->size = request->body_max + 1;
+    } else if ((grown = realloc(request->body, request->size + *size)) != NULL) {
+        memcpy(grown + request->size, bytes, *size);
+        request->body = grown;
+        request->size += *size;
+    } else {
+        return MHD_NO;
+    }
+    *size = 0;
+    return MHD_YES;
+}
+
+/* Called after the headers, for each part of the body, after it, and when the connection resumes.
+ * An answer to the first call closes the connection. */
+enum MHD_Result request_received(void *owner, struct MHD_Connection *mhd, const char *target,
+                                 const char *method, const char *version, const char *bytes,
+                                 size_t *size, void **slot)
+{
+    struct connection *connection = *slot =
+        MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+    struct MHD_Response *document = NULL;
+    struct yk_http *http = owner;
+
+    (void)version;
+    if (connection == NULL || connection->is_cut) {
+        return MHD_NO;
+    }
+    if (connection->phase == IDLE) {
+        connection->request.method = method;
+        connection->request.path = target;
+        connection_enter(connection, READING);
+        http->counts.requests_total++;
+        if (http->content.begin != NULL) {
+            http->content.begin(http->content.owner, &connection->request);
+        } else {
+            begin_reading(connection);
+        }
+    } else if (*size > 0) {
+        return add_to_body(&connection->request, bytes, size);
+    } else if (connection->phase == READING && (document = route(connection)) != NULL) {
+        connection_enter(connection, ANSWERED);
+    }
+    if (connection->phase == WAITING) {
+        connection_suspend(connection);
+    }
+    return connection->phase <= WAITING
+               ? MHD_YES
+               : MHD_queue_response(mhd, connection->status,
+                                    document != NULL ? document : connection->response);
+}
