@@ -118,10 +118,14 @@ soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IG
 	$(Q)$(MAKE) --no-print-directory $(SIM)
 	$(Q)tests/soak $(or $(MINUTES),60)
 
-browser: ## the page of yoke snoop --http in a real browser
+browser: ## the pages in a real browser
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood
+	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
+
+$(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
+	@mkdir -p $(@D)
+	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 
 control-test: ## control's web API and panels, with other people's clients
 	$(Q)tools/deps control-test

@@ -1,0 +1,160 @@
+"""What the tests of control's page are written with: a site with control, and a person at a real browser.
+
+    venue = Venue(lab, {"Bar": ["TV 1", "TV 2"]}, ["Satellite 1"])     # ids: bar-tv-1, bar-tv-2, satellite-1
+    with venue.page("Anna", "operator") as anna:
+        anna.press("Satellite 1")
+        anna.wait_answer("Done")
+        anna.audit()
+"""
+
+import contextlib
+import json
+import re
+import urllib.parse
+
+import agent
+from browser import KEYS, Browser
+from case import equal
+from control import Control
+from crowd import Crowd
+from lab import BUILD, shared_dir
+
+AXE = BUILD / "browser/node_modules/axe-core/axe.min.js"
+SIZES = ((1920, 1080), (1280, 800), (390, 844))
+
+# The middle of the first such element that is shown, usable and not covered.
+FIND = """const [what] = arguments, isSelector = /^[#.[]/.test(what);
+for (const e of document.querySelectorAll(isSelector ? what : "button, a, summary, label")) {
+  const names = [e.getAttribute("aria-label"), ...e.innerText.split("\\n").map((line) => line.trim())];
+  if (!e.checkVisibility() || e.closest("[aria-disabled=true]") || !(isSelector || names.includes(what))) continue;
+  e.scrollIntoView({block: "nearest", inline: "nearest"});
+  const box = e.getBoundingClientRect(), x = box.x + box.width / 2, y = box.y + box.height / 2;
+  if (e.contains(document.elementFromPoint(x, y))) return {x, y};
+}"""
+# The beginnings of the texts that end in an ellipsis and are whole in a label.
+LABELLED = """return [...document.querySelectorAll("body *")].filter((e) => e.scrollWidth > e.clientWidth &&
+  getComputedStyle(e).textOverflow === "ellipsis" && ["aria-label", "title"].some((name) =>
+    e.closest(`[${name}]`)?.getAttribute(name).includes(e.textContent))).map((e) => e.textContent.slice(0, 30))"""
+
+
+def id_of(*names):
+    return re.sub(r"[^a-z0-9]+", "-", " ".join(filter(None, names)).lower())
+
+
+class Venue:
+    """Control and its site. `rooms`: name (None: no room) -> names of screens. Not `real`: the nodes are a Crowd."""
+
+    def __init__(self, lab, rooms, sources, real=True, name="Harbour Sports Bar", **configuration):
+        self.lab = lab
+        self.control = Control(lab.host("office"), site={"name": name, "time_zone": "UTC"}, **configuration).start()
+        self.host = lab.host("site")
+        self.crowd = Crowd(self.host)
+        self.agents = {}
+        self.grow(rooms, sources, real)
+
+    def add(self, node_id, role, name, kind="hdmi", real=True, **options):
+        """Starts a node, and gives its id."""
+        if not real:
+            self.crowd.add(node_id, role, name, kind)
+            return node_id
+        options = {"media": {"of": node_id} if role == "producer" else None, "more": {"log_level": "info"}, **options}
+        made = self.agents[node_id] = agent.Agent(self.host, node_id, role, kind, name=name, **options)
+        made.state_file.write_bytes(agent.state_text())
+        made.state_file.chmod(0o600)
+        return made.start(wait=False).id
+
+    def grow(self, rooms, sources, real=True):
+        """Adds these. They keep the order in which they are given."""
+        source_ids = [self.add(id_of(name), "producer", name, real=real) for name in sources]
+        members = {room: [self.add(id_of(room, name), "consumer", name, real=real) for name in names] for room, names in rooms.items()}
+        self.control.wait_heard(*source_ids, *sum(members.values(), []))
+        state = self.control.call("GET", "/state")
+        for place, source in enumerate(source_ids, len(state["sources"])):
+            self.put("sources", source, place=place)
+        for place, room in enumerate(filter(None, members), len(state["rooms"]) + 1):
+            self.put("rooms", room, screens=members[room], place=place)
+
+    def put(self, table, key, **members):
+        return self.control.call("PUT", f"/{table}/{urllib.parse.quote(key)}", members)
+
+    @contextlib.contextmanager
+    def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0]):
+        """Signed in and live. At the end no script has failed, and no other server was asked."""
+        link = self.control.link(account, role, rooms)
+        with Person(self.lab, self.control.host, *size) as person:
+            person.home = link.split("#")[0]
+            person.open(link)
+            person.wait_status("live")
+            yield person
+            equal([url for url in person.requested() if url.startswith("http") and not url.startswith(person.home)], [], "outside requests")
+            equal([line for line in person.complaints() if "Failed to load resource" not in line], [], "the console")
+
+
+class Person(Browser):
+    """`what` is a selector that begins with # . or [, or the label or a line of a button, link or field."""
+
+    def settle(self):
+        """Until the page has drawn what it knows."""
+        self.run("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done())))")
+
+    def find(self, what):
+        self.settle()
+        return self.wait(f"{what}, usable", lambda: self.run(FIND, what))
+
+    def press(self, what, to=None, shift=False):
+        """With the mouse; `to`: it is dragged there."""
+        start = self.find(what)
+        end = self.find(to) if to else start
+        for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
+            self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=1, modifiers=8 * shift, **place)
+
+    def tap(self, what):
+        """With a finger. A stalled machine makes a long press of it, which is no click: then again."""
+        def is_clicked():
+            place = self.find(what)
+            self.run("window.tapped = new Promise((done) => addEventListener('click', () => done(true), {once: true, capture: true}))")
+            self.devtools("Input.dispatchTouchEvent", type="touchStart", touchPoints=[place])
+            self.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
+            return self.run("return Promise.race([tapped, new Promise((done) => setTimeout(done, 10000))])")
+        self.wait(f"a tap on {what}", is_clicked)
+
+    def chord(self, *names):
+        """chord("Control", "z")"""
+        self.command("POST", "/actions", {"actions": [{"type": "key", "id": "keyboard", "actions": [
+            {"type": kind, "value": KEYS.get(name, name)} for kind, order in (("keyDown", names), ("keyUp", names[::-1])) for name in order]}]})
+
+    def tab(self, name):
+        self.run("location.hash = arguments[0]", name)
+        self.wait(f"the tab {name}", lambda: self.text(f"#tab-{name}") is not None)
+
+    def wait_status(self, status):
+        self.wait(f"that it is {status}", lambda: self.run("return document.body?.dataset.status") == status)
+
+    def wait_text(self, selector, wanted):
+        """Until such an element is shown with this in its text. White space is one blank, and HH:MM any time."""
+        pattern = re.escape(wanted).replace("HH:MM", r"\d\d:\d\d(:\d\d)?")
+        script = "return [...document.querySelectorAll(arguments[0])].filter((e) => e.checkVisibility()).map((e) => e.innerText)"
+        self.wait(f"{wanted!r} in {selector}", lambda: any(re.search(pattern, " ".join(text.split())) for text in self.run(script, selector)))
+
+    def wait_answer(self, wanted):
+        self.wait_text(".answer", wanted)
+
+    def audit(self, what="the page", axe=True):
+        """The design's check of contrast, targets, cut text and scrolling finds nothing, nor does axe-core."""
+        self.settle()
+        found = {}
+        check = shared_dir() and shared_dir() / "control/check.js"
+        if check and check.exists():
+            result, labelled = self.run(f"return [{check.read_text()}, JSON.stringify((() => {{{LABELLED}}})())]")
+            found = json.loads(result)
+            found["cut"] = [text for text in found["cut"] if text not in json.loads(labelled)]
+        elif not hasattr(self, "lacks_check"):
+            self.lacks_check = True
+            print("without ../shared/control/check.js, which is not there")
+        if axe:
+            if not self.run("return 'axe' in window"):
+                self.devtools("Runtime.evaluate", expression=AXE.read_text())
+            self.command("POST", "/timeouts", {"script": None})
+            found["axe"] = self.run("return axe.run({resultTypes: ['violations'], preload: false}).then((result) => result.violations.map("
+                                    "({id, nodes}) => [id, nodes[0].html, nodes[0].failureSummary]))")
+        equal({kind: faults for kind, faults in found.items() if faults}, {}, what)

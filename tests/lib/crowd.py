@@ -1,0 +1,79 @@
+"""Many simulated nodes on one socket: for sites that are too large for real agents, and for faults on demand."""
+
+import json
+import select
+import threading
+import time
+
+import agent
+import peer
+import wire
+
+
+class Crowd:
+    """Its nodes announce themselves, and its screens obey each intent."""
+
+    def __init__(self, host):
+        with host.entered():
+            self.sock = peer.open_group(host.address)
+        self.nodes = {}  # id: the body of its announcement
+        self.faults = {}  # id: what is announced in place of that
+        self.refusals = {}  # id: the reason of its acknowledgments; None: it sends none
+        self._due = {}
+        self._seq = time.time_ns()
+        self._lock = threading.RLock()
+        self._ending = False
+        self._thread = threading.Thread(target=self._run, daemon=True)
+        self._thread.start()
+        host.lab.on_close(self.close)
+
+    def close(self):
+        self._ending = True
+        self._thread.join()
+        self.sock.close()
+
+    def add(self, node_id, role, name, kind="hdmi"):
+        is_screen = role == "consumer"
+        with self._lock:
+            self.nodes[node_id] = {"role": role, "kind": kind, "name": name, "state": "idle" if is_screen else "active", "err": None,
+                                   "pairing": {"producer": None, "version": [0, ""]} if is_screen else None,
+                                   "media": None if is_screen else {"of": node_id}}
+            self._due[node_id] = 0
+
+    def fail(self, node_id, state, detail):
+        """From now on its driver is in this state, and says that."""
+        with self._lock:
+            self.faults[node_id] = {"state": state, "driver_status": {"detail": detail}}
+            self._due[node_id] = 0
+
+    def stop(self, node_id):
+        with self._lock:
+            del self._due[node_id]
+            self._send(node_id, "bye", {})
+
+    def _send(self, node_id, kind, body):
+        self._seq += 1
+        self.sock.sendto(wire.encode(agent.KEY, {"v": 1, "type": kind, "origin": node_id, "seq": self._seq,
+                                                 "ts": round(time.time(), 3), "body": body}), (peer.GROUP, peer.PORT))
+
+    def _answer(self, intent):
+        node_id, version, producer = intent["consumer"], intent["version"], intent.get("producer")
+        reason = self.refusals.get(node_id, "applied")
+        if node_id not in self._due or reason is None or version < self.nodes[node_id]["pairing"]["version"]:
+            return
+        self._send(node_id, "ack", {"version": version, "applied": reason == "applied", "reason": reason})
+        if reason == "applied":
+            self.nodes[node_id].update(pairing={"producer": producer, "version": version}, state="active" if producer else "idle")
+            self._due[node_id] = 0
+
+    def _run(self):
+        while not self._ending:
+            select.select([self.sock], [], [], 0.01)
+            with self._lock:
+                while select.select([self.sock], [], [], 0)[0]:
+                    if b'"type":"int"' in (raw := self.sock.recv(2048)):
+                        self._answer(json.loads(raw)["body"])
+                now = time.monotonic()
+                for node_id in [node_id for node_id, due in self._due.items() if due < now]:
+                    self._due[node_id] = now + peer.ANN_INTERVAL_S
+                    self._send(node_id, "ann", {**self.nodes[node_id], **self.faults.get(node_id, {})})
