@@ -114,7 +114,7 @@ static void give_way(struct yk_control *control, struct yk_device *screen, const
     struct yk_switch_line *line = screen->sent;
 
     if (line != NULL && line->result == YK_RESULT_OPEN && line->is_guessed && !was_heard &&
-        line->of->undoes == 0 && yk_lock_against(control, screen, line->of->account) == NULL) {
+        line->of->undoes == 0 && yk_lock_against(control, screen, line->of->row) == NULL) {
         line->wanted.request = line->of->request;
         line->wanted.panel = line->of->panel;
         yk_switch_remember(line, &screen->position);

@@ -25,7 +25,7 @@ static bool check_free(struct yk_call *call, json_t *screens)
 
     json_object_foreach (screens, id, value) {
         const json_t *lock =
-            yk_lock_against(call->control, yk_device_find(call->control, id), call->rights.account);
+            yk_lock_against(call->control, yk_device_find(call->control, id), call->who);
 
         if (lock != NULL) {
             json_array_append_new(results, line_of(call->control, id, lock, "locked",
@@ -69,7 +69,7 @@ void yk_put_locks(struct yk_call *call)
             const char *kept =
                 reason != NULL ? reason : yk_text_of(yk_record(control, "locks", id), "reason");
             json_t *lock = yk_record_limit(
-                control, json_pack("{s:s, s:s?}", "by", call->rights.account, "reason", kept),
+                control, json_pack("{s:s, s:s?}", "by", YK_LOCK_OWNER(call->who), "reason", kept),
                 minutes * YK_MINUTE_MS);
 
             yk_call_put(call, "locks", id, lock);
@@ -87,7 +87,7 @@ void yk_put_locks(struct yk_call *call)
 
 static bool end_lock(struct yk_call *call, const char *id, const json_t *lock, const char *reason)
 {
-    const char *owner = yk_text_of(lock, "by"), *account = call->rights.account;
+    const char *owner = yk_text_of(lock, "by"), *account = YK_LOCK_OWNER(call->who);
     json_t *text;
 
     if (yk_text_is(owner, account)) {
@@ -100,7 +100,8 @@ static bool end_lock(struct yk_call *call, const char *id, const json_t *lock, c
         text = json_sprintf("%s has ended the lock of %s: %s", account, owner, reason);
         yk_call_put(call, "notices", id,
                     yk_record_limit(call->control,
-                                    json_pack("{s:s, s:O}", "account", owner, "text", text),
+                                    json_pack("{s:s%, s:O}", "account", owner, strcspn(owner, "@"),
+                                              "text", text),
                                     YK_UNDO_MS));
     }
     yk_call_put(call, "locks", id, NULL);

@@ -116,10 +116,20 @@ bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo)
     return rights->rooms == NULL || is_within(rights, salvo, false);
 }
 
+const char *yk_lock_owner(char out[YK_LOCK_OWNER_SIZE], const json_t *who)
+{
+    if (!yk_text_is(yk_text_of(who, "surface"), "videohub")) {
+        return yk_text_of(who, "account");
+    }
+    snprintf(out, YK_LOCK_OWNER_SIZE, "%s@%s", yk_text_of(who, "account"),
+             yk_text_of(who, "address"));
+    return out;
+}
+
 json_t *yk_lock_against(const struct yk_control *control, const struct yk_device *screen,
-                        const char *account)
+                        const json_t *who)
 {
     json_t *lock = yk_record(control, "locks", yk_device_id(screen));
 
-    return yk_text_is(yk_text_of(lock, "by"), account) ? NULL : lock;
+    return yk_text_is(yk_text_of(lock, "by"), YK_LOCK_OWNER(who)) ? NULL : lock;
 }

@@ -28,9 +28,14 @@ bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *scree
 bool yk_sees_salvo(const struct yk_rights *rights, const json_t *salvo);
 /* True when the account may change the salvo too. */
 bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo);
-/* The lock that keeps this account, NULL for a foreign switch, from a screen; NULL: none. */
+/* Whose locks those of a caller are: the account's, but a Videohub client has its own, as
+ * ACCOUNT@ADDRESS. `who` is as in a call or a row of the log; NULL for a foreign switch. */
+#define YK_LOCK_OWNER_SIZE (YK_NAME_BYTES_MAX + sizeof "@255.255.255.255")
+#define YK_LOCK_OWNER(who) yk_lock_owner((char[YK_LOCK_OWNER_SIZE]){0}, who)
+const char *yk_lock_owner(char out[YK_LOCK_OWNER_SIZE], const json_t *who);
+/* The lock that keeps such a caller from a screen; NULL: none. */
 json_t *yk_lock_against(const struct yk_control *control, const struct yk_device *screen,
-                        const char *account);
+                        const json_t *who);
 
 /* The room of a word like "room:Bar"; NULL for another word. */
 const char *yk_room_in(const char *word);

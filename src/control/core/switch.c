@@ -135,7 +135,7 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     const struct yk_control *control = rights->control;
     const struct yk_device *screen = yk_device_find(control, line->screen.text);
     const struct yk_device *source = yk_device_find(control, line->wanted.source.text);
-    const json_t *lock = yk_lock_against(control, screen, rights->account);
+    const json_t *lock = yk_lock_against(control, screen, line->of->row);
 
     if (rights->rank < YK_RANK_OPERATOR || !yk_sees_device(rights, screen)) {
         line->before = line->wanted.source =
