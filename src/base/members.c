@@ -191,6 +191,18 @@ _Bool yk_member_integer(const json_t *object, const char *json_path, const char 
     return 1;
 }
 
+_Bool yk_member_boolean(const json_t *object, const char *json_path, const char *name, _Bool *out,
+                        struct yk_refusal *why)
+{
+    json_t *value = json_object_get(object, name);
+    char full[YK_JSON_PATH_MAX];
+
+    yk_json_path(full, json_path, name);
+    *out = json_is_boolean(value) ? json_is_true(value) : *out;
+    return value == NULL || json_is_boolean(value) ||
+           refuse_type(value, full, "true or false", why);
+}
+
 _Bool yk_member_missing(const char *json_path, const char *name, const char *remedy,
                         struct yk_refusal *why)
 {

@@ -35,6 +35,9 @@ _Bool yk_member_string(const json_t *object, const char *json_path, const char *
 /* Reads a member that must be an integer from `least` to `most`. */
 _Bool yk_member_integer(const json_t *object, const char *json_path, const char *name,
                         json_int_t least, json_int_t most, json_int_t *out, struct yk_refusal *why);
+/* Reads a member that must be true or false. */
+_Bool yk_member_boolean(const json_t *object, const char *json_path, const char *name, _Bool *out,
+                        struct yk_refusal *why);
 /* Refuses an object without a required member. `remedy` completes the sentence "add ...". */
 _Bool yk_member_missing(const char *json_path, const char *name, const char *remedy,
                         struct yk_refusal *why);

@@ -29,7 +29,7 @@ static bool find_credential(char out[YK_PATH_MAX], const char *name)
 
 static bool check_surfaces(const json_t *root, struct yk_refusal *why)
 {
-    static const char *const surfaces[] = {"http", "videohub", "line", "mqtt"};
+    static const char *const surfaces[] = {"http", "mqtt"};
 
     for (size_t i = 0; i < COUNT(surfaces); i++) {
         if (json_object_get(root, surfaces[i]) != NULL) {
@@ -43,8 +43,8 @@ static bool check_surfaces(const json_t *root, struct yk_refusal *why)
 static bool read_members(struct yk_control_config *config, const json_t *root,
                          struct yk_refusal *why)
 {
-    static const char *const top[] = {"site",          "network",  "psk_file",
-                                      "psk_file_next", "database", "log"};
+    static const char *const top[] = {"site",     "network", "psk_file", "psk_file_next",
+                                      "database", "log",     "videohub", "line"};
     static const char *const of_site[] = {"name", "time_zone"}, *const of_log[] = {"days", "rows"};
     const json_t *site = json_object_get(root, "site"), *log = json_object_get(root, "log");
     const char *text;
@@ -56,6 +56,8 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
            (log == NULL || yk_members_check(log, "log", of_log, COUNT(of_log), why)) &&
            yk_member_integer(log, "log", "days", 1, 3660, &config->log_days, why) &&
            yk_member_integer(log, "log", "rows", 1, 1000000, &config->log_rows, why) &&
+           yk_panel_settings_read(&config->videohub, root, "videohub", why) &&
+           yk_panel_settings_read(&config->line, root, "line", why) &&
            yk_config_set_path(root, "database", YK_PATH_MAX - 64, config->database, why) &&
            yk_config_set_network(&config->shared, root, why) &&
            yk_config_set_keys(&config->shared, root, why);

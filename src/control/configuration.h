@@ -1,6 +1,7 @@
 /* configuration.h - control's configuration, yoke-control(8). */
 #pragma once
 
+#include "control/panels/settings.h"
 #include "shell/config.h"
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
@@ -10,6 +11,7 @@ struct yk_control_config {
     struct yk_config shared; /* only its network and the names of its keys */
     char database[YK_PATH_MAX];
     json_int_t log_days, log_rows;
+    struct yk_panel_settings videohub, line;
     json_t *document; /* the caller releases it, also after a failure */
 };
 

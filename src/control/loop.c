@@ -5,6 +5,7 @@
 #include "base/work.h"
 #include "cli/transmit.h"
 #include "control/monitoring.h"
+#include "control/panels/server.h"
 #include "control/server.h"
 #include "control/store.h"
 #include "shell/coalescer.h"
@@ -261,6 +262,8 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_log(YK_LOG_INFO, "control has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     on_network(&service);
+    yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);
+    yk_panels_add(&service.surfaces, service.core, &config->line, &yk_dialect_line);
     yk_surfaces_start(&service.surfaces);
     uv_run(&service.loop, UV_RUN_DEFAULT);
     close_all(&service);

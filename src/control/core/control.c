@@ -196,6 +196,11 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     return control->effects;
 }
 
+uint64_t yk_control_revision(const struct yk_control *control)
+{
+    return control->revision;
+}
+
 yk_time yk_control_deadline(const struct yk_control *control)
 {
     yk_time observed = yk_observer_deadline(&control->observer);

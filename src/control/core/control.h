@@ -7,7 +7,8 @@
 
 #include "core/site/observer.h"
 
-#define YK_CONTROL_ROOT "root" /* the account that is always an admin */
+#define YK_CONTROL_ROOT "root"     /* the account that is always an admin */
+#define YK_CONTROL_NUMBER_MAX 9999 /* of a screen or a source */
 #define YK_CONTROL_OPEN \
     "OPEN: no site key, so anybody on this network can switch; run \"yoke join\""
 
@@ -107,6 +108,8 @@ void yk_control_free(struct yk_control *control);
  * valid until the next step. */
 const struct yk_control_effect *yk_control_step(struct yk_control *control,
                                                 const struct yk_control_input *input);
+/* Grows whenever a device or a record has changed. */
+uint64_t yk_control_revision(const struct yk_control *control);
 /* When the next YK_CONTROL_TICK is needed; YK_TIME_NEVER: nothing is due. */
 yk_time yk_control_deadline(const struct yk_control *control);
 

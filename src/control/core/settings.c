@@ -2,7 +2,6 @@
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 
-#define NUMBER_MAX 9999
 #define NOTE_MAX 200 /* characters */
 
 /* Sets a member of a device's settings, and owns `value`; null removes it. */
@@ -146,25 +145,26 @@ static bool set_number(struct yk_call *call, const struct yk_device *device, jso
         set(call, holder, "number", json_incref(json_object_get(device->settings, "number")));
     }
     set(call, device, "number", json_incref(value));
-    return yk_call_integer(call, "number", 1, NUMBER_MAX, &number);
+    return yk_call_integer(call, "number", 1, YK_CONTROL_NUMBER_MAX, &number);
 }
 
 static void number_role(struct yk_call *call, enum yk_role role)
 {
-    bool is_used[NUMBER_MAX + 2] = {true};
+    bool is_used[YK_CONTROL_NUMBER_MAX + 2] = {true};
     json_int_t next = 0;
 
     for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
         json_int_t number = yk_integer_of((*at)->settings, "number");
 
-        is_used[(*at)->role == role && number > 0 && number <= NUMBER_MAX ? number : 0] = true;
+        is_used[(*at)->role == role && number > 0 && number <= YK_CONTROL_NUMBER_MAX ? number : 0] =
+            true;
     }
     for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
         while (is_used[next]) {
             next++;
         }
         if ((*at)->role == role && (*at)->kind == YK_KIND_HDMI &&
-            yk_integer_of((*at)->settings, "number") == 0 && next <= NUMBER_MAX) {
+            yk_integer_of((*at)->settings, "number") == 0 && next <= YK_CONTROL_NUMBER_MAX) {
             set(call, *at, "number", json_integer(next++));
         }
     }

@@ -121,6 +121,7 @@ void yk_record_show(struct yk_control *control, const char *table, const char *k
 {
     bool is_lock = strcmp(table, "locks") == 0;
 
+    control->revision++;
     json_object_set(yk_object_in(control->changed, table), key, json_true());
     if (is_lock ||
         strcmp(table, "settings") == 0) { /* both are part of what is shown of a device */

@@ -44,6 +44,7 @@ struct yk_control {
     struct yk_table devices;
     struct yk_device **order; /* see yk_devices_in_order */
     bool is_ordered;
+    uint64_t revision;
     yk_time number_at; /* when new devices get their numbers */
 
     struct yk_switch *switches; /* that can still change, oldest first */

@@ -1,0 +1,13 @@
+/* mdns.h - announces the Videohub server through the host's avahi-daemon, whenever that runs.
+ * Avahi's library waits for the daemon's answers, so it has a thread that nothing waits for. */
+#pragma once
+
+#include "base/endpoint.h"
+
+struct yk_mdns;
+
+/* Starts to announce, on the interface that has the endpoint's address. `site` is the site's name,
+ * or NULL. Returns NULL, and logs that, when there is no thread. */
+struct yk_mdns *yk_mdns_start(const char *site, struct yk_endpoint endpoint);
+/* Ends the announcement within a second; the thread frees `mdns`, which may be NULL. */
+void yk_mdns_stop(struct yk_mdns *mdns);

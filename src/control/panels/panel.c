@@ -1,0 +1,285 @@
+#include "control/panels/panel.h"
+
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "control/core/values.h"
+#include "shell/log.h"
+
+#define REQUESTS_MAX 128 /* of one panel that are not answered; the next ones wait in the kernel */
+#define UNREAD_MS 10000  /* for so long a panel may leave the kernel's buffers full */
+
+static uint64_t now_ms(const struct yk_panel *panel)
+{
+    return uv_now(panel->poll.loop);
+}
+
+/* ---- input */
+
+void yk_panel_end(struct yk_panel *panel, const char *why)
+{
+    yk_log(YK_LOG_WARNING, "%s: %s is disconnected: %s", panel->caller.surface, panel->address,
+           why);
+    panel->input[0] = 0;
+    panel->has_ended = true;
+}
+
+/* Any web page can make a browser send text of its choice, but only after one of these. */
+static bool is_from_browser(const char *input)
+{
+    static const char *const starts[] = {"GET ",     "HEAD ",    "POST ",  "PUT ",   "DELETE ",
+                                         "CONNECT ", "OPTIONS ", "TRACE ", "PATCH ", "\x16\x03"};
+
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
+        if (strncmp(input, starts[i], strlen(starts[i])) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void receive(struct yk_panel *panel)
+{
+    size_t size = strlen(panel->input);
+    char *at = panel->input + size;
+    ssize_t count = recv(panel->fd, at, YK_PANEL_LINE_MAX - size, 0);
+
+    panel->has_ended = count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR);
+    for (; count > 0; count--, at++) {
+        *at = *at != 0 ? *at : '\xff'; /* as wrong, and ends no string */
+    }
+    *at = 0;
+    if (!panel->has_begun && is_from_browser(panel->input)) {
+        yk_panel_end(panel, "it speaks HTTP or TLS; the page has a port of its own");
+    }
+}
+
+bool yk_panel_line(struct yk_panel *panel, const char *ends, char line[YK_PANEL_LINE_MAX])
+{
+    size_t size = strcspn(panel->input, ends);
+    const char *end = panel->input + size;
+
+    if (*end == 0) {
+        if (size == YK_PANEL_LINE_MAX) {
+            yk_panel_end(panel, "it sends a line without an end; end each one with LF");
+        }
+        return false;
+    }
+    while (size > 0 && strchr(" \t\r", panel->input[size - 1]) != NULL) {
+        size--;
+    }
+    memcpy(line, panel->input, size);
+    line[size] = 0;
+    memmove(panel->input, end + 1, strlen(end));
+    panel->has_begun = true;
+    return true;
+}
+
+/* ---- calls */
+
+void yk_panel_call(struct yk_panel *panel, json_t *request, const char *method, const char *path,
+                   const char *name, json_t *body)
+{
+    struct yk_panels *panels = panel->panels;
+    char escaped[4 * YK_PANEL_LINE_MAX], *at = escaped;
+    uint64_t ticket = yk_surface_ticket(&panels->surface), now = now_ms(panel);
+
+    for (; *path != 0; path++) {
+        while (*path == '#' && *name != 0) {
+            at += sprintf(at, "%%%02x", (uint8_t)*name++);
+        }
+        if (*path != '#') {
+            *at++ = *path;
+        }
+    }
+    *at = 0;
+    json_object_set_new(request, "ticket", json_integer((json_int_t)ticket));
+    json_array_append_new(panel->requests, request);
+    panel->awaited = yk_text_is(method, "POST") ? 0 : ticket; /* locks wait for the disk */
+    panels->busy_until_ms =
+        (panels->busy_until_ms > now ? panels->busy_until_ms : now) + YK_PANEL_CALL_MS;
+    yk_surface_step(&panels->surface,
+                    &(struct yk_control_input){.kind = YK_CONTROL_CALL,
+                                               .as.call = {.ticket = ticket,
+                                                           .caller = panel->caller,
+                                                           .method = method,
+                                                           .path = escaped,
+                                                           .body = body}});
+    json_decref(body);
+}
+
+void yk_panel_answer(struct yk_panel *panel, const struct yk_control_effect *answer)
+{
+    for (size_t i = 0; i < json_array_size(panel->requests); i++) {
+        if ((uint64_t)yk_integer_of(json_array_get(panel->requests, i), "ticket") ==
+            answer->ticket) {
+            panel->awaited = panel->awaited == answer->ticket ? 0 : panel->awaited;
+            panel->panels->has_work = true;
+            panel->panels->dialect->answered(panel, i, answer->json);
+            return;
+        }
+    }
+}
+
+/* ---- turns */
+
+/* True when nothing is left to send. Media servers send and hang up without reading, so an error
+ * here does not end the input. */
+static bool flush(struct yk_panel *panel)
+{
+    if (fflush(panel->out) != 0 || ferror(panel->out)) {
+        abort(); /* no memory, as in yk_allocate */
+    }
+    while (panel->sent < panel->output_size) {
+        ssize_t count = send(panel->fd, panel->output + panel->sent,
+                             panel->output_size - panel->sent, MSG_NOSIGNAL);
+
+        if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
+            return false;
+        }
+        panel->sent = count < 0 ? panel->output_size : panel->sent + (size_t)count;
+    }
+    rewind(panel->out);
+    panel->sent = panel->output_size = 0;
+    panel->sent_at_ms = now_ms(panel);
+    return true;
+}
+
+static bool has_room(const struct yk_panel *panel)
+{
+    return !panel->has_ended && strlen(panel->input) < YK_PANEL_LINE_MAX;
+}
+
+static void on_ready(uv_poll_t *poll, int status, int events)
+{
+    struct yk_panel *panel = poll->data;
+
+    (void)events;
+    panel->events = status < 0 ? 0 : panel->events; /* libuv has stopped it */
+    panel->panels->has_work = true;
+    if (has_room(panel)) {
+        receive(panel);
+    }
+}
+
+static void watch(struct yk_panel *panel)
+{
+    int events = (has_room(panel) ? UV_READABLE : 0) | (panel->output_size > 0 ? UV_WRITABLE : 0);
+
+    if (events != panel->events) {
+        panel->events = events;
+        uv_poll_start(&panel->poll, events, on_ready);
+    }
+}
+
+void yk_panel_pause(struct yk_panel *panel, uint64_t ms)
+{
+    panel->quiet_until_ms = now_ms(panel) + ms;
+}
+
+/* 0: no pause, or it has ended. */
+static uint64_t pause_left_ms(const struct yk_panel *panel)
+{
+    bool asks_more = panel->input[strspn(panel->input, "\r\n")] != 0;
+
+    return asks_more || now_ms(panel) > panel->quiet_until_ms
+               ? 0
+               : panel->quiet_until_ms - now_ms(panel);
+}
+
+uint64_t yk_panel_serve(struct yk_panel *panel, bool may_read)
+{
+    struct yk_panels *panels = panel->panels;
+    uint64_t wait_ms = pause_left_ms(panel);
+    bool is_finished = false;
+
+    if (flush(panel) && wait_ms == 0) {
+        yk_matrix_update(&panels->matrix);
+        panels->dialect->write(panel);
+        panel->seen = panels->matrix.clock;
+        may_read = flush(panel) && may_read && panel->awaited == 0 &&
+                   json_array_size(panel->requests) < REQUESTS_MAX;
+        if (!may_read || !panels->dialect->read(panel)) {
+            is_finished = may_read && panel->has_ended && json_array_size(panel->requests) == 0;
+            wait_ms = UINT64_MAX;
+        }
+    }
+    if (!flush(panel)) {
+        wait_ms = UNREAD_MS / 10;
+        is_finished = now_ms(panel) > panel->sent_at_ms + UNREAD_MS;
+        if (is_finished) {
+            yk_panel_end(panel, "it does not read what it is sent; let it connect again");
+        }
+    }
+    if (is_finished) {
+        yk_panel_close(panel);
+    } else {
+        watch(panel);
+    }
+    return wait_ms;
+}
+
+/* ---- start and end */
+
+/* A panel may be silent for ever, but its host has to answer within 150 s. */
+static void set_options(int fd)
+{
+    static const struct {
+        int level, name, value;
+    } options[] = {
+        {IPPROTO_TCP, TCP_NODELAY, 1},
+        {SOL_SOCKET, SO_KEEPALIVE, 1},
+        {IPPROTO_TCP, TCP_KEEPIDLE, 30},
+        {IPPROTO_TCP, TCP_KEEPINTVL, 10},
+        {IPPROTO_TCP, TCP_USER_TIMEOUT, 150 * 1000},
+    };
+
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
+        setsockopt(fd, options[i].level, options[i].name, &options[i].value, sizeof(int));
+    }
+}
+
+static void free_panel(uv_handle_t *poll)
+{
+    struct yk_panel *panel = poll->data;
+
+    if (panel->out != NULL) {
+        fclose(panel->out);
+    }
+    close(panel->fd);
+    json_decref(panel->requests);
+    free(panel->output);
+    free(panel);
+}
+
+void yk_panel_open(struct yk_panels *panels, int fd, const char *address)
+{
+    struct yk_panel *panel = yk_allocate(panels->dialect->size);
+
+    *panel = (struct yk_panel){.panels = panels,
+                               .caller = {.account = panels->settings->account,
+                                          .panel = panel->name,
+                                          .surface = panels->surface.name,
+                                          .address = panel->address,
+                                          .is_read_only = panels->surface.is_read_only},
+                               .requests = json_array(),
+                               .fd = fd,
+                               .poll.data = panel};
+    snprintf(panel->address, sizeof panel->address, "%s", address);
+    snprintf(panel->name, sizeof panel->name, "%s %s", panels->surface.name, address);
+    panel->out = open_memstream(&panel->output, &panel->output_size);
+    if (panel->out == NULL || uv_poll_init(panels->surface.all->loop, &panel->poll, fd) != 0) {
+        free_panel((uv_handle_t *)&panel->poll);
+        return;
+    }
+    set_options(fd);
+    LIST_INSERT_HEAD(&panels->list, panel, link);
+    panels->has_work = true;
+}
+
+void yk_panel_close(struct yk_panel *panel)
+{
+    LIST_REMOVE(panel, link);
+    uv_close((uv_handle_t *)&panel->poll, free_panel);
+}

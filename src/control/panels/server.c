@@ -1,0 +1,282 @@
+#include "control/panels/server.h"
+
+#include <arpa/inet.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/handle.h"
+#include "base/interface.h"
+#include "base/listen.h"
+#include "base/members.h"
+#include "control/core/values.h"
+#include "control/panels/mdns.h"
+#include "shell/log.h"
+
+#define PANELS_MAX 128
+#define AN_ADDRESS_MAX 64
+
+struct server {
+    struct yk_panels panels;
+    int fd;
+    uv_poll_t *listener; /* NULL: it does not listen */
+    struct yk_mdns *mdns;
+    enum yk_matrix_access access;
+    uint64_t revision; /* of the core, at the last turn */
+    uv_prepare_t turn;
+    uv_timer_t due;
+    unsigned handles;
+};
+
+static void free_handle(uv_handle_t *handle)
+{
+    free(handle);
+}
+
+static void stop_listening(struct server *server)
+{
+    if (server->listener != NULL) {
+        uv_close((uv_handle_t *)server->listener, free_handle);
+        close(server->fd);
+        yk_mdns_stop(server->mdns);
+        server->listener = NULL;
+    }
+}
+
+static void disconnect_all(struct server *server)
+{
+    stop_listening(server);
+    while (!LIST_EMPTY(&server->panels.list)) {
+        yk_panel_close(LIST_FIRST(&server->panels.list));
+    }
+}
+
+/* ---- new connections */
+
+static bool is_allowed(const struct yk_panel_settings *settings, struct in_addr peer)
+{
+    char interface[IF_NAMESIZE];
+
+    for (size_t i = 0; i < settings->allow_count; i++) {
+        if (settings->allow[i].s_addr == peer.s_addr) {
+            return true;
+        }
+    }
+    return settings->allow_count == 0 &&
+           (ntohl(peer.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET ||
+            yk_interface_in(peer, 32, interface));
+}
+
+static void admit(struct yk_panels *panels, int fd, struct in_addr peer)
+{
+    const char *name = panels->surface.name, *too_many = panels->dialect->too_many;
+    char address[INET_ADDRSTRLEN];
+    unsigned count = 0, from_there = 0;
+    struct yk_panel *panel;
+
+    inet_ntop(AF_INET, &peer, address, sizeof address);
+    LIST_FOREACH (panel, &panels->list, link) {
+        count++;
+        from_there += yk_text_is(panel->address, address);
+    }
+    if (!is_allowed(panels->settings, peer)) {
+        yk_log(YK_LOG_WARNING, "%s: %s may not connect; if it is a panel, add it to %s.allow", name,
+               address, name);
+    } else if (count >= PANELS_MAX || from_there >= AN_ADDRESS_MAX) {
+        yk_log(YK_LOG_WARNING, "%s: too many connections, %u of %u from %s; close some", name,
+               from_there, count, address);
+        send(fd, too_many, strlen(too_many), MSG_NOSIGNAL);
+    } else {
+        yk_panel_open(panels, fd, address);
+        return;
+    }
+    close(fd);
+}
+
+static void report_shortage(struct server *server, int error)
+{
+    struct yk_refusal why;
+
+    yk_refuse(&why, YK_EXIT_NOT_YET, "%s: accepts no more panels: %s; free memory and descriptors",
+              server->panels.surface.name, strerror(error));
+    stop_listening(server);
+    yk_surface_report(&server->panels.surface, why.text);
+}
+
+static void on_connection(uv_poll_t *poll, int status, int events)
+{
+    struct server *server = poll->data;
+    struct sockaddr_in peer;
+    int fd = accept4(server->fd, (struct sockaddr *)&peer, &(socklen_t){sizeof peer},
+                     SOCK_NONBLOCK | SOCK_CLOEXEC);
+
+    (void)events;
+    if (fd >= 0) {
+        admit(&server->panels, fd, peer.sin_addr);
+    } else if (status < 0 || errno == EMFILE || errno == ENFILE || errno == ENOMEM ||
+               errno == ENOBUFS) {
+        report_shortage(server, errno);
+    }
+}
+
+/* ---- opening */
+
+static void start_listening(struct server *server)
+{
+    struct yk_surface *surface = &server->panels.surface;
+    const struct yk_dialect *dialect = server->panels.dialect;
+    char slot[YK_JSON_PATH_MAX];
+    struct yk_refusal why;
+    uv_poll_t *listener;
+    int error;
+
+    yk_json_path(slot, surface->name, "listen");
+    if ((server->fd = yk_listen(&surface->endpoint, slot, &why)) < 0) {
+        if (errno == EADDRINUSE && dialect->if_held != NULL) {
+            yk_append(why.text, sizeof why.text, " ", "(%s)", dialect->if_held);
+        }
+        yk_surface_report(surface, why.text);
+        return;
+    }
+    listener = yk_allocate(sizeof *listener);
+    if ((error = yk_poll_open(surface->all->loop, listener, server->fd, server, on_connection)) !=
+        0) {
+        free(listener);
+        close(server->fd);
+        report_shortage(server, -error);
+        return;
+    }
+    server->listener = listener;
+    server->mdns = dialect->is_announced
+                       ? yk_mdns_start(server->panels.settings->site, surface->endpoint)
+                       : NULL;
+    yk_surface_report(surface, "");
+}
+
+static void open_server(struct yk_surface *surface)
+{
+    struct server *server = (struct server *)surface;
+    const char *account = server->panels.settings->account;
+    struct yk_refusal why;
+
+    server->access = yk_matrix_access(&server->panels.matrix);
+    switch (server->access) {
+    case YK_MATRIX_LOADING:
+        return;
+    case YK_MATRIX_OPEN:
+        start_listening(server);
+        return;
+    case YK_MATRIX_NO_DATABASE:
+        yk_refuse(&why, YK_EXIT_NOT_YET, "%s: stays closed without the database; repair that first",
+                  surface->name);
+        break;
+    case YK_MATRIX_NO_ACCOUNT:
+        yk_refuse(&why, YK_EXIT_NOT_YET,
+                  "%s: stays closed without the account %s; run: yoke account %s --role operator",
+                  surface->name, account, account);
+        break;
+    }
+    disconnect_all(server);
+    yk_surface_report(surface, why.text);
+}
+
+/* ---- turns */
+
+static void on_due(uv_timer_t *timer)
+{
+    ((struct server *)timer->data)->panels.has_work = true;
+}
+
+/* Returns the milliseconds until the next turn is needed. */
+static uint64_t serve_all(struct yk_panels *panels, bool may_read)
+{
+    uint64_t least_ms = may_read ? UINT64_MAX : YK_PANEL_CALL_MS;
+
+    for (struct yk_panel *panel = LIST_FIRST(&panels->list), *next; panel != NULL; panel = next) {
+        uint64_t wait_ms;
+
+        next = LIST_NEXT(panel, link);
+        wait_ms = yk_panel_serve(panel, may_read);
+        least_ms = wait_ms < least_ms ? wait_ms : least_ms;
+    }
+    return least_ms;
+}
+
+/* Runs each time before the loop waits, so never inside a step of the core. */
+static void on_turn(uv_prepare_t *turn)
+{
+    struct server *server = turn->data;
+    struct yk_panels *panels = &server->panels;
+    uint64_t revision = yk_control_revision(panels->matrix.control), wait_ms;
+
+    if (yk_matrix_access(&panels->matrix) != server->access) {
+        open_server(&panels->surface);
+        uv_timer_start(&server->due, on_due, 0, 0); /* its step may concern other surfaces */
+    } else if (panels->has_work || revision != server->revision) {
+        panels->has_work = false;
+        server->revision = revision;
+        wait_ms =
+            serve_all(panels, panels->busy_until_ms <= uv_now(turn->loop) + YK_PANEL_BURST_MS);
+        uv_timer_start(&server->due, on_due, wait_ms, 0);
+    }
+}
+
+static void perform(struct yk_surface *surface, const struct yk_control_effect *effect)
+{
+    struct yk_panel *panel;
+
+    if (effect->kind == YK_CONTROL_ANSWER) {
+        LIST_FOREACH (panel, &((struct yk_panels *)surface)->list, link) {
+            yk_panel_answer(panel, effect);
+        }
+    }
+}
+
+/* ---- start and end */
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct server *server = handle->data;
+
+    if (--server->handles == 0) {
+        free(server);
+    }
+}
+
+static void close_server(struct yk_surface *surface)
+{
+    struct server *server = (struct server *)surface;
+
+    if (yk_matrix_access(&server->panels.matrix) == YK_MATRIX_OPEN) {
+        serve_all(&server->panels, false); /* the last answers */
+    }
+    disconnect_all(server);
+    server->handles = 2;
+    uv_close((uv_handle_t *)&server->turn, on_closed);
+    uv_close((uv_handle_t *)&server->due, on_closed);
+}
+
+void yk_panels_add(struct yk_surfaces *all, struct yk_control *core,
+                   const struct yk_panel_settings *settings, const struct yk_dialect *dialect)
+{
+    struct server *server;
+
+    if (settings->name == NULL) {
+        return;
+    }
+    server = yk_allocate(sizeof *server);
+    server->panels.surface = (struct yk_surface){.name = settings->name,
+                                                 .endpoint = settings->listen,
+                                                 .is_read_only = settings->is_read_only,
+                                                 .open = open_server,
+                                                 .perform = perform,
+                                                 .close = close_server};
+    server->panels.settings = settings;
+    server->panels.dialect = dialect;
+    server->panels.matrix.control = core;
+    server->panels.matrix.account = settings->account;
+    server->turn.data = server->due.data = server;
+    uv_timer_init(all->loop, &server->due);
+    uv_prepare_init(all->loop, &server->turn);
+    uv_prepare_start(&server->turn, on_turn);
+    yk_surfaces_add(all, &server->panels.surface);
+}

@@ -1,0 +1,55 @@
+#include "control/panels/settings.h"
+
+#include <arpa/inet.h>
+
+#include "base/members.h"
+#include "control/core/labels.h"
+#include "control/core/values.h"
+
+static bool read_allow(struct yk_panel_settings *settings, const json_t *list,
+                       struct yk_refusal *why)
+{
+    size_t count = json_array_size(list);
+    const json_t *wrong = count == 0 || count > YK_ALLOW_MAX ? list : NULL;
+
+    for (size_t i = 0; wrong == NULL && i < count; i++) {
+        const json_t *item = json_array_get(list, i);
+
+        if (!json_is_string(item) ||
+            inet_pton(AF_INET, json_string_value(item), &settings->allow[i]) != 1) {
+            wrong = item;
+        }
+    }
+    settings->allow_count = count;
+    return wrong == NULL ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s.allow: %s does not name the panels; list 1 to %d addresses, like "
+                     "[\"10.0.9.21\"], or leave it out for this host only",
+                     settings->name, YK_SHOWN(wrong), YK_ALLOW_MAX);
+}
+
+bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *root,
+                            const char *name, struct yk_refusal *why)
+{
+    static const char *const known[] = {"listen", "account", "allow", "read_only", "model"};
+    const json_t *object = json_object_get(root, name);
+    bool is_videohub = yk_text_is(name, "videohub");
+    const char *listen = is_videohub ? "9990" : "9756";
+    char slot[YK_JSON_PATH_MAX];
+
+    if (object == NULL) {
+        return true;
+    }
+    settings->name = name;
+    settings->account = "panels";
+    settings->site = yk_text_of(json_object_get(root, "site"), "name");
+    yk_json_path(slot, name, "listen");
+    return yk_members_check(object, name, known, sizeof known / sizeof *known - !is_videohub,
+                            why) &&
+           yk_member_string(object, name, "listen", YK_NAME_MAX, &listen, why) &&
+           yk_endpoint_parse(&settings->listen, listen, slot, YK_EXIT_CONFIG, why) &&
+           yk_member_string(object, name, "account", YK_NAME_BYTES_MAX, &settings->account, why) &&
+           yk_member_string(object, name, "model", YK_LABEL_SIZE - 1, &settings->model, why) &&
+           yk_member_boolean(object, name, "read_only", &settings->is_read_only, why) &&
+           read_allow(settings, json_object_get(object, "allow"), why);
+}

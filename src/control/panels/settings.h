@@ -1,0 +1,25 @@
+/* settings.h - the members "videohub" and "line" of control's configuration, yoke-control(8). */
+#pragma once
+
+#include <jansson.h>
+#include <netinet/in.h>
+
+#include "base/endpoint.h"
+
+#define YK_ALLOW_MAX 256
+
+/* Its texts are borrowed from the configuration. */
+struct yk_panel_settings {
+    const char *name; /* of the member; NULL: it is left out */
+    struct yk_endpoint listen;
+    const char *account, *model;
+    const char *site; /* its name; may be NULL */
+    bool is_read_only;
+    struct in_addr allow[YK_ALLOW_MAX];
+    size_t allow_count; /* 0: this host only */
+};
+
+/* Reads the member `name` of `root` into `settings`, which is zeroed. False and `why` when it is
+ * wrong. */
+bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *root,
+                            const char *name, struct yk_refusal *why);

@@ -1,0 +1,57 @@
+"""The line protocol."""
+
+import socket
+
+import case
+from case import equal, true
+from panel import Site
+
+
+def converse(line, *pairs):
+    """An answer that ends in a blank is the start of one."""
+    for asked, wanted in pairs:
+        answer = line.ask(asked)
+        equal(answer[:len(wanted)] if wanted.endswith(" ") else answer, wanted, f"{asked}: {answer}")
+
+
+def test_each_verb_and_each_error(lab):
+    site = Site(lab)
+    line, watcher = site.line(), site.line(1)
+    case.decoder(lab, "2", site.wall, kind="usb")
+    site.control.wait_heard("2")
+    site.call("PUT", "/screens/tv-3", {"name": 'TV 55"'})
+    site.call("PUT", "/salvos/Day%20%2F%20night", {"lines": [{"screen": "*", "source": "news"}]})
+    equal(watcher.send("WATCH\r\n").until("* STATUS 3 0"), ["OK WATCH", "* STATUS 1 0", "* STATUS 2 0", "* STATUS 3 0"], "WATCH")
+    converse(line, ("PING", "PONG"), ("ROUTE 3 2\r", "OK ROUTE 3 2"), ("STATUS 3", "STATUS 3 2"), ("\n route\t03  00 ", "OK ROUTE 3 0"),
+             (r'ROUTE "tv 55\"" SAT', r'OK ROUTE "tv 55\"" SAT'), ("STATUS tv-3", "STATUS 3 1"))
+    equal(watcher.until("* STATUS 3 1"), ["* STATUS 3 2", "* STATUS 3 0", "* STATUS 3 1"], "the changes")
+    converse(line, ('SALVO "day / night"', 'OK SALVO "day / night"'), ("LOCK 3 30", "OK LOCK 3 30"), ("UNLOCK 3", "OK UNLOCK 3"),
+             ('ROUTE "2" 1', "ERR kind-mismatch "), ("9*1!", "E01"), ("1*9!", "E12"), ("1*0!", "E12"), (f"1*{2**32 + 1}!", "E12"),
+             *((asked, "ERR unknown ") for asked in ("ROUTE 9 1", "ROUTE 0 1", "ROUTE 1 9", 'ROUTE 1 "0"', f"ROUTE {2**64 + 1} 1", "STATUS 4",
+                                                     "STATUS \x1b", "SALVO none", "SALVO " + "ü" * 500, "STATUS " + "ü" * 500, "UNLOCK 3")),
+             *((asked, "ERR syntax ") for asked in ("ROUTE 1", "ROUTE 1 2 3", 'SALVO "a', 'SALVO "a"b', "LOCK 1 0", "LOCK 1 x", "ROUTE 1 1\0", "1*!", "HELP")))
+    equal(site.saved(), [3, 3, 3], "the screens")
+    site.call("PUT", "/locks", {"screens": ["tv-2"], "minutes": 12})
+    converse(line, *((asked, 'ERR locked "root" 12') for asked in ("ROUTE 2 1", "LOCK 2 5", "UNLOCK 2")), ("1*2!", "E22"))
+    site.screens[2].stop()
+    site.control.wait_heard("tv-3", heard=False)
+    converse(line, ('SALVO "day / night"', "ERR locked "), ("2*3!", "E22"), ("ROUTE 3 1", r'ERR waiting "TV 55\""'), ("STATUS 3", "STATUS 3 3"))
+    site.screens[2].start(wait=False)
+    watcher.wait_routes([3, 3, 1])
+    site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
+    site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
+    converse(line, ("ROUTE 1 1", "ERR forbidden "), ("1*1!", "E24"), ("STATUS 1", "ERR unknown "), ("UNLOCK 2", "ERR reason-missing "),
+             ("UNLOCK 2 fire", "OK UNLOCK 2 fire"))
+
+
+def test_answers_come_in_the_order_asked_and_followers_follow(lab):
+    site = Site(lab)
+    site.call("PUT", "/screens/tv-3", {"follows": "tv-2"})
+    script = site.line().send("1*1!02*0").send("2!PING\rSTATUS 3\nROUTE 1 3")
+    script.socket.shutdown(socket.SHUT_WR)
+    equal(script.rest(), "Out1 In1 All\r\nOut2 In2 All\r\nPONG\r\nSTATUS 3 2\r\n", "the answers, and none for half a line")
+    equal(site.saved(), [1, 2, 2], "the screens")
+    site.screens[0].kill()
+    line = site.line().send("ROUTE 1 2\nROUTE 2 3\n")
+    true(line.next() in ('ERR unanswered "tv-1"', 'ERR waiting "tv-1"'), "a screen without power")
+    equal(line.next(), "OK ROUTE 2 3", "the next one")
