@@ -1,4 +1,4 @@
-"""What control costs: one click beside `yoke pair`, sixty screens, and its rest among a thousand nodes."""
+"""What control costs: one click beside `yoke pair`, sixty screens, a panel's switch, and its rest among a thousand nodes."""
 
 import statistics
 import tempfile
@@ -9,6 +9,7 @@ import case
 from control import Control, many_screens
 from figures import BUILD, Samples, say
 from lab import Lab, wait_for
+from panel import ROUTING, SOURCES, Site
 from rest import WINDOW_S, announce, cpu_s, private_kib
 from switch import pair_command, ready_pair
 from timing import spawn
@@ -43,6 +44,23 @@ def wall(args):
     say("control-wall", screens=SCREENS, ms=statistics.median(times), most_ms=max(times), wanted_ms=200)
 
 
+def panels(args):
+    """From a Videohub client's request until it, nineteen other panels and a stream of the API have the route."""
+    with Lab() as lab:
+        site = Site(lab, screens=1)
+        clients = [site.hub() for _ in range(15)] + [site.line().send("WATCH\n") for _ in range(5)]
+        events, times = site.control.send("GET", "/events").getresponse(), []
+        for number in range(10 * args.rounds):
+            time.sleep(0.2)
+            start, source = time.monotonic(), 1 + number % 2
+            clients[0].request(ROUTING, f"0 {source}")
+            for client in clients:
+                client.wait_routes([source])
+            next(line for line in events if f'"shows":"{SOURCES[source - 1]}"' in line.decode())
+            times.append(1000 * (time.monotonic() - start))
+    say("control-panels", panels=len(clients), ms=statistics.median(times), most_ms=max(times), wanted_ms=100)
+
+
 def at_rest(args):
     samples = Samples()
     with Lab() as lab:
@@ -62,5 +80,5 @@ def at_rest(args):
 
 
 def control(args):
-    for figure in (click, wall, at_rest):
+    for figure in (click, wall, panels, at_rest):
         figure(args)
