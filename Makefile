@@ -112,7 +112,7 @@ check-run: programs tests
 check-all: ## everything there is: virtual machines, other processors, wrong versions of the core; about an hour
 	$(Q)tests/all --long
 
-soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier; [MINUTES=60], eleven at least
+soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier, twenty panels; [MINUTES=60], eleven at least
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) --no-print-directory $(SIM)
