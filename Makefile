@@ -208,7 +208,7 @@ $(BUILD)/yoke-agent: $(BUILD)/agent_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BUILD)/yoke-control: $(BUILD)/control_main.o $(BUILD)/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libmicrohttpd sqlite3)
+	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
 
 $(BUILD)/yoke-screen: $(BUILD)/screen_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)

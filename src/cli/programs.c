@@ -65,12 +65,14 @@ const struct yk_verb yk_verb_control = {
     .summary = "run the one place that decides who may switch what",
     .about =
         "Runs control in the foreground, on one host of a site: accounts, rooms, locks, salvos,\n"
-        "undo and a log for \"yoke switch\" and other programs of this host. Nothing depends on\n"
+        "undo and a log for \"yoke switch\", the page, the API and panels. Nothing depends on\n"
         "it: screens keep their pictures without it, and \"yoke pair\" works.\n",
-    .exit_statuses = "  0   stopped, or the backup is made\n"
+    .exit_statuses = "  0   stopped; or backup, link or certificate is made\n"
+                     "  1   the link was refused\n"
                      "  64  the command line is wrong\n"
+                     "  69  --link: control does not run on this host\n"
                      "  70  internal fault\n"
-                     "  73  the socket or the backup cannot be made\n"
+                     "  73  socket, backup or certificate cannot be made\n"
                      "  75  it runs already, or what stands in the way may pass: try again\n"
                      "  77  a configuration or key file is not safe from others\n"
                      "  78  configuration or key is wrong, or the database cannot be copied\n",

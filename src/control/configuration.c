@@ -1,6 +1,8 @@
 #include "control/configuration.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -9,6 +11,8 @@
 #include "shell/config_site.h"
 
 #define USUAL_FILE "/etc/yoke/control.json"
+#define USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
+#define HANDED_IN 3 /* the first descriptor that systemd passes */
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 
 /* Writes the path of a credential; false: there is none. The unit gives a line end for a missing
@@ -27,29 +31,87 @@ static bool find_credential(char out[YK_PATH_MAX], const char *name)
     return true;
 }
 
-static bool check_surfaces(const json_t *root, struct yk_refusal *why)
-{
-    static const char *const surfaces[] = {"http", "mqtt"};
+/* ---- the page */
 
-    for (size_t i = 0; i < COUNT(surfaces); i++) {
-        if (json_object_get(root, surfaces[i]) != NULL) {
-            return yk_refuse(why, YK_EXIT_CONFIG, "%s: this version has none; leave it out",
-                             surfaces[i]);
-        }
+static void adopt_listener(struct yk_web_config *web)
+{
+    const char *pid = getenv("LISTEN_PID");
+    struct sockaddr_in address = {0};
+
+    web->listener = -1;
+    if (pid != NULL && atol(pid) == getpid() &&
+        getsockname(HANDED_IN, (struct sockaddr *)&address, &(socklen_t){sizeof address}) == 0 &&
+        address.sin_family == AF_INET) {
+        fcntl(HANDED_IN, F_SETFD, FD_CLOEXEC);
+        web->listener = HANDED_IN;
+        memcpy(web->listen.ip, &address.sin_addr, sizeof web->listen.ip);
+        web->listen.port = ntohs(address.sin_port);
     }
-    return true;
 }
+
+static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_refusal *why)
+{
+    static const char *const known[] = {"listen", "names", "certificate", "key",
+                                        "proxy",  "plain", "read_only"};
+    const char *listen = "9755", *certificate = NULL, *key = NULL, *proxy = NULL;
+    bool is_bare;
+
+    if ((http != NULL && !yk_members_check(http, "http", known, COUNT(known), why)) ||
+        !yk_member_string(http, "http", "listen", YK_HOST_MAX, &listen, why) ||
+        !yk_endpoint_parse(&web->listen, listen, "http.listen", YK_EXIT_CONFIG, why) ||
+        !yk_config_set_names(&web->names, json_object_get(http, "names"), "http.names", why) ||
+        !yk_member_string(http, "http", "certificate", YK_PATH_MAX - 1, &certificate, why) ||
+        !yk_member_string(http, "http", "key", YK_PATH_MAX - 1, &key, why) ||
+        !yk_member_string(http, "http", "proxy", YK_HOST_MAX, &proxy, why) ||
+        !yk_member_boolean(http, "http", "plain", &web->is_plain, why) ||
+        !yk_member_boolean(http, "http", "read_only", &web->is_read_only, why)) {
+        return false;
+    }
+    if ((certificate == NULL) != (key == NULL)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "http: has only one of certificate and key; give both");
+    }
+    adopt_listener(web);
+    is_bare = certificate == NULL && proxy == NULL && !yk_endpoint_is_loopback(&web->listen);
+    web->is_plain = web->is_plain && is_bare;
+    web->has_tls = certificate != NULL || (is_bare && !web->is_plain);
+    web->has_proxy = proxy != NULL;
+    strcpy(web->certificate, certificate != NULL ? certificate : USUAL_CERTIFICATE);
+    strcpy(web->key, key != NULL ? key : YK_CERTIFICATE_FOLDER "/page.key");
+    return proxy == NULL || inet_pton(AF_INET, proxy, web->proxy) == 1 ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "http.proxy: \"%s\" is not an IPv4 address; give the one it connects from",
+                     proxy);
+}
+
+bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why)
+{
+    char listen[YK_ENDPOINT_TEXT_MAX];
+
+    return !web->has_tls || strcmp(web->certificate, USUAL_CERTIFICATE) != 0 ||
+           yk_file_is_there(YK_CERTIFICATE_FOLDER) ||
+           yk_refuse(
+               why, YK_EXIT_CONFIG,
+               "http.listen: %s is beyond loopback, and needs TLS; run \"yoke control "
+               "--make-certificate\", or give http.certificate, http.proxy or \"plain\": true",
+               yk_endpoint_text(listen, &web->listen));
+}
+
+/* ---- the whole */
 
 static bool read_members(struct yk_control_config *config, const json_t *root,
                          struct yk_refusal *why)
 {
-    static const char *const top[] = {"site",     "network", "psk_file", "psk_file_next",
-                                      "database", "log",     "videohub", "line"};
+    static const char *const top[] = {"site", "network", "psk_file", "psk_file_next", "database",
+                                      "log",  "http",    "videohub", "line"};
     static const char *const of_site[] = {"name", "time_zone"}, *const of_log[] = {"days", "rows"};
     const json_t *site = json_object_get(root, "site"), *log = json_object_get(root, "log");
     const char *text;
 
-    return check_surfaces(root, why) && yk_members_check(root, "", top, COUNT(top), why) &&
+    if (json_object_get(root, "mqtt") != NULL) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "mqtt: this version has none; leave it out");
+    }
+    return yk_members_check(root, "", top, COUNT(top), why) &&
            (site == NULL || yk_members_check(site, "site", of_site, COUNT(of_site), why)) &&
            yk_member_string(site, "site", "name", YK_NAME_BYTES_MAX, &text, why) &&
            yk_member_string(site, "site", "time_zone", YK_NAME_MAX, &text, why) &&
@@ -59,6 +121,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
            yk_panel_settings_read(&config->videohub, root, "videohub", why) &&
            yk_panel_settings_read(&config->line, root, "line", why) &&
            yk_config_set_path(root, "database", YK_PATH_MAX - 64, config->database, why) &&
+           read_web(&config->web, json_object_get(root, "http"), why) &&
            yk_config_set_network(&config->shared, root, why) &&
            yk_config_set_keys(&config->shared, root, why);
 }

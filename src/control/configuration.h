@@ -6,9 +6,23 @@
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"
+#define YK_CERTIFICATE_FOLDER "/etc/yoke-control" /* the service cannot read /etc/yoke */
+
+/* The member `http`. */
+struct yk_web_config {
+    struct yk_endpoint listen;
+    int listener; /* a socket at `listen` that was handed in; -1: none */
+    struct yk_hostnames names;
+    char certificate[YK_PATH_MAX], key[YK_PATH_MAX];
+    uint8_t proxy[4];
+    bool has_tls, has_proxy;
+    bool is_plain; /* beyond loopback, with neither */
+    bool is_read_only;
+};
 
 struct yk_control_config {
     struct yk_config shared; /* only its network and the names of its keys */
+    struct yk_web_config web;
     char database[YK_PATH_MAX];
     json_int_t log_days, log_rows;
     struct yk_panel_settings videohub, line;
@@ -20,3 +34,5 @@ struct yk_control_config {
  * they name. */
 bool yk_control_config_load(struct yk_control_config *config, const char *path,
                             struct yk_refusal *why);
+/* Refuses to serve the page beyond loopback when nothing is said or made for its safety. */
+bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why);

@@ -1,13 +1,16 @@
 #include "control/loop.h"
 
+#include <crypt.h>
+
 #include "base/handle.h"
 #include "base/owner.h"
 #include "base/work.h"
 #include "cli/transmit.h"
-#include "control/monitoring.h"
+#include "control/core/values.h"
+#include "control/local.h"
 #include "control/panels/server.h"
-#include "control/server.h"
 #include "control/store.h"
+#include "control/web.h"
 #include "shell/coalescer.h"
 #include "shell/join.h"
 #include "shell/log.h"
@@ -37,6 +40,10 @@ struct service {
     struct yk_store store;
     json_t *job, *result;
     struct yk_refusal problem;
+
+    /* Another thread's, while it runs. */
+    struct yk_work hashing;
+    struct crypt_data crypt;
 };
 
 static void step(void *owner, struct yk_control_input *input);
@@ -64,6 +71,36 @@ static void on_job_done(void *owner)
     json_decref(result);
 }
 
+static void hash_password(void *owner)
+{
+    struct crypt_data *data = &((struct service *)owner)->crypt;
+
+    if ((data->setting[0] == 0 && /* yescrypt at its usual cost */
+         crypt_gensalt_rn("$y$", 0, NULL, 0, data->setting, sizeof data->setting) == NULL) ||
+        crypt_rn(data->input, data->setting, data, sizeof *data) == NULL) {
+        data->output[0] = 0;
+    }
+    explicit_bzero(data->input, sizeof data->input);
+}
+
+static void on_hashed(void *owner)
+{
+    struct service *service = owner;
+
+    step(service,
+         &(struct yk_control_input){.kind = YK_CONTROL_HASHED, .as.hash = service->crypt.output});
+}
+
+static void begin_hashing(struct service *service, const json_t *job)
+{
+    struct crypt_data *data = &service->crypt;
+    const char *like = yk_text_of(job, "like");
+
+    snprintf(data->input, sizeof data->input, "%s", yk_text_of(job, "password"));
+    snprintf(data->setting, sizeof data->setting, "%s", like != NULL ? like : "");
+    yk_work_begin(&service->hashing, &service->loop, service, hash_password, on_hashed);
+}
+
 static void send_frame(struct service *service, const json_t *bytes)
 {
     int error = yk_socket_send(
@@ -87,7 +124,11 @@ static void perform(struct service *service, const struct yk_control_effect *eff
         case YK_CONTROL_ANSWER:
         case YK_CONTROL_STREAM:
         case YK_CONTROL_EVENT:
+        case YK_CONTROL_SIGNED_OUT:
             yk_surfaces_perform(&service->surfaces, effect);
+            break;
+        case YK_CONTROL_HASH:
+            begin_hashing(service, effect->json);
             break;
         case YK_CONTROL_STORE:
             service->job = json_deep_copy(effect->json);
@@ -188,7 +229,7 @@ static int watch_signal(struct service *service, uv_signal_t *handle, int number
     return error != 0 ? error : uv_signal_start(handle, on_signal, number);
 }
 
-static bool open_handles(struct service *service, const struct yk_network *network,
+static bool open_handles(struct service *service, const struct yk_control_config *config,
                          struct yk_refusal *why)
 {
     uv_loop_t *loop = &service->loop;
@@ -207,9 +248,10 @@ static bool open_handles(struct service *service, const struct yk_network *netwo
                          uv_strerror(error));
     }
     service->surfaces = (struct yk_surfaces){.loop = loop, .owner = service, .step = step};
-    return yk_server_open(&service->surfaces, why) &&
-           yk_join_open(&service->join, loop, &service->socket, network->interface, service,
-                        on_network, why);
+    return yk_local_open(&service->surfaces, &service->monitoring,
+                         yk_web_add(&service->surfaces, &service->monitoring, &config->web), why) &&
+           yk_join_open(&service->join, loop, &service->socket, config->shared.network.interface,
+                        service, on_network, why);
 }
 
 static void close_all(struct service *service)
@@ -244,12 +286,12 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
         !yk_socket_open(&service.socket, &config->shared.network, why) ||
-        !open_handles(&service, &config->shared.network, why)) {
+        !open_handles(&service, config, why)) {
         return false;
     }
     yk_host_for_origin(host, sizeof host);
     options.wall = (struct yk_wall){yk_wall_now(), yk_now()};
-    service.core = yk_control_new(&options);
+    service.surfaces.core = service.core = yk_control_new(&options);
     if (!yk_monitoring_open(&service.monitoring, &service.loop, service.core, &service.join,
                             &config->shared.network, why)) {
         return false;

@@ -1,386 +1,453 @@
 #include "control/server.h"
 
-#include <microhttpd.h>
-#include <pwd.h>
 #include <stdlib.h>
-#include <sys/queue.h>
+#include <unistd.h>
 
-#include "base/clock.h"
 #include "base/document.h"
 #include "base/handle.h"
+#include "base/module.h"
 #include "control/core/values.h"
-#include "control/listener.h"
 #include "control/place.h"
+#include "shell/metrics.h"
 
-#define CONNECTIONS_MAX 512
-#define A_USER_MAX 64 /* of these; root has no limit */
-#define CONNECTION_BYTES (8 * 1024)
-#define BUFFER_MAX \
-    (1024 * 1024) /* a request's body; and what a stream has not read, before it is ended */
-#define IDLE_S 10
+#define BODY_MAX (1024 * 1024)
+#define STRANGERS_BODY_MAX 4096
+#define DROPPED_MAX (8 * BODY_MAX) /* read to its end, so that the client sees the refusal */
+/* For one account at a time; without one, for an address. */
+#define SHARE_STREAMS 300
+#define SHARE_CALLS 128
+#define SHARE_BYTES (16 * BODY_MAX)
+#define STREAMS_MAX 640
 #define HEARTBEAT_MS 2000
+#define LINGER_HEARTBEATS 15 /* a feed waits this long for its next stream */
+#define WAKE_MS 20           /* events are collected, and a switch's answer leaves before them */
+#define COOKIE_LASTS "; Max-Age=34560000" /* browsers allow 400 days; each state renews it */
 
-enum phase { READING, WAITING, ANSWERED, STREAMING };
-
-struct client {
-    LIST_ENTRY(client) link;
-    struct yk_server *server;
-    struct MHD_Connection *connection;
-    uid_t user;
-    char account[YK_NAME_MAX + 1];
-    enum phase phase;
-    uint64_t ticket;
-    unsigned status;
-    bool is_suspended;
-    bool has_ended; /* nothing is added to the buffer any more */
-    char *buffer;   /* the request's body, then the answer or the stream */
-    size_t size, sent;
-};
-
-struct yk_server {
-    struct yk_surface surface;
-    struct MHD_Daemon *daemon;
-    uv_poll_t poll;
-    uv_idle_t again; /* while libmicrohttpd has work that no descriptor shows */
-    uv_timer_t heartbeat;
-    unsigned handles;
-    LIST_HEAD(, client) clients;
-};
-
-/* ---- turns */
-
-static void on_again(uv_idle_t *idle);
-
-static void run(struct yk_server *server)
+const char *yk_secret_make(char out[YK_SECRET_TEXT])
 {
-    MHD_UNSIGNED_LONG_LONG wait_ms;
+    uint8_t bytes[YK_SECRET_TEXT / 2];
 
-    uv_idle_stop(&server->again);
-    MHD_run(server->daemon);
-    if (MHD_get_timeout(server->daemon, &wait_ms) == MHD_YES && wait_ms == 0) {
-        uv_idle_start(&server->again, on_again);
-    }
+    arc4random_buf(bytes, sizeof bytes);
+    return yk_hex(out, bytes, sizeof bytes);
 }
 
-static void on_again(uv_idle_t *idle)
+/* ---- answers */
+
+/* Owns `text`. */
+static void send_text(struct yk_exchange *exchange, unsigned status, const char *type, char *text,
+                      const char *const header[2])
 {
-    run(idle->data);
-}
-
-static void on_readable(uv_poll_t *poll, int status, int events)
-{
-    (void)status;
-    (void)events;
-    run(poll->data);
-}
-
-static void suspend(struct client *client)
-{
-    client->is_suspended = true;
-    MHD_suspend_connection(client->connection);
-}
-
-static void resume(struct client *client)
-{
-    if (client->is_suspended) {
-        client->is_suspended = false;
-        MHD_resume_connection(client->connection);
-        uv_idle_start(&client->server->again, on_again);
-    }
-}
-
-/* ---- what is sent */
-
-static void clear(struct client *client)
-{
-    free(client->buffer);
-    client->buffer = NULL;
-    client->size = client->sent = 0;
-}
-
-static void append(struct client *client, const char *bytes, size_t size)
-{
-    char *grown = client->has_ended || client->size + size > BUFFER_MAX
-                      ? NULL
-                      : realloc(client->buffer, client->size + size);
-
-    client->has_ended = grown == NULL;
-    if (grown != NULL) {
-        memcpy(grown + client->size, bytes, size);
-        client->buffer = grown;
-        client->size += size;
-    }
-}
-
-static void set_answer(struct client *client, unsigned status, const json_t *document)
-{
-    clear(client);
-    client->buffer = json_dumps(document, YK_CONTROL_DUMP);
-    client->size = strlen(client->buffer) + 1;
-    client->buffer[client->size - 1] = '\n';
-    client->status = status;
-    client->phase = ANSWERED;
-}
-
-static void add_heartbeat(struct client *client)
-{
-    char text[128];
-    int size = snprintf(text, sizeof text,
-                        "event: beat\ndata: {\"v\":1,\"type\":\"beat\",\"time\":%.3f}\n\n",
-                        (double)yk_wall_now() / 1e9);
-
-    append(client, text, (size_t)size);
-}
-
-/* Also shows which readers have gone, and lets idle connections time out. */
-static void on_heartbeat(uv_timer_t *timer)
-{
-    struct yk_server *server = timer->data;
-    struct client *client;
-
-    LIST_FOREACH (client, &server->clients, link) {
-        if (client->phase == STREAMING) {
-            add_heartbeat(client);
-            resume(client);
-        }
-    }
-    run(server);
-}
-
-static void send_event(struct yk_server *server, const char *account, const json_t *event)
-{
-    char *text = event != NULL ? json_dumps(event, YK_CONTROL_DUMP) : NULL;
-    json_t *message = text != NULL ? json_sprintf("event: change\ndata: %s\n\n", text) : NULL;
-    struct client *client;
-
-    LIST_FOREACH (client, &server->clients, link) {
-        if (client->phase == STREAMING && yk_text_is(client->account, account)) {
-            client->has_ended = client->has_ended || message == NULL;
-            append(client, json_string_value(message), json_string_length(message));
-            resume(client);
-        }
-    }
-    json_decref(message);
+    exchange->bytes = strlen(text);
+    exchange->server->table->answer(exchange->request, status, type, text, header);
     free(text);
 }
 
-static void perform(struct yk_surface *surface, const struct yk_control_effect *effect)
+/* Returns false when the answer leaves the cookie as it is. */
+static bool write_cookie(char out[YK_REFUSAL_MAX], const struct yk_exchange *exchange,
+                         const json_t *answer)
 {
-    struct yk_server *server = (struct yk_server *)surface;
-    struct client *client;
+    bool is_new = yk_text_is(yk_text_of(answer, "type"), "session"),
+         has_ended = yk_text_is(yk_text_of(answer, "type"), "signed-out"),
+         lasts = yk_flag_of(is_new ? answer : json_object_get(answer, "me"), "lasts");
 
-    if (effect->kind == YK_CONTROL_EVENT) {
-        send_event(server, json_string_value(effect->account), effect->json);
+    snprintf(out, YK_REFUSAL_MAX, "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s", exchange->cookie,
+             is_new  ? exchange->secret
+             : lasts ? exchange->caller.session
+                     : "",
+             strncmp(exchange->origin, "https:", 6) == 0 ? "; Secure" : "",
+             lasts       ? COOKIE_LASTS
+             : has_ended ? "; Max-Age=0"
+                         : "");
+    return exchange->cookie[0] != 0 && (is_new || has_ended || lasts);
+}
+
+static void send_json(struct yk_exchange *exchange, unsigned status, const json_t *answer)
+{
+    char *text = json_dumps(answer, YK_CONTROL_DUMP), *line = yk_allocate(strlen(text) + 2);
+    int wait_s = (int)yk_integer_of(answer, "retry_after");
+    char value[YK_REFUSAL_MAX];
+    const char *header[] = {write_cookie(value, exchange, answer) ? "Set-Cookie" : NULL, value};
+
+    if (status == 401) {
+        header[0] = "WWW-Authenticate";
+        header[1] = "Bearer";
+    } else if (status == 429 || status == 503) {
+        header[0] = "Retry-After";
+        snprintf(value, sizeof value, "%d", wait_s > 0 ? wait_s : 2);
+    }
+    *stpcpy(line, text) = '\n';
+    free(text);
+    send_text(exchange, status, "application/json", line, header[0] != NULL ? header : NULL);
+}
+
+bool yk_exchange_refuse(struct yk_exchange *exchange, unsigned status, const char *error,
+                        const char *text)
+{
+    json_t *answer =
+        json_pack("{s:i, s:s, s:s, s:s}", "v", 1, "type", "error", "error", error, "text", text);
+
+    send_json(exchange, status, answer);
+    json_decref(answer);
+    return false;
+}
+
+/* The state with all that monitoring knows; NULL: the metrics. */
+static void send_monitoring(struct yk_exchange *exchange, json_t *state)
+{
+    struct yk_server *server = exchange->server;
+    struct yk_http_counts counts = server->table->counts(server->http);
+    struct yk_http_making making = {.part = 0};
+    char *text = NULL;
+    size_t size;
+    FILE *out = open_memstream(&text, &size);
+    bool good = out != NULL;
+
+    while (good && !making.done) {
+        good = state != NULL ? yk_monitoring_state(server->monitoring, state, out, &making)
+                             : yk_monitoring_metrics(server->monitoring, &counts, out, &making);
+    }
+    free(making.memory);
+    if (out != NULL && fclose(out) == 0 && good) {
+        send_text(exchange, 200, state != NULL ? "application/json" : YK_METRICS_TYPE, text, NULL);
+    } else {
+        free(text);
+        yk_exchange_refuse(exchange, 429, "wait", "no memory for this; ask again in a moment");
+    }
+}
+
+/* ---- streams */
+
+static struct yk_feed *find_feed(struct yk_server *server, const json_t *account)
+{
+    struct yk_feed *feed = LIST_FIRST(&server->feeds);
+
+    while (feed != NULL && !yk_text_is(feed->account, json_string_value(account))) {
+        feed = LIST_NEXT(feed, link);
+    }
+    return feed;
+}
+
+/* Returns the feed of an account for which the core has counted one more stream. */
+static struct yk_feed *watch(struct yk_server *server, const json_t *account)
+{
+    struct yk_feed *feed = find_feed(server, account);
+
+    if (feed == NULL) {
+        feed = yk_feed_new(json_string_value(account), (uint64_t)arc4random() << 32 | arc4random());
+        LIST_INSERT_HEAD(&server->feeds, feed, link);
+    }
+    feed->watches++;
+    feed->idle_heartbeats = 0;
+    return feed;
+}
+
+static void begin_stream(struct yk_exchange *exchange, struct yk_feed *feed, json_t *digest)
+{
+    const char *after = yk_exchange_header(exchange, "Last-Event-ID");
+    struct yk_server *server = exchange->server;
+    struct yk_exchange *other;
+    unsigned own = 0;
+
+    LIST_FOREACH (other, &server->exchanges, link) {
+        own += other->feed == feed;
+    }
+    if (own >= SHARE_STREAMS || server->table->counts(server->http).streams >= STREAMS_MAX) {
+        yk_exchange_refuse(exchange, 429, "wait", "too many event streams are open; close one");
         return;
     }
-    LIST_FOREACH (client, &server->clients, link) {
-        if (client->ticket != effect->ticket) {
-            continue;
-        }
-        if (effect->kind == YK_CONTROL_STREAM) {
-            client->phase = STREAMING;
-            client->status = MHD_HTTP_OK;
-            add_heartbeat(client);
-        } else {
-            set_answer(client, effect->status, effect->json);
-        }
-        resume(client);
+    exchange->feed = feed;
+    exchange->digest = json_incref(digest);
+    yk_feed_heartbeat(feed, yk_control_notes(server->surface.all->core, feed->account));
+    yk_feed_follow(feed, &exchange->reader,
+                   after != NULL ? after : yk_text_of(exchange->query, "after"));
+    server->table->answer(exchange->request, 200, YK_HTTP_STREAM_TYPE, NULL, NULL);
+}
+
+static size_t read_stream(void *server, struct yk_http_cursor *cursor, char *out)
+{
+    struct yk_exchange *exchange = ((struct yk_http_request *)cursor)->data;
+
+    (void)server;
+    return exchange->feed != NULL ? yk_feed_read(exchange->feed, &exchange->reader, out) : SIZE_MAX;
+}
+
+static void on_wake(uv_timer_t *timer)
+{
+    struct yk_server *server = timer->data;
+
+    if (server->http != NULL) {
+        server->table->wake(server->http);
     }
 }
 
-static ssize_t read_stream(void *owner, uint64_t position, char *out, size_t capacity)
+static void on_heartbeat(uv_timer_t *timer)
 {
-    struct client *client = owner;
-    size_t size = client->size - client->sent < capacity ? client->size - client->sent : capacity;
+    struct yk_server *server = timer->data;
+    struct yk_exchange *exchange;
 
-    (void)position;
-    if (size > 0) {
-        memcpy(out, client->buffer + client->sent, size);
-        client->sent += size;
-    } else if (client->has_ended) {
-        return MHD_CONTENT_READER_END_OF_STREAM;
+    for (struct yk_feed *feed = LIST_FIRST(&server->feeds), *next; feed != NULL; feed = next) {
+        LIST_FOREACH (exchange, &server->exchanges, link) {
+            feed->idle_heartbeats = exchange->feed == feed ? 0 : feed->idle_heartbeats;
+        }
+        for (feed->idle_heartbeats++; feed->watches > (feed->idle_heartbeats <= LINGER_HEARTBEATS);
+             feed->watches--) {
+            yk_surface_step(&server->surface,
+                            &(struct yk_control_input){.kind = YK_CONTROL_UNWATCH,
+                                                       .as.account = feed->account});
+        }
+        yk_feed_heartbeat(feed, yk_control_notes(server->surface.all->core, feed->account));
+        feed->heartbeats++;
+        next = LIST_NEXT(feed, link);
+        if (feed->watches == 0) {
+            LIST_REMOVE(feed, link);
+            yk_feed_free(feed);
+        }
+    }
+    on_wake(timer);
+    if (server->heartbeat != NULL) {
+        server->heartbeat(server);
+    }
+}
+
+/* ---- effects */
+
+static void send_answer(struct yk_exchange *exchange, const struct yk_control_effect *effect)
+{
+    json_t *answer = json_copy(effect->json);
+    const char *token = yk_text_of(answer, "token");
+
+    if (effect->account != NULL) {
+        json_object_set_new(answer, "event", yk_feed_id(watch(exchange->server, effect->account)));
+    }
+    if (token != NULL) {
+        json_object_set_new(answer, "link", json_sprintf(YK_CONTROL_LINK, exchange->origin, token));
+    }
+    if (yk_text_is(yk_text_of(answer, "type"), "metrics")) {
+        send_monitoring(exchange, NULL);
+    } else if (effect->status == 200 && json_object_get(exchange->query, "all") != NULL) {
+        send_monitoring(exchange, answer);
     } else {
-        clear(client);
-        suspend(client);
+        send_json(exchange, effect->status, answer);
     }
-    return (ssize_t)size;
+    json_decref(answer);
 }
 
-static enum MHD_Result respond(struct client *client)
+static void pass_on(struct yk_server *server, const struct yk_control_effect *effect)
 {
-    bool is_stream = client->phase == STREAMING;
-    struct MHD_Response *response =
-        is_stream
-            ? MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 4096, read_stream, client, NULL)
-            : MHD_create_response_from_buffer(client->size, client->buffer, MHD_RESPMEM_PERSISTENT);
-    enum MHD_Result result;
+    struct yk_feed *feed = find_feed(server, effect->account);
+    struct yk_exchange *exchange;
 
-    if (response == NULL) {
-        return MHD_NO;
+    if (feed != NULL && effect->json != NULL) {
+        yk_feed_add(feed, effect->json);
+    } else if (feed != NULL || effect->kind == YK_CONTROL_SIGNED_OUT) {
+        LIST_FOREACH (exchange, &server->exchanges, link) {
+            if (exchange->feed == feed || json_equal(exchange->digest, effect->json)) {
+                exchange->feed = NULL;
+            }
+        }
+    } else {
+        return;
     }
-    MHD_add_response_header(response, "Content-Type",
-                            is_stream ? "text/event-stream" : "application/json");
-    if (client->status == MHD_HTTP_TOO_MANY_REQUESTS) {
-        MHD_add_response_header(response, "Retry-After", "1");
+    if (!uv_is_active((uv_handle_t *)&server->wake)) {
+        uv_timer_start(&server->wake, on_wake, WAKE_MS, 0);
     }
-    result = MHD_queue_response(client->connection, client->status, response);
-    MHD_destroy_response(response);
-    return result;
 }
 
-/* ---- what is received */
-
-/* The core splits the path before it reads the escapes: a name may have a slash. */
-static size_t leave_escaped(void *owner, struct MHD_Connection *connection, char *text)
+void yk_server_perform(struct yk_surface *surface, const struct yk_control_effect *effect)
 {
-    (void)owner;
-    (void)connection;
-    return strlen(text);
+    struct yk_server *server = (struct yk_server *)surface;
+    struct yk_exchange *exchange = LIST_FIRST(&server->exchanges);
+
+    if (effect->ticket == 0) {
+        pass_on(server, effect);
+        return;
+    }
+    while (exchange != NULL && exchange->ticket != effect->ticket) {
+        exchange = LIST_NEXT(exchange, link);
+    }
+    if (exchange != NULL && effect->kind == YK_CONTROL_STREAM) {
+        begin_stream(exchange, watch(server, effect->account), effect->json);
+    } else if (exchange != NULL) {
+        send_answer(exchange, effect);
+    }
 }
 
-static enum MHD_Result add_argument(void *body, enum MHD_ValueKind kind, const char *key,
-                                    const char *value)
-{
-    char text[CONNECTION_BYTES];
-    json_t *string;
+/* ---- requests */
 
-    (void)kind;
-    snprintf(text, sizeof text, "%s", value != NULL ? value : "");
-    MHD_http_unescape(text);
-    string = json_string(text);
-    json_object_set_new(body, key,
-                        string != NULL ? string : json_null()); /* not UTF-8: it is refused */
-    return MHD_YES;
+const char *yk_exchange_header(const struct yk_exchange *exchange, const char *name)
+{
+    unsigned count;
+    const char *value = exchange->server->table->header(exchange->request, name, &count);
+
+    return count > 1 ? "" : value;
 }
 
-static void make_call(struct client *client, const char *method, const char *path)
+/* A proxy and we must not differ on where a request ends. */
+static bool check_length(struct yk_exchange *exchange)
 {
-    size_t prefix = strlen(YK_CONTROL_API);
-    char panel[sizeof "socket " + sizeof client->account];
-    json_error_t error;
-    json_t *body =
-        client->size > 0 ? yk_document_parse(client->buffer, client->size, &error) : json_object();
-    struct yk_control_input input = {
-        .kind = YK_CONTROL_CALL,
-        .as.call = {.ticket = yk_surface_ticket(&client->server->surface),
-                    .caller = {.account = client->account, .panel = panel, .surface = "socket"},
-                    .method = method,
-                    .path = strncmp(path, YK_CONTROL_API, prefix) == 0 ? path + prefix : "",
-                    .body = body,
-                    .is_too_large = client->has_ended}};
+    const char *length = yk_exchange_header(exchange, "Content-Length"),
+               *coding = yk_exchange_header(exchange, "Transfer-Encoding");
+    size_t most = exchange->request->body_max;
+    unsigned long long size = length != NULL ? strtoull(length, NULL, 10) : 0;
 
-    snprintf(panel, sizeof panel, "socket %s", client->account);
-    MHD_get_connection_values(client->connection, MHD_GET_ARGUMENT_KIND, add_argument, body);
-    clear(client);
-    client->ticket = input.as.call.ticket;
-    client->phase = WAITING;
-    yk_surface_step(&client->server->surface, &input);
-    json_decref(body);
+    exchange->bytes = coding != NULL || size > most ? most : (size_t)size;
+    if (yk_text_is(length, "") ||
+        (coding != NULL && (length != NULL || !yk_text_is(coding, "chunked")))) {
+        return yk_exchange_refuse(exchange, 400, "syntax",
+                                  "the body's length is not clear; give one Content-Length");
+    }
+    return size <= DROPPED_MAX ||
+           yk_exchange_refuse(exchange, 413, "too-large", YK_CONTROL_TOO_LARGE);
 }
 
-static enum MHD_Result on_request(void *owner, struct MHD_Connection *connection, const char *path,
-                                  const char *method, const char *version, const char *bytes,
-                                  size_t *size, void **request)
+static void begin_request(void *owner, struct yk_http_request *request)
 {
-    struct client *client = *request;
-
-    (void)owner;
-    (void)version;
-    if (client == NULL) { /* the headers have come */
-        *request =
-            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-        return *request != NULL ? MHD_YES : MHD_NO;
-    }
-    if (*size > 0) {
-        append(client, bytes, *size);
-        *size = 0;
-        return MHD_YES;
-    }
-    if (client->phase == READING) {
-        make_call(client, method, path);
-    }
-    if (client->phase == WAITING) {
-        suspend(client);
-        return MHD_YES;
-    }
-    return respond(client);
-}
-
-static void on_completed(void *owner, struct MHD_Connection *connection, void **request,
-                         enum MHD_RequestTerminationCode how)
-{
+    struct yk_exchange *exchange = request->data = yk_allocate(sizeof *exchange), *other;
     struct yk_server *server = owner;
-    struct client *client = *request;
-    bool was_stream = client != NULL && client->phase == STREAMING;
+    size_t calls = 0, bytes = 0;
+    const char *account;
 
-    (void)connection;
-    (void)how;
-    if (client != NULL) {
-        clear(client);
-        client->phase = READING;
-        client->ticket = 0;
-        client->has_ended = false;
+    *exchange = (struct yk_exchange){
+        .server = server,
+        .request = request,
+        .caller = {.surface = server->surface.name, .is_read_only = server->surface.is_read_only}};
+    LIST_INSERT_HEAD(&server->exchanges, exchange, link);
+    if (!server->identify(exchange)) {
+        return;
     }
-    if (was_stream) {
-        yk_surface_step(
-            &server->surface,
-            &(struct yk_control_input){.kind = YK_CONTROL_UNWATCH, .as.account = client->account});
+    account = yk_control_account_of(server->surface.all->core, &exchange->caller);
+    request->body_max = account != NULL ? BODY_MAX : STRANGERS_BODY_MAX;
+    exchange->share = yk_checksum(
+        account != NULL, yk_slice_of(account != NULL ? account : exchange->caller.address));
+    LIST_FOREACH (other, &server->exchanges, link) {
+        calls += other->share == exchange->share && other->feed == NULL;
+        bytes += other->share == exchange->share ? other->bytes : 0;
+    }
+    if (check_length(exchange) && (calls > SHARE_CALLS || bytes > SHARE_BYTES) &&
+        !yk_text_is(account, YK_CONTROL_ROOT)) {
+        yk_exchange_refuse(exchange, 429, "wait",
+                           "too many calls are under way; wait for their answers, and read them");
     }
 }
 
-/* ---- connections */
-
-/* A user without a name that an account can have goes by the number. */
-static void name_account(struct client *client)
+/* What is not UTF-8 becomes a member that the core refuses. */
+static void add_value(void *body, const char *name, const char *value)
 {
-    const struct passwd *user = client->user != 0 ? getpwuid(client->user) : NULL;
+    if (json_object_set_new(body, name, json_string(value)) != 0) {
+        json_object_set(body, "?", json_null());
+    }
+}
 
-    if (client->user == 0) {
-        strcpy(client->account, YK_CONTROL_ROOT);
-    } else if (user != NULL && strlen(user->pw_name) < sizeof client->account &&
-               yk_utf8_valid(yk_slice_of(user->pw_name), NULL) &&
-               strchr(user->pw_name, '@') == NULL && !yk_text_is(user->pw_name, YK_CONTROL_ROOT)) {
-        strcpy(client->account, user->pw_name);
+static const char *path_for_core(const char *path)
+{
+    return strncmp(path, YK_CONTROL_API "/", sizeof YK_CONTROL_API) == 0
+               ? path + strlen(YK_CONTROL_API)
+           : yk_text_is(path, YK_METRICS_PATH) ? "metrics"
+                                               : "";
+}
+
+static void make_call(void *owner, struct yk_http_request *request)
+{
+    struct yk_exchange *exchange = request->data;
+    struct yk_server *server = owner;
+    struct yk_control_input input = {.kind = YK_CONTROL_CALL,
+                                     .as.call = {.caller = exchange->caller,
+                                                 .method = request->method,
+                                                 .path = path_for_core(request->path),
+                                                 .is_too_large = request->size > request->body_max,
+                                                 .secret = yk_secret_make(exchange->secret),
+                                                 .watches = true}};
+    bool has_body = request->size > 0 && !input.as.call.is_too_large;
+    json_error_t error;
+
+    exchange->query = json_object();
+    server->table->query(request, exchange->query, add_value);
+    /* Logs keep queries, so what may have a password takes none. */
+    if (json_object_size(exchange->query) > 0 &&
+        (has_body || yk_text_is(request->method, "POST") || yk_text_is(request->method, "PUT"))) {
+        yk_exchange_refuse(exchange, 400, "syntax", "this takes no query; put it into the body");
+        return;
+    }
+    input.as.call.body = has_body ? yk_document_parse(request->body, request->size, &error)
+                                  : json_incref(exchange->query);
+    input.as.call.ticket = exchange->ticket = yk_surface_ticket(&server->surface);
+    yk_surface_step(&server->surface, &input);
+    json_decref(input.as.call.body);
+}
+
+static void end_request(void *server, struct yk_http_request *request)
+{
+    struct yk_exchange *exchange = request->data;
+
+    (void)server;
+    LIST_REMOVE(exchange, link);
+    json_decref(exchange->query);
+    json_decref(exchange->digest);
+    json_decref(exchange->reader.message);
+    free(exchange);
+}
+
+/* ---- start and end */
+
+static void on_readable(uv_poll_t *poll, int status, int events)
+{
+    struct yk_server *server = poll->data;
+
+    (void)status;
+    (void)events;
+    server->table->run(server->http);
+}
+
+static void free_poll(uv_handle_t *poll)
+{
+    free(poll);
+}
+
+static void stop_listening(struct yk_server *server)
+{
+    if (server->http == NULL) {
+        return;
+    }
+    if (yk_handle_is_open(server->poll)) {
+        uv_close((uv_handle_t *)server->poll, free_poll);
     } else {
-        snprintf(client->account, sizeof client->account, "%u", (unsigned)client->user);
+        free(server->poll);
     }
+    server->table->close(server->http);
+    server->http = NULL;
 }
 
-static struct client *accept_client(struct yk_server *server, struct MHD_Connection *connection)
+bool yk_server_listen(struct yk_server *server, struct yk_http_content content, int listener,
+                      struct yk_refusal *why)
 {
-    int fd = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
-    struct ucred peer;
-    socklen_t size = sizeof peer;
-    bool is_known = getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0;
-    struct client *client;
-    unsigned count = 0;
-
-    LIST_FOREACH (client, &server->clients, link) {
-        count += is_known && peer.uid != 0 && client->user == peer.uid;
+    content.owner = server;
+    content.begin = begin_request;
+    content.call = make_call;
+    content.end = end_request;
+    content.stream_read = read_stream;
+    content.connections_max = YK_SERVER_CONNECTIONS;
+    stop_listening(server);
+    server->table = yk_module_table(YK_HTTP_MODULE, sizeof *server->table, why);
+    if (server->table == NULL) {
+        close(listener);
+    } else if ((server->http = server->table->open(&content, listener, why)) != NULL &&
+               yk_poll_open(server->surface.all->loop,
+                            server->poll = yk_allocate(sizeof *server->poll),
+                            server->table->descriptor(server->http), server, on_readable) != 0) {
+        stop_listening(server);
+        yk_refuse(why, YK_EXIT_NOT_YET, "HTTP: the server cannot start; free memory");
     }
-    if (!is_known || count >= A_USER_MAX) {
-        shutdown(fd, SHUT_RDWR);
-        return NULL;
-    }
-    client = yk_allocate(sizeof *client);
-    *client = (struct client){.server = server, .connection = connection, .user = peer.uid};
-    name_account(client);
-    LIST_INSERT_HEAD(&server->clients, client, link);
-    return client;
+    return server->http != NULL;
 }
 
-static void on_connection(void *server, struct MHD_Connection *connection, void **context,
-                          enum MHD_ConnectionNotificationCode what)
+void yk_server_add(struct yk_surfaces *all, struct yk_server *server)
 {
-    struct client *client = *context;
-
-    if (what == MHD_CONNECTION_NOTIFY_STARTED) {
-        *context = accept_client(server, connection);
-    } else if (client != NULL) {
-        LIST_REMOVE(client, link);
-        clear(client);
-        free(client);
-    }
+    server->heartbeat.data = server->wake.data = server;
+    server->handles = 2;
+    uv_timer_init(all->loop, &server->wake);
+    uv_timer_init(all->loop, &server->heartbeat);
+    uv_timer_start(&server->heartbeat, on_heartbeat, HEARTBEAT_MS, HEARTBEAT_MS);
+    yk_surfaces_add(all, &server->surface);
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -392,61 +459,19 @@ static void on_closed(uv_handle_t *handle)
     }
 }
 
-static void close_server(struct yk_surface *surface)
+void yk_server_close(struct yk_surface *surface)
 {
     struct yk_server *server = (struct yk_server *)surface;
-    struct client *client;
+    struct yk_exchange *exchange;
 
-    unlink(YK_CONTROL_SOCKET);
-    LIST_FOREACH (client, &server->clients,
-                  link) { /* libmicrohttpd does not stop while one is suspended */
-        client->has_ended = client->has_ended || client->phase == STREAMING;
-        resume(client);
+    LIST_FOREACH (exchange, &server->exchanges, link) {
+        exchange->feed = NULL;
     }
-    for (int turn = 0; turn < 4; turn++) { /* resume, answer, headers, body */
-        MHD_run(server->daemon);
+    on_wake(&server->wake);
+    stop_listening(server);
+    for (struct yk_feed *feed; (feed = LIST_FIRST(&server->feeds)) != NULL; yk_feed_free(feed)) {
+        LIST_REMOVE(feed, link);
     }
-    server->handles = 3;
-    uv_close((uv_handle_t *)&server->poll, on_closed);
-    MHD_stop_daemon(server->daemon);
-    uv_close((uv_handle_t *)&server->again, on_closed);
+    uv_close((uv_handle_t *)&server->wake, on_closed);
     uv_close((uv_handle_t *)&server->heartbeat, on_closed);
-}
-
-bool yk_server_open(struct yk_surfaces *all, struct yk_refusal *why)
-{
-    uv_loop_t *loop = all->loop;
-    int listener = yk_listener_open(why);
-    struct yk_server *server;
-
-    if (listener < 0) {
-        return false;
-    }
-    server = yk_allocate(sizeof *server);
-    *server =
-        (struct yk_server){.surface = {.name = "socket", .perform = perform, .close = close_server},
-                           .again.data = server,
-                           .heartbeat.data = server};
-    server->daemon = MHD_start_daemon(
-        MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, server,
-        MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX,
-        MHD_OPTION_CONNECTION_TIMEOUT, IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, leave_escaped, NULL,
-        MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_NOTIFY_COMPLETED,
-        on_completed, server, MHD_OPTION_END);
-    if (server->daemon == NULL ||
-        yk_poll_open(loop, &server->poll,
-                     MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd,
-                     server, on_readable) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET,
-                  YK_CONTROL_SOCKET ": the server cannot start: %s; free memory and descriptors",
-                  strerror(errno));
-        free(server);
-        return false;
-    }
-    uv_idle_init(loop, &server->again);
-    uv_timer_init(loop, &server->heartbeat);
-    uv_timer_start(&server->heartbeat, on_heartbeat, HEARTBEAT_MS, HEARTBEAT_MS);
-    yk_surfaces_add(all, &server->surface);
-    return true;
 }

@@ -8,11 +8,12 @@
 #include "base/endpoint.h"
 #include "control/core/control.h"
 
-/* The loop fills the first three members. */
+/* The loop fills the first four members. */
 struct yk_surfaces {
     uv_loop_t *loop;
     void *owner;
     void (*step)(void *owner, struct yk_control_input *input); /* sets `now` */
+    struct yk_control *core;                                   /* to be asked, never stepped */
 
     struct yk_surface *first;
     uv_timer_t retry;
@@ -27,8 +28,8 @@ struct yk_surface {
     /* Called at the start, and each second while the surface is not open; it ends, at once or
      * later, in yk_surface_report. NULL: it is open already, and the state does not list it. */
     void (*open)(struct yk_surface *surface);
-    /* Gets each YK_CONTROL_ANSWER, YK_CONTROL_STREAM and YK_CONTROL_EVENT, also those for other
-     * surfaces. It must neither step nor report. */
+    /* Gets each YK_CONTROL_ANSWER, YK_CONTROL_STREAM, YK_CONTROL_EVENT and YK_CONTROL_SIGNED_OUT,
+     * also those for other surfaces. It must neither step nor report. */
     void (*perform)(struct yk_surface *surface, const struct yk_control_effect *effect);
     /* Ends and frees the surface, open or not. The loop runs once more afterwards. */
     void (*close)(struct yk_surface *surface);

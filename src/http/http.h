@@ -114,9 +114,9 @@ struct yk_http_table {
     /* Returns the last header of this name, or NULL. `count`, unless NULL, gets their number. */
     const char *(*header)(struct yk_http_request *request, const char *name, unsigned *count);
     const char *(*cookie)(struct yk_http_request *request, const char *name);
-    /* Calls `take` for each value of the query, without its escapes. */
+    /* Calls `handle` for each value of the query, without its escapes. */
     void (*query)(struct yk_http_request *request, void *owner,
-                  void (*take)(void *owner, const char *name, const char *value));
+                  void (*handle)(void *owner, const char *name, const char *value));
     /* Answers with a copy of `text`; NULL: with the stream. `header`, unless NULL, is the name and
      * the value of one more. */
     void (*answer)(struct yk_http_request *request, unsigned status, const char *type,

@@ -9,7 +9,7 @@ struct search {
     const char *name, *last;
     unsigned count;
     void *owner;
-    void (*take)(void *owner, const char *name, const char *value);
+    void (*handle)(void *owner, const char *name, const char *value);
 };
 
 static enum MHD_Result visit(void *owner, enum MHD_ValueKind kind, const char *name,
@@ -22,7 +22,7 @@ static enum MHD_Result visit(void *owner, enum MHD_ValueKind kind, const char *n
     if (kind == MHD_GET_ARGUMENT_KIND) {
         snprintf(text, sizeof text, "%s", value);
         MHD_http_unescape(text);
-        search->take(search->owner, name, text);
+        search->handle(search->owner, name, text);
     } else if (strcasecmp(name, search->name) == 0) {
         search->last = value;
         search->count++;
@@ -47,10 +47,10 @@ const char *request_cookie(struct yk_http_request *request, const char *name)
 }
 
 void request_query(struct yk_http_request *request, void *owner,
-                   void (*take)(void *owner, const char *name, const char *value))
+                   void (*handle)(void *owner, const char *name, const char *value))
 {
     MHD_get_connection_values(((struct connection *)request)->mhd, MHD_GET_ARGUMENT_KIND, visit,
-                              &(struct search){.owner = owner, .take = take});
+                              &(struct search){.owner = owner, .handle = handle});
 }
 
 static bool is_reading(const struct yk_http_request *request)

@@ -10,12 +10,13 @@ CONTROL_STYLES := common/base.css control/frame.css
 # Monitoring
 
 CONTROL_SCRIPTS += control/main.js
-CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json)
+CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
 
 $(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS))
 $(BUILD)/page/control/page.css: $(addprefix src/page/,$(CONTROL_STYLES))
 $(BUILD)/page/control/index.html: src/page/control/index.html
 $(BUILD)/page/control/manifest.json: src/page/control/manifest.json
+$(BUILD)/page/control/openapi.json: src/control/openapi.json
 $(BUILD)/page/control/icon.svg: src/page/common/icon.svg
 $(BUILD)/control/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
 $(BUILD)/control/page.o: $(CONTROL_PAGE)

@@ -178,31 +178,6 @@ static bool set_limits(struct yk_config *config, const json_t *root, struct yk_r
     return true;
 }
 
-static bool set_telemetry_names(struct yk_config *config, const json_t *names,
-                                struct yk_refusal *why)
-{
-    char json_path[YK_JSON_PATH_MAX];
-    bool good = names == NULL || json_is_array(names);
-
-    for (size_t i = 0; i < json_array_size(names) && good; i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-
-        snprintf(json_path, sizeof json_path, "telemetry.names[%zu]", i);
-        good = name != NULL;
-        if (good &&
-            !yk_hostnames_add(&config->telemetry_names, name, json_path, YK_EXIT_CONFIG, why)) {
-            return false;
-        }
-    }
-    if (!good) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "telemetry.names: %s is not an array of names; write one like "
-                         "[\"yoke.example.com\"]",
-                         YK_SHOWN(names));
-    }
-    return true;
-}
-
 static bool set_telemetry(struct yk_config *config, const json_t *root, struct yk_refusal *why)
 {
     json_t *telemetry = NULL;
@@ -225,7 +200,8 @@ static bool set_telemetry(struct yk_config *config, const json_t *root, struct y
     config->telemetry = true;
     return yk_endpoint_parse(&config->telemetry_at, listen, "telemetry.listen", YK_EXIT_CONFIG,
                              why) &&
-           set_telemetry_names(config, json_object_get(telemetry, "names"), why);
+           yk_config_set_names(&config->telemetry_names, json_object_get(telemetry, "names"),
+                               "telemetry.names", why);
 }
 
 static bool set_driver(struct yk_config *config, const json_t *root, struct yk_refusal *why)

@@ -356,3 +356,27 @@ bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,
     return yk_key_load(auth, config->psk_file, config->psk_file_next, warn, why) ||
            yk_config_refuse_from(config->key_from, why);
 }
+
+bool yk_config_set_names(struct yk_hostnames *out, const json_t *names, const char *member,
+                         struct yk_refusal *why)
+{
+    char json_path[YK_JSON_PATH_MAX];
+    bool good = names == NULL || json_is_array(names);
+
+    for (size_t i = 0; i < json_array_size(names) && good; i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+
+        snprintf(json_path, sizeof json_path, "%s[%zu]", member, i);
+        good = name != NULL;
+        if (good && !yk_hostnames_add(out, name, json_path, YK_EXIT_CONFIG, why)) {
+            return false;
+        }
+    }
+    if (!good) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: %s is not an array of names; write one like "
+                         "[\"yoke.example.com\"]",
+                         member, YK_SHOWN(names));
+    }
+    return true;
+}

@@ -24,3 +24,6 @@ bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_
 /* Reads a path of at most `most` bytes; "" when the member is absent. */
 bool yk_config_set_path(const json_t *root, const char *name, size_t most, char out[YK_PATH_MAX],
                         struct yk_refusal *why);
+/* Reads a list of host names, NULL for none, that stands at the place `member`. */
+bool yk_config_set_names(struct yk_hostnames *out, const json_t *names, const char *member,
+                         struct yk_refusal *why);

@@ -5,6 +5,7 @@ import json
 import pathlib
 import socket
 import tempfile
+import urllib.parse
 
 import agent
 import case
@@ -64,6 +65,10 @@ class Control:
             devices = self.devices()
             return all(one in devices and (devices[one]["look"] != "unreached") == heard for one in ids)
         wait_for(f"{self.id}: heard is {heard} of {ids[:5]}", is_so)
+
+    def link(self, account, role, rooms=None):
+        """Makes the account, and gives an address that signs it in."""
+        return self.call("PUT", f"/accounts/{urllib.parse.quote(account)}", {"role": role, "rooms": rooms, "token": True})["link"]
 
     def yoke(self, *words):
         return agent.yoke(self.host, *words)

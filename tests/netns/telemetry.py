@@ -1,6 +1,7 @@
 """An agent's telemetry: true, only to be read, and of no consequence for what an agent is for."""
 
 import re
+import select
 import time
 
 import case
@@ -123,7 +124,7 @@ def test_one_address_leaves_places_for_others_with_few_descriptors(lab):
         idle.append(web.connect(greedy, PORT, dec.host.address))
     answer = web.ask(collector, PORT, "/metrics", address=dec.host.address)
     equal(answer.status, 200, "another's answer")
-    true(b"\nyoke_http_connections_cut_total 0\n" in answer.body, "it is served before the idle ones are cut")
+    equal(select.select(idle[:32], [], [], 0)[0], [], "of the greedy one's safe half, those that were cut")
 
 
 @case.alone

@@ -1,7 +1,12 @@
 /* account: who may use control, and in which rooms. */
+#include <unistd.h>
+
 #include "cli/control/client.h"
 #include "cli/print.h"
+#include "cli/secret.h"
 #include "cli/verbs.h"
+
+#define PASSWORD_MAX 1024 /* more than control takes */
 
 static void print_account(const json_t *account)
 {
@@ -14,21 +19,45 @@ static void print_account(const json_t *account)
     if (rooms == NULL) {
         yk_print(stdout, "%s: removed", yk_client_text(account, "name", ""));
     } else {
-        yk_print(stdout, "%s: %s in %s", yk_client_text(account, "name", ""),
+        yk_print(stdout, "%s: %s in %s%s%s", yk_client_text(account, "name", ""),
                  yk_client_text(account, "role", ""),
                  json_is_null(rooms) ? "all rooms"
                  : list[0] != 0      ? list
-                                     : "no room");
+                                     : "no room",
+                 json_is_true(json_object_get(account, "has_password")) ? "; has a password" : "",
+                 json_is_true(json_object_get(account, "has_token")) ? "; has a token" : "");
+    }
+    if (json_object_get(account, "token") != NULL) {
+        yk_print(stdout, "link for a panel: %s", yk_client_text(account, "link", ""));
+        yk_print(stdout, "token, shown only now: %s", yk_client_text(account, "token", ""));
     }
 }
 
-/* Returns the new body of a change; NULL: a word is not UTF-8. */
-static json_t *body_of(const struct yk_options *options)
+/* A terminal does not show it, so there it is typed twice. */
+static bool read_password(char password[PASSWORD_MAX], struct yk_refusal *why)
 {
-    json_t *body = json_pack("{s:s*}", "role",
+    char again[PASSWORD_MAX];
+    bool good = yk_secret_read(password, PASSWORD_MAX, "new password: ", why) &&
+                (!isatty(STDIN_FILENO) ||
+                 (yk_secret_read(again, sizeof again, "again: ", why) &&
+                  (strcmp(password, again) == 0 ||
+                   yk_refuse(why, YK_EXIT_NO, "password: the two differ; run this again"))));
+
+    password[strcspn(password, "\r\n")] = 0;
+    return good;
+}
+
+/* Returns the new body of a change; NULL: a word is not UTF-8. */
+static json_t *body_of(const struct yk_options *options, const char *password)
+{
+    json_t *body = json_pack("{s:o*, s:s*}", "token", options->token ? json_true() : NULL, "role",
                              options->role != 0 ? yk_roles[options->role - 1].word : NULL),
            *rooms;
 
+    if (options->password && json_object_set_new(body, "password", json_string(password)) != 0) {
+        json_decref(body);
+        return NULL;
+    }
     if (options->rooms == NULL) {
         return body;
     }
@@ -49,21 +78,28 @@ static json_t *body_of(const struct yk_options *options)
 
 static int run_account(const struct yk_options *options)
 {
-    bool changes = options->role != 0 || options->rooms != NULL;
-    char path[YK_CLIENT_PATH_MAX] = "/accounts";
+    bool changes =
+        options->role != 0 || options->rooms != NULL || options->password || options->token;
+    char path[YK_CLIENT_PATH_MAX] = "/accounts", password[PASSWORD_MAX];
+    struct yk_refusal why;
     int status = YK_EXIT_OK;
     json_t *answer, *account;
     size_t i;
 
-    if ((size_t)changes + options->remove > options->word_count) {
-        return yk_client_usage("nothing, NAME [--role ROLE] [--rooms LIST], NAME --remove");
+    if ((size_t)changes + options->remove > options->word_count ||
+        (options->password && options->token)) {
+        return yk_client_usage(
+            "nothing, NAME [--role ROLE] [--rooms LIST] [--password | --token], NAME --remove");
+    }
+    if (options->password && !read_password(password, &why)) {
+        return yk_client_status(NULL, &why);
     }
     yk_client_append(path, "/", options->words[0]);
     answer = yk_client_call(options,
                             changes           ? "PUT"
                             : options->remove ? "DELETE"
                                               : "GET",
-                            path, changes ? body_of(options) : NULL, &status);
+                            path, changes ? body_of(options, password) : NULL, &status);
     if (answer != NULL && !options->json && options->word_count > 0) {
         print_account(answer);
     } else if (answer != NULL && !options->json) {
@@ -86,7 +122,8 @@ const struct yk_verb yk_verb_account = {
     .about =
         "Lists the accounts, or shows, makes or changes one; what is not given stays. A user of\n"
         "this host has the account of the same name, and has to be in the group yoke-control.\n"
-        "A viewer sees; an operator switches, locks and runs salvos; an admin does the rest.\n",
+        "A viewer sees; an operator switches, locks and runs salvos; an admin does the rest.\n"
+        "On the network it needs a password or a token; a new one ends its sessions.\n",
     .exit_statuses = YK_CLIENT_EXIT_STATUSES("done", "", ""),
     .run = run_account,
 };

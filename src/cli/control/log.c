@@ -156,6 +156,9 @@ static int follow(FILE *stream, const json_t *screens, bool as_json)
         if (row != NULL && (as_json || is_new(row))) {
             print_row(row, screens, as_json);
         }
+        if (json_object_get(event, "missed") != NULL) {
+            yk_print_error("rows came faster than they were read; \"yoke log\" has those left out");
+        }
         json_decref(event);
     }
     free(line);

@@ -5,6 +5,7 @@
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
+#include "control/core/sessions.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
 #define SETTINGS "name:sn place:in note:sn number:in replaces:s"
@@ -18,8 +19,12 @@ struct yk_api_row {
 };
 
 static const struct yk_api_row rows[] = {
-    {"GET", "/state", YK_RANK_VIEWER, yk_get_state, NULL, ""},
-    {"GET", "/events", YK_RANK_VIEWER, yk_get_events, NULL, ""},
+    {"POST", "/session", YK_RANK_NONE, yk_post_session, NULL, "name:s password:s token:s panel:sn"},
+    {"DELETE", "/session", YK_RANK_VIEWER, yk_delete_session, NULL, ""},
+    {"POST", "/link", YK_RANK_ADMIN, yk_post_link, NULL, "first:b"},
+    {"GET", "/state", YK_RANK_VIEWER, yk_get_state, NULL, "all:s"},
+    {"GET", "metrics", YK_RANK_VIEWER, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
+    {"GET", "/events", YK_RANK_VIEWER, yk_get_events, NULL, "after:s"},
     {"GET", "/log", YK_RANK_VIEWER, yk_get_log, NULL,
      "screen:s account:s since:s before:s limit:s"},
     {"POST", "/switch", YK_RANK_OPERATOR, yk_post_switch, NULL,
@@ -40,7 +45,8 @@ static const struct yk_api_row rows[] = {
      SETTINGS " belongs:sn everywhere:b"},
     {"GET", "/accounts", YK_RANK_ADMIN, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, yk_get_record, "accounts", ""},
-    {"PUT", "/accounts/#", YK_RANK_ADMIN, yk_put_account, "accounts", "role:s rooms:ln"},
+    {"PUT", "/accounts/#", YK_RANK_VIEWER, yk_put_account, "accounts",
+     "role:s rooms:ln password:sn token:b"},
     {"DELETE", "/accounts/#", YK_RANK_ADMIN, yk_delete_account, "accounts", ""},
 };
 
@@ -78,9 +84,15 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 
     call->control = control;
     call->ticket = input->as.call.ticket;
-    call->who = json_pack("{s:s, s:s, s:s?}", "account", caller->account, "surface",
+    call->who = json_pack("{s:s?, s:s, s:s?}", "account", caller->account, "surface",
                           caller->surface, "address", caller->address);
-    call->panel = yk_checksum(0, yk_slice_of(caller->panel));
+    call->panel = caller->panel != NULL ? yk_checksum(0, yk_slice_of(caller->panel)) : 0;
+    call->is_remote = caller->account == NULL;
+    call->watches = input->as.call.watches;
+    yk_caller_digest(call->digest, caller);
+    if (input->as.call.secret != NULL) {
+        memcpy(call->secret, input->as.call.secret, sizeof call->secret);
+    }
     call->is_read_only = caller->is_read_only;
     call->body = json_incref(input->as.call.body);
     for (call->api = rows;
@@ -93,8 +105,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
         }
     }
     if (input->as.call.is_too_large) {
-        yk_call_refuse(call, YK_ERROR_TOO_LARGE,
-                       "the body has more than 1 MiB; give less at a time");
+        yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_CONTROL_TOO_LARGE);
     } else {
         yk_call_refuse(
             call, YK_ERROR_UNKNOWN,
@@ -109,6 +120,7 @@ bool yk_api_needs_store(const struct yk_call *call)
     const struct yk_api_row *api = call->api;
 
     return yk_text_is(api->method, "PUT") || yk_text_is(api->method, "DELETE") ||
+           api->handle == yk_post_session || api->handle == yk_post_link ||
            api->handle == yk_get_log || api->handle == yk_get_accounts ||
            json_object_get(call->body, "request") != NULL;
 }
@@ -116,9 +128,20 @@ bool yk_api_needs_store(const struct yk_call *call)
 static bool check_surface(struct yk_call *call)
 {
     return !call->is_read_only || yk_text_is(call->api->method, "GET") ||
+           yk_text_is(call->api->path, "/session") ||
            yk_call_refuse(call, YK_ERROR_FORBIDDEN,
                           "%s: is read-only; an admin can take read_only out of the configuration",
                           yk_text_of(call->who, "surface"));
+}
+
+/* What a page fetches by itself is no use of its session. */
+bool yk_api_admit(struct yk_call *call)
+{
+    bool is_use = call->api->handle != yk_get_events && json_object_get(call->body, "all") == NULL;
+
+    return call->api->rank == YK_RANK_NONE ||
+           ((!call->is_remote || yk_session_check(call, is_use)) &&
+            yk_call_check_rank(call, call->api->rank) && check_surface(call));
 }
 
 void yk_api_handle(struct yk_call *call)
@@ -131,8 +154,7 @@ void yk_api_handle(struct yk_call *call)
         memmove(call->name, key, size);
         call->name[size] = 0;
     }
-    if (yk_call_check_rank(call, call->api->rank) && check_surface(call) &&
-        yk_call_check(call, call->body, call->api->form)) {
+    if (yk_api_admit(call) && yk_call_check(call, call->body, call->api->form)) {
         call->api->handle(call);
     }
 }

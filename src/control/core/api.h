@@ -9,3 +9,5 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 bool yk_api_needs_store(const struct yk_call *call);
 /* Checks role and body, and runs the handler. */
 void yk_api_handle(struct yk_call *call);
+/* Finds who calls, and refuses the call unless that account may make it here. */
+bool yk_api_admit(struct yk_call *call);

@@ -16,6 +16,7 @@ static const struct {
     [YK_ERROR_SYNTAX] = {400, "syntax"},
     [YK_ERROR_TWICE] = {400, "twice"},
     [YK_ERROR_REASON_MISSING] = {400, "reason-missing"},
+    [YK_ERROR_SIGN_IN] = {401, "sign-in"},
     [YK_ERROR_FORBIDDEN] = {403, "forbidden"},
     [YK_ERROR_UNKNOWN] = {404, "unknown"},
     [YK_ERROR_LOCKED] = {409, "locked"},
@@ -37,6 +38,7 @@ void yk_call_free(struct yk_call *call)
 {
     json_decref(call->who);
     json_decref(call->body);
+    json_decref(call->hash);
     json_decref(call->changes);
     json_decref(call->row);
     json_decref(call->query);
@@ -97,8 +99,11 @@ bool yk_call_refuse(struct yk_call *call, enum yk_error error, const char *forma
 
 bool yk_call_refuse_database(struct yk_call *call)
 {
-    return yk_call_refuse(call, YK_ERROR_DATABASE, "%s",
-                          yk_text_of(call->control->notes, "database"));
+    return yk_call_refuse(
+        call, YK_ERROR_DATABASE, "%s",
+        yk_text_of(call->who, "account") != NULL
+            ? yk_text_of(call->control->notes, "database")
+            : "the database does not work, so nobody can sign in; root finds why in control's log");
 }
 
 /* ---- what is given */
@@ -242,10 +247,11 @@ json_t *yk_call_edit(struct yk_call *call, const char *table, const char *key)
 
 json_t *yk_row_new(struct yk_control *control, json_t *who, const char *what)
 {
-    json_t *row = json_pack("{s:f, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n}", "time",
-                            (double)yk_control_wall_ms(control) / 1000, "account", "surface",
-                            "address", "what", what, "request", yk_control_next_request(control),
-                            "lines", "past_lock", false, "sender");
+    json_t *row =
+        json_pack("{s:f, s:n, s:n, s:n, s:n, s:s, s:I, s:[], s:b, s:n}", "time",
+                  (double)yk_control_wall_ms(control) / 1000, "account", "panel", "surface",
+                  "address", "what", what, "request", yk_control_next_request(control), "lines",
+                  "past_lock", false, "sender");
 
     json_object_update(row, who);
     return row;

@@ -3,13 +3,14 @@
 
 #include "control/core/rights.h"
 
-#define YK_LIST_MAX 1000 /* items of a list in a call */
+#define YK_LIST_MAX 1000  /* items of a list in a call */
+#define YK_DIGEST_TEXT 65 /* SHA-256 in hex digits */
 
 struct yk_call {
     struct yk_call *next;
     struct yk_control *control;
     uint64_t ticket;   /* 0: the core's own, or answered */
-    json_t *who;       /* account, surface and address, as in the log */
+    json_t *who;       /* account, panel, surface and address, as in the log */
     json_int_t panel;  /* checksum of its name */
     bool is_read_only; /* its surface is */
     const struct yk_api_row *api;
@@ -18,6 +19,13 @@ struct yk_call {
     json_t *body;
     unsigned patterns;       /* that it has named so far */
     struct yk_rights rights; /* as they are when a handler runs */
+
+    bool is_remote;              /* its account follows from `digest` */
+    char digest[YK_DIGEST_TEXT]; /* of its token or session; "": none */
+    char secret[YK_SECRET_TEXT]; /* this and `watches` as in the input */
+    bool watches;
+    json_t *hash; /* of its password; see passwords.h */
+    bool waits_for_hash;
 
     /* A handler that needs the store sets some of these, and does not answer. */
     json_t *changes; /* records, as in a job */
@@ -30,6 +38,7 @@ enum yk_error {
     YK_ERROR_SYNTAX,
     YK_ERROR_TWICE,
     YK_ERROR_REASON_MISSING,
+    YK_ERROR_SIGN_IN,
     YK_ERROR_FORBIDDEN,
     YK_ERROR_UNKNOWN,
     YK_ERROR_LOCKED,

@@ -5,6 +5,7 @@
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/events.h"
+#include "control/core/passwords.h"
 #include "control/core/route.h"
 #include "control/core/saving.h"
 
@@ -150,13 +151,10 @@ static void on_surface(struct yk_control *control, json_t *facts)
     }
 }
 
-const struct yk_control_effect *yk_control_step(struct yk_control *control,
-                                                const struct yk_control_input *input)
+static void on_input(struct yk_control *control, const struct yk_control_input *input)
 {
     struct yk_call *call;
 
-    clear_effects(control);
-    control->now = input->now > control->now ? input->now : control->now;
     switch (input->kind) {
     case YK_CONTROL_DATAGRAM:
         on_datagram(control, input->as.datagram.bytes, input->as.datagram.from);
@@ -173,6 +171,12 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     case YK_CONTROL_SURFACE:
         on_surface(control, input->as.surface);
         break;
+    case YK_CONTROL_WARNING:
+        yk_control_note(control, input->as.warning.what, input->as.warning.text);
+        break;
+    case YK_CONTROL_HASHED:
+        yk_password_hashed(control, input->as.hash);
+        break;
     case YK_CONTROL_CALL:
         if ((call = yk_api_accept(control, input)) != NULL) {
             yk_saving_queue(call);
@@ -188,9 +192,17 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
         control->is_stopping = true;
         break;
     }
+}
+
+const struct yk_control_effect *yk_control_step(struct yk_control *control,
+                                                const struct yk_control_input *input)
+{
+    clear_effects(control);
+    control->now = input->now > control->now ? input->now : control->now;
+    on_input(control, input);
     yk_saving_advance(control);
     yk_events_send(control);
-    if (control->is_stopping && control->job == NULL) {
+    if (control->is_stopping && control->job == NULL && control->hashing == 0) {
         yk_control_emit(control, YK_CONTROL_STOPPED, NULL);
     }
     return control->effects;

@@ -12,6 +12,9 @@
 #define YK_CONTROL_OPEN \
     "OPEN: no site key, so anybody on this network can switch; run \"yoke join\""
 
+#define YK_CONTROL_TOO_LARGE "the body has more than 1 MiB, or 4 KiB before signing in; give less"
+#define YK_SECRET_TEXT 33 /* 128 bits in hex digits */
+
 struct yk_control;
 
 struct yk_control_options {
@@ -26,10 +29,11 @@ struct yk_control_options {
 
 /* Who calls, as the surface has established it. All are UTF-8. */
 struct yk_caller {
-    const char *account;
+    const char *account;           /* NULL: that of `token` or `session`, which is the panel too */
     const char *panel;             /* calls with the same text share their undo */
     const char *surface, *address; /* for the log; `address` may be NULL */
     bool is_read_only;             /* of the surface: it changes nothing, whatever the role */
+    const char *token, *session;   /* any bytes that the client has sent; may be NULL */
 };
 
 enum yk_control_input_kind {
@@ -38,9 +42,11 @@ enum yk_control_input_kind {
     YK_CONTROL_WALL,    /* the wall clock was set */
     YK_CONTROL_NETWORK, /* frames can no longer be sent, or again */
     YK_CONTROL_SURFACE, /* a surface has opened, or cannot */
+    YK_CONTROL_WARNING, /* a note for the state; the text "" removes it */
     YK_CONTROL_CALL,    /* of the API; gets exactly one YK_CONTROL_ANSWER or YK_CONTROL_STREAM */
     YK_CONTROL_UNWATCH, /* a stream of this account has ended */
     YK_CONTROL_STORED,  /* the job of YK_CONTROL_STORE has ended */
+    YK_CONTROL_HASHED,  /* the job of YK_CONTROL_HASH has ended */
     YK_CONTROL_STOP     /* save what is left; YK_CONTROL_STOPPED follows */
 };
 
@@ -62,7 +68,13 @@ struct yk_control_input {
             const char *method, *path; /* the path after /api/v1, with its %-escapes */
             json_t *body;              /* of GET and DELETE: the query's values; NULL: not JSON */
             bool is_too_large;         /* the body had more than 1 MiB */
+            const char *secret; /* new and random, for a call that makes a token or session */
+            bool watches;       /* a state counts as a stream, and its answer has `account` */
         } call;
+        struct {
+            const char *what, *text;
+        } warning;
+        const char *hash; /* "": it failed */
         const char *account;
         struct {
             const char *problem; /* why nothing was written or loaded; "": it was */
@@ -81,8 +93,10 @@ struct yk_control_input {
 enum yk_control_effect_kind {
     YK_CONTROL_SEND = 1, /* `json` is a string with the bytes of a frame */
     YK_CONTROL_ANSWER,   /* `ticket`, HTTP's `status`, and the body */
-    YK_CONTROL_STREAM,   /* the call `ticket` gets its account's events from now on */
-    YK_CONTROL_EVENT,    /* for the streams of `account`; NULL: they have to end */
+    YK_CONTROL_STREAM, /* the call `ticket` gets the events of `account`; `json` names its secret */
+    YK_CONTROL_EVENT,  /* for the streams of `account`; NULL: they have to end */
+    YK_CONTROL_SIGNED_OUT, /* the streams with this `json` have to end */
+    YK_CONTROL_HASH,     /* hash `password` with the salt of `like`, or a new one; one at a time */
     YK_CONTROL_STORE,    /* do this job; one at a time */
     YK_CONTROL_NOTE,     /* a string for the local log */
     YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
@@ -118,3 +132,7 @@ const struct yk_observer *yk_control_observer(const struct yk_control *control);
 /* The lines of all switches since the start, as they were answered: {SURFACE: {OUTCOME: count}}.
  * Borrowed. */
 json_t *yk_control_outcomes(const struct yk_control *control);
+/* The caller's account, valid until the next step; NULL: it is not signed in. */
+const char *yk_control_account_of(const struct yk_control *control, const struct yk_caller *caller);
+/* Returns the new list of notes in an account's state. */
+json_t *yk_control_notes(struct yk_control *control, const char *account);

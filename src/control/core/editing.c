@@ -1,6 +1,9 @@
 /* The calls that change salvos, rooms and accounts. What a call leaves out stays. */
 #include "control/core/handlers.h"
 #include "control/core/names.h"
+#include "control/core/passwords.h"
+#include "control/core/sessions.h"
+#include "control/core/views.h"
 
 /* ---- salvos */
 
@@ -218,7 +221,36 @@ static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words
     return true;
 }
 
-void yk_put_account(struct yk_call *call)
+static void answer_token(struct yk_call *call, json_t *result)
+{
+    json_t *view = yk_view(&call->rights, "accounts", call->name);
+
+    (void)result;
+    json_object_set_new(view, "token", json_string(call->secret));
+    yk_call_answer(call, "account", view);
+}
+
+/* A password of null and a token of false remove them. */
+static void set_secrets(struct yk_call *call, json_t *account)
+{
+    char digest[YK_DIGEST_TEXT];
+
+    if (json_object_get(call->body, "password") != NULL) {
+        yk_sessions_end(call, call->name);
+        json_object_set(account, "password", call->hash != NULL ? call->hash : json_null());
+    }
+    if (json_object_get(call->body, "token") != NULL) {
+        yk_sessions_end(call, call->name);
+        json_object_del(account, "token");
+    }
+    if (yk_flag_of(call->body, "token")) {
+        json_object_set_new(account, "token",
+                            json_string(yk_secret_digest(digest, "token", call->secret)));
+        call->then = answer_token;
+    }
+}
+
+static void edit_account(struct yk_call *call)
 {
     json_t *account = yk_call_edit(call, "accounts", call->name),
            *rooms = json_object_get(call->body, "rooms");
@@ -235,12 +267,26 @@ void yk_put_account(struct yk_call *call)
     } else if (yk_call_check_key(call, "accounts") &&
                (rooms == NULL || set_rooms(call, account, rooms))) {
         yk_keep_edit(call);
+        set_secrets(call, account);
+    }
+}
+
+void yk_put_account(struct yk_call *call)
+{
+    bool has_password = yk_text_of(call->body, "password") != NULL;
+    bool is_own_password = has_password && json_object_size(call->body) == 1 &&
+                           yk_text_is(call->name, call->rights.account);
+
+    if ((is_own_password || yk_call_check_rank(call, YK_RANK_ADMIN)) &&
+        (!has_password || yk_password_make(call))) {
+        edit_account(call);
     }
 }
 
 void yk_delete_account(struct yk_call *call)
 {
     if (yk_check_record(call)) {
+        yk_sessions_end(call, call->name);
         yk_call_put(call, "accounts", call->name, NULL);
         yk_keep_edit(call);
     }

@@ -53,7 +53,7 @@ static void count_streams(json_t *audience, int more)
                         json_integer(yk_integer_of(audience, "streams") + more));
 }
 
-void yk_get_events(struct yk_call *call)
+json_t *yk_events_watch(struct yk_call *call)
 {
     json_t *audience = yk_object_in(call->control->audiences, call->rights.account);
 
@@ -62,7 +62,16 @@ void yk_get_events(struct yk_call *call)
         review(&call->rights, yk_object_in(audience, *table), *table, true);
     }
     count_streams(audience, 1);
-    yk_control_emit(call->control, YK_CONTROL_STREAM, NULL)->ticket = call->ticket;
+    return json_string(call->rights.account);
+}
+
+void yk_get_events(struct yk_call *call)
+{
+    struct yk_control_effect *effect =
+        yk_control_emit(call->control, YK_CONTROL_STREAM, json_string(call->digest));
+
+    effect->account = yk_events_watch(call);
+    effect->ticket = call->ticket;
     call->ticket = 0;
 }
 
@@ -103,11 +112,16 @@ static void send_changes(const struct yk_rights *rights, json_t *audience)
 
 void yk_events_send(struct yk_control *control)
 {
-    const char *account;
-    json_t *audience;
+    const char *account, *digest;
+    json_t *audience, *value;
 
     if (json_object_size(control->changed) == 0 && json_array_size(control->new_rows) == 0) {
         return;
+    }
+    json_object_foreach (json_object_get(control->changed, "sessions"), digest, value) {
+        if (yk_record(control, "sessions", digest) == NULL) {
+            yk_control_emit(control, YK_CONTROL_SIGNED_OUT, json_string(digest));
+        }
     }
     json_object_foreach (control->audiences, account, audience) {
         struct yk_rights rights = yk_rights_of(control, account);

@@ -36,6 +36,8 @@ void yk_give_numbers(struct yk_call *call);
 
 /* reading.c */
 void yk_get_state(struct yk_call *call);
+/* Only says whether the caller may have them; they are the shell's. */
+void yk_get_metrics(struct yk_call *call);
 void yk_get_accounts(struct yk_call *call);
 void yk_get_log(struct yk_call *call);
 /* Answers with what the call names in its table, or refuses it as unknown. */

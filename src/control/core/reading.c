@@ -2,8 +2,10 @@
 #include <stdlib.h>
 
 #include "base/nearest.h"
+#include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
+#include "control/core/sessions.h"
 #include "control/core/views.h"
 
 #define ROWS_DEFAULT 100
@@ -23,7 +25,7 @@ static json_t *list_of(const struct yk_rights *rights, const char *table, const 
     return list;
 }
 
-void yk_get_state(struct yk_call *call)
+static void answer_state(struct yk_call *call)
 {
     const struct yk_rights *rights = &call->rights;
     json_t *site = json_copy(call->control->site);
@@ -31,15 +33,43 @@ void yk_get_state(struct yk_call *call)
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
     yk_call_answer(
         call, "state",
-        json_pack("{s:{s:s, s:s, s:O?, s:n}, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me",
-                  "account", rights->account, "role",
-                  yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights->rank), "rooms",
-                  rights->rooms, "panel", "site", site, "rooms", list_of(rights, "rooms", "room"),
-                  "screens", list_of(rights, "devices", "screen"), "sources",
-                  list_of(rights, "devices", "source"), "salvos",
-                  list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
-                  "surfaces", list_of(rights, "surfaces", "surface"), "notes",
-                  yk_view_notes(rights)));
+        json_pack(
+            "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", yk_session_view(call), "site",
+            site, "rooms", list_of(rights, "rooms", "room"), "screens",
+            list_of(rights, "devices", "screen"), "sources", list_of(rights, "devices", "source"),
+            "salvos", list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
+            "surfaces", list_of(rights, "surfaces", "surface"), "notes", yk_view_notes(rights)));
+}
+
+static bool check_all_rooms(struct yk_call *call)
+{
+    return call->rights.rooms == NULL ||
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "this shows the whole site; use an account with all rooms");
+}
+
+void yk_get_state(struct yk_call *call)
+{
+    struct yk_control_effect **answer = call->control->effects_end;
+
+    if (json_object_get(call->body, "all") == NULL || check_all_rooms(call)) {
+        answer_state(call);
+        (*answer)->account = call->watches ? yk_events_watch(call) : NULL;
+    }
+}
+
+void yk_get_metrics(struct yk_call *call)
+{
+    if (check_all_rooms(call)) {
+        yk_call_answer(call, "metrics", NULL);
+    }
+}
+
+json_t *yk_control_notes(struct yk_control *control, const char *account)
+{
+    struct yk_rights rights = yk_rights_of(control, account);
+
+    return yk_view_notes(&rights);
 }
 
 void yk_get_accounts(struct yk_call *call)

@@ -63,7 +63,9 @@ static void save_again(struct yk_control *control)
 
     json_object_foreach (json_object_get(control->job, "records"), table, keys) {
         json_object_foreach (keys, key, value) {
-            yk_record_save(control, table, key);
+            if (!yk_text_is(table, "links")) { /* a used one is removed as records are */
+                yk_record_save(control, table, key);
+            }
         }
     }
     if (rows != NULL) {
@@ -201,12 +203,13 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
 
     if (control->is_stopping) {
         yk_call_refuse(call, YK_ERROR_WAIT, "control stops; try again when it runs");
-    } else if (!yk_control_is_due(control, control->open_at) ||
+    } else if (!yk_control_is_due(control, control->open_at) || call->waits_for_hash ||
                (needs_store && control->job != NULL && !has_hung)) {
         return false;
     } else if (!needs_store || (control->is_loaded && !has_hung)) {
         yk_api_handle(call);
-    } else if (yk_call_check_rank(call, YK_RANK_VIEWER)) {
+        return !call->waits_for_hash;
+    } else if (yk_api_admit(call)) {
         yk_call_refuse_database(call);
     }
     return true;

@@ -4,7 +4,7 @@
 
 #define UNSAVED_ROWS_MAX 1000 /* while the store fails; the oldest are lost */
 
-static const char *const limited_tables[] = {"locks", "notices", "undo", NULL};
+static const char *const limited_tables[] = {"locks", "notices", "undo", "sessions", NULL};
 
 struct yk_control_effect *yk_control_emit(struct yk_control *control,
                                           enum yk_control_effect_kind kind, json_t *json)
@@ -146,8 +146,9 @@ void yk_records_expire(struct yk_control *control)
         json_object_foreach_safe (records, next, key, record) {
             json_int_t left_ms = yk_integer_of(record, "until_ms") - yk_control_wall_ms(control);
 
-            if (left_ms <= 0 ||
-                yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS)) {
+            if (!yk_flag_of(record, "lasts") &&
+                (left_ms <= 0 ||
+                 yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS))) {
                 yk_record_drop(control, *table, key);
             }
         }
@@ -164,6 +165,9 @@ void yk_records_shift(struct yk_control *control, json_t *records, json_int_t st
             json_int_t until_ms = yk_integer_of(record, "until_ms") + step_ms;
             json_int_t latest_ms = yk_control_wall_ms(control) + yk_integer_of(record, "for_ms");
 
+            if (yk_flag_of(record, "lasts")) {
+                continue;
+            }
             json_object_set_new(record, "until_ms",
                                 json_integer(until_ms < latest_ms ? until_ms : latest_ms));
             if (step_ms != 0) {

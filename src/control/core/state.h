@@ -5,7 +5,8 @@
  *   settings  ID: name, number, place, note, follows, belongs, was_in_room
  *   rooms     NAME: screens, sources, place
  *   salvos    NAME: lines, ask
- *   accounts  NAME: role, rooms (missing: all)
+ *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest)
+ *   sessions  DIGEST: account, panel, lasts, used_ms
  *   locks     SCREEN: by, reason
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
  * Those that switches make count at once, and are saved soon after:
@@ -13,7 +14,9 @@
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
- * Locks, notices and undo end at `until_ms`, and last `for_ms` at most. */
+ *   links     DIGEST: its end, as a yk_time
+ *   tries     ADDRESS: see passwords.c
+ * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. */
 #pragma once
 
 #include "base/refusal.h"
@@ -51,6 +54,7 @@ struct yk_control {
     json_int_t last_request;
     json_t *outcomes;      /* see yk_control_outcomes */
     struct yk_call *calls; /* that wait for the store, oldest first */
+    uint64_t hashing;      /* the ticket of the call whose password is being hashed; 0: none */
 
     /* See saving.h. */
     bool is_loaded, is_stopping;

@@ -52,6 +52,15 @@ json_int_t yk_checksum(json_int_t before, struct yk_slice bytes)
     return (json_int_t)(sum >> 1 | 1);
 }
 
+const char *yk_hex(char *out, const uint8_t *bytes, size_t size)
+{
+    for (size_t i = 0; i < 2 * size; i++) {
+        out[i] = "0123456789abcdef"[bytes[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15];
+    }
+    out[2 * size] = 0;
+    return out;
+}
+
 json_t *yk_text_value(const char *text)
 {
     size_t size = text != NULL ? strlen(text) : 0, valid = 0, next;
@@ -69,6 +78,13 @@ json_t *yk_object_in(json_t *object, const char *member)
         json_object_set_new(object, member, json_object());
     }
     return json_object_get(object, member);
+}
+
+void yk_object_make_room(json_t *object, size_t most)
+{
+    if (json_object_size(object) >= most) {
+        json_object_del(object, json_object_iter_key(json_object_iter(object)));
+    }
 }
 
 bool yk_list_has(const json_t *list, const char *text)

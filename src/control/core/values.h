@@ -18,11 +18,15 @@ struct yk_id yk_id_from(const char *text);
 bool yk_text_is(const char *a, const char *b);
 /* A checksum above 0 of `bytes`, after those whose checksum was `before`. */
 json_int_t yk_checksum(json_int_t before, struct yk_slice bytes);
+/* Writes two hex digits for each byte and a zero, and returns `out`. */
+const char *yk_hex(char *out, const uint8_t *bytes, size_t size);
 
 /* A new string of the valid UTF-8 at the start of `text`; null for "". */
 json_t *yk_text_value(const char *text);
 /* The object that is this member, which is made when it is missing. */
 json_t *yk_object_in(json_t *object, const char *member);
+/* Removes the oldest member of an object that has `most`. */
+void yk_object_make_room(json_t *object, size_t most);
 
 bool yk_list_has(const json_t *list, const char *text);
 /* A new list of strings with `to` in the place of `from`, and nowhere else; NULL: without

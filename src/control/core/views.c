@@ -155,7 +155,12 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
     }
     view = view_key(table, key);
     if (yk_text_is(table, "accounts")) {
-        json_object_set(view, "rooms", json_null());
+        json_object_update_new(view, json_pack("{s:s?, s:O?, s:b, s:b}", "role",
+                                               yk_text_of(record, "role"), "rooms",
+                                               json_object_get(record, "rooms"), "has_password",
+                                               yk_text_of(record, "password") != NULL, "has_token",
+                                               yk_text_of(record, "token") != NULL));
+        return view;
     }
     json_object_update_new(view, yk_text_is(table, "locks") ? yk_lock_view(rights->control, record)
                                                             : json_incref(record));

@@ -1,0 +1,31 @@
+/* certificate.h - the page's certificate, and an authority for it alone
+ * (docs/control-api.md#beyond-this-host). */
+#pragma once
+
+#include <time.h>
+
+#include "control/configuration.h"
+
+#define YK_PEM_MAX (32 * 1024)
+#define YK_WEB_ADDRESSES_MAX 16
+
+struct yk_certificate {
+    char chain[YK_PEM_MAX], key[YK_PEM_MAX]; /* PEM */
+    time_t begins, ends;
+};
+
+/* Writes the addresses at which the page is reached, one at least, and returns their number. */
+size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_ADDRESSES_MAX][4]);
+
+/* Reads the configured files. False and `why` unless they are a certificate and its key. */
+bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web_config *config,
+                         struct yk_refusal *why);
+/* True when the files have another good certificate than `served`. Otherwise `why` is filled if
+ * they are damaged, or if `served` is not valid now or ends within 30 days. */
+bool yk_certificate_is_renewed(const struct yk_certificate *served,
+                               const struct yk_web_config *config, struct yk_refusal *why);
+
+/* Writes a new certificate and key to the configured files, and an authority beside them unless
+ * there is one for the same names and addresses. Prints what to do next. False and `why` on an
+ * error. */
+bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);

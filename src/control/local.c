@@ -1,0 +1,116 @@
+#include "control/local.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "control/core/values.h"
+#include "control/page.h"
+#include "control/place.h"
+
+#define LOCK YK_CONTROL_FOLDER "/lock"
+#define PANEL "socket " /* and the account */
+
+struct local {
+    struct yk_server server;
+    const char *origin;
+};
+
+static int refuse(const char *path, struct yk_refusal *why)
+{
+    yk_refuse(why, yk_file_exit(errno, YK_EXIT_CANNOT_MAKE),
+              "%s: cannot be made: %s; start it with \"systemctl start yoke-control\", or as root",
+              path, strerror(errno));
+    return -1;
+}
+
+/* The service has the group already; root gives it. */
+static bool give_to_group(const char *path)
+{
+    const struct group *group = geteuid() == 0 ? getgrnam(YK_CONTROL_GROUP) : NULL;
+
+    return group == NULL || lchown(path, (uid_t)-1, group->gr_gid) == 0;
+}
+
+static int listen_alone(struct yk_refusal *why)
+{
+    const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
+    int fd;
+
+    if (mkdir(YK_CONTROL_FOLDER, 0750) == 0 ? !give_to_group(YK_CONTROL_FOLDER) : errno != EEXIST) {
+        return refuse(YK_CONTROL_FOLDER, why);
+    }
+    fd = open(LOCK, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600); /* stays open */
+    if (fd < 0) {
+        return refuse(LOCK, why);
+    }
+    if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
+        yk_refuse(why, YK_EXIT_NOT_YET, "control: runs on this host already; stop that one first");
+        return -1;
+    }
+    unlink(YK_CONTROL_SOCKET);
+    fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (fd < 0 || bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
+        !give_to_group(YK_CONTROL_SOCKET) || listen(fd, SOMAXCONN) != 0) {
+        return refuse(YK_CONTROL_SOCKET, why);
+    }
+    return fd;
+}
+
+/* A user without a name that an account can have goes by the number. */
+static bool identify(struct yk_exchange *exchange)
+{
+    uid_t number = exchange->request->client;
+    const struct passwd *user = number != 0 ? getpwuid(number) : NULL;
+    char *account = stpcpy(exchange->name, PANEL);
+
+    if (number == 0) {
+        strcpy(account, YK_CONTROL_ROOT);
+    } else if (user != NULL && strlen(user->pw_name) <= YK_NAME_MAX &&
+               yk_utf8_valid(yk_slice_of(user->pw_name), NULL) &&
+               strchr(user->pw_name, '@') == NULL && !yk_text_is(user->pw_name, YK_CONTROL_ROOT)) {
+        strcpy(account, user->pw_name);
+    } else {
+        snprintf(account, YK_NAME_MAX, "%u", (unsigned)number);
+    }
+    exchange->caller.account = account;
+    exchange->caller.panel = exchange->name;
+    strcpy(exchange->origin, ((struct local *)exchange->server)->origin);
+    return true;
+}
+
+static void close_local(struct yk_surface *surface)
+{
+    unlink(YK_CONTROL_SOCKET);
+    yk_server_close(surface);
+}
+
+bool yk_local_open(struct yk_surfaces *all, struct yk_monitoring *monitoring, const char *origin,
+                   struct yk_refusal *why)
+{
+    const struct yk_http_content content = {.files = yk_control_page_files,
+                                            .file_count = yk_control_page_file_count};
+    mode_t before = umask(0007);
+    int listener = listen_alone(why);
+    struct local *local;
+
+    umask(before);
+    if (listener < 0) {
+        return false;
+    }
+    local = yk_allocate(sizeof *local);
+    local->origin = origin;
+    local->server = (struct yk_server){
+        .surface = {.name = "socket", .perform = yk_server_perform, .close = close_local},
+        .monitoring = monitoring,
+        .identify = identify};
+    yk_server_add(all, &local->server);
+    return yk_server_listen(&local->server, content, listener, why);
+}

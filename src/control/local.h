@@ -1,0 +1,9 @@
+/* local.h - the API on this host: a Unix socket, where the kernel says who calls. */
+#pragma once
+
+#include "control/server.h"
+
+/* Adds the surface, listening at YK_CONTROL_SOCKET. `origin` is the page's, for links; it and
+ * `monitoring` are borrowed. False and `why` on an error, or when another control runs here. */
+bool yk_local_open(struct yk_surfaces *all, struct yk_monitoring *monitoring, const char *origin,
+                   struct yk_refusal *why);
