@@ -204,8 +204,8 @@ static void on_heartbeat(uv_timer_t *timer)
         }
     }
     on_wake(timer);
-    if (server->heartbeat != NULL) {
-        server->heartbeat(server);
+    if (server->check != NULL) {
+        server->check(server);
     }
 }
 

@@ -31,13 +31,13 @@ struct yk_exchange {
     json_t *digest; /* of a stream's session or token */
 };
 
-/* The first member of a surface's own struct. The surface fills the members up to `heartbeat`. */
+/* The first member of a surface's own struct. The surface fills the members up to `check`. */
 struct yk_server {
     struct yk_surface surface;
     struct yk_monitoring *monitoring;
     /* Fills in who calls. False: it has refused the request. */
     bool (*identify)(struct yk_exchange *exchange);
-    void (*heartbeat)(struct yk_server *server); /* every two seconds; may be NULL */
+    void (*check)(struct yk_server *server); /* every two seconds; may be NULL */
 
     const struct yk_http_table *table;
     struct yk_http *http; /* NULL: it does not listen */

@@ -245,12 +245,12 @@ static void open_web(struct yk_surface *surface)
     set_origin(web);
     yk_surface_report(surface, good ? "" : why.text);
     if (good) {
-        web->server.heartbeat(&web->server);
+        web->server.check(&web->server);
     }
 }
 
 /* A renewed certificate is served without a restart; a damaged one replaces nothing. */
-static void on_heartbeat(struct yk_server *server)
+static void check_web(struct yk_server *server)
 {
     struct web *web = (struct web *)server;
     struct yk_refusal why = {.text = ""};
@@ -293,7 +293,7 @@ const char *yk_web_add(struct yk_surfaces *all, struct yk_monitoring *monitoring
                                                  .close = close_web},
                                      .monitoring = monitoring,
                                      .identify = identify,
-                                     .heartbeat = on_heartbeat};
+                                     .check = check_web};
     yk_server_add(all, &web->server);
     return web->origin;
 }
