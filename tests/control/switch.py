@@ -10,7 +10,7 @@ import time
 import agent
 import case
 from case import equal, exits, refused, true
-from clocks import Clock
+from clock import Clock
 from control import Control, many_screens, outcomes
 from lab import wait_for
 

@@ -9,7 +9,7 @@ import appliance
 import case
 from box import Box
 from case import equal, exits, refused, true
-from clocks import Clock
+from clock import Clock
 from disks import FULL
 from lab import BUILD, wait_for
 

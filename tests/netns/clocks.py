@@ -2,49 +2,18 @@
 
 import os
 import signal
-import struct
 import time
 
 import agent
 import case
 from case import equal, exits, true
+from clock import Clock
 from lab import BUILD, wait_for
 
 HOUR_S = 3600
 DAY_S = 24 * HOUR_S
 PAIRED = {"producer": (), "consumer": ("enc", (1, "op-copied"))}  # in the state of a copy
 BEYOND_2038_S = 2**31 + 365 * 86400  # more than 31 bits of seconds
-
-
-class Clock:
-    """The clocks of the programs that are started with its `env` (tests/preload/clock.c)."""
-
-    def __init__(self, lab, name, wall_s=0):
-        self.path = lab.dir / f"{name}.clock"
-        self.fifo = lab.dir / f"{name}.clock.set"
-        os.mkfifo(self.fifo)
-        self.monotonic_s = 0
-        self.put(wall_s)
-        self.env = {"LD_PRELOAD": str(BUILD / "tests/preload/clock.so"), "YOKE_TEST_CLOCK": str(self.path),
-                    "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"}
-
-    def put(self, wall_s):
-        self.wall_s = wall_s
-        times = struct.pack("qq", int(wall_s * 10**9), int(self.monotonic_s * 10**9))
-        with open(self.path, "r+b" if self.path.exists() else "wb") as out:
-            out.write(times)
-
-    def set(self, wall_s):
-        """Somebody sets the wall clock, and the kernel says so."""
-        self.put(wall_s)
-        fifo = os.open(self.fifo, os.O_RDWR | os.O_NONBLOCK)
-        os.write(fifo, b"\1" * 8)
-        return fifo  # open until it was read
-
-    def leap(self, seconds):
-        """So much time passes at once, on both clocks."""
-        self.monotonic_s += seconds
-        self.put(self.wall_s + seconds)
 
 
 def warned(of, text):

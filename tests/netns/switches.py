@@ -4,7 +4,7 @@ import time
 
 import agent
 import case
-from clocks import Clock
+from clock import Clock
 from lab import DEADLINE_S, wait_for
 
 PERIOD_S = 120  # from one renewal of the membership to the next
