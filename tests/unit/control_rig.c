@@ -55,9 +55,11 @@ static struct yk_input report_of(const struct bar_node *node, uint64_t generatio
                             : node->driver != 0 ? node->driver
                                                 : YK_REPORT_ACTIVE;
 
-    return (struct yk_input){
-        .kind = YK_INPUT_REPORT,
-        .as.report = {generation, status, yk_slice_of(node->driver != 0 ? "no display" : "")}};
+    return (struct yk_input){.kind = YK_INPUT_REPORT,
+                             .as.report = {generation, status,
+                                           yk_slice_of(node->evidence != NULL ? node->evidence
+                                                       : node->driver != 0    ? "no display"
+                                                                              : "")}};
 }
 
 static void step_node(struct bar_node *node, struct yk_input input)

@@ -97,6 +97,24 @@ START_TEST(what_comes_after_the_answer_changes_the_row)
 }
 END_TEST
 
+START_TEST(a_players_evidence_gives_the_look_and_its_time)
+{
+    json_t *screens;
+
+    trace_open();
+    bar_node("tv-10")->driver = YK_REPORT_PENDING;
+    bar_node("tv-10")->evidence = "screen: no display";
+    CALL(SWITCH("anna", "tv-*", "sat"), "tv-1>sat saved, tv-2>sat saved, tv-10>sat saved");
+    bar_pass(30 * YK_SECOND);
+    bar_node("tv-2")->evidence = "picture seen, up to 20 % of its packets are lost";
+    bar_pass(10 * YK_SECOND);
+    STATE("anna", "screens", "look", "ok broken failed");
+    screens = trace_get("anna GET /state", "screens");
+    ck_assert_double_gt(json_real_value(json_object_get(json_array_get(screens, 1), "since")),
+                        json_real_value(json_object_get(json_array_get(screens, 0), "since")) + 25);
+}
+END_TEST
+
 START_TEST(a_screen_that_is_off_holds_up_no_other_and_follows_when_it_is_back)
 {
     yk_time start;
@@ -186,9 +204,13 @@ START_TEST(what_is_shown_is_sent_again_and_changes_neither_previous_nor_undo)
     CALL(SWITCH("marc", "tv-1", "news"), "tv-1>news saved");
     SENT("tv-1>sat tv-1>news tv-1>news");
     STATE("anna", "screens", "before", "sat - -");
+    ck_assert(!yk_flag_of(trace_get("marc GET /state", "me"), "may_undo"));
+    ck_assert(yk_flag_of(trace_get("anna GET /state", "me"), "may_undo"));
     CALL("marc POST /undo", "409 nothing-to-undo");
     CALL("anna POST /undo", "tv-1>sat saved");
     CALL("anna POST /switch {'screens':['tv-1'],'previous':true}", "tv-1> saved");
+    ck_assert_ptr_eq(trace_get(SWITCH("marc", "tv-2", "sat"), "may_undo"), json_true());
+    ck_assert_ptr_eq(trace_get("marc POST /undo", "may_undo"), json_false());
 }
 END_TEST
 
@@ -378,6 +400,7 @@ int main(void)
         an_id_wins_over_a_name_and_equal_names_are_an_error,
         a_named_screen_is_no_part_of_the_patterns_beside_it,
         what_comes_after_the_answer_changes_the_row,
+        a_players_evidence_gives_the_look_and_its_time,
         a_screen_that_is_off_holds_up_no_other_and_follows_when_it_is_back,
         nothing_is_promised_without_an_answer_or_an_agent_that_remembers,
         a_dry_run_says_what_would_come,

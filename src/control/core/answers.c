@@ -278,6 +278,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     }
     if (checksum != device->checksum) {
         device->checksum = checksum;
+        device->checksum_since = control->now;
         yk_record_show(control, "devices", yk_device_id(device));
     }
 }

@@ -30,6 +30,7 @@ struct yk_device {
     enum yk_kind kind;
     char announced_name[YK_NAME_BYTES_MAX + 1];
     json_int_t checksum; /* of what it announced last; 0: nothing since the start */
+    yk_time checksum_since;
 
     /* From the records, by yk_devices_index. */
     const json_t *settings;

@@ -6,6 +6,7 @@
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 #include "control/core/sessions.h"
+#include "control/core/switch.h"
 #include "control/core/views.h"
 
 #define ROWS_DEFAULT 100
@@ -28,17 +29,19 @@ static json_t *list_of(const struct yk_rights *rights, const char *table, const 
 static void answer_state(struct yk_call *call)
 {
     const struct yk_rights *rights = &call->rights;
-    json_t *site = json_copy(call->control->site);
+    json_t *site = json_copy(call->control->site), *me = yk_session_view(call);
 
+    json_object_set(me, "may_undo",
+                    json_boolean(yk_switch_next_undo(call->control, call->panel) != NULL));
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
     yk_call_answer(
         call, "state",
-        json_pack(
-            "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", yk_session_view(call), "site",
-            site, "rooms", list_of(rights, "rooms", "room"), "screens",
-            list_of(rights, "devices", "screen"), "sources", list_of(rights, "devices", "source"),
-            "salvos", list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
-            "surfaces", list_of(rights, "surfaces", "surface"), "notes", yk_view_notes(rights)));
+        json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site, "rooms",
+                  list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
+                  "sources", list_of(rights, "devices", "source"), "salvos",
+                  list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
+                  "surfaces", list_of(rights, "surfaces", "surface"), "notes",
+                  yk_view_notes(rights)));
 }
 
 static bool check_all_rooms(struct yk_call *call)

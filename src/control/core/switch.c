@@ -208,6 +208,20 @@ static json_t *begin_undo(struct yk_control *control, const char *key, json_int_
     return record;
 }
 
+const char *yk_switch_next_undo(struct yk_control *control, json_int_t panel)
+{
+    const char *key, *last = NULL;
+    json_t *record;
+
+    json_object_foreach (yk_records(control, "undo"), key, record) {
+        if (yk_integer_of(record, "panel") == panel && yk_record(control, "undo", key) != NULL &&
+            (last == NULL || strcmp(key, last) > 0)) {
+            last = key;
+        }
+    }
+    return last;
+}
+
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position)
 {
     struct yk_control *control = line->of->control;
@@ -285,9 +299,10 @@ static void answer(struct yk_switch *request)
     }
     count_outcomes(request, results);
     yk_call_answer(&call, "switch",
-                   json_pack("{s:o, s:o}", "request",
+                   json_pack("{s:o, s:o, s:b}", "request",
                              request->is_dry ? json_null() : json_integer(request->request),
-                             "results", results));
+                             "results", results, "may_undo",
+                             yk_switch_next_undo(request->control, request->panel) != NULL));
     request->is_answered = true;
     request->ticket = 0;
 }

@@ -83,6 +83,9 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
 /* Makes a screen's `sent` or `queued` point to this line, or NULL. */
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
 
+/* Returns the key of the undo record that a panel takes back next, or NULL. */
+const char *yk_switch_next_undo(struct yk_control *control, json_int_t panel);
+
 /* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after
  * all. */
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position);

@@ -278,16 +278,10 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
 
 static void undo_last(struct yk_call *call)
 {
-    const char *key, *last = NULL, *id;
+    const char *last = yk_switch_next_undo(call->control, call->panel), *id;
     struct yk_switch *undo;
     json_t *record, *way;
 
-    json_object_foreach (yk_records(call->control, "undo"), key, record) {
-        if (yk_integer_of(yk_record(call->control, "undo", key), "panel") == call->panel &&
-            (last == NULL || strcmp(key, last) > 0)) {
-            last = key;
-        }
-    }
     if (last == NULL) {
         yk_call_refuse(
             call, YK_ERROR_NOTHING_TO_UNDO,

@@ -5,8 +5,10 @@
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
-/* How a player's evidence says that its picture is damaged (drivers/igmp/screen.c). */
+/* How a player's evidence says that its picture is damaged, or that it does not play (drivers/igmp/screen.c). */
 #define LOSS_WORDS "of its packets are lost"
+#define PLAYER_TROUBLE_WORDS "screen: "
+#define NO_PLAYER_WORDS "no player at "
 
 const char *const yk_shown_tables[] = {"rooms",    "devices",  "salvos", "locks",
                                        "accounts", "surfaces", NULL};
@@ -63,7 +65,8 @@ static const char *look_of(const struct yk_control *control, const struct yk_dev
         strcpy(why, "its driver has not confirmed the picture yet");
         return "nostream";
     }
-    if (peer->state == YK_STATE_ERROR) {
+    if (peer->state == YK_STATE_ERROR || strstr(why, PLAYER_TROUBLE_WORDS) == why ||
+        strstr(why, NO_PLAYER_WORDS) == why) {
         return "failed";
     }
     if (peer->state == YK_STATE_PENDING) {
@@ -78,6 +81,16 @@ static const char *look_of(const struct yk_control *control, const struct yk_dev
     }
     why[0] = 0;
     return "ok";
+}
+
+/* A picture breaks while its screen stays active. */
+static yk_time look_since(const struct yk_device *device, const struct yk_peer *peer,
+                          const char *look)
+{
+    if (peer->presence != YK_PRESENCE_LIVE) {
+        return peer->last_ann;
+    }
+    return yk_text_is(look, "broken") ? device->checksum_since : peer->state_since;
 }
 
 static json_t *view_asked(const struct yk_control *control, const struct yk_device *screen)
@@ -112,9 +125,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_t *since =
         peer == NULL
             ? NULL
-            : json_real(seconds_ago(control, control->now - (peer->presence == YK_PRESENCE_LIVE
-                                                                 ? peer->state_since
-                                                                 : peer->last_ann)));
+            : json_real(seconds_ago(control, control->now - look_since(device, peer, look)));
     json_t *view = json_pack(
         "{s:s, s:s, s:O?, s:O?, s:O?, s:s, s:s, s:o, s:o?}", "id", yk_device_id(device), "name",
         yk_device_name(device), "number", json_object_get(settings, "number"), "place",
