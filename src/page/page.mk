@@ -4,6 +4,8 @@ CONTROL_SCRIPTS := common/dom.js $(addprefix control/,model.js words.js server.j
 CONTROL_STYLES := common/base.css control/frame.css
 
 # Screens
+CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tab.js)
+CONTROL_STYLES += control/screens/tab.css control/screens/wall.css
 
 # Grid, Salvos, Log, Set up
 

@@ -137,7 +137,7 @@ const natural = new Intl.Collator("en", { numeric: true }).compare;
 // Paths in a square of 20.
 const GLYPHS = {
   asked: "M3 10h13M11 5l5 5-5 5",
-  nosource: "M1.5 10H4M7.5 6v8H4V6zM18.5 10H16M12.5 6v8H16V6z",
+  nosource: "M5 5a7 7 0 0 0 10 10A7 7 0 0 0 5 5l10 10",
   nostream: "M3 5h14v10H3zM4 14l12-8",
   broken: "M2 11h3l2.5-6 4 10 2.5-6h4",
   failed: "M10 4v7M10 15.5v.2",

@@ -13,6 +13,7 @@ const model = {
   sources: new Map(),
   rooms: new Map(),
   salvos: new Map(),
+  former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
   sent: new Map(), // screen -> {source, at}: this page's switches that are not answered yet
   lists: null, // see ordered()
@@ -38,7 +39,7 @@ function handleState(state) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
   const { me, site, notes, surfaces } = state;
-  Object.assign(model, { me, site, notes, surfaces, lists: null, clockOffset: site.time - Date.now() / 1000 });
+  Object.assign(model, { me, site, notes, surfaces, former: new Map(), lists: null, clockOffset: site.time - Date.now() / 1000 });
   reportChange("state", state);
 }
 
@@ -65,6 +66,9 @@ function handleChange(what, object) {
       handleScreen(object, table.get(object.id));
     } else {
       model.lists = null;
+    }
+    if (what === "screen" && object.gone) {
+      model.former.set(object.id, table.get(object.id));
     }
     if (object.gone) {
       table.delete(object.id);

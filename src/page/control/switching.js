@@ -32,7 +32,7 @@ async function sendSwitch(path, body, said, title) {
   } else if (answer.error) {
     reportError("Not switched", answer);
   } else {
-    model.me.may_undo = answer.may_undo ?? true;
+    model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
       lastSwitch = { request: answer.request, title, lines: answer.results };
       lastSwitch.said = reportOutcome(lastSwitch);

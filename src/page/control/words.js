@@ -4,9 +4,10 @@ const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
 const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 const FAULT_NOTES = { nosource: "Source lost", nostream: "No picture", broken: "Bad picture", failed: "Player failed", unreached: "Not reached" };
+const USB_NOTES = { nostream: "Not attached", broken: "In trouble", failed: "Failed" };
 
 // Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
-const SOURCE_COLOURS = [[216, 62, 40], [33, 80, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
+const SOURCE_COLOURS = [[216, 62, 40], [36, 68, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
 
 function colourOf(sourceId) {
   const index = ordered().sourceIndex.get(sourceId);
@@ -64,7 +65,7 @@ function shortName({ name, room }) {
 }
 
 function screenName(id) {
-  const screen = model.screens.get(id) || { name: id };
+  const screen = model.screens.get(id) || model.former.get(id) || { name: id };
   return (screen.room && screen.room !== screen.name ? nameText(screen.room) + " " : "") + shortName(screen);
 }
 
@@ -90,7 +91,7 @@ function screensText(ids) {
   const chosen = new Set(ids);
   const isWhole = (screens) => screens.every((screen) => chosen.has(screen.id) || screen.kind !== "hdmi") &&
     screens.filter((screen) => screen.kind === "hdmi").length > 1;
-  const unknown = [...chosen].filter((id) => !model.screens.has(id)).map(nameText);
+  const unknown = [...chosen].filter((id) => !model.screens.has(id)).map(screenName);
   if (isWhole(screenList()) && (roomList().length > 1 || roomList()[0].name === null)) {
     return ["All screens", ...unknown].join("; ");
   }
@@ -120,9 +121,23 @@ function noteOf(screen) {
     return { glyph: "asked", text: sourceName(asked.source) };
   }
   if (fault) {
-    return { glyph: fault, text: FAULT_NOTES[fault] };
+    return { glyph: fault, text: (screen.kind === "usb" && USB_NOTES[fault]) || FAULT_NOTES[fault] };
   }
   return screen.lock ? { glyph: "locked", text: lockText(screen.lock) } : null;
+}
+
+// A driver's commonest sentences (drivers/igmp) are for an engineer: they get plainer words and a time.
+function driverText(screen) {
+  const source = model.sources.get(screen.shows);
+  const [, percent] = screen.why.match(/up to (\d+) % of its packets are lost/) || [];
+  if (percent) {
+    return `Up to ${percent} % of the picture is lost on the way${sinceText(screen)}.`;
+  }
+  if (/^(nothing|no datagram) of the stream/.test(screen.why) && source) {
+    return source.look === "ok" ? `${sourceName(source.id)} sends, nothing arrives here${sinceText(screen)}.`
+      : `Nothing arrives from ${sourceName(source.id)}${sinceText(screen)}: ${plain(source.why)}.`;
+  }
+  return sentence(screen.why.replace(/^screen: |^(?=no player at )/, "The player does not start: "));
 }
 
 function faultText(screen) {
@@ -135,7 +150,7 @@ function faultText(screen) {
   case "nosource":
     return `${sourceName(screen.shows)} is not heard${sinceText(model.sources.get(screen.shows))}: its box or its network is down.`;
   default:
-    return sentence(screen.why);
+    return driverText(screen);
   }
 }
 
@@ -154,6 +169,7 @@ function sentencesOf(screen) {
 // Why a line of a switch did not go, or null when it went.
 function refusalText(line) {
   const screen = model.screens.get(line.screen);
+  const room = model.former.get(line.screen)?.room;
   const given = plain(line.text ?? line.reason ?? line.outcome);
   switch (line.outcome === "refused" ? line.reason : line.outcome) {
   case "saved": case "active": case "pending":
@@ -171,7 +187,8 @@ function refusalText(line) {
   case "unanswered":
     return screen?.look === "unreached" ? "not reached: press again when it is back" : "no answer yet";
   case "forbidden":
-    return line.source ? sourceName(line.source) + " is not offered in this room" : given;
+    return line.source ? sourceName(line.source) + " is not offered in this room"
+      : room ? `${nameText(model.me.account)} may not switch the ${nameText(room)}` : given;
   default:
     return given;
   }

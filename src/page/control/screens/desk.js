@@ -1,0 +1,128 @@
+// desk.js - what is beside the wall: the answer box, the four actions, and the sources or the times of a lock.
+
+const NO_SOURCE = { id: null, look: "ok" };
+const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
+
+const desk = {}; // its elements
+
+function sourceNote(source) {
+  if (source.look === "unreached") {
+    return { glyph: "nosource", text: source.since ? "Lost " + timeText(source.since) : "Lost" };
+  }
+  if (source.look !== "ok") {
+    return { glyph: source.look, text: source.look === "nostream" ? "Not ready" : "In trouble" };
+  }
+  return source.note ? { text: nameText(source.note) } : source.kind === "usb" ? { text: "USB" } : null;
+}
+
+function createSourceButton({ id }) {
+  const element = regionButton("button", () => pressSource(id));
+  element.dataset.source = id ?? "";
+  return nest(element, make("span", "swatch"), nest(make("span", "source-words"), make("b", "cut"), make("span", "remark")));
+}
+
+function updateSourceButton(element, source, showing) {
+  const [swatch, words] = element.children;
+  const note = sourceNote(source);
+  element.findBy = sourceName(source.id);
+  element.classList.toggle("troubled", source.look !== "ok");
+  paintSource(swatch, source.id, source.look !== "ok" && "failed");
+  setText(swatch, String(showing || ""));
+  setText(words.firstChild, element.findBy);
+  setRemark(words.lastChild, note);
+  setAttribute(element, "title", `${element.findBy}${note ? ", " + note.text : ""}: on ${count(showing, "screen")}`);
+}
+
+function renderSourceButtons(screens, sources) {
+  const showing = groupBy(screens, (screen) => screen.shows);
+  const selected = selectedScreens();
+  setRows(desk.sources, [...sources, NO_SOURCE], (source) => source.id, createSourceButton, (element, source) => {
+    const number = showing.get(source.id)?.length ?? 0;
+    if (hasNewInputs(element, ordered(), number, server.heardAt)) {
+      updateSourceButton(element, source, number);
+    }
+    element.classList.toggle("pale", selected.length > 0 && !selected.some((screen) => canShow(screen, source)));
+    setAttribute(element, "aria-pressed", selection.source === source.id);
+    setUsable(element, model.status === "live");
+  });
+}
+
+// ---- locks
+
+function twoLineButton(text, onPress) {
+  return nest(regionButton("button two-lines", onPress), make("span", "", text), make("small", "cut"));
+}
+
+function buildLocking() {
+  desk.times = LOCK_MINUTES.map((minutes) =>
+    twoLineButton(minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour"), () => lockScreens(minutes)));
+  desk.reason = Object.assign(make("input"), { maxLength: 200, oninput: wantRender });
+  desk.release = twoLineButton("Release", () => releaseScreens(desk.reason.value.trim()));
+  return nest(makeRegion("locking", "Until when"), ...desk.times, nest(make("label", "field", "Why release it? Its owner is told"), desk.reason),
+    desk.release, twoLineButton("Cancel", toggleLocking));
+}
+
+function toggleLocking() {
+  desk.reason.value = "";
+  changeSelection({ isLocking: !selection.isLocking });
+}
+
+function renderLocking() {
+  const held = releasableScreens();
+  desk.times.forEach((element, index) => {
+    setText(element.lastChild, "until " + timeText(serverNow() + 60 * LOCK_MINUTES[index]));
+    setUsable(element, lockableScreens().length > 0);
+  });
+  setHidden(desk.reason.parentNode, !held.some(lockedOut));
+  setText(desk.release.lastChild, held.length > 0 ? count(held.length, "lock") : "");
+  setUsable(desk.release, held.length > 0 && (!held.some(lockedOut) || desk.reason.value.trim() !== ""));
+}
+
+// ---- all of it
+
+function renderActions() {
+  const befores = [...new Set(selectedScreens().map((screen) => screen.before))];
+  setUsable(desk.undo, mayUndo());
+  setUsable(desk.previous, maySwitch() && befores.length > 0);
+  setCutText(desk.previous.lastChild, befores.length === 1 && befores[0] !== null ? sourceName(befores[0]) : "");
+  setUsable(desk.lock, maySwitch() && lockableScreens().length + releasableScreens().length > 0);
+  setText(desk.lock.lastChild, releasableScreens().length > 0 ? "or release" : "");
+  setAttribute(desk.lock, "aria-pressed", selection.isLocking);
+  setUsable(desk.clear, hasSelection());
+}
+
+function idleWords(hasRows) {
+  if (!maySwitch()) {
+    return ["To look at only", `${nameText(model.me.account)} may not switch here`];
+  }
+  return hasRows ? ["Press what a screen should show", "The filled button is what it shows now"]
+    : ["Press screens, then a source", "Or a source, then screens"];
+}
+
+function renderDesk(screens, sources, hasRows) {
+  desk.element.classList.toggle("short", hasRows || (PHONE.matches && !hasSelection()));
+  showAnswer(desk.answer, ...(hasSelection() ? [...selectionWords(), "busy"] : idleWords(hasRows)));
+  renderActions();
+  if (!selection.isLocking && desk.locking.contains(document.activeElement)) {
+    desk.lock.focus();
+  }
+  setHidden(desk.locking, !selection.isLocking);
+  setHidden(desk.sources, selection.isLocking);
+  if (selection.isLocking) {
+    renderLocking();
+  } else {
+    renderSourceButtons(screens, sources);
+  }
+}
+
+function buildDesk() {
+  const actions = {
+    undo: twoLineButton("Undo", pressUndo),
+    previous: twoLineButton("Previous", () => switchScreens([...selection.screens], { previous: true })),
+    lock: twoLineButton("Lock", toggleLocking),
+    clear: twoLineButton("Clear", clearSelection),
+  };
+  Object.assign(desk, actions, { element: make("div"), answer: answerBox(), sources: makeRegion("sources", "Sources"), locking: buildLocking() });
+  desk.element.id = "desk";
+  return nest(desk.element, desk.answer, nest(makeRegion("actions", "Actions"), ...Object.values(actions)), desk.sources, desk.locking);
+}

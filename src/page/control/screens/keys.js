@@ -1,0 +1,105 @@
+// keys.js - the Screens tab by keyboard. A region is a group of buttons with one stop of the Tab key.
+
+const TYPING_MS = 1200;
+const ARROWS = { ArrowLeft: ["x", "y", -1], ArrowRight: ["x", "y", 1], ArrowUp: ["y", "x", -1], ArrowDown: ["y", "x", 1] };
+const F6_REGIONS = ["wall", "small-room", "sources", "locking", "salvo-buttons"];
+
+const keyRegions = [];
+const typing = { text: "", at: 0, from: null };
+
+const isDrawn = (element) => Boolean(element?.offsetParent);
+const buttonsIn = (region) => [...region.querySelectorAll("button")].filter(isDrawn);
+
+function middleOf(element) {
+  const box = element.getBoundingClientRect();
+  return { x: Math.round(box.x + box.width / 2), y: Math.round(box.y + box.height / 2) };
+}
+
+function setTabStop(region, element) {
+  region.tabStop?.setAttribute("tabindex", -1);
+  region.tabStop = element;
+  element?.setAttribute("tabindex", 0);
+}
+
+function makeRegion(id, label) {
+  const region = Object.assign(make("div"), { id });
+  region.setAttribute("role", "toolbar");
+  region.setAttribute("aria-label", label);
+  region.addEventListener("focusin", ({ target }) => target.matches("button") && setTabStop(region, target));
+  keyRegions.push(region);
+  return region;
+}
+
+// Typing finds it by its `findBy`.
+function regionButton(className, onPress) {
+  return Object.assign(onPressOf(make("button", className), onPress), { tabIndex: -1 });
+}
+
+function keepTabStops() {
+  for (const region of keyRegions.filter((one) => isDrawn(one) && !isDrawn(one.tabStop))) {
+    setTabStop(region, buttonsIn(region)[0]);
+  }
+}
+
+// The nearest button in a direction; what is straight ahead comes first.
+function buttonTowards(region, from, [along, across, sign]) {
+  const size = { x: "width", y: "height" };
+  const start = from.getBoundingClientRect();
+  const gap = (box, axis) => Math.max(box[axis] - start[axis] - start[size[axis]], start[axis] - box[axis] - box[size[axis]]);
+  return buttonsIn(region).map((element) => ({ element, box: element.getBoundingClientRect() }))
+    .filter(({ box }) => gap(box, along) > -1 && sign * (box[along] - start[along]) > 0)
+    .map(({ element, box }) => ({ element, distance: gap(box, along) + 50 * Math.max(0, gap(box, across)) }))
+    .sort((a, b) => a.distance - b.distance)[0]?.element;
+}
+
+function moveByArrow(region, event) {
+  const to = buttonTowards(region, event.target, ARROWS[event.key]);
+  to?.focus();
+  if (event.shiftKey && region === wall.element) {
+    selectScreens([...selection.screens, ...[event.target, to].filter((one) => one?.matches(".tile")).map((tile) => tile.rowKey)]);
+  }
+}
+
+// "t7" finds TV 7: in this room first, then in this region. Typed again, it finds the next one.
+function findByTyping(event) {
+  const [isDigit, hadDigit] = [event.key, typing.text].map((text) => /\d/.test(text));
+  if (isDigit === hadDigit ? event.timeStamp - typing.at > TYPING_MS : hadDigit || typing.text === "") {
+    Object.assign(typing, { text: "", from: event.target });
+  }
+  Object.assign(typing, { text: (typing.text + event.key.toLowerCase()).slice(-64), at: event.timeStamp });
+  const [, letters, digits] = typing.text.match(/^(\D*)(\d*)$/);
+  const found = F6_REGIONS.map(byId).flatMap(buttonsIn).filter(({ findBy }) => findBy?.toLowerCase().replace(/[ \u2068]/g, "").startsWith(letters) &&
+    (!digits || findBy.match(/\d+/g)?.some((number) => Number(number) === Number(digits))));
+  const from = typing.from || event.target;
+  const near = (role) => found.find((element) => from.closest(`[role=${role}]`)?.contains(element));
+  ((found.includes(from) ? found[found.indexOf(from) + 1] : near("group") || near("toolbar")) || found[0])?.focus();
+}
+
+// Returns false for a key that is the browser's.
+function handleScreensKey(event) {
+  const region = keyRegions.find((one) => one.contains(event.target));
+  const key = (event.ctrlKey || event.metaKey ? "Control+" : "") + event.key;
+  if (key === "Escape") {
+    if (!hasSelection() && wall.opened !== undefined) {
+      openRoom(undefined);
+    }
+    clearSelection();
+    unsay();
+  } else if (event.altKey || event.target.closest("input, dialog")) {
+    return false;
+  } else if (key === "F6") {
+    const regions = F6_REGIONS.map(byId).filter((one) => isDrawn(one.tabStop));
+    regions[(regions.indexOf(region) + (event.shiftKey ? regions.length - 1 : 1)) % regions.length]?.tabStop.focus();
+  } else if (key === "Control+a") {
+    selectScreens(idsOf(screensFor([...wall.element.children].flatMap((section) => section.room.screens), selection.source)));
+  } else if (key === "Control+z" && mayUndo() && !event.repeat) {
+    pressUndo();
+  } else if (ARROWS[key] && region) {
+    moveByArrow(region, event);
+  } else if (/^[\p{L}\d]$/u.test(key)) {
+    findByTyping(event);
+  } else {
+    return key === "Enter" && event.repeat; // a key that is held must not answer "sure?"
+  }
+  return true;
+}

@@ -1,0 +1,57 @@
+// rows.js - a small room: a row for each screen, a button for each source, and one press switches.
+
+const SMALL_ROOM = { screens: 8, sources: 7, namePx: 190, buttonPx: 92 };
+
+function isSmallRoom(screens, sources) {
+  return !PHONE.matches && screens.length > 0 && screens.length <= SMALL_ROOM.screens && sources.length <= SMALL_ROOM.sources &&
+    SMALL_ROOM.namePx + (sources.length + 1) * SMALL_ROOM.buttonPx <= innerWidth;
+}
+
+function createRoomRow({ screen }) {
+  const element = nest(make("div", "room-row"), nest(make("div", "row-name"), make("b", "cut"), make("span", "remark")), make("div", "row-buttons"));
+  element.setAttribute("role", "group");
+  element.dataset.screen = screen?.id ?? "*";
+  return element;
+}
+
+function createRowButton(element, { id }) {
+  const made = regionButton("button", () => switchScreens(idsOf(screensFor(element.screens, id)), { source: id }));
+  made.dataset.source = id ?? "";
+  return nest(made, make("b", "cut"), " ", make("span", "remark"));
+}
+
+function updateRowButton(element, { name, screen, screens }, source) {
+  const isShown = screen?.shows === source.id;
+  const note = isShown || !screen ? sourceNote(source) : null;
+  element.findBy = sourceName(source.id);
+  setText(element.firstChild, element.findBy);
+  setRemark(element.lastChild, note);
+  setStyle(element, "--source", colourOf(source.id));
+  if (isShown) {
+    paintSource(element, source.id ?? undefined, faultOf(screen)); // filled, even for "No source"
+  } else {
+    element.removeAttribute("data-paint");
+  }
+  element.classList.toggle("troubled", Boolean(note?.glyph) && !isShown);
+  element.classList.toggle("asked", Boolean(screen) && askedOf(screen)?.source === source.id);
+  element.classList.toggle("pale", !isShown && !screens.some((one) => canShow(one, source) && !lockedOut(one)));
+  setAttribute(element, "aria-pressed", screen ? isShown : null);
+  setAttribute(element, "aria-label", `${name}: ${element.findBy}${note ? ", " + note.text : ""}`);
+  setUsable(element, maySwitch());
+}
+
+function renderRoomRows(list, screens, sources) {
+  const isOneRoom = screens.every((screen) => screen.room === screens[0].room);
+  const rows = screens.map((screen) => ({ name: isOneRoom ? shortName(screen) : screenName(screen.id), screen, screens: [screen] }));
+  setRows(list, rows.length > 1 ? [{ name: "All screens", screens }, ...rows] : rows, (row) => row.screen?.id, createRoomRow, (element, row) => {
+    const [heading, buttons] = element.children;
+    const note = row.screen && noteOf(row.screen);
+    element.screens = row.screens;
+    setCutText(heading.firstChild, row.name);
+    setRemark(heading.lastChild, note);
+    heading.classList.toggle("troubled", Boolean(row.screen && faultOf(row.screen)));
+    setAttribute(element, "aria-label", row.screen ? `${row.name}: ${sentencesOf(row.screen)}` : row.name);
+    setRows(buttons, [...sources, NO_SOURCE], (source) => source.id,
+      (source) => createRowButton(element, source), (made, source) => updateRowButton(made, row, source));
+  });
+}

@@ -1,0 +1,129 @@
+// selection.js - what is chosen on the Screens tab, and what the second press does with it.
+
+const SELECTION_MS = 120000; // a forgotten selection would switch the wrong screens
+
+const selection = {
+  screens: new Set(), // ids
+  source: undefined, // the id of a source that was pressed first; null is "No source"
+  anchor: null, // the screen at which a range begins
+  isLocking: false,
+  timer: 0,
+};
+
+const hasSelection = () => selection.screens.size > 0 || selection.source !== undefined;
+const selectedScreens = () => [...selection.screens].map((id) => model.screens.get(id)).filter(Boolean);
+const idsOf = (objects) => objects.map((object) => object.id);
+
+function clearSelection() {
+  Object.assign(selection, { screens: new Set(), source: undefined, anchor: null, isLocking: false });
+  wantRender();
+}
+
+function changeSelection(members) {
+  clearTimeout(selection.timer);
+  Object.assign(selection, members, { timer: setTimeout(clearSelection, SELECTION_MS) });
+  selection.isLocking &&= selection.screens.size > 0;
+  unsay();
+}
+
+function selectScreens(ids) {
+  changeSelection({ screens: new Set(ids) });
+}
+
+// The screens that "all" means for a source: those of its kind, if there are any.
+function screensFor(screens, sourceId) {
+  const kind = model.sources.get(sourceId)?.kind ?? "hdmi";
+  const fitting = screens.filter((screen) => screen.kind === kind);
+  return fitting.length > 0 ? fitting : screens;
+}
+
+function canShow(screen, source) {
+  return source.id === null || (screen.kind === source.kind && isOffered(screen, source));
+}
+
+// `goal` is {source} or {previous: true}.
+function switchScreens(ids, goal) {
+  clearSelection();
+  switchLines(ids.map((screen) => ({ screen, ...goal })));
+}
+
+function pressScreens(ids) {
+  if (selection.source !== undefined && maySwitch()) {
+    switchScreens([...new Set([...selection.screens, ...ids])], { source: selection.source });
+    return;
+  }
+  const areAllSelected = ids.every((id) => selection.screens.has(id));
+  ids.forEach((id) => areAllSelected ? selection.screens.delete(id) : selection.screens.add(id));
+  changeSelection({ source: undefined, anchor: ids[0] });
+}
+
+function pressSource(id) {
+  if (selection.screens.size > 0 && maySwitch()) {
+    switchScreens([...selection.screens], { source: id });
+  } else {
+    changeSelection({ screens: new Set(), source: selection.source === id ? undefined : id });
+  }
+}
+
+function pressUndo() {
+  clearSelection();
+  undo();
+}
+
+// ---- calls that switch nothing
+
+// `call` resolves to the server's answer; `describe` gives the plain line of a good one.
+async function actOnScreens([busy, done, failed], call, describe) {
+  clearSelection();
+  say(busy, "", "busy");
+  const answer = await call();
+  if (answer.error) {
+    reportError(failed, answer);
+  } else {
+    say(done, describe(answer), "good");
+  }
+}
+
+const lockableScreens = () => selectedScreens().filter((screen) => !lockedOut(screen));
+const releasableScreens = () => selectedScreens().filter((screen) => screen.lock && (isAdmin() || !lockedOut(screen)));
+
+function lockScreens(minutes) {
+  const screens = idsOf(lockableScreens());
+  actOnScreens(["Locking", "Locked", "Not locked"], () => api("PUT", "/locks", { screens, minutes }),
+    ({ locks }) => `${screensText(screens)}: until ${timeText(locks[0].until)}`);
+}
+
+function releaseScreens(reason) {
+  const screens = idsOf(releasableScreens());
+  const release = (id) => api("DELETE", `/locks/${encodeURIComponent(id)}?reason=${encodeURIComponent(reason)}`);
+  const releaseAll = async () => (await Promise.all(screens.map(release))).find((answer) => answer.error) || {};
+  actOnScreens(["Releasing", "Released", "Not released"], releaseAll, () => screensText(screens));
+}
+
+function identifyScreens() {
+  const body = selection.screens.size > 0 ? { screens: [...selection.screens] } : {};
+  actOnScreens(["Asking for names", "Look at the screens", "No names are shown"], () => api("POST", "/identify", body),
+    ({ asked }) => `${screensText(asked)}: asked to show the name for a minute`);
+}
+
+// ---- in words
+
+// [bold, plain] for the answer box, while something is selected.
+function selectionWords() {
+  const screens = selectedScreens();
+  const next = (what) => maySwitch() ? ": now press " + what : "";
+  if (selection.source !== undefined) {
+    const showing = screenList().filter((screen) => screen.shows === selection.source && isOnWall(screen));
+    return [sourceName(selection.source) + next("a screen or a room"), "On " + (screensText(idsOf(showing)).replace(/All (?=of|screens)/g, "all ") || "no screen")];
+  }
+  const free = lockableScreens().length;
+  if (selection.isLocking) {
+    return free > 0 ? ["Lock " + count(free, "screen"), `Until when? Nobody else can switch ${free === 1 ? "it" : "them"}.`]
+      : ["Release " + count(screens.length, "screen"), "Somebody else has locked this. Say why you release it."];
+  }
+  if (screens.length === 1) {
+    return [screenName(screens[0].id), [sentencesOf(screens[0]), plain(screens[0].note ?? "")].join(" ")];
+  }
+  const locked = screens.length - free;
+  return [count(screens.length, "screen") + next("a source"), screensText(idsOf(screens)) + (locked ? `. ${locked} locked, will stay` : "")];
+}

@@ -1,0 +1,162 @@
+// tab.js - the Screens tab: salvos, the list of troubles, and which part goes where at which width.
+
+const PHONE = matchMedia("(max-width: 700px)");
+
+{
+  const WIDE = matchMedia("(min-width: 1501px)");
+  const CONFIRM_MS = 4000;
+  const TROUBLES_MAX = 100;
+
+  const parts = {};
+  const question = { salvo: null, timer: 0 }; // "Close: sure?"
+  let wantsTiles = new URLSearchParams(location.search).has("tiles");
+  let isInHead = false; // a small room's answer box and Undo
+
+  // ---- salvos
+
+  function ask(salvo) {
+    clearTimeout(question.timer);
+    Object.assign(question, { salvo, timer: salvo && setTimeout(ask, CONFIRM_MS, null) });
+    wantRender();
+  }
+
+  function pressSalvo(id) {
+    if (model.salvos.get(id)?.ask && question.salvo !== id) {
+      ask(id);
+    } else {
+      ask(null);
+      clearSelection();
+      runSalvo(id);
+    }
+  }
+
+  function renderSalvos() {
+    const create = ({ id }) => nest(regionButton("button", () => pressSalvo(id)), make("span", "cut"));
+    setRows(parts.salvos, salvoList(), (salvo) => salvo.id, create, (element, salvo) => {
+      element.findBy = nameText(salvo.name);
+      element.classList.toggle("danger", question.salvo === salvo.id);
+      setAttribute(element, "data-question", salvo.ask ? element.findBy + ": sure?" : null); // its width is kept free
+      setCutText(element.firstChild, (question.salvo === salvo.id && element.dataset.question) || element.findBy);
+      setUsable(element, maySwitch());
+    });
+  }
+
+  // ---- troubles
+
+  function goToScreen(id) {
+    const screen = model.screens.get(id);
+    if (screen && !wall.element.hidden) {
+      changeSelection({ screens: new Set([id]), source: undefined, anchor: id });
+      openRoom(screen.room);
+      wallTiles().find((tile) => tile.rowKey === id)?.focus();
+    }
+  }
+
+  function renderTroubles() {
+    const troubled = screenList().filter(faultOf);
+    const [summary, list] = parts.troubles.children;
+    const create = ({ id }) => nest(onPressOf(make("button"), () => goToScreen(id)), make("b"), make("span"));
+    setHidden(parts.troubles, troubled.length === 0);
+    setText(summary.lastChild, troubled.length + " in trouble");
+    setRows(list, parts.troubles.open ? troubled.slice(0, TROUBLES_MAX) : [], (screen) => screen.id, create, (element, screen) => {
+      setText(element.firstChild, screenName(screen.id));
+      setText(element.lastChild, faultText(screen));
+    });
+  }
+
+  // ---- the tab
+
+  function toggleTiles() {
+    wantsTiles = !wantsTiles;
+    history.replaceState(null, "", location.pathname + (wantsTiles ? "?tiles" : "") + location.hash);
+    clearSelection();
+  }
+
+  function build(root) {
+    Object.assign(parts, {
+      root,
+      salvos: makeRegion("salvo-buttons", "Salvos"),
+      rows: makeRegion("small-room", "Screens"),
+      empty: nest(make("p", "no-screens"), make("b", "", "No screens yet"), make("span")),
+      troubles: nest(make("details", "popup"), nest(make("summary", "button danger"), glyph("failed"), make("span")), make("div", "card")),
+      identify: button("", identifyScreens),
+      toggle: button("", toggleTiles),
+    });
+    parts.troubles.addEventListener("toggle", wantRender);
+    parts.head = nest(make("div", "screens-head"), nest(make("div", "troubles"), parts.troubles));
+    parts.menu = nest(make("div"), parts.identify, parts.toggle);
+    root.append(parts.salvos, buildWall(), parts.rows, parts.empty, buildDesk());
+  }
+
+  // Salvos go into the head only if all of them fit there. An admin keeps the list of pages in it.
+  function arrange(hasRows) {
+    const { root, head, salvos } = parts;
+    const wasInHead = isInHead;
+    isInHead = hasRows && PAGES_IN_HEAD.matches && !isAdmin();
+    if (isInHead !== wasInHead) {
+      wantRender();
+    }
+    root.classList.toggle("has-rows", hasRows);
+    setParent(desk.element, ...(isInHead ? [head, head.lastChild] : [root, null]));
+    if (hasNewInputs(head, innerWidth, isInHead, wasInHead, model.me.role, ...salvoList())) {
+      parts.troubles.hidden = false; // its place is kept
+      setParent(salvos, isInHead || WIDE.matches ? head : root);
+      if (salvos.scrollWidth > salvos.clientWidth) {
+        setParent(salvos, root);
+      }
+    }
+  }
+
+  function render() {
+    const rooms = wallRooms();
+    const screens = [].concat(...rooms.map((room) => room.screens));
+    const sources = sourceList().filter((source) => source.kind === "hdmi" || screens.some((screen) => screen.kind === source.kind));
+    const isSmall = isSmallRoom(screens, sources);
+    const hasRows = isSmall && !wantsTiles;
+    if (hasSelection() && (model.status !== "live" || hasRows || selectedScreens().length < selection.screens.size)) {
+      clearSelection();
+    }
+    renderSalvos();
+    renderDesk(screens, sources, hasRows);
+    arrange(hasRows);
+    renderTroubles();
+    setHidden(parts.salvos, PHONE.matches && hasSelection());
+    setHidden(parts.rows, !hasRows);
+    setHidden(wall.element, hasRows || screens.length === 0);
+    setHidden(parts.empty, screens.length > 0);
+    setText(parts.empty.lastChild, hasAllRooms() ? 'A screen appears here as soon as it is heard. Add one on its own machine, with "yoke add screen".'
+      : "This account has no room with screens. An admin can give it one.");
+    renderRoomRows(parts.rows, hasRows ? screens : [], sources);
+    renderWall(hasRows || wall.size.width === 0 ? [] : rooms);
+    setText(parts.identify, "Show names on " + (selection.screens.size > 0 ? count(selection.screens.size, "screen") : "all screens"));
+    setUsable(parts.identify, maySwitch() && screens.length > 0);
+    setText(parts.toggle, wantsTiles ? "Show rows of buttons" : "Show tiles, with locks");
+    setHidden(parts.toggle, !isSmall);
+    keepTabStops();
+  }
+
+  addTab({
+    id: "screens",
+    title: "Screens",
+    build,
+    render,
+    fillsHead: () => isInHead,
+    key(event) {
+      if (event.key === "Escape") {
+        ask(null);
+      }
+      if (handleScreensKey(event)) {
+        event.preventDefault();
+      }
+    },
+    show() {
+      byId("head-tools").append(parts.head);
+      byId("menu-tools").prepend(parts.menu);
+    },
+    hide() {
+      parts.head.remove();
+      parts.menu.remove();
+      clearSelection();
+    },
+  });
+}
