@@ -1,0 +1,140 @@
+"""The calls of the web API, its events, and the lines of docs/control-api.md."""
+
+import json
+import re
+
+import api
+from api import Client, until
+from case import equal, true
+from control import Control
+from lab import wait_for
+
+PATIENT = {"timeout_ms": 60000}
+
+
+def each_call():
+    return [(method, re.sub(r"{\w+}", "nothing", path)) for method, path in api.OPERATIONS]
+
+
+def go_well_and_badly(control, boss):
+    anna = Client(control.host).sign_in(token=api.token(control, "anna", "operator"))
+    for client, method, path, body, status in (
+            (anna, "POST", "/undo", {}, 409),
+            (anna, "POST", "/undo", {"request": 1}, 404),
+            (anna, "POST", "/switch", {"screens": ["tv"], "previous": True}, 409),
+            (anna, "POST", "/switch", {"screens": ["seat"], "source": "sat"}, 409),
+            (anna, "POST", "/switch", {"screens": ["tv"], "source": "sta"}, 404),
+            (anna, "POST", "/switch", {"lines": [{"screen": "tv", "source": name} for name in ("sat", "news")]}, 400),
+            (anna, "POST", "/switch", {"screens": ["*"], "source": "sat", **PATIENT}, 200),
+            (anna, "PUT", "/salvos/a%2Fb", {"record": ["*"], "ask": True}, 200),
+            (anna, "POST", "/undo", PATIENT, 200),
+            (anna, "POST", "/identify", {}, 200),
+            (anna, "PUT", "/locks", {"screens": ["tv"], "reason": "the final"}, 200),
+            (boss, "PUT", "/locks", {"screens": ["tv"]}, 409),
+            (boss, "POST", "/salvos/a%2Fb/run", {}, 409),
+            (boss, "POST", "/salvos/a%2Fb/run", {"partial": True, **PATIENT}, 200),
+            (boss, "DELETE", "/locks/tv", None, 400),
+            (boss, "DELETE", "/locks/tv?reason=closing%20time", None, 200),
+            (boss, "PUT", "/locks", {"screens": ["tv"]}, 200),
+            (anna, "DELETE", "/locks/tv", None, 409),
+            (boss, "PUT", "/rooms/Den", {"screens": ["seat"]}, 200),
+            (boss, "PUT", "/screens/tv", {"name": "<b>\u202e\"TV\""}, 200),
+            (boss, "PUT", "/screens/tv", {"name": "TV\n\nevent: missed"}, 400),
+            (boss, "PUT", "/screens/tv", {"replaces": "seat"}, 409),
+            (anna, "PUT", "/sources/sat", {"note": "Rovers v United"}, 200),
+            (boss, "PUT", "/sources/sat", {"belongs": "news"}, 409),
+            (boss, "PUT", "/accounts/den", {"role": "viewer", "token": True}, 200),
+            (boss, "PUT", "/accounts/den", {"rooms": ["nothing"]}, 404),
+            (boss, "PUT", "/salvos/other", {"record": ["nothing"]}, 404),
+            (boss, "GET", "/log?screen=nothing", None, 404),
+            *((boss, *call.split(), {"screens": ["nothing"]}, 404) for call in ("POST /identify", "PUT /locks", "PUT /rooms/Den")),
+            *((boss, "GET", path, None, 200) for path in ("/state", "/state?all", "/accounts", "/log", "/metrics")),
+            *((boss, method, path, None, 200) for method in ("GET", "DELETE") for path in ("/rooms/Den", "/salvos/a%2Fb", "/accounts/den")),
+            *((boss, method, path, None, 404) for method, path in each_call() if "nothing" in path and method != "PUT"),
+            *((boss, *call.split(), None, 404) for call in ("PUT /screens/nothing", "PUT /sources/nothing", "PATCH /state", "GET /")),
+            (anna, "DELETE", "/session", None, 200)):
+        client.call(method, path, body, status)
+
+
+def test_every_call_gives_every_status_of_the_openapi_document(lab):
+    control = api.bar(lab)
+    boss, stranger = Client(control.host, api.token(control)), Client(control.host)
+    equal(stranger.send("GET", "/api/v1/openapi.json").getresponse().read(), api.OPENAPI.read_bytes(), "the document")
+    stream = boss.call("GET", "/events")
+    go_well_and_badly(control, boss)
+    until(stream, account={"id": "den", "name": "den", "gone": True})
+    for method, path in each_call():
+        stranger.call(method, path, {"token": "0" * 32}, 401)
+        boss.call(method, path, {"surplus": 1}, 400)
+        boss.call(method, path, None, 403, Origin="http://evil.example")
+        boss.call(method, path, None, 413, Content_Length="100000000")
+        boss.call(method, path, None, 421, Host="evil.example")
+    for method, path in each_call():
+        unfinished = [boss.send("POST", "/api/v1/undo", Content_Length="1000000") for _ in range(20)]
+        wait_for("it has enough of these", lambda: boss.call(method, path, {"surplus": 1}, None)["error"] == "wait")
+        true(int(boss.response.headers["Retry-After"]) > 0, "when to try again")
+        for connection in unfinished:
+            connection.close()
+    control.process.kill()
+    control.database.write_bytes(b"damaged" * 1000)
+    control.start().process.wait_log("http: listens")
+    for method, path in each_call():
+        true("control.db" not in boss.call(method, path, None, 503)["text"], "a stranger learns no path")
+    equal({(*key, int(status)) for key, operation in api.OPERATIONS.items() for status in operation["responses"]} - Client.seen, set(), "not seen")
+
+
+def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
+    control = Control(lab.host("office")).start()
+    boss = Client(control.host, api.token(control))
+    rows = re.findall(r'{"([A-Z]+)", "/?(.*?)"', (api.OPENAPI.parent / "core/api.c").read_text())
+    equal({(method, "/" + path.replace("#", "nothing")) for method, path in rows} - set(each_call()), {("POST", "/link")}, "root's own")
+    for call, operation in zip(each_call(), api.OPERATIONS.values()):
+        names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
+                 else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])
+        equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("give ")[1].split(", ")), set(names), call)
+
+
+def test_a_stream_continues_from_a_state_or_says_what_it_missed(lab):
+    control = api.bar(lab)
+    boss = Client(control.host, api.token(control))
+    after = boss.call("GET", "/state")["event"]
+    control.call("PUT", "/rooms/Den", {})
+    stream = boss.call("GET", f"/events?after={after}")
+    equal(next(stream)["type"], "beat", "the first")
+    made = until(stream, what="room")
+    control.call("DELETE", "/rooms/Terrace")
+    equal(until(stream, what="room")["room"]["id"], "Terrace", "the next")
+    for wrong in ("x", "0-1", made["event"] + "0000", after):  # the last is from before something has gone
+        until(boss.call("GET", "/events", Last_Event_ID=wrong), type="missed", missed=None)
+    after = boss.call("GET", "/state")["event"]
+    for _ in range(40):
+        control.call("PUT", "/salvos/long", {"lines": [{"screen": "tv", "source": "sat"}] * 1000})
+    true(until(boss.call("GET", f"/events?after={after}"), type="missed")["missed"] >= 80, "how many")
+
+
+def test_no_state_is_older_than_what_256_streams_were_told(lab):
+    control = api.bar(lab)
+    boss = Client(control.host, api.token(control))
+    streams = [boss.send("GET", "/api/v1/events").getresponse() for _ in range(256)]
+    for source in ("sat", "news") * 10:
+        asked = boss.send("POST", "/api/v1/switch", {"screens": ["tv"], "source": source, **PATIENT})
+        for number, stream in enumerate(streams):
+            told = json.loads(next(line for line in stream if f'"shows":"{source}"'.encode() in line)[6:])
+            if number == 0:
+                state = boss.call("GET", "/state")
+                equal([screen["shows"] for screen in state["screens"] if screen["id"] == "tv"], [source], "the state")
+                true(int(state["event"].split("-")[1]) >= int(told["event"].split("-")[1]), "its event")
+        equal(asked.getresponse().status, 200, "the switch")
+
+
+def test_the_lines_of_the_guide_do_what_it_says(lab):
+    control = api.bar(lab)
+    guide = (api.OPENAPI.parents[2] / "docs/control-api.md").read_text()
+    start = re.search(r"^    (API=.*)", guide, re.M)[1]
+    lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
+    env = {"TOKEN": re.search(r"now: (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
+    equal(len(lines), 10, "lines")
+    for number, (wanted, line) in enumerate(lines):
+        running = control.host.spawn(f"curl-{number}", ["sh", "-c", f"{start}; exec {line} --silent"], env)
+        wait_for(f"{wanted} from {line}", lambda: wanted in running.log())
+        running.kill()

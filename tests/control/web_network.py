@@ -1,0 +1,165 @@
+"""The web API on a network that cannot be trusted: other sites, floods, TLS and proxies."""
+
+import pathlib
+import resource
+import signal
+import socket
+import ssl
+import time
+
+import api
+import web
+from api import PORT, Client, until
+from case import equal, exits, refused, true
+from clock import Clock
+from control import Control
+from lab import command, wait_for
+
+EDIT = ("PUT", "/rooms/Den", {})
+
+
+def notes(control):
+    return {note["what"]: note["text"] for note in control.call("GET", "/state")["notes"]}
+
+
+def test_another_sites_page_and_crooked_requests_change_nothing(lab):
+    control = Control(lab.host("office"), http={"names": ["control.example"]}).start()
+    page = Client(control.host).sign_in(token=api.token(control))
+    for origin in (None, "null", "", "http://127.0.0.1:9754", "https://127.0.0.1:9755", "http://127.0.0.1:9755.evil.example"):
+        page.call(*EDIT, 403, Origin=origin)
+    page.call(*EDIT, 403, Origin="http://control.example", X_Forwarded_Host="control.example")
+    page.call("GET", "/events", None, 403, Origin=None, Sec_Fetch_Site="same-site")
+    equal(page.send("GET", "/", Origin=None, Sec_Fetch_Site="cross-site").getresponse().status, 200, "a link to the page")
+    for host in ("", "127.0.0.1.evil.example", "localhost:1@evil", "localhost/x", "[", "\xff" * 2000):
+        page.call("GET", "/state", None, 421, Host=host, Origin=None)
+    for host in ("Control.Example:1", "localhost", "[::1]:9755"):
+        page.call("GET", "/state", Host=host, Origin=f"http://{host}")
+    page.call(*EDIT, 400, Content_Type="text/plain")
+    page.call(*EDIT, 400, Content_Length="2", Transfer_Encoding="chunked")
+    page.call("POST", "/session?name=boss&password=x", None, 400)
+    page.call("GET", "/log?screen=%ff", None, 400)
+    for body in (b"[]", b"{", b"\xff", b"[" * 100000):
+        page.call(*EDIT[:2], body, 400)
+    for body in (b" " * (2**20 + 1), (b" " * 2**20 for _ in range(20))):
+        page.call(*EDIT[:2], body, 413)
+    Client(control.host).call("POST", "/session", b" " * 5000, 413)
+    equal(web.ask_by(control.host, PORT, ["localhost", "evil.example"]).status, 421, "two hosts")
+    equal(page.call("GET", "/state")["rooms"], [], "rooms")
+    page.call(*EDIT)
+
+
+def test_two_thousand_connections_shut_out_nobody(lab):
+    resource.setrlimit(resource.RLIMIT_NOFILE, (4096, resource.getrlimit(resource.RLIMIT_NOFILE)[1]))
+    control = Control(lab.host("office")).start()
+    boss, guest = Client(control.host, api.token(control)), Client(control.host, api.token(control, "guest", "viewer"))
+    stream = boss.call("GET", "/events")
+    streams = [guest.send("GET", "/api/v1/events").getresponse() for _ in range(400)]
+    equal([one.status for one in streams], [200] * 300 + [429] * 100, "one account's streams")
+    flood = [guest.connect() for _ in range(1600)]
+    flood[0].sendall(b"GET / HTTP/1.1\r\nHost: ")
+    boss.call(*EDIT)
+    until(stream, what="room")
+    until(api.events(streams[299]), what="room")
+    equal({sock.recv(1) for sock in flood}, {b""}, "all are closed in time")
+
+
+def test_a_stop_in_the_middle_of_everything_is_orderly(lab):
+    control = Control(lab.host("office")).start()
+    page = Client(control.host).sign_in(token=api.token(control))
+    stream = page.call("GET", "/events")
+    after = next(stream)["event"]
+    waiting = [page.send("PUT", f"/api/v1/accounts/a{number}", {"role": "viewer", "password": "x"}) for number in range(30)]
+    unfinished = page.send("POST", "/api/v1/undo", Content_Length="9")
+    page.call("GET", "/state")
+    control.process.signal(signal.SIGTERM)
+    equal(control.process.wait(), 0, "exit status")
+    made = {f"a{number}" for number, one in enumerate(waiting) if one.getresponse().status == 200}
+    unfinished.close()
+    with control.host.entered(), socket.create_server(("127.0.0.1", PORT)):
+        true("another program listens" in notes(control.start())["http"], "the port is held")
+    control.process.wait_log("http: listens")
+    equal({account["name"] for account in page.call("GET", "/accounts")["accounts"]}, {"boss", *made}, "accounts")
+    until(page.call("GET", f"/events?after={after}"), type="missed")
+
+
+def test_beyond_loopback_it_is_plain_only_when_told_and_says_so(lab):
+    host = lab.host("office")
+    for wrong, said in (({"listen": "0.0.0.0:9755"}, "needs TLS"), ({"key": "/k"}, "give both"), ({"proxy": "gate"}, "http.proxy"),
+                        ({"plain": "yes"}, "http.plain"), ({"names": ["a b"]}, "http.names"), ([], "http")):
+        control = Control(host, http=wrong)
+        refused(control.yoke("control", "--config", control.config_file), 78, said)
+    control = Control(host, http={"listen": "0.0.0.0:9755", "plain": True}).start()
+    true(control.link("a", "viewer").startswith(f"http://{host.address}:9755/#"), "the link")
+    beat = next(Client(lab.host("tablet"), api.token(control), host.address).call("GET", "/events"))
+    equal([note["what"] for note in beat["notes"]], ["plain"], "notes")
+
+
+def test_only_the_named_proxy_is_served_and_believed(lab):
+    host, gate = lab.host("office"), lab.host("gate")
+    control = Control(host, http={"listen": f"{host.address}:{PORT}", "proxy": gate.address, "names": ["control.example"]}).start()
+    token = api.token(control)
+    equal(Client(lab.host("other"), token, host.address).send("GET", "/").getresponse().status, 403, "past the proxy")
+    proxy = Client(gate, token, host.address)
+    proxy.headers.update({"X-Forwarded-Host": "control.example", "X-Forwarded-Proto": "https", "Origin": "https://control.example"})
+    proxy.call("POST", "/session", {"token": token})
+    true("; Secure" in proxy.response.headers["Set-Cookie"], "the cookie")
+    proxy.call(*EDIT, 421, X_Forwarded_Host="evil.example", Origin="https://evil.example")
+    for client, said, logged in ((proxy, "6.6.6.6, 10.1.2.3", "10.1.2.3"), (proxy, "2001:db8::1", "2001:db8::1"), (proxy, "<b>\xff", gate.address),
+                                 (Client(host, token, host.address), "10.1.2.3", host.address)):
+        client.call(*EDIT, X_Forwarded_For=said)
+        equal(client.call("GET", "/log")["rows"][0]["address"], logged, said)
+
+
+def with_tls(lab, host, *names):
+    return Control(host, http={"listen": f"{host.address}:{PORT}", "names": names,
+                               "certificate": str(lab.dir / "page.crt"), "key": str(lab.dir / "page.key")})
+
+
+def make_certificate(control):
+    result = control.yoke("control", "--config", control.config_file, "--make-certificate")
+    exits(result, 0, "--make-certificate")
+    return result.out
+
+
+def cpu_s(process):
+    return int(pathlib.Path(f"/proc/{process.pid}/schedstat").read_text().split()[0]) / 1e9
+
+
+def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
+    clock = Clock(lab, "office")
+    control = with_tls(lab, lab.host("office")).start(clock.env)
+    true("--make-certificate" in notes(control)["http"], "there is none yet")
+    make_certificate(control)
+    control.process.wait_log("http: listens")
+    trust = ssl.create_default_context(cafile=lab.dir / "authority.crt")
+    trust.verify_flags |= ssl.VERIFY_X509_STRICT
+    tablet = Client(lab.host("tablet"), None, control.host.address, trust).sign_in(token=api.token(control))
+    true("; Secure" in tablet.response.headers["Set-Cookie"], "the cookie")
+    true(b"HTTP" not in web.exchange(tablet.host, PORT, b"GET / HTTP/1.0\r\n\r\n", address=tablet.address), "no answer in the clear")
+    first, stream = tablet.connect().getpeercert(), tablet.call("GET", "/events")
+    equal(round((ssl.cert_time_to_seconds(first["notAfter"]) - ssl.cert_time_to_seconds(first["notBefore"])) / 86400), 800, "days")
+    with web.connect(tablet.host, PORT, tablet.address) as halfway:
+        halfway.sendall(b"\x16\x03\x01")
+        before = cpu_s(control.process)
+        time.sleep(1)  # what is measured is what it does meanwhile
+        true(cpu_s(control.process) - before < 0.2, "half a handshake keeps it busy")
+    true("stays" in make_certificate(control), "the authority")
+    list(stream)
+    true(tablet.connect().getpeercert() != first, "the new one is served")
+    clock.set(801 * 86400)
+    wait_for("a note", lambda: "ended on" in notes(control).get("certificate", ""))
+    (lab.dir / "page.crt").write_text("damaged")
+    wait_for("a note", lambda: "are not a certificate" in notes(control)["certificate"])
+    tablet.call(*EDIT)
+
+
+def test_the_authority_is_good_for_this_page_alone(lab):
+    host, authority, key = lab.host("office"), lab.dir / "authority.crt", lab.dir / "authority.key"
+    for names in ((), ("control.example",)):
+        equal("learn it again" in make_certificate(with_tls(lab, host, *names)), bool(names), "the names have changed")
+        for name, is_ours in ((f"IP:{host.address}", True), ("DNS:control.example", bool(names)), ("DNS:bank.example", False), ("IP:10.9.9.9", False), ("IP:::2", False)):
+            command(["openssl", "req", "-x509", "-key", lab.dir / "page.key", "-CA", authority, "-CAkey", key, "-subj", "/O=thief",
+                     "-addext", f"subjectAltName={name}", "-out", lab.dir / "forged"])
+            equal(host.call(["openssl", "verify", "-CAfile", authority, lab.dir / "forged"]).returncode == 0, is_ours, name)
+    equal(key.stat().st_mode & 0o777, 0o600, "the key's mode")
+    true("Name Constraints: critical" in host.call(["openssl", "x509", "-text", "-in", authority]).stdout, "constraints")
