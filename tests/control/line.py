@@ -30,6 +30,7 @@ def test_each_verb_and_each_error(lab):
              *((asked, "ERR unknown ") for asked in ("ROUTE 9 1", "ROUTE 0 1", "ROUTE 1 9", 'ROUTE 1 "0"', f"ROUTE {2**64 + 1} 1", "STATUS 4",
                                                      "STATUS \x1b", "SALVO none", "SALVO " + "ü" * 500, "STATUS " + "ü" * 500, "UNLOCK 3")),
              *((asked, "ERR syntax ") for asked in ("ROUTE 1", "ROUTE 1 2 3", 'SALVO "a', 'SALVO "a"b', "LOCK 1 0", "LOCK 1 x", "ROUTE 1 1\0", "1*!", "HELP")))
+    watcher.wait_routes([3, 3, 3])
     equal(site.saved(), [3, 3, 3], "the screens")
     site.call("PUT", "/locks", {"screens": ["tv-2"], "minutes": 12})
     converse(line, *((asked, 'ERR locked "root" 12') for asked in ("ROUTE 2 1", "LOCK 2 5", "UNLOCK 2")), ("1*2!", "E22"))

@@ -132,15 +132,17 @@ def test_avahi_announces_the_real_port_while_it_listens(lab):
         done = desk.call(["avahi-browse", "--terminate", "--parsable", *options, "_blackmagic._tcp"])
         return done.stdout + done.stderr
 
-    def wait_found(name):
-        wanted = f';{name};_blackmagic._tcp;local;office.local;{office.address};{port};"class=Videohub"'
+    def wait_found(name=""):
+        wanted = f'{name};_blackmagic._tcp;local;office.local;{office.address};{port};"class=Videohub"'
         wait_for(wanted, lambda: wanted in browse("--resolve"), explain=lambda: browse("--resolve"))
     avahi = start_avahi(office)
     wait_found("Harbour")
     avahi.end()
     wait_for("it goes with the daemon", lambda: browse() == "")
-    desk.spawn("namesake", ["avahi-publish", "--service", "Harbour", "_blackmagic._tcp", "1"]).wait_log("Established under name 'Harbour'")
+    namesake = desk.spawn("namesake", ["avahi-publish", "--service", "Harbour", "_blackmagic._tcp", "1"])
+    namesake.wait_log("Established")
     start_avahi(office)
-    wait_found(r"Harbour\032\0352")
+    wait_found()  # one of the two takes another name
+    namesake.end()
     control.call("DELETE", "/accounts/panels")
-    wait_for("it goes with the surface", lambda: r"\0352" not in browse())
+    wait_for("it goes with the surface", lambda: browse() == "")

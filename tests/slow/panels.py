@@ -10,9 +10,9 @@ from case import equal, true
 from lab import wait_for
 from panel import LOCKS, ROUTING, SOURCES, Hub, Line, Site
 
-LASTING_S = 60 * int(os.environ.get("MINUTES", "60"))
+LASTING_S = 60 * max(10, int(os.environ.get("MINUTES", "60")))
 SCREENS = 8
-GROWTH_KIB = 256  # what the allocator may keep; a leak of 32 bytes a request is more
+GROWTH_KIB = 256  # what the allocator may keep; in an hour, a leak of 32 bytes a request is more
 
 
 class Panel:
