@@ -21,6 +21,7 @@ static void want_turn(struct yk_http *http)
 void connection_enter(struct connection *connection, enum phase phase)
 {
     connection->http->counts.streams += (phase == STREAMING) - (connection->phase == STREAMING);
+    connection->http->quiet_turns = 0;
     connection->phase = phase;
     connection->deadline = yk_now() + (phase == STREAMING       ? STREAM_LIMIT
                                        : phase >= WAITING       ? ANSWER_LIMIT

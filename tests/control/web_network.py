@@ -32,7 +32,7 @@ def test_another_sites_page_and_crooked_requests_change_nothing(lab):
     equal(page.send("GET", "/", Origin=None, Sec_Fetch_Site="cross-site").getresponse().status, 200, "a link to the page")
     for host in ("", "127.0.0.1.evil.example", "localhost:1@evil", "localhost/x", "[", "\xff" * 2000):
         page.call("GET", "/state", None, 421, Host=host, Origin=None)
-    for host in ("Control.Example:1", "localhost", "[::1]:9755"):
+    for host in ("Control.Example:9755", "localhost", "[::1]:9755"):
         page.call("GET", "/state", Host=host, Origin=f"http://{host}")
     page.call(*EDIT, 400, Content_Type="text/plain")
     page.call(*EDIT, 400, Content_Length="2", Transfer_Encoding="chunked")
