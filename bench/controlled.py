@@ -1,12 +1,15 @@
 """What control costs: one click beside `yoke pair`, sixty screens, a panel's switch, and its rest among a thousand nodes."""
 
+import concurrent.futures
 import statistics
 import tempfile
 import time
 
 import agent
 import case
+import web
 from control import Control, many_screens
+from crowd import Crowd
 from figures import BUILD, Samples, say
 from lab import Lab, wait_for
 from panel import ROUTING, SOURCES, Site
@@ -61,6 +64,28 @@ def panels(args):
     say("control-panels", panels=len(clients), ms=statistics.median(times), most_ms=max(times), wanted_ms=100)
 
 
+def under_load(args):
+    """A click beside `yoke pair`, while the web has 256 streams and another screen is switched 60 times a second."""
+    with Lab() as lab:
+        enc, dec = ready_pair(lab)
+        running, crowd, switches = Control(dec.host).start(), Crowd(lab.host("crowd")), []
+        crowd.add("tv", "consumer", "TV")
+        running.wait_heard("enc", "dec", "tv")
+        who = f"Authorization: Bearer {running.link('wall', 'viewer').split('=')[1]}"
+        dec.host.spawn("readers", ["sh", "-c", f"exec nice curl -s --noproxy '*' -Z --parallel-immediate --parallel-max {STREAMS} -H '{who}' "
+                                               f"'http://127.0.0.1:9755/api/v1/events?after=[1-{STREAMS}]' >/dev/null"])
+        wait_for("the streams", lambda: f"streams {STREAMS}\n".encode() in web.ask(dec.host, 9755, "/metrics", headers=[who]).body)
+        start, before = time.monotonic(), cpu_s(running.process.pid)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            clicks = pool.submit(spawn, dec.host, 100 * args.rounds, ("exit", [BUILD / "yoke", "switch", "dec", "--to", "enc"]), ("exit", pair_command(dec)))
+            while not clicks.done():
+                switches.append(running.switch(["tv"], enc.id if len(switches) % 2 else None))
+                time.sleep(max(0, start + len(switches) / 60 - time.monotonic()))
+        seconds, (switch, pair) = time.monotonic() - start, clicks.result()
+        say("control-load", streams=STREAMS, switches_per_s=len(switches) / seconds, cpu_percent=100 * (cpu_s(running.process.pid) - before) / seconds,
+            ms=switch.median_ms, pair_ms=pair.median_ms, of_pair=switch.of(pair), wanted=1.0)
+
+
 def at_rest(args):
     samples = Samples()
     with Lab() as lab:
@@ -80,5 +105,5 @@ def at_rest(args):
 
 
 def control(args):
-    for figure in (click, wall, panels, at_rest):
+    for figure in (click, wall, panels, under_load, at_rest):
         figure(args)
