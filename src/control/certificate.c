@@ -218,8 +218,8 @@ static bool write_pem(const char *path, mode_t mode, const struct pair *pair,
                          : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
            fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, path) == 0;
     if (!good) {
-        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot be written: %s; %s", path, strerror(errno),
-                  yk_file_remedy(errno, "make its folder first"));
+        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot be written for the certificate: %s; %s",
+                  path, strerror(errno), yk_file_remedy(errno, "make its folder first"));
         unlink(temporary);
     }
     if (out != NULL) {

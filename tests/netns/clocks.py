@@ -8,7 +8,7 @@ import agent
 import case
 from case import equal, exits, true
 from clock import Clock
-from lab import BUILD, wait_for
+from lab import wait_for
 
 HOUR_S = 3600
 DAY_S = 24 * HOUR_S
