@@ -4,6 +4,7 @@ import json
 import time
 
 import case
+from control import Control
 from lab import wait_for
 from screen import COLOURS, PORT, RED, Screen, Source, make_picture, need_everything, red_and_blue
 
@@ -51,6 +52,18 @@ def test_active_means_a_picture_and_no_switch_or_restart_is_black(lab):
     case.equal(seen, ["plain", "red", "blue", "red", "blue", "red"], "what was seen")
     case.exits(decoder.yoke("unpair", ID, "--wait", "idle"), 0, "unpair")
     screen.eye.wait("plain")
+
+
+def test_a_stream_that_loses_a_fifth_is_a_bad_picture_until_it_is_whole(lab):
+    red_and_blue(lab)
+    screen = Screen(lab, has_agent=True)
+    encoders(lab)
+    control = Control(lab.host("office")).start()
+    case.pair(case.decoder(lab, ID, screen.host, driver=DRIVER), ID, "red")
+    control.wait_heard(ID)
+    for percent, look in ((20, "broken"), (0, "ok")):
+        screen.host.lose(percent, PORT)
+        wait_for(look, lambda: control.devices()[ID]["look"] == look, explain=control.devices)
 
 
 def test_a_decoder_without_a_picture_is_pending_and_says_why(lab):

@@ -10,7 +10,7 @@ import time
 
 import case
 from lab import BUILD, wait_for
-from screen import (BLUE, FOLDER, HEIGHT, PORT, RED, USER, WIDTH, Screen, Source, join, make_picture, need_everything, paint_over, red_and_blue,
+from screen import (BLUE, BLUE, COLOURS, FOLDER, HEIGHT, PORT, RED, USER, WIDTH, Keys, Screen, Source, join, make_picture, need_everything, paint_over, red_and_blue,
                     time_stamp)
 
 
@@ -62,6 +62,25 @@ def test_an_encoder_may_come_back_as_another_one(lab):
     screen.eye.wait_moving()
     screen.wait_fact("its codec is told", lambda facts: facts["codec"] == "mpeg2video" and facts["lost"] == 0)
     case.equal(screen.eye.seen_since(start), ["red", "blue"], "what was seen")
+
+
+def test_each_kind_of_stream_gives_a_moving_picture_without_black(lab):
+    screen, start = Screen(lab), None
+    for group, encoder, options, codec, height in (
+            (RED, "libx265", "-preset ultrafast -x265-params log-level=none", "hevc", 180),
+            (BLUE, "libx264", "-s 1920x1080", "h264", 1080),
+            (RED, "libx264", "-x264-params bframes=3:b-adapt=0", "h264", 180),
+            (BLUE, "libx264", "-intra-refresh 1", "h264", 180)):
+        film = make_picture(lab.dir / "film.ts", COLOURS[group], *options.split(), encoder=encoder, seconds=60 if "refresh" in options else 4)
+        keys, source = Keys(lab.host(f"tap{len(lab.hosts)}"), group), Source(lab, group, film)
+        wait_for("its beginning has passed", lambda: keys.times)
+        screen.play(group)
+        seen = screen.eye.wait(COLOURS[group])
+        start = start or seen
+        screen.eye.wait_moving()
+        screen.wait_fact(options, lambda facts: (facts["codec"], facts["height"]) == (codec, height))
+        source.process.kill()
+    case.true("black" not in screen.eye.seen_since(start), screen.eye.seen_since(start))
 
 
 def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
