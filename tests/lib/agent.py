@@ -25,7 +25,8 @@ SANITIZER_WORDS = ("ERROR: AddressSanitizer", "runtime error:", "ERROR: LeakSani
 
 def key_file(directory, content=KEY + b"\n", name="site.psk"):
     path = directory / name
-    path.write_bytes(content)
+    if not path.exists() or path.read_bytes() != content:  # an agent that is starting must not find it empty
+        path.write_bytes(content)
     path.chmod(0o600)
     return path
 
