@@ -98,6 +98,8 @@ def test_floods_and_clients_that_never_read_hold_up_nobody(lab):
     equal(line.ask("ROUTE 1 1"), "OK ROUTE 1 1", "beside the floods")
     equal(len(knob.until("PONG")), 2002, "answers")
     hub.wait_routes([1, 0, 3])
+    site.line(1).send("1*2!" * 3000).socket.close()
+    site.control.process.wait_log("has hung up")
     parts = [*(word.encode() for word in (f"\n\n{ROUTING}\n", f"\n\n{LOCKS}\n", "\nROUTE ", "\nLOCK ", "\nUNLOCK ", "\nSALVO ", "\nSTATUS ", "9" * 30, "%s",
                                           *'012   \n\r"\\*!:OUF#/\0ü')), b"\xc3"]
     for _ in range(40):

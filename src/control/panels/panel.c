@@ -83,7 +83,7 @@ void yk_panel_call(struct yk_panel *panel, json_t *request, const char *method, 
 {
     struct yk_panels *panels = panel->panels;
     char escaped[4 * YK_PANEL_LINE_MAX], *at = escaped;
-    uint64_t ticket = yk_surface_ticket(&panels->surface), now = now_ms(panel);
+    uint64_t ticket = yk_surface_ticket(&panels->surface);
 
     for (; *path != 0; path++) {
         while (*path == '#' && *name != 0) {
@@ -97,8 +97,7 @@ void yk_panel_call(struct yk_panel *panel, json_t *request, const char *method, 
     json_object_set_new(request, "ticket", json_integer((json_int_t)ticket));
     json_array_append_new(panel->requests, request);
     panel->awaited = yk_text_is(method, "POST") ? 0 : ticket; /* locks wait for the disk */
-    panels->busy_until_ms =
-        (panels->busy_until_ms > now ? panels->busy_until_ms : now) + YK_PANEL_CALL_MS;
+    panels->calls++;
     yk_surface_step(&panels->surface,
                     &(struct yk_control_input){.kind = YK_CONTROL_CALL,
                                                .as.call = {.ticket = ticket,
@@ -125,7 +124,7 @@ void yk_panel_answer(struct yk_panel *panel, const struct yk_control_effect *ans
 /* ---- turns */
 
 /* True when nothing is left to send. Media servers send and hang up without reading, so an error
- * here does not end the input. */
+ * here ends the input only after one more burst. */
 static bool flush(struct yk_panel *panel)
 {
     if (fflush(panel->out) != 0 || ferror(panel->out)) {
@@ -138,6 +137,7 @@ static bool flush(struct yk_panel *panel)
         if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
             return false;
         }
+        panel->has_hung_up |= count < 0;
         panel->sent = count < 0 ? panel->output_size : panel->sent + (size_t)count;
     }
     rewind(panel->out);
@@ -203,6 +203,9 @@ uint64_t yk_panel_serve(struct yk_panel *panel, bool may_read)
         if (!may_read || !panels->dialect->read(panel)) {
             is_finished = may_read && panel->has_ended && json_array_size(panel->requests) == 0;
             wait_ms = UINT64_MAX;
+        } else if (panel->has_hung_up && ++panel->leftovers == YK_PANEL_BURST) {
+            yk_panel_end(panel,
+                         "it has hung up before its requests were done; wait for the answers");
         }
     }
     if (!flush(panel)) {

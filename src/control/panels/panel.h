@@ -10,6 +10,7 @@
 #include "control/surface.h"
 
 #define YK_PANEL_LINE_MAX 1024 /* bytes, with its end; a longer line ends the connection */
+#define YK_PANEL_BURST 300     /* requests; more than one for each output of a Videohub */
 
 /* What the panels of one surface share. */
 struct yk_panels {
@@ -18,13 +19,9 @@ struct yk_panels {
     const struct yk_dialect *dialect;
     LIST_HEAD(, yk_panel) list;
     bool has_work;
-    uint64_t busy_until_ms; /* each call moves it on; see YK_PANEL_BURST_MS */
+    unsigned calls; /* in this turn */
     struct yk_matrix matrix;
 };
-
-/* A flood must not outrun the log: 300 calls go at once, then 500 a second, from panels in turn. */
-#define YK_PANEL_CALL_MS 2
-#define YK_PANEL_BURST_MS (300 * YK_PANEL_CALL_MS)
 
 /* The first member of a dialect's own struct. */
 struct yk_panel {
@@ -44,8 +41,9 @@ struct yk_panel {
     char *output;
     size_t output_size, sent;
     uint64_t sent_at_ms, quiet_until_ms;
-    uint64_t awaited; /* the ticket of a call that later ones must not overtake */
-    bool has_begun, has_ended;
+    uint64_t awaited;   /* the ticket of a call that later ones must not overtake */
+    unsigned leftovers; /* requests that were handled after it had hung up */
+    bool has_hung_up, has_begun, has_ended;
 };
 
 struct yk_dialect {

@@ -4,16 +4,19 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/handle.h"
 #include "base/interface.h"
 #include "base/listen.h"
 #include "base/members.h"
+#include "base/turns.h"
 #include "control/core/values.h"
 #include "control/panels/mdns.h"
 #include "shell/log.h"
 
 #define PANELS_MAX 128
 #define AN_ADDRESS_MAX 64
+#define CALL_COST (2 * YK_MS)
 
 struct server {
     struct yk_panels panels;
@@ -22,6 +25,7 @@ struct server {
     struct yk_mdns *mdns;
     enum yk_matrix_access access;
     uint64_t revision; /* of the core, at the last turn */
+    yk_time paid_at;   /* when the cost of all turns so far will have passed */
     uv_prepare_t turn;
     uv_timer_t due;
     unsigned handles;
@@ -189,7 +193,7 @@ static void on_due(uv_timer_t *timer)
 /* Returns the milliseconds until the next turn is needed. */
 static uint64_t serve_all(struct yk_panels *panels, bool may_read)
 {
-    uint64_t least_ms = may_read ? UINT64_MAX : YK_PANEL_CALL_MS;
+    uint64_t least_ms = may_read ? UINT64_MAX : CALL_COST / YK_MS;
 
     for (struct yk_panel *panel = LIST_FIRST(&panels->list), *next; panel != NULL; panel = next) {
         uint64_t wait_ms;
@@ -201,12 +205,27 @@ static uint64_t serve_all(struct yk_panels *panels, bool may_read)
     return least_ms;
 }
 
+/* A flood must neither outrun the log nor have the loop to itself. After a burst, requests get 500
+ * calls a second and a quarter of the time. */
+static void serve_within_budget(struct server *server)
+{
+    yk_time now = yk_now(), began = yk_time_worked(), of_work, of_calls;
+    bool may_read = server->paid_at <= now + YK_PANEL_BURST * CALL_COST;
+
+    server->panels.calls = 0;
+    uv_timer_start(&server->due, on_due, serve_all(&server->panels, may_read), 0);
+    of_work = may_read ? 4 * (yk_time_worked() - began) : 0;
+    of_calls = server->panels.calls * CALL_COST;
+    server->paid_at =
+        (server->paid_at > now ? server->paid_at : now) + (of_work > of_calls ? of_work : of_calls);
+}
+
 /* Runs each time before the loop waits, so never inside a step of the core. */
 static void on_turn(uv_prepare_t *turn)
 {
     struct server *server = turn->data;
     struct yk_panels *panels = &server->panels;
-    uint64_t revision = yk_control_revision(panels->matrix.control), wait_ms;
+    uint64_t revision = yk_control_revision(panels->matrix.control);
 
     if (yk_matrix_access(&panels->matrix) != server->access) {
         open_server(&panels->surface);
@@ -214,9 +233,7 @@ static void on_turn(uv_prepare_t *turn)
     } else if (panels->has_work || revision != server->revision) {
         panels->has_work = false;
         server->revision = revision;
-        wait_ms =
-            serve_all(panels, panels->busy_until_ms <= uv_now(turn->loop) + YK_PANEL_BURST_MS);
-        uv_timer_start(&server->due, on_due, wait_ms, 0);
+        serve_within_budget(server);
     }
 }
 
