@@ -91,7 +91,7 @@ function screensText(ids) {
   const chosen = new Set(ids);
   const isWhole = (screens) => screens.every((screen) => chosen.has(screen.id) || screen.kind !== "hdmi") &&
     screens.filter((screen) => screen.kind === "hdmi").length > 1;
-  const unknown = [...chosen].filter((id) => !model.screens.has(id)).map(screenName);
+  const unknown = [joinNames([...chosen].filter((id) => !model.screens.has(id)).map(screenName))].filter(Boolean);
   if (isWhole(screenList()) && (roomList().length > 1 || roomList()[0].name === null)) {
     return ["All screens", ...unknown].join("; ");
   }
@@ -100,7 +100,7 @@ function screensText(ids) {
     if (names.length === 0) {
       return [];
     }
-    if (room.name === null) {
+    if (room.name === null || names[0] === room.title) {
       return joinNames(names);
     }
     return isWhole(room.screens) ? "All of " + room.title : room.title + " " + joinNames(names);

@@ -44,15 +44,15 @@ function paintScreen(element, screen) {
   const asked = askedOf(screen);
   const fault = faultOf(screen);
   const isSelected = selection.screens.has(screen.id);
-  const isPale = selection.source !== undefined && selection.source !== screen.shows;
+  const showsOther = selection.source !== undefined && selection.source !== screen.shows;
   const time = (fault || screen.lock) && server.heardAt; // "tomorrow" becomes today
-  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, isPale, time)) {
+  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, showsOther, time)) {
     return false;
   }
   paintSource(element, screen.shows, fault);
   element.classList.toggle("asked", Boolean(asked));
   element.classList.toggle("selected", isSelected);
-  element.classList.toggle("pale", isPale);
+  element.classList.toggle("other", showsOther);
   return true;
 }
 
