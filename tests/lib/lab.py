@@ -132,12 +132,12 @@ def command(argv, **options):
 class Process:
     """A running program of the lab; its output goes to a file."""
 
-    def __init__(self, name, argv, log, env=None):
+    def __init__(self, name, argv, log, env=None, stdin=None):
         self.name = name
         self.log_path = log
         with open(log, "ab") as out:
             self.popen = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *map(str, argv)],
-                                          stdin=subprocess.DEVNULL, stdout=out, stderr=out,
+                                          stdin=stdin or subprocess.DEVNULL, stdout=out, stderr=out,
                                           env={**os.environ, **(env or {})})
         self.pid = self.popen.pid
 
@@ -204,9 +204,9 @@ class Host:
         return subprocess.run(self.inside(argv), capture_output=True, text=True, check=False,
                               timeout=timeout, env={**os.environ, **(env or {})}, stdin=stdin)
 
-    def spawn(self, name, argv, env=None):
+    def spawn(self, name, argv, env=None, stdin=None):
         """Starts a command there that goes on; it ends with the lab at the latest."""
-        return self.lab.adopt(Process(name, self.inside(argv), self.lab.dir / f"{name}.log", env))
+        return self.lab.adopt(Process(name, self.inside(argv), self.lab.dir / f"{name}.log", env, stdin))
 
     @contextlib.contextmanager
     def entered(self):
