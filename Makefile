@@ -78,7 +78,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs screen screen-test tests deps check check-run check-all soak browser control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -123,6 +123,11 @@ browser: ## the pages in a real browser
 	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
+pictures: ## a picture of each state of the Screens tab, audited, in build/pictures
+	$(Q)tools/deps browser
+	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/browser/node_modules
+	$(Q)BUILD=$(BUILD) tests/browser/pictures
+
 $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
 	@mkdir -p $(@D)
 	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
@@ -132,11 +137,11 @@ control-test: ## control's web API and panels, with other people's clients
 	$(Q)$(MAKE) --no-print-directory programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
-demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are
+demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are; STAY=1: a site for your browser
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) --no-print-directory programs
-	$(Q)! pkg-config --exists mpv xcb-dpms libavdevice libavfilter || $(MAKE) -s --no-print-directory $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
-	$(Q)BUILD=$(BUILD) tools/demo
+	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms libavdevice libavfilter || $(MAKE) -s --no-print-directory $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
 lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to cut
 	$(Q)tools/deps lab

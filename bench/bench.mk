@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-frames bench-processes bench-compare
+.PHONY: bench bench-frames bench-processes bench-page bench-compare
 
 bench: bench-frames bench-processes ## measure, beside limits and neighbours [ROUNDS=15 QUICK=1]
 
@@ -17,6 +17,11 @@ bench-processes: ## the part of it that is about whole processes [ROUNDS=15 QUIC
 	$(Q)tools/deps bench
 	$(Q)$(MAKE) --no-print-directory programs $(BENCH_BARE) $(BUILD)/tests/flood
 	$(Q)BUILD=$(BUILD) bench/processes --rounds $(ROUNDS) $(if $(QUICK),--quick) $(ONLY)
+
+bench-page: ## measure control's page with 400 screens in Chromium
+	$(Q)tools/deps browser
+	$(Q)$(MAKE) --no-print-directory programs
+	$(Q)BUILD=$(BUILD) bench/page
 
 bench-compare: $(BENCH_CORE) ## measure this tree and another commit in turns: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))

@@ -8,6 +8,7 @@
 """
 
 import contextlib
+import http.client
 import json
 import re
 import urllib.parse
@@ -77,6 +78,14 @@ class Venue:
     def put(self, table, key, **members):
         return self.control.call("PUT", f"/{table}/{urllib.parse.quote(key)}", members)
 
+    def call_as(self, account, method, path, body=None):
+        """As an operator of all rooms."""
+        token = self.put("accounts", account, role="operator", token=True)["token"]
+        with self.control.host.entered():
+            connection = http.client.HTTPConnection("127.0.0.1", 9755)
+            connection.request(method, f"/api/v1{path}", json.dumps(body), {"Content-Type": "application/json", "Authorization": f"Bearer {token}"})
+        equal(connection.getresponse().status, 200, f"{method} {path} as {account}")
+
     @contextlib.contextmanager
     def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0]):
         """Signed in and live. At the end no script has failed, and no other server was asked."""
@@ -96,6 +105,11 @@ class Person(Browser):
     def settle(self):
         """Until the page has drawn what it knows."""
         self.run("return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => done())))")
+
+    def resize(self, size):
+        self.size(*size)
+        self.wait(f"itself at {size}", lambda: self.run("return [innerWidth, innerHeight]") == list(size))
+        self.settle()
 
     def find(self, what):
         self.settle()
@@ -138,6 +152,16 @@ class Person(Browser):
 
     def wait_answer(self, wanted):
         self.wait_text(".answer", wanted)
+
+    def does(self, *presses, answer):
+        for what in presses:
+            self.press(what)
+        self.wait_answer(answer)
+
+    def hold_timers(self, ms):
+        """The page's timers of this length no longer run by themselves: their functions are in `held`."""
+        self.run("const real = setTimeout; window.held = []; window.setTimeout = (act, ms, ...more) =>"
+                 "ms === arguments[0] ? -held.push(() => act(...more)) : real(act, ms, ...more)", ms)
 
     def audit(self, what="the page", axe=True):
         """The design's check of contrast, targets, cut text and scrolling finds nothing, nor does axe-core."""

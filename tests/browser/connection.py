@@ -1,0 +1,107 @@
+"""Control's page and its server: signing in and out, and a server that is slow, away or restarted."""
+
+import json
+import re
+import signal
+
+from case import equal, true
+from lab import OUTSIDE, ROOT
+from venue import Person, Venue
+
+LOST = "No connection to the server since HH:MM. Screens keep their pictures; you see how it was then. Trying again by itself."
+PASSWORD = "a long password"
+
+
+def terrace(lab):
+    venue = Venue(lab, {"Terrace": ["Grill"]}, ["News", "Music"])
+    venue.control.switch(["*"], "news")
+    return venue
+
+
+def test_the_page_outlasts_its_server_and_a_night(lab):
+    venue = terrace(lab)
+    with venue.page() as anna:
+        anna.open(anna.home + "?tiles")
+        anna.run("window.realFetch = fetch; window.fetch = (...call) => call[0].endsWith('/switch') ?"
+                 "new Promise((done) => { window.deliver = () => done(realFetch(call[0], {...call[1], signal: null})); }) : realFetch(...call)")
+        anna.does("Grill", "Music", answer="Switching 1 screen Terrace Grill: Music")  # on a slow network
+        anna.wait_text(".tile.asked[aria-label*='Switching to Music.']", "Grill News Music")
+        anna.run("deliver(); window.fetch = realFetch")
+        anna.wait_answer("Done")
+        anna.press("Grill")
+        venue.control.process.signal(signal.SIGSTOP)
+        anna.wait_text("#bars", LOST)
+        anna.wait_answer("To look at only Switching comes back with the server")
+        equal(anna.texts("#actions button:not([aria-disabled]), #sources button:not([aria-disabled]), .selected"), [], "usable")
+        venue.control.process.signal(signal.SIGCONT)
+        anna.wait_status("live")
+        venue.control.process.end()
+        anna.wait_text("#bars", LOST)
+        venue.control.start().wait_heard(*venue.agents)
+        anna.does("Undo", answer="Undone Terrace Grill: News")
+        equal(anna.texts(".alert"), [], "bars")
+
+        anna.run("window.before = server.events; document.addEventListener('visibilitychange',"
+                 "() => { if (document.hidden) window.whileHidden = [before.readyState, server.events]; })")
+        own = anna.command("GET", "/window")
+        anna.command("POST", "/window", {"handle": anna.command("POST", "/window/new", {"type": "tab"})["handle"]})
+        venue.control.switch(["*"], "music")
+        anna.command("POST", "/window", {"handle": own})
+        anna.wait_text(".tile > b", "Music")
+        equal(anna.run("return window.whileHidden"), [2, None], "a hidden page has no stream")
+
+        anna.press("Grill")  # it sleeps: the stream dies without a word, timers stand still, and the clock goes on
+        anna.run("server.events.close(); clearTimeout(server.timer)")
+        venue.control.switch(["*"], None)
+        anna.run("const now = Date.now; Date.now = () => now() + 8 * 3600e3")
+        anna.wait_text(".tile[aria-pressed=false] > b", "No source")
+
+
+def sign_in(person, name, password):
+    """Gives the problem that the form then shows."""
+    person.press("[name=account]")
+    person.chord("Control", "a")
+    person.keys(name, "Tab", password, "Enter")
+    return password != PASSWORD and person.wait("a problem", lambda: person.text("#sign-in-problem"))
+
+
+def test_people_sign_in_and_are_signed_out(lab):
+    venue = terrace(lab)
+    with venue.page() as anna:
+        equal(anna.run("return location.href"), anna.home, "the address has no token")
+        manifest = anna.devtools("Page.getAppManifest")
+        equal((manifest["errors"], json.loads(manifest["data"])["display"]), ([], "fullscreen"), "for a home screen")
+        venue.put("accounts", "Anna", password=PASSWORD)
+        anna.wait_text("#bars", "You are signed out. You see how it was then.")
+        anna.wait_answer("To look at only Sign in to switch")
+        anna.press("Sign in")
+        equal(sign_in(anna, "Anna", "wrong"), "Name or password is wrong.", "a wrong password")
+        anna.press("Stay signed in: this is a panel")
+        anna.keys("Tab", "Till")
+        anna.audit("the sign-in")
+        sign_in(anna, "Anna", PASSWORD)
+        anna.wait_status("live")
+        anna.does("Grill: Music", answer="Done")
+        equal(venue.control.call("GET", "/log?limit=1")["rows"][0]["panel"], "Till", "the panel in the log")
+        anna.press("#person")
+        anna.press("Sign out")
+        anna.wait_text("#sign-in", "Sign in to yoke")
+        true("Grill" not in anna.run("return document.body.textContent"), "nothing of the site is left")
+        anna.open(anna.home + "#token=" + "0" * 32)
+        anna.wait_text("#sign-in", "This link does not work any more.")
+        anna.wait("that it is too often", lambda: sign_in(anna, "Anna", "wrong").startswith("Too many tries. Wait "))
+        anna.devtools("Page.addScriptToEvaluateOnNewDocument", source="delete window.HTMLDialogElement")
+        anna.open(anna.home + "?old")
+        anna.wait_text("body", "It needs JavaScript, and Chrome or Edge")
+
+
+def test_the_demo_stays_and_its_address_is_signed_in(lab):
+    host = lab.host("desktop")
+    demo = host.spawn("demo", [ROOT / "tools/demo", "--stay"], {OUTSIDE: ""})
+    demo.wait_log("Ctrl+C")
+    with Person(lab, host) as guest:
+        guest.open(re.search(r"http://\S+", demo.log())[0])
+        guest.wait_text(".troubles", "1 in trouble")
+        guest.does("[data-screen='*'] [data-source=music]", answer="Done All screens: Music")
+    demo.signal(signal.SIGINT)
+    equal(demo.wait(), 0, "its end")
