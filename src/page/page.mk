@@ -8,13 +8,17 @@ CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall
 CONTROL_STYLES += control/screens/tab.css control/screens/wall.css
 
 # Grid, Salvos, Log, Set up
+CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js grid.js salvos.js log.js setup.js rooms.js devices.js accounts.js)
+CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
+# Of Debian's package node-qrcode-generator.
+QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Monitoring
 
 CONTROL_SCRIPTS += control/main.js
 CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
 
-$(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS))
+$(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS)) $(QRCODE_JS)
 $(BUILD)/page/control/page.css: $(addprefix src/page/,$(CONTROL_STYLES))
 $(BUILD)/page/control/index.html: src/page/control/index.html
 $(BUILD)/page/control/manifest.json: src/page/control/manifest.json

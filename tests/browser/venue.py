@@ -139,7 +139,7 @@ class Person(Browser):
 
     def tab(self, name):
         self.run("location.hash = arguments[0]", name)
-        self.wait(f"the tab {name}", lambda: self.text(f"#tab-{name}") is not None)
+        self.wait(f"the tab {name}", lambda: self.text(f"#tab-{name.split('/')[0]}") is not None)
 
     def wait_status(self, status):
         self.wait(f"that it is {status}", lambda: self.run("return document.body?.dataset.status") == status)

@@ -143,6 +143,10 @@ const GLYPHS = {
   failed: "M10 4v7M10 15.5v.2",
   unreached: "M5 5l10 10M15 5L5 15",
   locked: "M5 9h10v8H5zM7 9V6a3 3 0 0 1 6 0v3",
+  done: "M4 10.5l4 4 8-9",
+  up: "M5 12.5l5-5 5 5",
+  down: "M5 7.5l5 5 5-5",
+  right: "M7.5 5l5 5-5 5",
   menu: "M3 5h14M3 10h14M3 15h14",
 };
 

@@ -64,6 +64,18 @@ async function switchLines(lines) {
   return answer;
 }
 
+const CONFIRM_MS = 4000;
+const question = { salvo: null, timer: 0 }; // "Close: sure?"
+
+// Returns whether this press runs the salvo. One that asks first needs a second press.
+function confirmSalvo(id) {
+  const asks = model.salvos.get(id)?.ask && question.salvo !== id;
+  clearTimeout(question.timer);
+  Object.assign(question, { salvo: asks ? id : null, timer: asks && setTimeout(confirmSalvo, CONFIRM_MS, null) });
+  wantRender();
+  return !asks;
+}
+
 function runSalvo(name) {
   const said = say("Running " + nameText(name), "", "busy");
   return sendSwitch(`/salvos/${encodeURIComponent(name)}/run`, { partial: true }, said, nameText(name) + ": done");

@@ -61,18 +61,18 @@ function moveByArrow(region, event) {
 }
 
 // "t7" finds TV 7: in this room first, then in this region. Typed again, it finds the next one.
-function findByTyping(event) {
+function findByTyping(event, elements = F6_REGIONS.map(byId).flatMap(buttonsIn)) {
   const [isDigit, hadDigit] = [event.key, typing.text].map((text) => /\d/.test(text));
   if (isDigit === hadDigit ? event.timeStamp - typing.at > TYPING_MS : hadDigit || typing.text === "") {
     Object.assign(typing, { text: "", from: event.target });
   }
   Object.assign(typing, { text: (typing.text + event.key.toLowerCase()).slice(-64), at: event.timeStamp });
   const [, letters, digits] = typing.text.match(/^(\D*)(\d*)$/);
-  const found = F6_REGIONS.map(byId).flatMap(buttonsIn).filter(({ findBy }) => findBy?.toLowerCase().replace(/[ \u2068]/g, "").startsWith(letters) &&
+  const found = elements.filter(({ findBy }) => findBy?.toLowerCase().replace(/[ \u2068]/g, "").startsWith(letters) &&
     (!digits || findBy.match(/\d+/g)?.some((number) => Number(number) === Number(digits))));
   const from = typing.from || event.target;
-  const near = (role) => found.find((element) => from.closest(`[role=${role}]`)?.contains(element));
-  ((found.includes(from) ? found[found.indexOf(from) + 1] : near("group") || near("toolbar")) || found[0])?.focus();
+  const near = (selector) => found.find((element) => from.closest(selector)?.contains(element));
+  ((found.includes(from) ? found[found.indexOf(from) + 1] : near("[role=group], tbody") || near("[role=toolbar]")) || found[0])?.focus();
 }
 
 // Returns false for a key that is the browser's.

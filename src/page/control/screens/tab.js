@@ -4,27 +4,16 @@ const PHONE = matchMedia("(max-width: 700px)");
 
 {
   const WIDE = matchMedia("(min-width: 1501px)");
-  const CONFIRM_MS = 4000;
   const TROUBLES_MAX = 100;
 
   const parts = {};
-  const question = { salvo: null, timer: 0 }; // "Close: sure?"
   let wantsTiles = new URLSearchParams(location.search).has("tiles");
   let isInHead = false; // a small room's answer box and Undo
 
   // ---- salvos
 
-  function ask(salvo) {
-    clearTimeout(question.timer);
-    Object.assign(question, { salvo, timer: salvo && setTimeout(ask, CONFIRM_MS, null) });
-    wantRender();
-  }
-
   function pressSalvo(id) {
-    if (model.salvos.get(id)?.ask && question.salvo !== id) {
-      ask(id);
-    } else {
-      ask(null);
+    if (confirmSalvo(id)) {
       clearSelection();
       runSalvo(id);
     }
@@ -143,7 +132,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     fillsHead: () => isInHead,
     key(event) {
       if (event.key === "Escape") {
-        ask(null);
+        confirmSalvo(null);
       }
       if (handleScreensKey(event)) {
         event.preventDefault();

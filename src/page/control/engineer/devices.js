@@ -1,0 +1,173 @@
+// devices.js - the parts Screens and Sources of Set up. Rows are in the order of the ids, so none moves when it is named.
+{
+  const NUMBER_MAX = 9999;
+  const NOTE_LENGTH_MAX = 200;
+
+  const byIds = (table) => [...table.values()].sort((a, b) => natural(a.id, b.id));
+  const isGone = (device) => device.look === "unreached";
+  const put = (table, id, body, text) => saveEdit(text, () => api("PUT", pathOf(table, id), body));
+
+  function summaryOf(table, word, ...more) {
+    const all = [...table.values()];
+    const tasks = [[(device) => device.name === device.id, "without a name"], ...more, [isGone, "not reached"]];
+    return [count(all.length, word), ...tasks.filter(([test]) => all.some(test)).map(([test, text]) => `${all.filter(test).length} ${text}`)].join(", ");
+  }
+
+  // ---- what screens and sources share
+
+  function fieldOf(id, label, field, save) {
+    field.setAttribute("aria-label", `${label} of ${id}`);
+    return savingField(field, save);
+  }
+
+  // An empty field is not sent: for the server, no number means "forget this device".
+  function saveNumber(table, id, text) {
+    const number = Number(text);
+    const holder = [...model[table].values()].find((other) => other.number === number && other.id !== id);
+    return Number.isInteger(number) && number >= 1 && number <= NUMBER_MAX
+      ? put(table, id, { number }, `${id} is number ${number} on panels.` + (holder ? ` It has changed numbers with ${nameText(holder.name)}.` : ""))
+      : say("Not saved", `${id}: give a number from 1 to ${NUMBER_MAX}.`, "bad");
+  }
+
+  function firstCells(table, id) {
+    return [
+      nest(make("span"), make("b", "", id), make("small", "verdict")),
+      fieldOf(id, "Name", nameInput({ placeholder: "No name yet" }),
+        (name) => put(table, id, { name }, name ? `${id} is called ${nameText(name)}.` : `${id} has the name from its own configuration.`)),
+      fieldOf(id, "Number", inputOf({ inputMode: "numeric", maxLength: 4 }), (text) => saveNumber(table, id, text)),
+    ];
+  }
+
+  function updateFirstCells([{ lastChild: state }, name, number], device) {
+    setText(state, isGone(device) ? "Not reached" : isPicture(device) ? "" : "USB");
+    setAttribute(state, "data-severity", isGone(device) ? "bad" : null);
+    setField(name, device.name === device.id ? "" : device.name);
+    setField(number, String(device.number ?? ""));
+    setHidden(number, !isPicture(device));
+  }
+
+  // Nothing is chosen beforehand: the wrong successor would lose its own place.
+  function askForSuccessor(table, id) {
+    const FORGET = " "; // no id has a blank
+    const gone = model[table].get(id);
+    const name = nameText(gone.name);
+    const candidates = byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other)).sort((a, b) => (b.name === b.id) - (a.name === a.id));
+    const select = selectOf([["", "Choose one"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)]),
+      [FORGET, "None: forget it and free its number"]]);
+    select.required = true;
+    const hint = make("p", "", `Connect the new device first. It gets the name, number, room, salvos and followers of ${id}, and loses its own. Nothing is switched.`);
+    openDialog("Replace " + name, [hint, labelled("Successor", select)], "Replace", () => select.value === FORGET
+      ? put(table, id, { number: null }, name + " is forgotten.")
+      : put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `${select.value} has taken the place of ${name}.`), "danger");
+  }
+
+  // ---- screens
+
+  async function identify(id) {
+    const answer = await api("POST", "/identify", id ? { screens: [id] } : {});
+    if (answer.error) {
+      reportError("Not asked", answer);
+    } else {
+      say(`Look at the ${id ? "screen" : "screens"}`, `${id ?? "Each"} was asked to show, for a minute, what is in the column Device.`, "busy");
+    }
+  }
+
+  function moveScreen(id, room) {
+    return saveEdit(`${nameText(model.screens.get(id).name)} is in ${room ? nameText(room) : "no room"}.`, () => {
+      const changed = room || model.screens.get(id).room;
+      return changed ? changeRecord(pathOf("rooms", changed), ({ screens }) => ({ screens: screens.filter((other) => other !== id).concat(room ? id : []) })) : {};
+    });
+  }
+
+  function askForLeader(id) {
+    const screen = model.screens.get(id);
+    const leaders = screenList().filter((other) => other.id !== id && !other.follows && (isPicture(other) || !isPicture(screen)));
+    const select = selectOf([["", "Nothing"], ...leaders.map((other) => [other.id, screenName(other.id)])], screen.follows ?? "");
+    const hint = isPicture(screen) ? "Whenever that screen is switched, this one gets the same source."
+      : "Whenever that screen is switched, this port gets the USB source that belongs to the picture. Say which one that is under Sources.";
+    openDialog(screenName(id), [labelled("Follows", select), make("p", "", hint)], "Save",
+      () => put("screens", id, { follows: select.value || null }, `${screenName(id)} follows ${select.value ? screenName(select.value) : "nothing"}.`));
+  }
+
+  setupParts.push({
+    id: "screens",
+    title: "Screens",
+    summary: () => summaryOf(model.screens, "screen", [(screen) => model.rooms.size > 0 && !screen.room, "in no room"]),
+    hint: () => model.screens.size > 0 ? ["Give each screen a name and a room", "Enter saves and goes to the next. Numbers are for button panels."]
+      : ["No screens yet", "They appear here when they are heard."],
+    columns: ["Device", "Name", "Number", "Room", "Follows", ""],
+    items: () => byIds(model.screens),
+    tools: { "Show names on the screens": identify },
+    cells: (id) => [...firstCells("screens", id), fieldOf(id, "Room", make("select"), (room) => moveScreen(id, room)),
+      button("", () => askForLeader(id), "setup-value"),
+      button("", () => isGone(model.screens.get(id)) ? askForSuccessor("screens", id) : identify(id))],
+    update(cells, screen) {
+      const [room, follows, action] = cells.slice(3);
+      updateFirstCells(cells, screen);
+      if (room.names !== ordered()) {
+        room.names = ordered();
+        setOptions(room, [["", "No room"], ...inOrder(model.rooms).map(({ name }) => [name, nameText(name)])]);
+      }
+      setField(room, screen.room ?? "");
+      setText(follows, screen.follows ? screenName(screen.follows) : "Nothing");
+      setText(action, isGone(screen) ? "Replace" : "Show name");
+      setUsable(action, isGone(screen) || isPicture(screen));
+    },
+  });
+
+  // ---- sources
+
+  const roomsOffering = (id) => idsOf(inOrder(model.rooms).filter((room) => room.sources.includes(id)));
+
+  async function offer(id, rooms) {
+    for (const { name, sources } of rooms ? inOrder(model.rooms) : []) {
+      const isWanted = rooms.includes(name);
+      const answer = sources.includes(id) !== isWanted && await changeRecord(pathOf("rooms", name),
+        (room) => ({ sources: room.sources.filter((other) => other !== id).concat(isWanted ? id : []) }));
+      if (answer.error) {
+        return answer;
+      }
+    }
+    return api("PUT", pathOf("sources", id), { everywhere: rooms === null });
+  }
+
+  const offeredText = (rooms) => rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms";
+
+  function askForRooms(id) {
+    const picker = roomPicker("Offered in", model.sources.get(id).everywhere ? null : roomsOffering(id));
+    const hint = make("p", "", "Only screens of these rooms can be switched to it. With nothing ticked, only accounts with all rooms can use it.");
+    openDialog(sourceName(id), [picker.root, hint], "Save",
+      () => saveEdit(`${sourceName(id)} is offered in: ${offeredText(picker.picked())}.`, () => offer(id, picker.picked())));
+  }
+
+  function askForPicture(id) {
+    const select = selectOf([["", "Nothing"], ...idsOf(sourceList().filter(isPicture)).map((other) => [other, sourceName(other)])], model.sources.get(id).belongs ?? "");
+    const hint = make("p", "", "When a screen is switched to that picture, the USB port that follows the screen gets this source.");
+    openDialog(sourceName(id), [labelled("Belongs to", select), hint], "Save",
+      () => put("sources", id, { belongs: select.value || null }, `${sourceName(id)} belongs to ${select.value ? sourceName(select.value) : "nothing"}.`));
+  }
+
+  setupParts.push({
+    id: "sources",
+    title: "Sources",
+    summary: () => summaryOf(model.sources, "source"),
+    hint: () => model.sources.size > 0 ? ["Give each source a name", "A note is shown below the name, like \u201cRovers v United\u201d."]
+      : ["No sources yet", "They appear here when they are heard."],
+    columns: ["Device", "Name", "Number", "Note", "Offered in", ""],
+    items: () => byIds(model.sources),
+    tools: { "Order of sources": () => askForOrder("Order of sources", "sources", sourceList()) },
+    cells: (id) => [...firstCells("sources", id),
+      fieldOf(id, "Note", nameInput({ maxLength: NOTE_LENGTH_MAX }), (note) => put("sources", id, { note }, `${sourceName(id)}: ${nameText(note) || "no note"}.`)),
+      button("", () => askForRooms(id), "setup-value"),
+      toolbar(button("", () => askForPicture(id), "setup-value"), button("Replace", () => askForSuccessor("sources", id)))],
+    update(cells, source) {
+      const [note, rooms, { children: [belongs, replace] }] = cells.slice(3);
+      updateFirstCells(cells, source);
+      setField(note, source.note ?? "");
+      setText(rooms, offeredText(source.everywhere ? null : roomsOffering(source.id)));
+      setText(belongs, "Belongs to " + (source.belongs ? sourceName(source.belongs) : "nothing"));
+      setHidden(belongs, isPicture(source));
+      setHidden(replace, !isGone(source));
+    },
+  });
+}

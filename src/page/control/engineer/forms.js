@@ -1,0 +1,205 @@
+// forms.js - lists, fields that save themselves, and dialogs: the parts of Salvos, Log and Set up.
+
+const NAME_LENGTH_MAX = 64;
+
+const pathOf = (table, name) => `/${table}/${encodeURIComponent(name)}`;
+const isPicture = (device) => device.kind === "hdmi";
+const toolbar = (...children) => nest(make("div", "toolbar"), ...children);
+
+// "News, Music, Menu and 2 more"
+function fewText(texts) {
+  const all = [...new Set(texts)];
+  return all.slice(0, 3).join(", ") + (all.length > 3 ? ` and ${all.length - 3} more` : "");
+}
+
+function sourceChip(id) {
+  const chip = make("span", id === null ? "source-chip none" : "source-chip", sourceName(id));
+  setStyle(chip, "--colour", colourOf(id));
+  return chip;
+}
+
+// ---- lists
+
+// Returns {root, body, row(...cells)}. On a phone a row is a card, and each cell has its title beside it.
+function listTable(label, titles) {
+  const body = make("tbody");
+  const head = nest(make("tr"), ...titles.map((title) => nest(make("th"), title || make("span", "unseen", "Actions"))));
+  const root = nest(make("section", "listing"), nest(make("table"), nest(make("thead"), head), body));
+  root.tabIndex = 0; // it scrolls
+  root.setAttribute("aria-label", label);
+  const row = (...cells) => nest(make("tr"), ...titles.map((title, index) => {
+    const cell = nest(make("td"), cells[index] ?? "");
+    cell.dataset.title = title;
+    return cell;
+  }));
+  return { root, body, row };
+}
+
+// The list at the left of a tab. An item is {id, title, text}.
+function renderChooser(list, items, chosenId, choose) {
+  setRows(list, items, (item) => item.id,
+    (item) => nest(button("", () => choose(item.id)), make("b"), make("span", "quiet")),
+    (element, item) => {
+      setText(element.firstChild, item.title);
+      setText(element.lastChild, item.text);
+      setAttribute(element, "aria-current", item.id === chosenId || null);
+    });
+}
+
+// ---- saving
+
+let lastEdit = Promise.resolve();
+
+// Edits are sent one after the other, so each builds on the one before. Resolves to the answer of send().
+function saveEdit(text, send) {
+  const edit = lastEdit.then(send).then((answer) => {
+    if (answer.error) {
+      say(answer.error === "no-answer" ? "Perhaps not saved" : "Not saved", sentence(answer.text), "bad");
+    } else {
+      say("Saved", text, "good");
+    }
+    return answer;
+  });
+  lastEdit = edit.catch(console.error);
+  return edit;
+}
+
+// Sends change(record) for the record as it is now: the stream may not have brought the last edit yet.
+async function changeRecord(path, change) {
+  const record = await api("GET", path);
+  return record.error ? record : api("PUT", path, change(record));
+}
+
+// What the page itself refuses, in the form of the server's errors.
+const pageError = (text) => ({ error: "page", text });
+
+// A PUT would change the record that has this name already.
+function checkNewName(table, name) {
+  const holder = [...table.keys()].find((key) => key.toLowerCase() === name.toLowerCase());
+  return holder && pageError(`${holder}: that name is taken; give another one`);
+}
+
+// ---- fields
+
+const inputOf = (properties) => Object.assign(make("input"), { autocomplete: "off", ...properties });
+const nameInput = (properties) => inputOf({ maxLength: NAME_LENGTH_MAX, dir: "auto", spellcheck: false, ...properties });
+const newNameInput = (placeholder, value = "") => nameInput({ placeholder, value, required: true, pattern: ".*\\S.*" });
+const checkbox = (checked = false) => inputOf({ type: "checkbox", checked });
+
+function labelled(text, field) {
+  return field.type === "checkbox" ? nest(make("label", "check"), field, text) : nest(make("label", "field"), text, field);
+}
+
+// An option is [value, text].
+function setOptions(select, options) {
+  setParts(select, JSON.stringify(options), () => options.map(([value, text]) => new Option(text, value)));
+  return select;
+}
+
+const selectOf = (options, value = options[0][0]) => Object.assign(setOptions(make("select"), options), { value });
+
+// Calls save(value) when the field is changed. Escape drops what was typed.
+function savingField(field, save) {
+  const endTyping = () => { field.isTyped = false; wantRender(); };
+  field.saves = 0;
+  field.addEventListener("input", () => { field.isTyped = true; });
+  field.addEventListener("blur", endTyping);
+  field.addEventListener("keydown", ({ key }) => {
+    if (key === "Escape") {
+      endTyping();
+      setField(field, field.savedValue);
+    }
+  });
+  field.addEventListener("change", async () => {
+    field.saves++;
+    endTyping();
+    await save(field.type === "checkbox" ? field.checked : field.value.trim());
+    field.saves--;
+    wantRender();
+  });
+  return field;
+}
+
+// Shows the server's value, except while one is typed or saved.
+function setField(field, value) {
+  const property = field.type === "checkbox" ? "checked" : "value";
+  field.savedValue = value;
+  if (!field.isTyped && field.saves === 0 && field[property] !== value) {
+    field[property] = value;
+  }
+}
+
+// ---- pickers: {root, picked()}
+
+function checkGroup(legend, ...children) {
+  return nest(make("fieldset", "check-group"), nest(make("legend"), legend), ...children);
+}
+
+// Picks ids of screens. A heading stands for its hdmi screens.
+function screenPicker(ids) {
+  const boxes = new Map(screenList().map(({ id }) => [id, checkbox(ids.includes(id))]));
+  const headings = new Map();
+  const heading = (text, screens) => {
+    const box = checkbox();
+    headings.set(box, (screens.some(isPicture) ? screens.filter(isPicture) : screens).map(({ id }) => boxes.get(id)));
+    return labelled(text, box);
+  };
+  const update = ({ target }) => {
+    headings.get(target)?.forEach((box) => { box.checked = target.checked; });
+    for (const [box, members] of headings) {
+      box.checked = members.every((member) => member.checked);
+      box.indeterminate = !box.checked && members.some((member) => member.checked);
+    }
+  };
+  const root = nest(make("div"), roomList().length > 1 ? checkGroup(heading("All screens", screenList())) : "",
+    ...roomList().map(({ name, title, screens }) => checkGroup(heading(name === null ? title : "All of " + title, screens),
+      ...screens.map((screen) => labelled(shortName(screen), boxes.get(screen.id))))));
+  root.addEventListener("change", update);
+  update({});
+  return { root, picked: () => [...boxes.keys()].filter((id) => boxes.get(id).checked) };
+}
+
+// Picks names of rooms, or null for all.
+function roomPicker(legend, names) {
+  const all = checkbox(names === null);
+  const boxes = new Map(inOrder(model.rooms).map(({ name }) => [name, checkbox(names?.includes(name))]));
+  const root = checkGroup(legend, labelled("All rooms", all), ...[...boxes].map(([name, box]) => labelled(nameText(name), box)));
+  root.addEventListener("change", ({ target }) => (target === all ? boxes : [all]).forEach((box) => { box.checked = false; }));
+  return { root, picked: () => all.checked ? null : [...boxes.keys()].filter((name) => boxes.get(name).checked) };
+}
+
+// ---- dialogs
+
+// Stays open, with the error, until submit() resolves to a good answer. Without `action` it only shows something.
+function openDialog(title, parts, action, submit, className = "primary") {
+  const dialog = make("dialog", "card form-dialog");
+  const problem = make("p", "form-problem");
+  const confirm = make("button", "button " + className, action);
+  const form = nest(make("form"), make("h2", "", title), nest(make("div", "form-parts"), ...parts), problem,
+    toolbar(button(action ? "Cancel" : "Close", () => dialog.close()), action ? confirm : ""));
+  problem.setAttribute("role", "alert");
+  dialog.setAttribute("aria-label", title);
+  dialog.addEventListener("close", () => dialog.remove());
+  dialog.addEventListener("keydown", (event) => event.stopPropagation()); // the tab behind it has keys of its own
+  form.addEventListener("submit", async (event) => {
+    event.preventDefault();
+    if (action && !confirm.hasAttribute("aria-disabled")) {
+      setUsable(confirm, false);
+      setText(problem, "");
+      const answer = await submit();
+      setUsable(confirm, true);
+      if (answer.error) {
+        setText(problem, sentence(answer.text));
+      } else {
+        dialog.close();
+      }
+      wantRender();
+    }
+  });
+  document.body.appendChild(nest(dialog, form)).showModal();
+}
+
+function confirmDelete(table, name, consequence) {
+  openDialog(`Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete",
+    () => saveEdit(`${nameText(name)} is deleted.`, () => api("DELETE", pathOf(table, name))), "danger");
+}

@@ -1,0 +1,223 @@
+// grid.js - the tab Grid: sources across, screens down. A room has a row too, which stands for its screens.
+{
+  const OPEN_SCREENS_MAX = 30; // a larger site starts with its first room open
+  const PAGE_ROWS = 10;
+
+  const held = new Map(); // screen -> source, until Take
+  const opened = new Map(); // room -> whether it is open, where somebody has said so
+  const view = {};
+  let columns = []; // ids of sources; null is "No source"
+  let tabStop = null; // the cell that Tab goes to
+  let pointed = null; // the cell under the mouse or the keyboard
+
+  const isOpen = (room) => opened.get(room.name) ?? (model.screens.size <= OPEN_SCREENS_MAX || room === roomList()[0]);
+  const sourceAt = (cell) => columns[cell.cellIndex - 1];
+
+  // The screens that a cell switches. "No source" for a room leaves its USB ports alone.
+  function targetsOf({ screen, screens }, source) {
+    return screens.filter((one) => !misfitText(one, source) && (screen || source !== null || isPicture(one)));
+  }
+
+  // ---- pressing
+
+  function press(cell) {
+    const { row } = cell.parentNode;
+    const source = sourceAt(cell);
+    const ids = idsOf(targetsOf(row, source));
+    if (ids.length === 0) {
+      say("Not switched", `${row.name}: ${misfitText(row.screens[0], source) ?? "press its USB ports one by one"}.`, "bad");
+    } else if (view.hold.checked) {
+      const isHeld = ids.every((id) => held.get(id) === source);
+      ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
+      unsay();
+    } else {
+      switchLines(ids.map((screen) => ({ screen, source })));
+    }
+  }
+
+  function activate(cell) {
+    if (cell.cellIndex > 0 && maySwitch()) {
+      press(cell);
+    } else if (cell.cellIndex === 0 && !cell.parentNode.row.screen) {
+      fold(cell);
+    }
+  }
+
+  function fold(cell) {
+    const { room } = cell.parentNode.row;
+    opened.set(room.name, !isOpen(room));
+    cell.closest("tbody").rows[0].cells[cell.cellIndex].focus();
+    wantRender();
+  }
+
+  const heldLines = () => [...held].map(([screen, source]) => ({ screen, source }));
+
+  function dropHeld() {
+    held.clear();
+    unsay();
+  }
+
+  // What the server did not take stays held.
+  async function sendHeld() {
+    const lines = heldLines();
+    held.clear();
+    if ((await switchLines(lines)).error && view.hold.checked) {
+      lines.forEach(({ screen, source }) => held.has(screen) || held.set(screen, source));
+    }
+  }
+
+  function handleCellKey(event) {
+    const cell = event.target;
+    const rows = [...view.table.rows].slice(1);
+    const within = (list, index) => list[Math.max(0, Math.min(index, list.length - 1))];
+    const [y, x] = [cell.parentNode.rowIndex - 1, cell.cellIndex];
+    const goal = {
+      ArrowUp: [y - 1, x], ArrowDown: [y + 1, x], ArrowLeft: [y, x - 1], ArrowRight: [y, x + 1],
+      PageUp: [y - PAGE_ROWS, x], PageDown: [y + PAGE_ROWS, x], Home: [y, 1], End: [y, columns.length],
+    }[event.key];
+    if (event.ctrlKey || event.metaKey || event.altKey || !(goal || event.key === "Enter" || event.key.length === 1)) {
+      return;
+    }
+    event.preventDefault();
+    unsay();
+    if (goal) {
+      within(within(rows, goal[0]).cells, goal[1]).focus();
+    } else if (event.key === "Enter") {
+      activate(cell);
+    } else if (event.key === " ") {
+      fold(cell);
+    } else {
+      findByTyping(event, rows.map(({ cells, row }) => Object.assign(cells[x], { findBy: row.title })));
+    }
+    document.activeElement.scrollIntoView({ block: "nearest", inline: "nearest" });
+  }
+
+  function key(event) {
+    if (event.key === "Escape") {
+      dropHeld();
+    } else if ((event.ctrlKey || event.metaKey) && event.key === "z" && mayUndo() && !event.repeat) {
+      undo();
+    }
+  }
+
+  // ---- drawing
+
+  function renderCell(cell, row, source) {
+    const showing = row.screens.filter((screen) => screen.shows === source);
+    const fault = showing.map(faultOf).find(Boolean);
+    const isHeld = row.screens.some((screen) => held.get(screen.id) === source);
+    const isAsked = row.screens.some((screen) => askedOf(screen)?.source === source);
+    const isShown = showing.length > 0;
+    const mark = isHeld || isAsked ? "asked" : isShown && (fault || "done");
+    const words = [isShown && (row.screen ? "set" : count(showing.length, "screen")), FAULT_NOTES[fault], isHeld && "held", isAsked && "switching"];
+    setAttribute(cell, "class", [isShown && "grid-set", isHeld && "grid-held", isAsked && "grid-asked"].filter(Boolean).join(" "));
+    setAttribute(cell, "data-fault", fault ?? null);
+    setAttribute(cell, "aria-label", words.filter(Boolean).join(", ") || null);
+    setUsable(cell, targetsOf(row, source).length > 0);
+    setStyle(cell, "--colour", isShown ? colourOf(source) : "");
+    setParts(cell, `${mark} ${showing.length}`, () => [!row.screen && isShown ? showing.length : mark ? glyph(mark) : ""]);
+  }
+
+  function renderRowHead(head, { room, screen, title }) {
+    const fault = screen && faultOf(screen);
+    const name = make("span", "cut");
+    const note = make("span", "cut");
+    setCutText(name, screen ? title : `${title} (${room.screens.length})`);
+    setCutText(note, FAULT_NOTES[fault] ?? (screen?.lock ? nameText(screen.lock.by) : ""));
+    setAttribute(head, "aria-expanded", screen ? null : isOpen(room));
+    head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name,
+      nest(make("small", fault ? "grid-fault" : ""), screen?.lock ? glyph("locked") : "", note)));
+  }
+
+  // Only a row that has changed is drawn: there may be ten thousand cells.
+  function renderRow(element, row) {
+    const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
+      [screen.shows, faultOf(screen), askedOf(screen), String(held.get(screen.id)), screen.lock?.by])]);
+    if (element.signature !== signature || element.row.room !== row.room) {
+      setRows(element, [undefined, ...columns], (source) => source,
+        (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1, scope: "row" }),
+        (cell, source) => source === undefined ? renderRowHead(cell, row) : renderCell(cell, row, source));
+    }
+    Object.assign(element, { row, signature });
+  }
+
+  function makeRoom() {
+    const body = make("tbody");
+    const point = (cell) => { pointed = cell; wantRender(); };
+    body.addEventListener("click", ({ target }) => target.matches("td, th") && activate(target));
+    body.addEventListener("keydown", handleCellKey);
+    body.addEventListener("focusin", ({ target }) => { setTabStop(target); point(target); });
+    body.addEventListener("mousemove", ({ target }) => target === pointed || point(target.closest("td, th")));
+    body.addEventListener("mouseleave", () => point(null));
+    return body;
+  }
+
+  function renderRoom(body, room) {
+    const rowOf = (screen) => ({ room, screen, screens: [screen], title: shortName(screen), name: screenName(screen.id) });
+    setRows(body, [{ room, screens: room.screens, title: room.title, name: room.title }, ...(isOpen(room) ? room.screens.map(rowOf) : [])],
+      (row) => row.screen?.id, (row) => make("tr", row.screen ? "" : "grid-room"), renderRow);
+  }
+
+  function renderColumnHead(head, id) {
+    const isLost = model.sources.get(id)?.look === "unreached";
+    setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
+    setText(head.lastChild, isLost ? "Lost" : "");
+  }
+
+  function renderCursor() {
+    pointed = pointed?.isConnected ? pointed : null;
+    const heads = pointed ? [pointed.parentNode.cells[0], view.head.cells[pointed.cellIndex]] : [];
+    [...view.pointedHeads ?? [], ...heads].forEach((head) => head.classList.toggle("grid-pointed", heads.includes(head)));
+    view.pointedHeads = heads;
+    if (!tabStop?.isConnected && view.table.rows.length > 1) {
+      setTabStop(view.table.rows[1].cells[1]);
+    }
+  }
+
+  function setTabStop(cell) {
+    tabStop?.setAttribute("tabindex", -1);
+    tabStop = Object.assign(cell, { tabIndex: 0 });
+  }
+
+  function idleWords() {
+    if (held.size > 0) {
+      return [count(held.size, "screen") + " held: now press Take", linesText(heldLines()), "busy"];
+    }
+    if (pointed) {
+      const { screen, screens, name } = pointed.parentNode.row;
+      return [name + (pointed.cellIndex > 0 ? " \u2190 " + sourceName(sourceAt(pointed)) : ""),
+        screen ? sentencesOf(screen) : "Now: " + fewText(screens.map((one) => sourceName(one.shows)))];
+    }
+    if (model.screens.size === 0) {
+      return ["No screens yet", "They appear here when they are heard"];
+    }
+    return maySwitch() ? ["Press where a screen meets a source", view.hold.checked ? "Nothing switches before Take" : "It switches at once"]
+      : ["To look at only", "This account may not switch"];
+  }
+
+  function render() {
+    columns = [...idsOf(sourceList()), null];
+    held.forEach((source, id) => (model.screens.has(id) && columns.includes(source)) || held.delete(id));
+    setStyle(view.table, "--columns", columns.length);
+    setRows(view.head, [undefined, ...columns], (id) => id, () => nest(make("th"), make("div"), make("small", "grid-fault")), renderColumnHead);
+    setRows(view.table, [{}, ...roomList()], (room) => room.name, (room) => room.screens ? makeRoom() : nest(make("thead"), view.head),
+      (body, room) => room.screens && renderRoom(body, room));
+    renderCursor();
+    showAnswer(view.box, ...idleWords());
+    setUsable(view.send, maySwitch() && held.size > 0);
+    setUsable(view.undo, mayUndo());
+  }
+
+  function build(root) {
+    Object.assign(view, { box: answerBox(), hold: checkbox(), send: button("Take", sendHeld, "primary"), undo: button("Undo", () => undo()),
+      table: make("table"), head: make("tr") });
+    view.table.setAttribute("role", "grid");
+    view.table.setAttribute("aria-label", "Screens and sources");
+    view.hold.addEventListener("change", dropHeld);
+    nest(root, toolbar(view.box, labelled("Hold, then take", view.hold), view.send, view.undo),
+      nest(make("div", "grid-frame"), view.table),
+      make("p", "quiet grid-keys", "Keys: arrows move, Enter switches, Space folds a room, t7 finds TV 7, Escape drops what is held."));
+  }
+
+  addTab({ id: "grid", title: "Grid", build, render, key, hide: dropHeld });
+}

@@ -1,0 +1,207 @@
+// log.js - the tab Log. A search reads the server's log page by page, and keeps only what it finds.
+{
+  const ROWS_STEP = 100; // that are shown at first, and added by "Older"
+  const ROWS_MAX = 2000;
+  const READ_ROWS = 500; // in one call of a search
+  const CSV_LINES_MAX = 200000;
+  const TYPING_MS = 250;
+  const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
+  const SURFACES = { socket: "shell", videohub: "Videohub", line: "line protocol", network: "past control" };
+
+  const view = {};
+  // {matches, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
+  let search = null;
+  let shown = []; // the rows on the page
+  let timer = 0;
+
+  const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
+  const hasFailed = (row) => row.past_lock || (isSwitch(row) && row.lines.some((line) => !["saved", "active"].includes(line.outcome)));
+  const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower && line.source !== line.before);
+  const whoOf = (row) => row.account ?? row.sender ?? "yoke";
+  const whereOf = (row) => row.panel ?? [SURFACES[row.surface], row.address].filter(Boolean).join(", ");
+  const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
+
+  // ---- searching
+
+  function wordsOf(row) {
+    const ofLine = (line) => [line.screen, screenName(line.screen), line.source, isSwitch(row) ? sourceName(line.source) : line.text];
+    return [whoOf(row), whereOf(row), row.address, row.what, row.salvo, row.text, ...row.lines.flatMap(ofLine)].join("\n");
+  }
+
+  // All words have to be in a row. A number belongs to the word before it, and "TV 1" does not find TV 10.
+  function matcher() {
+    const onlyFailed = view.failed.checked;
+    const terms = view.words.value.trim().replace(/\s+/g, " ").split(/ (?!\d+(?: |$))/).filter(Boolean)
+      .map((term) => new RegExp(term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\d$/, "$&(?!\\d)"), "i"));
+    return (row) => (!onlyFailed || hasFailed(row)) && terms.every((term) => term.test(wordsOf(row)));
+  }
+
+  // Gives pages to handle(rows), newest first, while it returns true. Resolves to the last answer.
+  async function readLog(handle) {
+    let answer = await api("GET", `/log?limit=${ROWS_STEP + 1}`);
+    while (!answer.error && handle(answer.rows) && answer.before) {
+      answer = await api("GET", `/log?limit=${READ_ROWS}&before=${answer.before}`);
+    }
+    return answer;
+  }
+
+  function keep(mine, rows) {
+    rows.forEach((row) => mine.matches(row) ? mine.rows.set(row.request, row) : mine.rows.delete(row.request));
+    for (const row of newestFirst(mine.rows).slice(mine.limit)) {
+      mine.rows.delete(row.request);
+      mine.hasMore = true;
+    }
+  }
+
+  async function find(limit = ROWS_STEP) {
+    clearTimeout(timer);
+    const mine = search = { matches: matcher(), rows: new Map(), limit, isReading: true, streamed: new Set() };
+    wantRender();
+    const answer = await readLog((rows) => {
+      keep(mine, rows.filter((row) => !mine.streamed.has(row.request))); // the stream's are newer
+      return mine === search && !mine.hasMore;
+    });
+    Object.assign(mine, { isReading: false, isFresh: true, problem: answer.error && answer.text });
+    wantRender();
+  }
+
+  onChange((what, row) => {
+    if (search && what === "state") {
+      find(search.limit);
+    } else if (search && what === "switch") {
+      keep(search, [row]);
+      if (search.isReading) {
+        search.streamed.add(row.request);
+      }
+    }
+  });
+
+  // ---- CSV
+
+  // A spreadsheet would run a name that looks like a formula.
+  const csvLine = (values) => values.map((value) => `"${String(value ?? "").replace(/^\s*[=+\-@]/, "'$&").replaceAll('"', '""')}"`).join(",") + "\r\n";
+
+  function csvLinesOf(row) {
+    return (row.lines.length > 0 ? row.lines : [{}]).map((line) => csvLine([
+      new Date(row.time * 1000).toISOString(), row.request, whoOf(row), row.panel, row.surface, row.address, row.what, row.salvo,
+      line.screen, model.screens.get(line.screen)?.name, line.source, model.sources.get(line.source)?.name,
+      line.before, line.outcome, line.text ?? row.text, row.past_lock]));
+  }
+
+  async function saveCsv() {
+    const matches = matcher();
+    const lines = [];
+    say("Reading the log", "", "busy");
+    const answer = await readLog((rows) => {
+      rows.filter(matches).forEach((row) => lines.push(...csvLinesOf(row)));
+      return lines.length < CSV_LINES_MAX;
+    });
+    if (answer.error) {
+      say("Not saved", sentence(answer.text), "bad");
+      return;
+    }
+    const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock\r\n";
+    URL.revokeObjectURL(view.file);
+    view.file = URL.createObjectURL(new Blob([head, lines.join("")], { type: "text/csv" }));
+    Object.assign(make("a"), { href: view.file, download: "yoke-log.csv" }).click();
+    say("yoke-log.csv", count(lines.length, "line") + (answer.before ? ", the newest only: search for less to get older ones" : ""), "good");
+  }
+
+  // ---- drawing
+
+  // In the past tense, and not from what the screen does today.
+  function failureText(line) {
+    return { superseded: "somebody else switched it", waiting: "not reached, was left to follow", unanswered: "no answer",
+      pending: "no picture at that time" }[line.outcome] ?? refusalText(line);
+  }
+
+  // [bold, small, severity]
+  function answerOf(row) {
+    const { lines } = row;
+    if (row.what === "lock") {
+      return ["Locked until " + timeText(lines[0].until), plain(lines[0].reason ?? "")];
+    }
+    if (!isSwitch(row)) {
+      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : ["Set up", ""];
+    }
+    const went = lines.filter((line) => !refusalText(line)).length;
+    const failed = lines.filter(failureText);
+    const details = lines.length === 1 ? capitalised(failureText(lines[0]) ?? "") : linesText(failed, failureText);
+    if (row.past_lock || failed.length === 0) {
+      return row.past_lock ? ["Went past a lock", details, "bad"] : ["Done", "", "good"];
+    }
+    return [went === lines.length ? "Switched" : went === 0 ? "Not switched" : `${went} of ${lines.length} switched`, details,
+      failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
+  }
+
+  function renderRow(element, row) {
+    const [when, who, what, show, answer, actions] = element.cells;
+    setText(when, timeText(row.time, true));
+    setUsable(actions.firstChild, maySwitch());
+    if (element.row === row && element.names === ordered()) {
+      return;
+    }
+    Object.assign(element, { row, names: ordered() });
+    const screens = screensText(row.lines.map((line) => line.screen));
+    const title = { salvo: "Salvo " + nameText(row.salvo ?? ""), undo: "Undo", edit: capitalised(plain(row.text)) }[row.what];
+    const sources = isSwitch(row) ? [...new Set(row.lines.map((line) => line.source))] : [];
+    const [bold, small, severity] = answerOf(row);
+    who.replaceChildren(make("b", "", nameText(whoOf(row))), make("small", "", nameText(whereOf(row))));
+    what.replaceChildren(title ?? screens, make("small", "", title ? screens : ""));
+    show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map(sourceChip)));
+    answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
+    setAttribute(answer.firstChild, "data-severity", severity ?? null);
+    setHidden(actions.firstChild, !canGoBack(row));
+  }
+
+  function idleWords() {
+    if (search.isReading || search.problem) {
+      return search.isReading ? ["Reading the log", "", "busy"] : ["The log cannot be read", sentence(search.problem), "bad"];
+    }
+    if (shown.length === 0) {
+      return ["Nothing found", "The whole log was read"];
+    }
+    return [(search.hasMore ? "The newest " : "") + count(shown.length, "entry", "entries"),
+      search.limit < ROWS_MAX ? "Put back returns screens to what they showed before" : "For older ones, search or save as CSV"];
+  }
+
+  function render() {
+    // A new row must not push another button under a mouse that is about to press.
+    const isAimedAt = matchMedia("(hover: hover)").matches && !frame.said && view.list.body.querySelector("button:hover");
+    if (!search.isReading && (search.isFresh || !isAimedAt)) {
+      shown = newestFirst(search.rows);
+      search.isFresh = false;
+    }
+    setRows(view.list.body, shown, (row) => row.request,
+      (row) => view.list.row("", "", "", "", "", button("Put back", () => undo(row.request))), renderRow);
+    setHidden(view.older, !search.isReading && !(search.hasMore && search.limit < ROWS_MAX));
+    setUsable(view.older, !search.isReading);
+    showAnswer(view.box, ...idleWords());
+  }
+
+  function build(root) {
+    Object.assign(view, {
+      words: inputOf({ type: "search", placeholder: "Screen, source or person", maxLength: 200 }),
+      failed: checkbox(),
+      box: answerBox(),
+      list: listTable("Entries", ["When", "Who, from where", "What", "Show", "Answer", ""]),
+      older: button("Older", () => find(search.limit + ROWS_STEP)),
+    });
+    view.words.setAttribute("aria-label", "Search");
+    view.list.root.append(view.older);
+    nest(root, toolbar(view.words, labelled("Only what failed", view.failed), button("Save as CSV", saveCsv), view.box),
+      nest(make("div", "card desk"), view.list.root));
+    root.addEventListener("input", () => {
+      unsay();
+      clearTimeout(timer);
+      timer = setTimeout(find, TYPING_MS);
+    });
+  }
+
+  function hide() {
+    clearTimeout(timer);
+    search = null;
+  }
+
+  addTab({ id: "log", title: "Log", build, render, show: find, hide });
+}

@@ -1,0 +1,213 @@
+// salvos.js - the tab Salvos: editor, recording, dry run and report. Each change is saved at once.
+{
+  const RECENT_ROWS_MAX = 20;
+
+  const recentRows = []; // of salvos in the log: the stream can bring a later outcome before the answer has come
+  const view = {};
+  let chosen = {}; // {name, otherName}: around a new name, the stream may be ahead of the answer or behind it
+  let report = null; // {isDry, request, lines, time}
+
+  const current = () => model.salvos.get(chosen.name) ?? model.salvos.get(chosen.otherName);
+  const hasPattern = (salvo) => salvo.lines.some(({ screen }) => isPattern(screen) && screen !== "*");
+  const screensOf = (salvo) => [...new Set(salvo.lines.flatMap(screensOfLine))].filter((id) => model.screens.has(id));
+  const sizeText = (salvo) => hasPattern(salvo) ? "Screens by a pattern" : count(screensOf(salvo).length, "screen");
+  const mayEdit = (salvo) => maySwitch() && (hasAllRooms() || !salvo.lines.some(({ screen }) => isPattern(screen)));
+  const isInRow = (line, row) => row?.lines.some(({ screen, source }) => screen === line.screen && source === line.source);
+
+  function choose(name) {
+    chosen = { name };
+    report = null;
+    unsay();
+  }
+
+  // ---- editing
+
+  function edit(text, change) {
+    const salvo = chosen;
+    report = null;
+    return saveEdit(text, () => changeRecord(pathOf("salvos", salvo.name), change));
+  }
+
+  function rename(name) {
+    const salvo = Object.assign(chosen, { otherName: name });
+    return saveEdit(`It is called ${nameText(name)} now.`, async () => {
+      const answer = await api("PUT", pathOf("salvos", salvo.name), { name });
+      Object.assign(salvo, { otherName: salvo.name }, !answer.error && { name });
+      return answer;
+    });
+  }
+
+  // Asks for screens and what they show, then calls save(ids, target), as linesWith() takes them.
+  function askForLine(title, fields, row, save) {
+    const line = row?.lines[0];
+    const picker = screenPicker(row?.ids ?? []);
+    const targets = [[null, "What each shows now"], ...[...idsOf(sourceList()), null].map((source) => [{ source }, sourceName(source)]),
+      [{ previous: true }, "The source before"]];
+    const show = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]),
+      line && JSON.stringify(line.previous ? { previous: true } : { source: line.source }));
+    show.required = true;
+    openDialog(title, [...fields, labelled("Show", show), picker.root], "Save", () => {
+      const [ids, target] = [picker.picked(), JSON.parse(show.value)];
+      const misfitOf = ({ screen }) => model.screens.has(screen) && misfitText(model.screens.get(screen), target?.source);
+      const misfits = ids.map((screen) => ({ screen })).filter(misfitOf);
+      if (ids.length === 0 && !(target && row?.ids.length === 0)) {
+        return pageError("tick at least one screen");
+      }
+      return misfits.length > 0 ? pageError(linesText(misfits, misfitOf)) : save(ids, target);
+    });
+  }
+
+  function create() {
+    const field = newNameInput("Match day");
+    askForLine("New salvo", [labelled("Name", field)], null, async (ids, target) => {
+      const name = field.value.trim();
+      const lines = linesWith([], ids, target);
+      const answer = checkNewName(model.salvos, name) ?? await saveEdit(`${nameText(name)} has a button under Screens now.`,
+        () => api("PUT", pathOf("salvos", name), { lines, ask: lines.some((line) => line.source === null) }));
+      if (!answer.error) {
+        [chosen, report] = [{ name }, null];
+      }
+      return answer;
+    });
+  }
+
+  // Without a row it adds one. A row whose screens stay keeps its words and its place.
+  function changeRow(row) {
+    askForLine(row ? "Change " + row.title : "Add screens", [], row, (ids, target) => edit("Nothing switches before Run.", ({ lines }) => ({
+      lines: target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
+        ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
+        : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target),
+    })));
+  }
+
+  function removeRow(row) {
+    edit(`Removed: ${row.title}.`, ({ lines }) => ({ lines: lines.filter((line) => !isInRow(line, row)) }));
+    view.add.focus();
+  }
+
+  function record() {
+    const picker = screenPicker(screensOf(current()));
+    openDialog("Record " + nameText(chosen.name), [make("p", "", "What these screens show now replaces all lines of the salvo."), picker.root],
+      "Record", () => edit(`Recorded: ${screensText(picker.picked())}.`, () => ({ record: picker.picked() })));
+  }
+
+  // ---- running
+
+  async function run(isDry) {
+    const salvo = chosen;
+    await lastEdit;
+    const time = serverNow();
+    const answer = await (isDry ? api("POST", pathOf("salvos", salvo.name) + "/run", { dry: true, partial: true }) : runSalvo(salvo.name));
+    if (answer.error && isDry) {
+      say("No dry run", sentence(answer.text), "bad");
+    } else if (!answer.error && salvo === chosen) {
+      report = { isDry, time, request: answer.request, lines: recentRows.find((row) => row.request === answer.request)?.lines ?? answer.results };
+      unsay();
+    }
+  }
+
+  onChange((what, row) => {
+    if (what === "switch" && row.what === "salvo") {
+      recentRows.unshift(row);
+      recentRows.splice(RECENT_ROWS_MAX);
+      if (row.request === report?.request) {
+        report.lines = row.lines;
+      }
+    }
+  });
+
+  // ---- drawing
+
+  function renderReport({ isDry, lines, time }) {
+    const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isDry) })).sort((a, b) => a.rank - b.rank);
+    const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.source]));
+    const sums = [...groupBy(judged, (line) => line.short)].map(([short, group]) => `${group.length} ${short}`).join(", ");
+    const failed = lines.filter(refusalText).length;
+    setParts(view.report.body, JSON.stringify(judged), () => [...groups.values()].map((group) => {
+      const verdict = nest(make("span", "verdict"), glyph(group[0].glyph), " " + group[0].text);
+      setAttribute(verdict, "data-severity", group[0].severity);
+      return view.report.row(make("b", "", screensText(group.map((line) => line.screen))), sourceChip(group[0].source), verdict);
+    }));
+    if (isDry) {
+      showAnswer(view.box, "Dry run: nothing was switched", sums + ".", "busy");
+    } else {
+      showAnswer(view.box, failed ? `${lines.length - failed} of ${lines.length} switched` : "Done",
+        `${sums}. Run at ${timeText(time, true)}.`, failed ? "bad" : judged[0].severity === "waiting" ? "busy" : "good");
+    }
+  }
+
+  function renderLines(salvo) {
+    const rows = rowsOfSalvo(salvo);
+    const others = screenList().filter(isPicture).length - screensOf(salvo).filter((id) => isPicture(model.screens.get(id))).length;
+    const createRow = () => {
+      const element = view.lines.row(make("b"), "", "", toolbar(button("Change", () => changeRow(element.row)), button("Remove", () => removeRow(element.row))));
+      return element;
+    };
+    setRows(view.lines.body, rows, (row) => row.key, createRow, (element, row) => {
+      const [screens, show, now, actions] = Object.assign(element, { row }).cells;
+      const { screen, source, previous } = row.lines[0];
+      const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
+      setText(screens.firstChild, row.title);
+      setParts(show, ordered(), () => [previous ? "The source before" : sourceChip(source)]);
+      setText(now, fewText(shown) || (isPattern(screen) ? "A dry run lists them" : "There is no such screen"));
+      setUsable(actions.firstChild.firstChild, mayEdit(salvo));
+      setUsable(actions.firstChild.lastChild, mayEdit(salvo) && rows.length > 1);
+    });
+    showAnswer(view.box, sizeText(salvo), (others > 0 && !hasPattern(salvo) ? count(others, "other stays as it is. ", "others stay as they are. ") : "") +
+      (mayEdit(salvo) ? "Changes are saved at once." : "This account may not change it."));
+  }
+
+  function render() {
+    chosen.name ??= salvoList()[0]?.name;
+    const salvo = current();
+    const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", asks first" : "") }));
+    renderChooser(view.list, items, salvo?.name, choose);
+    setUsable(view.create, maySwitch());
+    [view.top, view.bottom].forEach((bar) => setHidden(bar, !salvo));
+    [view.lines.root, view.add, view.remove].forEach((part) => setHidden(part, !salvo || report !== null));
+    [view.report.root, view.back, view.undo].forEach((part) => setHidden(part, !salvo || report === null));
+    if (!salvo) {
+      showAnswer(view.box, items.length > 0 ? "Choose a salvo" : "No salvos yet", "A salvo switches many screens with one press.");
+      return;
+    }
+    setField(view.name, salvo.name);
+    setField(view.ask, salvo.ask);
+    view.name.disabled = view.ask.disabled = !mayEdit(salvo);
+    [view.record, view.add, view.remove].forEach((one) => setUsable(one, mayEdit(salvo)));
+    [view.dry, view.run].forEach((one) => setUsable(one, maySwitch()));
+    setUsable(view.undo, maySwitch() && report?.isDry === false);
+    setText(view.run, question.salvo === salvo.id ? "Sure?" : "Run");
+    if (report) {
+      renderReport(report);
+    } else {
+      renderLines(salvo);
+    }
+  }
+
+  function build(root) {
+    const closeReport = () => { report = null; view.dry.focus(); };
+    Object.assign(view, {
+      list: make("div"),
+      create: button("New salvo", create),
+      name: savingField(nameInput(), rename),
+      ask: savingField(checkbox(), (ask) => edit(ask ? "It needs a second press." : "One press runs it.", () => ({ ask }))),
+      record: button("Record what is shown now", record),
+      dry: button("Dry run", () => run(true)),
+      run: button("Run", () => confirmSalvo(current().id) && run(false), "primary salvo-run"),
+      box: answerBox(),
+      lines: listTable("Lines", ["Screens", "Show", "Now", ""]),
+      report: listTable("Answers", ["Screens", "Show", "Answer"]),
+      add: button("Add screens", () => changeRow(null)),
+      remove: button("Delete this salvo", () => confirmDelete("salvos", chosen.name, "Panels and timers cannot run it any more. No screen switches.")),
+      back: button("Back to the lines", closeReport),
+      undo: button("Put back", () => { undo(report.request); closeReport(); }),
+    });
+    view.run.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
+    view.top = toolbar(labelled("Name", view.name), labelled("Ask before it runs", view.ask), view.record, view.dry, view.run);
+    view.bottom = toolbar(view.add, view.remove, view.back, view.undo);
+    nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create),
+      nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom)));
+  }
+
+  addTab({ id: "salvos", title: "Salvos", build, render });
+}

@@ -1,0 +1,79 @@
+// setup.js - the tab Set up: its parts at the left, in the order of an installer's work, and a list for each.
+
+// A part has id, title, summary(), hint() -> [bold, text], columns, items(), tools: {label: function},
+// cells(id) -> the elements of a new row, and update(elements, item).
+const setupParts = [];
+
+// Gives these rooms, screens or sources their places, and stops at the first error.
+async function savePlaces(table, ids, placeAt) {
+  for (const [index, id] of ids.entries()) {
+    const place = placeAt(index);
+    const answer = model[table].has(id) && model[table].get(id).place !== place && await api("PUT", pathOf(table, id), { place });
+    if (answer.error) {
+      return answer;
+    }
+  }
+  return {};
+}
+
+function askForOrder(title, table, given) {
+  const list = make("ol", "order");
+  const byName = [...given].sort((a, b) => natural(a.name, b.name));
+  let items = given;
+  const arrow = (item, way, step) => {
+    const element = nest(button("", () => {
+      const others = items.filter((other) => other !== item);
+      others.splice(Math.max(0, items.indexOf(item) + step), 0, item);
+      show(others);
+      element.scrollIntoView({ block: "nearest" });
+    }), glyph(way));
+    element.setAttribute("aria-label", `${shortName(item)} ${way}`);
+    return element;
+  };
+  const show = (next) => setRows(list, items = next, (item) => item.id,
+    (item) => nest(make("li"), make("span", "", shortName(item)), arrow(item, "up", -1), arrow(item, "down", 1)), () => {});
+  show(given);
+  // What is in the order of its names needs no places: what comes later then falls into line.
+  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(title + ".",
+    () => savePlaces(table, idsOf(items), (index) => items.every((item, at) => item === byName[at]) ? null : index + 1)));
+}
+
+{
+  const view = {};
+
+  // Enter goes down the column, as in a spreadsheet. Leaving the field saves it.
+  function key(event) {
+    const cell = event.target.closest("td");
+    if (event.key === "Enter" && !event.isComposing && event.target.matches("td input")) {
+      const below = cell.parentNode.nextSibling?.cells[cell.cellIndex].querySelector("input:not([hidden])");
+      below?.focus();
+      below?.select();
+    }
+  }
+
+  function showPart(part) {
+    view.list = listTable(part.title, part.columns);
+    view.list.root.id = "setup-" + part.id;
+    unsay();
+    return [toolbar(view.box, ...Object.entries(part.tools).map(([label, act]) => button(label, () => act()))), view.list.root];
+  }
+
+  function render() {
+    const part = setupParts.find(({ id }) => location.hash === "#setup/" + id) ?? setupParts[0];
+    renderChooser(view.chooser, setupParts.map((one) => ({ ...one, text: one.summary() })), part.id, (id) => { location.hash = "setup/" + id; });
+    setParts(view.desk, part, () => showPart(part));
+    view.desk.disabled = model.status === "lost" || model.status === "signed-out";
+    setRows(view.list.body, part.items(), (item) => item.id, (item) => view.list.row(...part.cells(item.id)),
+      (row, item) => part.update([...row.cells].map((cell) => cell.firstChild), item));
+    setHidden(view.list.root, view.list.body.rows.length === 0);
+    showAnswer(view.box, ...part.hint());
+  }
+
+  function build(root) {
+    Object.assign(view, { chooser: make("div", "chooser"), desk: make("fieldset", "card desk"), box: answerBox() });
+    nest(root, nest(make("div", "split"), view.chooser, view.desk));
+  }
+
+  addTab({ id: "setup", title: "Set up", may: () => isAdmin() && hasAllRooms(), build, render, key,
+    show: () => setupParts.forEach((part) => part.load?.()) });
+}

@@ -1,0 +1,317 @@
+"""Grid, Salvos, Log and Set up do what they say, to real agents."""
+
+import contextlib
+import csv
+import subprocess
+
+import case
+from case import equal, true
+from lab import wait_for
+from venue import Venue
+
+ROOMS = {"Bar": ["TV 1", "TV 2", "TV 10"], "Terrace": ["Left", "Right"]}
+SOURCES = ["Satellite", "News"]
+
+# Marks, in the first row with this text, the button with that text or the cell in that column.
+MARK = """const [rowText, what] = arguments;
+document.querySelector("[data-marked]")?.removeAttribute("data-marked");
+const has = (e, text) => e.innerText.split(/[\\t\\n]/).includes(text);
+const row = [...document.querySelectorAll("tbody tr")].find((e) => e.checkVisibility() && has(e, rowText));
+const found = row && ([...row.querySelectorAll("button")].find((e) => has(e, what)) ??
+  row.cells[[...row.closest("table").rows[0].cells].findIndex((e) => has(e, what))]);
+return found?.toggleAttribute("data-marked")"""
+
+
+def at(person, row, what):
+    person.settle()
+    person.wait(f"{what} in the row {row}", lambda: person.run(MARK, row, what))
+    return "[data-marked]"
+
+
+def press(person, *whats):
+    for what in whats:
+        person.press(at(person, *what) if isinstance(what, tuple) else what)
+
+
+def write(person, field, *keys):
+    person.press(field)
+    person.chord("Control", "a")
+    person.keys(*keys)
+
+
+def choose(person, text, select="dialog select"):
+    place = person.wait(f"the option {text}", lambda: person.run(
+        "return [...document.querySelector(arguments[0]).options].findIndex((e) => e.text === arguments[1]) + 1", select, text))
+    person.click(f"{select} option:nth-child({place})")
+
+
+@contextlib.contextmanager
+def dialog(person, opener, action="Save"):
+    press(person, opener)
+    yield
+    person.press(action)
+    person.wait("no dialog", lambda: person.text("dialog") is None)
+
+
+def wait_shows(venue, source, *screens):
+    for screen in screens:
+        venue.agents[screen].wait_shows(source)
+
+
+def wait_device(venue, device, **members):
+    wait_for(f"{device} has {members}", lambda: members.items() <= venue.control.devices()[device].items())
+
+
+def switches(venue):
+    return [row for row in venue.control.call("GET", "/log")["rows"] if row["what"] in ("switch", "salvo")]
+
+
+def test_the_grid_switches_at_once_or_on_take(lab):
+    venue = Venue(lab, ROOMS, SOURCES)
+    venue.control.wait_heard(venue.add("keys", "producer", "Keyboard", "usb"))
+    venue.control.call("PUT", "/locks", {"screens": ["bar-tv-1"]})
+    with venue.page() as anna:
+        anna.tab("grid")
+        press(anna, ("Bar (3)", "Satellite"))
+        anna.wait_answer("2 of 3 switched Bar TV 1: locked by root until HH:MM.")
+        anna.wait_text(at(anna, "Bar (3)", "Satellite"), "2")
+        anna.click(at(anna, "TV 2", "Keyboard") + "[aria-disabled]")
+        anna.wait_answer("Bar TV 2: USB, not a picture.")
+
+        press(anna, "Hold, then take", ("TV 2", "No source"), ("Terrace (2)", "News"), ("Right", "News"))
+        anna.wait_answer("2 screens held: now press Take Bar TV 2: No source. Terrace Left: News")
+        equal(len(switches(venue)), 1, "requests before Take")
+        anna.tap("Take")
+        anna.wait_answer("Done")
+        wait_shows(venue, "news", "terrace-left")
+        wait_shows(venue, None, "bar-tv-2", "terrace-right")
+        anna.press("Undo")
+        anna.wait_answer("Undone")
+        wait_shows(venue, "satellite", "bar-tv-2")
+        wait_shows(venue, None, "terrace-left")
+
+        anna.press("Hold, then take")
+        anna.keys("Tab", "Tab", "Tab", "PageUp", "End", "l")
+        anna.wait_answer("Terrace Left \u2190 No source")
+        anna.keys("Down", "Home", "Right", "Enter")
+        anna.wait_answer("Done Terrace Right: News")
+        anna.keys("Space")
+        anna.wait("a folded room", lambda: "Left" not in anna.text(".grid-frame"))
+        anna.keys("Enter")
+        wait_shows(venue, "news", "terrace-left")
+
+
+def test_a_salvo_is_edited_tried_run_and_recorded(lab):
+    venue = Venue(lab, ROOMS, SOURCES)
+    venue.put("salvos", "Close", lines=[{"screen": "*", "source": None}])
+    venue.control.switch(["bar-tv-2"], "satellite")
+    venue.control.call("PUT", "/locks", {"screens": ["bar-tv-1"]})
+    venue.agents["terrace-right"].stop()
+    venue.control.wait_heard("terrace-right", heard=False)
+
+    def lines():
+        return {line["screen"]: line["source"] for line in venue.control.call("GET", "/salvos/Match")["lines"]}
+
+    with venue.page(rooms=list(ROOMS)) as anna:
+        anna.tab("salvos")
+        anna.wait_answer("5 screens This account may not change it.")
+        with dialog(anna, "New salvo"):
+            anna.keys("close")
+            choose(anna, "Satellite")
+            press(anna, "All screens", "Save")
+            anna.wait_text("dialog", "Close: that name is taken")
+            write(anna, "Name", "a/b?")
+        anna.wait_text(".listing", "All of Terrace Satellite")
+        write(anna, "Name", "Match")
+        with dialog(anna, "Add screens"):
+            anna.press("TV 10")
+            choose(anna, "News")
+        anna.wait_text(".listing", "The rest of Bar Satellite")
+        with dialog(anna, ("All of Terrace", "Change")):
+            choose(anna, "News")
+        equal(lines(), {"room:Bar": "satellite", "room:Terrace": "news", "bar-tv-10": "news"}, "the lines")
+
+        press(anna, "Ask before it runs", "Dry run")
+        anna.wait_answer("Dry run: nothing was switched 1 locked, 1 not reached, 2 would switch, 1 there already.")
+        anna.wait_text(".listing", "Bar TV 1 Satellite Locked by root until HH:MM: will stay Terrace Right News Not reached: follows "
+                       "when it is back Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite Is there already")
+        equal(len(switches(venue)), 1, "requests before Run")
+        anna.wait_text(".chooser", "asks first")
+        # Both presses in one script: a stalled machine would let the question end between them.
+        equal(anna.run("const run = document.querySelector('.salvo-run'); run.click(); renderFrame();"
+                       "const question = run.innerText; run.click(); return question"), "Sure?", "after one press")
+        anna.wait_answer("3 of 5 switched")
+        anna.wait_text(".listing", "Bar TV 10; Terrace Left News Switched Bar TV 2 Satellite Was there already")
+        wait_shows(venue, "news", "bar-tv-10", "terrace-left")
+        equal(len(switches(venue)), 2, "requests after Run")
+
+        press(anna, "Back to the lines", ("All of Terrace", "Remove"))
+        anna.wait_text(".chooser", "Match 3 screens")
+        with dialog(anna, "Record what is shown now", "Record"):
+            anna.press("TV 1")
+        equal(lines(), {"bar-tv-2": "satellite", "bar-tv-10": "news"}, "what was recorded")
+        press(anna, "Delete this salvo", "Delete")
+        anna.wait("no Match", lambda: "Match" not in anna.text(".chooser"))
+
+
+def test_the_log_is_searched_to_its_end_and_puts_back(lab):
+    venue = Venue(lab, ROOMS, SOURCES)
+    venue.control.switch(["bar-tv-1"], "news")
+    venue.control.switch(["bar-tv-1"], "satellite")
+    venue.control.switch(["bar-tv-10"], "news")
+    venue.put("screens", "terrace-left", name='=1+1,"<b>')
+    for number in range(110):
+        venue.put("sources", "news", note=str(number))
+    with venue.page() as anna:
+        anna.tab("log")
+        anna.wait_answer("The newest 100 entries")
+        anna.press("Older")
+        anna.wait_text(".listing", "Bar TV 10 News Done")
+        write(anna, "[type=search]", "root tv 1")
+        anna.wait("two rows", lambda: len(anna.texts("#tab-log tbody tr")) == 2)
+        press(anna, ("Satellite", "Put back"))
+        anna.wait_answer("Undone Bar TV 1: News")
+        wait_shows(venue, "news", "bar-tv-1")
+
+        write(anna, "[type=search]", " ")
+        anna.press("Only what failed")
+        anna.wait_answer("Nothing found")
+        venue.control.call("PUT", "/locks", {"screens": ["terrace-left"]})
+        case.pair(venue.agents["terrace-left"], "terrace-left", "news")
+        anna.wait_text(".listing", 'Terrace =1+1,"<b> News Went past a lock')
+        anna.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(lab.dir))
+        anna.press("Save as CSV")
+        file = lab.dir / "yoke-log.csv"
+        text = wait_for("the file", lambda: file.exists() and file.read_text("utf-8-sig"))
+        equal([(row["screen_name"], row["source"], row["past_lock"]) for row in csv.DictReader(text.splitlines())],
+              [("'=1+1,\"<b>", "news", "true")], "the file")
+
+
+def name_the_site(admin):
+    for room in ("Bar", "Terace"):
+        with dialog(admin, "New room"):
+            admin.keys(room)
+            press(admin, *(["Screens"] if room == "Bar" else ["dec-10", "dec-11", "dec-12"]))
+        admin.wait_text(".listing", room)
+    admin.press(".chooser > :nth-child(2)")
+    write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
+    choose(admin, "Terace", "[aria-label='Room of dec-9']")
+    admin.press("Sources")
+    write(admin, "[aria-label='Name of enc-1']", *[key for name in ("Sport", "News", "Music", "Menu", "Laptop") for key in (name, "Enter")])
+    write(admin, "[aria-label='Note of enc-1']", "Rovers v United")
+    with dialog(admin, ("enc-5", "All rooms")):
+        admin.press("Bar")
+    admin.press("Rooms")
+    with dialog(admin, ("Terace", "Change")):
+        write(admin, "Name", "Terrace")
+    admin.wait_text(".listing", "Terrace TV 9-12")
+
+
+def test_an_installers_afternoon(lab):
+    """From a site without names to a tablet that switches, by the pages alone."""
+    case.need_program("zbarimg")
+    venue = Venue(lab, {}, [])
+    venue.control.wait_heard(*[venue.add(f"{stem}-{number + 1}", role, f"{stem}-{number + 1}")
+                               for stem, role, many in (("dec", "consumer", 12), ("enc", "producer", 5)) for number in range(many)])
+    with venue.page("admin", "admin", size=(1280, 800)) as admin:
+        admin.tab("setup")
+        admin.wait_text(".chooser", "12 screens, 12 without a name")
+        name_the_site(admin)
+        admin.press("Salvos")
+        for name, source in (("Open", "Sport"), ("Close", "No source")):
+            with dialog(admin, "New salvo"):
+                admin.keys(name)
+                choose(admin, source)
+                admin.press("All screens")
+        admin.wait_text(".chooser", "Close 12 screens, asks first Open 12 screens New")
+        press(admin, "Set up", "Accounts", "New tablet or panel")
+        admin.keys("Terrace tablet")
+        press(admin, "Terrace", "Save")
+        admin.media(prefers_color_scheme="dark")
+        admin.find(".link-text")
+        admin.picture(lab.dir / "code.png")
+        link = subprocess.check_output(["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", lab.dir / "code.png"], text=True).strip()
+        equal(link, admin.text(".link-text"), "what a camera reads")
+
+        tablet = admin
+        tablet.open("about:blank")
+        tablet.devtools("Network.clearBrowserCookies")
+        tablet.open(link)
+        tablet.wait_text("#tabs", "Rovers v United")
+        true("Laptop" not in tablet.text("#tabs") and "Set up" not in tablet.texts("#pages a"), "it has only what is its own")
+        tablet.tap("Open")
+        wait_shows(venue, "enc-1", "dec-9", "dec-10", "dec-11", "dec-12")
+        wait_shows(venue, None, "dec-8")
+
+
+def test_set_up_orders_numbers_links_and_replaces(lab):
+    venue = Venue(lab, ROOMS, SOURCES)
+    heard = case.observe(lab)
+    venue.control.wait_heard(venue.add("keys", "producer", "Keyboard", "usb"), venue.add("port", "consumer", "Port", "usb"),
+                             venue.add("spare", "consumer", "spare"))
+    with venue.page("admin", "admin") as admin:
+        admin.tab("setup")
+        with dialog(admin, "Order of rooms"):
+            admin.press("Terrace up")
+        admin.wait_text(".listing tr:first-child", "Terrace")
+        with dialog(admin, ("Bar", "Order of screens")):
+            admin.press("TV 10 up")
+            admin.keys("Enter")
+        admin.wait_text(".listing", "Bar TV 10, 1-2")
+        admin.press("Sources")
+        with dialog(admin, ("keys", "Belongs to nothing")):
+            choose(admin, "News")
+        admin.press(".chooser > :nth-child(2)")
+        with dialog(admin, ("port", "Nothing")):
+            choose(admin, "Bar TV 2")
+
+        write(admin, "[aria-label='Number of bar-tv-2']", "x", "Enter")
+        admin.wait_answer("Not saved bar-tv-2: give a number from 1 to 9999.")
+        write(admin, "[aria-label='Name of bar-tv-2']", "dropped", "Escape", "Tab", "7")
+        venue.agents["bar-tv-2"].stop()
+        admin.wait_text(".listing", "Not reached")  # which has not disturbed the typing
+        admin.keys("7", "Enter")
+        wait_device(venue, "bar-tv-2", number=77)
+        with dialog(admin, ("bar-tv-2", "Replace"), "Replace"):
+            choose(admin, "spare")
+        wait_device(venue, "spare", number=77, name="TV 2", room="Bar")
+        venue.control.switch(["spare"], "news")
+        wait_shows(venue, "keys", "port")
+        admin.wait("that names are asked for", lambda: admin.press("Show names on the screens") or
+                   heard.select("evt", where=lambda body: body["event"] == "identify"))
+
+
+def test_people_get_accounts_and_change_their_passwords(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+
+    def sign_in_again(password):
+        person.open("about:blank")
+        person.devtools("Network.clearBrowserCookies")
+        person.open(person.home + "#grid")
+        write(person, "Name", "Lee", "Tab", password, "Enter")
+        person.wait_status("live")
+
+    venue.put("accounts", "Old", role="viewer")
+    with venue.page("admin", "admin") as person:
+        person.tab("setup")
+        person.press("Accounts")
+        person.wait_answer("You have no password yet")
+        with dialog(person, ("Old", "Delete"), "Delete"):
+            person.wait_text("dialog", "Delete Old?")
+        venue.control.call("GET", "/accounts/Old", status=404)
+        with dialog(person, "New person"):
+            person.keys("Lee", "Tab", "first secret", "Tab", "first secret")
+        with dialog(person, ("Lee", "Change")):
+            choose(person, "Viewer: only looks")
+            person.press("Bar")
+        person.wait_text(".listing", "Lee Viewer Bar Password")
+
+        sign_in_again("first secret")
+        person.press("#person > summary")
+        with dialog(person, "Change my password"):
+            person.keys("second secret", "Tab", "second secre", "Enter")
+            person.wait_text("dialog", "The two passwords differ")
+            person.keys("t")
+        person.wait_answer("Saved Lee has a new password.")
+        person.wait_status("live")
+        sign_in_again("second secret")
