@@ -42,13 +42,14 @@ def test_the_page_outlasts_its_server_and_a_night(lab):
         equal(anna.texts(".alert"), [], "bars")
 
         anna.run("window.before = server.events; document.addEventListener('visibilitychange',"
-                 "() => { if (document.hidden) window.whileHidden = [before.readyState, server.events]; })")
+                 "() => { if (document.hidden) localStorage.whileHidden = `${before.readyState} ${server.events}`; })")
         own = anna.command("GET", "/window")
         anna.command("POST", "/window", {"handle": anna.command("POST", "/window/new", {"type": "tab"})["handle"]})
+        anna.open(anna.home + "manifest.json")
+        anna.wait("that a hidden page has no stream", lambda: anna.run("return localStorage.whileHidden") == "2 null")
         venue.control.switch(["*"], "music")
         anna.command("POST", "/window", {"handle": own})
         anna.wait_text(".tile > b", "Music")
-        equal(anna.run("return window.whileHidden"), [2, None], "a hidden page has no stream")
 
         anna.press("Grill")  # it sleeps: the stream dies without a word, timers stand still, and the clock goes on
         anna.run("server.events.close(); clearTimeout(server.timer)")

@@ -54,6 +54,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
     venue = bar(lab)
     with venue.page() as anna:
         anna.find(tv(1))
+        anna.settle()
         places = anna.run(PLACES)
         equal(anna.texts("#actions [aria-disabled]"), ["Undo", "Previous", "Lock", "Clear"], "pale at first")
         two_presses(venue, anna, anna.press)
@@ -78,6 +79,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         anna.does("Close", "Close: sure?", answer="Close: done All screens: No source")
         equal([row.get("salvo") for row in venue.control.call("GET", "/log?limit=2")["rows"]], ["Close", "Open"], "it ran once")
         anna.does(tv(7), answer="Bar TV 7 No source.")
+        anna.does(satellite(2), answer="Satellite 2 is lost: no picture until it is back.")
 
 
 def test_a_finger_switches_on_a_phone_and_in_a_small_room(lab):
@@ -177,8 +179,8 @@ def test_faults_and_refusals_are_said_in_words(lab):
     venue.control.switch(["dark", "bare"], "silent")
     with venue.page() as anna:
         anna.does(tv(1), "[data-source=keys]", answer="Not switched Bar TV 1: USB, not a picture.")
-        anna.does("Dark", answer="Camera sends, nothing arrives here since HH:MM.")
         anna.wait_text("[data-screen=dark]", "No picture")
+        anna.does("Dark", answer="Camera sends, nothing arrives here since HH:MM.")
         anna.does("Clear", "Player failed", answer="The player does not start: no player at")
         venue.crowd.refusals["odd"] = "unknown-producer"
         anna.does("Clear", "Odd", satellite(1), answer="Odd: this source does not exist any more.")

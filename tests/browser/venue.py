@@ -14,7 +14,7 @@ import re
 import urllib.parse
 
 import agent
-from browser import KEYS, Browser
+from browser import KEYS, Browser, BrowserError
 from case import equal
 from control import Control
 from crowd import Crowd
@@ -101,6 +101,12 @@ class Venue:
 
 class Person(Browser):
     """`what` is a selector that begins with # . or [, or the label or a line of a button, link or field."""
+
+    def wait(self, what, check, *limit):
+        def patient():
+            with contextlib.suppress(BrowserError):  # the page loads itself again after a sign-in
+                return check()
+        return super().wait(what, patient, *limit)
 
     def settle(self):
         """Until the page has drawn what it knows."""

@@ -2,17 +2,21 @@
 
 const PAGES_IN_HEAD = matchMedia("(min-width: 1001px)");
 const ANSWER_MS = 30000; // how long an answer stays
+const SLOW_START_MS = 1000;
+const BATCH_MS = 100;
 const PASSED_LOCKS_MAX = 3;
 
 const frame = {
   tabs: [],
   shown: null, // the tab
   isDue: false,
+  batchTimer: 0,
+  batchesUntil: 0,
   wantsSignIn: false,
   said: null, // {bold, text, severity}
   answerTimer: 0,
   passedLocks: [], // rows of the log
-  read: new Set(), // texts of bars that were closed
+  read: new Set(), // bars that were closed: their text, or their request
 };
 
 // A tab has id, title, build(root), called before it is first shown, and render(). Optional: may(me),
@@ -28,8 +32,17 @@ function wantRender() {
   }
 }
 
-function wantRenderAfter(ms) {
-  setTimeout(wantRender, ms + 1);
+// For what nobody has pressed: a busy site is drawn in batches, so that a press never waits. What
+// depends on the time asks for batches during the next `forMs`.
+function wantBatch(forMs = 0) {
+  frame.batchesUntil = Math.max(frame.batchesUntil, performance.now() + forMs);
+  frame.batchTimer ||= setTimeout(() => {
+    frame.batchTimer = 0;
+    if (performance.now() < frame.batchesUntil) {
+      wantBatch();
+    }
+    wantRender();
+  }, BATCH_MS);
 }
 
 // ---- controls
@@ -118,6 +131,9 @@ function statusBars() {
     const then = model.me ? "; you see how it was then" : "";
     return [{ isGrave: true, text: `No connection to the server since ${since}. Screens keep their pictures${then}. Trying again by itself.` }];
   }
+  if (!model.me && performance.now() > SLOW_START_MS) {
+    return [{ text: "Waiting for the server." }];
+  }
   const actions = { "Sign in": () => { frame.wantsSignIn = true; } };
   return model.status === "signed-out" ? [{ isGrave: true, text: "You are signed out. You see how it was then.", actions }] : [];
 }
@@ -133,9 +149,9 @@ function noteBar(note) {
 }
 
 function passedLockBar(row) {
-  const Close = () => { frame.passedLocks = frame.passedLocks.filter((other) => other !== row); };
+  const Close = () => frame.read.add(row.request);
   const putBack = () => { Close(); undo(row.request); };
-  return {
+  return frame.read.has(row.request) ? [] : {
     text: `${screensText(row.lines.map((line) => line.screen))}: switched past a lock at ${timeText(row.time, true)}, by ${plain(row.sender)}.`,
     actions: maySwitch() ? { "Put back": putBack, Close } : { Close },
   };
@@ -199,7 +215,7 @@ function renderFrame() {
     byId("sign-in").hidden = !signsIn;
     byId("sign-in").querySelector("input").focus();
   }
-  renderBars(signsIn ? [] : [...statusBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.map(passedLockBar)]);
+  renderBars(signsIn ? [] : [...statusBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.flatMap(passedLockBar)]);
   if (wanted !== frame.shown) {
     showTab(wanted);
   }

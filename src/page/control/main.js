@@ -77,6 +77,7 @@ function startPage() {
     }
   });
   document.addEventListener("visibilitychange", () => model.status === "signed-out" || connect());
+  wantBatch(SLOW_START_MS);
   setInterval(noticeSleep, 500);
   if (!followLink()) {
     connect();

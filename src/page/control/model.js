@@ -27,7 +27,7 @@ function onChange(listener) {
 
 function reportChange(what, object) {
   model.listeners.forEach((listener) => listener(what, object));
-  wantRender();
+  wantBatch();
 }
 
 function serverNow() {
@@ -39,17 +39,18 @@ function handleState(state) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
   const { me, site, notes, surfaces } = state;
-  Object.assign(model, { me, site, notes, surfaces, former: new Map(), lists: null, clockOffset: site.time - Date.now() / 1000 });
+  Object.assign(model, { me, site, notes, surfaces, lists: null, clockOffset: site.time - Date.now() / 1000 });
   reportChange("state", state);
+  wantRender();
 }
 
 // Notes when a switch began, by this page's clock, and keeps the lists if their order stays.
 function handleScreen(screen, old) {
   const now = performance.now();
   screen.askedAt = old.asked ? old.askedAt : now;
-  screen.switchedAt = screen.shows === old.shows ? old.switchedAt : now;
+  screen.switchedAt = screen.shows === old.shows && !old.asked ? old.switchedAt : now;
   if (screen.asked || screen.look === "nostream") {
-    [ASKED_AFTER_MS, PICTURE_WITHIN_MS].forEach(wantRenderAfter);
+    wantBatch(PICTURE_WITHIN_MS);
   }
   if (model.lists && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {
     const { screens } = model.lists.rooms.find((room) => room.name === screen.room);

@@ -60,7 +60,7 @@ function handleHeartbeat(message) {
   const heartbeat = JSON.parse(message.data);
   server.heardAt = Date.now();
   model.clockOffset = heartbeat.time - Date.now() / 1000;
-  model.notes = heartbeat.notes || model.notes;
+  model.notes = heartbeat.notes;
   expectServer(SILENCE_LIMIT_MS);
   wantRender();
 }
@@ -68,7 +68,7 @@ function handleHeartbeat(message) {
 // Also after the stream has failed: only a call tells whether the session has ended.
 async function loadState(events) {
   const state = await api("GET", "/state");
-  const numberOf = (id) => Number(String(id).split("-")[1]);
+  const numberOf = (id) => Number(id.split("-")[1]);
   if (events !== server.events) {
     return;
   }
@@ -76,7 +76,7 @@ async function loadState(events) {
     loseServer();
     return;
   }
-  const newer = server.early.filter((message) => !(numberOf(message.lastEventId) <= numberOf(state.event)));
+  const newer = server.early.filter((message) => numberOf(message.lastEventId) > numberOf(state.event));
   Object.assign(server, { early: null, failures: 0, heardAt: Date.now() });
   model.status = "live";
   handleState(state);
@@ -98,6 +98,8 @@ function connect() {
   events.addEventListener("missed", connect);
   events.addEventListener("error", () => {
     events.close();
+    model.status = model.status === "live" ? "connecting" : model.status;
+    wantRender();
     loadState(events);
   });
 }

@@ -2,6 +2,8 @@
 
 // The request that the answer box is about: {request, title, lines, said}.
 let lastSwitch = {};
+// For each call under way, the rows of the log by request: the stream can be quicker than the answer.
+const earlyRows = new Set();
 
 // "All of Bar: Satellite 3. Terrace TV 1: News"
 function linesText(lines, textOf = (line) => line.previous ? "the source before" : sourceName(line.source)) {
@@ -11,7 +13,8 @@ function linesText(lines, textOf = (line) => line.previous ? "the source before"
 function reportOutcome({ title, lines }) {
   const failed = lines.filter(refusalText);
   if (failed.length === 0) {
-    return say(title, linesText(lines), "good");
+    const lost = lines.find((line) => model.sources.get(line.source)?.look === "unreached");
+    return say(title, linesText(lines) + (lost ? `. ${sourceName(lost.source)} is lost: no picture until it is back.` : ""), lost ? "bad" : "good");
   }
   const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
   return say(bold, linesText(failed, refusalText) + ".", "bad");
@@ -25,7 +28,10 @@ function reportError(bold, answer) {
 
 // `said` announces the call. Its success does not replace what a later press has put into the box.
 async function sendSwitch(path, body, said, title) {
+  const rows = new Map();
+  earlyRows.add(rows);
   const answer = await api("POST", path, body);
+  earlyRows.delete(rows);
   if (answer.error === "nothing-to-undo") {
     model.me.may_undo &&= "request" in body;
     reportError("Nothing to undo", answer);
@@ -35,6 +41,7 @@ async function sendSwitch(path, body, said, title) {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
       lastSwitch = { request: answer.request, title, lines: answer.results };
+      correctLines(rows.get(answer.request));
       lastSwitch.said = reportOutcome(lastSwitch);
     }
   }
@@ -42,10 +49,19 @@ async function sendSwitch(path, body, said, title) {
   return answer;
 }
 
-// What the screens announce after their acknowledgment corrects the answer.
+// What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
+function correctLines(row) {
+  const newer = new Map(row?.lines.map((line) => [line.screen, line]));
+  lastSwitch.lines = lastSwitch.lines.map((line) => newer.get(line.screen) || line);
+}
+
 onChange((what, row) => {
-  if (what === "switch" && row.request === lastSwitch.request && frame.said === lastSwitch.said) {
-    lastSwitch.lines = row.lines;
+  if (what !== "switch") {
+    return;
+  }
+  earlyRows.forEach((rows) => rows.set(row.request, row));
+  if (row.request === lastSwitch.request && frame.said === lastSwitch.said) {
+    correctLines(row);
     lastSwitch.said = reportOutcome(lastSwitch);
   }
 });
@@ -57,7 +73,7 @@ async function switchLines(lines) {
   for (const { screen, source, previous } of free) {
     model.sent.set(screen, { source: previous ? model.screens.get(screen).before : source, at });
   }
-  wantRenderAfter(ASKED_AFTER_MS);
+  wantBatch(ASKED_AFTER_MS);
   const said = say("Switching " + count(free.length || lines.length, "screen"), linesText(lines), "busy");
   const answer = await sendSwitch("/switch", { lines, partial: true }, said, "Done");
   free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));

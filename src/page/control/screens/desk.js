@@ -16,7 +16,7 @@ function sourceNote(source) {
 }
 
 function createSourceButton({ id }) {
-  const element = regionButton("button", () => pressSource(id));
+  const element = regionButton("button", (event) => pressSource(id, event));
   element.dataset.source = id ?? "";
   return nest(element, make("span", "swatch"), nest(make("span", "source-words"), make("b", "cut"), make("span", "remark")));
 }

@@ -57,10 +57,11 @@ function pressScreens(ids) {
   changeSelection({ source: undefined, anchor: ids[0] });
 }
 
-function pressSource(id) {
+// The second half of a double click must not choose the source again: the next screen would be switched.
+function pressSource(id, event) {
   if (selection.screens.size > 0 && maySwitch()) {
     switchScreens([...selection.screens], { source: id });
-  } else {
+  } else if (event.detail < 2) {
     changeSelection({ screens: new Set(), source: selection.source === id ? undefined : id });
   }
 }

@@ -46,6 +46,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     const [summary, list] = parts.troubles.children;
     const create = ({ id }) => nest(onPressOf(make("button"), () => goToScreen(id)), make("b"), make("span"));
     setHidden(parts.troubles, troubled.length === 0);
+    parts.troubles.open &&= troubled.length > 0;
     setText(summary.lastChild, troubled.length + " in trouble");
     setRows(list, parts.troubles.open ? troubled.slice(0, TROUBLES_MAX) : [], (screen) => screen.id, create, (element, screen) => {
       setText(element.firstChild, screenName(screen.id));
@@ -57,11 +58,12 @@ const PHONE = matchMedia("(max-width: 700px)");
 
   function toggleTiles() {
     wantsTiles = !wantsTiles;
-    history.replaceState(null, "", location.pathname + (wantsTiles ? "?tiles" : "") + location.hash);
+    localStorage.tiles = wantsTiles; // a home screen opens the page without "?tiles"
     clearSelection();
   }
 
   function build(root) {
+    wantsTiles ||= localStorage.tiles === "true";
     Object.assign(parts, {
       root,
       salvos: makeRegion("salvo-buttons", "Salvos"),

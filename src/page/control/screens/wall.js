@@ -125,7 +125,7 @@ function createRoom({ name }) {
 
 function updateDot(dot, screen) {
   if (paintScreen(dot, screen)) {
-    dot.dataset.mark = faultOf(screen) ? "!" : screen.name.match(/\d{1,3}$/)?.[0] ?? "";
+    dot.dataset.mark = faultOf(screen) ? "!" : screen.name.match(/\d{1,3}$/)?.[0] ?? shortName(screen).match(/\p{L}{0,2}/u)[0];
   }
 }
 
