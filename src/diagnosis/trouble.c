@@ -5,6 +5,9 @@
 #include "base/duration.h"
 #include "diagnosis/label.h"
 
+/* How a player's evidence says that its picture is damaged (drivers/igmp/screen.c). */
+#define LOSS_WORDS "of its packets are lost"
+
 const char *yk_presence_name(const struct yk_peer *peer)
 {
     switch (peer->presence) {
@@ -164,4 +167,9 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
         snprintf(out, YK_TROUBLE_MAX, "its driver is not ready yet");
     }
     return true;
+}
+
+bool yk_picture_is_damaged(char *out, const struct yk_peer *peer)
+{
+    return strstr(yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence), LOSS_WORDS) != NULL;
 }

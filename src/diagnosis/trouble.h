@@ -16,3 +16,6 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
 /* Writes one line to `out` (YK_TROUBLE_MAX bytes, not escaped). False when
  * there is nothing to report. */
 bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *peer, yk_time now);
+/* Writes the node's evidence to `out` in the same way. True when it says that packets of the stream
+ * are lost, which does not end the state active. */
+bool yk_picture_is_damaged(char *out, const struct yk_peer *peer);

@@ -157,7 +157,8 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
 {
     const struct yk_observer *observer = view->observer;
     char trouble[YK_TROUBLE_MAX];
-    bool troubled = yk_trouble_of(trouble, &observer->site, peer, view->at.now);
+    bool troubled = yk_trouble_of(trouble, &observer->site, peer, view->at.now) ||
+                    yk_picture_is_damaged(trouble, peer);
 
     yk_json_open(line, '{');
     yk_line_node(line, peer, view->at.now);
@@ -394,6 +395,9 @@ void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
     yk_change_members(&line, view->observer, at, change);
     yk_change_text(words, view->observer, change);
     yk_line_text(&line, "text", true, yk_slice_of(words));
+    if (change->kind == YK_CHANGE_LOST) {
+        yk_line_bool(&line, "no_network", view->reception->network_problem[0] != 0);
+    }
     write_event_id(view, &line);
     if (peer != NULL) {
         yk_json_key(&line, "node");

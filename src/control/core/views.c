@@ -5,8 +5,7 @@
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
-/* How a player's evidence says that its picture is damaged, or that it does not play (drivers/igmp/screen.c). */
-#define LOSS_WORDS "of its packets are lost"
+/* How a player's evidence says that it does not play (drivers/igmp/screen.c). */
 #define PLAYER_TROUBLE_WORDS "screen: "
 #define NO_PLAYER_WORDS "no player at "
 
@@ -75,8 +74,7 @@ static const char *look_of(const struct yk_control *control, const struct yk_dev
                    ? "nosource"
                    : "nostream";
     }
-    if (has_trouble ||
-        strstr(yk_plain(why, YK_TROUBLE_MAX, yk_peer_text(peer).evidence), LOSS_WORDS) != NULL) {
+    if (has_trouble || yk_picture_is_damaged(why, peer)) {
         return "broken";
     }
     why[0] = 0;
