@@ -70,9 +70,6 @@ PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-co
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so
 UNIT_TESTS := $(patsubst tests/unit/%.c,$(BUILD)/tests/%,$(wildcard tests/unit/test_*.c))
 UNIT_RIG := $(patsubst tests/unit/%.c,$(BUILD)/tests/%.o,$(filter-out tests/unit/test_%,$(wildcard tests/unit/*.c)))
-# The page of `yoke snoop --http`, as it is served: one script out of several files, in this order.
-PAGE := $(addprefix $(BUILD)/page/,index.html page.css page.js icon.svg)
-PAGE_SCRIPTS := $(addprefix src/snooper/page/,text.js model.js graph.js panels.js stream.js main.js)
 TEST_MODULES := $(patsubst tests/modules/%.c,$(BUILD)/tests/modules/%.so,$(wildcard tests/modules/*.c))
 TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
@@ -238,9 +235,6 @@ $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,player,screen,mpv libseccomp xcb xcb-dpms))
 $(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
 
-$(BUILD)/snooper/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/"'
-$(BUILD)/snooper/page.o: $(PAGE)
-
 $(BUILD)/tests/modules/%.so: tests/modules/%.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP $(MODULE_LDFLAGS) -o $@ $<
@@ -263,14 +257,6 @@ $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 $(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(CPPFLAGS) $(PKG_CFLAGS) $(CFLAGS) -MMD -MP $(LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
-
-$(BUILD)/page/page.js: $(PAGE_SCRIPTS)
-	@mkdir -p $(@D)
-	$(Q)cat $^ >$@
-
-$(BUILD)/page/%: src/snooper/page/%
-	@mkdir -p $(@D)
-	$(Q)cp $< $@
 
 clean: ## remove everything that was built
 	rm -rf build

@@ -1,7 +1,7 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
 CONTROL_SCRIPTS := common/dom.js $(addprefix control/,model.js words.js server.js frame.js switching.js)
-CONTROL_STYLES := common/base.css control/frame.css
+CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens
 CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tab.js)
@@ -14,6 +14,9 @@ CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
 QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Monitoring
+MONITOR_SCRIPTS := $(addprefix monitor/,model.js nodes.js panels.js view.js)
+CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/tab.js
+CONTROL_STYLES += monitor/monitor.css
 
 CONTROL_SCRIPTS += control/main.js
 CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
@@ -27,6 +30,16 @@ $(BUILD)/page/control/icon.svg: src/page/common/icon.svg
 $(BUILD)/control/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
 $(BUILD)/control/page.o: $(CONTROL_PAGE)
 
-$(CONTROL_PAGE): src/page/page.mk
+# `yoke snoop --http` serves Monitoring alone.
+SNOOPER_PAGE := $(addprefix $(BUILD)/page/snooper/,index.html page.css page.js icon.svg)
+
+$(BUILD)/page/snooper/page.js: $(addprefix src/page/,common/dom.js $(MONITOR_SCRIPTS) monitor/snooper.js)
+$(BUILD)/page/snooper/page.css: $(addprefix src/page/,common/base.css common/frame.css monitor/monitor.css)
+$(BUILD)/page/snooper/index.html: src/page/monitor/index.html
+$(BUILD)/page/snooper/icon.svg: src/page/common/icon.svg
+$(BUILD)/snooper/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/snooper/"'
+$(BUILD)/snooper/page.o: $(SNOOPER_PAGE)
+
+$(CONTROL_PAGE) $(SNOOPER_PAGE): src/page/page.mk
 	@mkdir -p $(@D)
 	$(Q)cat $(filter-out %.mk,$^) >$@

@@ -1,15 +1,13 @@
-"""What the tests of the page are written with: a real snooper that serves it, and a real browser on it."""
+"""What the tests of Monitoring are written with: a real snooper that serves it, and a real browser on it."""
 
 import contextlib
-import time
-import zlib
 
 import agent
-import browser as browser_module
 import case
 import lab as lab_module
-import wire
 from case import equal, true
+from crowd import Crowd
+from venue import Person
 
 ADDRESS = "127.0.0.1:8080"
 HOME = f"http://{ADDRESS}/"
@@ -44,23 +42,21 @@ class Monitor:
 
 
 @contextlib.contextmanager
-def page(monitor, *, quiet=True, **size):
-    """The page, live, in a browser. At the end nothing may have been asked of anybody else and, where it
-    was `quiet`, the console has to be empty."""
-    with browser_module.Browser(monitor.lab, monitor.host, **size) as seen:
+def page(monitor, **size):
+    """The page, live, in a browser. At the end nothing may have been asked of anybody else and no script has failed."""
+    with Person(monitor.lab, monitor.host, **size) as seen:
         seen.open(HOME)
-        seen.wait("that it is live", lambda: seen.text("#stream-word") == "Live")
+        wait_current(seen)
         yield seen
         asked = [url for url in seen.requested() if not url.startswith(OWN)]
         true(HOME in asked, f"the log of requests works: {asked}")
         equal([url for url in asked if not url.startswith(HOME)], [], "outside requests")
-        complaints = seen.complaints()
-        true(not quiet or not complaints, f"the console: {complaints}")
+        equal([line for line in seen.complaints() if "/api/v1/" not in line], [], "the console")
 
 
 def look(seen, node_id):
-    """How a node is drawn: its state, or lost, gone, unheard; None: it is not."""
-    return seen.run("const e = document.querySelector(`.node[data-id='${arguments[0]}']`);"
+    """How a node is drawn: one of LOOKS in model.js; None: it is not."""
+    return seen.run("const e = document.querySelector(`.monitor-node[data-id='${arguments[0]}']`);"
                     "return e && e.dataset.look", node_id)
 
 
@@ -68,22 +64,47 @@ def wait_look(seen, node_id, wanted):
     seen.wait(f"{node_id} {wanted}", lambda: look(seen, node_id) == wanted)
 
 
-def node_text(seen, node_id):
-    return seen.text(f".node[data-id='{node_id}']")
+def card(node_id):
+    return f".monitor-node[data-id='{node_id}']"
+
+
+def cards(seen, member="id"):
+    return seen.run("return [...document.querySelectorAll('.monitor-node')].map((e) => e.dataset[arguments[0]])", member)
+
+
+def wait_current(seen, wanted=True):
+    seen.wait(f"that current is {wanted}", lambda: seen.run("return !!document.querySelector('[data-current=true]')") == wanted)
+
+
+def painted(seen, *colours):
+    """The elements that are shown in one of these colours of base.css."""
+    return seen.run("""const probe = document.head.appendChild(document.createElement("i"));
+        const wanted = arguments[0].map((name) => { probe.style.color = `var(--${name})`; return getComputedStyle(probe).color; });
+        probe.remove();
+        return [...document.querySelectorAll(".monitor-body *")].filter((e) => e.checkVisibility() &&
+            ["color", "backgroundColor", "borderTopColor", "stroke"].some((name) => wanted.includes(getComputedStyle(e)[name])))
+            .map((e) => e.closest("[data-severity]")).map((e) => e.dataset.id || e.textContent)""", colours)
+
+
+def all_in_view(seen):
+    return seen.run("""const board = document.querySelector(".monitor-board");
+        return board.scrollHeight <= board.clientHeight && board.getBoundingClientRect().bottom <= innerHeight""")
 
 
 def links(seen):
     """The looks of all links that are drawn."""
-    return seen.run("return [...document.querySelectorAll('#links .link')].map(e => e.dataset.look)")
+    return seen.run("return [...document.querySelectorAll('.monitor-links path')].map(e => e.dataset.look)")
 
 
-def announce(peer, origin=None, **members):
-    """An announcement of a producer, from any id, each with a group of its own."""
-    number = zlib.crc32((origin or peer.id).encode()) & 0xffff
-    body = {"role": "producer", "kind": "hdmi", "name": origin or peer.id, "state": "active", "err": None,
-            "pairing": None, "media": {"group": f"239.10.{number >> 8}.{number & 255}", "port": 5004}, **members}
-    peer.send_raw(wire.encode(agent.KEY, {
-        "v": 1, "type": "ann", "origin": origin or peer.id, "seq": time.time_ns(), "ts": 0, "body": body}))
+def crowd_of(lab, sources, screens):
+    """sat-1 ... and tv-1 ..., which show them in turn."""
+    crowd = Crowd(lab.host("site"))
+    for number in range(1, sources + 1):
+        crowd.add(f"sat-{number}", "producer", f"Satellite {number}")
+    for number in range(1, screens + 1):
+        crowd.add(f"tv-{number}", "consumer", f"TV {number}")
+        crowd.nodes[f"tv-{number}"].update(state="active", pairing={"producer": f"sat-{(number - 1) % sources + 1}", "version": [1, "op"]})
+    return crowd
 
 
 def pair_of(lab, **options):

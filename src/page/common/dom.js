@@ -11,6 +11,8 @@ const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
 // Marks stacked so high that they would be drawn over the lines above.
 const STACKED = /(\p{M}{4})\p{M}+/gu;
 
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+
 function escapeOne(character) {
   const point = character.codePointAt(0);
   const hex = point.toString(16);
@@ -26,6 +28,13 @@ function plain(text) {
   const shown = whole.length > TEXT_MAX ? whole.slice(0, TEXT_MAX) + "\u2026" : whole;
   return shown.replace(HIDDEN, escapeOne).replace(STACKED, "$1\u2026");
 }
+
+// A name for a sentence: its direction does not reach the words beside it.
+function nameText(name) {
+  return RIGHT_TO_LEFT.test(name) ? "\u2068" + plain(name) + "\u2069" : plain(name);
+}
+
+const sentence = (text) => plain(text).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, ".");
 
 function byId(id) {
   return document.getElementById(id);
@@ -134,6 +143,21 @@ function count(number, one, many) {
 // Compares two names: TV 2 comes before TV 10.
 const natural = new Intl.Collator("en", { numeric: true }).compare;
 
+const ARROWS = { ArrowLeft: ["x", "y", -1], ArrowRight: ["x", "y", 1], ArrowUp: ["y", "x", -1], ArrowDown: ["y", "x", 1] };
+const isDrawn = (element) => Boolean(element?.offsetParent);
+const buttonsIn = (region) => [...region.querySelectorAll("button")].filter(isDrawn);
+
+// The nearest button in a direction; what is straight ahead comes first.
+function buttonTowards(region, from, [along, across, sign]) {
+  const size = { x: "width", y: "height" };
+  const start = from.getBoundingClientRect();
+  const gap = (box, axis) => Math.max(box[axis] - start[axis] - start[size[axis]], start[axis] - box[axis] - box[size[axis]]);
+  return buttonsIn(region).map((element) => ({ element, box: element.getBoundingClientRect() }))
+    .filter(({ box }) => gap(box, along) > -1 && sign * (box[along] - start[along]) > 0)
+    .map(({ element, box }) => ({ element, distance: gap(box, along) + 50 * Math.max(0, gap(box, across)) }))
+    .sort((a, b) => a.distance - b.distance)[0]?.element;
+}
+
 // Paths in a square of 20.
 const GLYPHS = {
   asked: "M3 10h13M11 5l5 5-5 5",
@@ -147,6 +171,10 @@ const GLYPHS = {
   up: "M5 12.5l5-5 5 5",
   down: "M5 7.5l5 5 5-5",
   right: "M7.5 5l5 5-5 5",
+  waiting: "M10 3a7 7 0 1 0 .01 0M10 6.5V10l2.5 2",
+  idle: "M7.5 6v8M12.5 6v8",
+  stopped: "M5.5 5.5h9v9h-9z",
+  unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
   menu: "M3 5h14M3 10h14M3 15h14",
 };
 

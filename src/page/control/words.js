@@ -2,7 +2,6 @@
 
 const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
-const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 const FAULT_NOTES = { nosource: "Source lost", nostream: "No picture", broken: "Bad picture", failed: "Player failed", unreached: "Not reached" };
 const USB_NOTES = { nostream: "Not attached", broken: "In trouble", failed: "Failed" };
 
@@ -49,11 +48,6 @@ function timeText(unixSeconds, withSeconds) {
 }
 
 // ---- names
-
-// A name for a sentence: its direction does not reach the words beside it.
-function nameText(name) {
-  return RIGHT_TO_LEFT.test(name) ? "\u2068" + plain(name) + "\u2069" : plain(name);
-}
 
 function sourceName(id) {
   return id === null ? "No source" : nameText(model.sources.get(id)?.name ?? id);
@@ -109,7 +103,6 @@ function screensText(ids) {
 
 // ---- a screen
 
-const sentence = (text) => plain(text).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, ".");
 const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
 const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
 

@@ -1,14 +1,10 @@
 // keys.js - the Screens tab by keyboard. A region is a group of buttons with one stop of the Tab key.
 
 const TYPING_MS = 1200;
-const ARROWS = { ArrowLeft: ["x", "y", -1], ArrowRight: ["x", "y", 1], ArrowUp: ["y", "x", -1], ArrowDown: ["y", "x", 1] };
 const F6_REGIONS = ["wall", "small-room", "sources", "locking", "salvo-buttons"];
 
 const keyRegions = [];
 const typing = { text: "", at: 0, from: null };
-
-const isDrawn = (element) => Boolean(element?.offsetParent);
-const buttonsIn = (region) => [...region.querySelectorAll("button")].filter(isDrawn);
 
 function middleOf(element) {
   const box = element.getBoundingClientRect();
@@ -39,17 +35,6 @@ function keepTabStops() {
   for (const region of keyRegions.filter((one) => isDrawn(one) && !isDrawn(one.tabStop))) {
     setTabStop(region, buttonsIn(region)[0]);
   }
-}
-
-// The nearest button in a direction; what is straight ahead comes first.
-function buttonTowards(region, from, [along, across, sign]) {
-  const size = { x: "width", y: "height" };
-  const start = from.getBoundingClientRect();
-  const gap = (box, axis) => Math.max(box[axis] - start[axis] - start[size[axis]], start[axis] - box[axis] - box[size[axis]]);
-  return buttonsIn(region).map((element) => ({ element, box: element.getBoundingClientRect() }))
-    .filter(({ box }) => gap(box, along) > -1 && sign * (box[along] - start[along]) > 0)
-    .map(({ element, box }) => ({ element, distance: gap(box, along) + 50 * Math.max(0, gap(box, across)) }))
-    .sort((a, b) => a.distance - b.distance)[0]?.element;
 }
 
 function moveByArrow(region, event) {

@@ -1,0 +1,153 @@
+// model.js - what Monitoring makes of a state (docs/http-api.md). No document in here.
+//
+// On this page a stream and a frame are video. The frames of the protocol are called control messages.
+
+const monitor = {
+  host: null, // the page around it: see view.js
+  state: null, // the last one that came
+  isCurrent: false, // it is no leftover of a time before the server or the tab was away
+  isDeaf: false, // this host cannot receive
+  isUnsure: false, // a node that is not heard may be well
+  nodes: new Map(), // by id, in the natural order of their titles; see describe()
+  selected: null, // id of the node whose details are shown
+};
+
+{
+  const SILENCE_MS = 6500; // every node that is there is heard within this time
+  const SWITCH_MS = 5000; // so long a screen may wait for its picture without needing attention
+  const DEAF_NOTES = ["network", "receiving"];
+  const SILENCE_NOTES = ["silence", "wrong-key", "clock-behind"]; // why no node at all is heard
+  const LOOKS = { // the first need attention, in this order
+    error: { word: "Error", glyph: "failed", severity: "bad", isTrouble: true },
+    disturbed: { word: "Disturbed", glyph: "broken", severity: "bad", isTrouble: true },
+    lost: { word: "Lost", glyph: "unreached", severity: "lost", isTrouble: true },
+    unheard: { word: "Never heard", glyph: "unknown", severity: "lost", isTrouble: true },
+    pending: { word: "Waiting", glyph: "waiting", severity: "waiting", isTrouble: true },
+    gone: { word: "Stopped", glyph: "stopped", severity: "neutral", isTrouble: true },
+    switching: { word: "Switching", glyph: "asked", severity: "neutral" },
+    unknown: { word: "Not known", glyph: "unknown", severity: "neutral" },
+    idle: { word: "Idle", glyph: "idle", severity: "neutral" },
+    active: { word: "Active", glyph: "done", severity: "good" },
+  };
+  let unsureUntil = 0;
+
+  monitor.duration = (ms) => {
+    const units = [[86400, "days"], [3600, "h"], [60, "min"]];
+    const [seconds, unit] = units.find(([size]) => ms >= 2000 * size) || [1, "s"];
+    return Math.floor(ms / 1000 / seconds) + " " + unit;
+  };
+
+  // Two sentences of src/diagnosis speak of the protocol's frames.
+  const reword = (text) => text.replace(/frames(?= of \S+ come from| over an hour)/, "control messages");
+
+  monitor.notes = () => (monitor.state?.notes || []).filter((note) => !monitor.host.showsNote(note))
+    .map((note) => ({ ...note, text: reword(note.text), isGrave: SILENCE_NOTES.includes(note.what) }));
+
+  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? plain(id);
+
+  monitor.troubled = () => [...monitor.nodes.values()].filter((node) => node.isTrouble).sort((a, b) => a.rank - b.rank);
+
+  // "All is well" only where that was seen.
+  monitor.verdict = () => {
+    const troubled = monitor.troubled().length;
+    if (troubled > 0) {
+      return { text: count(troubled, "needs attention", "need attention"), severity: "bad" };
+    }
+    if (monitor.isUnsure || monitor.nodes.size === 0) {
+      return { text: monitor.state.up_ms < SILENCE_MS ? "Still listening" : "Not known", severity: "neutral" };
+    }
+    return [...monitor.nodes.values()].some((node) => node.look === "switching")
+      ? { text: "Switching", severity: "neutral" } : { text: "All is well", severity: "good" };
+  };
+
+  // A value of any shape as text: an object of somebody else may have no text of its own.
+  function valueText(value) {
+    return typeof value === "object" ? JSON.stringify(value) : String(value);
+  }
+
+  // The media of a producer in few words; whatever its shape, it is somebody else's text.
+  function mediaText(media) {
+    if (!media) {
+      return "no media";
+    }
+    const has = (name) => media[name] !== undefined;
+    const withPort = (host) => valueText(host) + (has("port") ? ":" + valueText(media.port) : "");
+    const parts = [];
+    if (has("channel")) {
+      parts.push("channel " + valueText(media.channel));
+    }
+    if (has("group")) {
+      parts.push(withPort(media.group));
+    }
+    if (has("host")) {
+      parts.push("at " + withPort(media.host));
+    }
+    if (Array.isArray(media.busids)) {
+      parts.push(media.busids.map(valueText).join(" "));
+    }
+    return plain(parts.length > 0 ? parts.join(", ") : JSON.stringify(media));
+  }
+
+  function lookOf(node, isSwitched) {
+    if (monitor.isDeaf || (monitor.isUnsure && ["lost", "unheard"].includes(node.presence))) {
+      return "unknown";
+    }
+    if (node.presence !== "live") {
+      return node.presence;
+    }
+    if (node.state === "pending" || node.state === "error") {
+      return node.state === "pending" && isSwitched ? "switching" : node.state;
+    }
+    return node.trouble || node.also_at ? "disturbed" : node.state;
+  }
+
+  function reasonOf(node) {
+    if (node.presence === "unheard") {
+      return "known only from the screens that ask for it";
+    }
+    if (node.trouble || node.also_at) {
+      return plain(node.trouble || `two senders use this id: ${node.address} and ${node.also_at}`);
+    }
+    return node.role === "consumer" ? plain(node.driver_status?.detail || "") : mediaText(node.media);
+  }
+
+  function describe(node, isSwitched) {
+    const look = lookOf(node, isSwitched);
+    return {
+      ...node, ...LOOKS[look], look,
+      rank: Object.keys(LOOKS).indexOf(look),
+      title: monitor.host.titleOf(node.id) || nameText(node.name || node.id),
+      reason: reword(reasonOf(node)),
+      isScreen: node.role === "consumer",
+      source: node.pairing?.producer ?? null,
+      screens: [], // that are switched to it
+    };
+  }
+
+  function withUnheardSources(nodes) {
+    const all = new Map(nodes.map((node) => [node.id, node]));
+    for (const { pairing, kind } of nodes) {
+      if (pairing?.producer && !all.has(pairing.producer)) {
+        all.set(pairing.producer, { id: pairing.producer, role: "producer", kind, presence: "unheard" });
+      }
+    }
+    return [...all.values()];
+  }
+
+  monitor.handleState = (state) => {
+    const hasNote = (words) => state.notes.some((note) => words.includes(note.what));
+    const switched = new Set(state.operations.filter((one) => one.outcome === "applied" && one.settled_ms < SWITCH_MS)
+      .map((one) => one.consumer));
+    unsureUntil = hasNote([...DEAF_NOTES, ...SILENCE_NOTES]) ? performance.now() + SILENCE_MS : unsureUntil;
+    monitor.state = state;
+    monitor.isDeaf = hasNote(DEAF_NOTES);
+    monitor.isUnsure = performance.now() < unsureUntil || state.up_ms < SILENCE_MS;
+    const nodes = withUnheardSources(state.nodes).map((node) => describe(node, switched.has(node.id)));
+    nodes.sort((a, b) => natural(a.title, b.title));
+    for (const namesake of nodes.filter((node, i) => [nodes[i - 1]?.title, nodes[i + 1]?.title].includes(node.title))) {
+      namesake.title += ` (${namesake.id})`;
+    }
+    monitor.nodes = new Map(nodes.map((node) => [node.id, node]));
+    nodes.forEach((node) => monitor.nodes.get(node.source)?.screens.push(node));
+  };
+}

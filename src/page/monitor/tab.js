@@ -1,0 +1,17 @@
+// tab.js - Monitoring as a tab of control, with the names that screens and sources have there.
+
+addTab({
+  id: "monitoring",
+  title: "Monitoring",
+  may: hasAllRooms,
+  build: (root) => monitor.build(root, {
+    statePath: "api/v1/state?all",
+    titleOf: (id) => (model.screens.has(id) ? screenName(id) : model.sources.has(id) && sourceName(id)),
+    timeText: (unix) => timeText(unix, true),
+    showsNote: (note) => model.notes.some((own) => own.what === note.what),
+  }),
+  render: () => monitor.setRunning(model.status === "live"),
+  hide: () => monitor.setRunning(false),
+});
+onChange(monitor.handleChange);
+document.addEventListener("visibilitychange", () => monitor.setRunning(false)); // a hidden page is not rendered
