@@ -112,7 +112,7 @@ check-all: ## everything there is: virtual machines, other processors, wrong ver
 soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier, twenty panels; [MINUTES=60], eleven at least
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) --no-print-directory $(SIM)
+	$(Q)$(MAKE) --no-print-directory $(SIM) $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
 browser: ## the pages in a real browser

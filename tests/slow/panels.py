@@ -7,12 +7,14 @@ import re
 import time
 
 from case import equal, true
-from lab import wait_for
+from lab import BUILD, wait_for
 from panel import LOCKS, ROUTING, SOURCES, Hub, Line, Site
 
-LASTING_S = 60 * max(10, int(os.environ.get("MINUTES", "60")))
+LASTING_S = 60 * max(11, int(os.environ.get("MINUTES", "60")))
 SCREENS = 8
-GROWTH_KIB = 256  # what the allocator may keep; in an hour, a leak of 32 bytes a request is more
+WARM_UP_S = 360  # until control's rings of events and of undo are full
+HEAP_GROWTH_KIB = 128  # in an hour, a leak of 16 bytes a request is more
+RESIDENT_GROWTH_KIB = 1024  # gaps in the heap, and its highest use
 
 
 class Panel:
@@ -67,14 +69,18 @@ def play_round(site, panels, dice, may_restart_control):
     screen.start(wait=False)
     if may_restart_control:
         dice.choice((site.control.process.kill, site.control.process.end))()
-        site.control.start()
+        site.control.start({"LD_PRELOAD": str(BUILD / "tests/preload/heap.so")})
     dice.choice(panels[:5]).client = None
     play(panels, dice, 10)
     wait_in_step(site, panels)
 
 
 def memory_kib(site):
-    return int(re.search(r"Anonymous:\s+(\d+)", pathlib.Path(f"/proc/{site.control.process.pid}/smaps_rollup").read_text())[1])
+    """Allocated and resident, when nothing is under way."""
+    time.sleep(10)
+    process = site.control.process
+    return (min(map(int, re.findall(r"heap-kib=(\d+)\n", process.log())[-5:])),
+            int(re.search(r"Anonymous:\s+(\d+)", pathlib.Path(f"/proc/{process.pid}/smaps_rollup").read_text())[1]))
 
 
 def test_twenty_panels_stay_in_step_and_memory_stays_level(lab):
@@ -84,14 +90,14 @@ def test_twenty_panels_stay_in_step_and_memory_stays_level(lab):
     site, dice, start = Site(lab, SCREENS, desks=4), random.Random(seed), time.monotonic()
     site.call("PUT", "/accounts/panels", {"role": "admin"})
     panels, rounds, memory = [Panel(site, number) for number in range(20)], 0, []
-    for share in (0.25, 0.4, 0.7, 1):
-        while time.monotonic() < start + share * LASTING_S:
+    for until_s in (LASTING_S / 4, LASTING_S / 4 + WARM_UP_S, LASTING_S):
+        while time.monotonic() < start + until_s:
             play_round(site, panels, dice, not memory)
             rounds += 1
         memory.append(memory_kib(site))
-        print(f"{share * LASTING_S / 60:.0f} min: in step after each of {rounds} rounds, {site.control.lives} lives, {memory[-1]} KiB", flush=True)
+        print(f"{until_s / 60:.0f} min: in step after each of {rounds} rounds, {site.control.lives} lives, KiB allocated and resident {memory[-1]}", flush=True)
     equal({row["surface"] for row in site.call("GET", "/log?limit=1000")["rows"]} & {"videohub", "line"}, {"videohub", "line"}, "who switched last")
-    true(memory[-1] <= memory[1] + GROWTH_KIB, "the memory has grown")
+    true(memory[2][0] <= memory[1][0] + HEAP_GROWTH_KIB and memory[2][1] <= memory[1][1] + RESIDENT_GROWTH_KIB, "the memory has grown")
 
 
 test_twenty_panels_stay_in_step_and_memory_stays_level.limit_s = LASTING_S + 600
