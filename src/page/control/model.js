@@ -2,6 +2,7 @@
 
 const ASKED_AFTER_MS = 150; // most switches are confirmed sooner, and a flicker looks like a fault
 const PICTURE_WITHIN_MS = 3000; // until then, no picture after a switch is not a fault
+const QUIET_MS = 200; // a switch after such a pause is drawn at once: somebody at a panel may be looking
 
 const model = {
   status: "connecting", // "live", "lost", "signed-out"
@@ -16,6 +17,7 @@ const model = {
   former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
   sent: new Map(), // screen -> {source, at}: this page's switches that are not answered yet
+  switchedAt: 0, // when any screen last got another source
   lists: null, // see ordered()
   listeners: [],
 };
@@ -49,6 +51,12 @@ function handleScreen(screen, old) {
   const now = performance.now();
   screen.askedAt = old.asked ? old.askedAt : now;
   screen.switchedAt = screen.shows === old.shows && !old.asked ? old.switchedAt : now;
+  if (screen.shows !== old.shows) {
+    if (now - model.switchedAt > QUIET_MS) {
+      wantRender();
+    }
+    model.switchedAt = now;
+  }
   if (screen.asked || screen.look === "nostream") {
     wantBatch(PICTURE_WITHIN_MS);
   }
