@@ -147,7 +147,7 @@ def test_a_salvo_is_edited_tried_run_and_recorded(lab):
 
         press(anna, "Back to the lines", ("All of Terrace", "Remove"))
         anna.wait_text(".chooser", "Match 3 screens")
-        with dialog(anna, "Record what is shown now", "Record"):
+        with dialog(anna, "Record", "Record"):
             anna.press("TV 1")
         equal(lines(), {"bar-tv-2": "satellite", "bar-tv-10": "news"}, "what was recorded")
         press(anna, "Delete this salvo", "Delete")
@@ -223,6 +223,7 @@ def test_an_installers_afternoon(lab):
                 admin.keys(name)
                 choose(admin, source)
                 admin.press("All screens")
+            admin.wait_text(".chooser", name)
         admin.wait_text(".chooser", "Close 12 screens, asks first Open 12 screens New")
         press(admin, "Set up", "Accounts", "New tablet or panel")
         admin.keys("Terrace tablet")
@@ -249,6 +250,7 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
     heard = case.observe(lab)
     venue.control.wait_heard(venue.add("keys", "producer", "Keyboard", "usb"), venue.add("port", "consumer", "Port", "usb"),
                              venue.add("spare", "consumer", "spare"))
+    venue.put("screens", "bar-tv-2", number=2)
     with venue.page("admin", "admin") as admin:
         admin.tab("setup")
         with dialog(admin, "Order of rooms"):

@@ -45,7 +45,7 @@
       getSelection().selectAllChildren(text);
       setText(copy, document.execCommand("copy") ? "Copied" : "Copy it by hand"); // navigator.clipboard needs TLS
     });
-    const warning = 'A tablet cannot reach this address: control listens on its own host only. Set "http": {"listen": ...} in /etc/yoke/control.json first.';
+    const warning = "A tablet cannot reach this address. Set http.listen in /etc/yoke/control.json (see man yoke-control), then make a new link.";
     openDialog("Link of " + nameText(name), [
       make("p", "", "Scan it with the tablet, which then stays signed in. Keep it like a password. It is shown only this once."),
       isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link), text, toolbar(copy)]);
@@ -76,20 +76,25 @@
     };
   }
 
-  // A new password ends all sessions of the account, so the page signs in again with its own.
+  const putPassword = (name, password) => put(name, { password }, `${nameText(name)} has a new password.`);
+
+  // A new password ends all sessions of the account, so the page signs in again. A session that lasted goes on lasting.
+  async function putOwnPassword(name, password) {
+    disconnect("connecting");
+    const answer = await putPassword(name, password);
+    if (!answer.error) {
+      await api("POST", "/session", { name, password, ...(model.me.lasts && { panel: model.me.panel ?? name }) });
+    }
+    connect();
+    return answer;
+  }
+
   function askForPassword(name) {
     const fields = passwordFields();
     const account = inputOf({ value: name, autocomplete: "username", hidden: true }); // for password managers
     const hint = make("p", "", `${nameText(name)} is signed out everywhere${isMine(name) ? " else" : ""}.`);
-    openDialog("Password of " + nameText(name), [account, ...fields.parts, hint], "Save", async () => {
-      const password = fields.value();
-      const answer = fields.check() ?? await put(name, { password }, `${nameText(name)} has a new password.`);
-      if (!answer.error && isMine(name)) {
-        await api("POST", "/session", { name, password, ...(model.me.panel && { panel: model.me.panel }) });
-        connect();
-      }
-      return answer;
-    });
+    openDialog("Password of " + nameText(name), [account, ...fields.parts, hint], "Save",
+      () => fields.check() ?? (isMine(name) ? putOwnPassword : putPassword)(name, fields.value()));
   }
 
   byId("menu-tools").append(button("Change my password", () => askForPassword(model.me.account)));

@@ -15,6 +15,12 @@
 
   // ---- what screens and sources share
 
+  function hintOf(table, bold, text) {
+    const gone = idsOf(byIds(model[table]).filter(isGone));
+    return model[table].size === 0 ? [`No ${table} yet`, "They appear here when they are heard."]
+      : [bold, gone.length > 0 ? `Not reached: ${fewText(gone)}. Press Replace if one is dead.` : text];
+  }
+
   function fieldOf(id, label, field, save) {
     field.setAttribute("aria-label", `${label} of ${id}`);
     return savingField(field, save);
@@ -50,7 +56,7 @@
   function askForSuccessor(table, id) {
     const FORGET = " "; // no id has a blank
     const gone = model[table].get(id);
-    const name = nameText(gone.name);
+    const name = table === "screens" ? screenName(id) : sourceName(id);
     const candidates = byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other)).sort((a, b) => (b.name === b.id) - (a.name === a.id));
     const select = selectOf([["", "Choose one"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)]),
       [FORGET, "None: forget it and free its number"]]);
@@ -93,8 +99,7 @@
     id: "screens",
     title: "Screens",
     summary: () => summaryOf(model.screens, "screen", [(screen) => model.rooms.size > 0 && !screen.room, "in no room"]),
-    hint: () => model.screens.size > 0 ? ["Give each screen a name and a room", "Enter saves and goes to the next. Numbers are for button panels."]
-      : ["No screens yet", "They appear here when they are heard."],
+    hint: () => hintOf("screens", "Give each screen a name and a room", "Enter saves and goes to the next. Numbers are for button panels."),
     columns: ["Device", "Name", "Number", "Room", "Follows", ""],
     items: () => byIds(model.screens),
     tools: { "Show names on the screens": identify },
@@ -151,8 +156,7 @@
     id: "sources",
     title: "Sources",
     summary: () => summaryOf(model.sources, "source"),
-    hint: () => model.sources.size > 0 ? ["Give each source a name", "A note is shown below the name, like \u201cRovers v United\u201d."]
-      : ["No sources yet", "They appear here when they are heard."],
+    hint: () => hintOf("sources", "Give each source a name", "A note is shown below the name, like \u201cRovers v United\u201d."),
     columns: ["Device", "Name", "Number", "Note", "Offered in", ""],
     items: () => byIds(model.sources),
     tools: { "Order of sources": () => askForOrder("Order of sources", "sources", sourceList()) },

@@ -105,17 +105,17 @@
   function renderCell(cell, row, source) {
     const showing = row.screens.filter((screen) => screen.shows === source);
     const fault = showing.map(faultOf).find(Boolean);
-    const isHeld = row.screens.some((screen) => held.get(screen.id) === source);
-    const isAsked = row.screens.some((screen) => askedOf(screen)?.source === source);
+    const coming = row.screens.filter((screen) => held.get(screen.id) === source || askedOf(screen)?.source === source);
+    const added = coming.filter((screen) => screen.shows !== source).length;
     const isShown = showing.length > 0;
-    const mark = isHeld || isAsked ? "asked" : isShown && (fault || "done");
-    const words = [isShown && (row.screen ? "set" : count(showing.length, "screen")), FAULT_NOTES[fault], isHeld && "held", isAsked && "switching"];
-    setAttribute(cell, "class", [isShown && "grid-set", isHeld && "grid-held", isAsked && "grid-asked"].filter(Boolean).join(" "));
+    const mark = coming.length > 0 ? "asked" : isShown && (fault || "done");
+    const words = [isShown && count(showing.length, "screen"), FAULT_NOTES[fault], coming.length > 0 && coming.length + " to be switched"];
+    setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : ""));
     setAttribute(cell, "data-fault", fault ?? null);
     setAttribute(cell, "aria-label", words.filter(Boolean).join(", ") || null);
     setUsable(cell, targetsOf(row, source).length > 0);
     setStyle(cell, "--colour", isShown ? colourOf(source) : "");
-    setParts(cell, `${mark} ${showing.length}`, () => [!row.screen && isShown ? showing.length : mark ? glyph(mark) : ""]);
+    setParts(cell, words.join() + added, () => !mark ? [] : row.screen ? [glyph(mark)] : [showing.length || "", added ? " +" + added : ""]);
   }
 
   function renderRowHead(head, { room, screen, title }) {
@@ -135,7 +135,7 @@
       [screen.shows, faultOf(screen), askedOf(screen), String(held.get(screen.id)), screen.lock?.by])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
-        (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1, scope: "row" }),
+        (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),
         (cell, source) => source === undefined ? renderRowHead(cell, row) : renderCell(cell, row, source));
     }
     Object.assign(element, { row, signature });

@@ -41,7 +41,7 @@ function rowsOfSalvo(salvo) {
 // A whole room is kept as the room and the whole site as *, so that they include the screens that come later.
 function wordsForScreens(ids) {
   const isWhole = (screens) => screens.filter(isPicture).length > 1 && screens.filter(isPicture).every(({ id }) => ids.includes(id));
-  const isAll = hasAllRooms() && isWhole(screenList());
+  const isAll = hasAllRooms() && isWhole(screenList()) && (roomList().length > 1 || roomList()[0].name === null);
   return [...new Set(roomList().flatMap(({ name, screens }) => {
     const whole = isAll ? "*" : name !== null && isWhole(screens) && ROOM_PREFIX + name;
     return screens.filter(({ id }) => ids.includes(id)).map((screen) => (isPicture(screen) && whole) || screen.id);
@@ -56,7 +56,7 @@ function linesWith(lines, ids, target) {
   return [...kept, ...words.map((screen) => ({ screen, ...(target ?? { source: model.screens.get(screen)?.shows ?? null }) }))];
 }
 
-// What became of a line, or would: {rank, severity, glyph, text, short}. The lowest rank is the worst.
+// What became of a line, or would: {rank, severity, glyph, text, short}. The lowest rank is the worst; `short` is for sums.
 function verdictOf(line, isDry) {
   const refusal = refusalText(line);
   const verdict = (rank, severity, glyph, text, short) => ({ rank, severity, glyph, text: capitalised(text), short });
@@ -73,7 +73,7 @@ function verdictOf(line, isDry) {
     return verdict(2, "waiting", "nostream", "switched, no picture yet", "without a picture");
   }
   if (isDry ? line.outcome === "active" : line.source === line.before) {
-    return verdict(4, null, "done", isDry ? "is there already" : "was there already", "there already");
+    return verdict(4, null, "done", isDry ? "is there already" : "was there already", isDry && "there already");
   }
-  return isDry ? verdict(3, null, "asked", "will switch", "would switch") : verdict(3, "good", "done", "switched", "switched");
+  return isDry ? verdict(3, null, "asked", "will switch", "would switch") : verdict(3, "good", "done", "switched");
 }

@@ -122,7 +122,7 @@
       return ["Locked until " + timeText(lines[0].until), plain(lines[0].reason ?? "")];
     }
     if (!isSwitch(row)) {
-      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : ["Set up", ""];
+      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : ["Saved", ""];
     }
     const went = lines.filter((line) => !refusalText(line)).length;
     const failed = lines.filter(failureText);

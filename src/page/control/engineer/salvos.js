@@ -73,7 +73,7 @@
 
   // Without a row it adds one. A row whose screens stay keeps its words and its place.
   function changeRow(row) {
-    askForLine(row ? "Change " + row.title : "Add screens", [], row, (ids, target) => edit("Nothing switches before Run.", ({ lines }) => ({
+    askForLine(row ? row.title : "Add screens", [], row, (ids, target) => edit("Nothing switches before Run.", ({ lines }) => ({
       lines: target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
         ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
         : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target),
@@ -121,7 +121,7 @@
   function renderReport({ isDry, lines, time }) {
     const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isDry) })).sort((a, b) => a.rank - b.rank);
     const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.source]));
-    const sums = [...groupBy(judged, (line) => line.short)].map(([short, group]) => `${group.length} ${short}`).join(", ");
+    const sums = [...groupBy(judged.filter((line) => line.short), (line) => line.short)].map(([short, group]) => `${group.length} ${short}`).join(", ");
     const failed = lines.filter(refusalText).length;
     setParts(view.report.body, JSON.stringify(judged), () => [...groups.values()].map((group) => {
       const verdict = nest(make("span", "verdict"), glyph(group[0].glyph), " " + group[0].text);
@@ -132,7 +132,7 @@
       showAnswer(view.box, "Dry run: nothing was switched", sums + ".", "busy");
     } else {
       showAnswer(view.box, failed ? `${lines.length - failed} of ${lines.length} switched` : "Done",
-        `${sums}. Run at ${timeText(time, true)}.`, failed ? "bad" : judged[0].severity === "waiting" ? "busy" : "good");
+        `${sums || count(lines.length, "screen")}. Run at ${timeText(time, true)}.`, failed ? "bad" : judged[0].severity === "waiting" ? "busy" : "good");
     }
   }
 
@@ -140,7 +140,8 @@
     const rows = rowsOfSalvo(salvo);
     const others = screenList().filter(isPicture).length - screensOf(salvo).filter((id) => isPicture(model.screens.get(id))).length;
     const createRow = () => {
-      const element = view.lines.row(make("b"), "", "", toolbar(button("Change", () => changeRow(element.row)), button("Remove", () => removeRow(element.row))));
+      const element = view.lines.row(make("b"), "", "", toolbar(button("Change", () => changeRow(element.row)),
+        button("Remove", ({ detail }) => detail > 1 || removeRow(element.row)))); // a double click would remove the next row too
       return element;
     };
     setRows(view.lines.body, rows, (row) => row.key, createRow, (element, row) => {
@@ -191,7 +192,7 @@
       create: button("New salvo", create),
       name: savingField(nameInput(), rename),
       ask: savingField(checkbox(), (ask) => edit(ask ? "It needs a second press." : "One press runs it.", () => ({ ask }))),
-      record: button("Record what is shown now", record),
+      record: button("Record", record),
       dry: button("Dry run", () => run(true)),
       run: button("Run", () => confirmSalvo(current().id) && run(false), "primary salvo-run"),
       box: answerBox(),
@@ -203,7 +204,7 @@
       undo: button("Put back", () => { undo(report.request); closeReport(); }),
     });
     view.run.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
-    view.top = toolbar(labelled("Name", view.name), labelled("Ask before it runs", view.ask), view.record, view.dry, view.run);
+    view.top = toolbar(labelled("Name", view.name), labelled("Ask before it runs", view.ask), toolbar(view.record, view.dry, view.run));
     view.bottom = toolbar(view.add, view.remove, view.back, view.undo);
     nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create),
       nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom)));

@@ -1,0 +1,63 @@
+"""Grid, Salvos, Log and Set up can be read and pressed, on a large site and with hostile names."""
+
+import sites
+from engineer import press
+from venue import SIZES, Venue
+
+# The name of a state: its address, what is pressed, and what is then in the answer box.
+STATES = {
+    "grid": ("grid", [], ""),
+    "grid-held": ("grid", ["Hold, then take", ("TV 3", "Satellite 2"), ("TV 4", "Satellite 3")], "2 screens held"),
+    "salvo-editor": ("salvos", ["Match day"], "saved at once"),
+    "salvo-line": ("salvos", ["Change"], ""),
+    "salvo-dry-run": ("salvos", ["Dry run"], "nothing was switched"),
+    "salvo-report": ("salvos", ["Run"], "Run at"),
+    "log": ("log", [], "entries"),
+    "setup-rooms": ("setup/rooms", [], "Rooms group"),
+    "setup-order": ("setup/rooms", ["Order of rooms"], ""),
+    "setup-screens": ("setup/screens", [], "each screen"),
+    "setup-successor": ("setup/screens", ["Replace"], ""),
+    "setup-sources": ("setup/sources", [], "each source"),
+    "setup-accounts": ("setup/accounts", [], "no password"),
+    "setup-person": ("setup/accounts", ["New person"], ""),
+    "setup-link": ("setup/accounts", ["New link", "Make the link", ".link-text"], ""),
+}
+
+
+def grow(venue):
+    for step in (sites.one, sites.six, sites.sixty):
+        step(venue)
+    venue.control.wait_heard(venue.add("keyboard", "producer", "Keyboard", "usb", real=False))
+    venue.put("salvos", "Match day", lines=[{"screen": screen, "source": f"satellite-{number}"} for screen, number in (
+        ("room:Bar", 1), ("bar-tv-23", 3), ("bar-tv-24", 3), ("room:Restaurant", 2), ("room:Terrace", 1))])
+
+
+def states(admin, names=STATES):
+    """Brings the page of that site into each state, and yields its name."""
+    for name in names:
+        address, presses, answer = STATES[name]
+        admin.resize(SIZES[1])
+        admin.tab(address)
+        press(admin, *presses)
+        admin.wait_answer(answer)
+        yield name
+        admin.keys("Escape")
+
+
+def test_nothing_is_too_pale_too_small_or_cut(lab):
+    """`make pictures` audits each state in each size, light and dark."""
+    venue = Venue(lab, {}, [])
+    grow(venue)
+    for number, name in enumerate(("W" * 64, "<img src=x>", "\u05de\u05e1\u05da"), 5):
+        venue.put("screens", f"bar-tv-{number}", name=name)
+        venue.put("sources", f"satellite-{number}", name=name)
+        venue.put("rooms", name, screens=[f"restaurant-tv-{number}"])
+        venue.put("accounts", name, role="viewer", rooms=[name])
+        sites.salvo(venue, name, None)
+    with venue.page("admin", "admin") as admin:
+        for name in states(admin, ["grid-held", "salvo-editor", "salvo-line", "salvo-report", "log", "setup-sources", "setup-link"]):
+            admin.media(prefers_color_scheme="light")
+            admin.audit(name)
+            admin.resize(SIZES[2])
+            admin.media(prefers_color_scheme="dark")
+            admin.audit(f"{name} on a phone", axe=False)
