@@ -79,6 +79,7 @@ def test_the_grid_switches_at_once_or_on_take(lab):
         anna.wait_answer("Bar TV 2: USB, not a picture.")
 
         press(anna, "Hold, then take", ("TV 2", "No source"), ("Terrace (2)", "News"), ("Right", "News"))
+        anna.wait_text(at(anna, "Terrace (2)", "News"), "+1")
         anna.wait_answer("2 screens held: now press Take Bar TV 2: No source. Terrace Left: News")
         equal(len(switches(venue)), 1, "requests before Take")
         anna.tap("Take")
@@ -188,20 +189,22 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
 
 
 def name_the_site(admin):
+    write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
+    admin.wait("a name for each", lambda: "without" not in admin.text(".chooser > *"))
+    admin.press("2. Rooms")
     for room in ("Bar", "Terace"):
         with dialog(admin, "New room"):
             admin.keys(room)
-            press(admin, *(["Screens"] if room == "Bar" else ["dec-10", "dec-11", "dec-12"]))
-        admin.wait_text(".listing", room)
-    admin.press(".chooser > :nth-child(2)")
-    write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
+            press(admin, *(["All screens"] if room == "Bar" else ["TV 10", "TV 11", "TV 12"]))
+        admin.wait_text(".listing", f"{room} TV")
+    admin.press("1. Screens")
     choose(admin, "Terace", "[aria-label='Room of dec-9']")
-    admin.press("Sources")
+    admin.press("3. Sources")
     write(admin, "[aria-label='Name of enc-1']", *[key for name in ("Sport", "News", "Music", "Menu", "Laptop") for key in (name, "Enter")])
     write(admin, "[aria-label='Note of enc-1']", "Rovers v United")
     with dialog(admin, ("enc-5", "All rooms")):
         admin.press("Bar")
-    admin.press("Rooms")
+    admin.press("2. Rooms")
     with dialog(admin, ("Terace", "Change")):
         write(admin, "Name", "Terrace")
     admin.wait_text(".listing", "Terrace TV 9-12")
@@ -225,7 +228,7 @@ def test_an_installers_afternoon(lab):
                 admin.press("All screens")
             admin.wait_text(".chooser", name)
         admin.wait_text(".chooser", "Close 12 screens, asks first Open 12 screens New")
-        press(admin, "Set up", "Accounts", "New tablet or panel")
+        press(admin, "Set up", "4. Accounts", "New tablet or panel")
         admin.keys("Terrace tablet")
         press(admin, "Terrace", "Save")
         admin.media(prefers_color_scheme="dark")
@@ -252,7 +255,7 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
                              venue.add("spare", "consumer", "spare"))
     venue.put("screens", "bar-tv-2", number=2)
     with venue.page("admin", "admin") as admin:
-        admin.tab("setup")
+        admin.tab("setup/rooms")
         with dialog(admin, "Order of rooms"):
             admin.press("Terrace up")
         admin.wait_text(".listing tr:first-child", "Terrace")
@@ -260,10 +263,10 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
             admin.press("TV 10 up")
             admin.keys("Enter")
         admin.wait_text(".listing", "Bar TV 10, 1-2")
-        admin.press("Sources")
+        admin.press("3. Sources")
         with dialog(admin, ("keys", "Belongs to nothing")):
             choose(admin, "News")
-        admin.press(".chooser > :nth-child(2)")
+        admin.press("1. Screens")
         with dialog(admin, ("port", "Nothing")):
             choose(admin, "Bar TV 2")
 
@@ -296,7 +299,7 @@ def test_people_get_accounts_and_change_their_passwords(lab):
     venue.put("accounts", "Old", role="viewer")
     with venue.page("admin", "admin") as person:
         person.tab("setup")
-        person.press("Accounts")
+        person.press("4. Accounts")
         person.wait_answer("You have no password yet")
         with dialog(person, ("Old", "Delete"), "Delete"):
             person.wait_text("dialog", "Delete Old?")
@@ -317,3 +320,5 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         person.wait_answer("Saved Lee has a new password.")
         person.wait_status("live")
         sign_in_again("second secret")
+        press(person, ("TV 1", "News"))
+        person.wait_answer("This account may only look.")

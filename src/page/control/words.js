@@ -77,7 +77,7 @@ function joinNames(names) {
     }
   }
   const more = runs.splice(NAMES_MAX).reduce((sum, run) => sum + run.size, 0);
-  return runs.map((run) => run.first + (run.size > 1 ? "-" + run.digits : "")).join(", ") + (more ? ` and ${more} more` : "");
+  return runs.map((run) => run.first + (run.size > 1 ? (run.stem.endsWith("-") ? " to " : "-") + run.digits : "")).join(", ") + (more ? ` and ${more} more` : "");
 }
 
 // "All of Bar; Terrace TV 1-3". A room is whole without its USB ports.

@@ -132,6 +132,7 @@
   }
 
   setupParts.push({
+    step: 4,
     id: "accounts",
     title: "Accounts",
     summary: () => accounts.size > 0 ? count(accounts.size, "account") + (lacksPassword() ? ", yours without a password" : "") : "",

@@ -96,10 +96,11 @@
   }
 
   setupParts.push({
+    step: 1,
     id: "screens",
     title: "Screens",
     summary: () => summaryOf(model.screens, "screen", [(screen) => model.rooms.size > 0 && !screen.room, "in no room"]),
-    hint: () => hintOf("screens", "Give each screen a name and a room", "Enter saves and goes to the next. Numbers are for button panels."),
+    hint: () => hintOf("screens", "Give each screen a name", "Enter saves and goes to the next. Numbers are for button panels."),
     columns: ["Device", "Name", "Number", "Room", "Follows", ""],
     items: () => byIds(model.screens),
     tools: { "Show names on the screens": identify },
@@ -153,10 +154,11 @@
   }
 
   setupParts.push({
+    step: 3,
     id: "sources",
     title: "Sources",
     summary: () => summaryOf(model.sources, "source"),
-    hint: () => hintOf("sources", "Give each source a name", "A note is shown below the name, like \u201cRovers v United\u201d."),
+    hint: () => hintOf("sources", "Give each source a name", "Which is which? Switch a screen to it. A note is shown below the name."),
     columns: ["Device", "Name", "Number", "Note", "Offered in", ""],
     items: () => byIds(model.sources),
     tools: { "Order of sources": () => askForOrder("Order of sources", "sources", sourceList()) },

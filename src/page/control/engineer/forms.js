@@ -9,7 +9,7 @@ const toolbar = (...children) => nest(make("div", "toolbar"), ...children);
 // "News, Music, Menu and 2 more"
 function fewText(texts) {
   const all = [...new Set(texts)];
-  return all.slice(0, 3).join(", ") + (all.length > 3 ? ` and ${all.length - 3} more` : "");
+  return all.length > 4 ? `${all.slice(0, 3).join(", ")} and ${all.length - 3} more` : all.join(", ");
 }
 
 function sourceChip(id) {
@@ -152,7 +152,7 @@ function screenPicker(ids) {
     }
   };
   const root = nest(make("div"), roomList().length > 1 ? checkGroup(heading("All screens", screenList())) : "",
-    ...roomList().map(({ name, title, screens }) => checkGroup(heading(name === null ? title : "All of " + title, screens),
+    ...roomList().map(({ name, title, screens }) => checkGroup(heading(name === null ? "All " + title.toLowerCase() : "All of " + title, screens),
       ...screens.map((screen) => labelled(shortName(screen), boxes.get(screen.id))))));
   root.addEventListener("change", update);
   update({});

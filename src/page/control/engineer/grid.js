@@ -24,7 +24,9 @@
     const { row } = cell.parentNode;
     const source = sourceAt(cell);
     const ids = idsOf(targetsOf(row, source));
-    if (ids.length === 0) {
+    if (!maySwitch()) {
+      say("Not switched", model.me.role === "viewer" ? "This account may only look." : "The server was away. Press again.", "bad");
+    } else if (ids.length === 0) {
       say("Not switched", `${row.name}: ${misfitText(row.screens[0], source) ?? "press its USB ports one by one"}.`, "bad");
     } else if (view.hold.checked) {
       const isHeld = ids.every((id) => held.get(id) === source);
@@ -36,9 +38,9 @@
   }
 
   function activate(cell) {
-    if (cell.cellIndex > 0 && maySwitch()) {
+    if (cell.cellIndex > 0) {
       press(cell);
-    } else if (cell.cellIndex === 0 && !cell.parentNode.row.screen) {
+    } else if (!cell.parentNode.row.screen) {
       fold(cell);
     }
   }
@@ -109,13 +111,14 @@
     const added = coming.filter((screen) => screen.shows !== source).length;
     const isShown = showing.length > 0;
     const mark = coming.length > 0 ? "asked" : isShown && (fault || "done");
-    const words = [isShown && count(showing.length, "screen"), FAULT_NOTES[fault], coming.length > 0 && coming.length + " to be switched"];
+    const sums = row.screen ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
+    const label = [sums, isShown && "shown", FAULT_NOTES[fault], mark === "asked" && "to be switched"].filter(Boolean).join(", ");
     setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : ""));
     setAttribute(cell, "data-fault", fault ?? null);
-    setAttribute(cell, "aria-label", words.filter(Boolean).join(", ") || null);
+    setAttribute(cell, "aria-label", label || null);
     setUsable(cell, targetsOf(row, source).length > 0);
     setStyle(cell, "--colour", isShown ? colourOf(source) : "");
-    setParts(cell, words.join() + added, () => !mark ? [] : row.screen ? [glyph(mark)] : [showing.length || "", added ? " +" + added : ""]);
+    setParts(cell, label, () => mark ? [sums || glyph(mark)] : []);
   }
 
   function renderRowHead(head, { room, screen, title }) {

@@ -1,6 +1,6 @@
 // setup.js - the tab Set up: its parts at the left, in the order of an installer's work, and a list for each.
 
-// A part has id, title, summary(), hint() -> [bold, text], columns, items(), tools: {label: function},
+// A part has step, id, title, summary(), hint() -> [bold, text], columns, items(), tools: {label: function},
 // cells(id) -> the elements of a new row, and update(elements, item).
 const setupParts = [];
 
@@ -17,6 +17,10 @@ async function savePlaces(table, ids, placeAt) {
 }
 
 function askForOrder(title, table, given) {
+  if (given.length < 2) {
+    say("Nothing to order", `That needs two ${table} or more.`);
+    return;
+  }
   const list = make("ol", "order");
   const byName = [...given].sort((a, b) => natural(a.name, b.name));
   let items = given;
@@ -60,7 +64,7 @@ function askForOrder(title, table, given) {
 
   function render() {
     const part = setupParts.find(({ id }) => location.hash === "#setup/" + id) ?? setupParts[0];
-    renderChooser(view.chooser, setupParts.map((one) => ({ ...one, text: one.summary() })), part.id, (id) => { location.hash = "setup/" + id; });
+    renderChooser(view.chooser, setupParts.map((one) => ({ id: one.id, title: `${one.step}. ${one.title}`, text: one.summary() })), part.id, (id) => { location.hash = "setup/" + id; });
     setParts(view.desk, part, () => showPart(part));
     view.desk.disabled = model.status === "lost" || model.status === "signed-out";
     setRows(view.list.body, part.items(), (item) => item.id, (item) => view.list.row(...part.cells(item.id)),
@@ -70,6 +74,7 @@ function askForOrder(title, table, given) {
   }
 
   function build(root) {
+    setupParts.sort((a, b) => a.step - b.step);
     Object.assign(view, { chooser: make("div", "chooser"), desk: make("fieldset", "card desk"), box: answerBox() });
     nest(root, nest(make("div", "split"), view.chooser, view.desk));
   }
