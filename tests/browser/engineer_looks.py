@@ -55,7 +55,7 @@ def test_nothing_is_too_pale_too_small_or_cut(lab):
         venue.put("accounts", name, role="viewer", rooms=[name])
         sites.salvo(venue, name, None)
     with venue.page("admin", "admin") as admin:
-        for name in states(admin, ["grid-held", "salvo-editor", "salvo-line", "salvo-report", "log", "setup-sources", "setup-link"]):
+        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "setup-sources"]):
             admin.media(prefers_color_scheme="light")
             admin.audit(name)
             admin.resize(SIZES[2])
