@@ -121,12 +121,12 @@ class Person(Browser):
         self.settle()
         return self.wait(f"{what}, usable", lambda: self.run(FIND, what))
 
-    def press(self, what, to=None, shift=False):
-        """With the mouse; `to`: it is dragged there."""
+    def press(self, what, to=None, shift=False, nth=1):
+        """With the mouse; `to`: it is dragged there; `nth`: 2 is the second half of a double click."""
         start = self.find(what)
         end = self.find(to) if to else start
         for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
-            self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=1, modifiers=8 * shift, **place)
+            self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
 
     def tap(self, what):
         """With a finger. A stalled machine makes a long press of it, which is no click: then again."""

@@ -3,13 +3,14 @@
 const PAGES_IN_HEAD = matchMedia("(min-width: 1001px)");
 const ANSWER_MS = 30000; // how long an answer stays
 const SLOW_START_MS = 1000;
-const BATCH_MS = 100;
+const BATCH = { leastMs: 40, mostMs: 500, timesCost: 25 };
 const PASSED_LOCKS_MAX = 3;
 
 const frame = {
   tabs: [],
   shown: null, // the tab
   isDue: false,
+  costMs: 0, // of drawing the tab, lately
   batchTimer: 0,
   batchesUntil: 0,
   wantsSignIn: false,
@@ -32,8 +33,8 @@ function wantRender() {
   }
 }
 
-// For what nobody has pressed: a busy site is drawn in batches, so that a press never waits. What
-// depends on the time asks for batches during the next `forMs`.
+// For what nobody has pressed: changes are drawn in batches, rarer on a slow device, so that a press
+// seldom waits. What depends on the time asks for batches during the next `forMs`.
 function wantBatch(forMs = 0) {
   frame.batchesUntil = Math.max(frame.batchesUntil, performance.now() + forMs);
   frame.batchTimer ||= setTimeout(() => {
@@ -42,7 +43,7 @@ function wantBatch(forMs = 0) {
       wantBatch();
     }
     wantRender();
-  }, BATCH_MS);
+  }, Math.min(BATCH.leastMs + BATCH.timesCost * frame.costMs, BATCH.mostMs));
 }
 
 // ---- controls
@@ -221,6 +222,8 @@ function renderFrame() {
   }
   if (wanted) {
     renderHead(tabs);
+    const start = performance.now();
     wanted.render();
+    frame.costMs = (frame.costMs + performance.now() - start) / 2;
   }
 }

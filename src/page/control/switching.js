@@ -73,7 +73,7 @@ async function switchLines(lines) {
   for (const { screen, source, previous } of free) {
     model.sent.set(screen, { source: previous ? model.screens.get(screen).before : source, at });
   }
-  wantBatch(ASKED_AFTER_MS);
+  setTimeout(wantRender, ASKED_AFTER_MS + 1);
   const said = say("Switching " + count(free.length || lines.length, "screen"), linesText(lines), "busy");
   const answer = await sendSwitch("/switch", { lines, partial: true }, said, "Done");
   free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));

@@ -29,6 +29,7 @@ function updateSourceButton(element, source, showing) {
   paintSource(swatch, source.id, source.look !== "ok" && "failed");
   setText(swatch, String(showing || ""));
   setText(words.firstChild, element.findBy);
+  words.firstChild.classList.toggle("wraps", !note);
   setRemark(words.lastChild, note);
   setAttribute(element, "title", `${element.findBy}${note ? ", " + note.text : ""}: on ${count(showing, "screen")}`);
 }

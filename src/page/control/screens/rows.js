@@ -8,7 +8,7 @@ function isSmallRoom(screens, sources) {
 }
 
 function createRoomRow({ screen }) {
-  const element = nest(make("div", "room-row"), nest(make("div", "row-name"), make("b", "cut"), make("span", "remark")), make("div", "row-buttons"));
+  const element = nest(make("div", "room-row"), nest(make("div", "row-name"), make("b", "cut wraps"), make("span", "remark")), make("div", "row-buttons"));
   element.setAttribute("role", "group");
   element.dataset.screen = screen?.id ?? "*";
   return element;
@@ -17,7 +17,7 @@ function createRoomRow({ screen }) {
 function createRowButton(element, { id }) {
   const made = regionButton("button", () => switchScreens(idsOf(screensFor(element.screens, id)), { source: id }));
   made.dataset.source = id ?? "";
-  return nest(made, make("b", "cut"), " ", make("span", "remark"));
+  return nest(made, make("b", "cut wraps"), " ", make("span", "remark"));
 }
 
 function updateRowButton(element, { name, screen, screens }, source) {

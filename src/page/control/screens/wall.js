@@ -113,7 +113,7 @@ function openRoom(name) {
 
 function createRoom({ name }) {
   const section = make("div", wall.isFolded ? "wall-card" : "wall-room");
-  const heading = nest(regionButton("room-all", () => pressScreens(idsOf(screensFor(section.room.screens, selection.source)))), make("b"), make("span"));
+  const heading = nest(regionButton("room-all", () => pressScreens(idsOf(screensFor(section.room.screens, selection.source)))), make("b", "cut wraps"), make("span"));
   section.setAttribute("role", "group");
   section.heading = heading;
   if (wall.isFolded) {
@@ -173,6 +173,7 @@ function fitWall(rooms) {
   wall.isFolded = isCrowded && !opened;
   const fit = wall.isFolded ? fitCards(sizes, width, height) : fitTiles(opened ? [opened.screens.length] : sizes, width, height);
   element.classList.toggle("folded", wall.isFolded);
+  element.classList.toggle("scrolls", fit.fits === false && !PHONE.matches);
   element.classList.toggle("numbered", fit.dot >= NUMBERED_DOT_PX && !PHONE.matches);
   setStyle(element, "--columns", fit.columns);
   ["width", "height", "dot"].forEach((name) => setStyle(element, "--" + name, (fit[name] ?? 0) + "px"));
