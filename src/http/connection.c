@@ -83,8 +83,14 @@ static bool identify(struct connection *connection)
     return peer.uid != 0;
 }
 
+static bool is_served(const struct connection *connection)
+{
+    return connection->phase == WAITING || connection->phase == STREAMING;
+}
+
 /* Three quarters of the places are safe, and one client gets half of all. On the others a newcomer
- * replaces the oldest, so a flood neither ends those who were there nor shuts out those who come. */
+ * replaces the oldest, so a flood neither ends those who were there nor shuts out those who come.
+ * Streams and waiting calls get the safe places first, however late they came. */
 static void give_place(struct yk_http *http, struct connection *newcomer)
 {
     unsigned most = http->content.connections_max, safe = 0, own = 0, surplus = 0;
@@ -92,8 +98,11 @@ static void give_place(struct yk_http *http, struct connection *newcomer)
     struct connection *other, *oldest = NULL;
 
     TAILQ_FOREACH (other, &http->connections, link) {
-        if (!other->is_surplus || other->phase == WAITING || other->phase == STREAMING) {
-            safe++;
+        safe += is_served(other);
+    }
+    TAILQ_FOREACH (other, &http->connections, link) {
+        if (is_served(other) || (!other->is_surplus && safe * 4 < most * 3)) {
+            safe += !is_served(other);
             own += is_one_client && other->request.client == newcomer->request.client;
         } else if (!other->is_cut && surplus++ == 0) {
             oldest = other;
