@@ -6,18 +6,16 @@
 #include "base/document.h"
 #include "base/handle.h"
 #include "base/module.h"
+#include "base/turns.h"
 #include "control/core/values.h"
 #include "control/place.h"
+#include "control/share.h"
 #include "shell/metrics.h"
 
 #define BODY_MAX (1024 * 1024)
 #define STRANGERS_BODY_MAX 4096
 #define DROPPED_MAX (8 * BODY_MAX) /* read to its end, so that the client sees the refusal */
-/* For one account at a time; without one, for an address. */
-#define SHARE_STREAMS 300
-#define SHARE_CALLS 128
-#define SHARE_BYTES (16 * BODY_MAX)
-#define STREAMS_MAX 640
+#define PARSED_MAX (8 * BODY_MAX)  /* ten times that of the largest call */
 #define HEARTBEAT_MS 2000
 #define LINGER_HEARTBEATS 15 /* a feed waits this long for its next stream */
 #define WAKE_MS 20           /* events are collected, and a switch's answer leaves before them */
@@ -145,13 +143,8 @@ static void begin_stream(struct yk_exchange *exchange, struct yk_feed *feed, jso
 {
     const char *after = yk_exchange_header(exchange, "Last-Event-ID");
     struct yk_server *server = exchange->server;
-    struct yk_exchange *other;
-    unsigned own = 0;
 
-    LIST_FOREACH (other, &server->exchanges, link) {
-        own += other->feed == feed;
-    }
-    if (own >= SHARE_STREAMS || server->table->counts(server->http).streams >= STREAMS_MAX) {
+    if (!yk_share_has_stream(server, feed)) {
         yk_exchange_refuse(exchange, 429, "wait", "too many event streams are open; close one");
         return;
     }
@@ -300,11 +293,18 @@ static bool check_length(struct yk_exchange *exchange)
            yk_exchange_refuse(exchange, 413, "too-large", YK_CONTROL_TOO_LARGE);
 }
 
+static bool check_share(struct yk_exchange *exchange)
+{
+    return yk_share_has_room(exchange) ||
+           yk_exchange_refuse(
+               exchange, 429, "wait",
+               "too many calls are under way; wait for their answers, and read them");
+}
+
 static void begin_request(void *owner, struct yk_http_request *request)
 {
-    struct yk_exchange *exchange = request->data = yk_allocate(sizeof *exchange), *other;
+    struct yk_exchange *exchange = request->data = yk_allocate(sizeof *exchange);
     struct yk_server *server = owner;
-    size_t calls = 0, bytes = 0;
     const char *account;
 
     *exchange = (struct yk_exchange){
@@ -317,16 +317,10 @@ static void begin_request(void *owner, struct yk_http_request *request)
     }
     account = yk_control_account_of(server->surface.all->core, &exchange->caller);
     request->body_max = account != NULL ? BODY_MAX : STRANGERS_BODY_MAX;
-    exchange->share = yk_checksum(
+    exchange->share = (uint64_t)yk_checksum(
         account != NULL, yk_slice_of(account != NULL ? account : exchange->caller.address));
-    LIST_FOREACH (other, &server->exchanges, link) {
-        calls += other->share == exchange->share && other->feed == NULL;
-        bytes += other->share == exchange->share ? other->bytes : 0;
-    }
-    if (check_length(exchange) && (calls > SHARE_CALLS || bytes > SHARE_BYTES) &&
-        !yk_text_is(account, YK_CONTROL_ROOT)) {
-        yk_exchange_refuse(exchange, 429, "wait",
-                           "too many calls are under way; wait for their answers, and read them");
+    if (check_length(exchange)) {
+        check_share(exchange);
     }
 }
 
@@ -358,6 +352,7 @@ static void make_call(void *owner, struct yk_http_request *request)
                                                  .secret = yk_secret_make(exchange->secret),
                                                  .watches = true}};
     bool has_body = request->size > 0 && !input.as.call.is_too_large;
+    uint64_t began = yk_time_worked();
     json_error_t error;
 
     exchange->query = json_object();
@@ -368,11 +363,21 @@ static void make_call(void *owner, struct yk_http_request *request)
         yk_exchange_refuse(exchange, 400, "syntax", "this takes no query; put it into the body");
         return;
     }
+    exchange->bytes = has_body ? yk_share_parsed_bytes(request) : 0;
+    if (exchange->bytes > PARSED_MAX) {
+        yk_exchange_refuse(exchange, 400, "syntax",
+                           "the body has too many values; give a list of at most 1000");
+        return;
+    }
+    if (!check_share(exchange)) {
+        return;
+    }
     input.as.call.body = has_body ? yk_document_parse(request->body, request->size, &error)
                                   : json_incref(exchange->query);
     input.as.call.ticket = exchange->ticket = yk_surface_ticket(&server->surface);
     yk_surface_step(&server->surface, &input);
     json_decref(input.as.call.body);
+    server->worked[exchange->share % YK_SERVER_SHARES] += yk_time_worked() - began;
 }
 
 static void end_request(void *server, struct yk_http_request *request)
@@ -395,6 +400,7 @@ static void on_readable(uv_poll_t *poll, int status, int events)
 
     (void)status;
     (void)events;
+    memset(server->worked, 0, sizeof server->worked);
     server->table->run(server->http);
 }
 

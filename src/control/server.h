@@ -8,6 +8,7 @@
 
 #define YK_ORIGIN_MAX (sizeof "https://" + YK_HOST_MAX)
 #define YK_SERVER_CONNECTIONS 1024
+#define YK_SERVER_SHARES 251
 
 /* One request, until it ends. */
 struct yk_exchange {
@@ -21,8 +22,8 @@ struct yk_exchange {
     char cookie[sizeof "yoke-65535"];          /* its name; "": there are none */
 
     LIST_ENTRY(yk_exchange) link;
-    json_int_t share; /* requests with the same number share their limits */
-    size_t bytes;     /* that it may hold */
+    uint64_t share; /* requests with the same number share their limits */
+    size_t bytes;   /* that it may hold */
     uint64_t ticket;
     char secret[YK_SECRET_TEXT];
     json_t *query;
@@ -44,6 +45,7 @@ struct yk_server {
     uv_poll_t *poll;
     uv_timer_t heartbeat, wake;
     unsigned handles;
+    uint64_t worked[YK_SERVER_SHARES]; /* processor time of this turn, by a share's remainder */
     LIST_HEAD(, yk_exchange) exchanges;
     LIST_HEAD(, yk_feed) feeds;
 };

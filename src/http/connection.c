@@ -50,6 +50,16 @@ void connection_cut(struct connection *connection)
     connection_enter(connection, connection->phase);
 }
 
+bool connection_cut_if_gone(struct yk_http_request *request)
+{
+    struct connection *connection = (struct connection *)request;
+
+    if (poll(&(struct pollfd){.fd = connection->fd, .events = POLLRDHUP}, 1, 0) > 0) {
+        connection_cut(connection);
+    }
+    return connection->is_cut;
+}
+
 /* Otherwise that is noticed when there is something to send. A page of another site can open
  * streams, which its browser closes at once. */
 bool connections_cut_gone(struct yk_http *http)
@@ -58,9 +68,8 @@ bool connections_cut_gone(struct yk_http *http)
     struct connection *connection;
 
     TAILQ_FOREACH (connection, &http->connections, link) {
-        if (connection->phase == STREAMING &&
-            poll(&(struct pollfd){.fd = connection->fd, .events = POLLRDHUP}, 1, 0) > 0) {
-            connection_cut(connection);
+        if (connection->phase == STREAMING) {
+            connection_cut_if_gone(&connection->request);
         }
     }
     return http->counts.cut_total > before;

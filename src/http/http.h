@@ -111,6 +111,8 @@ struct yk_http_table {
     /* Sends what can be sent at once, and ends all connections. */
     void (*close)(struct yk_http *http);
 
+    /* True when the client has closed its side; the connection is cut then. */
+    bool (*cut_if_gone)(struct yk_http_request *request);
     /* Returns the last header of this name, or NULL. `count`, unless NULL, gets their number. */
     const char *(*header)(struct yk_http_request *request, const char *name, unsigned *count);
     const char *(*cookie)(struct yk_http_request *request, const char *name);
