@@ -365,6 +365,52 @@ START_TEST(calls_of_the_wrong_form_change_nothing)
 }
 END_TEST
 
+START_TEST(accounts_take_turns_at_the_store)
+{
+    uint64_t first;
+
+    trace_open();
+    first = bar_call("anna GET /log");
+    for (int i = 0; i < 20; i++) {
+        bar_call("anna GET /log");
+    }
+    bar_wait(bar_call("root DELETE /accounts/anna"));
+    ck_assert_int_eq(yk_integer_of(bar_wait(first), "status"), 200);
+    ck_assert_int_eq(yk_integer_of(bar_wait(first + 3), "status"), 403);
+}
+END_TEST
+
+/* Returns the status with which it is refused at once; 0: it waits. */
+static json_int_t guess_from(const char *address)
+{
+    struct yk_control_input input = {
+        .kind = YK_CONTROL_CALL,
+        .as.call = {.ticket = 1,
+                    .caller = {.surface = "http", .address = address},
+                    .method = "POST",
+                    .path = "/session",
+                    .body = json_pack("{s:s, s:s}", "name", "anna", "password", "x")}};
+    const struct yk_control_effect *effect = yk_control_step(bar.control, &input);
+
+    json_decref(input.as.call.body);
+    return effect != NULL ? effect->status : 0;
+}
+
+START_TEST(few_strangers_wait_and_one_address_does_not_take_all_places)
+{
+    trace_open();
+    for (int i = 0; i < 300; i++) {
+        ck_assert_int_eq(guess_from("10.0.0.1"), i < 128 ? 0 : 429);
+    }
+    for (int i = 0; i < 300; i++) {
+        char address[32];
+
+        snprintf(address, sizeof address, "2001:db8::%d", i);
+        ck_assert_int_eq(guess_from(address), i < 128 ? 0 : 429);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -388,6 +434,8 @@ int main(void)
         what_is_forgotten_takes_no_salvo_with_it_and_is_not_switched_to,
         an_id_that_comes_back_in_another_role_has_neither_room_nor_number,
         patterns_are_few_and_short,
+        accounts_take_turns_at_the_store,
+        few_strangers_wait_and_one_address_does_not_take_all_places,
         calls_of_the_wrong_form_change_nothing,
         NULL,
     };

@@ -80,8 +80,12 @@ static bool has_path(const struct yk_api_row *row, const char *path,
 struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input)
 {
     const struct yk_caller *caller = &input->as.call.caller;
+    const char *account = yk_control_account_of(control, caller);
     struct yk_call *call = yk_allocate(sizeof *call);
 
+    call->is_anonymous = account == NULL;
+    call->share =
+        yk_checksum(account != NULL, yk_slice_of(account != NULL ? account : caller->address));
     call->control = control;
     call->ticket = input->as.call.ticket;
     call->who = json_pack("{s:s?, s:s, s:s?}", "account", caller->account, "surface",

@@ -26,6 +26,9 @@ struct yk_call {
     bool watches;
     json_t *hash; /* of its password; see passwords.h */
     bool waits_for_hash;
+    bool is_anonymous; /* it came without a valid secret */
+    json_int_t share;  /* stands for its account, or a stranger's address */
+    uint64_t round;    /* in which it has its turn; see saving.h */
 
     /* A handler that needs the store sets some of these, and does not answer. */
     json_t *changes; /* records, as in a job */

@@ -7,6 +7,7 @@
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
 #define SLOW (10 * YK_SECOND)       /* a job that takes longer has hung */
+#define STRANGERS_MAX 256           /* waiting calls; half are kept for each address's first */
 
 /* ---- jobs */
 
@@ -188,12 +189,29 @@ void yk_saving_ended(struct yk_control *control, const char *problem, json_t *re
 
 void yk_saving_queue(struct yk_call *call)
 {
-    struct yk_call **end = &call->control->calls;
+    struct yk_call **at = &call->control->calls;
+    bool may_pass = yk_api_needs_store(call);
+    unsigned own = 0, strangers = 0;
 
-    while (*end != NULL) {
-        end = &(*end)->next;
+    for (const struct yk_call *other = *at; other != NULL; other = other->next) {
+        own += other->share == call->share;
+        strangers += other->is_anonymous;
+        if (other == *at || other->share == call->share || !may_pass) {
+            call->round = other->round + 1;
+        }
     }
-    *end = call;
+    if (call->is_anonymous && call->control->is_loaded &&
+        strangers >= (own > 0 ? STRANGERS_MAX / 2 : STRANGERS_MAX)) {
+        yk_call_refuse(call, YK_ERROR_WAIT,
+                       "too many calls are under way; sign in again in a moment");
+        yk_call_free(call);
+        return;
+    }
+    while (*at != NULL && (*at)->round <= call->round) {
+        at = &(*at)->next;
+    }
+    call->next = *at;
+    *at = call;
 }
 
 /* False when the call has to wait. */

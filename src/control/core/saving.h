@@ -5,7 +5,8 @@
 
 #include "control/core/call.h"
 
-/* Takes over a call, which yk_saving_advance handles when its turn has come. */
+/* Takes over a call, which yk_saving_advance handles when its turn has come. Accounts, and the
+ * addresses of strangers, take turns at store and passwords; the calls of each keep their order. */
 void yk_saving_queue(struct yk_call *call);
 /* Handles those calls, reports the switches, and begins the next job. To be called in each step. */
 void yk_saving_advance(struct yk_control *control);
