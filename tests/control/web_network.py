@@ -43,6 +43,7 @@ def test_another_sites_page_and_crooked_requests_change_nothing(lab):
     for body in (b" " * (2**20 + 1), (b" " * 2**20 for _ in range(20))):
         page.call(*EDIT[:2], body, 413)
     Client(control.host).call("POST", "/session", b" " * 5000, 413)
+    Client(control.host, "old").call(*EDIT[:2], b" " * 5000, 401)
     equal(web.ask_by(control.host, PORT, ["localhost", "evil.example"]).status, 421, "two hosts")
     equal(page.call("GET", "/state")["rooms"], [], "rooms")
     page.call(*EDIT)
