@@ -426,20 +426,26 @@ static void stop_listening(struct yk_server *server)
 bool yk_server_listen(struct yk_server *server, struct yk_http_content content, int listener,
                       struct yk_refusal *why)
 {
+    struct yk_http *http;
+
     content.owner = server;
     content.begin = begin_request;
     content.call = make_call;
     content.end = end_request;
     content.stream_read = read_stream;
     content.connections_max = YK_SERVER_CONNECTIONS;
-    stop_listening(server);
     server->table = yk_module_table(YK_HTTP_MODULE, sizeof *server->table, why);
     if (server->table == NULL) {
         close(listener);
-    } else if ((server->http = server->table->open(&content, listener, why)) != NULL &&
-               yk_poll_open(server->surface.all->loop,
-                            server->poll = yk_allocate(sizeof *server->poll),
-                            server->table->descriptor(server->http), server, on_readable) != 0) {
+        return false;
+    }
+    if ((http = server->table->open(&content, listener, why)) == NULL) {
+        return false;
+    }
+    stop_listening(server);
+    server->http = http;
+    if (yk_poll_open(server->surface.all->loop, server->poll = yk_allocate(sizeof *server->poll),
+                     server->table->descriptor(server->http), server, on_readable) != 0) {
         stop_listening(server);
         yk_refuse(why, YK_EXIT_NOT_YET, "HTTP: the server cannot start; free memory");
     }

@@ -53,7 +53,7 @@ struct yk_server {
 /* Adds a server from yk_allocate to the surfaces. */
 void yk_server_add(struct yk_surfaces *all, struct yk_server *server);
 /* Serves on `listener`, which it owns, in the place of any before. `content` has the files and the
- * certificate. False and `why` on an error. */
+ * certificate. False and `why` on an error; one in `content` leaves the one before serving. */
 bool yk_server_listen(struct yk_server *server, struct yk_http_content content, int listener,
                       struct yk_refusal *why);
 /* The `perform` and the `close` of its surface. */
