@@ -46,6 +46,17 @@ static const char *forwarded(const struct web *web, struct yk_exchange *exchange
     return value + strspn(value, " \t");
 }
 
+static bool is_this_host(const struct web *web, const struct yk_exchange *exchange)
+{
+    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
+    size_t left = yk_web_addresses(web->config, addresses);
+
+    while (left > 0 && !is_at(exchange, addresses[left - 1])) {
+        left--;
+    }
+    return left > 0;
+}
+
 static bool check_address(const struct web *web, struct yk_exchange *exchange)
 {
     const char *said = forwarded(web, exchange, "X-Forwarded-For", "");
@@ -55,7 +66,7 @@ static bool check_address(const struct web *web, struct yk_exchange *exchange)
     inet_pton(AF_INET, said, ip);
     exchange->caller.address = inet_ntop(family, ip, exchange->name, sizeof exchange->name);
     return !web->config->has_proxy || is_at(exchange, web->config->proxy) ||
-           client >> 24 == IN_LOOPBACKNET || is_at(exchange, web->config->listen.ip) ||
+           client >> 24 == IN_LOOPBACKNET || is_this_host(web, exchange) ||
            yk_exchange_refuse(exchange, 403, "forbidden",
                               "this server is behind a proxy; use the proxy's address");
 }

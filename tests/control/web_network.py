@@ -97,7 +97,7 @@ def test_beyond_loopback_it_is_plain_only_when_told_and_says_so(lab):
 
 def test_only_the_named_proxy_is_served_and_believed(lab):
     host, gate = lab.host("office"), lab.host("gate")
-    control = Control(host, http={"listen": f"{host.address}:{PORT}", "proxy": gate.address, "names": ["control.example"]}).start()
+    control = Control(host, http={"listen": f"0.0.0.0:{PORT}", "proxy": gate.address, "names": ["control.example"]}).start()
     token = api.token(control)
     equal(Client(lab.host("other"), token, host.address).send("GET", "/").getresponse().status, 403, "past the proxy")
     proxy = Client(gate, token, host.address)
