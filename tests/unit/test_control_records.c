@@ -380,6 +380,21 @@ START_TEST(accounts_take_turns_at_the_store)
 }
 END_TEST
 
+START_TEST(edits_that_waited_are_refused_one_at_a_time)
+{
+    uint64_t first, second;
+
+    trace_open();
+    bar.disk_time = YK_SECOND;
+    bar_call("anna GET /log");
+    first = bar_call("anna PUT /locks {'screens':['nothing']}");
+    second = bar_call("anna PUT /locks {'screens':['nothing']}");
+    bar_wait(first);
+    ck_assert(json_is_null(json_array_get(bar.answers, (size_t)second - 1)));
+    ck_assert_int_eq(yk_integer_of(bar_wait(second), "status"), 404);
+}
+END_TEST
+
 /* Returns the status with which it is refused at once; 0: it waits. */
 static json_int_t guess_from(const char *address)
 {
@@ -435,6 +450,7 @@ int main(void)
         an_id_that_comes_back_in_another_role_has_neither_room_nor_number,
         patterns_are_few_and_short,
         accounts_take_turns_at_the_store,
+        edits_that_waited_are_refused_one_at_a_time,
         few_strangers_wait_and_one_address_does_not_take_all_places,
         calls_of_the_wrong_form_change_nothing,
         NULL,

@@ -270,9 +270,14 @@ void yk_saving_advance(struct yk_control *control)
         *at = call->next;
         if (call->then != NULL) {
             begin_save(control, call);
-        } else {
-            yk_call_free(call);
+            continue;
         }
+        /* Finding a thousand names takes long, so a refused edit ends the step as a kept one does. */
+        if (*at != NULL && control->job == NULL && control->is_loaded && yk_api_needs_store(call) &&
+            call->rights.rank >= YK_RANK_OPERATOR) {
+            begin_save(control, NULL);
+        }
+        yk_call_free(call);
     }
     yk_switches_report(control);
     if (control->job == NULL) {
