@@ -136,6 +136,7 @@ def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(
     control.call("PUT", "/salvos/Hidden", {"record": ["*"]})
     control.call("PUT", "/locks", {"screens": ["*"]})
     learnt = [guest.call("GET", path, None, None) for path in ("/state", "/log", "/log?screen=pati", "/rooms/Terace", "/salvos/Hiden", "/accounts/bos")]
+    learnt += [guest.call("GET", path, None, 404) for path in ("/rooms/TERRACE", "/salvos/HIDDEN")]
     for method, path in api.OPERATIONS:
         if (method != "GET" and path != "/session") or path in ("/accounts", "/metrics"):
             learnt.append(guest.call(method, re.sub(r"{\w+}", "tv", path), None, 403))

@@ -6,6 +6,7 @@
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 #include "control/core/sessions.h"
+#include "control/core/views.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
 #define SETTINGS "name:sn place:in note:sn number:in replaces:s"
@@ -151,15 +152,20 @@ bool yk_api_admit(struct yk_call *call)
 
 void yk_api_handle(struct yk_call *call)
 {
+    if (!yk_api_admit(call) || !yk_call_check(call, call->body, call->api->form)) {
+        return;
+    }
     /* Accounts are the host's users, for whom the case counts. */
     if (call->table != NULL && !yk_text_is(call->table, "accounts")) {
         const char *key = yk_name_key(call->control, call->table, call->name);
         size_t size = strnlen(key, YK_NAME_BYTES_MAX);
 
-        memmove(call->name, key, size);
-        call->name[size] = 0;
+        /* The spelling in a refusal would tell that a hidden record exists. */
+        if (yk_text_is(call->api->method, "PUT") ||
+            yk_view_type(&call->rights, call->table, key) != NULL) {
+            memmove(call->name, key, size);
+            call->name[size] = 0;
+        }
     }
-    if (yk_api_admit(call) && yk_call_check(call, call->body, call->api->form)) {
-        call->api->handle(call);
-    }
+    call->api->handle(call);
 }

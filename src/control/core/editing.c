@@ -17,7 +17,7 @@ static json_t *keep_screens(struct yk_call *call, const char *word)
         room = yk_name_key(call->control, "rooms", room);
         return yk_has_room(&call->rights, room) ||
                        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                                      "%s: is not a room of %s; ask an admin", room,
+                                      "%s: is not a room of %s; ask an admin", yk_room_in(word),
                                       call->rights.account)
                    ? json_sprintf(YK_ROOM_PREFIX "%s", room)
                    : NULL;
