@@ -169,11 +169,11 @@ static void send_for_control(struct yk_slice bytes)
 
 static void note_answer(const struct yk_control_effect *effect)
 {
-    json_t *answer = effect->json != NULL ? json_deep_copy(effect->json) : json_object();
+    json_t *answer = json_is_object(effect->json) ? json_deep_copy(effect->json) : json_object();
 
     assert(json_array_get(bar.answers, effect->ticket - 1) == json_null());
     json_object_set_new(answer, "status",
-                        json_integer(effect->json != NULL ? effect->status : 200));
+                        json_integer(json_is_object(effect->json) ? effect->status : 200));
     json_array_set_new(bar.answers, effect->ticket - 1, answer);
     if (bar.on_answer != NULL) {
         bar.on_answer(effect->ticket, answer);
