@@ -33,8 +33,9 @@ def test_it_shows_82_nodes_by_their_names_to_those_with_all_rooms(lab):
         venue.control.process.end()
         wait_current(anna, False)
         equal(painted(anna, "good"), [], "green without the server")
+        venue.crowd.stop("bar-tv-2")
         venue.control.start()
-        wait_current(anna)
+        anna.wait_text("#monitor-attention", "Bar TV 2 Not heard")
 
         venue.put("accounts", "Anna", rooms=["Bar"])
         anna.wait("no such tab", lambda: anna.text("#tab-monitoring") is None and not anna.texts("a[href='#monitoring']"))

@@ -21,7 +21,7 @@ const monitor = {
     error: { word: "Error", glyph: "failed", severity: "bad", isTrouble: true },
     disturbed: { word: "Disturbed", glyph: "broken", severity: "bad", isTrouble: true },
     lost: { word: "Lost", glyph: "unreached", severity: "lost", isTrouble: true },
-    unheard: { word: "Never heard", glyph: "unknown", severity: "lost", isTrouble: true },
+    unheard: { word: "Not heard", glyph: "unknown", severity: "lost", isTrouble: true },
     pending: { word: "Waiting", glyph: "waiting", severity: "waiting", isTrouble: true },
     gone: { word: "Stopped", glyph: "stopped", severity: "neutral", isTrouble: true },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
@@ -103,7 +103,7 @@ const monitor = {
 
   function reasonOf(node) {
     if (node.presence === "unheard") {
-      return "known only from the screens that ask for it";
+      return "it is off, or not on this network";
     }
     if (node.trouble || node.also_at) {
       return plain(node.trouble || `two senders use this id: ${node.address} and ${node.also_at}`);
@@ -124,14 +124,12 @@ const monitor = {
     };
   }
 
-  function withUnheardSources(nodes) {
-    const all = new Map(nodes.map((node) => [node.id, node]));
-    for (const { pairing, kind } of nodes) {
-      if (pairing?.producer && !all.has(pairing.producer)) {
-        all.set(pairing.producer, { id: pairing.producer, role: "producer", kind, presence: "unheard" });
-      }
-    }
-    return [...all.values()];
+  // Adds the sources that only their screens name, and the devices that control knows from before its start.
+  function withUnheard({ nodes, screens = [], sources = [] }) {
+    const unheard = (role) => ({ id, kind }) => ({ id, kind, role, presence: "unheard" });
+    const named = nodes.map(({ pairing, kind }) => ({ id: pairing?.producer, kind })).filter(({ id }) => id);
+    const all = [...[...named, ...sources].map(unheard("producer")), ...screens.map(unheard("consumer")), ...nodes];
+    return [...new Map(all.map((node) => [node.id, node])).values()]; // the last one of an id counts
   }
 
   monitor.handleState = (state) => {
@@ -142,7 +140,7 @@ const monitor = {
     monitor.state = state;
     monitor.isDeaf = hasNote(DEAF_NOTES);
     monitor.isUnsure = performance.now() < unsureUntil || state.up_ms < SILENCE_MS;
-    const nodes = withUnheardSources(state.nodes).map((node) => describe(node, switched.has(node.id)));
+    const nodes = withUnheard(state).map((node) => describe(node, switched.has(node.id)));
     nodes.sort((a, b) => natural(a.title, b.title));
     for (const namesake of nodes.filter((node, i) => [nodes[i - 1]?.title, nodes[i + 1]?.title].includes(node.title))) {
       namesake.title += ` (${namesake.id})`;

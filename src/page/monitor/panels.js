@@ -56,7 +56,7 @@
       State: node.word + (node.isTrouble ? ": " + node.reason : ""),
       Id: node.id,
       Kind: node.kind.toUpperCase() + " " + node.role,
-      Source: node.isScreen && sourceTitle(node.source),
+      Source: node.pairing && sourceTitle(node.source),
       For: node.screens.map((screen) => screen.title).join(", "),
       Evidence: plain(node.driver_status?.detail ?? ""),
       Media: node.media && plain(JSON.stringify(node.media)),
@@ -105,7 +105,8 @@
     if (what === "operation" && !said) {
       return [severityOfOutcome(detail.outcome), `switch to ${sourceTitle(detail.producer)}: ${detail.outcome}`];
     }
-    return isOurs ? ["neutral", "not heard: the monitoring host is cut off"] : [EVENT_SEVERITIES.get(what) || "neutral", plain(text)];
+    const words = plain(typeof detail.detail === "string" ? what + ": " + detail.detail : text);
+    return isOurs ? ["neutral", "not heard: the monitoring host is cut off"] : [EVENT_SEVERITIES.get(what) || "neutral", words];
   }
 
   function renderEvents(all) {
