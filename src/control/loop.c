@@ -18,6 +18,7 @@
 #include "shell/wall.h"
 
 #define BATCHES_MAX 16           /* read at once, so that calls and timers have their turn */
+#define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 
 struct service {
@@ -32,6 +33,7 @@ struct service {
     struct yk_wall_watch wall;
     struct yk_notify notify;
     struct yk_monitoring monitoring;
+    json_t *held; /* frames that wait until the nodes have joined the group again */
     yk_time eager_until;
     bool has_stopped; /* the core has saved all; no frame may give it more to save */
 
@@ -114,12 +116,24 @@ static void send_frame(struct service *service, const json_t *bytes)
     }
 }
 
+static void send_held(struct service *service)
+{
+    while (json_array_size(service->held) > 0 &&
+           !yk_socket_is_unheard(&service->socket, yk_wall_now())) {
+        send_frame(service, json_array_get(service->held, 0));
+        json_array_remove(service->held, 0);
+    }
+}
+
 static void perform(struct service *service, const struct yk_control_effect *effect)
 {
     for (; effect != NULL; effect = effect->next) {
         switch (effect->kind) {
         case YK_CONTROL_SEND:
-            send_frame(service, effect->json);
+            if (json_array_size(service->held) < HELD_MAX) {
+                json_array_append(service->held, effect->json);
+            }
+            send_held(service);
             break;
         case YK_CONTROL_ANSWER:
         case YK_CONTROL_STREAM:
@@ -190,10 +204,12 @@ static void step(void *owner, struct yk_control_input *input)
     struct service *service = owner;
     yk_time due;
 
+    send_held(service);
     read_datagrams(service);
     input->now = yk_now();
     perform(service, yk_control_step(service->core, input));
-    due = input->now < service->eager_until && service->coalescer.pause_ms > 1
+    due = json_array_size(service->held) > 0 ||
+                  (input->now < service->eager_until && service->coalescer.pause_ms > 1)
               ? input->now
               : yk_control_deadline(service->core);
     uv_update_time(&service->loop);
@@ -270,6 +286,7 @@ static void close_all(struct service *service)
         uv_run(&service->loop, UV_RUN_DEFAULT);
     } while (uv_loop_close(&service->loop) == UV_EBUSY);
     yk_socket_close(&service->socket);
+    json_decref(service->held);
     yk_control_free(service->core);
 }
 
@@ -289,6 +306,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
         !open_handles(&service, config, why)) {
         return false;
     }
+    service.held = json_array();
     yk_host_for_origin(host, sizeof host);
     options.wall = (struct yk_wall){yk_wall_now(), yk_now()};
     service.surfaces.core = service.core = yk_control_new(&options);

@@ -65,6 +65,10 @@ void yk_socket_leave(struct yk_socket *socket);
  * left. */
 yk_time yk_socket_refresh(struct yk_socket *socket, int64_t wall_ns);
 
+/* True while the other hosts would miss what we send: they have left the group at the same time,
+ * and may join it again a little later than we. */
+bool yk_socket_is_unheard(const struct yk_socket *socket, int64_t wall_ns);
+
 /* Reads up to YK_SOCKET_BATCH datagrams into `batch` and returns their number. 0 means that none
  * waits, or that `read_error` has the reason why reading failed. */
 size_t yk_socket_read(struct yk_socket *socket);

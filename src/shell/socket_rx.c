@@ -182,6 +182,12 @@ yk_time yk_socket_refresh(struct yk_socket *socket_, int64_t wall_ns)
     return left < REFRESH_LOOK ? left : REFRESH_LOOK;
 }
 
+bool yk_socket_is_unheard(const struct yk_socket *socket_, int64_t wall_ns)
+{
+    return socket_->is_absent || (socket_->joined_ifindex != 0 && wall_ns > 0 &&
+                                  yk_refresh_age((uint64_t)wall_ns) < YK_REFRESH_SILENCE);
+}
+
 /* Adds new drops to the total. The kernel's count has 32 bits and starts at the opening of the
  * socket. */
 static void read_drops(struct yk_socket *socket_, struct msghdr *message)
