@@ -57,7 +57,7 @@ def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
     case.need_plain_build("a list of libraries")
     known = (ROOT / "docs/third-party.md").read_text(encoding="utf-8")
     names = {"libc": "GNU C library", "libm": "GNU C library", "libncursesw": "ncurses", "libtinfo": "ncurses",
-             "libjansson": "jansson", "libsqlite3": "SQLite", "libavahi-client": "Avahi", "libavahi-common": "Avahi",
+             "libjansson": "jansson", "libsqlite3": "SQLite", "libcrypt": "libxcrypt", "libavahi-client": "Avahi", "libavahi-common": "Avahi",
              "ld-linux-x86-64": "GNU C library", "libdl": "GNU C library", "libxcb": "XCB", "libxcb-dpms": "XCB",
              **dict.fromkeys(("libavcodec", "libavdevice", "libavfilter", "libavformat", "libavutil"), "FFmpeg")}
     for name in built():
