@@ -38,6 +38,7 @@ static atomic_uint syncs_begun, syncs_done;
 int fsync(int fd);
 int fsync(int fd)
 {
+    (void)fd; /* a real disk that is busy can take longer than a stop may */
     syncs_begun++;
     poll(NULL, 0, sync_ms);
     while (sync_hangs) {
@@ -48,12 +49,13 @@ int fsync(int fd)
         return -1;
     }
     syncs_done++;
-    return (int)syscall(SYS_fsync, fd);
+    return 0;
 }
 
-/* Replaces base/clock.c. The wall clock shows a time after the agent has left the group for a moment and joined
- * it again, so that no test meets that; or, when `clock_loops`, that moment again and again. */
-static atomic_bool clock_loops;
+/* Replaces base/clock.c. The wall clock stands until a test sets it, just before the agent has to
+ * leave the group for a moment: so the agent looks at it often. */
+#define LEAVING (1800000000 * YK_SECOND + YK_REFRESH_OFFSET)
+static _Atomic uint64_t wall_ns = LEAVING - 10 * YK_MS;
 
 uint64_t yk_now(void)
 {
@@ -62,15 +64,7 @@ uint64_t yk_now(void)
 
 int64_t yk_wall_now(void)
 {
-    const uint64_t leaving = 1800000000 * YK_SECOND + YK_REFRESH_OFFSET;
-    static uint64_t start;
-
-    if (start == 0) {
-        start = uv_hrtime();
-    }
-    return (int64_t)(clock_loops
-                         ? leaving - YK_REFRESH_SILENCE + uv_hrtime() % (3 * YK_REFRESH_SILENCE)
-                         : leaving + YK_SECOND + uv_hrtime() - start);
+    return (int64_t)wall_ns;
 }
 
 /* The other node: a thread with its own socket. */
@@ -78,8 +72,7 @@ static struct yk_socket client;
 
 /* Replace the C library's functions, to see what the agent sends while others have left the group. */
 static atomic_bool has_left;
-static _Atomic yk_time silent_until; /* of the silence during which it joined again */
-static atomic_uint leaves, sent, sent_in_vain;
+static atomic_uint sent;
 
 int setsockopt(int fd, int level, int name, const void *value, socklen_t size)
 {
@@ -88,23 +81,17 @@ int setsockopt(int fd, int level, int name, const void *value, socklen_t size)
     *(void **)&next = dlsym(RTLD_NEXT, "setsockopt");
     if (fd != client.fd && level == IPPROTO_IP &&
         (name == IP_DROP_MEMBERSHIP || name == IP_ADD_MEMBERSHIP)) {
-        yk_time now = uv_hrtime(), age = yk_refresh_age((uint64_t)yk_wall_now());
-
         has_left = name == IP_DROP_MEMBERSHIP;
-        leaves += has_left;
-        silent_until = age < YK_REFRESH_SILENCE ? now + YK_REFRESH_SILENCE - age : 0;
     }
     return next(fd, level, name, value, size);
 }
 
 ssize_t sendmsg(int fd, const struct msghdr *message, int flags)
 {
-    if (fd != client.fd) {
-        sent++;
-        sent_in_vain += has_left || uv_hrtime() < silent_until;
-    }
+    sent += fd != client.fd;
     return syscall(SYS_sendmsg, fd, message, flags);
 }
+
 static struct yk_receiver receiver;
 static uint64_t next_seq;
 static uv_thread_t thread;
@@ -406,27 +393,41 @@ START_TEST(an_agent_that_got_no_time_to_run_still_stops_in_order)
 }
 END_TEST
 
-/* Pairs until the agent has left the group several times. */
-static void pair_often(void *unused)
+static void wait_left(bool wanted)
+{
+    for (int ms = 0; has_left != wanted; ms++) {
+        ck_assert_int_lt(ms, PATIENCE_MS);
+        poll(NULL, 0, 1);
+    }
+}
+
+/* An acknowledgment becomes due while the agent has left the group. */
+static void save_while_left(void *unused)
 {
     struct yk_frame frame;
+    unsigned before;
 
     (void)unused;
     on_event(YK_EVENT_STARTED);
-    for (uint64_t n = 1; leaves < 3; n++) {
-        do {
-            send_pair("enc-1", n);
-        } while (!on_output(YK_TYPE_ACK, &frame, 20));
-    }
+    begin_hanging_save("enc-1", 1);
+    wall_ns = LEAVING;
+    wait_left(true);
+    before = sent;
+    sync_hangs = 0;
+    ck_assert(!on_output(YK_TYPE_ACK, &frame, 300));
+    wall_ns = LEAVING + YK_REFRESH_SILENCE - 1;
+    wait_left(false);
+    ck_assert(!on_output(YK_TYPE_ACK, &frame, 300));
+    ck_assert_uint_eq(sent, before);
+    wall_ns = LEAVING + YK_REFRESH_SILENCE;
+    hear_applied(1);
+    ck_assert_uint_gt(sent, before);
     stop_agent();
 }
 
 START_TEST(nothing_is_sent_while_the_group_is_left_for_a_moment)
 {
-    clock_loops = true;
-    run_with(pair_often);
-    ck_assert_uint_gt(sent, 0);
-    ck_assert_uint_eq(sent_in_vain, 0);
+    run_with(save_while_left);
 }
 END_TEST
 
