@@ -14,6 +14,7 @@ import argparse
 import collections
 import json
 import random
+import select
 import signal
 import socket
 import struct
@@ -70,6 +71,7 @@ class Peer:
         self.heard = []
         self.report = report  # called with each Heard
         self._news = threading.Condition()
+        self._sending = threading.Lock()  # a frame that another thread's overtakes is stale
         self._target = (group, port)
         self._seq = time.time_ns()
         self._receiver = wire.Receiver(key, time.time())
@@ -107,7 +109,8 @@ class Peer:
     def send(self, kind, body, **envelope):
         """Signs and sends; gives the bytes."""
         wait_for_listeners()  # before it gets its number
-        return self.send_raw(wire.canonical(self.make(kind, body, **envelope)))
+        with self._sending:
+            return self.send_raw(wire.canonical(self.make(kind, body, **envelope)))
 
     def send_raw(self, raw):
         wait_for_listeners()
@@ -128,10 +131,15 @@ class Peer:
 
     # ---- hearing
 
+    def catch_up(self):
+        """Waits until all that has arrived is heard."""
+        with self._news:
+            self._news.wait_for(lambda: self._ending or not self._is_readable(0), DEADLINE_S)
+
     def mark(self):
         """A place in what was heard: later questions can be about what came after it."""
-        with self._news:
-            return len(self.heard)
+        self.catch_up()
+        return len(self.heard)
 
     def select(self, kind=None, origin=None, where=None, since=0):
         """Accepted frames heard since a mark that are of this kind, origin and shape of body."""
@@ -177,17 +185,17 @@ class Peer:
         while not self._ending:
             if self.role and time.monotonic() >= self._next_ann:
                 self.announce()
-            self.sock.settimeout(0.05)
-            try:
-                raw, source = self.sock.recvfrom(65536)
-            except TimeoutError:
-                continue
-            self._receiver.wall = time.time()
-            verdict, frame = self._receiver.verdict(raw)
-            self._take(Heard(time.monotonic(), source, verdict, frame, raw))
+            if self._is_readable(0.05):
+                self._take()
 
-    def _take(self, heard):
+    def _is_readable(self, within_s):
+        return select.select([self.sock], [], [], within_s)[0]
+
+    def _take(self):
         with self._news:
+            raw, source = self.sock.recvfrom(65536)
+            self._receiver.wall = time.time()
+            heard = Heard(time.monotonic(), source, *self._receiver.verdict(raw), raw)
             self.heard.append(heard)
             self._news.notify_all()
         if self.report:

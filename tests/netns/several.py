@@ -53,6 +53,7 @@ def test_four_hundred_are_switched_at_once_though_half_are_off(lab):
     done = exits(enc.yoke("pair", "bar-*", "sat-3", "--json"), 0, "all are on")
     equal(outcomes(done), dict.fromkeys(ids, "applied"), "outcomes")
     equal({pairing["producer"] for pairing in crowd.pairings.values()}, {"sat-3"}, "what they show")
+    crowd.peer.catch_up()  # with thousands of repeated intents, which would use up the next tool's time
     crowd.on = set(ids[::2])
     done = exits(enc.yoke("unpair", *ids, "--json", "--timeout", "15"), 69, "half are off")
     equal(outcomes(done), {one: "applied" if one in crowd.on else "unanswered" for one in ids}, "outcomes")
