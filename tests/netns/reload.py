@@ -1,6 +1,7 @@
 """SIGHUP: what changes while an agent runs, what is named and left, and the change of the site key."""
 
 import signal
+import time
 
 import agent
 import case
@@ -159,6 +160,7 @@ def test_a_dead_box_is_replaced_under_the_same_id(lab):
     case.pair(dec, "dec", "enc")
     version = dec.status()["self"]["pairing"]["version"]
     dec.kill()
+    wait_for("the next second, from which a new state counts", lambda: int(time.time()) * 10**9 > dec.saved()["seq"])
     dec.state_file.unlink()
     dec.commission()
     dec.start()
