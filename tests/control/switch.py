@@ -147,7 +147,7 @@ def test_without_a_network_nothing_is_promised_and_a_second_control_is_named(lab
     control, agents = bar(lab, clock.env)
     control.host.unplug()
     control.process.wait_log("no carrier")
-    clock.leap(60)
+    clock.leap(peer.REFRESH_PERIOD_S)  # so it still leaves the group when the others do
     equal(control.call("POST", "/switch", {"screens": ["tv-1"], "source": "sat"}, 503)["error"], "network", "its word")
     control.host.plug()
     control.wait_heard(*agents)
@@ -155,6 +155,7 @@ def test_without_a_network_nothing_is_promised_and_a_second_control_is_named(lab
     refused(control.yoke("control", "--config", control.config_file), 75, "already")
     second = Control(lab.host("second")).start()
     second.wait_heard("tv-1", "pc")
+    peer.wait_for_listeners(agent.REQUEST_S)
     second.switch(["tv-1"], "pc")
     control.process.wait_log(f"at {second.host.address}")
 
