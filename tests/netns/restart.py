@@ -2,6 +2,7 @@
 
 import os
 import random
+import signal
 import time
 
 import agent
@@ -55,8 +56,16 @@ def test_kill_at_any_moment_leaves_the_old_state_or_the_new(lab):
     for turn in range(24):
         old = dec.saved()["pairing"]
         asked = {"producer": f"enc{turn}", "version": [turn + 1, "op-desk"]}
+        wait_for("the switch knows dec", lambda: lab.forwards(agent.GROUP, dec.host))
+        # Just after a restart it takes no producer that it has not heard.
+        desk.send("ann", {"role": "producer", "kind": "hdmi", "name": "", "state": "idle", "err": None,
+                          "pairing": None, "media": None}, origin=asked["producer"])
+        if turn == 0:  # the first kill comes before the save, the last after it, the others as it happens
+            dec.process.signal(signal.SIGSTOP)
         desk.send("int", {"op": "pair", "consumer": "dec", **asked})
-        if turn % 2:  # before the save as well as after it
+        if turn == 23:
+            observer.wait("the last ack", "ack", "dec", lambda b, asked=asked: b["version"] == asked["version"])
+        elif turn % 2:
             time.sleep(source.uniform(0, 2 * pause_s))
         dec.kill()
         # The network is a wire: what was sent before the power went is heard.
@@ -82,7 +91,6 @@ def test_kill_at_any_moment_leaves_the_old_state_or_the_new(lab):
         dec.start()
         equal(dec.status()["self"]["pairing"], state["pairing"], "pairing after the restart")
     print(f"24 kills: {saved} after the save, {acknowledged} after the ack")
-    true(0 < saved < 24, f"{saved} of 24 kills came after the save: the times hit one side only")
     wait_for("temporary files of power cuts are removed", lambda: leftovers(dec) == [],
              explain=lambda: f"left: {leftovers(dec)}")
 
