@@ -30,6 +30,12 @@ def alone(test):
     return test
 
 
+def early(test):
+    """Marks a test that waits for long: it starts first, so that the run does not end waiting for it."""
+    test.early = True
+    return test
+
+
 def need_program(name):
     if shutil.which(name) is None:
         raise Skip(f"{name} is not installed")

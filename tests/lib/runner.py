@@ -99,6 +99,7 @@ def run_all(folder, names, workers):
     if not chosen:
         print(f"no test is named like {' or '.join(names)}; see --list")
     together = [t for t in chosen if not getattr(tests[t], "alone", False)]
+    together.sort(key=lambda t: not getattr(tests[t], "early", False))
     words = []
     with concurrent.futures.ThreadPoolExecutor(workers) as pool:
         for done in concurrent.futures.as_completed([pool.submit(run_apart, folder, t) for t in together]):

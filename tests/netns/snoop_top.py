@@ -192,6 +192,7 @@ def test_a_terminal_newer_than_this_host_gets_a_screen(lab):
     screen.left()
 
 
+@case.early
 def test_a_dumb_terminal_and_none_get_pictures_one_below_the_other(lab):
     host, key = lab.host("mon"), key_of(lab)
     crowd(lab, lab.host("py"), 1).close()

@@ -39,6 +39,7 @@ def listeners(host, config, env):
         host.spawn(verb[0], [agent.YOKE, *verb, "--config", config], {**agent.SANITIZER_ENV, **env})
 
 
+@case.early
 def test_a_host_keeps_its_place_in_a_switch_without_a_querier(lab):
     clock = Clock(lab, "site")
     renewals = Renewals(clock)

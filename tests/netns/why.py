@@ -86,6 +86,7 @@ def test_the_right_to_hear_queries_goes_to_no_child(lab):
     equal(int(ambient, 16), 0, "capabilities that a child would inherit")
 
 
+@case.early
 def test_a_stream_that_does_not_come_is_the_broken_link(lab):
     """With a player that runs and without one, no host calls the screen active."""
     enc = case.encoder(lab, driver=igmp.igmp())  # announces and sends nothing
@@ -158,6 +159,7 @@ def test_an_unknown_name_gets_the_nearest(lab):
     true("Lobby screen" in done.err, done.err)
 
 
+@case.early
 def test_list_names_both_addresses_of_one_id(lab):
     """Known from an agent of the host at once, and elsewhere to who listens for long enough. The two begin at
     the same number: their state, saved under a clock that was ahead, is the same."""
