@@ -82,7 +82,9 @@ static time_t time_of(const ASN1_TIME *time)
 static bool read_pair(struct pair *pair, struct yk_certificate *texts, const char *path,
                       const char *key_path, struct yk_refusal *why)
 {
+    STACK_OF(X509_INFO) * rest;
     BIO *chain, *key;
+    bool is_whole;
 
     if (!read_pem(texts->chain, path, why) || !read_pem(texts->key, key_path, why)) {
         return false;
@@ -91,9 +93,12 @@ static bool read_pair(struct pair *pair, struct yk_certificate *texts, const cha
     key = BIO_new_mem_buf(texts->key, -1);
     pair->certificate = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
     pair->key = PEM_read_bio_PrivateKey(key, NULL, NULL, (char[]){0});
+    rest = PEM_X509_INFO_read_bio(chain, NULL, NULL, (char[]){0});
+    is_whole = rest != NULL;
+    sk_X509_INFO_pop_free(rest, X509_INFO_free);
     BIO_free(chain);
     BIO_free(key);
-    if (pair->certificate == NULL || pair->key == NULL ||
+    if (!is_whole || pair->certificate == NULL || pair->key == NULL ||
         X509_check_private_key(pair->certificate, pair->key) != 1) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s, %s: are not a certificate and its key, in PEM and without a "

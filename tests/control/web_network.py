@@ -150,11 +150,8 @@ def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
     clock.set(801 * 86400)
     wait_for("a note", lambda: "ended on" in notes(control).get("certificate", ""))
     whole = (lab.dir / "page.crt").read_text()
-    (lab.dir / "page.crt").write_text("damaged")
+    (lab.dir / "page.crt").write_text(whole + whole[:200])  # a chain that is cut short
     wait_for("a note", lambda: "are not a certificate" in notes(control)["certificate"])
-    tablet.call(*EDIT)
-    (lab.dir / "page.crt").write_text(whole + whole[:200])
-    wait_for("a note", lambda: "chain" in notes(control).get("http", ""))
     tablet.call(*EDIT)
 
 
