@@ -39,7 +39,7 @@ function renderSourceButtons(screens, sources) {
   const selected = selectedScreens();
   setRows(desk.sources, [...sources, NO_SOURCE], (source) => source.id, createSourceButton, (element, source) => {
     const number = showing.get(source.id)?.length ?? 0;
-    if (hasNewInputs(element, ordered(), number, server.heardAt)) {
+    if (hasNewInputs(element, ordered(), number, source.look !== "ok" && server.heardAt)) {
       updateSourceButton(element, source, number);
     }
     element.classList.toggle("pale", selected.length > 0 && !selected.some((screen) => canShow(screen, source)));

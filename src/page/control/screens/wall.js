@@ -132,10 +132,13 @@ function updateDot(dot, screen) {
 function updateRoomMap(map, room) {
   const [dots, sums] = map.children;
   const faults = room.screens.filter(faultOf).length;
+  setRows(dots, room.screens, (screen) => screen.id, () => make("i"), updateDot);
+  if (!hasNewInputs(map, ordered(), faults, ...room.screens)) {
+    return;
+  }
   const parts = [...groupBy(room.screens, (screen) => screen.shows)].sort((a, b) => b[1].length - a[1].length).slice(0, CARD_SOURCES)
     .map(([source, screens]) => ({ source, number: screens.length, text: sourceName(source) }))
     .concat(faults ? { number: faults, text: "in trouble", look: "failed" } : []);
-  setRows(dots, room.screens, (screen) => screen.id, () => make("i"), updateDot);
   setRows(sums, parts, (part) => parts.indexOf(part), () => nest(make("span"), make("b", "swatch"), " ", make("span", "cut"), " "), (element, part) => {
     paintSource(element.firstChild, part.source, part.look);
     setText(element.firstChild, String(part.number));
@@ -173,7 +176,6 @@ function fitWall(rooms) {
   wall.isFolded = isCrowded && !opened;
   const fit = wall.isFolded ? fitCards(sizes, width, height) : fitTiles(opened ? [opened.screens.length] : sizes, width, height);
   element.classList.toggle("folded", wall.isFolded);
-  element.classList.toggle("scrolls", fit.fits === false && !PHONE.matches);
   element.classList.toggle("numbered", fit.dot >= NUMBERED_DOT_PX && !PHONE.matches);
   setStyle(element, "--columns", fit.columns);
   ["width", "height", "dot"].forEach((name) => setStyle(element, "--" + name, (fit[name] ?? 0) + "px"));
