@@ -146,7 +146,12 @@ def test_a_salvo_is_edited_tried_run_and_recorded(lab):
         wait_shows(venue, "news", "bar-tv-10", "terrace-left")
         equal(len(switches(venue)), 2, "requests after Run")
 
-        press(anna, "Back to the lines", ("All of Terrace", "Remove"))
+        anna.press("Back to the lines")
+        # A screen that was forgotten does not stand in the way of the next edit.
+        venue.put("salvos", "Match", lines=[{"screen": key, "source": value} for key, value in {**lines(), "terrace-right": None}.items()])
+        venue.put("screens", "terrace-right", number=None)
+        anna.wait_text(".listing", "There is no such screen")
+        press(anna, ("All of Terrace", "Remove"))
         anna.wait_text(".chooser", "Match 3 screens")
         with dialog(anna, "Record", "Record"):
             anna.press("TV 1")

@@ -28,6 +28,12 @@
     return saveEdit(text, () => changeRecord(pathOf("salvos", salvo.name), change));
   }
 
+  // The server saves no line of a device that it has forgotten, so those go too.
+  function editLines(text, change) {
+    const exists = ({ screen, source }) => (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
+    return edit(text, ({ lines }) => ({ lines: change(lines).filter(exists) }));
+  }
+
   function rename(name) {
     const salvo = Object.assign(chosen, { otherName: name });
     return saveEdit(`It is called ${nameText(name)} now.`, async () => {
@@ -73,15 +79,14 @@
 
   // Without a row it adds one. A row whose screens stay keeps its words and its place.
   function changeRow(row) {
-    askForLine(row ? row.title : "Add screens", [], row, (ids, target) => edit("Nothing switches before Run.", ({ lines }) => ({
-      lines: target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
+    askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editLines("Nothing switches before Run.", (lines) =>
+      target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
         ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
-        : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target),
-    })));
+        : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target)));
   }
 
   function removeRow(row) {
-    edit(`Removed: ${row.title}.`, ({ lines }) => ({ lines: lines.filter((line) => !isInRow(line, row)) }));
+    editLines(`Removed: ${row.title}.`, (lines) => lines.filter((line) => !isInRow(line, row)));
     view.add.focus();
   }
 
