@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cli/context.h"
@@ -70,21 +71,25 @@ static bool is_joined(const uint8_t group[4])
 }
 
 /* Counts the datagrams for the group and port that the kernel has dropped because the player left
- * its queue full. Its socket is its own or root's; any other user may have one there too. */
-static unsigned count_unread(const uint8_t group[4], uint16_t port, uid_t player)
+ * its queue full. Its socket is its own or root's; any other user may have one there too, and so
+ * have we: `listener`. */
+static unsigned count_unread(const uint8_t group[4], uint16_t port, uid_t player, int listener)
 {
     FILE *file = fopen("/proc/net/udp", "re");
     char line[256];
+    struct stat ours;
+    bool knows_ours = fstat(listener, &ours) == 0;
     unsigned sum = 0;
     uint32_t wanted;
 
     memcpy(&wanted, group, 4);
     while (file != NULL && fgets(line, sizeof line, file) != NULL) {
-        unsigned address, at, user, drops;
+        unsigned address, at, user, inode, drops;
 
-        if (sscanf(line, "%*s %8x:%4x %*s %*s %*s %*s %*s %u %*s %*s %*s %*s %u", &address, &at,
-                   &user, &drops) == 4 &&
-            at == port && (address == wanted || address == INADDR_ANY) &&
+        if (sscanf(line, "%*s %8x:%4x %*s %*s %*s %*s %*s %u %*s %u %*s %*s %u", &address, &at,
+                   &user, &inode, &drops) == 5 &&
+            !(knows_ours && inode == ours.st_ino) && at == port &&
+            (address == wanted || address == INADDR_ANY) &&
             (player == YK_ANY_USER || user == player || user == 0)) {
             sum += drops;
         }
@@ -130,9 +135,9 @@ void yk_arrival_check(struct yk_path_facts *facts, uid_t player, char *cause, si
         facts->arrival_why = cause;
         return;
     }
-    before = count_unread(group, port, player);
-    facts->arrived = count_until(fd, start + YK_ARRIVAL_TIME);
-    after = count_unread(group, port, player);
+    before = count_unread(group, port, player, fd);
+    facts->arrived = count_until(fd, yk_now() + YK_ARRIVAL_TIME);
+    after = count_unread(group, port, player, fd);
     facts->unread = after > before ? after - before : 0; /* the count falls when a player ends */
     facts->arrival_time = yk_now() - start;
     facts->arrival = facts->arrived > 0 ? YK_ARRIVAL_SOME : YK_ARRIVAL_NONE;

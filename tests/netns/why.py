@@ -117,6 +117,18 @@ def test_a_player_that_hangs_is_the_broken_link(lab):
     wait_for("its queue is full", lambda: "does not read it" in dec.yoke("why", "dec").out)
 
 
+def test_a_tool_that_is_held_up_does_not_blame_the_player(lab):
+    """Its own queue overflows meanwhile."""
+    case.need_program("strace")
+    case.need_plain_build("strace")
+    enc, dec = igmp.sending(lab), case.decoder(lab, driver=igmp.igmp())
+    case.wait_both(enc, dec)
+    case.pair(dec, "dec", "enc")
+    done = dec.host.call(["strace", "-o", "/dev/null", "-P", "/proc/net/udp", "-e", "inject=openat:delay_enter=1200000",
+                          agent.YOKE, "why", "dec", "--config", dec.config_file])
+    equal(done.returncode, 0, done.stdout + done.stderr)
+
+
 def test_another_users_program_is_not_taken_for_the_player(lab):
     """It holds the stream's port too, and reads nothing."""
     enc = igmp.sending(lab)
