@@ -43,7 +43,7 @@ def run_one(name):
     test = tests_of(name.split(".")[0])[name]
     lab.enter()
     # Agents save with fsync: on a busy disk it takes seconds, and then they are rightly silent.
-    lab.command(["mount", "-t", "tmpfs", "-o", "mode=0700", "tmpfs", tempfile.gettempdir()])
+    lab.command(["mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", tempfile.gettempdir()])
     with lab.Lab(snooping=True) as ground:
         try:
             test(ground)

@@ -235,7 +235,6 @@ class Screen:
         make_displays_private()
         self.host = lab.host(self.name)
         lab.dir.chmod(0o711)
-        lab.dir.parent.chmod(0o711)
         self.folder = lab.dir / self.name
         self.folder.mkdir()
         self.program = self.folder / "yoke-screen"

@@ -81,7 +81,6 @@ def test_a_stream_process_of_the_agents_own_user_reaches_neither(lab):
     enc, report = attacked(lab)
     for path in [lab.dir, *lab.dir.rglob("*"), lab.agent_dir, *lab.agent_dir.rglob("*")]:
         os.chown(path, OTHER_USER, OTHER_USER)
-    lab.agent_dir.parent.chmod(0o755)
     enc.host.run(["install", "-d", "-o", str(OTHER_USER), "/run/yoke"])
     enc.start(through=("setpriv", "--reuid", str(OTHER_USER), "--clear-groups"))
     nothing_works(enc, report)

@@ -26,7 +26,6 @@ def owned(lab, make=case.decoder, **options):
     if os.geteuid() != 0:
         raise case.Skip("only root can act for others")
     user, made = somebody(), make(lab, start=False, **options)
-    lab.agent_dir.parent.chmod(0o755)
     lab.dir.chmod(0o777)
     give(lab.agent_dir, user)
     return made, user
