@@ -47,6 +47,7 @@ class Crowd:
             self._due[node_id] = 0
 
     def stop(self, node_id):
+        peer.wait_for_listeners()
         with self._lock:
             del self._due[node_id]
             self._send(node_id, "bye", {})
