@@ -120,7 +120,7 @@ browser: ## the pages in a real browser
 	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
-pictures: ## a picture of each state of the Screens tab, audited, in build/pictures
+pictures: ## a picture of each state of control's page, audited, in build/pictures
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) tests/browser/pictures
