@@ -65,6 +65,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         anna.press(tv(9), shift=True)
         anna.does(tv(8), satellite(2), answer="Done Bar TV 1-3, 7, 9: Satellite 2")
         anna.press(satellite(2), nth=2)
+        anna.press(tv(4), nth=2)
         anna.does(satellite(2), answer="On Bar TV 1-3, 7, 9; Terrace TV 2")
         anna.does("Clear", tv(4), "#person", "Show names on 1 screen", answer="Bar TV 4: asked to show the name")
         anna.does("Open", answer="Open: done All screens: Satellite 2")
@@ -74,6 +75,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         anna.does("12 in trouble", "Bar TV 7", answer="Satellite 2 is not heard since HH:MM: its box or its network is down.")
         anna.hold_timers(4000)
         anna.press("Close")
+        anna.press("Close: sure?", nth=2)
         anna.find("Close: sure?")
         equal(anna.run(PLACES), places, "the places, with a selection, trouble and a question")
         anna.run("held.pop()()")  # four seconds have passed

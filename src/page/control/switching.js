@@ -83,9 +83,9 @@ async function switchLines(lines) {
 const CONFIRM_MS = 4000;
 const question = { salvo: null, timer: 0 }; // "Close: sure?"
 
-// Returns whether this press runs the salvo. One that asks first needs a second press.
-function confirmSalvo(id) {
-  const asks = model.salvos.get(id)?.ask && question.salvo !== id;
+// Returns whether this press runs the salvo. One that asks first needs a second press, and a double click is one.
+function confirmSalvo(id, event) {
+  const asks = model.salvos.get(id)?.ask && (question.salvo !== id || event.detail > 1);
   clearTimeout(question.timer);
   Object.assign(question, { salvo: asks ? id : null, timer: asks && setTimeout(confirmSalvo, CONFIRM_MS, null) });
   wantRender();

@@ -199,7 +199,7 @@
       ask: savingField(checkbox(), (ask) => edit(ask ? "It needs a second press." : "One press runs it.", () => ({ ask }))),
       record: button("Record", record),
       dry: button("Dry run", () => run(true)),
-      run: button("Run", () => confirmSalvo(current().id) && run(false), "primary salvo-run"),
+      run: button("Run", (event) => confirmSalvo(current().id, event) && run(false), "primary salvo-run"),
       box: answerBox(),
       lines: listTable("Lines", ["Screens", "Show", "Now", ""]),
       report: listTable("Answers", ["Screens", "Show", "Answer"]),

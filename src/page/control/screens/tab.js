@@ -12,15 +12,15 @@ const PHONE = matchMedia("(max-width: 700px)");
 
   // ---- salvos
 
-  function pressSalvo(id) {
-    if (confirmSalvo(id)) {
+  function pressSalvo(id, event) {
+    if (confirmSalvo(id, event)) {
       clearSelection();
       runSalvo(id);
     }
   }
 
   function renderSalvos() {
-    const create = ({ id }) => nest(regionButton("button", () => pressSalvo(id)), make("span", "cut"));
+    const create = ({ id }) => nest(regionButton("button", (event) => pressSalvo(id, event)), make("span", "cut"));
     setRows(parts.salvos, salvoList(), (salvo) => salvo.id, create, (element, salvo) => {
       element.findBy = nameText(salvo.name);
       element.classList.toggle("danger", question.salvo === salvo.id);

@@ -10,6 +10,7 @@ const wall = {
   opened: undefined, // the name of the room that is shown alone
   isFolded: false,
   drag: null, // {from: a tile, before: the ids that were selected, hasMoved}
+  hadClick: false, // the last one
 };
 
 // A USB port that follows a screen is switched with it, and needs no tile.
@@ -187,6 +188,15 @@ function renderWall(rooms) {
     (room) => JSON.stringify([wall.isFolded, room.name]), createRoom, updateRoom);
 }
 
+// A phone's sheet closes under the first half of a double click: the second must not select what lay below.
+function stopStrayClick(event) {
+  const isOurs = wall.element.contains(event.target);
+  if (isOurs && !wall.hadClick && event.detail > 1) {
+    event.stopPropagation();
+  }
+  wall.hadClick = isOurs;
+}
+
 function buildWall() {
   const element = wall.element = makeRegion("wall", "Screens");
   new ResizeObserver(([{ contentRect }]) => {
@@ -201,6 +211,7 @@ function buildWall() {
     wall.drag = from && { from, before: [...selection.screens] };
   });
   element.addEventListener("pointerover", dragOver);
+  addEventListener("click", stopStrayClick, true);
   addEventListener("pointerup", () => {
     if (wall.drag?.hasMoved && selection.source !== undefined) {
       pressScreens([]);
