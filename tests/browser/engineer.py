@@ -301,11 +301,16 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         write(person, "Name", "Lee", "Tab", password, "Enter")
         person.wait_status("live")
 
-    venue.put("accounts", "Old", role="viewer")
+    venue.put("accounts", "Old", role="viewer", password="a thief's")
     with venue.page("admin", "admin") as person:
         person.tab("setup")
         person.press("4. Accounts")
         person.wait_answer("You have no password yet")
+        press(person, ("Old", "New link"))
+        person.press("Make the link")
+        person.wait_text("dialog", "Link of Old")
+        person.keys("Escape")
+        person.wait_text(".listing", "Old Viewer All Link")
         with dialog(person, ("Old", "Delete"), "Delete"):
             person.wait_text("dialog", "Delete Old?")
         venue.control.call("GET", "/accounts/Old", status=404)
@@ -327,3 +332,5 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         sign_in_again("second secret")
         press(person, ("TV 1", "News"))
         person.wait_answer("This account may only look.")
+        person.open(person.home + "#token=" + "0" * 32)
+        person.wait_text("#bars", "That link did not work. You are still signed in as Lee.")

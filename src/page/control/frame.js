@@ -13,6 +13,7 @@ const frame = {
   costMs: 0, // of drawing the tab, lately
   batchTimer: 0,
   batchesUntil: 0,
+  hasDeadLink: false,
   wantsSignIn: false,
   said: null, // {bold, text, severity}
   answerTimer: 0,
@@ -134,6 +135,10 @@ function statusBars() {
   }
   if (!model.me && performance.now() > SLOW_START_MS) {
     return [{ text: "Waiting for the server." }];
+  }
+  if (model.status === "live" && frame.hasDeadLink) {
+    const Close = () => { frame.hasDeadLink = false; };
+    return [{ text: `That link did not work. You are still signed in as ${nameText(model.me.account)}.`, actions: { Close } }];
   }
   const actions = { "Sign in": () => { frame.wantsSignIn = true; } };
   return model.status === "signed-out" ? [{ isGrave: true, text: "You are signed out. You see how it was then.", actions }] : [];

@@ -10,6 +10,7 @@ async function signIn(body, wrong) {
   } else if (model.me) {
     location.reload(); // nothing of the account before stays in the page
   } else {
+    frame.hasDeadLink = false;
     connect();
   }
   return answer;
@@ -32,6 +33,7 @@ async function useToken(token) {
     disconnect("lost");
     server.timer = setTimeout(useToken, Math.max(...RECONNECT_MS), token);
   } else if (error) {
+    frame.hasDeadLink = true;
     connect();
   }
 }

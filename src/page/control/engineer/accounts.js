@@ -47,7 +47,7 @@
     });
     const warning = "A tablet cannot reach this address. Set http.listen in /etc/yoke/control.json (see man yoke-control), then make a new link.";
     openDialog("Link of " + nameText(name), [
-      make("p", "", "Scan it with the tablet, which then stays signed in. Keep it like a password. It is shown only this once."),
+      make("p", "", "Scan it with the tablet, which then stays signed in. Keep it like a password. It is shown only this once. To try it here, use a private window."),
       isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link), text, toolbar(copy)]);
   }
 
@@ -59,9 +59,12 @@
     return answer;
   }
 
+  // Whoever had the old link can have set the password.
   function askForLink(name) {
-    openDialog(`New link for ${nameText(name)}?`, [make("p", "", "An older link stops working, and the account is signed out everywhere.")],
-      "Make the link", () => putWithLink(name, {}));
+    const removes = checkbox(accounts.get(name).has_password);
+    openDialog(`New link for ${nameText(name)}?`, [make("p", "", "An older link stops working, and the account is signed out everywhere."),
+      removes.checked ? labelled("Remove its password too, as after a theft", removes) : ""],
+    "Make the link", () => putWithLink(name, removes.checked ? { password: null } : {}));
   }
 
   // ---- passwords
@@ -97,7 +100,9 @@
       () => fields.check() ?? (isMine(name) ? putOwnPassword : putPassword)(name, fields.value()));
   }
 
-  byId("menu-tools").append(button("Change my password", () => askForPassword(model.me.account)));
+  // Anybody can stand at a wall tablet.
+  const ownPassword = byId("menu-tools").appendChild(button("Change my password", () => askForPassword(model.me.account)));
+  onChange((what) => what === "state" && setHidden(ownPassword, model.me.lasts && !isAdmin()));
 
   // ---- accounts
 

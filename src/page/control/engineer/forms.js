@@ -139,6 +139,7 @@ function checkGroup(legend, ...children) {
 function screenPicker(ids) {
   const boxes = new Map(screenList().map(({ id }) => [id, checkbox(ids.includes(id))]));
   const headings = new Map();
+  const labelOf = (screen, all) => shortName(screen) + (all.some(({ id, name }) => id !== screen.id && name === screen.name) ? ` (${screen.id})` : "");
   const heading = (text, screens) => {
     const box = checkbox();
     headings.set(box, (screens.some(isPicture) ? screens.filter(isPicture) : screens).map(({ id }) => boxes.get(id)));
@@ -153,7 +154,7 @@ function screenPicker(ids) {
   };
   const root = nest(make("div"), roomList().length > 1 ? checkGroup(heading("All screens", screenList())) : "",
     ...roomList().map(({ name, title, screens }) => checkGroup(heading(name === null ? "All " + title.toLowerCase() : "All of " + title, screens),
-      ...screens.map((screen) => labelled(shortName(screen), boxes.get(screen.id))))));
+      ...screens.map((screen) => labelled(labelOf(screen, screens), boxes.get(screen.id))))));
   root.addEventListener("change", update);
   update({});
   return { root, picked: () => [...boxes.keys()].filter((id) => boxes.get(id).checked) };
