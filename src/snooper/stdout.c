@@ -62,11 +62,7 @@ static void write_all(void)
 
 static void run(void *unused)
 {
-    sigset_t all;
-
     (void)unused;
-    sigfillset(&all); /* signals are for the main thread, which may hold them */
-    pthread_sigmask(SIG_BLOCK, &all, NULL);
     uv_mutex_lock(&output.lock);
     while (output.error == 0) {
         struct bytes next = output.waiting;
@@ -84,6 +80,20 @@ static void run(void *unused)
     }
     uv_cond_broadcast(&output.changed);
     uv_mutex_unlock(&output.lock);
+}
+
+/* Signals are for the main thread, which may hold them. The new one inherits its mask: it may get
+ * the processor only after a signal has come. */
+static bool start_thread(void)
+{
+    sigset_t all, former;
+    int error;
+
+    sigfillset(&all);
+    pthread_sigmask(SIG_BLOCK, &all, &former);
+    error = uv_thread_create(&output.thread, run, NULL);
+    pthread_sigmask(SIG_SETMASK, &former, NULL);
+    return error == 0;
 }
 
 /* ---- the stream; these functions are called with the lock */
@@ -178,7 +188,7 @@ void yk_stdout_open(void)
     }
     output.stream = fopencookie(NULL, "w", functions);
     if (output.stream == NULL || setvbuf(output.stream, NULL, _IOFBF, BUFFER) != 0 ||
-        uv_thread_create(&output.thread, run, NULL) != 0) {
+        !start_thread()) {
         output.stream = NULL;
         return;
     }
