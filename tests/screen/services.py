@@ -87,7 +87,7 @@ def test_control_serves_its_group_as_deployment_shows(lab):
     box.run("yoke control --backup FILE && rm -r /var/lib/yoke-control")
     box.run(" && ".join(re.findall(r"^    (.*)", chapter.split("**Backup.**")[1], re.MULTILINE)))
     refused(box.type("yoke switch room:Bar --off"), 75, "locked by anna")
-    web = re.findall(r"^    ([^#\n]*)", chapter.split("**The page and the web API**")[1].split("**")[0], re.MULTILINE)
+    web = re.findall(r"^    ([^#\n]*)", chapter.split("and the web API**")[1].split("**")[0], re.MULTILINE)
     said = box.run(" && ".join(web).replace("10.0.9.5", box.host.address).replace("yoke account anna", "echo secret | yoke account anna"))
     origin = re.search(r"(https://.*)/#token=", said)[1]
     box.run(f"""curl -f --cacert /etc/yoke-control/authority.crt {origin}/api/v1/session --json '{{"name": "anna", "password": "secret"}}'""")
