@@ -132,7 +132,7 @@ def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(
     guest = Client(control.host, api.token(control, "guest", "viewer", ["Bar"]))
     stream = guest.call("GET", "/events")
     api.token(control)
-    control.switch(["patio"], "news")
+    control.switch(["patio", "tv"], "news")  # refused for tv, which has a line in the log
     control.call("PUT", "/salvos/Hidden", {"record": ["*"]})
     control.call("PUT", "/locks", {"screens": ["*"]})
     learnt = [guest.call("GET", path, None, None) for path in ("/state", "/log", "/log?screen=pati", "/rooms/Terace", "/salvos/Hiden", "/accounts/bos")]
@@ -143,7 +143,7 @@ def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(
     guest.call("GET", "/state?all", None, 403)
     for name, body in (("guest", {"password": "x", "role": "admin"}), ("guest", {"token": True}), ("boss", {"password": "x"})):
         guest.call("PUT", f"/accounts/{name}", body, 403)
-    while learnt[-1].get("what") != "switch":
+    while learnt[-1].get("switch", {}).get("what") != "lock":
         learnt.append(next(stream))
     equal(re.findall("patio|Terrace|news|Hidden|boss|seat", json.dumps(learnt)), [], "of others")
     for status in [200] * 5 + [429]:

@@ -220,6 +220,21 @@ json_t *yk_view_keys(struct yk_control *control, const char *table)
     return keys;
 }
 
+/* A try to show another room's source does not tell this room of it. */
+static json_t *view_line(const struct yk_rights *rights, json_t *line)
+{
+    const struct yk_device *source = yk_device_find(rights->control, yk_text_of(line, "source"));
+
+    if (source == NULL || !yk_text_is(yk_text_of(line, "outcome"), "forbidden") ||
+        yk_sees_device(rights, source)) {
+        return json_incref(line);
+    }
+    line = json_copy(line);
+    json_object_update_new(
+        line, json_pack("{s:n, s:s}", "source", "text", "the source is not offered in its room"));
+    return line;
+}
+
 json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
 {
     json_t *view, *lines, *line;
@@ -231,7 +246,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     lines = json_array();
     json_array_foreach (json_object_get(row, "lines"), i, line) {
         if (yk_sees_device(rights, yk_device_find(rights->control, yk_text_of(line, "screen")))) {
-            json_array_append(lines, line);
+            json_array_append_new(lines, view_line(rights, line));
         }
     }
     view = json_array_size(lines) > 0 ? json_copy(row) : NULL;
