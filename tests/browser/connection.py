@@ -54,7 +54,9 @@ def test_the_page_outlasts_its_server_and_a_night(lab):
         anna.press("Grill")  # it sleeps: the stream dies without a word, timers stand still, and the clock goes on
         anna.run("server.events.close(); clearTimeout(server.timer)")
         venue.control.switch(["*"], None)
-        anna.run("const now = Date.now; Date.now = () => now() + 8 * 3600e3")
+        anna.settle()
+        anna.run("frame.isDue = true; onChange((what) => what === 'state' && renderFrame());"  # no frame until it is back
+                 "const now = Date.now; Date.now = () => now() + 8 * 3600e3")
         anna.wait_text(".tile[aria-pressed=false] > b", "No source")
 
 

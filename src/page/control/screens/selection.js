@@ -19,6 +19,9 @@ function clearSelection() {
   wantRender();
 }
 
+// The connection can go and come back between two frames, after a night's sleep too.
+onChange((what) => what === "state" && clearSelection());
+
 function changeSelection(members) {
   clearTimeout(selection.timer);
   Object.assign(selection, members, { timer: setTimeout(clearSelection, SELECTION_MS) });
