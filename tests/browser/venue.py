@@ -118,8 +118,13 @@ class Person(Browser):
         self.settle()
 
     def find(self, what):
-        self.settle()
-        return self.wait(f"{what}, usable", lambda: self.run(FIND, what))
+        """Its place, when it stands still: changes follow their answer, and are drawn in batches."""
+        def stands_still():
+            before = self.run(FIND, what)
+            self.run("return new Promise((done) => setTimeout(() => done(window.wantRender?.()), 25))")
+            self.settle()
+            return before == self.run(FIND, what) and before
+        return self.wait(f"{what}, usable", stands_still)
 
     def press(self, what, to=None, shift=False, nth=1):
         """With the mouse; `to`: it is dragged there; `nth`: 2 is the second half of a double click."""
