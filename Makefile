@@ -1,6 +1,7 @@
 # Developer commands of yoke; `make help` lists them.
 #
 #   make SAN=address,undefined ...   sanitizer build, in its own folder
+#   make WERROR=1 ...                treat warnings as errors, as CI does
 #   make V=1 ...                     show the commands
 #   make RELEASE=1 ...               what goes to a host: optimised as a whole
 
@@ -23,7 +24,8 @@ MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 
 PKGS = libuv jansson libcrypto
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
-       -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough -Werror
+       -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough \
+       $(if $(filter 1,$(WERROR)),-Werror)
 # Shadow stacks and branch targets, where the processor may have them.
 HARDEN_x86_64-linux-gnu = -fcf-protection
 HARDEN_aarch64-linux-gnu = -mbranch-protection=standard

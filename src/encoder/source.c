@@ -74,8 +74,8 @@ static struct yk_track *open_capture(struct yk_track_source *pictures, int width
                  height, frame_rate);
         track = yk_track_open(pictures, error);
     }
+    pictures->options = "";
     if (track == NULL) {
-        pictures->options = "";
         track = yk_track_open(pictures, error);
     }
     return track;

@@ -197,7 +197,7 @@ bool yk_sandbox_memory(struct yk_refusal *why)
 static void forbid_addresses(scmp_filter_ctx filter)
 {
     (void)seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(sendto), 1,
-                           SCMP_A4(SCMP_CMP_NE, 0));
+                           SCMP_A4(SCMP_CMP_NE, 0, 0));
     (void)seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(sendmsg), 0);
     (void)seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(sendmmsg), 0);
 }
