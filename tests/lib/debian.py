@@ -1,11 +1,17 @@
-"""Small Debian 12 systems, made for tests."""
+"""Small Debian systems, made for tests."""
 
 import os
+import platform
+
+RELEASES = {12: "bookworm", 13: "trixie"}
+# Packages that are built here install only on the same release.
+HOST_RELEASE = 12 if platform.freedesktop_os_release().get("VERSION_CODENAME") == RELEASES[12] else 13
 
 
-def mmdebstrap(root, variant, *options):
+def mmdebstrap(root, variant, *options, release=HOST_RELEASE):
     """The command that makes one in the folder `root`, with packages from where this machine gets its own or from
     YOKE_MIRROR."""
-    mirror = os.environ.get("YOKE_MIRROR")
-    return ["mmdebstrap", "--quiet", f"--variant={variant}", *options, "bookworm", str(root),
-            *([f"deb {mirror} bookworm main"] if mirror else [])]
+    mirror, suite = os.environ.get("YOKE_MIRROR"), RELEASES[release]
+    # The root is thrown away, so dpkg need not wait for the disk.
+    return ["mmdebstrap", "--quiet", f"--variant={variant}", "--dpkgopt=force-unsafe-io", *options, suite, str(root),
+            *([f"deb {mirror} {suite} main"] if mirror else [])]

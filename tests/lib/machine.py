@@ -9,7 +9,7 @@ import time
 
 import agent
 import case
-from debian import mmdebstrap
+from debian import HOST_RELEASE, mmdebstrap
 from lab import TOOL_LIMIT_S, command, outside, wait_for
 
 ENV = ["env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]
@@ -38,10 +38,10 @@ def run(argv, what):
     case.true(done.returncode == 0, f"{what}: exit {done.returncode}\n{done.stdout}")
 
 
-def make_debian(root, *options):
+def make_debian(root, *options, release=HOST_RELEASE):
     case.need_program("mmdebstrap")
     try:
-        run(outside(mmdebstrap(root, "apt", *options)), "mmdebstrap")
+        run(outside(mmdebstrap(root, "apt", *options, release=release)), "mmdebstrap")
     except case.Failure as why:
         raise case.Skip(f"no Debian can be made here: {str(why).splitlines()[1]}; YOKE_MIRROR names another mirror") from None
 
