@@ -17,6 +17,10 @@ static const char *const our_options[] = {
     "load-stats-overlay=no",
     "load-osd-console=no",
     "load-auto-profiles=no",
+    "load-console=no",
+    "load-select=no",
+    "load-positioning=no",
+    "load-commands=no",
     "osc=no",
     "ytdl=no",
     "input-default-bindings=no",
@@ -24,7 +28,8 @@ static const char *const our_options[] = {
     "fs=yes",
     "cursor-autohide=always",
     "stop-screensaver=always",
-    "osd-back-color=#d0101820", /* texts can be read over any picture */
+    "osd-back-color=#d0101820",        /* texts can be read over any picture */
+    "osd-border-style=background-box", /* since mpv 0.39 the colour alone draws no box */
     /* The window is there before the first stream, and keeps the last picture after each. */
     "idle=yes",
     "force-window=yes",
@@ -34,6 +39,7 @@ static const char *const our_options[] = {
     "alpha=blend", /* behind a logo is black, not a pattern; newer versions of mpv: */
     "background=color",
     "profile=low-latency",
+    "profile=fast", /* the default scalers of mpv 0.40 are too slow for small graphics chips */
     "demuxer-lavf-analyzeduration=0.1",
     "demuxer-lavf-probesize=32768",
     "vo=gpu,x11,drm",
@@ -62,7 +68,15 @@ static bool has_server(void)
     return display != NULL && display[0] != '\0';
 }
 
-/* mpv tries all outputs in `vo`, and logs a message when none works. */
+/* mpv tries all outputs in `vo`, and its core logs a fatal message when none works. An output may
+ * log one too, as Vulkan does without a device, but then mpv goes on to the next. */
+static bool has_given_up(const mpv_event *event)
+{
+    const mpv_event_log_message *message = event->data;
+
+    return event->event_id == MPV_EVENT_LOG_MESSAGE && strcmp(message->prefix, "cplayer") == 0;
+}
+
 static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
 {
     const mpv_event *event;
@@ -78,7 +92,7 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
                 return true;
             }
         }
-    } while (event->event_id != MPV_EVENT_NONE && event->event_id != MPV_EVENT_LOG_MESSAGE);
+    } while (event->event_id != MPV_EVENT_NONE && !has_given_up(event));
     if (has_server()) {
         return yk_refuse(why, YK_EXIT_UNANSWERED,
                          "X server \"%.40s\": does not run, or does not let this user in; in a "
