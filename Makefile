@@ -11,6 +11,8 @@ SAN ?=
 V ?= 0
 BUILD := build$(if $(SAN),/san)
 Q := $(if $(filter 1,$(V)),,@)
+# A command installs its packages, then builds in a second make: on all processors, unless -j is given.
+SUBMAKE_FLAGS = --no-print-directory $(if $(filter -j%,$(MAKEFLAGS)),,-j$(shell nproc))
 
 PREFIX ?= /usr/local
 BINDIR ?= $(PREFIX)/bin
@@ -21,6 +23,7 @@ COMMIT ?= $(shell git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev
 BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/null || echo 0))
 # Silent before there is a compiler: the commands install one, and make is started again.
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
+IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
 
 PKGS = libuv jansson libcrypto
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
@@ -29,24 +32,32 @@ WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototype
 # Shadow stacks and branch targets, where the processor may have them.
 HARDEN_x86_64-linux-gnu = -fcf-protection
 HARDEN_aarch64-linux-gnu = -mbranch-protection=standard
-HARDEN = $(if $(SAN),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2) -fstack-protector-strong -fstack-clash-protection \
-         $(HARDEN_$(MACHINE))
+HARDEN = $(if $(SAN)$(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2) \
+         -fstack-protector-strong -fstack-clash-protection $(HARDEN_$(MACHINE))
 # RELEASE=1 optimises the core as one object: a second's edit would take four to build (ADR 27).
-CORE_OPT = $(if $(RELEASE),-flto=auto -ffunction-sections)
+# clang has no -flinker-output, so it builds the core file by file.
+CORE_OPT = $(if $(RELEASE),$(if $(IS_CLANG),,-flto=auto -ffunction-sections))
 # Programs and modules are made of the same objects: hidden, they are as fast as -fPIE makes them.
 PIC = -fPIC -fvisibility=hidden
 OPT ?= -O2
-CPPFLAGS += -Isrc -D_GNU_SOURCE -DYK_VERSION='"$(VERSION)"' -DYK_LIBEXECDIR='"$(LIBEXECDIR)"'
-CFLAGS += -std=c17 -g $(OPT) $(WARN) $(HARDEN) $(PIC) $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer)
-LDFLAGS += -pie -Wl,-z,relro,-z,now,-z,noexecstack -Wl,--as-needed,--gc-sections $(if $(SAN),-fsanitize=$(SAN))
+# CPPFLAGS, CFLAGS and LDFLAGS belong to the caller. They come last, so they take precedence.
+ALL_CPPFLAGS = -Isrc -D_GNU_SOURCE -DYK_VERSION='"$(VERSION)"' -DYK_LIBEXECDIR='"$(LIBEXECDIR)"' $(TIME64) $(CPPFLAGS)
+ALL_CFLAGS = -std=c17 -g $(OPT) $(WARN) $(HARDEN) $(PIC) $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CFLAGS)
+ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now,-z,noexecstack -Wl,--as-needed,--gc-sections $(if $(SAN),-fsanitize=$(SAN)) $(LDFLAGS)
 # Instrumented code takes the sanitizer's functions from the program that loads it.
-MODULE_LDFLAGS = $(filter-out -pie,$(LDFLAGS)) -shared $(if $(SAN),,-Wl,-z,defs)
+MODULE_LDFLAGS = $(filter-out -pie,$(ALL_LDFLAGS)) -shared $(if $(SAN),,-Wl,-z,defs)
 # Seconds of 64 bits where a machine's words have 32: the year 2038 is near for what runs for years.
-TIME64_arm-linux-gnueabihf = -D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64
-CPPFLAGS += $(TIME64_$(MACHINE))
-# Debian's libpcap on such a machine has the older time in the header of a packet.
-$(BUILD)/snooper/capture_%.o: CPPFLAGS += $(if $(TIME64_$(MACHINE)),-U_TIME_BITS)
-PKG_CFLAGS = $(shell pkg-config --cflags $(PKGS))
+TIME_BITS = -D_TIME_BITS=64
+TIME64 = $(if $(filter arm%-gnueabihf,$(MACHINE)),-D_FILE_OFFSET_BITS=64 $(TIME_BITS))
+# libpcap's packet header has the system's default time_t: 32 bits on Debian 12, 64 on Debian 13.
+$(BUILD)/snooper/capture_%.o: TIME_BITS =
+PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
+$(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
+$(BUILD)/drivers/jap/%.o: FOLDER_PKGS = libcurl
+$(BUILD)/encoder/%.o: FOLDER_PKGS = libavdevice libavfilter
+$(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
+$(BUILD)/screen/%.o: FOLDER_PKGS = libseccomp
+$(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
 PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
@@ -54,6 +65,7 @@ SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 ARCHIVED := base core diagnosis shell drivers monitor cli setup control snooper screen
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c window.c)
+$(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
@@ -77,33 +89,33 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
 all: ## build the programs (installs missing packages first)
 	$(Q)tools/deps build
-	$(Q)$(MAKE) --no-print-directory programs
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 
 programs: $(PROGRAMS) $(MODULES)
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
 screen: ## build yoke-player.so, which shows the picture of yoke screen (installs libmpv first)
 	$(Q)tools/deps screen
-	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/yoke-player.so
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so
 
 encoder: ## build yoke-encoder, which sends a test picture, a desktop, a capture card or a film (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
-	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/yoke-encoder
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
 screen-test: screen encoder deb ## what a viewer sees: real pictures on a screen that is looked at
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) --no-print-directory $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
 
 check: ## unit tests, vectors, network tests in namespaces; ends with the totals
 	$(Q)tools/deps check
-	$(Q)$(MAKE) --no-print-directory check-run
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
 
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
@@ -114,17 +126,17 @@ check-all: ## everything there is: virtual machines, other processors, wrong ver
 soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier, twenty panels; [MINUTES=60], eleven at least
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) --no-print-directory $(SIM) $(BUILD)/tests/preload/heap.so
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
 browser: ## the pages in a real browser
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
 pictures: ## a picture of each state of control's page, audited, in build/pictures
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) --no-print-directory programs $(BUILD)/browser/node_modules
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) tests/browser/pictures
 
 $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
@@ -133,18 +145,18 @@ $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-
 
 control-test: ## control's web API and panels, with other people's clients
 	$(Q)tools/deps control-test
-	$(Q)$(MAKE) --no-print-directory programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
 demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are; STAY=1: a site for your browser
 	$(Q)tools/deps demo
-	$(Q)$(MAKE) --no-print-directory programs
-	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms libavdevice libavfilter || $(MAKE) -s --no-print-directory $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms libavdevice libavfilter || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
 lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to cut
 	$(Q)tools/deps lab
-	$(Q)$(MAKE) --no-print-directory programs
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run
 
 model: ## check the model of pairing with spin (docs/model)
@@ -178,13 +190,13 @@ check-gen: ## fail when that differs from what is there
 	$(Q)tools/gen-powers --check
 
 # CORE_CFLAGS is for tests/cover, which instruments only the core.
-$(call objects,core): CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)
+$(call objects,core): ALL_CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)
 $(BUILD)/core.o: $(call objects,core)
-	$(Q)$(if $(CORE_OPT),$(CC) $(CFLAGS) $(CORE_OPT) -r -flinker-output=nolto-rel,$(LD) -r) -o $@ $^
+	$(Q)$(if $(CORE_OPT),$(CC) $(ALL_CFLAGS) $(CORE_OPT) -r -flinker-output=nolto-rel,$(LD) -r) -o $@ $^
 
-$(BUILD)/%.o: src/%.c
+$(BUILD)/%.o: src/%.c VERSION
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(PKG_CFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
 define archive
 $(BUILD)/lib$(1).a: $(if $(filter core,$(1)),$(BUILD)/core.o,$(call objects,$(1)))
@@ -198,67 +210,67 @@ $(foreach folder,$(ARCHIVED),$(eval $(call archive,$(folder))))
 $(BUILD)/facts: force
 	@mkdir -p $(@D)
 	@echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' | cmp -s - $@ || echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' >$@
-$(BUILD)/commit.o: CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD_TIME=$(BUILD_TIME)
-$(BUILD)/setup/service.o: CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
+$(BUILD)/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD_TIME=$(BUILD_TIME)
+$(BUILD)/setup/service.o: ALL_CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
 $(BUILD)/commit.o $(BUILD)/main.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
 $(BUILD)/yoke: $(BUILD)/main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BUILD)/yoke-add: $(BUILD)/add_main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BUILD)/yoke-agent: $(BUILD)/agent_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BUILD)/yoke-control: $(BUILD)/control_main.o $(BUILD)/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
 
 $(BUILD)/yoke-screen: $(BUILD)/screen_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 # The map says which of our objects are in it: tests/check-silent looks into each.
 $(BUILD)/yoke-snoop: $(BUILD)/snoop_main.o $(BUILD)/commit.o $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(PKG_LIBS) $(SNOOP_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(PKG_LIBS) $(SNOOP_LIBS)
 
 # module NAME,FOLDER below src,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
 # it uses; what it shows is yk_module alone.
 define module
 $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$^ $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
+	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$^ $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/screen/sandbox.o $(BUILD)/libbase.a
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libavutil libseccomp)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libavutil libseccomp)
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,player,screen,mpv libseccomp xcb xcb-dpms))
 $(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
 
-$(BUILD)/tests/modules/%.so: tests/modules/%.c
+$(BUILD)/tests/modules/%.so: tests/modules/%.c VERSION
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP $(MODULE_LDFLAGS) -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -MMD -MP $(MODULE_LDFLAGS) -o $@ $<
 
 $(BUILD)/tests/preload/%.so: tests/preload/%.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CFLAGS) -fvisibility=default -fPIC -shared -o $@ $<
+	$(Q)$(CC) $(ALL_CFLAGS) -fvisibility=default -fPIC -shared -o $@ $<
 
-$(BUILD)/tests/%.o: tests/unit/%.c
+$(BUILD)/tests/%.o: tests/unit/%.c VERSION
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(CFLAGS) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
 $(BUILD)/tests/%: $(BUILD)/tests/%.o $(UNIT_RIG) $(ARCHIVES)
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $< $(UNIT_RIG) $(BUILD)/libcontrol.a $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $< $(UNIT_RIG) $(BUILD)/libcontrol.a $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(PKG_CFLAGS) $(CFLAGS) -MMD -MP $(LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
 
 $(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(PKG_CFLAGS) $(CFLAGS) -MMD -MP $(LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
 
 clean: ## remove everything that was built
 	rm -rf build
@@ -266,4 +278,4 @@ clean: ## remove everything that was built
 help: ## list the commands
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 20
 
--include $(shell find $(BUILD) -path $(BUILD)/deb -prune -o -path $(BUILD)/cross -prune -o -name '*.d' -type f -print 2>/dev/null)
+-include $(shell find $(BUILD) $(foreach other,deb debian cross devices lint releases,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)

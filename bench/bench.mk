@@ -15,12 +15,12 @@ bench-frames: $(BENCH_CORE) $(BUILD)/yoke-snoop ## the part of it that is about 
 
 bench-processes: ## the part of it that is about whole processes [ROUNDS=15 QUICK=1 ONLY="pair loss"]
 	$(Q)tools/deps bench
-	$(Q)$(MAKE) --no-print-directory programs $(BENCH_BARE) $(BUILD)/tests/flood
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BENCH_BARE) $(BUILD)/tests/flood
 	$(Q)BUILD=$(BUILD) bench/processes --rounds $(ROUNDS) $(if $(QUICK),--quick) $(ONLY)
 
 bench-page: ## measure control's page with 400 screens in Chromium
 	$(Q)tools/deps browser
-	$(Q)$(MAKE) --no-print-directory programs
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/page
 
 bench-compare: $(BENCH_CORE) ## measure this tree and another commit in turns: BASE=rev [ROUNDS=15]
@@ -29,10 +29,10 @@ bench-compare: $(BENCH_CORE) ## measure this tree and another commit in turns: B
 # It counts every allocation, so the compiler is to take none of them for its own.
 $(BUILD)/bench/%.o: bench/%.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) -Ibench $(PKG_CFLAGS) $(CFLAGS) -fno-builtin-malloc -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) -Ibench $(PKG_CFLAGS) $(ALL_CFLAGS) -fno-builtin-malloc -MMD -MP -c -o $@ $<
 
 $(BENCH_CORE): $(BUILD)/bench/%: $(BUILD)/bench/%.o $(BUILD)/bench/common.o $(BUILD)/libcore.a
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(BENCH_BARE): $(BUILD)/bench/%: $(BUILD)/bench/%.o
-	$(Q)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(shell pkg-config --libs libcrypto)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libcrypto)

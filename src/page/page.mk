@@ -10,8 +10,8 @@ CONTROL_STYLES += control/screens/tab.css control/screens/wall.css
 # Grid, Salvos, Log, Set up
 CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js grid.js salvos.js log.js setup.js rooms.js devices.js accounts.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
-# Of Debian's package node-qrcode-generator.
-QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
+# Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
+export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Monitoring
 MONITOR_SCRIPTS := $(addprefix monitor/,model.js nodes.js panels.js view.js)
@@ -27,7 +27,7 @@ $(BUILD)/page/control/index.html: src/page/control/index.html
 $(BUILD)/page/control/manifest.json: src/page/control/manifest.json
 $(BUILD)/page/control/openapi.json: src/control/openapi.json
 $(BUILD)/page/control/icon.svg: src/page/common/icon.svg
-$(BUILD)/control/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
+$(BUILD)/control/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/control/"'
 $(BUILD)/control/page.o: $(CONTROL_PAGE)
 
 # `yoke snoop --http` serves Monitoring alone.
@@ -37,7 +37,7 @@ $(BUILD)/page/snooper/page.js: $(addprefix src/page/,common/dom.js $(MONITOR_SCR
 $(BUILD)/page/snooper/page.css: $(addprefix src/page/,common/base.css common/frame.css monitor/monitor.css)
 $(BUILD)/page/snooper/index.html: src/page/monitor/index.html
 $(BUILD)/page/snooper/icon.svg: src/page/common/icon.svg
-$(BUILD)/snooper/page.o: CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/snooper/"'
+$(BUILD)/snooper/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/snooper/"'
 $(BUILD)/snooper/page.o: $(SNOOPER_PAGE)
 
 $(CONTROL_PAGE) $(SNOOPER_PAGE): src/page/page.mk

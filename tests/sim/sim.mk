@@ -17,22 +17,22 @@ sim-shrink: $(SIM) ## the shortest history that still breaks the rule: SEED=n [N
 
 # Core and simulator are optimized together, so that a simulated hour takes little time. Instrumented
 # builds are not.
-SIM_OPT = $(if $(SAN),,-O3 $(if $(findstring clang,$(CC)),,-flto=auto))
+SIM_OPT = $(if $(SAN),,-O3 $(if $(IS_CLANG),,-flto=auto))
 SIM_CORE := $(patsubst src/%.c,$(BUILD)/tests/sim/%.o,$(call sources,core))
 
 $(BUILD)/tests/sim/%.o: tests/sim/%.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) -Itests $(CFLAGS) $(SIM_OPT) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(ALL_CFLAGS) $(SIM_OPT) -MMD -MP -c -o $@ $<
 
 $(BUILD)/tests/sim/%.o: src/%.c
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(CPPFLAGS) $(CFLAGS) $(SIM_OPT) $(CORE_CFLAGS) -MMD -MP -c -o $@ $<
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) $(SIM_OPT) $(CORE_CFLAGS) -MMD -MP -c -o $@ $<
 
-$(BUILD)/tests/sim/main.o: CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"'
+$(BUILD)/tests/sim/main.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"'
 $(BUILD)/tests/sim/main.o: $(BUILD)/facts
 
 $(SIM): $(SIM_OBJECTS) $(SIM_CORE)
-	$(Q)$(CC) $(CFLAGS) $(SIM_OPT) $(LDFLAGS) -o $@ $^ $(shell pkg-config --libs libcrypto)
+	$(Q)$(CC) $(ALL_CFLAGS) $(SIM_OPT) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libcrypto)
 
 # Control among real node cores.
 SIM_CONTROL = $(BUILD)/tests/sim/sim-control
@@ -42,7 +42,7 @@ sim-control: $(SIM_CONTROL) ## simulate control and hold it to its laws [SEED=1]
 	$(Q)$(SIM_CONTROL) $(or $(SEED),1) $(or $(RUNS),1)
 
 $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/control_rig.o $(BUILD)/libcontrol.a $(LIBS)
-	$(Q)$(CC) $(CFLAGS) $(SIM_OPT) $(LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(SIM_OPT) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 .PHONY: mutants
 
