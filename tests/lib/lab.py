@@ -76,6 +76,21 @@ def _root_is_a_mount_point():
         return any(line.split()[4] == "/" for line in mounts)
 
 
+def namespace_problem():
+    """Why this process cannot create and use namespaces, with the remedy; None if it can."""
+    probe = subprocess.run([*unshare_command(), "sh", "-c", "mount -t tmpfs tmpfs /run && ip link set lo up"],
+                           capture_output=True, text=True, check=False)
+    if probe.returncode == 0:
+        return None
+    if not _root_is_a_mount_point():
+        remedy = "this root is no mount point: mount --bind it onto itself, then enter it"
+    elif os.geteuid() == 0:
+        remedy = "give the container CAP_SYS_ADMIN and CAP_NET_ADMIN, or run outside it"
+    else:
+        remedy = "run as root, or allow user namespaces (sysctl kernel.unprivileged_userns_clone=1)"
+    return f"cannot create namespaces: {' '.join(probe.stderr.split())}; {remedy}"
+
+
 def enter():
     """Starts this program again in private namespaces, unless it is there already."""
     outside = os.environ.get(OUTSIDE)
@@ -85,13 +100,8 @@ def enter():
         os.set_inheritable(kept, True)
         os.environ[OUTSIDE_FILE] = f"/proc/{os.getpid()}/fd/{kept}"
         command = unshare_command()
-        probe = subprocess.run(command + ["true"], capture_output=True, text=True, check=False)
-        if probe.returncode != 0:
-            remedy = ("run as root, or allow user namespaces "
-                      "(sysctl kernel.unprivileged_userns_clone=1)")
-            if not _root_is_a_mount_point():
-                remedy = "this root is no mount point: mount --bind it onto itself, then enter it"
-            sys.exit(f"namespaces: {probe.stderr.strip()}; {remedy}")
+        if problem := namespace_problem():
+            sys.exit(problem)
         os.execvp(command[0], command + [sys.executable, *sys.argv])
     subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
     if pathlib.Path("/etc/yoke").is_dir():  # this machine's own site is not ours

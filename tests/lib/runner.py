@@ -98,6 +98,13 @@ def run_all(folder, names, workers):
     chosen = [t for t in tests if not names or any(is_named(folder, t, n) for n in names)]
     if not chosen:
         print(f"no test is named like {' or '.join(names)}; see --list")
+    elif problem := lab.namespace_problem():
+        themes = ", ".join(sorted({test.split(".")[0] for test in chosen}))
+        print(f"skip {len(chosen)} tests of tests/{folder.name} ({themes}): {problem}")
+        print(f"0 passed, 0 failed, {len(chosen)} skipped")
+        return 0
+    else:
+        lab.enter()
     together = [t for t in chosen if not getattr(tests[t], "alone", False)]
     together.sort(key=lambda t: not getattr(tests[t], "early", False))
     words = []
@@ -127,5 +134,4 @@ def main(program, workers):
     if args.list:
         print("\n".join(all_tests(folder)))
         return 0
-    lab.enter()
     return run_all(folder, args.names, args.workers)
