@@ -1,0 +1,97 @@
+"""Runs each linter on one file of the current directory. Each returns its findings, or "" if there are none."""
+
+import dataclasses
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable
+
+import toolchain
+from sources import SUFFIXES, Language
+from toolchain import BUILD, HERE, NODE_MODULES
+
+# The Makefile's include paths, and placeholders for the macros that it defines.
+C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
+           *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
+# Folders that scripts add to sys.path.
+PYTHON_PATH = ["tests/lib", "tests/browser", "tests/netns", "tests/vectors"]
+
+
+def findings(argv: list[str], stdin: bytes = b"", **environment: str) -> str:
+    done = subprocess.run(argv, input=stdin, env=os.environ | environment, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, check=False)
+    if done.returncode == 0:
+        return ""
+    return done.stdout.decode(errors="replace").strip() or f"{argv[0]}: exit {done.returncode}"
+
+
+def clang_tidy(program: str, path: pathlib.Path) -> str:
+    # There is no header filter: a new header is checked as a translation unit of its own.
+    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--", *C_FLAGS])
+
+
+def ruff(program: str, path: pathlib.Path) -> str:
+    return findings([program, "check", "--quiet", "--no-cache", "--config", str(HERE / "ruff.toml"), "--", str(path)])
+
+
+def mypy(program: str, path: pathlib.Path) -> str:
+    return findings([program, "--config-file", str(HERE / "mypy.ini"), "--cache-dir", str(BUILD / "mypy"),
+                     "--no-error-summary", str(path.absolute())],
+                    MYPYPATH=os.pathsep.join([str(path.parent), *PYTHON_PATH]))
+
+
+def eslint(program: str, path: pathlib.Path) -> str:
+    name = str(path) if path.suffix in SUFFIXES else f"{path}.js"
+    return findings([program, "--config", str(HERE / "eslint.config.cjs"), "--max-warnings=0", "--stdin",
+                     f"--stdin-filename={name}"], path.read_bytes(), NODE_PATH=str(NODE_MODULES))
+
+
+def tsc(program: str, path: pathlib.Path) -> str:
+    options: dict[str, object] = {"checkJs": True, "noEmit": True, "strict": True, "skipLibCheck": True,
+                                  "target": "es2023", "module": "preserve"}
+    with tempfile.TemporaryDirectory() as folder:
+        checked = path
+        if path.suffix not in SUFFIXES:
+            # tsc requires a suffix. rootDirs lets the copy resolve relative imports.
+            checked = pathlib.Path(shutil.copy(path, f"{folder}/{path.name}.js"))
+            options["rootDirs"] = [folder, str(path.parent.absolute())]
+        files = [checked]
+        if path.is_relative_to("src/page"):
+            # The scripts share one scope. The checked one is last, so that a redeclaration is reported there.
+            files = [HERE / "page.d.ts", *sorted(set(pathlib.Path("src/page").rglob("*.js")) - {path}), checked]
+            # With strictNullChecks, a member that exempt code initializes to null could hold nothing else.
+            options |= {"types": [], "strictNullChecks": False}
+        else:
+            options |= {"lib": ["es2023"], "types": ["node"], "typeRoots": [str(NODE_MODULES / "@types")],
+                        "paths": {"*": [str(NODE_MODULES / "*")]}}
+        project = pathlib.Path(folder, "tsconfig.json")
+        project.write_text(json.dumps({"compilerOptions": options, "files": [str(file.absolute()) for file in files]}))
+        argv = [program, "--project", str(project), "--pretty", "false"]
+        output = findings(argv).replace(os.path.relpath(checked), str(path))
+        # Drop what is located in other scripts, except syntax errors (TS1xxx), which prevent the type check.
+        elsewhere = rf"^(?!{re.escape(str(path))}\()\S.*\.[cm]?js\(\d+,\d+\): error TS(?!1\d\d\d:).*(\n .*)*\n?"
+        return re.sub(elsewhere, "", output, flags=re.MULTILINE).strip()
+
+
+@dataclasses.dataclass(frozen=True)
+class Linter:
+    name: str
+    language: Language
+    find: Callable[[], str]
+    check: Callable[[str, pathlib.Path], str]
+    checks_tests: bool = True
+    is_parallel: bool = True
+
+
+LINTERS = [
+    Linter("clang-tidy", Language.C, lambda: toolchain.system("clang-tidy"), clang_tidy),
+    Linter("ruff", Language.PYTHON, toolchain.ruff, ruff),
+    # Runs of mypy share a cache.
+    Linter("mypy", Language.PYTHON, lambda: toolchain.system("mypy"), mypy, checks_tests=False, is_parallel=False),
+    Linter("eslint", Language.JAVASCRIPT, lambda: toolchain.npm("eslint"), eslint),
+    Linter("tsc", Language.JAVASCRIPT, lambda: toolchain.npm("tsc"), tsc, checks_tests=False),
+]

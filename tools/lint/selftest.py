@@ -1,0 +1,135 @@
+"""Tests tools/lint/run with the real linters in a temporary repository."""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+
+import toolchain
+
+# A Git hook's variables and the user's configuration must not reach the temporary repository.
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")} | {
+    "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
+
+BOILERPLATE = 'import sys\n\nif __name__ == "__main__":\n    sys.exit(main(sys.argv[1:]))\n'
+ENUM = "enum level { LEVEL_ERROR, LEVEL_WARNING, LEVEL_INFO };\n"
+HEADER = "#define TWICE(x) x * 2\nstatic inline int first(void) { return sizeof(sizeof(int)); }\n"
+FUNCTION = "def area(width, height):\n    return width * height + margin\n"
+MODULE = "import os\n\ndef greet(name):\n    return 'Hello, ' + name\n"
+OLD = {
+    "src/old.h": HEADER + ENUM,
+    "src/before.c": '#include "before.h"\ndouble half(int count) { return count / 2 * 1.0; }\n',
+    "src/page/old.js": "var state = { last: null };\nfunction plain(text) { return text + missing; }\n",
+    "src/page/before.js": "var total = [1, 2, 3].reduce((sum, item) => sum + item);\n",
+    "tools/old.py": MODULE + FUNCTION,
+    **{f"tests/script{number}.py": f"LIMIT = {number}\n" * 9 + BOILERPLATE for number in range(3)},
+}
+COMMITTED = {
+    "tools/old.py": MODULE,
+    "tools/split.py": FUNCTION,
+    "src/bad.c": "int get(void) { int *p = 0; return *p; }\n",
+}
+UNCOMMITTED = {
+    "src/old.h": HEADER,
+    "src/split.h": "/* The levels of a log message, in order of decreasing severity. */\n#pragma once\n" + ENUM,
+    "src/moved.c": '#include "moved.h"\n\ndouble half(int count)\n{\n    return count / 2 * 1.0;\n}\n',
+    "tools/split.py": FUNCTION + "print(area(3, 4))\n" * 9,
+    "src/bad.h": "#pragma once\n#define NEXT(n) n + 1\n",
+    "src/good.c": '#include "old.h"\nint get(void) { return TWICE(first()); }\n',
+    "src/page/good.js": "/** @param {string} name */\nfunction show(name) { state.last = plain(name); }\n",
+    "src/page/bad.js": "function hide(name) { debugger; return name; }\n",
+    "tools/good.py": "import old\n\ndef welcome(name: str) -> str:\n    return old.greet(name)\n",
+    "tools/python-script": "#!/usr/bin/env python3\nimport os\n\ndef same(value):\n    return value\n",
+    "tools/node-script": "#!/usr/bin/env node\nconst unused = process.cwd() * 2;\n",
+    "tests/bad.js": "missing();\n",
+    "tests/copied.py": MODULE,
+    "tests/small.py": BOILERPLATE,
+}
+EXEMPT = ["src/old.h", "src/moved.c", "src/split.h", "src/page/moved.js", "tools/split.py"]
+# Every check that must run, with the finding that it must report; None if it must pass.
+EXPECTED = {
+    "clang-tidy src/bad.c": "clang-analyzer-core.NullDereference",
+    "clang-tidy src/bad.h": "bugprone-macro-parentheses",
+    "clang-tidy src/good.c": None,
+    "ruff tests/copied.py": "imported but unused",
+    "ruff tests/small.py": "Undefined name",
+    "ruff tools/good.py": None,
+    "ruff tools/python-script": "imported but unused",
+    "mypy tools/good.py": None,
+    "mypy tools/python-script": "no-untyped-def",
+    "eslint src/page/bad.js": "no-debugger",
+    "eslint src/page/good.js": None,
+    "eslint tests/bad.js": "no-undef",
+    "eslint tools/node-script": "no-unused-vars",
+    "tsc src/page/bad.js": "TS7006",
+    "tsc src/page/good.js": None,
+    "tsc tools/node-script": "TS2362",
+}
+
+
+def git(root: pathlib.Path, *arguments: str) -> None:
+    subprocess.run(["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", *arguments],
+                   cwd=root, env=ENVIRONMENT, capture_output=True, check=True)
+
+
+def write(root: pathlib.Path, files: dict[str, str]) -> None:
+    for path, text in files.items():
+        (root / path).parent.mkdir(parents=True, exist_ok=True)
+        (root / path).write_text(text)
+
+
+def make_repository(root: pathlib.Path) -> None:
+    write(root, OLD)
+    git(root, "init")
+    git(root, "add", ".")
+    git(root, "commit", "-m", "Baseline")
+    write(root, COMMITTED)
+    git(root, "mv", "src/page/before.js", "src/page/moved.js")
+    git(root, "add", ".")
+    git(root, "commit", "-m", "Move, split and add")
+    write(root, UNCOMMITTED)
+    (root / "src/before.c").unlink()
+    (root / "tests/script0.py").unlink()
+
+
+def lint(root: pathlib.Path, *files: str, **environment: str) -> str:
+    """The output, followed by the exit status."""
+    done = subprocess.run([sys.executable, str(toolchain.HERE / "run"), "--root=.", "--baseline=HEAD~", *files],
+                          cwd=root, env=ENVIRONMENT | environment, capture_output=True, text=True, check=False)
+    return f"{done.stderr}{done.stdout}exit {done.returncode}"
+
+
+def expect(output: str, *parts: str) -> str:
+    missing = [part for part in parts if part not in output]
+    return f"expected {missing} in:\n{output}".replace("\n", "\n    ") if missing else ""
+
+
+def run() -> Iterator[tuple[str, str]]:
+    """Yields the name of each test and what went wrong, or "" if it passed."""
+    with tempfile.TemporaryDirectory() as folder:
+        root, shallow, programs = (pathlib.Path(folder, name) for name in ("full", "shallow", "bin"))
+        make_repository(root)
+        output = lint(root)
+        reports = {report[5:].partition("\n")[0]: report for report in re.split(r"\n(?=ok   |FAIL )", output)}
+        for check, finding in EXPECTED.items():
+            parts = [f"FAIL {check}", finding] if finding else [f"ok   {check}"]
+            yield f"{check} {'fails' if finding else 'passes'}", expect(reports.get(check, "(not run)"), *parts)
+        failed = sum(finding is not None for finding in EXPECTED.values())
+        yield "nothing else is checked", expect(output, f"\n{len(EXPECTED) - failed} passed, {failed} failed, 0 skipped\nexit 1")
+        yield "moved and split files are exempt", expect(lint(root, *EXEMPT), "exit 0",
+                                                         *(f"skip {path}: exempt" for path in EXEMPT))
+        yield "a missing file is an error", expect(lint(root, "absent.c"), "absent.c: not a file", "exit 2")
+
+        programs.mkdir()
+        (programs / "git").symlink_to(toolchain.system("git"))
+        yield "a missing linter fails", expect(lint(root, "src/good.c", PATH=str(programs)), "is not on PATH", "exit 1")
+
+        git(root, "clone", "--depth=1", root.as_uri(), str(shallow))
+        yield "a shallow clone is reported", expect(lint(shallow), "--unshallow", "1 skipped\nexit 0")
+        shutil.rmtree(shallow / ".git")
+        yield "a tarball is reported", expect(lint(shallow), "use a full clone", "1 skipped\nexit 0")
+        yield "named files need no history", expect(lint(shallow, "src/bad.c"), "FAIL clang-tidy src/bad.c", "exit 1")

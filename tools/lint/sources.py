@@ -1,0 +1,42 @@
+"""Finds the source files of the repository in the current directory."""
+
+import enum
+import pathlib
+import re
+import subprocess
+
+
+class Language(enum.Enum):
+    C = enum.auto()
+    PYTHON = enum.auto()
+    JAVASCRIPT = enum.auto()
+
+
+SUFFIXES = {".c": Language.C, ".h": Language.C, ".py": Language.PYTHON,
+            ".js": Language.JAVASCRIPT, ".cjs": Language.JAVASCRIPT, ".mjs": Language.JAVASCRIPT}
+INTERPRETERS = {"python": Language.PYTHON, "node": Language.JAVASCRIPT}
+
+
+def git(*arguments: str, stdin: bytes = b"") -> bytes:
+    return subprocess.run(["git", *arguments], input=stdin, capture_output=True, check=True).stdout
+
+
+def decode(data: bytes) -> str:
+    return data.decode(errors="surrogateescape")
+
+
+def read(path: str) -> str:
+    return decode(pathlib.Path(path).read_bytes())
+
+
+def language(path: str, text: str) -> Language | None:
+    if shebang := re.match(r"#!.*\b(python|node)", text):
+        return INTERPRETERS[shebang[1]]
+    return SUFFIXES.get(pathlib.Path(path).suffix)
+
+
+def working_tree() -> dict[str, str]:
+    """The text of each source file by path, including files that are not committed yet."""
+    paths = decode(git("ls-files", "-z", "--cached", "--others", "--exclude-standard")).split("\0")
+    texts = {path: read(path) for path in paths if pathlib.Path(path).is_file() and not pathlib.Path(path).is_symlink()}
+    return {path: text for path, text in texts.items() if language(path, text)}
