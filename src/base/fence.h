@@ -12,6 +12,8 @@ void yk_fence_close(const char *directory, const char *const files[], size_t cou
 
 /* 0 if this kernel supports fences, otherwise the errno that says why not. */
 int yk_fence_absent(void);
+/* What the operator can do when Landlock fails with this errno. */
+const char *yk_fence_remedy(int error);
 
 /* To be called between fork and exec. Prepares the fence for a process that starts `argv`. Gives a
  * descriptor, or -1 and errno. */

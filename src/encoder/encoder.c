@@ -2,10 +2,12 @@
  * starts it, with a socket as standard input: each byte that comes asks for a key frame, and a
  * byte goes back each second in which datagrams were sent. */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <libavutil/log.h>
 #include <libavutil/time.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,8 +15,10 @@
 #include "encoder/source.h"
 #include "screen/sandbox.h"
 
-#define LATE_MAX 500000       /* us; what was missed in a longer pause is not made up for */
-#define REPORT_PERIOD 1000000 /* us */
+#define LATE_MAX 500000         /* us; what was missed in a longer pause is not made up for */
+#define REPORT_PERIOD 1000000   /* us */
+#define SEND_TIMEOUT 3000000    /* us in which every send fails, until the encoder exits */
+#define WARNING_PERIOD 60000000 /* us between two warnings about failed sends */
 
 struct encoder {
     struct yk_source source;
@@ -22,9 +26,15 @@ struct encoder {
     int64_t origin; /* us of the clock when time 0 of the source was due */
     int64_t reported_at;
     unsigned long reported; /* datagrams at that time */
+    int64_t next_warning_at;
 };
 
 /* ---- the agent */
+
+static void complain(const struct yk_refusal *why)
+{
+    fprintf(stderr, "%s\n", why->text);
+}
 
 static bool is_key_frame_wanted(void)
 {
@@ -47,6 +57,30 @@ static void report(struct encoder *encoder)
         encoder->reported = count;
         encoder->reported_at = now;
     }
+}
+
+/* Logs failed sends. False and `why` when nothing gets out any more, so that the agent reports the
+ * cause. A link that is down is waited for, because the stream then resumes without a restart. */
+static bool check_sending(struct encoder *encoder, struct yk_refusal *why)
+{
+    int error = yk_sender_take_error(encoder->sender);
+    bool is_offline = error == ENETDOWN || error == ENETUNREACH;
+    int64_t now = av_gettime_relative();
+
+    if (error == 0) {
+        return true;
+    }
+    yk_refuse(why, YK_EXIT_NOT_YET, "the group cannot be sent to: %s; %s", strerror(error),
+              error == EPERM ? "allow the stream in this host's firewall"
+                             : "look at the interface with \"ip address\"");
+    if (!is_offline && now - encoder->reported_at > SEND_TIMEOUT) {
+        return false;
+    }
+    if (now >= encoder->next_warning_at) {
+        complain(why);
+        encoder->next_warning_at = now + WARNING_PERIOD;
+    }
+    return true;
 }
 
 /* ---- frames */
@@ -79,8 +113,8 @@ static void send_sound(struct encoder *encoder, int64_t until)
     }
 }
 
-/* Sends pictures until there are no more. Returns the error of libav that says why. */
-static int run(struct encoder *encoder)
+/* Sends pictures until the source or the network fails, and fills `why`. */
+static void run(struct encoder *encoder, struct yk_refusal *why)
 {
     struct yk_track *track = encoder->source.pictures;
     AVFrame *frame;
@@ -93,16 +127,14 @@ static int run(struct encoder *encoder)
         error = yk_sender_picture(encoder->sender, frame, is_key_frame_wanted());
         yk_track_release(track);
         report(encoder);
+        if (!check_sending(encoder, why)) {
+            return;
+        }
     }
-    return error;
+    yk_source_refuse(&encoder->source, error, why);
 }
 
 /* ---- start */
-
-static void complain(const struct yk_refusal *why)
-{
-    fprintf(stderr, "%s\n", why->text);
-}
 
 /* From here on, this process can use no file but the source's, open no socket, and send to the
  * group only. Where a kernel or a service forbids to give that up, it goes on. */
@@ -111,10 +143,10 @@ static void give_up_rights(const struct yk_source *source)
     const char *const files[] = {source->path, NULL};
     struct yk_refusal why;
 
-    if (!yk_sandbox_files(files, &why)) {
+    if (!yk_sandbox_files(YK_SANDBOX_ENCODER, files, &why)) {
         complain(&why);
     }
-    if (!yk_sandbox_addresses(&why) || !yk_sandbox_calls(&why)) {
+    if (!yk_sandbox_addresses(&why) || !yk_sandbox_calls(YK_SANDBOX_ENCODER, &why)) {
         complain(&why);
     }
 }
@@ -176,7 +208,7 @@ int main(int argc, char **argv)
     av_log_set_level(AV_LOG_QUIET); /* its messages mean something to developers only */
     yk_source_init(&encoder.source, argv[1]);
     if (open_all(&encoder, &settings, &why)) {
-        yk_source_refuse(&encoder.source, run(&encoder), &why);
+        run(&encoder, &why);
     }
     complain(&why);
     return (int)why.exit;

@@ -19,6 +19,7 @@
 struct yk_sender {
     int socket;
     unsigned long count;
+    int error; /* errno of the last failed send that was not taken yet */
     AVFormatContext *muxer;
     AVCodecContext *pictures, *sound;
     AVPacket *packet;
@@ -45,7 +46,7 @@ int yk_sender_open_socket(const struct yk_sender_settings *settings, struct yk_r
 
 /* ---- opening; what a failure leaves behind ends with the process */
 
-/* A datagram that the kernel refuses, because the cable is out, is lost like any other. */
+/* An error is kept for yk_sender_take_error: returning it would stop the muxer for good. */
 static int send_datagram(void *context,
 #if LIBAVFORMAT_VERSION_MAJOR >= 61
                          const
@@ -55,7 +56,11 @@ static int send_datagram(void *context,
 {
     struct yk_sender *sender = context;
 
-    sender->count += send(sender->socket, bytes, (size_t)size, 0) == size;
+    if (send(sender->socket, bytes, (size_t)size, 0) < 0) {
+        sender->error = errno;
+    } else {
+        sender->count++;
+    }
     return size;
 }
 
@@ -188,6 +193,14 @@ int yk_sender_picture(struct yk_sender *sender, AVFrame *frame, bool is_key)
 int yk_sender_sound(struct yk_sender *sender, AVFrame *frame)
 {
     return encode(sender, sender->sound, 1, frame);
+}
+
+int yk_sender_take_error(struct yk_sender *sender)
+{
+    int error = sender->error;
+
+    sender->error = 0;
+    return error;
 }
 
 unsigned long yk_sender_count(const struct yk_sender *sender)

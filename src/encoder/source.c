@@ -47,6 +47,12 @@ bool yk_source_refuse(const struct yk_source *source, int error, struct yk_refus
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "source \"desktop\": the agent has no DISPLAY; set it, as with "
                          "Environment=DISPLAY=:0 in its service");
+    } else if (source->is_live && error == AVERROR(EACCES)) {
+        /* x11grab: the server rejected GetImage. A refused connection is EIO. */
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "source \"desktop\": X server \"%.40s\" gives no picture of its screen; "
+                         "Wayland desktops are not supported, log in to an X11 session",
+                         display);
     } else if (source->is_live) {
         return yk_refuse(
             why, YK_EXIT_NOT_YET,
@@ -60,38 +66,38 @@ bool yk_source_refuse(const struct yk_source *source, int error, struct yk_refus
 
 /* Many capture cards send HD at full rate as JPEG pictures only. What a card cannot do is refused
  * or changed by its driver, so each try asks for less. */
-static struct yk_track *open_capture(struct yk_track_source *pictures, int width, int height,
+static struct yk_track *open_capture(struct yk_track_source pictures, int width, int height,
                                      int frame_rate, int *error)
 {
     static const char *const formats[] = {"input_format=mjpeg:", "", NULL};
     struct yk_track *track = NULL;
     char options[TEXT_MAX];
 
-    pictures->format = "v4l2";
-    pictures->options = options;
+    pictures.format = "v4l2";
+    pictures.options = options;
     for (size_t i = 0; formats[i] != NULL && track == NULL; i++) {
         snprintf(options, sizeof options, "%svideo_size=%dx%d:framerate=%d", formats[i], width,
                  height, frame_rate);
-        track = yk_track_open(pictures, error);
+        track = yk_track_open(&pictures, error);
     }
-    pictures->options = "";
+    pictures.options = "";
     if (track == NULL) {
-        track = yk_track_open(pictures, error);
+        track = yk_track_open(&pictures, error);
     }
     return track;
 }
 
-static struct yk_track *open_desktop(struct yk_track_source *pictures, int frame_rate, int *error)
+static struct yk_track *open_desktop(struct yk_track_source pictures, int frame_rate, int *error)
 {
     const char *display = getenv("DISPLAY");
     char options[TEXT_MAX];
 
-    pictures->format = "x11grab";
-    pictures->url = display;
-    pictures->options = options;
+    pictures.format = "x11grab";
+    pictures.url = display;
+    pictures.options = options;
     snprintf(options, sizeof options, "framerate=%d", frame_rate);
     *error = 0;
-    return display == NULL ? NULL : yk_track_open(pictures, error);
+    return display == NULL ? NULL : yk_track_open(&pictures, error);
 }
 
 bool yk_source_open(struct yk_source *source, int width, int height, int frame_rate,
@@ -111,9 +117,9 @@ bool yk_source_open(struct yk_source *source, int width, int height, int frame_r
              "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setsar=1,format=yuv420p",
              frame_rate, width, height, width, height);
     if (source->path != NULL && source->is_live) {
-        source->pictures = open_capture(&pictures, width, height, frame_rate, &error);
+        source->pictures = open_capture(pictures, width, height, frame_rate, &error);
     } else if (source->is_live) {
-        source->pictures = open_desktop(&pictures, frame_rate, &error);
+        source->pictures = open_desktop(pictures, frame_rate, &error);
     } else {
         if (source->path == NULL) {
             snprintf(test, sizeof test, "testsrc2=size=%dx%d:rate=%d", width, height, frame_rate);

@@ -12,12 +12,10 @@
 
 #include "base/module.h"
 #include "screen/check.h"
+#include "screen/devices.h"
 #include "screen/output.h"
 #include "screen/picture.h"
 #include "screen/sandbox.h"
-
-/* Graphics and sound. */
-static const char *const devices[] = {"/dev/dri", "/dev/snd", NULL};
 
 #define FACTS_PERIOD YK_SECOND
 #define STILL_MS 1000     /* without a new picture: it stands still */
@@ -273,6 +271,15 @@ static int open_logo(int control, const char *path)
     return make_plain_logo();
 }
 
+static bool restrict_files(struct yk_refusal *why)
+{
+    struct yk_decoders decoders;
+
+    yk_devices_pin_audio_group();
+    yk_devices_find_decoders(&decoders);
+    return yk_sandbox_files(YK_SANDBOX_PLAYER, decoders.paths, why);
+}
+
 static int run(int control, const struct yk_player_options *options)
 {
     static struct player player; /* too large for a stack */
@@ -284,12 +291,12 @@ static int run(int control, const struct yk_player_options *options)
     player.stream = -1;
     yk_feed_init(&player.feed);
     logo = open_logo(control, options->logo);
-    files_are_shut = yk_sandbox_files(devices, &files);
+    files_are_shut = restrict_files(&files);
     yk_output_open(&player.output, options->blank_after, now());
     if (!yk_sandbox_memory(&why) ||
         !yk_picture_open(&player.picture, &player.feed, logo, options->mpv, options->mpv_count,
                          &why) ||
-        !yk_sandbox_calls(&why)) {
+        !yk_sandbox_calls(YK_SANDBOX_PLAYER, &why)) {
         return complain(control, &why);
     }
     if (!files_are_shut) {
@@ -308,12 +315,12 @@ static int check(const struct yk_player_options *options, struct yk_refusal *why
     bool is_open;
 
     yk_feed_init(&player.feed);
-    yk_sandbox_files(devices, &files);
+    restrict_files(&files);
     dup2(null, STDERR_FILENO); /* libraries write about outputs that are not there */
     is_open =
         yk_sandbox_memory(why) &&
         yk_picture_open(&player.picture, &player.feed, -1, options->mpv, options->mpv_count, why) &&
-        yk_sandbox_calls(why);
+        yk_sandbox_calls(YK_SANDBOX_PLAYER, why);
     if (is_open) {
         yk_screen_check(&player.picture);
     }

@@ -6,18 +6,22 @@
 
 #include "base/refusal.h"
 
-/* Allows only the files that libraries and fonts need, and `more`: files to read, and devices; the
+enum yk_sandbox_role {
+    YK_SANDBOX_ENCODER, /* libraries and fonts */
+    YK_SANDBOX_PLAYER   /* also sound, graphics and decoder drivers */
+};
+
+/* Allows only the files that the role needs, and `more`: files to read, and devices; the
  * last one is NULL. Call this before starting threads. False and `why` when the kernel has no
  * Landlock; the process may go on. */
-bool yk_sandbox_files(const char *const *more, struct yk_refusal *why);
-/* Forbids the shared memory of System V, where mpv draws when no graphics card does, and where
- * libav gets the pictures of a desktop: all users of the host may read and write there. Now these
- * pictures go through the connection to the X server. Call this before connecting. False and `why`
- * when the kernel refuses. */
+bool yk_sandbox_files(enum yk_sandbox_role role, const char *const *more, struct yk_refusal *why);
+/* Forbids System V segments without a key (IPC_PRIVATE). mpv, Mesa and libav create them with mode
+ * 0777 to share pictures with the X server, and fall back to its socket. Call this before
+ * connecting. False and `why` when the kernel refuses. */
 bool yk_sandbox_memory(struct yk_refusal *why);
 /* Lets each socket send only to where it is connected: the kernel would let a datagram go anywhere.
  * Call this before yk_sandbox_calls. False and `why` when the kernel refuses. */
 bool yk_sandbox_addresses(struct yk_refusal *why);
 /* Forbids new sockets and programs, in all threads. Call this before reading a stream. False and
  * `why` when the kernel refuses. */
-bool yk_sandbox_calls(struct yk_refusal *why);
+bool yk_sandbox_calls(enum yk_sandbox_role role, struct yk_refusal *why);

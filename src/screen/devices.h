@@ -1,0 +1,20 @@
+/* devices.h - looks up what the player's devices need, before the sandbox hides it. */
+#pragma once
+
+#include <stddef.h>
+
+#define YK_DECODERS_MAX 64
+
+struct yk_decoders {
+    size_t count;
+    const char *paths[YK_DECODERS_MAX + 1]; /* point into `storage`; the last one is NULL */
+    char storage[YK_DECODERS_MAX][32];
+};
+
+/* Finds the V4L2 memory-to-memory devices and the media controllers of decoders that this user can
+ * open. Cameras and capture cards are left out. */
+void yk_devices_find_decoders(struct yk_decoders *decoders);
+/* Gives ALSA the number of the group "audio". dmix would look it up whenever it opens, but a
+ * Landlock rule for /etc/group stops working when adduser or a package replaces that file. Call
+ * this before starting threads. */
+void yk_devices_pin_audio_group(void);
