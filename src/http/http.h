@@ -14,7 +14,8 @@
 /* Limits, documented in docs/http-api.md. */
 #define YK_HTTP_CONNECTIONS_MAX 128
 #define YK_HTTP_STREAMS_MAX 32
-#define YK_HTTP_MESSAGE_MAX (32 * 1024)   /* bytes of one message of a stream */
+#define YK_HTTP_MESSAGE_MAX (32 * 1024) /* bytes of one message of a stream */
+#define YK_HTTP_COOKIE_MAX 127
 #define YK_HTTP_REQUEST_BYTES (16 * 1024) /* bytes of a request with its headers */
 /* Bytes of documents that clients have not read yet. */
 #define YK_HTTP_ANSWERS_BYTES (64 * 1024 * 1024)
@@ -115,6 +116,8 @@ struct yk_http_table {
     bool (*cut_if_gone)(struct yk_http_request *request);
     /* Returns the last header of this name, or NULL. `count`, unless NULL, gets their number. */
     const char *(*header)(struct yk_http_request *request, const char *name, unsigned *count);
+    /* Returns the first cookie of this name with at most YK_HTTP_COOKIE_MAX bytes, or NULL. The
+     * value is valid until the next call for this connection. */
     const char *(*cookie)(struct yk_http_request *request, const char *name);
     /* Calls `handle` for each value of the query, without its escapes. */
     void (*query)(struct yk_http_request *request, void *owner,

@@ -41,11 +41,6 @@ const char *request_header(struct yk_http_request *request, const char *name, un
     return search.last;
 }
 
-const char *request_cookie(struct yk_http_request *request, const char *name)
-{
-    return MHD_lookup_connection_value(((struct connection *)request)->mhd, MHD_COOKIE_KIND, name);
-}
-
 void request_query(struct yk_http_request *request, void *owner,
                    void (*handle)(void *owner, const char *name, const char *value))
 {

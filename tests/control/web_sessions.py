@@ -126,6 +126,22 @@ def test_signing_out_ends_one_session_even_where_nothing_can_be_changed(lab):
     Client(control.host, staying.headers["Cookie"][-32:]).call("GET", "/state", None, 401)
 
 
+def test_cookies_of_other_programs_do_not_hide_the_session(lab):
+    control, _ = office(lab)
+    page = Client(control.host).sign_in(**ANNA)
+    ours = page.headers["Cookie"]
+    name, value = ours.split("=")
+    others = ['p={"a":1}', "n=a b", "l=a,b", 'q="open', "w=a\\b", "bare", "=", "", "u=\u00e9", f"x{name}=1", f"{name}0=1",
+              f"big={'x' * 4000}", "; ".join(f"c{number}={'x' * 40}" for number in range(50))]
+    for header in (*(f"{other}; {ours}" for other in others), *(f"{ours}; {other}" for other in others),
+                   f"a=1;{ours} ;b=2", f'{name}="{value}"'):
+        page.headers["Cookie"] = header
+        page.call("GET", "/state")
+    for header in (f"x{ours}", f"a={ours}", f"{ours}0", ours[:-1], name, f"{name}=", ours + "0" * 500):
+        page.headers["Cookie"] = header
+        page.call("GET", "/state", None, 401)
+
+
 def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(lab):
     control = api.bar(lab)
     control.call("PUT", "/rooms/Terrace", {"sources": ["news"]})
