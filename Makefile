@@ -78,6 +78,7 @@ include tests/sim/sim.mk
 include tests/scale/scale.mk
 include bench/bench.mk
 include tools/install.mk
+include tools/lint/lint.mk
 
 PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
@@ -89,7 +90,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab debian-test devices-test format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -158,6 +159,10 @@ lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to c
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run
+
+debian-test: screen ## build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
+	$(Q)tools/deps screen-test
+	$(Q)tests/debian/run $(or $(DEBIAN),12 13)
 
 model: ## check the model of pairing with spin (docs/model)
 	$(Q)tools/deps model
