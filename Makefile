@@ -79,6 +79,7 @@ include tests/scale/scale.mk
 include bench/bench.mk
 include tools/install.mk
 include tools/lint/lint.mk
+include tests/upgrade/upgrade.mk
 
 PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
@@ -163,6 +164,10 @@ lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to c
 debian-test: screen ## build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
 	$(Q)tools/deps screen-test
 	$(Q)tests/debian/run $(or $(DEBIAN),12 13)
+
+devices-test: screen encoder ## sound and decoder devices, with a real kernel and an emulated sound card
+	$(Q)tools/deps devices-test
+	$(Q)tests/devices/run
 
 model: ## check the model of pairing with spin (docs/model)
 	$(Q)tools/deps model
