@@ -383,6 +383,15 @@ static bool check_stream(struct yk_walk *walk)
                              "not checked: it can be seen on the consumer's host only");
 }
 
+/* A screen without sound or hardware decoding still has a picture, so this only warns. */
+static bool check_playback(struct yk_walk *walk, const char *name, enum yk_playback_feature feature)
+{
+    char text[YK_PLAYBACK_TEXT_MAX];
+
+    return !yk_playback_warning(text, walk->consumer, feature) ||
+           yk_walk_unchecked(walk, name, "", "%s", text);
+}
+
 /* Switches with IGMP snooping stop a stream after some minutes if there is no querier. */
 static bool check_querier(struct yk_walk *walk)
 {
@@ -460,7 +469,8 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
            check_one_sender(&walk, consumer) && check_clock(&walk) && check_role(&walk) &&
            check_version(&walk) && check_paired(&walk) && check_producer(&walk) &&
            check_media(&walk) && (waits_for_stream(&walk) || check_driver(&walk)) &&
-           check_stream(&walk) && check_querier(&walk);
+           check_stream(&walk) && check_playback(&walk, "sound", YK_PLAYBACK_SOUND) &&
+           check_playback(&walk, "decoding", YK_PLAYBACK_DECODING) && check_querier(&walk);
 }
 
 const char *yk_path_reason(const struct yk_path_checks *checks)

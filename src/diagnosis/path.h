@@ -5,12 +5,12 @@
 #include "diagnosis/diagnosis.h"
 #include "diagnosis/trouble.h"
 
-#define YK_PATH_CHECKS_MAX 16
+#define YK_PATH_CHECKS_MAX 18
 #define YK_CHECK_NEXT_MAX 512 /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,
     YK_CHECK_BROKEN,   /* the check failed; it is always the last one */
-    YK_CHECK_UNCHECKED /* the answer cannot be found on this host */
+    YK_CHECK_UNCHECKED /* the answer cannot be found on this host, or is a warning */
 };
 
 struct yk_check {

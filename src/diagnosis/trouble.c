@@ -173,3 +173,14 @@ bool yk_picture_is_damaged(char *out, const struct yk_peer *peer)
 {
     return strstr(yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence), LOSS_WORDS) != NULL;
 }
+
+bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,
+                         enum yk_playback_feature feature)
+{
+    char detail[YK_TROUBLE_MAX] = "";
+
+    if (peer->presence == YK_PRESENCE_LIVE && peer->state == YK_STATE_ACTIVE) {
+        yk_plain(detail, sizeof detail, yk_peer_text(peer).evidence);
+    }
+    return yk_playback_describe(out, feature, yk_playback_find(feature, detail));
+}

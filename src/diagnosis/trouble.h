@@ -1,6 +1,7 @@
 /* trouble.h - what is wrong with a node, in a sentence for an installer. */
 #pragma once
 
+#include "base/playback.h"
 #include "core/site/site.h"
 
 #define YK_TROUBLE_MAX 2048 /* an error text from a frame, and our text around it */
@@ -19,3 +20,7 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
 /* Writes the node's evidence to `out` in the same way. True when it says that packets of the stream
  * are lost, which does not end the state active. */
 bool yk_picture_is_damaged(char *out, const struct yk_peer *peer);
+/* Writes cause and remedy when an active screen announces that it lacks the feature. False when it
+ * does not. */
+bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,
+                         enum yk_playback_feature feature);

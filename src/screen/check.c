@@ -16,20 +16,33 @@
     "0003000003000003000003000003005bc100000001419a3b104ffffeb52a8000000300001d50"
 #define SILENCE "av://lavfi:anullsrc=d=1"
 
+static const mpv_event *next_event(struct yk_picture *picture, double timeout_s)
+{
+    const mpv_event *event = mpv_wait_event(picture->mpv, timeout_s);
+
+    if (event->event_id == MPV_EVENT_LOG_MESSAGE) {
+        yk_picture_handle_log(picture, event->data);
+    }
+    return event;
+}
+
 /* Plays it until its first picture or sound, or until it has failed. */
-static void play(mpv_handle *mpv, const char *url)
+static void play(struct yk_picture *picture, const char *url)
 {
     const char *command[] = {"loadfile", url, NULL};
     const mpv_event *event;
     bool has_begun = false; /* before that, the one played before ends */
 
-    mpv_command(mpv, command);
+    mpv_command(picture->mpv, command);
     do {
-        event = mpv_wait_event(mpv, TIMEOUT_S);
+        event = next_event(picture, TIMEOUT_S);
         has_begun |= event->event_id == MPV_EVENT_START_FILE;
     } while (event->event_id != MPV_EVENT_NONE &&
              (!has_begun || (event->event_id != MPV_EVENT_PLAYBACK_RESTART &&
                              event->event_id != MPV_EVENT_END_FILE)));
+    while (event->event_id != MPV_EVENT_NONE) { /* mpv delivers log messages after other events */
+        event = next_event(picture, 0);
+    }
 }
 
 /* Copies a property; "" when it has no value now. */
@@ -42,34 +55,45 @@ static const char *read_property(mpv_handle *mpv, const char *name, char out[64]
     return out;
 }
 
-static void print_sound(mpv_handle *mpv)
+static void print_sound(struct yk_picture *picture)
 {
-    char driver[64], device[64];
+    char driver[64], device[64], track[64], problem[YK_PLAYBACK_TEXT_MAX];
 
-    play(mpv, SILENCE);
-    read_property(mpv, "audio-device", device);
-    if (read_property(mpv, "current-ao", driver)[0] == '\0') {
-        printf("sound: none: \"%s\" cannot be opened; choose one from \"aplay -L\", with --mpv "
-               "audio-device=alsa/NAME\n",
-               device);
-    } else {
-        printf("sound: %s, device \"%s\"\n", driver, device);
+    if (strcmp(read_property(picture->mpv, "options/aid", track), "no") == 0) {
+        printf("sound: none: disabled with --mpv audio=no\n");
+        return;
     }
+    play(picture, SILENCE);
+    read_property(picture->mpv, "audio-device", device);
+    if (read_property(picture->mpv, "current-ao", driver)[0] != '\0') {
+        printf("sound: %s, device \"%s\"\n", driver, device);
+        return;
+    }
+    if (!yk_playback_describe(problem, YK_PLAYBACK_SOUND, picture->sound_failure)) {
+        yk_playback_describe(problem, YK_PLAYBACK_SOUND, YK_PLAYBACK_FAILED);
+    }
+    printf("sound: none: \"%s\" cannot be opened; %s", device, problem);
+    if (picture->sound_error[0] != '\0') {
+        printf(" [mpv: %s]", picture->sound_error);
+    }
+    printf("\n");
 }
 
-static void print_decoder(mpv_handle *mpv)
+static void print_decoder(struct yk_picture *picture)
 {
-    char hardware[64], width[64];
+    char hardware[64], width[64], problem[YK_PLAYBACK_TEXT_MAX];
 
-    mpv_set_property_string(mpv, "demuxer-lavf-format", "h264");
-    play(mpv, SAMPLE);
-    read_property(mpv, "hwdec-current", hardware);
-    if (read_property(mpv, "video-params/w", width)[0] == '\0') {
-        printf("decoder: none for H.264; look at the package libavcodec59\n");
-    } else if (hardware[0] == '\0' || strcmp(hardware, "no") == 0) {
-        printf("decoder: the processor; no hardware for H.264 was found\n");
-    } else {
+    mpv_set_property_string(picture->mpv, "demuxer-lavf-format", "h264");
+    play(picture, SAMPLE);
+    read_property(picture->mpv, "hwdec-current", hardware);
+    if (read_property(picture->mpv, "video-params/w", width)[0] == '\0') {
+        printf("decoder: none for H.264; install a build of FFmpeg's libavcodec that has one\n");
+    } else if (hardware[0] != '\0' && strcmp(hardware, "no") != 0) {
         printf("decoder: %s\n", hardware);
+    } else if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, picture->fallback_cause)) {
+        printf("decoder: the processor; %s\n", problem);
+    } else {
+        printf("decoder: the processor; hardware decoding is disabled with --mpv hwdec=no\n");
     }
 }
 
@@ -87,7 +111,7 @@ static void print_output(mpv_handle *mpv)
 
 void yk_screen_check(struct yk_picture *picture)
 {
-    print_sound(picture->mpv);
-    print_decoder(picture->mpv);
+    print_sound(picture);
+    print_decoder(picture);
     print_output(picture->mpv);
 }

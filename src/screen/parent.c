@@ -49,6 +49,7 @@ struct parent {
     time_t started_at;
     /* the last one logged, until there is a picture */
     char trouble[sizeof((struct yk_screen_facts *)0)->trouble];
+    enum yk_playback_state logged[YK_PLAYBACK_FEATURE_END];
 };
 
 static time_t seconds(void)
@@ -88,6 +89,22 @@ static void close_if_open(int *descriptor)
 
 /* ---- the player */
 
+/* Logs a problem once, and again only after the feature has worked or the cause has changed. */
+static void log_playback(struct parent *parent, enum yk_playback_feature feature, const char *name)
+{
+    enum yk_playback_state state = yk_playback_parse(name);
+    char text[YK_PLAYBACK_TEXT_MAX];
+
+    if (state == YK_PLAYBACK_UNKNOWN || state == YK_PLAYBACK_OFF ||
+        state == parent->logged[feature]) {
+        return;
+    }
+    parent->logged[feature] = state;
+    if (yk_playback_describe(text, feature, state)) {
+        print_error(text);
+    }
+}
+
 /* Passes the facts on, and logs a new trouble. A stream that cannot be played is tried again and
  * again, with the same trouble each time. */
 static void report_to_agent(struct parent *parent, struct yk_screen_facts *facts)
@@ -101,6 +118,8 @@ static void report_to_agent(struct parent *parent, struct yk_screen_facts *facts
     if (facts->trouble[0] != 0 || facts->picture_ms != 0) {
         memcpy(parent->trouble, facts->trouble, sizeof parent->trouble);
     }
+    log_playback(parent, YK_PLAYBACK_SOUND, facts->sound);
+    log_playback(parent, YK_PLAYBACK_DECODING, facts->decoding);
     if (parent->agent >= 0) { /* an agent that does not read gets the next message */
         (void)yk_screen_send(parent->agent,
                              (struct yk_slice){message, yk_screen_facts_write(facts, message)}, -1);

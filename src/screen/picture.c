@@ -9,10 +9,12 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "screen/hardware.h"
 #include "screen/lettering.h"
 #include "screen/window.h"
 
 #define URL "yoke://"
+#define DEVICES "/dev"
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
 #define LEARNING_TIME (3 * YK_SECOND)
 #define DELAY_SEEN_MAX 3.0 /* seconds */
@@ -31,6 +33,8 @@ enum question {
     ASK_HEIGHT,
     ASK_FRAME_RATE,
     ASK_OUTPUT,
+    ASK_DECODER,
+    ASK_SOUND,
     ASK_ASPECT,
     ASK_POSITION,
     ASK_ARRIVED,
@@ -46,6 +50,8 @@ static const struct {
     [ASK_HEIGHT] = {"video-params/h", MPV_FORMAT_DOUBLE},
     [ASK_FRAME_RATE] = {"container-fps", MPV_FORMAT_DOUBLE},
     [ASK_OUTPUT] = {"current-vo", MPV_FORMAT_STRING},
+    [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
+    [ASK_SOUND] = {"current-ao", MPV_FORMAT_STRING},
     [ASK_ASPECT] = {"osd-dimensions/aspect", MPV_FORMAT_DOUBLE},
     [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
     [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
@@ -91,19 +97,32 @@ static void wake_loop(void *picture)
     (void)!write(((struct yk_picture *)picture)->wake, &one, sizeof one);
 }
 
+static bool is_hwdec_disabled(mpv_handle *mpv)
+{
+    char *methods = mpv_get_property_string(mpv, "hwdec");
+    bool is_disabled = methods != NULL && strcmp(methods, "no") == 0;
+
+    mpv_free(methods);
+    return is_disabled;
+}
+
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
                      const char *const *options, size_t count, struct yk_refusal *why)
 {
+    struct yk_decoder_support decoders = yk_hardware_decoders(DEVICES);
+
     *picture = (struct yk_picture){.feed = feed, .logo = logo, .aspect = ASPECT_ASSUMED};
     feed_of_all = feed;
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    picture->mpv = yk_window_open(options, count, why);
+    picture->mpv = yk_window_open(options, count, decoders.has_v4l2, why);
     if (picture->mpv == NULL) {
         return false;
     }
     if (picture->wake < 0 || mpv_stream_cb_add_ro(picture->mpv, "yoke", NULL, open_stream) < 0) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory; free some");
     }
+    picture->fallback_cause =
+        is_hwdec_disabled(picture->mpv) ? YK_PLAYBACK_OFF : decoders.fallback_cause;
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -140,6 +159,7 @@ static void load(struct yk_picture *picture, const char *url, bool is_stream, yk
     picture->is_seen = picture->plays = false;
     picture->loaded_at = now;
     picture->facts.trouble[0] = '\0';
+    picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
 }
 
 void yk_picture_play(struct yk_picture *picture, yk_time now)
@@ -220,16 +240,63 @@ static void see(struct yk_picture *picture, yk_time now)
     }
 }
 
-/* The decoder logs each broken picture; the player logs what does not work at all. */
-static void keep_message(struct yk_picture *picture, const mpv_event_log_message *message)
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* The decoder logs each broken picture; the player logs what does not work at all. A sound device
+ * that fails is no trouble: mpv plays on without it, and retries with the next stream. */
+void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_message *message)
 {
     struct yk_screen_facts *facts = &picture->facts;
 
-    if (strncmp(message->prefix, "ffmpeg/video", strlen("ffmpeg/video")) == 0) {
+    if (starts_with(message->prefix, "ffmpeg/video")) {
         facts->decoder_errors++;
-    } else if (message->log_level <= MPV_LOG_LEVEL_ERROR &&
-               strcmp(message->prefix, "cplayer") == 0) {
+    }
+    if (message->log_level > MPV_LOG_LEVEL_ERROR) {
+        return;
+    }
+    if (starts_with(message->prefix, "ao") && picture->sound_error[0] == '\0') {
+        yk_screen_fact_set(picture->sound_error, sizeof picture->sound_error, message->text);
+    } else if (starts_with(message->text, "Could not open/initialize audio device")) {
+        picture->sound_failure = yk_hardware_sound_failure(DEVICES, picture->sound_error);
+    } else if (strcmp(message->prefix, "cplayer") == 0) {
         yk_screen_fact_set(facts->trouble, sizeof facts->trouble, message->text);
+    }
+}
+
+static bool plays_stream(const struct yk_picture *picture)
+{
+    return picture->plays && picture->stream != 0;
+}
+
+static void update_decoder(struct yk_picture *picture, const char *method)
+{
+    struct yk_screen_facts *facts = &picture->facts;
+    bool is_software = strcmp(method, "no") == 0;
+
+    if (plays_stream(picture) && method[0] != '\0') {
+        yk_screen_fact_set(facts->decoder, sizeof facts->decoder,
+                           is_software ? "software" : method);
+        yk_screen_fact_set(
+            facts->decoding, sizeof facts->decoding,
+            yk_playback_name(is_software ? picture->fallback_cause : YK_PLAYBACK_ON));
+    }
+}
+
+static void update_sound(struct yk_picture *picture, const char *driver)
+{
+    enum yk_playback_state state = YK_PLAYBACK_OFF;
+
+    if (driver[0] != '\0' && strcmp(driver, "null") != 0) {
+        state = YK_PLAYBACK_ON;
+    } else if (picture->sound_failure != YK_PLAYBACK_UNKNOWN) {
+        state = picture->sound_failure;
+    }
+    if (plays_stream(picture)) {
+        yk_screen_fact_set(picture->facts.sound, sizeof picture->facts.sound,
+                           yk_playback_name(state));
     }
 }
 
@@ -269,6 +336,12 @@ static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk
     case ASK_OUTPUT:
         yk_screen_fact_set(facts->output, sizeof facts->output, text);
         break;
+    case ASK_DECODER:
+        update_decoder(picture, text);
+        break;
+    case ASK_SOUND:
+        update_sound(picture, text);
+        break;
     case ASK_ASPECT:
         if (number > 0 && number != picture->aspect) {
             picture->aspect = number;
@@ -290,6 +363,12 @@ static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk
     }
 }
 
+static void ask(struct yk_picture *picture, enum question question)
+{
+    mpv_get_property_async(picture->mpv, question, questions[question].name,
+                           questions[question].format);
+}
+
 static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_time now)
 {
     const mpv_event_command *command = event->data;
@@ -307,14 +386,17 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         break;
     case MPV_EVENT_START_FILE:
         picture->begun = ((const mpv_event_start_file *)event->data)->playlist_entry_id;
+        picture->sound_failure = YK_PLAYBACK_UNKNOWN;
+        picture->sound_error[0] = '\0';
         break;
     case MPV_EVENT_PLAYBACK_RESTART: /* of sound alone, too; a picture has a width */
         picture->plays = picture->loads == 0 && picture->begun == picture->entry;
-        mpv_get_property_async(picture->mpv, ASK_WIDTH, questions[ASK_WIDTH].name,
-                               questions[ASK_WIDTH].format);
+        ask(picture, ASK_DECODER); /* before the width, to be reported with the first picture */
+        ask(picture, ASK_SOUND);
+        ask(picture, ASK_WIDTH);
         break;
     case MPV_EVENT_LOG_MESSAGE:
-        keep_message(picture, event->data);
+        yk_picture_handle_log(picture, event->data);
         break;
     case MPV_EVENT_GET_PROPERTY_REPLY:
         handle_answer(picture, event, now);
@@ -369,8 +451,8 @@ bool yk_picture_tick(struct yk_picture *picture, yk_time now)
         keep_delay_small(picture, now);
     }
     picture->asked_at = now;
-    for (uint64_t i = 0; i < ASK_END; i++) {
-        mpv_get_property_async(picture->mpv, i, questions[i].name, questions[i].format);
+    for (enum question question = ASK_CODEC; question < ASK_END; question++) {
+        ask(picture, question);
     }
     return true;
 }

@@ -6,6 +6,7 @@
 #include "base/refusal.h"
 #include "screen/feed.h"
 
+struct mpv_event_log_message;
 struct mpv_handle;
 
 struct yk_picture {
@@ -32,7 +33,12 @@ struct yk_picture {
     bool is_dark;
     yk_time text_until; /* YK_TIME_NEVER: until the next text */
 
-    /* Here only codec, decoder_errors, frame_rate, height, output, trouble and width are set. */
+    enum yk_playback_state fallback_cause; /* to report when mpv decodes in software */
+    /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
+    enum yk_playback_state sound_failure;
+    char sound_error[100]; /* the first error of mpv's audio output for that entry */
+
+    /* Here only codec, decoder, decoder_errors, decoding, frame_rate, height, output, sound, trouble and width are set. */
     struct yk_screen_facts facts;
 };
 
@@ -51,6 +57,8 @@ void yk_picture_write(struct yk_picture *picture, const struct yk_screen_request
 void yk_picture_darken(struct yk_picture *picture, bool is_dark);
 /* Handles the events of mpv. */
 void yk_picture_turn(struct yk_picture *picture, yk_time now);
+/* Handles one log message, for a caller that reads mpv's events itself. */
+void yk_picture_handle_log(struct yk_picture *picture, const struct mpv_event_log_message *message);
 /* Call this several times a second: it asks mpv for its position and keeps the delay small. Returns
  * false when mpv hangs. */
 bool yk_picture_tick(struct yk_picture *picture, yk_time now);

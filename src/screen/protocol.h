@@ -21,6 +21,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "base/playback.h"
 #include "core/wire/types.h"
 
 #define YK_SCREEN_DIRECTORY "/run/yoke-screen"
@@ -39,28 +40,31 @@ struct yk_screen_request {
 
 /* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the
  * last ordered stream. An unknown number is 0, an unknown text "". */
-#define YK_SCREEN_FACTS(NUMBER, TEXT)                                                              \
-    NUMBER(bytes)          /* that came, of this stream */                                         \
-    TEXT(codec, 16)        /* of the picture: "h264" */                                            \
-    NUMBER(datagrams)      /* that came */                                                         \
-    NUMBER(decoder_errors) /* what the decoder complained of */                                    \
-    NUMBER(delay_ms)       /* of the picture, against what has come */                             \
-    NUMBER(frame_rate)     /* pictures a second, as the stream says */                             \
-    NUMBER(generation)     /* of the order that is obeyed; 0: no stream is to be shown */          \
-    NUMBER(height)         /* of the picture */                                                    \
-    NUMBER(key_frame_ms)   /* between the last two key frames */                                   \
-    NUMBER(lost)           /* transport stream packets that are missing, of `packets` and these */ \
-    TEXT(output, 16)       /* how mpv draws: "gpu", "x11" */                                       \
-    NUMBER(packets)        /* transport stream packets that came */                                \
-    NUMBER(picture_ms)     /* from the order to the first picture; 0: there was none */            \
-    TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */     \
-    TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                               \
-    NUMBER(silent_ms)       /* since the last datagram, or since the order */                      \
-    NUMBER(starts)          /* of the player, since this program runs */                           \
-    NUMBER(still_ms)        /* since the picture last moved on, or since the order */              \
-    TEXT(trouble, 200)      /* what keeps the player from showing anything, or sound */            \
-    NUMBER(waiting_ms)      /* for a key frame, while datagrams come; 0: not waiting */            \
-    NUMBER(width)           /* of the picture */
+#define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
+    NUMBER(bytes)                        /* that came, of this stream */                          \
+    TEXT(codec, 16)                      /* of the picture: "h264" */                             \
+    NUMBER(datagrams)                    /* that came */                                          \
+    TEXT(decoder, 16)                    /* "software", or mpv's method: "vaapi" */               \
+    NUMBER(decoder_errors)               /* what the decoder complained of */                     \
+    TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of base/playback.h */            \
+    NUMBER(delay_ms)                     /* of the picture, against what has come */              \
+    NUMBER(frame_rate)                   /* pictures a second, as the stream says */              \
+    NUMBER(generation)   /* of the order that is obeyed; 0: no stream is to be shown */           \
+    NUMBER(height)       /* of the picture */                                                     \
+    NUMBER(key_frame_ms) /* between the last two key frames */                                    \
+    NUMBER(lost)         /* transport stream packets that are missing, of `packets` and these */  \
+    TEXT(output, 16)     /* how mpv draws: "gpu", "x11" */                                        \
+    NUMBER(packets)      /* transport stream packets that came */                                 \
+    NUMBER(picture_ms)   /* from the order to the first picture; 0: there was none */             \
+    TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
+    TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                              \
+    NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \
+    TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of base/playback.h */                            \
+    NUMBER(starts)                    /* of the player, since this program runs */                \
+    NUMBER(still_ms)                  /* since the picture last moved on, or since the order */   \
+    TEXT(trouble, 200)                /* what keeps the player from showing anything */           \
+    NUMBER(waiting_ms)                /* for a key frame, while datagrams come; 0: not waiting */ \
+    NUMBER(width)                     /* of the picture */
 
 struct yk_screen_facts {
 #define NUMBER(name) uint64_t name;

@@ -43,7 +43,7 @@ static const char *const our_options[] = {
     "demuxer-lavf-analyzeduration=0.1",
     "demuxer-lavf-probesize=32768",
     "vo=gpu,x11,drm",
-    "hwdec=auto-safe",
+    "gpu-api=opengl,vulkan", /* the order of mpv 0.35, so that both use the same drivers */
     "ao=alsa",
     /* Nobody hears one percent, and the filter that corrects the pitch adds a delay. */
     "audio-pitch-correction=no",
@@ -59,6 +59,33 @@ static bool set_option(mpv_handle *mpv, const char *option, struct yk_refusal *w
     error = mpv_set_option_string(mpv, name, option[size] == '=' ? option + size + 1 : "yes");
     return error >= 0 || yk_refuse(why, YK_EXIT_USAGE, "--mpv: \"%.200s\": %s; see mpv(1)", option,
                                    mpv_error_string(error));
+}
+
+/* mpv's safe methods do not include V4L2. It is requested only where there is such a decoder,
+ * because mpv before 0.36 takes a single method, and would lose all the others. The copying
+ * variant works with every output and with FFmpeg as Debian builds it. */
+static const char *decoding_methods(bool has_v4l2)
+{
+    if (!has_v4l2) {
+        return "auto-safe";
+    }
+    return mpv_client_api_version() >= MPV_MAKE_VERSION(2, 1) ? "v4l2m2m-copy,auto-safe"
+                                                              : "v4l2m2m-copy";
+}
+
+/* The profile low-latency decodes in one thread, because each further frame thread delays the
+ * picture by a frame. Slice threads add no delay. A user who sets the number gets frame threads. */
+static void use_slice_threads(mpv_handle *mpv, const char *const *options, size_t count)
+{
+    static const char threads[] = "vd-lavc-threads=";
+
+    for (size_t i = 0; i < count; i++) {
+        if (strncmp(options[i], threads, strlen(threads)) == 0) {
+            return;
+        }
+    }
+    mpv_set_option_string(mpv, "vd-lavc-threads", "0");
+    mpv_set_option_string(mpv, "vd-lavc-o", "thread_type=slice");
 }
 
 static bool has_server(void)
@@ -106,7 +133,7 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
 
 /* `output` is for the option "vo"; NULL: as in our options. */
 static mpv_handle *open_window(const char *output, const char *const *options, size_t count,
-                               struct yk_refusal *why)
+                               bool has_v4l2, struct yk_refusal *why)
 {
     mpv_handle *mpv = mpv_create();
     struct yk_refusal unknown; /* an option that this build of mpv lacks is not needed */
@@ -115,6 +142,10 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
 
     for (size_t i = 0; is_open && i < sizeof our_options / sizeof *our_options; i++) {
         (void)set_option(mpv, our_options[i], &unknown);
+    }
+    if (is_open) {
+        mpv_set_option_string(mpv, "hwdec", decoding_methods(has_v4l2));
+        use_slice_threads(mpv, options, count);
     }
     if (is_open && output != NULL) {
         mpv_set_option_string(mpv, "vo", output);
@@ -151,13 +182,14 @@ static void close_cards(void)
     }
 }
 
-mpv_handle *yk_window_open(const char *const *options, size_t count, struct yk_refusal *why)
+mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
+                           struct yk_refusal *why)
 {
-    mpv_handle *mpv = open_window(has_server() ? NULL : "gpu", options, count, why);
+    mpv_handle *mpv = open_window(has_server() ? NULL : "gpu", options, count, has_v4l2, why);
 
     if (mpv == NULL && !has_server() && why->exit == YK_EXIT_UNANSWERED) {
         close_cards();
-        mpv = open_window("drm", options, count, why);
+        mpv = open_window("drm", options, count, has_v4l2, why);
     }
     return mpv;
 }

@@ -2,6 +2,7 @@
  * else on the graphics card itself. */
 #pragma once
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/refusal.h"
@@ -9,5 +10,6 @@
 struct mpv_handle;
 
 /* Waits for the window. `options` are mpv's, "NAME=VALUE"; they override ours. NULL and `why` when
- * there is no window. */
-struct mpv_handle *yk_window_open(const char *const *options, size_t count, struct yk_refusal *why);
+ * there is no window. `has_v4l2`: the host has a V4L2 decoder (hardware.h). */
+struct mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
+                                  struct yk_refusal *why);

@@ -168,6 +168,17 @@ static void count_packets(struct yk_igmp_screen *screen)
     }
 }
 
+static void append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
+                           const char *state)
+{
+    const struct yk_playback_problem *problem =
+        yk_playback_problem(feature, yk_playback_parse(state));
+
+    if (problem != NULL) {
+        yk_append(text, YK_REFUSAL_MAX, ", ", "%s", problem->summary);
+    }
+}
+
 static void describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
@@ -185,6 +196,8 @@ static void describe_picture(const struct yk_igmp_screen *screen, char text[YK_R
         snprintf(text + used, YK_REFUSAL_MAX - (size_t)used, ", %s sends to the same group",
                  facts->second_sender);
     }
+    append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
+    append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
 }
 
 bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
@@ -243,6 +256,11 @@ void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_se
                                       .lost_percent = screen->lost_percent,
                                       .width = facts->width};
     memcpy(stream->second_sender, facts->second_sender, sizeof stream->second_sender);
+    yk_screen_fact_set(stream->decoder, sizeof stream->decoder, facts->decoder);
+    yk_screen_fact_set(stream->sound, sizeof stream->sound, facts->sound);
+    yk_playback_describe(stream->decoder_problem, YK_PLAYBACK_DECODING,
+                         yk_playback_parse(facts->decoding));
+    yk_playback_describe(stream->sound_problem, YK_PLAYBACK_SOUND, yk_playback_parse(facts->sound));
 }
 
 /* A player that somebody took over may say something else a thousand times a second. What is held
