@@ -47,6 +47,15 @@ def make_displays_private():
     command(["mount", "-t", "tmpfs", "-o", "mode=1777", "tmpfs", sockets])
 
 
+def hide_devices(host):
+    """Gives a host a /dev without sound cards, GPUs and decoders. The player then runs with its default options, but
+    behaves the same on every machine and makes no noise."""
+    host.run(["sh", "-ec", """
+        mkdir -m 755 /run/dev; mkdir -m 1777 /run/dev/shm; ln -s /proc/self/fd /run/dev/fd
+        for name in null zero random urandom; do touch /run/dev/$name; mount --bind /dev/$name /run/dev/$name; done
+        mount --rbind /dev/shm /run/dev/shm; mount --rbind /run/dev /dev"""])
+
+
 def make_picture(path, colour, *options, encoder="libx264", seconds=8):
     """A short film of one colour, with a bar that is another one in each picture, and a tone."""
     bar = f"drawbox=x=0:y={HEIGHT * 3 // 4}:w={WIDTH}:h={HEIGHT // 4}:color=white:t=fill:enable='mod(n,2)'"
@@ -234,6 +243,7 @@ class Screen:
         self.lab = lab
         make_displays_private()
         self.host = lab.host(self.name)
+        hide_devices(self.host)
         lab.dir.chmod(0o711)
         self.folder = lab.dir / self.name
         self.folder.mkdir()
@@ -249,7 +259,7 @@ class Screen:
         place.mkdir()
         os.chown(place, USER, USER)
         self.env = env or {}
-        self.options = [word for option in ("ao=null", "vo=x11", *options) for word in ("--mpv", option)]
+        self.options = [word for option in options for word in ("--mpv", option)]
         self.options += arguments
         self.socket = self.stream = self.group = None
         self.generation = 0
@@ -278,7 +288,13 @@ class Screen:
         if self.has_agent:
             return
         self.connect()
-        self.wait_fact("its window stands", lambda facts: facts["output"] == "x11")
+        self.wait_fact("its window stands", lambda facts: facts["output"])
+
+    def check(self, *options, display=None):
+        """Runs --check as the player's user. `options`: of mpv."""
+        words = [word for option in options for word in ("--mpv", option)]
+        return self.host.call(["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", self.program, "--check", *words],
+                              {"DISPLAY": display or self.display, "HOME": "/nonexistent", **self.env})
 
     def connect(self):
         """As the agent."""

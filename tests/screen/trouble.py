@@ -145,17 +145,17 @@ def test_a_stream_that_cannot_be_played_is_logged_once(lab):
 
 def test_sound_alone_is_no_picture(lab):
     need_everything()
-    screen = Screen(lab)
+    screen = Screen(lab, options=["ao=null"])  # without an output, mpv would not play it at all
     play_sound(lab, screen)
     found = screen.wait_fact("it is played", lambda facts: facts["delay_ms"] > 0 or facts["still_ms"] > 3000)
     case.equal((found["width"], found["picture_ms"]), (0, 0), "width, and time of the first picture")
 
 
-def test_an_encoder_whose_clock_is_fast_does_not_make_the_picture_late(lab):
+def follow_a_fast_clock(lab, *options):
     """Without help mpv is 20 ms later each second."""
     need_everything()
     source = Source(lab, RED, make_picture(lab.dir / "red.ts", "red", seconds=60), before=("-readrate", "1.02"))
-    screen = Screen(lab)
+    screen = Screen(lab, options=options)
     screen.play(RED)
     start = screen.eye.wait("red")
     wait_for("the encoder is a second ahead", lambda: time.monotonic() - start > 50, timeout=60)
@@ -165,6 +165,14 @@ def test_an_encoder_whose_clock_is_fast_does_not_make_the_picture_late(lab):
     late = screen.eye.moves[-1] - end
     print(f"the last picture came {late * 1000:.0f} ms after the encoder's end")
     case.true(0 < late < 0.6, f"the picture was {late:.2f} s late")
+
+
+def test_an_encoder_whose_clock_is_fast_does_not_make_the_picture_late(lab):
+    follow_a_fast_clock(lab)
+
+
+def test_a_sound_card_does_not_make_the_picture_of_a_fast_encoder_late(lab):
+    follow_a_fast_clock(lab, "ao=null")  # simulates a card, whose clock then paces the picture
 
 
 def time_stamps(tap):
@@ -237,16 +245,11 @@ def test_a_player_without_a_display_says_what_to_set(lab):
 
 def test_a_check_says_what_is_used(lab):
     screen = Screen(lab)
-
-    def check(display, *options):
-        return screen.host.call(["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "env", f"DISPLAY={display}",
-                                 screen.program, "--check", *options])
-
-    done = check(screen.display, "--mpv", "ao=null", "--mpv", "vo=x11")
-    sound, decoder, output = done.stdout.splitlines()
-    case.equal((sound, output), ('sound: null, device "auto"', f"output: x11, {WIDTH}x{HEIGHT}, X server {screen.display}"), "sound, output")
-    case.true(decoder.startswith(("decoder: the processor", "decoder: va", "decoder: v4l2", "decoder: nvdec", "decoder: vdpau")), decoder)
-    done = check(":4711")
+    sound, decoder, output = screen.check().stdout.splitlines()
+    case.true(sound.startswith('sound: none: "auto" cannot be opened'), sound)
+    case.true(decoder.startswith("decoder: the processor"), decoder)
+    case.equal(output, f"output: {screen.fact()['output']}, {WIDTH}x{HEIGHT}, X server {screen.display}", "output")
+    done = screen.check(display=":4711")
     case.equal((done.returncode, "does not run, or does not let this user in" in done.stderr), (69, True), done.stderr)
 
 

@@ -85,7 +85,7 @@ def test_an_encoder_whose_clock_is_fast_does_not_make_the_picture_late_in_an_hou
     case.need_plain_build("counting memory")
     need_everything()
     tap = Tap(lab.host("tap"))
-    screen = Screen(lab)
+    screen = Screen(lab, options=["ao=null"])  # simulates a sound card, whose clock paces the picture
     send_numbered_pictures(lab.host("source"))
     screen.play(RED)
     start = screen.eye.wait("red")

@@ -1,0 +1,177 @@
+"""The player with its default options, on every supported version of mpv."""
+
+import json
+import os
+import re
+import shutil
+
+import case
+from lab import BUILD, wait_for
+from screen import PORT, RED, Screen, Source, make_picture, need_everything
+
+DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
+VERBOSE = ("terminal=yes", "msg-level=all=v")  # mpv's log goes to the output of --check
+
+
+class IdleScreen(Screen):
+    """An X server and a host on which no player runs yet."""
+
+    def start(self):
+        self.process = None
+
+
+def send_red(lab, *options):
+    need_everything()
+    return Source(lab, RED, make_picture(lab.dir / "red.ts", "red", *options))
+
+
+def show_red(screen):
+    screen.play(RED)
+    screen.eye.wait("red")
+    screen.eye.wait_moving()
+    return screen.wait_fact("a picture", lambda facts: facts["picture_ms"] and facts["sound"] and facts["decoder"])
+
+
+def check(screen, *options):
+    done = screen.check(*options)
+    case.equal(done.returncode, 0, f"exit status of --check: {done.stderr}")
+    return done.stdout
+
+
+def effective(screen, name, *options):
+    """The value of one of mpv's options while it plays."""
+    return re.findall(r"^value=(.*)$", check(screen, *options, "terminal=yes", f"term-playing-msg=value=${{{name}}}"), re.MULTILINE)[-1]
+
+
+def expect(text, *phrases):
+    for phrase in phrases:
+        case.true(phrase in text, f"{phrase!r} is missing in:\n{text}")
+
+
+def add_device(screen, name, mode):
+    """A file in the place of a device: it can be opened, but does not work."""
+    path = screen.host.root / "dev" / name
+    path.parent.mkdir(exist_ok=True)
+    path.touch()
+    path.chmod(mode)
+
+
+def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
+    """With mesa-vulkan-drivers, mpv 0.40 logs a fatal message before it finds an output."""
+    send_red(lab)
+    screen = Screen(lab)
+    for _ in range(2):
+        facts = show_red(screen)
+        case.equal((facts["starts"], facts["decoder_errors"], facts["sound"]), (1, 0, "no-device"), "starts, errors, sound")
+    case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
+    log = screen.process.log()
+    case.equal((log.count("no sound ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
+
+
+def test_text_stands_in_a_dark_box(lab):
+    send_red(lab)
+    screen = Screen(lab)
+    show_red(screen)
+    screen.send("text", text="H   H")
+    eye = screen.eye
+
+    def has_box():
+        picture = eye.picture()
+        row = [picture[eye.height // 2 * eye.line + 4 * x:][:3] for x in range(eye.width)]
+        letters = [x for x, (_, green, _) in enumerate(row) if green > 150]
+        return letters and all(red - green < 100 for _, green, red in row[letters[0] - 2:letters[-1] + 3])
+
+    wait_for("no red beside or between the letters", has_box)
+
+
+def test_scaling_is_cheap(lab):
+    screen = IdleScreen(lab)
+    for name, value in (("scale", "bilinear"), ("sigmoid-upscaling", "no"), ("correct-downscaling", "no")):
+        case.equal(effective(screen, name), value, name)
+
+
+def test_no_script_is_loaded(lab):
+    screen = IdleScreen(lab)
+    debug = ("terminal=yes", "msg-level=all=debug")
+    loading = re.compile(r"Loading lua script.*")
+    case.true(loading.search(check(screen, *debug, "load-stats-overlay=yes")), "mpv logs the scripts that it loads")
+    case.equal(loading.findall(check(screen, *debug)), [], "scripts")
+
+
+def test_software_decoding_uses_slice_threads_unless_the_user_sets_a_number(lab):
+    screen = IdleScreen(lab)
+    threads = int(re.findall(r"Requesting (\d+) threads for decoding", check(screen, *VERBOSE))[-1])
+    case.true(threads >= min(len(os.sched_getaffinity(0)), 2), f"{threads} decoder threads")
+    case.equal(effective(screen, "vd-lavc-o"), "thread_type=slice", "options of the decoder")
+    case.equal(effective(screen, "vd-lavc-o", "vd-lavc-threads=3"), "", "options with a number of threads")
+
+
+def test_a_stream_with_slices_is_decoded(lab):
+    send_red(lab, "-slices", "4")
+    case.equal(show_red(Screen(lab))["decoder_errors"], 0, "decoder errors")
+
+
+def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
+    case.need_plain_build("a preloaded library")
+    library = BUILD / "tests/preload/v4l2_decoder.so"
+    if not library.exists():
+        raise case.Skip(f"{library.name} is not built; run make tests")
+    send_red(lab)
+    screen = IdleScreen(lab)
+    add_device(screen, "video10", 0o666)
+    case.equal(effective(screen, "hwdec"), "auto-safe", "methods with a video device that is no decoder")
+    screen.env = {"LD_PRELOAD": shutil.copy(library, screen.folder)}
+    expect(check(screen, *VERBOSE), "Trying hardware decoding via h264_v4l2m2m", "decoder: the processor")
+    Screen.start(screen)
+    facts = show_red(screen)
+    case.equal((facts["decoder"], facts["decoding"]), ("software", "failed"), "decoding")
+
+
+def test_check_names_cause_and_remedy(lab):
+    screen = IdleScreen(lab)
+    expect(check(screen), "sound: none", "no sound (no sound card); connect", "no hardware decoding (no device); load")
+    for mode, phrases in ((0o600, ("no sound (permission denied)", "group audio", "groups video and render")),
+                          (0o666, ("no sound (cannot open device)", "aplay -L", "Playback open error", "va-driver-all"))):
+        add_device(screen, "snd/controlC0", mode)
+        add_device(screen, "dri/renderD128", mode)
+        expect(check(screen), *phrases)
+    expect(check(screen, "audio=no", "hwdec=no"), "disabled with --mpv audio=no", "disabled with --mpv hwdec=no")
+
+
+def pair_with_red(lab, screen):
+    send_red(lab)
+    encoder = case.encoder(lab, "red", media={"group": RED, "port": PORT})
+    decoder = case.decoder(lab, screen.node, screen.host, driver=DRIVER)
+    case.pair(decoder, screen.node, "red")
+    return encoder, decoder
+
+
+def wait_stream(decoder, sound):
+    def is_reported(status):
+        stream = status["self"]["stream"] or {}
+        return stream.get("sound") == sound and stream.get("decoder")
+
+    return decoder.wait_status(f"sound is {sound}", is_reported)["self"]["stream"]
+
+
+def test_status_list_and_why_warn_while_the_screen_stays_active(lab):
+    screen = Screen(lab, has_agent=True)
+    encoder, decoder = pair_with_red(lab, screen)
+    stream = wait_stream(decoder, "no-device")
+    warnings = stream["sound_problem"], stream["decoder_problem"]
+    expect(" ".join(warnings), "connect a sound card", "load the driver")
+    expect(decoder.yoke("list", "--json").stdout, *map(json.dumps, warnings))
+    wait_for("another host lists both", lambda: all(warning in encoder.yoke("list").stdout for warning in warnings))
+    for node in (decoder, encoder):
+        done = node.yoke("why", screen.node)
+        case.exits(done, 0, "why")
+        expect(done.stdout, "active", *warnings)
+
+
+def test_working_sound_and_chosen_software_decoding_are_no_problems(lab):
+    """ALSA's null device stands in for a card."""
+    screen = Screen(lab, has_agent=True, options=["audio-device=alsa/null", "hwdec=no"])
+    _, decoder = pair_with_red(lab, screen)
+    stream = wait_stream(decoder, "on")
+    case.equal((stream["sound_problem"], stream["decoder_problem"], stream["decoder"]), (None, None, "software"), "status")
+    expect(check(screen, "audio-device=alsa/null"), 'sound: alsa, device "alsa/null"')
