@@ -35,6 +35,33 @@ static bool refuse_unknown(const struct yk_verb *verb, const char *name, struct 
                      verb->name, verb->name);
 }
 
+/* Finds an option by its full name or, if the verb allows it, by an unambiguous prefix. Returns NULL
+ * and fills `why` on an error. */
+static const struct yk_option *find_option(const struct yk_verb *verb, const char *name,
+                                           struct yk_refusal *why)
+{
+    const struct yk_option *option = NULL, *match = NULL;
+    size_t size = strlen(name), matches = 0;
+    char list[YK_REFUSAL_MAX / 2] = "";
+
+    while ((option = yk_option_next(verb, option)) != NULL) {
+        if (strcmp(name, option->name) == 0) {
+            return option;
+        }
+        if (verb->takes_prefixes && size > strlen("--") && strncmp(name, option->name, size) == 0) {
+            yk_append(list, sizeof list, " or ", "%s", option->name);
+            match = option;
+            matches++;
+        }
+    }
+    if (matches == 0) {
+        refuse_unknown(verb, name, why);
+    } else if (matches > 1) {
+        yk_refuse(why, YK_EXIT_USAGE, "%s: ambiguous option; use %s", name, list);
+    }
+    return matches == 1 ? match : NULL;
+}
+
 static bool refuse_empty(const char *name, struct yk_refusal *why)
 {
     return yk_refuse(why, YK_EXIT_USAGE, "%s: the name is empty; give the name of a file", name);
@@ -98,11 +125,9 @@ static bool parse_option(struct yk_options *options, const struct yk_verb *verb,
 
     snprintf(name, sizeof name, "%.*s", (int)(size < sizeof name ? size : sizeof name - 1),
              argument);
-    do {
-        option = yk_option_next(verb, option);
-    } while (option != NULL && strcmp(name, option->name) != 0);
+    option = find_option(verb, name, why);
     if (option == NULL) {
-        return refuse_unknown(verb, name, why);
+        return false;
     }
     if (option->value_name == NULL && joined != NULL) {
         return yk_refuse(why, YK_EXIT_USAGE, "%s: it takes no value; leave out \"=%s\"", name,
@@ -165,6 +190,10 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
                          "%s: it cannot stand beside --config, which names the network and keys "
                          "already; give one or the other",
                          options->network_option);
+    }
+    if (options->known && options->blind) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--known cannot be combined with --blind; use one of them");
     }
     if (missing > 0) {
         return yk_refuse(

@@ -85,6 +85,7 @@ struct yk_options {
     bool listen_given;
     enum yk_state wait; /* state to wait for; YK_STATE_NONE: only until the intent is applied */
     bool blind;         /* pair: with a producer that nobody knows too */
+    bool known;         /* pair: reject an unknown producer, even without a terminal */
     const char *words[YK_WORDS_MAX];
     size_t word_count;
     /* The option whose value is missing at the end of the command line; NULL: none. */
@@ -175,6 +176,7 @@ struct yk_verb {
     enum yk_value word_values[YK_WORD_KINDS_MAX]; /* the kind of each argument */
     bool repeats;                                 /* the first argument may be repeated */
     bool needs_none;                              /* all arguments may be left out */
+    bool takes_prefixes;                          /* options may be abbreviated */
     unsigned takes;                               /* bits of enum yk_takes */
     const char *summary;       /* a line for the list of verbs; NULL: it is not listed */
     const char *about;         /* paragraphs for --help, with line breaks */

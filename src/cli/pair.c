@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "cli/context.h"
 #include "cli/explain.h"
@@ -282,6 +283,18 @@ static bool check_words(const struct run *run, struct yk_refusal *why)
     return true;
 }
 
+/* Scripts may pair before a producer is first heard. On a terminal, that is more likely a typo. */
+static bool accepts_unknown_producer(const struct yk_options *options)
+{
+    return options->blind || !(options->known || (isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)));
+}
+
+static bool match_screens(struct run *run, enum yk_kind kind, struct yk_refusal *why)
+{
+    return yk_screens_find(&run->screens, &run->context->observer->site.peers, run->options->words,
+                           consumer_words(run), kind, why);
+}
+
 /* Finds out which consumers are meant. Only patterns have to be waited for here. */
 static bool find_screens(struct run *run, struct yk_refusal *why)
 {
@@ -298,10 +311,15 @@ static bool find_screens(struct run *run, struct yk_refusal *why)
     }
     if (run->op == YK_OP_PAIR) {
         kind = yk_screens_kind_for(peers, producer_word(run));
-        kind = kind == YK_KIND_NONE && run->options->blind ? YK_KIND_HDMI : kind;
+        if (kind == YK_KIND_NONE && accepts_unknown_producer(run->options)) {
+            struct yk_refusal ignored;
+
+            /* Patterns never select both kinds: one of them could not use the producer. */
+            return match_screens(run, YK_KIND_HDMI, why) ||
+                   match_screens(run, YK_KIND_USB, &ignored);
+        }
     }
-    return yk_screens_find(&run->screens, peers, run->options->words, consumer_words(run), kind,
-                           why);
+    return match_screens(run, kind, why);
 }
 
 static bool start_requests(struct run *run, struct yk_refusal *why)
@@ -311,7 +329,7 @@ static bool start_requests(struct run *run, struct yk_refusal *why)
                                         .wait = run->options->wait,
                                         .timeout = run->options->timeout,
                                         .is_complete = run->context->is_complete,
-                                        .is_blind = run->options->blind,
+                                        .is_blind = accepts_unknown_producer(run->options),
                                         .is_listed = run->screens.count > 1};
 
     run->targets = yk_new(run->screens.count * sizeof *run->targets, why);
@@ -453,13 +471,17 @@ const struct yk_verb yk_verb_pair = {
         "output.\n"
         "A pattern between quotes, like 'bar-*', stands for the known consumers of the producer's\n"
         "kind that have such an id. " WORST "\n"
-        "A producer that is off is paired with, and shown when it returns. One that is neither "
-        "heard\n"
-        "nor remembered, and that no consumer is paired with, is probably a typing error: it is\n"
-        "refused, except with --blind. A host without an agent listens for it until --timeout.\n",
-    .exit_statuses = EXIT_STATUSES("active", ";\n"
-                                             "      or nobody knows the producer, and nothing was "
-                                             "sent"),
+        "A producer that is offline is paired, and shown when it returns. A producer is unknown\n"
+        "if it is neither heard nor remembered and no consumer is paired with it. An unknown\n"
+        "producer is paired with a warning; patterns then select screens, or USB ports if no\n"
+        "screen matches.\n"
+        "\n"
+        "If standard input and output are both terminals, or with --known, an unknown producer\n"
+        "is rejected as a likely typo. A host without an agent first listens for it until\n"
+        "--timeout. --blind disables this check.\n",
+    .exit_statuses =
+        EXIT_STATUSES("active", ";\n"
+                                "      or an unknown producer was rejected, and nothing was sent"),
     .run = run_pair,
 };
 

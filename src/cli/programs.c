@@ -42,11 +42,13 @@ const struct yk_verb yk_verb_agent = {
     .program = "yoke-agent",
     .words = "--config FILE",
     .takes = YK_TAKES_AGENT,
+    .takes_prefixes = true,
     .summary = "run a node: an encoder or a decoder",
     .about =
         "Runs the agent of one encoder or decoder, in the foreground; its log goes to standard "
         "error.\n"
-        "SIGTERM or SIGINT stops it in an orderly way; SIGHUP reads the configuration again.\n",
+        "SIGTERM or SIGINT stops it in an orderly way; SIGHUP reads the configuration again.\n"
+        "Options may be abbreviated to any unambiguous prefix.\n",
     .exit_statuses = "  0   stopped, checked or commissioned\n"
                      "  64  the command line is wrong\n"
                      "  70  internal fault\n"

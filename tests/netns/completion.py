@@ -161,9 +161,11 @@ def test_the_place_on_the_line_decides_what_is_offered(lab):
             (["snoop", "--media", "--topology", ""], ["text", "dot", "svg", "json"]),
             (["pair", "--wait", "=", ""], ["applied", "active"]),
             (["list", "--for", ""], []),
+            (["agent", "--conf", ""], [":files"]),
             (["keygen", ""], [":files"]), (["agent", "--config", ""], [":files"]),
             (["nonsense", ""], [])):
         wait_completed(host, words, wanted)
+    case.true({"--known", "--blind"} <= set(completed(host, "pair", "--")), "options of pair")
     for words in (["pair", "dec", "enc", ""], ["pair", "--"], ["snoop", "--media", "-"]):
         case.true({"--config", "--json", "--help"} <= set(completed(host, *words)), f"options after {words}")
 

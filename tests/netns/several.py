@@ -79,7 +79,7 @@ def test_one_wrong_word_switches_nobody(lab):
     folder.mkdir()
     (folder / "bar-1.json").touch()
     for words, status, said in (
-            (["bar-1", "bar-2", "sat-33", "--timeout", "5"], 69, "did you mean sat-3"),
+            (["bar-1", "bar-2", "sat-33", "--known", "--timeout", "5"], 69, "did you mean sat-3"),
             (["bar-1", "sat-4", "sat-3"], 64, "a producer; name the consumers first"),
             (["sat-3", "bar-1", "bar-2"], 64, "sat-3: a producer; name the consumers first"),
             (["bar-1", "foyer-*", "sat-3"], 64, "foyer-*: no known consumer of kind hdmi"),

@@ -1,4 +1,5 @@
 /* The command line. */
+#include <stdio.h>
 #include <string.h>
 
 #include "cli/options.h"
@@ -247,6 +248,42 @@ START_TEST(a_choice_is_one_of_its_words)
 }
 END_TEST
 
+/* Scripts rely on each of these prefixes, so a new option must not make one ambiguous. */
+START_TEST(the_agent_accepts_every_prefix_of_version_0_1_0)
+{
+    for (int extra = 0; extra < 10; extra++) {
+        char config[16], commission[16], check[16], device[16], level[24], help[16];
+
+        snprintf(config, sizeof config, "--con%.*s", extra, "fig");
+        snprintf(commission, sizeof commission, "--com%.*s", extra, "mission");
+        snprintf(check, sizeof check, "--ch%.*s", extra, "eck");
+        snprintf(device, sizeof device, "--d%.*s", extra, "evice");
+        snprintf(level, sizeof level, "--l%.*s=debug", extra, "og-level");
+        snprintf(help, sizeof help, "--h%.*s", extra, "elp");
+        ck_assert(PARSE(agent, config, "a.json"));
+        ck_assert_str_eq(options.config, "a.json");
+        ck_assert(PARSE(agent, commission) && options.commission);
+        ck_assert(PARSE(agent, check) && options.check);
+        ck_assert(PARSE(agent, device) && options.device);
+        ck_assert(PARSE(agent, level) && options.log_level == YK_LOG_DEBUG);
+        ck_assert(PARSE(agent, help) && options.help);
+    }
+    REFUSES("--c: ambiguous option; use --config or --commission or --check", agent, "--c");
+    REFUSES("--co: ambiguous option; use --config or --commission", agent, "--co=a");
+    REFUSES("--config: its value is missing", agent, "--conf");
+    REFUSES("takes no value", agent, "--ch=1");
+    REFUSES("no such option", agent, "--=a");
+    REFUSES("no such option", agent, "--configs", "a");
+    REFUSES("no such option", list, "--conf", "a");
+}
+END_TEST
+
+START_TEST(known_and_blind_exclude_each_other)
+{
+    REFUSES("--known cannot be combined with --blind", pair, "a", "b", "--blind", "--known");
+}
+END_TEST
+
 START_TEST(a_number_is_within_its_bounds)
 {
     ck_assert(PARSE(snoop, "--tracked", "16"));
@@ -298,6 +335,8 @@ int main(void)
         help_wins_over_what_is_missing,
         an_unknown_option_is_refused_with_the_nearest,
         values_are_where_they_belong,
+        the_agent_accepts_every_prefix_of_version_0_1_0,
+        known_and_blind_exclude_each_other,
         the_number_of_words_is_checked,
         identify_takes_any_number_of_screens,
         a_configuration_stands_alone,
