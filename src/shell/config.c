@@ -251,7 +251,11 @@ static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *w
 bool yk_config_load(struct yk_config *config, const char *path, const char *site,
                     struct yk_refusal *why)
 {
-    return yk_config_parse(config, yk_config_read(path, why), path, site, why);
+    struct yk_legacy_paths legacy = {0};
+    bool ok = yk_config_parse(config, yk_config_read_node(path, &legacy, why), path, site, why);
+
+    config->legacy = legacy;
+    return ok;
 }
 
 bool yk_config_parse(struct yk_config *config, json_t *root, const char *path, const char *site,

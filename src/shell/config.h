@@ -10,6 +10,7 @@
 #include "core/wire/auth.h"
 #include "core/wire/types.h"
 #include "drivers/driver.h"
+#include "shell/config_paths.h"
 
 #define YK_CONFIG_FILE_MAX (64 * 1024) /* bytes; a real one is under a kilobyte */
 #define YK_PATH_MAX 4096
@@ -60,6 +61,7 @@ struct yk_config {
     uint8_t media[YK_FRAME_MAX]; /* canonical JSON object */
     size_t media_size;           /* 0: null */
     json_t *document;            /* the whole file */
+    struct yk_legacy_paths legacy;
 };
 
 /* Reads and checks the whole file, including the driver's part and the media. What it leaves out

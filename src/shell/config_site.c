@@ -123,50 +123,13 @@ static bool read_as_owner(const char *path, uint8_t *text, size_t *size, struct 
     return good && (facts.st_uid == 0 || adopt_owner(path, facts.st_uid, why));
 }
 
-/* Makes a relative path relative to the configuration's directory, not to the directory in which
- * the program was started. */
-static void make_absolute(const char *directory, json_t *value)
-{
-    const char *path = json_string_value(value);
-    char settled[2 * YK_PATH_MAX];
-
-    /* A path that begins with a blank is refused later, with the text as written. */
-    if (path != NULL && path[0] > ' ' && path[0] != '/' && strlen(path) < YK_PATH_MAX) {
-        snprintf(settled, sizeof settled, "%s/%s", directory, path);
-        json_string_set(value, settled);
-    }
-}
-
-/* Does the same for the program of a command. A name without a slash stays: it is searched in
- * PATH. */
-static void make_program_absolute(const char *directory, const json_t *command)
-{
-    json_t *program = json_array_get(command, 0);
-
-    if (json_is_string(program) && strchr(json_string_value(program), '/') != NULL) {
-        make_absolute(directory, program);
-    }
-}
-
-static void settle_paths(const char *path, const json_t *root)
-{
-    static const char *const files[] = {"psk_file", "psk_file_next", "state_file", "status_socket",
-                                        "database"};
-    const json_t *driver = json_object_get(root, "driver");
-    char directory[YK_PATH_MAX];
-
-    if (!yk_file_directory(path, directory, sizeof directory)) {
-        return;
-    }
-    for (size_t i = 0; i < COUNT(files); i++) {
-        make_absolute(directory, json_object_get(root, files[i]));
-    }
-    make_absolute(directory, json_object_get(driver, "journal_file"));
-    make_program_absolute(directory, json_object_get(driver, "command"));
-    make_program_absolute(directory, json_object_get(root, "on_change"));
-}
-
 json_t *yk_config_read(const char *path, struct yk_refusal *why)
+{
+    return yk_config_read_node(path, NULL, why);
+}
+
+json_t *yk_config_read_node(const char *path, struct yk_legacy_paths *legacy,
+                            struct yk_refusal *why)
 {
     uint8_t *text = malloc(YK_CONFIG_FILE_MAX);
     size_t size;
@@ -176,7 +139,7 @@ json_t *yk_config_read(const char *path, struct yk_refusal *why)
         yk_refuse(why, YK_EXIT_NOT_YET, "%s: out of memory; free some", path);
     } else if (read_as_owner(path, text, &size, why)) {
         root = parse(path, (struct yk_slice){text, size}, why);
-        settle_paths(path, root);
+        yk_config_resolve_paths(path, root, legacy);
     }
     free(text);
     return root;
@@ -335,10 +298,11 @@ static bool read_shared(struct yk_config *config, const json_t *root, struct yk_
 bool yk_config_load_network(struct yk_config *config, const char *path, const char *site,
                             struct yk_refusal *why)
 {
-    json_t *root = path != NULL ? yk_config_read(path, why) : json_object();
+    json_t *root;
     bool ok;
 
     memset(config, 0, sizeof *config);
+    root = path != NULL ? yk_config_read_node(path, &config->legacy, why) : json_object();
     if (root == NULL) {
         return path != NULL ? false
                             : yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some");
@@ -353,6 +317,7 @@ bool yk_config_load_network(struct yk_config *config, const char *path, const ch
 bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,
                          void (*warn)(const char *line), struct yk_refusal *why)
 {
+    yk_legacy_warn_keys(&config->legacy, warn);
     return yk_key_load(auth, config->psk_file, config->psk_file_next, warn, why) ||
            yk_config_refuse_from(config->key_from, why);
 }

@@ -7,6 +7,9 @@
 /* Returns the parsed configuration file; the caller releases it with json_decref. NULL and `why`
  * on failure. */
 json_t *yk_config_read(const char *path, struct yk_refusal *why);
+/* The same, but also looks for files at their 0.1.0 locations; see yk_config_resolve_paths. */
+json_t *yk_config_read_node(const char *path, struct yk_legacy_paths *legacy,
+                            struct yk_refusal *why);
 /* Puts the file's name in front of a refusal that names only the member. Always returns false. */
 bool yk_config_refuse_in(const char *path, struct yk_refusal *why);
 /* The same where `from` is not NULL. */

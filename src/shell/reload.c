@@ -120,6 +120,7 @@ static bool adopt(struct yk_reload *reload, struct yk_config *config, struct yk_
 {
     struct yk_auth fresh;
 
+    yk_legacy_warn_others(&config->legacy, warn);
     if (!yk_config_load_keys(config, &fresh, warn, why)) {
         return false;
     }

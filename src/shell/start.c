@@ -80,13 +80,28 @@ static bool check_device(const struct yk_config *config, struct yk_refusal *why)
     return config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why);
 }
 
+/* A relative state may exist in a working directory that is unknown here, and commissioning would
+ * shadow it. */
+static bool load_state(const struct yk_config *config, struct yk_durable *state,
+                       struct yk_refusal *why)
+{
+    if (config->legacy.state_not_found) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "state_file %s: no state there or in the working directory; if this node "
+                         "has run before, set state_file to the absolute path of its state; for a "
+                         "new node, see yoke agent --help",
+                         config->state_file);
+    }
+    return yk_statefile_load(config->state_file, state, why);
+}
+
 static bool check_state(const struct yk_config *config, struct yk_refusal *why)
 {
     struct yk_durable state;
     bool good;
 
     yk_owner_begin();
-    good = yk_statefile_load(config->state_file, &state, why);
+    good = load_state(config, &state, why);
     yk_owner_end();
     return good;
 }
@@ -209,7 +224,7 @@ static int commission(const struct yk_config *config)
 static bool acquire_state(const struct yk_config *config, struct yk_durable *state, int *lease,
                           struct yk_refusal *why)
 {
-    if (!yk_statefile_load(config->state_file, state, why)) {
+    if (!load_state(config, state, why)) {
         return false;
     }
     *lease = yk_lease_acquire(config->state_file, why);
@@ -284,6 +299,7 @@ int yk_start(const struct yk_start_options *options)
         return refuse(&why);
     }
     log_open(&config);
+    yk_legacy_warn_others(&config.legacy, yk_start_print_error);
     status = options->commission ? commission(&config) : start_configured(&config, options);
     yk_config_fini(&config);
     return status;
