@@ -164,6 +164,9 @@ static void read_stream(struct yk_stream_seen *seen, const json_t *stream)
     seen->name = (uint64_t)json_integer_value(json_object_get(stream, #name));
     YK_STREAM_NUMBERS(NUMBER)
 #undef NUMBER
+#define TEXT(name, size) copy_text(seen->name, size, stream, #name);
+    YK_STREAM_TEXTS(TEXT)
+#undef TEXT
     copy_text(seen->second_sender, sizeof seen->second_sender, stream, "second_sender");
 }
 

@@ -43,6 +43,9 @@ static void stream(struct yk_json_writer *line, const struct yk_stream_seen *see
 #define NUMBER(name, help) yk_line_unsigned(line, #name, seen->name);
         YK_STREAM_NUMBERS(NUMBER)
 #undef NUMBER
+#define TEXT(name, size) yk_line_name(line, #name, seen->name);
+        YK_STREAM_TEXTS(TEXT)
+#undef TEXT
         yk_line_name(line, "second_sender", seen->second_sender);
     }
     yk_json_close(line, '}');

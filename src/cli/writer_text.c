@@ -97,6 +97,11 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     if (yk_trouble_of(reason, &roster->context->observer->site, peer, roster->now)) {
         yk_print(out, "    %s", reason);
     }
+    for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
+        if (yk_playback_warning(reason, peer, feature)) {
+            yk_print(out, "    %s", reason);
+        }
+    }
     if (peer->key[0] != '\0' &&
         strcmp(peer->key, roster->context->access.auth.next.fingerprint) == 0) {
         yk_print(out, "    signs with the second key, %s (psk_file_next)", peer->key);

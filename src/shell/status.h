@@ -13,7 +13,7 @@
  *     `gone`: true for a peer that said goodbye, else missing,
  *     `clock_ahead_ms`: the node's clock minus this host's, or null when it is not known,
  *     `stream`: what a decoder receives, or null when that is not known: {"arrives": bool}, and with the player
- *       yoke-screen the numbers of base/stream.h and "second_sender": another encoder in the group, or null,
+ *       yoke-screen the numbers and texts of base/stream.h and "second_sender": another encoder in the group, or null,
  *   nodes: an array of node objects, one for each peer. If jansson cannot represent the media
  *     exactly (large integers, all digits of a real), `media` is null or an approximation, and
  *     `media_text` has the canonical text,

@@ -94,6 +94,9 @@ static json_t *describe_stream(const struct yk_stream_seen *stream)
     json_object_set_new(object, #name, json_integer((json_int_t)stream->name));
         YK_STREAM_NUMBERS(NUMBER)
 #undef NUMBER
+#define TEXT(name, size) json_object_set_new(object, #name, string_or_null(stream->name));
+        YK_STREAM_TEXTS(TEXT)
+#undef TEXT
         json_object_set_new(object, "second_sender", string_or_null(stream->second_sender));
     }
     return object;
