@@ -38,16 +38,26 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
 
 /* ---- violations */
 
+static const char *severity_of(enum yk_rule rule)
+{
+    return yk_rule_is_note(rule) ? "note" : "violation";
+}
+
+static const char *prefix_of(enum yk_rule rule)
+{
+    return yk_rule_is_note(rule) ? "note: " : "";
+}
+
 static void print_line(const struct yk_violation *violation, struct yk_timestamp at)
 {
     char clock[16], from[YK_FROM_TEXT_MAX];
     const char *check = violation->verified || violation->id.size == 0 ? "" : "?";
 
     yk_clock_text(clock, at);
-    yk_print(stdout, "%s  %-*s %s%s%s%s  %s", clock, WORD_WIDTH,
+    yk_print(stdout, "%s  %-*s %s%s%s%s  %s%s", clock, WORD_WIDTH,
              yk_rule_text(violation->rule)->word, violation->id.text, check,
              violation->id.size > 0 ? " " : "", yk_from_text(from, &violation->from),
-             violation->detail);
+             prefix_of(violation->rule), violation->detail);
 }
 
 static void print_json(const struct yk_violation *violation, struct yk_timestamp at)
@@ -57,7 +67,7 @@ static void print_json(const struct yk_violation *violation, struct yk_timestamp
     char from[YK_FROM_TEXT_MAX];
     struct yk_json_writer line;
 
-    yk_line_open(&line, bytes, sizeof bytes, "violation");
+    yk_line_open(&line, bytes, sizeof bytes, severity_of(violation->rule));
     yk_timestamp_json(&line, at);
     yk_line_name(&line, "rule", rule->word);
     yk_line_name(&line, "section", rule->section);
@@ -113,9 +123,9 @@ static void sum_line(const struct output *output, const struct yk_snoop *snoop)
         const struct yk_rule_text *text = yk_rule_text((enum yk_rule)rule);
 
         if (totals[rule] > 0) {
-            broken++;
-            yk_print(stdout, "%10llu x %-*s %s: %s", (unsigned long long)totals[rule], WORD_WIDTH,
-                     text->word, text->section, text->sentence);
+            broken += yk_rule_is_note((enum yk_rule)rule) ? 0 : 1;
+            yk_print(stdout, "%10llu x %-*s %s%s: %s", (unsigned long long)totals[rule], WORD_WIDTH,
+                     text->word, prefix_of((enum yk_rule)rule), text->section, text->sentence);
         }
     }
     yk_snoop_sum(snoop, sum);
@@ -130,6 +140,20 @@ static void sum_line(const struct output *output, const struct yk_snoop *snoop)
     }
 }
 
+static void write_totals(struct yk_json_writer *line, const char *key, const struct output *output,
+                         bool of_notes)
+{
+    yk_json_key(line, key);
+    yk_json_open(line, '{');
+    for (int rule = YK_RULE_NONE + 1; rule < YK_RULE_END; rule++) {
+        if (output->check.totals[rule] > 0 && yk_rule_is_note((enum yk_rule)rule) == of_notes) {
+            yk_line_unsigned(line, yk_rule_text((enum yk_rule)rule)->word,
+                             output->check.totals[rule]);
+        }
+    }
+    yk_json_close(line, '}');
+}
+
 static void sum_json(const struct output *output, const struct yk_snoop *snoop)
 {
     uint8_t bytes[YK_LINE_MAX];
@@ -140,15 +164,9 @@ static void sum_json(const struct output *output, const struct yk_snoop *snoop)
     yk_line_unsigned(&line, "lost", snoop->reception.kernel_drops);
     yk_line_unsigned(&line, "not_kept", output->check.discarded);
     yk_line_unsigned(&line, "violations", output->check.totals[YK_RULE_NONE]);
-    yk_json_key(&line, "rules");
-    yk_json_open(&line, '{');
-    for (int rule = YK_RULE_NONE + 1; rule < YK_RULE_END; rule++) {
-        if (output->check.totals[rule] > 0) {
-            yk_line_unsigned(&line, yk_rule_text((enum yk_rule)rule)->word,
-                             output->check.totals[rule]);
-        }
-    }
-    yk_json_close(&line, '}');
+    write_totals(&line, "rules", output, false);
+    yk_line_unsigned(&line, "notes", output->check.notes);
+    write_totals(&line, "note_rules", output, true);
     yk_line_close(&line, stdout);
 }
 
@@ -181,8 +199,9 @@ const struct yk_output yk_output_check = {
 
 /* ---- the list of rules */
 
-static void list_json(const struct yk_rule_text *text)
+static void list_json(enum yk_rule rule)
 {
+    const struct yk_rule_text *text = yk_rule_text(rule);
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
 
@@ -190,6 +209,7 @@ static void list_json(const struct yk_rule_text *text)
     yk_line_name(&line, "rule", text->word);
     yk_line_name(&line, "section", text->section);
     yk_line_name(&line, "sentence", text->sentence);
+    yk_line_name(&line, "severity", severity_of(rule));
     yk_line_close(&line, stdout);
 }
 
@@ -199,9 +219,10 @@ void yk_check_list(bool json)
         const struct yk_rule_text *text = yk_rule_text((enum yk_rule)rule);
 
         if (json) {
-            list_json(text);
+            list_json((enum yk_rule)rule);
         } else {
-            printf("%-*s %s: %s\n", WORD_WIDTH, text->word, text->section, text->sentence);
+            printf("%-*s %s%s: %s\n", WORD_WIDTH, text->word, prefix_of((enum yk_rule)rule),
+                   text->section, text->sentence);
         }
     }
 }

@@ -103,11 +103,37 @@ def test_who_breaks_a_rule_is_named(lab):
     equal(status, 1, "exit")
     named = [line for line in lines if line["type"] == "violation"]
     equal([(line["rule"], line["id"]) for line in named],
-          [("canonical", "enc-1"), ("event", "enc-1"), ("oversize", None)], "violations")
+          [("canonical", "enc-1"), ("oversize", None)], "violations")
     true(all(line["section"] and line["detail"] and line["verified"] == (line["id"] is not None)
              and line["from"].startswith(rogue.host.address + ":") for line in named), named)
     equal((lines[-1]["violations"], lines[-1]["rules"]),
-          (3, {"oversize": 1, "canonical": 1, "event": 1}), "the sum")
+          (2, {"oversize": 1, "canonical": 1}), "the sum")
+
+
+def test_extensions_and_reused_authors_are_no_violations(lab):
+    path = lab.dir / "heard.pcap"
+    checker = Checker(lab, lab.host("mon"), key_of(lab), "--check", "--json", "--record", path)
+    newer = case.join(lab, lab.host("py"), "dec", None)
+    extra = {"extra": {"version": "2", "state": ["new", {"event": None}]}}
+    node = {"kind": "hdmi", "name": "New", "state": "idle", "err": None, "driver_status": {"detail": "ok", **extra}}
+    newer.send("ann", {**node, "role": "producer", "pairing": None, "media": extra, **extra}, origin="enc")
+    for kind, body in (
+            ("int", {"op": "pair", "consumer": "dec", "producer": "enc", "version": [1, "same"]}),
+            ("int", {"op": "unpair", "consumer": "dec", "version": [2, "same"]}),
+            ("ack", {"applied": True, "reason": "applied", "version": [2, "same"]}),
+            ("ann", {**node, "role": "consumer", "media": None, "pairing": {"producer": None, "version": [2, "same"], **extra}}),
+            ("evt", {"event": "identify", "detail": {"screens": None, "seconds": 1, **extra}}),
+            ("evt", {"event": "rx-drop", "detail": {**dict.fromkeys(("malformed", "version", "auth", "stale", "oversize"), 0), **extra}}),
+            ("bye", {"version": "2"})):
+        newer.send(kind, {**body, **extra})
+    newer.send("evt", {"event": "lunch", "detail": extra}, origin="enc")
+    checker.wait("the last", lambda line: line.get("rule") == "event")
+    status, (*notes, total) = checker.verdict()
+    equal((status, [(line["type"], line["rule"]) for line in notes]), (0, [("note", "author-reused"), ("note", "event")]), "notes")
+    equal([total[key] for key in ("heard", "violations", "rules", "notes", "note_rules")],
+          [9, 0, {}, 2, {"event": 1, "author-reused": 1}], "the totals")
+    text = exits(agent.yoke(newer.host, "snoop", "--psk-file", key_of(lab), "--check", "--read", path), 0, "as text").out
+    true("note: event lunch" in text and "broken:" not in text, text)
 
 
 def test_two_agents_of_one_id_are_told_with_their_addresses(lab):
@@ -151,8 +177,9 @@ def test_people_are_told_the_rule_and_the_verdict(lab):
     checker = Checker(lab, host, key_of(lab), "--check")
     rogue = case.join(lab, lab.host("py"), "enc-1", None)
     rogue.send("evt", {"event": "lunch", "detail": {}})
-    lab_module.wait_for("a line", lambda: "event lunch" in checker.out.read_text())
+    rogue.send_raw(b"x" * 1300)
+    lab_module.wait_for("a line", lambda: "oversize" in checker.out.read_text())
     checker.interrupt()
     equal(checker.process.wait(), 1, "exit")
     text = checker.out.read_text()
-    true("broken: 1 of " in text and "an event is one of the list" in text, text)
+    true("broken: 1 of " in text and "a frame has at most 1200 bytes" in text, text)

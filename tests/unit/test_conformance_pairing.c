@@ -1,6 +1,8 @@
 /* The rules on intents, acknowledgments and announced pairings. */
 #include <string.h>
 
+#include <stdio.h>
+
 #include "conformance_rig.h"
 #include "lib/suite.h"
 
@@ -171,10 +173,47 @@ START_TEST(no_rule_of_pairings_speaks_when_it_is_kept)
 }
 END_TEST
 
+START_TEST(a_reused_author_is_one_note_per_operation_on_any_consumer)
+{
+    struct yk_frame frame = {.type = YK_TYPE_INTENT,
+                             .as.intent = {.op = YK_OP_UNPAIR, .version.n = 1}};
+
+    ck_assert(yk_id_parse(&frame.as.intent.consumer, yk_slice_of("dec-2")));
+    ck_assert(yk_id_parse(&frame.as.intent.version.author, yk_slice_of("op")));
+    conf_start();
+    retried();
+    ck_assert_str_eq(conf.reported, "");
+    conf_say("cli", frame);
+    conf_say("relay", frame);
+    retried();
+    ck_assert_str_eq(conf.reported, "author-reused ");
+    ck_assert_uint_eq(conf.check.notes, 1);
+    ck_assert_uint_eq(conf.check.totals[YK_RULE_NONE], 0);
+}
+END_TEST
+
+START_TEST(fresh_authors_and_old_reissues_give_no_note_when_the_table_overflows)
+{
+    conf_start();
+    for (unsigned n = 1; n <= 3 * SNOOP_TRACKED; n++) {
+        char author[16];
+
+        snprintf(author, sizeof author, "op-%u", n);
+        conf_intend("cli", "enc", n, author);
+        conf_intend("relay", "enc", 1, "op-1");
+    }
+    ck_assert_str_eq(conf.reported, "");
+    ck_assert_uint_eq(conf.check.authors.count, SNOOP_TRACKED);
+}
+END_TEST
+
 int main(void)
 {
-    const TTest *const tests[] = {every_rule_of_pairings_speaks_when_it_is_broken_and_no_other_does,
-                                  no_rule_of_pairings_speaks_when_it_is_kept, NULL};
+    const TTest *const tests[] = {
+        every_rule_of_pairings_speaks_when_it_is_broken_and_no_other_does,
+        no_rule_of_pairings_speaks_when_it_is_kept,
+        a_reused_author_is_one_note_per_operation_on_any_consumer,
+        fresh_authors_and_old_reissues_give_no_note_when_the_table_overflows, NULL};
 
     return suite_main("conformance_pairing", tests);
 }

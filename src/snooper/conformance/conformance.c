@@ -73,9 +73,20 @@ const struct yk_rule_text *yk_rule_text(enum yk_rule rule)
     return &texts[rule];
 }
 
+bool yk_rule_is_note(enum yk_rule rule)
+{
+    /* A newer sender may add events, and control 0.1 uses one author for its whole run. */
+    return rule == YK_RULE_EVENT || rule == YK_RULE_AUTHOR_REUSED;
+}
+
+static size_t senders_memory(uint32_t tracked)
+{
+    return yk_aligned(yk_table_memory(tracked, sizeof(struct yk_sender)));
+}
+
 size_t yk_conformance_memory(uint32_t tracked)
 {
-    return yk_table_memory(tracked, sizeof(struct yk_sender));
+    return senders_memory(tracked) + yk_table_memory(tracked, sizeof(struct yk_author_use));
 }
 
 void yk_conformance_init(struct yk_conformance *check, void *memory, uint32_t tracked,
@@ -83,6 +94,8 @@ void yk_conformance_init(struct yk_conformance *check, void *memory, uint32_t tr
 {
     memset(check, 0, sizeof *check);
     yk_table_init(&check->senders, memory, tracked, sizeof(struct yk_sender), hash_seed);
+    yk_table_init(&check->authors, (uint8_t *)memory + senders_memory(tracked), tracked,
+                  sizeof(struct yk_author_use), hash_seed);
     check->auth = auth;
     check->started = now;
 }
@@ -121,7 +134,11 @@ static void add(struct yk_conformance *check, enum yk_rule rule)
 {
     check->violations[check->count++].rule = rule;
     check->totals[rule]++;
-    check->totals[YK_RULE_NONE]++;
+    if (yk_rule_is_note(rule)) {
+        check->notes++;
+    } else {
+        check->totals[YK_RULE_NONE]++;
+    }
 }
 
 static void ask(struct yk_conformance *check, struct yk_rule_context *context, enum yk_rule rule)
@@ -219,8 +236,10 @@ static void check_unasked(struct yk_conformance *check, const struct yk_observer
 void yk_conformance_receive(struct yk_conformance *check, const struct yk_observer *observer,
                             const struct yk_received_frame *received)
 {
-    struct yk_rule_context context = {
-        .observer = observer, .received = received, .auth = check->auth};
+    struct yk_rule_context context = {.observer = observer,
+                                      .received = received,
+                                      .auth = check->auth,
+                                      .authors = &check->authors};
 
     check->count = 0;
     if (received->has_envelope) {
@@ -246,6 +265,7 @@ void yk_conformance_receive(struct yk_conformance *check, const struct yk_observ
         struct yk_sender *consumer =
             yk_table_find(&check->senders, &received->frame.as.intent.consumer);
 
+        yk_author_use_remember(&check->authors, &received->frame.as.intent);
         if (consumer != NULL) {
             consumer->stirred = received->now;
         }

@@ -25,6 +25,8 @@ struct yk_rule_text {
 };
 /* Returns the texts of a rule, from YK_RULE_NONE + 1 to YK_RULE_END - 1. */
 const struct yk_rule_text *yk_rule_text(enum yk_rule rule);
+/* True for a rule that is reported as a note: it is not counted as a violation. */
+bool yk_rule_is_note(enum yk_rule rule);
 
 /* The most violations of one call; one datagram cannot break more rules. */
 #define YK_VIOLATIONS_MAX 8
@@ -52,13 +54,15 @@ struct yk_unasked {
 
 struct yk_conformance {
     struct yk_table senders;
+    struct yk_table authors;    /* the most recently heard version authors */
     const struct yk_auth *auth; /* the site's keys, borrowed */
     yk_time started;
     struct yk_unasked unasked[YK_ACKS_WAITING_MAX]; /* sorted by `due` */
     size_t unasked_count;
     struct yk_violation violations[YK_VIOLATIONS_MAX]; /* the violations of the last call */
     size_t count;
-    uint64_t totals[YK_RULE_END]; /* violations of each rule; [YK_RULE_NONE]: of all rules */
+    uint64_t totals[YK_RULE_END]; /* reports of each rule; [YK_RULE_NONE]: all but the notes */
+    uint64_t notes;
     /* Senders and acknowledgments forgotten because the tables were full. */
     uint64_t discarded;
 };

@@ -27,11 +27,19 @@ struct yk_sender {
     struct yk_version superseded; /* the highest version that it acknowledged as superseded */
 };
 
+/* The first operation that was heard with a version author (entry.id). */
+struct yk_author_use {
+    struct yk_entry entry;
+    struct yk_id consumer;
+    uint64_t n;
+};
+
 /* One datagram, as the rules see it. */
 struct yk_rule_context {
     const struct yk_observer *observer;
     const struct yk_received_frame *received;
     const struct yk_auth *auth;
+    const struct yk_table *authors; /* state before this frame */
     const struct yk_sender *sender; /* state before this frame; NULL: unknown sender */
     bool body_explained;            /* a rule has reported what is wrong with the body */
     char *detail;                   /* text of YK_VIOLATION_DETAIL_MAX bytes, at first "" */
@@ -72,6 +80,7 @@ yk_rule_check yk_rule_ack_producer, yk_rule_ack_old, yk_rule_ack_unshown, yk_rul
 void yk_sender_check_address(struct yk_sender *sender, struct yk_address from);
 /* Records an accepted frame after the rules were checked. */
 void yk_sender_remember(struct yk_sender *sender, const struct yk_rule_context *context);
+void yk_author_use_remember(struct yk_table *authors, const struct yk_intent *intent);
 
 /* Writes the detail. Returns true, so that a rule can return the result. */
 __attribute__((format(printf, 2, 3))) bool yk_rule_report(struct yk_rule_context *context,

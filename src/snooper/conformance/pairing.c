@@ -120,23 +120,33 @@ bool yk_rule_two_bodies(struct yk_rule_context *context)
 bool yk_rule_author_reused(struct yk_rule_context *context)
 {
     const struct yk_intent *intent = &context->received->frame.as.intent;
-    const struct yk_operation *list[YK_OPERATIONS_MAX];
-    size_t count = yk_operations_of(&context->observer->operations, &intent->consumer, list);
+    const struct yk_author_use *first = yk_table_find(context->authors, &intent->version.author);
     const struct yk_operation *operation =
         yk_operation_of(context->observer, &intent->consumer, &intent->version);
 
     if (operation == NULL || operation->intents != 1) {
         return false; /* reported with the first intent */
     }
-    for (size_t i = 0; i < count; i++) {
-        if (list[i]->intents > 0 && list[i]->version.n != intent->version.n &&
-            yk_id_equal(&list[i]->version.author, &intent->version.author)) {
-            return yk_rule_report(context, "[%llu,%s] and [%llu,%s] of %s",
-                                  VERSION_TEXT(&list[i]->version), VERSION_TEXT(&intent->version),
-                                  intent->consumer.text);
+    return first != NULL &&
+           (first->n != intent->version.n || !yk_id_equal(&first->consumer, &intent->consumer)) &&
+           yk_rule_report(context, "[%llu,%s] of %s reuses the author of version %llu of %s",
+                          VERSION_TEXT(&intent->version), intent->consumer.text,
+                          (unsigned long long)first->n, first->consumer.text);
+}
+
+void yk_author_use_remember(struct yk_table *authors, const struct yk_intent *intent)
+{
+    struct yk_author_use *use = yk_table_find(authors, &intent->version.author);
+
+    if (use == NULL) {
+        if (authors->count == authors->capacity) {
+            yk_table_remove(authors, yk_table_oldest(authors));
         }
+        use = yk_table_add(authors, &intent->version.author);
+        use->consumer = intent->consumer;
+        use->n = intent->version.n;
     }
-    return false;
+    yk_table_touch(authors, use);
 }
 
 bool yk_rule_kind_mismatch(struct yk_rule_context *context)
