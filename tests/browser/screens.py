@@ -196,8 +196,10 @@ def test_faults_and_refusals_are_said_in_words(lab):
         anna.does("Odd", satellite(2), answer="Odd: the appliance refuses this channel.")
         venue.crowd.fail("odd", "active", "picture seen, up to 20 % of its packets are lost")
         anna.does("Bad picture", answer="Up to 20 % of the picture is lost on the way since HH:MM.")
+        venue.crowd.refusals["odd"] = "superseded"
+        anna.does(satellite(1), answer="Odd: somebody switched it a moment later.")
         venue.crowd.refusals["odd"] = None
-        anna.does(satellite(3), answer="Odd: no answer yet.")
+        anna.does("Odd", satellite(3), answer="Odd: no answer yet.")
         venue.agents["bar-tv-4"].stop()
         anna.wait_text(tv(4), "Not reached")
         anna.does(tv(4), answer="Not reached since HH:MM. Press again when it is back.")

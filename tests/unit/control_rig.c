@@ -165,6 +165,9 @@ static void send_for_control(struct yk_slice bytes)
             bar.on_intent(intent);
         }
     }
+    if (bar.on_sent != NULL) {
+        bar.on_sent(&frame);
+    }
 }
 
 static void note_answer(const struct yk_control_effect *effect)
@@ -259,10 +262,12 @@ static int64_t control_wall_ns(void)
 
 void bar_control(bool on)
 {
+    uint64_t seed = dice_roll(&bar.dice);
     const struct yk_control_options options = {.auth = &open_mode,
                                                .host = "bar",
                                                .tracked = 64,
-                                               .origin_seed = dice_roll(&bar.dice),
+                                               .origin_seed = seed,
+                                               .author_secret = {seed},
                                                .wall = {control_wall_ns(), bar.now}};
 
     if (bar.control != NULL) {

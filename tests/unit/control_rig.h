@@ -42,6 +42,7 @@ struct bar {
 
     /* Each may be NULL. */
     void (*on_intent)(const struct yk_intent *intent); /* control sends a new version */
+    void (*on_sent)(const struct yk_frame *frame);     /* any frame of control, after on_intent */
     void (*on_heard)(const struct yk_frame *frame);    /* control receives a frame */
     void (*on_saved)(const struct bar_node *node);
     void (*on_answer)(uint64_t ticket, const json_t *answer);

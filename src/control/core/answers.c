@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "control/core/author.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -142,7 +143,7 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
         confirm_ours(control, screen);
         return;
     }
-    if (yk_id_equal(&pairing->version.author, &control->author)) { /* a line that was given up */
+    if (yk_author_is_ours(control, screen, &pairing->version)) { /* a line that was given up */
         move_to(screen, (struct yk_position){.source = pairing->producer,
                                              .request = yk_control_next_request(control)});
     } else {
@@ -159,7 +160,7 @@ static void on_ack(struct yk_control *control, struct yk_device *screen, const s
 {
     const struct yk_operation *operation = find_operation(control, screen, &ack->version);
 
-    if (ack->applied && operation != NULL &&
+    if (ack->applied && operation != NULL && operation->outcome != YK_SEEN_AMBIGUOUS &&
         yk_version_compare(&ack->version, &screen->version) > 0) {
         confirm(control, screen, &(struct yk_pairing){operation->producer, ack->version});
     }
@@ -168,7 +169,10 @@ static void on_ack(struct yk_control *control, struct yk_device *screen, const s
         screen->foreign.version.n = 0;
         yk_device_changed(control, screen);
     }
-    /* After "superseded" the screen announces soon by what (ADR 9). */
+    if (!ack->applied && ack->reason == YK_REASON_SUPERSEDED &&
+        yk_version_compare(&ack->version, &screen->asked.version) == 0) {
+        yk_route_on_superseded(control, screen);
+    }
     if (!ack->applied && ack->reason != YK_REASON_SUPERSEDED &&
         yk_version_compare(&ack->version, &screen->asked.version) == 0) {
         screen->asked.version.n = 0;
@@ -207,8 +211,11 @@ static void on_pairing(struct yk_control *control, struct yk_device *screen,
                        const struct yk_peer *peer)
 {
     int order = yk_version_compare(&peer->pairing.version, &screen->version);
+    /* Two intents shared this version, and the acknowledgment was for the one we did not hear. */
+    bool is_corrected = order == 0 && screen->version.n > 0 &&
+                        !yk_id_equal(&peer->pairing.producer, &screen->position.source);
 
-    if (order > 0) {
+    if (order > 0 || is_corrected) {
         confirm(control, screen, &peer->pairing);
     } else if (order < 0 && (screen->confirmed_at == 0 ||
                              control->now > screen->confirmed_at + YK_PEER_TIMEOUT)) {
@@ -291,29 +298,23 @@ static void on_intent(struct yk_control *control, const struct yk_intent *intent
     struct yk_device *screen = yk_table_find(&control->devices, &intent->consumer);
     const struct yk_version *version = &intent->version;
 
-    if (screen != NULL && !yk_id_equal(&version->author, &control->author) &&
+    if (screen != NULL && !yk_author_is_ours(control, screen, version) &&
         yk_version_compare(version, &screen->version) > 0 &&
         yk_version_compare(version, &screen->asked.version) > 0 &&
         yk_version_compare(version, &screen->foreign.version) > 0) {
-        const struct yk_switch request = {.request = yk_control_next_request(control)};
-
-        screen->foreign =
-            (struct yk_asked){.version = *version,
-                              .position = yk_position_after(&screen->position, &screen->position,
-                                                            intent->producer, &request),
-                              .until = control->now + YK_INTENT_CACHE_TTL};
-        yk_record_save(control, "devices", yk_device_id(screen));
+        yk_route_expect_foreign(control, screen, version, intent->producer);
     }
 }
 
 static void note_other_control(struct yk_control *control, const struct yk_frame *frame,
                                struct yk_address from)
 {
+    const struct yk_device *screen = yk_table_find(&control->devices, &frame->as.intent.consumer);
     char text[YK_REFUSAL_MAX];
 
     if (strncmp(frame->origin.text, "control-", strlen("control-")) == 0 &&
         !yk_id_equal(&frame->origin, &control->observer.site.self) &&
-        !yk_id_equal(&frame->as.intent.version.author, &control->author)) {
+        !yk_author_is_ours(control, screen, &frame->as.intent.version)) {
         snprintf(text, sizeof text,
                  "another control has switched here: %s at %u.%u.%u.%u; it does not know our "
                  "locks, so stop one of the two",

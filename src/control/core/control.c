@@ -43,7 +43,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->rng.state = options->origin_seed;
     snprintf(control->host, sizeof control->host, "%s", options->host);
     choose_origin(control);
-    control->author = control->observer.site.self;
+    memcpy(control->author_secret, options->author_secret, sizeof control->author_secret);
     control->site = json_pack("{s:s?, s:s?}", "name", yk_text_of(options->site, "name"),
                               "time_zone", yk_text_of(options->site, "time_zone"));
     control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);

@@ -24,6 +24,7 @@ struct yk_control_options {
     uint32_t tracked;           /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
     uint64_t seed;              /* secret, for the tables */
     uint64_t origin_seed;       /* another one at each start */
+    uint64_t author_secret[2];  /* random at each start; see author.h */
     struct yk_wall wall;        /* now */
 };
 

@@ -16,6 +16,9 @@ struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *
 {
     struct yk_device *device = yk_table_add(&control->devices, id);
 
+    if (device != NULL) {
+        device->serial = ++control->last_serial;
+    }
     control->is_ordered = false;
     yk_control_note(control, "full",
                     device != NULL ? ""

@@ -26,6 +26,7 @@ struct yk_asked {
 
 struct yk_device {
     struct yk_entry entry; /* entry.id is the node's */
+    uint64_t serial;       /* unique in this run, even if a node is forgotten and returns */
     enum yk_role role;
     enum yk_kind kind;
     char announced_name[YK_NAME_BYTES_MAX + 1];

@@ -1,8 +1,11 @@
 #include "control/core/route.h"
 
+#include "control/core/author.h"
+
 #define PAUSE_MIN (10 * YK_MS) /* between two copies of an intent; it doubles */
 #define PAUSE_MAX (250 * YK_MS)
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
+#define WINNER_WAIT (500 * YK_MS)   /* for the announcement after "superseded" */
 #define ABSENT_SENDING \
     YK_SECOND /* for a screen that is not there: until the agents have heard it */
 
@@ -43,6 +46,18 @@ struct yk_position yk_position_after(const struct yk_position *shown,
         .request = request->request > goal->request ? request->request : goal->request + 1,
         .panel = request->panel,
         .others = goal->panel == request->panel ? goal->others : goal->request};
+}
+
+void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
+                             const struct yk_version *version, struct yk_id source)
+{
+    const struct yk_switch request = {.request = yk_control_next_request(control)};
+
+    screen->foreign = (struct yk_asked){
+        .version = *version,
+        .position = yk_position_after(&screen->position, &screen->position, source, &request),
+        .until = control->now + YK_INTENT_CACHE_TTL};
+    yk_record_save(control, "devices", yk_device_id(screen));
 }
 
 /* What is shown already, or what this panel has asked for already, is sent again, and changes
@@ -99,14 +114,14 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
         yk_switch_hold(&screen->sent, NULL);
         return;
     }
-    screen->last_counter = n + 1;
-    screen->asked = (struct yk_asked){.version = {n + 1, control->author},
+    screen->asked = (struct yk_asked){.version = yk_author_new_version(control, screen, n + 1),
                                       .position = line->wanted,
                                       .undoes = line->of->undoes,
                                       .until = control->now + YK_INTENT_CACHE_TTL};
     yk_append(screen->asked.account, sizeof screen->asked.account, "", "%s",
               line->of->account != NULL ? line->of->account : "");
     line->is_guessed = !yk_device_is_live(control, screen);
+    line->superseded_at = 0;
     line->send_at = control->now;
     line->pause = PAUSE_MIN;
     frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
@@ -126,6 +141,39 @@ void yk_route_supersede(struct yk_switch_line **place, const char *by)
             json_sprintf("%s has switched it meanwhile", by != NULL ? by : "somebody"));
     }
     yk_switch_hold(place, NULL);
+}
+
+/* Ends an operation that the screen answered with "superseded" without announcing the winner. */
+static void end_superseded(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_id sender;
+    struct yk_version newest = yk_observer_version(&control->observer, &screen->entry.id, &sender);
+    bool is_known = sender.size > 0 && yk_version_compare(&newest, &screen->asked.version) > 0;
+
+    if (yk_version_compare(&screen->foreign.version, &screen->asked.version) < 0) {
+        /* A placeholder for the unknown winner, so that undo does not override it. */
+        yk_route_expect_foreign(control, screen, &screen->asked.version, screen->position.source);
+    }
+    screen->asked.version.n = 0;
+    yk_device_changed(control, screen);
+    if (screen->sent != NULL) {
+        yk_switch_decide(
+            screen->sent, YK_RESULT_SUPERSEDED, yk_reason_name(YK_REASON_SUPERSEDED),
+            json_sprintf("%s has switched it meanwhile", is_known ? sender.text : "somebody"));
+        yk_switch_hold(&screen->sent, NULL);
+    }
+}
+
+void yk_route_on_superseded(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->sent;
+
+    if (line == NULL || line->result != YK_RESULT_OPEN) {
+        end_superseded(control, screen);
+    } else if (line->superseded_at == 0) {
+        line->superseded_at = control->now;
+        yk_switch_changed(line->of);
+    }
 }
 
 /* Following needs no right to the follower. */
@@ -201,7 +249,15 @@ static void advance_sent(struct yk_control *control, struct yk_device *screen,
     if (line->result != YK_RESULT_OPEN) {
         return;
     }
-    if (decide_absent(control, line)) {
+    if (line->superseded_at != 0) {
+        /* A guessed version is retried above the winner, which is worth a longer wait. */
+        yk_time wait = line->is_guessed ? YK_LISTEN_TIME : WINNER_WAIT;
+
+        if (yk_control_is_due(control, line->superseded_at + wait) ||
+            yk_control_is_due(control, line->sent_at + line->of->timeout)) {
+            end_superseded(control, screen);
+        }
+    } else if (decide_absent(control, line)) {
         screen->asked.is_promised = line->result == YK_RESULT_WAITING;
         yk_device_changed(control, screen);
     } else if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {

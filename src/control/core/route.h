@@ -16,8 +16,15 @@ void yk_route_advance(struct yk_control *control, struct yk_device *screen);
 void yk_routes_advance(struct yk_control *control);
 /* Releases a line that a newer switch has overtaken; `by` names who made that. */
 void yk_route_supersede(struct yk_switch_line **place, const char *by);
+/* Handles a "superseded" acknowledgment of the screen's `asked` version. An open line first waits
+ * briefly for the announcement that names the winning version (ADR 9). */
+void yk_route_on_superseded(struct yk_control *control, struct yk_device *screen);
 /* Gives lines to the followers of a screen that has acknowledged this line. */
 void yk_route_follow(const struct yk_switch_line *leader);
+
+/* Records a switch that bypassed control and that the screen has not confirmed yet. */
+void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
+                             const struct yk_version *version, struct yk_id source);
 
 /* Where the screen will be when all that was asked has arrived. */
 const struct yk_position *yk_route_goal(const struct yk_control *control,

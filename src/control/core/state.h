@@ -35,8 +35,8 @@ struct yk_control {
     struct yk_received_frame received; /* in this step */
     struct yk_rng rng;
     char host[40];
-    struct yk_id author; /* of our versions */
-    uint64_t seq;        /* the last one used */
+    uint64_t author_secret[2]; /* see author.h */
+    uint64_t seq;              /* the last one used */
     yk_time now;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
@@ -45,6 +45,7 @@ struct yk_control {
 
     json_t *records; /* {TABLE: {KEY: record}}, except devices */
     struct yk_table devices;
+    uint64_t last_serial;     /* given to a device */
     struct yk_device **order; /* see yk_devices_in_order */
     bool is_ordered;
     uint64_t revision;

@@ -106,6 +106,11 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
     line->decided_at = request->control->now;
     json_decref(line->more);
     line->more = text != NULL ? json_pack("{s:o}", "text", text) : NULL;
+    yk_switch_changed(request);
+}
+
+void yk_switch_changed(struct yk_switch *request)
+{
     if (request->report_at == YK_TIME_NEVER) {
         request->report_at = request->control->now + REPORT_DELAY;
     }
@@ -168,10 +173,13 @@ json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         yk_time end = line->result == YK_RESULT_OPEN ? request->control->now : line->decided_at;
+        enum yk_result outcome = line->result == YK_RESULT_OPEN && line->superseded_at != 0
+                                     ? YK_RESULT_SUPERSEDED
+                                     : line->result;
         json_t *result = json_pack(
             "{s:s, s:o, s:o, s:s, s:s?, s:n, s:I, s:o*}", "screen", line->screen.text, "source",
             yk_text_value(line->wanted.source.text), "before", yk_text_value(line->before.text),
-            "outcome", yk_result_name(line->result), "reason", line->reason, "text", "elapsed_ms",
+            "outcome", yk_result_name(outcome), "reason", line->reason, "text", "elapsed_ms",
             (json_int_t)((end - request->started) / YK_MS), "follower",
             line->is_follower ? json_true() : NULL);
 

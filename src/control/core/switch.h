@@ -33,7 +33,8 @@ struct yk_switch_line {
     yk_time decided_at;
 
     /* See route.h. */
-    bool is_guessed; /* its version was written without having heard the screen */
+    bool is_guessed;       /* its version was written without having heard the screen */
+    yk_time superseded_at; /* when the screen answered "superseded"; 0: it has not */
     yk_time sent_at, send_at, pause;
 };
 
@@ -77,6 +78,8 @@ const char *yk_result_name(enum yk_result result);
 /* Sets the result of a line. It owns `text`, a string or NULL. */
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
                       json_t *text);
+/* Schedules an update of its log row. */
+void yk_switch_changed(struct yk_switch *request);
 /* Decides that a line is forbidden, locked or of the wrong kind, and returns false; or true: it may
  * go. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);

@@ -172,7 +172,11 @@ function refusalText(line) {
   case "kind-mismatch":
     return screen?.kind === "usb" ? "a picture, not USB" : "USB, not a picture";
   case "superseded":
-    return "somebody switched it a moment later" + (screen ? ": it shows " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
+    if (line.outcome === "refused") {
+      return given; // the version counter is exhausted
+    }
+    // With a reason, the screen has not announced its new source.
+    return "somebody switched it a moment later" + (screen && !line.reason ? ": it shows " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
   case "unknown": case "unknown-producer":
     return screen ? "this source does not exist any more" : given;
   case "waiting":

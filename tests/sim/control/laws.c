@@ -14,8 +14,10 @@ struct event {
     yk_time at;
     json_int_t request, panel; /* panel 0: foreign, and `request` is the last one before it */
     json_int_t undoes;
-    bool is_lost; /* control may have forgotten it */
-    bool changes; /* the source, and was neither undone nor lost in a crash */
+    unsigned run;       /* of control, counted from 0 */
+    bool is_lost;       /* control may have forgotten it */
+    bool changes;       /* the source, and was neither undone nor lost in a crash */
+    bool is_superseded; /* control has received that answer */
 };
 
 static struct screen {
@@ -28,9 +30,12 @@ static struct screen {
 
 static struct {
     uint64_t seed;
-    size_t first_call; /* of this run of control */
-    size_t followed;   /* the leader's pairing that was followed last */
-    json_t *refused;   /* "REQUEST SCREEN" */
+    size_t first_call;  /* of this run of control */
+    size_t followed;    /* the leader's pairing that was followed last */
+    json_t *refused;    /* "REQUEST SCREEN" */
+    json_t *operations; /* {AUTHOR: [screen, counter, source]} of all runs */
+    json_t *sequences;  /* {ORIGIN: the last sequence number} */
+    unsigned run;
     unsigned saved, stopped, undone, follows;
 } laws;
 
@@ -81,12 +86,22 @@ static void add_event(const struct yk_intent *intent, json_int_t request, json_i
                                                            request,
                                                            panel,
                                                            undoes,
+                                                           laws.run,
                                                            false,
-                                                           undoes == 0 && is_new};
+                                                           undoes == 0 && is_new,
+                                                           false};
 }
 
 static void on_heard(const struct yk_frame *frame)
 {
+    if (frame->type == YK_TYPE_ACK && frame->as.ack.reason == YK_REASON_SUPERSEDED) {
+        struct screen *screen = screen_of(frame->origin.text);
+
+        for (size_t i = 0; i < screen->event_count; i++) {
+            screen->events[i].is_superseded |=
+                yk_version_compare(&screen->events[i].pairing.version, &frame->as.ack.version) == 0;
+        }
+    }
     if (frame->type == YK_TYPE_INTENT && frame->as.intent.version.author.text[0] == 'o') {
         const struct screen *screen = screen_of(frame->as.intent.consumer.text);
 
@@ -141,15 +156,47 @@ static void check_follower(const struct yk_intent *intent)
     laws.follows++;
 }
 
+static json_t *operation_of(const struct yk_intent *intent)
+{
+    return json_pack("[s, I, s]", intent->consumer.text, (json_int_t)intent->version.n,
+                     intent->producer.text);
+}
+
+static bool is_retry(const struct yk_intent *intent)
+{
+    json_t *operation = operation_of(intent);
+    bool is_same =
+        json_equal(operation, json_object_get(laws.operations, intent->version.author.text));
+
+    json_decref(operation);
+    return is_same;
+}
+
+static void on_sent(const struct yk_frame *frame)
+{
+    const char *origin = frame->origin.text;
+
+    require((json_int_t)frame->seq > yk_integer_of(laws.sequences, origin),
+            "sequence-numbers-increase", origin);
+    json_object_set_new(laws.sequences, origin, json_integer((json_int_t)frame->seq));
+    if (frame->type == YK_TYPE_INTENT) {
+        require(is_retry(&frame->as.intent), "a-retry-repeats-its-intent",
+                frame->as.intent.consumer.text);
+    }
+}
+
 static void on_intent(const struct yk_intent *intent)
 {
     const char *id = intent->consumer.text;
     const struct screen *screen = screen_of(id);
     const struct yk_switch_line *line = yk_device_find(bar.control, id)->sent;
 
-    if (!yk_id_equal(&intent->version.author, &bar.control->author)) {
+    if (line == NULL && is_retry(intent)) {
         return; /* a promise of an earlier run, which was judged then */
     }
+    require(json_object_get(laws.operations, intent->version.author.text) == NULL,
+            "each-operation-has-a-fresh-author", id);
+    json_object_set_new(laws.operations, intent->version.author.text, operation_of(intent));
     require(line != NULL && !line->of->is_dry, "what-was-refused-never-happened", id);
     require(!yk_list_has(json_object_get(laws.refused, YK_KEY_OF(line->of->request)), id),
             "what-was-refused-never-happened", id);
@@ -182,13 +229,14 @@ static void check_result(json_int_t request, const json_t *line)
 {
     const char *id = yk_text_of(line, "screen"), *outcome = yk_text_of(line, "outcome");
     const struct screen *screen = screen_of(id);
-    bool was_sent = false, was_saved = false;
+    bool was_sent = false, was_saved = false, was_superseded = false;
 
     for (const struct event *event = screen->events; event < screen->events + screen->event_count;
          event++) {
-        if (event->request == request &&
-            yk_id_equal(&event->pairing.version.author, &bar.control->author)) {
+        if (event->request == request && event->run == laws.run &&
+            json_object_get(laws.operations, event->pairing.version.author.text) != NULL) {
             was_sent = true;
+            was_superseded = event->is_superseded;
             was_saved =
                 was_saved || has_saved(screen, event, yk_id_from(yk_text_of(line, "source")));
         }
@@ -201,6 +249,8 @@ static void check_result(json_int_t request, const json_t *line)
         json_object_update_missing_new(laws.refused, json_pack("{s:[]}", YK_KEY_OF(request)));
         json_array_append_new(json_object_get(laws.refused, YK_KEY_OF(request)), json_string(id));
         laws.stopped++;
+    } else if (was_superseded) {
+        require(yk_text_is(outcome, "superseded"), "superseded-is-an-answer", id);
     }
 }
 
@@ -236,9 +286,13 @@ void laws_begin(uint64_t seed)
         "accounts/vera {'role':'viewer'}", "screens/tv-2 {'follows':'tv-1'}"};
 
     json_decref(laws.refused);
+    json_decref(laws.operations);
+    json_decref(laws.sequences);
     memset(&laws, 0, sizeof laws);
     laws.seed = seed;
     laws.refused = json_object();
+    laws.operations = json_object();
+    laws.sequences = json_object();
     for (struct screen *screen = screens; screen < screens + BAR_SCREENS; screen++) {
         screen->event_count = 1; /* it shows nothing */
         screen->saved_count = screen->locked_until = 0;
@@ -248,6 +302,7 @@ void laws_begin(uint64_t seed)
                 "set-up", calls[i]);
     }
     bar.on_intent = on_intent;
+    bar.on_sent = on_sent;
     bar.on_heard = on_heard;
     bar.on_saved = on_saved;
     bar.on_answer = on_answer;
@@ -256,6 +311,7 @@ void laws_begin(uint64_t seed)
 void laws_killed(yk_time lost)
 {
     laws.first_call = json_array_size(bar.answers);
+    laws.run++;
     laws.followed = 0;
     json_object_clear(
         laws.refused); /* with a clock that went back, a lost request's number comes again */
