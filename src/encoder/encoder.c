@@ -63,7 +63,7 @@ static void report(struct encoder *encoder)
  * cause. A link that is down is waited for, because the stream then resumes without a restart. */
 static bool check_sending(struct encoder *encoder, struct yk_refusal *why)
 {
-    int error = yk_sender_take_error(encoder->sender);
+    int error = yk_sender_pop_error(encoder->sender);
     bool is_offline = error == ENETDOWN || error == ENETUNREACH;
     int64_t now = av_gettime_relative();
 

@@ -19,7 +19,7 @@
 struct yk_sender {
     int socket;
     unsigned long count;
-    int error; /* errno of the last failed send that was not taken yet */
+    int error; /* errno of the last failed send; 0 after it was read */
     AVFormatContext *muxer;
     AVCodecContext *pictures, *sound;
     AVPacket *packet;
@@ -46,7 +46,7 @@ int yk_sender_open_socket(const struct yk_sender_settings *settings, struct yk_r
 
 /* ---- opening; what a failure leaves behind ends with the process */
 
-/* An error is kept for yk_sender_take_error: returning it would stop the muxer for good. */
+/* An error is kept for yk_sender_pop_error: returning it would stop the muxer for good. */
 static int send_datagram(void *context,
 #if LIBAVFORMAT_VERSION_MAJOR >= 61
                          const
@@ -195,7 +195,7 @@ int yk_sender_sound(struct yk_sender *sender, AVFrame *frame)
     return encode(sender, sender->sound, 1, frame);
 }
 
-int yk_sender_take_error(struct yk_sender *sender)
+int yk_sender_pop_error(struct yk_sender *sender)
 {
     int error = sender->error;
 

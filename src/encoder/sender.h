@@ -30,6 +30,6 @@ struct yk_sender *yk_sender_open(const struct yk_sender_settings *settings, int 
 int yk_sender_picture(struct yk_sender *sender, AVFrame *frame, bool is_key);
 int yk_sender_sound(struct yk_sender *sender, AVFrame *frame);
 /* The errno of the last send that failed since the previous call; 0 if none did. */
-int yk_sender_take_error(struct yk_sender *sender);
+int yk_sender_pop_error(struct yk_sender *sender);
 /* Datagrams that the kernel has accepted so far. */
 unsigned long yk_sender_count(const struct yk_sender *sender);
