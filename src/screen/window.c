@@ -6,8 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <xcb/xcb.h>
 
 #define TIMEOUT_S 10.0
+#define CONNECT_ATTEMPTS 3
+#define CONNECT_PAUSE_US 100000
 #define DESCRIPTORS_MAX 256
 
 static const char *const our_options[] = {
@@ -122,8 +125,8 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
     } while (event->event_id != MPV_EVENT_NONE && !has_given_up(event));
     if (has_server()) {
         return yk_refuse(why, YK_EXIT_UNANSWERED,
-                         "X server \"%.40s\": does not run, or does not let this user in; in a "
-                         "terminal of that desktop, run: xhost +si:localuser:yoke-screen",
+                         "X server \"%.40s\": accepts this user, but no video output works; try "
+                         "--mpv vo=x11; see mpv(1)",
                          getenv("DISPLAY"));
     }
     return yk_refuse(why, YK_EXIT_UNANSWERED,
@@ -182,12 +185,50 @@ static void close_cards(void)
     }
 }
 
+/* Retries, because a server that is resetting drops new connections. NULL when all fail. */
+static xcb_connection_t *connect_to_server(void)
+{
+    for (int i = 0; i < CONNECT_ATTEMPTS; i++) {
+        xcb_connection_t *server = xcb_connect(NULL, NULL);
+
+        if (xcb_connection_has_error(server) == 0) {
+            return server;
+        }
+        xcb_disconnect(server);
+        usleep(CONNECT_PAUSE_US);
+    }
+    return NULL;
+}
+
+/* An X server resets when its last client leaves, and mpv reconnects for each output that it tries.
+ * Our own connection prevents those resets, which are slow and can make a working output fail. */
+static mpv_handle *open_on_server(const char *const *options, size_t count, bool has_v4l2,
+                                  struct yk_refusal *why)
+{
+    xcb_connection_t *server = connect_to_server();
+    mpv_handle *mpv = open_window(NULL, options, count, has_v4l2, why);
+
+    if (server != NULL) {
+        xcb_disconnect(server);
+    } else if (mpv == NULL && why->exit == YK_EXIT_UNANSWERED) {
+        yk_refuse(why, YK_EXIT_UNANSWERED,
+                  "X server \"%.40s\": does not run, or does not let this user in; in a "
+                  "terminal of that desktop, run: xhost +si:localuser:yoke-screen",
+                  getenv("DISPLAY"));
+    }
+    return mpv;
+}
+
 mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
                            struct yk_refusal *why)
 {
-    mpv_handle *mpv = open_window(has_server() ? NULL : "gpu", options, count, has_v4l2, why);
+    mpv_handle *mpv;
 
-    if (mpv == NULL && !has_server() && why->exit == YK_EXIT_UNANSWERED) {
+    if (has_server()) {
+        return open_on_server(options, count, has_v4l2, why);
+    }
+    mpv = open_window("gpu", options, count, has_v4l2, why);
+    if (mpv == NULL && why->exit == YK_EXIT_UNANSWERED) {
         close_cards();
         mpv = open_window("drm", options, count, has_v4l2, why);
     }

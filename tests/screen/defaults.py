@@ -68,6 +68,12 @@ def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
     case.equal((log.count("no sound ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
 
 
+def test_xhost_is_not_advised_when_the_server_accepts_the_user(lab):
+    done = IdleScreen(lab).check("vo=drm")
+    case.equal((done.returncode, "xhost" in done.stderr), (69, False), done.stderr)
+    expect(done.stderr, "no video output works")
+
+
 def test_text_stands_in_a_dark_box(lab):
     send_red(lab)
     screen = Screen(lab)
@@ -160,12 +166,12 @@ def test_status_list_and_why_warn_while_the_screen_stays_active(lab):
     stream = wait_stream(decoder, "no-device")
     warnings = stream["sound_problem"], stream["decoder_problem"]
     expect(" ".join(warnings), "connect a sound card", "load the driver")
-    expect(decoder.yoke("list", "--json").stdout, *map(json.dumps, warnings))
-    wait_for("another host lists both", lambda: all(warning in encoder.yoke("list").stdout for warning in warnings))
+    expect(decoder.yoke("list", "--json").out, *map(json.dumps, warnings))
+    wait_for("another host lists both", lambda: all(warning in encoder.yoke("list").out for warning in warnings))
     for node in (decoder, encoder):
         done = node.yoke("why", screen.node)
         case.exits(done, 0, "why")
-        expect(done.stdout, "active", *warnings)
+        expect(done.out, "active", *warnings)
 
 
 def test_working_sound_and_chosen_software_decoding_are_no_problems(lab):
