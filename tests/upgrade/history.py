@@ -1,0 +1,49 @@
+"""The recorded releases, and their packages as built from git history."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+
+import case
+import machine
+from lab import ROOT, command
+
+RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
+CACHE = ROOT / "build/releases"
+
+
+def recorded():
+    """One folder for each release, named after its commit."""
+    folders = sorted(RELEASES.iterdir())
+    case.true(folders, f"{RELEASES} is empty; restore it from git")
+    return folders
+
+
+def build(commit):
+    """Returns a cached folder with the release's packages, static libraries and src/."""
+    cached = CACHE / commit
+    if cached.exists():
+        return cached
+    for program in ("git", "dpkg-buildpackage", "dh"):
+        case.need_program(program)
+    git = ["git", "-C", ROOT]
+    found = subprocess.run([*git, "rev-parse", "--short=12", f"{commit}^{{commit}}"], capture_output=True, text=True, check=False)
+    if found.returncode != 0:
+        raise case.Skip(f"commit {commit} is not in the git history here; use a full clone")
+    CACHE.mkdir(parents=True, exist_ok=True)
+    # The tree stays outside build/, where make would include its dependency files.
+    with tempfile.TemporaryDirectory(prefix="yoke-release-") as name, tempfile.TemporaryDirectory(dir=CACHE) as staging:
+        work, result = pathlib.Path(name), pathlib.Path(staging) / commit
+        command([*git, "archive", "--prefix=yoke/", "-o", work / "source.tar", commit])
+        command(["tar", "-C", work, "-xf", work / "source.tar"])
+        # -w: an old release may use -Werror, and a newer compiler has new warnings.
+        machine.run(["env", "-i", "-C", work / "yoke", f"PATH={os.environ['PATH']}", f"COMMIT={found.stdout.strip()}",
+                     "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w", "dpkg-buildpackage", "-b", "-us", "-uc"],
+                    f"building the packages of {commit}")
+        shutil.copytree(work / "yoke/src", result / "src")
+        for path in (*work.glob("*.deb"), *work.glob("yoke/build/*.a")):
+            shutil.copy(path, result)
+        result.rename(cached)
+    return cached

@@ -1,0 +1,104 @@
+"""Opens a release's fixtures with the programs under test. Each reader returns the values that they report."""
+
+import json
+import shutil
+import time
+
+import case
+import panel
+from clock import Clock
+from compare import differences, stable
+from fixtures import JOURNALS
+from installation import NODES, PATIENT, Installation, wait_online
+from lab import BUILD, wait_for
+
+
+def context_of(release):
+    return json.loads((release / "context.json").read_text())
+
+
+def restore(lab, release):
+    box = Installation(lab)
+    shutil.copytree(release / "files", box.root, dirs_exist_ok=True)
+    for path in box.root.rglob("*"):  # git does not keep permissions
+        path.chmod(0o755 if path.is_dir() else 0o600)
+    return box
+
+
+def pick(value, *names):
+    return {name: value[name] for name in names}
+
+
+def nodes(lab, release):
+    """Starts one agent at a time, so that none can learn its pairing from another."""
+    box, values = restore(lab, release), {}
+    for path in sorted(box.state.glob("*.json")):
+        node, stored_seq = path.stem, json.loads(path.read_text())["seq"]
+        box.run(f"agent --config /etc/yoke/{node}.json --check")
+        box.start_agents(node)
+        running = box.agents[node]
+        status = running.wait_status("reserves sequence numbers above the stored ones", lambda s, seq=stored_seq: s["seq_bound"] > seq)
+        values[node] = pick(status, "group", "port", "interface", "key") | pick(status["self"], "id", "name", "role", "kind", "pairing")
+        if status["self"]["kind"] == "hdmi":  # USB media needs the device
+            values[node]["media"] = status["self"]["media"]
+        case.equal(running.process.end(), 0, f"exit status of {node}")
+    return values
+
+
+def journals(lab, release):
+    box = restore(lab, release)
+    return {role: box.host.run([BUILD / "tests/journals", role, node, f"/var/lib/yoke/{node}.json.usbip"]).splitlines()
+            for role, node in JOURNALS.items()}
+
+
+def invitation(lab, release):
+    box = Installation(lab)
+    box.run(f"join {context_of(release)['invitation']}")
+    case.equal((box.etc / "site.psk").read_bytes(), (release / "files/etc/yoke/site.psk").read_bytes(), "the key")
+    return json.loads((box.etc / "site.json").read_text())
+
+
+def recording(lab, release):
+    lines = restore(lab, release).run("snoop --read /var/lib/recording.pcap --json").json()
+    return {"frames": [stable(line, {"text"}) for line in lines if line["type"] == "frame"]}
+
+
+def control_records(box, context):
+    admin = box.client(token=context["token"])
+    wait_for("the panel ports open", lambda: [one["open"] for one in admin.call("GET", "/state")["surfaces"]].count(True) >= 2)
+    values = pick(admin.call("GET", "/state"), "me", "site", "rooms", "screens", "sources", "salvos", "locks")
+    del values["site"]["time"]
+    values["hours left"] = {lock["id"]: round(lock["left_ms"] / 3600000) for lock in values["locks"]}
+    for name, cookie in context["cookies"].items():
+        state = box.client(cookie=cookie).call("GET", "/state")
+        values[f"{name} session"] = state["me"]
+        values[f"{name} notices"] = [note for note in state["notes"] if "overtime" in note["text"]]
+    hub = panel.Hub(box.host, "127.0.0.1")
+    hub.until("END PRELUDE:")
+    return stable(values | {"videohub": pick(hub.device, "Model name", "Friendly name", "Unique ID"),
+                            "accounts": admin.call("GET", "/accounts")["accounts"],
+                            "log": admin.call("GET", "/log?limit=100")["rows"],
+                            "log of tv-2": {"requests": [row["request"] for row in admin.call("GET", "/log?screen=tv-2")["rows"]]}})
+
+
+def control(lab, release):
+    """Locks, sessions and log rows expire, so the programs' clock is set to just after the recording."""
+    box, context = restore(lab, release), context_of(release)
+    box.env |= Clock(lab, "site", context["time"] + 10 - time.time()).env
+    box.start_control()
+    values = control_records(box, context)
+    box.stop_control()
+    box.start_control()
+    case.equal(differences(values, control_records(box, context)), [], "changed by a second start")
+    values["password"] = box.client().sign_in(name="anna", password=context["password"])
+
+    admin, online = box.client(token=context["token"]), set(NODES) - {"tv-3"}
+    box.start_agents(*online)
+    wait_online(admin, online)
+    values["undo"] = [pick(line, "screen", "source", "before") for line in admin.call("POST", "/undo", PATIENT)["results"]]
+    values["after undo"] = {node: box.agents[node].saved()["pairing"]["producer"] for node in ("tv-1", "tv-2", "seat")}
+    box.stop_control()
+    return values
+
+
+READERS = (nodes, journals, invitation, recording, control)
