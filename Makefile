@@ -91,7 +91,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab debian-test devices-test format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -122,7 +122,7 @@ check: ## unit tests, vectors, network tests in namespaces; ends with the totals
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## everything there is: virtual machines, other processors, wrong versions of the core; about an hour
+check-all: ## everything there is: virtual machines, other processors, wrong versions of the core, Debian 12 and 13; over an hour
 	$(Q)tests/all --long
 
 soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier, twenty panels; [MINUTES=60], eleven at least
@@ -168,6 +168,10 @@ debian-test: screen ## build, test and play in bare Debian roots, with default o
 devices-test: screen encoder ## sound and decoder devices, with a real kernel and an emulated sound card
 	$(Q)tools/deps devices-test
 	$(Q)tests/devices/run
+
+devices-armhf: ## the sandbox on an emulated armhf kernel
+	$(Q)tools/deps devices-armhf
+	$(Q)tests/devices/run armhf
 
 model: ## check the model of pairing with spin (docs/model)
 	$(Q)tools/deps model
