@@ -10,6 +10,8 @@
 
 #include "base/escape.h"
 
+#define RETRY_MS 50
+
 /* Sets the service manager's address. A name that begins with "@" is an abstract socket, without
  * a file. */
 static bool set_address(struct yk_notify *notify, const char *name)
@@ -28,18 +30,43 @@ static bool set_address(struct yk_notify *notify, const char *name)
     return true;
 }
 
-/* Never blocks: if the manager does not read, this message is lost and a later one replaces it. */
-static void send_state(const struct yk_notify *notify, const char *text)
+static bool is_transient(int error)
+{
+    return error == EAGAIN || error == EINTR || error == ENOBUFS || error == ENOMEM;
+}
+
+/* Never blocks. All services share the manager's queue, which may hold as few as 10 datagrams
+ * (net.unix.max_dgram_qlen), and a lost READY or WATCHDOG gets this process killed. */
+static void send_pending(uv_timer_t *retry)
+{
+    struct yk_notify *notify = retry->data;
+
+    for (size_t kind = 0; kind < YK_NOTIFY_KINDS; kind++) {
+        const char *text = notify->pending[kind];
+
+        if (text != NULL &&
+            sendto(notify->fd, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL,
+                   (const struct sockaddr *)&notify->address, notify->address_size) < 0 &&
+            is_transient(errno)) {
+            uv_timer_start(retry, send_pending, RETRY_MS, 0);
+            return;
+        }
+        notify->pending[kind] = NULL;
+    }
+}
+
+/* `text` must stay valid until it is sent. */
+static void send_state(struct yk_notify *notify, enum yk_notify_kind kind, const char *text)
 {
     if (notify->fd >= 0) {
-        sendto(notify->fd, text, strlen(text), MSG_DONTWAIT | MSG_NOSIGNAL,
-               (const struct sockaddr *)&notify->address, notify->address_size);
+        notify->pending[kind] = text;
+        send_pending(&notify->retry);
     }
 }
 
 static void send_watchdog(uv_timer_t *watchdog)
 {
-    send_state(watchdog->data, "WATCHDOG=1");
+    send_state(watchdog->data, YK_NOTIFY_WATCHDOG, "WATCHDOG=1");
 }
 
 /* Milliseconds between two watchdog messages; 0: no watchdog is configured for this process. */
@@ -62,8 +89,9 @@ void yk_notify_open(struct yk_notify *notify, uv_loop_t *loop)
 
     memset(notify, 0, sizeof *notify);
     notify->fd = -1;
-    notify->watchdog.data = notify;
+    notify->watchdog.data = notify->retry.data = notify;
     uv_timer_init(loop, &notify->watchdog);
+    uv_timer_init(loop, &notify->retry);
     if (name != NULL && set_address(notify, name)) {
         notify->fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     }
@@ -80,6 +108,7 @@ void yk_notify_open(struct yk_notify *notify, uv_loop_t *loop)
 void yk_notify_close(struct yk_notify *notify)
 {
     uv_close((uv_handle_t *)&notify->watchdog, NULL);
+    uv_close((uv_handle_t *)&notify->retry, NULL);
     if (notify->fd >= 0) {
         close(notify->fd);
         notify->fd = -1;
@@ -88,20 +117,19 @@ void yk_notify_close(struct yk_notify *notify)
 
 void yk_notify_ready(struct yk_notify *notify)
 {
-    send_state(notify, "READY=1");
+    send_state(notify, YK_NOTIFY_READY, "READY=1");
 }
 
 void yk_notify_reloading(struct yk_notify *notify, yk_time now)
 {
-    char text[64];
-
-    snprintf(text, sizeof text, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64, now / 1000);
-    send_state(notify, text);
+    snprintf(notify->reloading, sizeof notify->reloading, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
+             now / 1000);
+    send_state(notify, YK_NOTIFY_RELOADING, notify->reloading);
 }
 
 void yk_notify_stopping(struct yk_notify *notify)
 {
-    send_state(notify, "STOPPING=1\nSTATUS=stopping");
+    send_state(notify, YK_NOTIFY_STOPPING, "STOPPING=1\nSTATUS=stopping");
 }
 
 bool yk_notify_wants_status(const struct yk_notify *notify, yk_time now)
@@ -146,14 +174,14 @@ static void write_line(char out[YK_NOTIFY_MAX], const struct yk_node_view *view,
 void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
                       const char *problem, yk_time now)
 {
-    char line[YK_NOTIFY_MAX], text[YK_NOTIFY_MAX + sizeof "STATUS="];
+    char line[YK_NOTIFY_MAX], text[sizeof notify->status];
 
     write_line(line, view, problem);
-    if (notify->fd < 0 || strcmp(notify->status, line) == 0) {
+    snprintf(text, sizeof text, "STATUS=%s", line);
+    if (notify->fd < 0 || strcmp(notify->status, text) == 0) {
         return;
     }
-    strcpy(notify->status, line);
-    snprintf(text, sizeof text, "STATUS=%s", notify->status);
+    strcpy(notify->status, text);
     notify->reported_at = now;
-    send_state(notify, text);
+    send_state(notify, YK_NOTIFY_STATUS, notify->status);
 }

@@ -13,13 +13,25 @@
 #define YK_NOTIFY_PAUSE (250 * YK_MS) /* least time between two status lines */
 #define YK_WATCHDOG_PER_LIMIT 3       /* watchdog messages sent within the watchdog's limit */
 
+/* Pending messages are sent in this order. */
+enum yk_notify_kind {
+    YK_NOTIFY_RELOADING,
+    YK_NOTIFY_READY,
+    YK_NOTIFY_WATCHDOG,
+    YK_NOTIFY_STATUS,
+    YK_NOTIFY_STOPPING,
+    YK_NOTIFY_KINDS
+};
+
 struct yk_notify {
     int fd; /* -1: no service manager */
     struct sockaddr_un address;
     socklen_t address_size;
-    uv_timer_t watchdog;
-    yk_time reported_at; /* time of the last status line; 0: never */
-    char status[YK_NOTIFY_MAX];
+    uv_timer_t watchdog, retry;
+    const char *pending[YK_NOTIFY_KINDS]; /* the latest unsent message of each kind, or NULL */
+    yk_time reported_at;                  /* time of the last status line; 0: never */
+    char status[YK_NOTIFY_MAX + sizeof "STATUS="];
+    char reloading[64];
 };
 
 /* Reads the service manager's variables and removes them from the environment, so that child

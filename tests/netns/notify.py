@@ -32,6 +32,15 @@ class Manager:
                         lambda: [li for li in self.lines() if all(w in li for w in words)],
                         explain=lambda: f"told: {self.told}")
 
+    def fill_queue(self):
+        """Until the next read, sending fails with EAGAIN. Each datagram has its own sender, whose buffer cannot be the limit."""
+        while True:
+            with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK) as other:
+                try:
+                    other.sendto(b"OTHER=1", str(self.path))
+                except BlockingIOError:
+                    return
+
     def start(self, made, watchdog=True):
         """Starts the agent below this manager."""
         env = {"NOTIFY_SOCKET": str(self.path)}
@@ -53,6 +62,24 @@ def test_it_says_ready_how_it_is_and_that_it_stops(lab):
     manager.wait("STOPPING=1")
     case.true("WATCHDOG=1" not in manager.told, "a watchdog was fed that nobody asked for")
     case.equal(manager.told.count("READY=1"), 1, "times it said READY")
+
+
+def test_messages_are_retried_while_the_queue_is_full(lab):
+    manager = Manager(lab)
+    manager.fill_queue()
+    made = case.decoder(lab, start=False)
+    # With a limit of a day, only the first watchdog message falls within the test.
+    made.start(env={"NOTIFY_SOCKET": str(manager.path), "WATCHDOG_USEC": str(86_400 * 10**6)})
+    case.equal(made.status()["self"]["state"], "idle", "the agent is not blocked")
+    for message in ("READY=1", "WATCHDOG=1", "STATUS=idle"):
+        manager.wait(message)
+    manager.fill_queue()
+    made.process.signal(signal.SIGHUP)
+    made.process.wait_log("configuration read again")
+    wait_for("ready after the reload", lambda: manager.lines().count("READY=1") == 2)
+    case.equal([line for line in manager.told if line.startswith("RE")], ["READY=1", "RELOADING=1", "READY=1"], "the order")
+    manager.fill_queue()
+    made.stop()
 
 
 def test_a_trouble_comes_first_in_the_status(lab):
