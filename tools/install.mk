@@ -5,6 +5,8 @@ SHAREDIR ?= $(PREFIX)/share/yoke
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
+# The agent's unit names this file. A bare name lets /etc/tmpfiles.d override it, but works only in the search path.
+TMPFILES_CONF = $(if $(filter $(addsuffix /tmpfiles.d,/etc /lib /usr/lib /usr/local/lib),$(TMPFILESDIR)),,$(TMPFILESDIR)/)yoke.conf
 
 ZSHDIR ?= $(PREFIX)/share/zsh/site-functions
 MANDIR ?= $(PREFIX)/share/man
@@ -19,6 +21,7 @@ DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
 # Screen and encoder go where they were built.
 install: install-control install-programs install-units install-manuals install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
+	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
 	$(Q)install -d '$(DESTDIR)$(BINDIR)' '$(DESTDIR)$(LIBEXECDIR)'
@@ -50,7 +53,7 @@ install-encoder: $(BUILD)/yoke-encoder
 install-units:
 	$(Q)install -d '$(DESTDIR)$(UNITDIR)' '$(DESTDIR)$(SYSUSERSDIR)' '$(DESTDIR)$(TMPFILESDIR)' '$(DESTDIR)$(SHAREDIR)/drop-ins'
 	$(Q)for unit in $(UNITS); do \
-	    sed 's,/usr/bin/yoke,$(BINDIR)/yoke,' "$$unit" >'$(DESTDIR)$(UNITDIR)'/"$${unit##*/}" && \
+	    sed 's,/usr/bin/yoke,$(BINDIR)/yoke,; s,--create yoke.conf,--create $(TMPFILES_CONF),' "$$unit" >'$(DESTDIR)$(UNITDIR)'/"$${unit##*/}" && \
 	    chmod 644 '$(DESTDIR)$(UNITDIR)'/"$${unit##*/}" || exit; \
 	done
 	$(Q)install -m 644 systemd/sysusers.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke.conf'
@@ -82,12 +85,13 @@ NO_MAIL := bogus-mail-host,bogus-mail-host-in-debian-changelog
 
 .PHONY: deb
 
-deb: ## Debian packages of what is here, in build/deb; lintian has to like them
+# dpkg-buildpackage runs one job per core; DEB_BUILD_OPTIONS=parallel=N overrides that.
+deb: ## Debian packages of what is here, in build/deb; with WERROR=1 a lintian warning is fatal
 	$(Q)tools/deps deb
 	$(Q)rm -rf $(DEB) && mkdir -p $(DEB)/yoke-$(VERSION)
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
-	$(Q)cd $(DEB)/yoke-$(VERSION) && COMMIT=$(COMMIT) dpkg-buildpackage -b -us -uc
-	$(Q)lintian --fail-on error,warning --suppress-tags $(NO_MAIL) $(DEB)/yoke_$(VERSION)_*.changes
+	$(Q)cd $(DEB)/yoke-$(VERSION) && MAKEFLAGS= COMMIT=$(COMMIT) dpkg-buildpackage -b -us -uc
+	$(Q)lintian --fail-on error,warning --suppress-tags $(NO_MAIL) $(DEB)/yoke_$(VERSION)_*.changes || [ '$(WERROR)' != 1 ]
 	$(Q)mkdir $(DEB)/debug && find $(DEB) -maxdepth 1 -name '*-dbgsym_*' -exec mv -t $(DEB)/debug {} +
 	$(Q)ls $(DEB)/*.deb
 

@@ -88,6 +88,9 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
     if (!check_host(adding->options, why) || !yk_draft_make(&adding->draft, adding->options, why)) {
         return false;
     }
+    if (!adding->options->no_service && !yk_service_check_units(&adding->draft.service, why)) {
+        return false;
+    }
     adding->context = yk_survey_open(&adding->draft, &adding->plan, adding->options, why);
     return adding->context != NULL && yk_survey(adding->context, &adding->draft, why) &&
            check_draft(adding, why) && make_plan(adding, why);
@@ -241,8 +244,8 @@ static int add(struct adding *adding)
     }
     if (!good || !yk_plan_run(plan, &why) ||
         (!options->no_service && !wait_for_node(adding, &why))) {
-        yk_plan_undo(plan);
         yk_print_error("%s", why.text);
+        yk_plan_undo(plan);
         return (int)why.exit;
     }
     if (has_begun_site(adding)) {

@@ -252,14 +252,12 @@ bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why)
     signal(SIGINT, on_signal);
     signal(SIGTERM, on_signal);
     signal(SIGHUP, on_signal);
+    signal(SIGPIPE, on_signal); /* a closed standard error must not prevent the undo */
     while (good && plan->done < plan->count && (good = yk_plan_may_go_on(why))) {
         const struct yk_step *step = &plan->steps[plan->done];
 
         good = do_step(plan, step, why);
         plan->done += good || step->kind == YK_STEP_RUN; /* a command may fail half way */
-    }
-    if (!good) {
-        yk_plan_undo(plan);
     }
     return good;
 }

@@ -38,8 +38,8 @@ __attribute__((format(printf, 4, 5))) void yk_plan_add(struct yk_plan *plan, enu
 /* Prints the steps as commands of a shell. */
 void yk_plan_print(const struct yk_plan *plan);
 
-/* Does the steps in order. When one fails, or somebody interrupts, undoes them, and returns false
- * and `why`. From now on only yk_plan_may_go_on notices SIGINT, SIGTERM and SIGHUP. */
+/* Does the steps in order. When one fails, or somebody interrupts, returns false and `why`; the
+ * caller reports that, then calls yk_plan_undo. From now on only yk_plan_may_go_on notices SIGINT, SIGTERM, SIGHUP and SIGPIPE. */
 bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why);
 /* False and `why` after such a signal. */
 bool yk_plan_may_go_on(struct yk_refusal *why);

@@ -44,6 +44,35 @@ bool yk_service_check_id(const char *id, struct yk_refusal *why)
                id, YK_ID_MAX);
 }
 
+static bool has_unit_file(const char *unit)
+{
+    static const char *const roots[] = {"/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"};
+    char path[TEXT_MAX];
+
+    for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
+        snprintf(path, sizeof path, "%s/systemd/system/%s@.service", roots[i], unit);
+        if (yk_file_is_there(path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool check_unit(const char *unit, struct yk_refusal *why)
+{
+    return has_unit_file(unit) ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s@.service: not in systemd's search path; install the package, or run the "
+                     "commands that \"make install\" prints",
+                     unit);
+}
+
+bool yk_service_check_units(const struct yk_service *service, struct yk_refusal *why)
+{
+    return check_unit("yoke-agent", why) &&
+           (!service->has_screen || check_unit("yoke-screen", why));
+}
+
 static void add_drop_ins(struct yk_plan *plan, const char *unit, const char *id,
                          const struct yk_service *service)
 {
@@ -89,20 +118,12 @@ void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_servic
     add_start(plan, "yoke-agent", id);
 }
 
-static bool is_installed(const char *unit)
-{
-    char path[YK_PATH_MAX];
-
-    snprintf(path, sizeof path, YK_LIBEXECDIR "/%s", unit); /* the program has the unit's name */
-    return yk_file_is_there(path);
-}
-
 static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
 {
     static const char *const names[] = {OWN, LINKED, ""};
     char path[TEXT_MAX];
 
-    if (yk_has_systemd() && is_installed(unit)) {
+    if (yk_has_systemd() && has_unit_file(unit)) {
         yk_plan_add(plan, YK_STEP_RUN, "", STOP, unit, id, unit, id);
     }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {

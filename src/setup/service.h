@@ -17,6 +17,8 @@ bool yk_has_systemd(void);
 bool yk_service_is_enabled(const char *id);
 /* Refuses a word that cannot be the id of a node with a file in /etc/yoke. */
 bool yk_service_check_id(const char *id, struct yk_refusal *why);
+/* Fails when a unit that the node needs is not in systemd's search path. */
+bool yk_service_check_units(const struct yk_service *service, struct yk_refusal *why);
 
 /* Appends the steps that enable and start the services of a node. */
 void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service);
