@@ -1,4 +1,4 @@
-"""Hosts of the lab that are a bare Debian 12, each with a systemd of its own. Needs root."""
+"""Hosts of the lab that are a bare Debian, each with a systemd of its own. Needs root."""
 
 import os
 import pathlib
@@ -13,7 +13,7 @@ from debian import HOST_RELEASE, mmdebstrap
 from lab import TOOL_LIMIT_S, command, outside, wait_for
 
 ENV = ["env", "-i", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"]
-INSTALL_LIMIT_S = 3600  # hundreds of packages and a build, on a busy machine
+INSTALL_LIMIT_S = 3600  # hundreds of packages, on a busy machine
 PACKAGES = "srv/packages"  # where the person has put them, and types
 
 # Process 1 of the machine. All machines are the Debian $1, and what each writes is its own. $2: it sees our X servers.
@@ -26,6 +26,7 @@ mount -t sysfs -o ro sysfs sys && mount -t cgroup2 cgroup2 sys/fs/cgroup
 mount -t tmpfs -o mode=755 tmpfs dev
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
 mkdir dev/pts && mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts && ln -s pts/ptmx dev/ptmx
+mount -t tmpfs tmpfs tmp # otherwise Debian 13 mounts its own over the X sockets
 [ -z "$2" ] || { mkdir -p tmp/.X11-unix && mount --bind -o ro /tmp/.X11-unix tmp/.X11-unix; }
 pivot_root . mnt && umount -l /mnt && mount --make-rshared /
 exec env -i container=yoke-test /lib/systemd/systemd --unit=multi-user.target"""
@@ -46,14 +47,21 @@ def make_debian(root, *options, release=HOST_RELEASE):
         raise case.Skip(f"no Debian can be made here: {str(why).splitlines()[1]}; YOKE_MIRROR names another mirror") from None
 
 
-def prepare(root, folder, *more):
-    """A Debian with what the packages in `folder` depend on, and with their files; they are not installed."""
-    packages = sorted(folder.glob("*.deb"))
+def related(package, field):
+    """The package names in a field like Depends; of alternatives, the first."""
+    return {re.split(r"[ :(]", entry.strip())[0] for entry in command(["dpkg-deb", "-f", package, field]).split(",")} - {"yoke", ""}
+
+
+def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb"):
+    """A Debian with what the packages in `folder` depend on, and with their files; they are not installed.
+    `recommends`: also install recommended packages, as apt does by default."""
+    packages = sorted(folder.glob(pattern))
     if not packages:
         raise case.Skip(f"no packages are in {folder}; run make deb")
-    needs = {re.split(r"[ :(]", entry.strip())[0] for package in packages
-             for entry in command(["dpkg-deb", "-f", package, "Depends"]).split(",")} - {"yoke", ""}
-    make_debian(root, f"--include={','.join(sorted({*needs, 'systemd', *more}))}")
+    fields = ("Depends", "Recommends") if recommends else ("Depends",)
+    needs = {name for package in packages for field in fields for name in related(package, field)}
+    options = ['--aptopt=APT::Install-Recommends "true"'] if recommends else []
+    make_debian(root, f"--include={','.join(sorted({*needs, 'systemd', *more}))}", *options, release=release)
     (root / PACKAGES).mkdir()
     for package in packages:
         shutil.copy(package, root / PACKAGES)

@@ -1,39 +1,40 @@
-"""README's first room, followed to the letter on machines with a bare Debian 12: the commands are taken out of
-README.md, and have to print what stands there. PICTURES=FOLDER keeps what was seen at the end."""
+"""README's first room, followed to the letter on bare Debian machines with recommended packages: the commands are taken
+out of README.md, and have to print what stands there.
+
+YOKE_PACKAGES=FOLDER has the packages for the release under test (default: build/deb, for the host's release only).
+PICTURES=FOLDER keeps what was seen at the end."""
 
 import os
+import pathlib
 import re
 import time
 
 import case
 import machine
-from lab import ROOT, outside, wait_for
+from debian import HOST_RELEASE
+from lab import ROOT, wait_for
 from screen import Desktop, need_everything
 
 CHAPTER = "## Set up a screen and a player\n"
 DESKTOP_USER = 1000  # Debian's first one
-SOURCE = "root/yoke"  # where the person has unpacked it
 COMMANDS_MAX = 8
 SECONDS_MAX = 60
 COLOURS_MIN = 16  # a test picture has more, words on black have fewer that are far apart
 PICTURES = 10
-
-COPY = 'git -C "$1" ls-files -z | tar -C "$1" --null -T - -c | tar -C "$2" -x'
 
 
 def chapter():
     return (ROOT / "README.md").read_text(encoding="utf-8").split(CHAPTER)[1].split("\n## ")[0]
 
 
-def build_packages(root):
-    """By the chapter's first lines, on a machine with nothing else, and with this machine's network."""
-    machine.make_debian(root)
-    (root / SOURCE).mkdir()
-    machine.run(["bash", "-o", "pipefail", "-c", COPY, "-", ROOT, root / SOURCE], "a copy of the source")
-    for line in re.findall(r"^    (\S.*)", chapter().split("```")[0], re.MULTILINE):
-        machine.run(outside(["unshare", "--mount", "--pid", "--fork", "--kill-child", f"--mount-proc={root}/proc",
-                             "chroot", root, "env", "-C", f"/{SOURCE}", *machine.ENV, "sh", "-c", line]), line)
-    return root / SOURCE / "build/deb"
+def packages_for(release):
+    if os.environ.get("YOKE_PACKAGES"):
+        folder = pathlib.Path(os.environ["YOKE_PACKAGES"]).resolve()
+        case.true(any(folder.glob("*.deb")), f"YOKE_PACKAGES: no packages in {folder}")
+        return folder
+    if release != HOST_RELEASE:
+        raise case.Skip(f"packages built on this host do not install on Debian {release}; run make debian-test")
+    return ROOT / "build/deb"
 
 
 def commands():
@@ -46,19 +47,21 @@ def without_figures(text):
     return re.sub(r"\S*\d\S*( m?s\b)?", "N", re.sub(r"(?<=key )[0-9a-f]{8}|^yoke\S+$", "0", text))
 
 
-def test_the_first_room_has_a_moving_picture_after_eight_commands(lab):
+def follow_first_room(lab, release):
+    packages = packages_for(release)
     need_everything()
-    case.need_program("git")
-    if not (ROOT / ".git").exists():
-        raise case.Skip("only git knows which files belong to the source, and here is no repository")
-    debian = machine.prepare(lab.dir / "debian", build_packages(lab.dir / "builder"), "x11-xserver-utils")
+    debian = machine.prepare(lab.dir / "debian", packages, release=release, recommends=True)
+    case.equal((debian / "etc/debian_version").read_text().split(".")[0], str(release), "the release")
     screen = Desktop(lab)
     machines = {"screen": machine.Machine(screen.host, debian, has_display=True),
                 "player": machine.Machine(lab.host("player"), debian)}
+    # With these drivers and no GPU, mpv's Vulkan output fails and it must fall back to another one.
+    case.equal(machines["screen"].run("dpkg-query -W -f '${db:Status-Status}' mesa-vulkan-drivers"), "installed", "mesa-vulkan-drivers")
     case.true(len(commands()) <= COMMANDS_MAX, f"{len(commands())} commands")
     start, invitation = time.monotonic(), ""
     for name, prompt, line, shown in commands():
         case.true(" /" not in line, f"no path: {line}")
+        case.true("--mpv" not in line, f"default options: {line}")
         if prompt == "$":
             said = machines[name].run(f"DISPLAY={screen.display} {line}", user=DESKTOP_USER)
         else:
@@ -74,9 +77,18 @@ def test_the_first_room_has_a_moving_picture_after_eight_commands(lab):
     case.within(time.monotonic() - start, SECONDS_MAX, "from the packages to the picture")
     case.true(screen.eye.colours() >= COLOURS_MIN, "it is still the test picture")
     if os.environ.get("PICTURES"):  # for a person to look at
-        screen.eye.save(f"{os.environ['PICTURES']}/first-room.png")
+        screen.eye.save(f"{os.environ['PICTURES']}/first-room-debian-{release}.png")
     for one in machines.values():
         one.cut_power()
 
 
-test_the_first_room_has_a_moving_picture_after_eight_commands.limit_s = machine.INSTALL_LIMIT_S
+def test_debian_12_shows_a_moving_picture(lab):
+    follow_first_room(lab, 12)
+
+
+def test_debian_13_shows_a_moving_picture(lab):
+    follow_first_room(lab, 13)
+
+
+test_debian_12_shows_a_moving_picture.limit_s = machine.INSTALL_LIMIT_S
+test_debian_13_shows_a_moving_picture.limit_s = machine.INSTALL_LIMIT_S
