@@ -70,8 +70,10 @@ void yk_devices_find_decoders(struct yk_decoders *decoders)
     add_devices(decoders, "/dev/media[0-9]*", controls_decoder);
 }
 
-/* ALSA loads /etc/asound.conf after the files in ALSA_CONFIG_PATH, so it still takes precedence. */
-void yk_devices_pin_audio_group(void)
+/* dmix looks up the group "audio" whenever it opens, but a Landlock rule for /etc/group stops
+ * working when adduser or a package replaces that file. ALSA loads /etc/asound.conf after the files
+ * in ALSA_CONFIG_PATH, so it still takes precedence. */
+static void pin_audio_group(void)
 {
     const struct group *audio = getgrnam("audio");
     char paths[64];
@@ -86,4 +88,12 @@ void yk_devices_pin_audio_group(void)
         snprintf(paths, sizeof paths, ALSA_CONFIG ":/proc/self/fd/%d", file);
         setenv("ALSA_CONFIG_PATH", paths, 1);
     }
+}
+
+void yk_devices_prepare_alsa(void)
+{
+    /* Without HOME, ALSA looks up the user to find ~/.asoundrc. Version 1.2.8 crashes when there
+     * is no entry, and the sandbox hides /etc/passwd. */
+    setenv("HOME", "/", 0);
+    pin_audio_group();
 }

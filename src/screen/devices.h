@@ -14,7 +14,6 @@ struct yk_decoders {
 /* Finds the V4L2 memory-to-memory devices and the media controllers of decoders that this user can
  * open. Cameras and capture cards are left out. */
 void yk_devices_find_decoders(struct yk_decoders *decoders);
-/* Gives ALSA the number of the group "audio". dmix would look it up whenever it opens, but a
- * Landlock rule for /etc/group stops working when adduser or a package replaces that file. Call
- * this before starting threads. */
-void yk_devices_pin_audio_group(void);
+/* Sets the environment so that ALSA needs no user or group lookup. Call this before starting
+ * threads. */
+void yk_devices_prepare_alsa(void);

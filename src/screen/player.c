@@ -275,7 +275,7 @@ static bool restrict_files(struct yk_refusal *why)
 {
     struct yk_decoders decoders;
 
-    yk_devices_pin_audio_group();
+    yk_devices_prepare_alsa();
     yk_devices_find_decoders(&decoders);
     return yk_sandbox_files(YK_SANDBOX_PLAYER, decoders.paths, why);
 }

@@ -46,6 +46,7 @@ static const struct file_rule player_files[] = {
     /* ALSA. dmix looks up the group that shares its segments. */
     {"/dev/snd", WRITE},
     {"/etc/{alsa,asound.conf,group,nsswitch.conf}", READ},
+    {"~/{.asoundrc,.config/alsa}", READ},
     /* Mesa, VA-API and VDPAU */
     {"/dev/dri", WRITE},
     {"/etc/{drirc,egl,glvnd,vulkan,libva.conf,vdpau_wrapper.cfg}", READ},
@@ -86,7 +87,7 @@ static void allow_files(int ruleset, const struct file_rule *rules)
     for (; rules->pattern != NULL; rules++) {
         glob_t found = {0};
 
-        (void)glob(rules->pattern, GLOB_BRACE, NULL, &found);
+        (void)glob(rules->pattern, GLOB_BRACE | GLOB_TILDE, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
             allow_file(ruleset, found.gl_pathv[i], rules->access);
         }
