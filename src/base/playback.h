@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#define YK_PLAYBACK_NAME_MAX 12  /* bytes of a state's name, terminated */
+#define YK_PLAYBACK_NAME_MAX 10  /* bytes of a state's name, terminated */
 #define YK_PLAYBACK_TEXT_MAX 256 /* bytes of a problem's description, terminated */
 
 enum yk_playback_feature { YK_PLAYBACK_SOUND, YK_PLAYBACK_DECODING, YK_PLAYBACK_FEATURE_END };

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/duration.h"
+#include "base/fence.h"
 
 /* Nodes that were lost within this time have a common cause. */
 #define AT_ONCE YK_PEER_TIMEOUT
@@ -428,9 +429,8 @@ void yk_diagnose(struct yk_findings *findings, const struct yk_evidence *evidenc
                "read "
                "the site key; %s",
                strerror(evidence->unfenced),
-               evidence->unfenced == EPERM
-                   ? "copy the drop-in stream.conf to the service again"
-                   : "use a kernel with Landlock, switched on (\"lsm=\" at its start)");
+               evidence->unfenced == EPERM ? "copy the drop-in stream.conf to the service again"
+                                           : yk_fence_remedy(evidence->unfenced));
     }
     check_optional(findings, evidence);
     if (evidence->key[0] == '\0') {

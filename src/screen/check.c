@@ -55,6 +55,20 @@ static const char *read_property(mpv_handle *mpv, const char *name, char out[64]
     return out;
 }
 
+/* Tries the same devices as a stream would. */
+static void play_silence(struct yk_picture *picture)
+{
+    const char *device;
+
+    play(picture, SILENCE);
+    device = yk_fallback_sound_device(&picture->fallback, picture->sound_failure);
+    if (device != NULL) {
+        picture->sound_error[0] = '\0';
+        mpv_set_property_string(picture->mpv, "audio-device", device);
+        play(picture, SILENCE);
+    }
+}
+
 static void print_sound(struct yk_picture *picture)
 {
     char driver[64], device[64], track[64], problem[YK_PLAYBACK_TEXT_MAX];
@@ -63,7 +77,7 @@ static void print_sound(struct yk_picture *picture)
         printf("sound: none: disabled with --mpv audio=no\n");
         return;
     }
-    play(picture, SILENCE);
+    play_silence(picture);
     read_property(picture->mpv, "audio-device", device);
     if (read_property(picture->mpv, "current-ao", driver)[0] != '\0') {
         printf("sound: %s, device \"%s\"\n", driver, device);
@@ -90,7 +104,7 @@ static void print_decoder(struct yk_picture *picture)
         printf("decoder: none for H.264; install a build of FFmpeg's libavcodec that has one\n");
     } else if (hardware[0] != '\0' && strcmp(hardware, "no") != 0) {
         printf("decoder: %s\n", hardware);
-    } else if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, picture->fallback_cause)) {
+    } else if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, picture->software_cause)) {
         printf("decoder: the processor; %s\n", problem);
     } else {
         printf("decoder: the processor; hardware decoding is disabled with --mpv hwdec=no\n");

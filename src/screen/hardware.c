@@ -77,10 +77,10 @@ struct yk_decoder_support yk_hardware_decoders(const char *dev)
 {
     /* A video device that is denied may be a camera, so it is not reported as the cause. */
     if (survey_devices(dev, "video[0-9]*", decodes_h264).has_usable) {
-        return (struct yk_decoder_support){.has_v4l2 = true, .fallback_cause = YK_PLAYBACK_FAILED};
+        return (struct yk_decoder_support){.has_v4l2 = true, .software_cause = YK_PLAYBACK_FAILED};
     }
     return (struct yk_decoder_support){
-        .fallback_cause = failure_cause(survey_devices(dev, "dri/renderD*", NULL))};
+        .software_cause = failure_cause(survey_devices(dev, "dri/renderD*", NULL))};
 }
 
 /* ALSA reports a card that it may not open as missing, so its message alone is not enough. */

@@ -6,7 +6,7 @@
 
 struct yk_decoder_support {
     bool has_v4l2; /* a stateful V4L2 decoder for H.264, as on a Raspberry Pi 4 */
-    enum yk_playback_state fallback_cause; /* to report when mpv decodes in software */
+    enum yk_playback_state software_cause; /* to report when mpv decodes in software */
 };
 
 /* Opens each device, which may wait for a GPU to wake up. */

@@ -14,6 +14,7 @@
 #include "screen/window.h"
 
 #define URL "yoke://"
+#define SOFTWARE "software"
 #define DEVICES "/dev"
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
 #define LEARNING_TIME (3 * YK_SECOND)
@@ -113,6 +114,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
 
     *picture = (struct yk_picture){.feed = feed, .logo = logo, .aspect = ASPECT_ASSUMED};
     feed_of_all = feed;
+    picture->fallback = yk_fallback_plan(options, count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     picture->mpv = yk_window_open(options, count, decoders.has_v4l2, why);
     if (picture->mpv == NULL) {
@@ -121,8 +123,8 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     if (picture->wake < 0 || mpv_stream_cb_add_ro(picture->mpv, "yoke", NULL, open_stream) < 0) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory; free some");
     }
-    picture->fallback_cause =
-        is_hwdec_disabled(picture->mpv) ? YK_PLAYBACK_OFF : decoders.fallback_cause;
+    picture->software_cause =
+        is_hwdec_disabled(picture->mpv) ? YK_PLAYBACK_OFF : decoders.software_cause;
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -162,10 +164,23 @@ static void load(struct yk_picture *picture, const char *url, bool is_stream, yk
     picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
 }
 
+static void add_threads_if_late(struct yk_picture *picture, yk_time now)
+{
+    int64_t threads = 0;
+
+    if (picture->is_seen && strcmp(picture->facts.decoder, SOFTWARE) == 0) {
+        threads = yk_fallback_threads(&picture->fallback, picture->delay, now - picture->loaded_at);
+    }
+    if (threads > 0) {
+        mpv_set_property_async(picture->mpv, 0, "vd-lavc-threads", MPV_FORMAT_INT64, &threads);
+    }
+}
+
 void yk_picture_play(struct yk_picture *picture, yk_time now)
 {
     char url[64];
 
+    add_threads_if_late(picture, now);
     picture->stream = picture->feed->stream;
     snprintf(url, sizeof url, URL "%" PRIu64, picture->stream);
     load(picture, url, true, now);
@@ -266,6 +281,18 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
     }
 }
 
+/* mpv has dropped the sound track by now, so the stream restarts at its next key frame. */
+static void retry_sound(struct yk_picture *picture)
+{
+    char *device = GIVEN(yk_fallback_sound_device(&picture->fallback, picture->sound_failure));
+
+    if (device != NULL) {
+        picture->sound_failure = YK_PLAYBACK_UNKNOWN;
+        mpv_set_property_async(picture->mpv, 0, "audio-device", MPV_FORMAT_STRING, &device);
+        yk_feed_cut(picture->feed);
+    }
+}
+
 static bool plays_stream(const struct yk_picture *picture)
 {
     return picture->plays && picture->stream != 0;
@@ -277,11 +304,10 @@ static void update_decoder(struct yk_picture *picture, const char *method)
     bool is_software = strcmp(method, "no") == 0;
 
     if (plays_stream(picture) && method[0] != '\0') {
-        yk_screen_fact_set(facts->decoder, sizeof facts->decoder,
-                           is_software ? "software" : method);
+        yk_screen_fact_set(facts->decoder, sizeof facts->decoder, is_software ? SOFTWARE : method);
         yk_screen_fact_set(
             facts->decoding, sizeof facts->decoding,
-            yk_playback_name(is_software ? picture->fallback_cause : YK_PLAYBACK_ON));
+            yk_playback_name(is_software ? picture->software_cause : YK_PLAYBACK_ON));
     }
 }
 
@@ -397,6 +423,7 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         break;
     case MPV_EVENT_LOG_MESSAGE:
         yk_picture_handle_log(picture, event->data);
+        retry_sound(picture);
         break;
     case MPV_EVENT_GET_PROPERTY_REPLY:
         handle_answer(picture, event, now);

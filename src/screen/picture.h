@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "screen/fallback.h"
 #include "screen/feed.h"
 
 struct mpv_event_log_message;
@@ -33,7 +34,8 @@ struct yk_picture {
     bool is_dark;
     yk_time text_until; /* YK_TIME_NEVER: until the next text */
 
-    enum yk_playback_state fallback_cause; /* to report when mpv decodes in software */
+    struct yk_fallback fallback;
+    enum yk_playback_state software_cause; /* to report when mpv decodes in software */
     /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
     enum yk_playback_state sound_failure;
     char sound_error[100]; /* the first error of mpv's audio output for that entry */

@@ -44,7 +44,7 @@ struct yk_screen_request {
     NUMBER(bytes)                        /* that came, of this stream */                          \
     TEXT(codec, 16)                      /* of the picture: "h264" */                             \
     NUMBER(datagrams)                    /* that came */                                          \
-    TEXT(decoder, 16)                    /* "software", or mpv's method: "vaapi" */               \
+    TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */               \
     NUMBER(decoder_errors)               /* what the decoder complained of */                     \
     TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of base/playback.h */            \
     NUMBER(delay_ms)                     /* of the picture, against what has come */              \
@@ -62,7 +62,7 @@ struct yk_screen_request {
     TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of base/playback.h */                            \
     NUMBER(starts)                    /* of the player, since this program runs */                \
     NUMBER(still_ms)                  /* since the picture last moved on, or since the order */   \
-    TEXT(trouble, 200)                /* what keeps the player from showing anything */           \
+    TEXT(trouble, 190)                /* what keeps the player from showing anything */           \
     NUMBER(waiting_ms)                /* for a key frame, while datagrams come; 0: not waiting */ \
     NUMBER(width)                     /* of the picture */
 

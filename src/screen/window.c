@@ -45,6 +45,7 @@ static const char *const our_options[] = {
     "profile=fast", /* the default scalers of mpv 0.40 are too slow for small graphics chips */
     "demuxer-lavf-analyzeduration=0.1",
     "demuxer-lavf-probesize=32768",
+    "demuxer-readahead-secs=3", /* a delay can be measured only as far as mpv reads ahead */
     "vo=gpu,x11,drm",
     "gpu-api=opengl,vulkan", /* the order of mpv 0.35, so that both use the same drivers */
     "ao=alsa",
@@ -64,31 +65,17 @@ static bool set_option(mpv_handle *mpv, const char *option, struct yk_refusal *w
                                    mpv_error_string(error));
 }
 
-/* mpv's safe methods do not include V4L2. It is requested only where there is such a decoder,
- * because mpv before 0.36 takes a single method, and would lose all the others. The copying
- * variant works with every output and with FFmpeg as Debian builds it. */
+/* The methods of auto-safe, without VDPAU, which needs a new socket, and without Vulkan, which
+ * starts a device at every switch even where it cannot decode. */
+#define GPU_METHODS "nvdec,vaapi,drm,nvdec-copy,vaapi-copy,drm-copy"
+
+/* auto-safe does not include V4L2. The copying variant works with every output. */
 static const char *decoding_methods(bool has_v4l2)
 {
-    if (!has_v4l2) {
-        return "auto-safe";
+    if (mpv_client_api_version() < MPV_MAKE_VERSION(2, 1)) { /* mpv 0.35 takes no list */
+        return has_v4l2 ? "v4l2m2m-copy" : "auto-safe";
     }
-    return mpv_client_api_version() >= MPV_MAKE_VERSION(2, 1) ? "v4l2m2m-copy,auto-safe"
-                                                              : "v4l2m2m-copy";
-}
-
-/* The profile low-latency decodes in one thread, because each further frame thread delays the
- * picture by a frame. Slice threads add no delay. A user who sets the number gets frame threads. */
-static void use_slice_threads(mpv_handle *mpv, const char *const *options, size_t count)
-{
-    static const char threads[] = "vd-lavc-threads=";
-
-    for (size_t i = 0; i < count; i++) {
-        if (strncmp(options[i], threads, strlen(threads)) == 0) {
-            return;
-        }
-    }
-    mpv_set_option_string(mpv, "vd-lavc-threads", "0");
-    mpv_set_option_string(mpv, "vd-lavc-o", "thread_type=slice");
+    return has_v4l2 ? "v4l2m2m-copy," GPU_METHODS : GPU_METHODS;
 }
 
 static bool has_server(void)
@@ -148,7 +135,6 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
     }
     if (is_open) {
         mpv_set_option_string(mpv, "hwdec", decoding_methods(has_v4l2));
-        use_slice_threads(mpv, options, count);
     }
     if (is_open && output != NULL) {
         mpv_set_option_string(mpv, "vo", output);

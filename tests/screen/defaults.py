@@ -20,9 +20,9 @@ class IdleScreen(Screen):
         self.process = None
 
 
-def send_red(lab, *options):
+def send_red(lab):
     need_everything()
-    return Source(lab, RED, make_picture(lab.dir / "red.ts", "red", *options))
+    return Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
 
 
 def show_red(screen):
@@ -38,9 +38,9 @@ def check(screen, *options):
     return done.stdout
 
 
-def effective(screen, name, *options):
+def effective(screen, name):
     """The value of one of mpv's options while it plays."""
-    return re.findall(r"^value=(.*)$", check(screen, *options, "terminal=yes", f"term-playing-msg=value=${{{name}}}"), re.MULTILINE)[-1]
+    return re.findall(r"^value=(.*)$", check(screen, "terminal=yes", f"term-playing-msg=value=${{{name}}}"), re.MULTILINE)[-1]
 
 
 def expect(text, *phrases):
@@ -54,6 +54,7 @@ def add_device(screen, name, mode):
     path.parent.mkdir(exist_ok=True)
     path.touch()
     path.chmod(mode)
+    return path
 
 
 def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
@@ -104,17 +105,41 @@ def test_no_script_is_loaded(lab):
     case.equal(loading.findall(check(screen, *debug)), [], "scripts")
 
 
-def test_software_decoding_uses_slice_threads_unless_the_user_sets_a_number(lab):
+def test_decoding_starts_with_one_thread_and_gets_more_when_the_picture_falls_behind(lab):
+    """A source at triple speed makes the picture as late as a slow CPU would."""
+    cores = min(len(os.sched_getaffinity(0)), 4)
+    if cores < 2:
+        raise case.Skip("decoder threads need more than one core")
     screen = IdleScreen(lab)
-    threads = int(re.findall(r"Requesting (\d+) threads for decoding", check(screen, *VERBOSE))[-1])
-    case.true(threads >= min(len(os.sched_getaffinity(0)), 2), f"{threads} decoder threads")
-    case.equal(effective(screen, "vd-lavc-o"), "thread_type=slice", "options of the decoder")
-    case.equal(effective(screen, "vd-lavc-o", "vd-lavc-threads=3"), "", "options with a number of threads")
+    log = add_device(screen, "dri/mpv.log", 0o666)  # the sandbox allows writing to devices only
+    screen.options += ["--mpv", "log-file=/dev/dri/mpv.log"]
+    Screen.start(screen)
+    Source(lab, RED, make_picture(lab.dir / "red.ts", "red", seconds=30), before=("-readrate", "3"))
+    show_red(screen)
+
+    def threads():
+        return [int(count) for count in re.findall(r"\[vd\] Requesting (\d+) threads", log.read_text().partition("yoke://")[2])]
+
+    wait_for("more decoder threads", lambda: cores in threads(), timeout=60, explain=threads)
+    case.equal(threads()[:2], [1, 1], "threads of the first two attempts")
+    screen.eye.wait_moving()
 
 
-def test_a_stream_with_slices_is_decoded(lab):
-    send_red(lab, "-slices", "4")
-    case.equal(show_red(Screen(lab))["decoder_errors"], 0, "decoder errors")
+def test_sound_falls_back_to_the_card_when_the_default_device_fails(lab):
+    """As with a sound server, "default" does not open. ALSA's null device stands in for the card."""
+    if os.path.exists("/etc/asound.conf"):
+        raise case.Skip("this host's /etc/asound.conf disables the fallback")
+    send_red(lab)
+    screen = IdleScreen(lab, {"ALSA_CONFIG_PATH": "/dev/snd/alsa.conf"})
+    add_device(screen, "snd/controlC0", 0o666)
+    add_device(screen, "snd/alsa.conf", 0o644).write_text("pcm.sysdefault { type null }")
+    expect(check(screen), 'sound: alsa, device "alsa/sysdefault"')
+    expect(check(screen, "audio-device=alsa/hdmi"), 'sound: none: "alsa/hdmi"')
+    Screen.start(screen)
+    screen.play(RED)
+    screen.wait_fact("picture and sound", lambda facts: facts["picture_ms"] and facts["sound"] == "on")
+    case.true("no sound" not in screen.process.log(), screen.process.log())
+    case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
 
 
 def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
@@ -125,7 +150,7 @@ def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
     send_red(lab)
     screen = IdleScreen(lab)
     add_device(screen, "video10", 0o666)
-    case.equal(effective(screen, "hwdec"), "auto-safe", "methods with a video device that is no decoder")
+    case.true("v4l2" not in effective(screen, "hwdec"), "V4L2 is not tried for a video device that is no decoder")
     screen.env = {"LD_PRELOAD": shutil.copy(library, screen.folder)}
     expect(check(screen, *VERBOSE), "Trying hardware decoding via h264_v4l2m2m", "decoder: the processor")
     Screen.start(screen)

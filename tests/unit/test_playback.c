@@ -2,6 +2,7 @@
 
 #include "base/playback.h"
 #include "lib/suite.h"
+#include "screen/fallback.h"
 #include "screen/hardware.h"
 #include "screen/protocol.h"
 
@@ -58,12 +59,38 @@ START_TEST(a_busy_sound_card_is_not_reported_as_missing)
 }
 END_TEST
 
+START_TEST(only_repeated_lateness_adds_decoder_threads)
+{
+    struct yk_fallback fallback = {.threads = 4};
+
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 1.6, 10 * YK_SECOND), 0);
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 0.1, 10 * YK_SECOND), 0);
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 1.6, 10 * YK_SECOND), 0);
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 1.6, 3600 * YK_SECOND), 0);
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 1.6, 10 * YK_SECOND), 0);
+    ck_assert_uint_eq(yk_fallback_threads(&fallback, 1.6, 10 * YK_SECOND), 4);
+}
+END_TEST
+
+START_TEST(no_fallback_overrides_an_option)
+{
+    const char *const options[] = {"vd-lavc-threads=1", "audio-device=alsa/hdmi"};
+    struct yk_fallback fallback = yk_fallback_plan(options, 2);
+
+    ck_assert_uint_eq(fallback.threads, 0);
+    ck_assert_ptr_null(yk_fallback_sound_device(&fallback, YK_PLAYBACK_FAILED));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         every_state_survives_its_name,
         every_problem_has_a_whole_remedy_and_is_recognized_in_an_announcement,
-        older_and_newer_players_cause_no_warning, a_busy_sound_card_is_not_reported_as_missing,
+        older_and_newer_players_cause_no_warning,
+        a_busy_sound_card_is_not_reported_as_missing,
+        only_repeated_lateness_adds_decoder_threads,
+        no_fallback_overrides_an_option,
         NULL};
 
     return suite_main("playback", tests);
