@@ -56,13 +56,13 @@ $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = libavdevice libavfilter
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
-$(BUILD)/screen/%.o: FOLDER_PKGS = libseccomp
+$(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
 PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
-ARCHIVED := base core diagnosis shell drivers monitor cli setup control snooper screen
+ARCHIVED := base core service media net drivers diagnosis screen config monitor command shell cli control snooper setup
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c window.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
@@ -70,7 +70,7 @@ sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
-LIBS = $(BUILD)/libmonitor.a $(BUILD)/libshell.a $(BUILD)/libdiagnosis.a $(BUILD)/libdrivers.a $(BUILD)/libscreen.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+LIBS = $(foreach name,command monitor config diagnosis drivers net media service core base,$(BUILD)/lib$(name).a)
 
 include src/page/page.mk
 include tests/fuzz/fuzz.mk
@@ -84,8 +84,10 @@ include tests/upgrade/upgrade.mk
 PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so
-UNIT_TESTS := $(patsubst tests/unit/%.c,$(BUILD)/tests/%,$(wildcard tests/unit/test_*.c))
-UNIT_RIG := $(patsubst tests/unit/%.c,$(BUILD)/tests/%.o,$(filter-out tests/unit/test_%,$(wildcard tests/unit/*.c)))
+# tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
+UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
+UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
+UNIT_RIG := $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/unit/*.c))
 TEST_MODULES := $(patsubst tests/modules/%.c,$(BUILD)/tests/modules/%.so,$(wildcard tests/modules/*.c))
 TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildcard tests/preload/*.c))
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
@@ -224,38 +226,38 @@ $(foreach folder,$(ARCHIVED),$(eval $(call archive,$(folder))))
 $(BUILD)/facts: force
 	@mkdir -p $(@D)
 	@echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' | cmp -s - $@ || echo '$(COMMIT) $(LIBEXECDIR) $(SHAREDIR)' >$@
-$(BUILD)/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD_TIME=$(BUILD_TIME)
+$(BUILD)/programs/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD_TIME=$(BUILD_TIME)
 $(BUILD)/setup/service.o: ALL_CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
-$(BUILD)/commit.o $(BUILD)/main.o $(BUILD)/setup/service.o: $(BUILD)/facts
+$(BUILD)/programs/commit.o $(BUILD)/programs/yoke.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
-$(BUILD)/yoke: $(BUILD)/main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
-$(BUILD)/yoke-add: $(BUILD)/add_main.o $(BUILD)/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-add: $(BUILD)/programs/add.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
-$(BUILD)/yoke-agent: $(BUILD)/agent_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
-$(BUILD)/yoke-control: $(BUILD)/control_main.o $(BUILD)/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
 
-$(BUILD)/yoke-screen: $(BUILD)/screen_main.o $(BUILD)/commit.o $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 # The map says which of our objects are in it: tests/check-silent looks into each.
-$(BUILD)/yoke-snoop: $(BUILD)/snoop_main.o $(BUILD)/commit.o $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUILD)/libsnooper.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -Wl,-Map,$@.map -o $@ $^ $(PKG_LIBS) $(SNOOP_LIBS)
 
 # module NAME,FOLDER below src,PACKAGES: yoke-NAME.so. Of the archives it gets copies of its own of what
 # it uses; what it shows is yk_module alone.
 define module
-$(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libcore.a $(BUILD)/libbase.a
+$(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$^ $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
-$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/screen/sandbox.o $(BUILD)/libbase.a
+$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/media/sandbox.o $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libavutil libseccomp)
 
 $(eval $(call module,http,http,libmicrohttpd))
@@ -271,12 +273,13 @@ $(BUILD)/tests/preload/%.so: tests/preload/%.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CFLAGS) -fvisibility=default -fPIC -shared -o $@ $<
 
-$(BUILD)/tests/%.o: tests/unit/%.c VERSION
+$(BUILD)/tests/unit/%.o: tests/unit/%.c VERSION
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
-$(BUILD)/tests/%: $(BUILD)/tests/%.o $(UNIT_RIG) $(ARCHIVES)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $< $(UNIT_RIG) $(BUILD)/libcontrol.a $(BUILD)/libsnooper.a $(BUILD)/libcli.a $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
+$(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
+$(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,control snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 	@mkdir -p $(@D)

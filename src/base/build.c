@@ -2,5 +2,5 @@
  * does not need this file. */
 #include "base/build.h"
 
-const char yk_build_commit[] = "unknown";
-const int64_t yk_build_time = 0;
+__attribute__((weak)) const char yk_build_commit[] = "unknown";
+__attribute__((weak)) const int64_t yk_build_time = 0;

@@ -10,8 +10,8 @@
 #include "cli/context.h"
 #include "cli/control/client.h"
 #include "cli/local.h"
-#include "cli/print.h"
-#include "shell/site_file.h"
+#include "command/print.h"
+#include "config/site_file.h"
 
 #define WORDS_MAX 256 /* words of a command line; a longer one is not completed */
 

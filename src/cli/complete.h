@@ -1,7 +1,7 @@
 /* complete.h - completes a command line of yoke for the shells. */
 #pragma once
 
-#include "cli/options.h"
+#include "command/options.h"
 
 /* `words` are a command line without "yoke"; the last word is unfinished. Prints each possible
  * completion of it on a line. Returns the exit status. */

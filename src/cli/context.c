@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/build.h"
-#include "cli/print.h"
+#include "command/print.h"
 
 #define FAILED_PAUSE (100 * YK_MS) /* wait after a read that failed */
 

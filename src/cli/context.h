@@ -3,10 +3,10 @@
 #pragma once
 
 #include "base/clock.h"
-#include "cli/access.h"
+#include "command/access.h"
 #include "diagnosis/diagnosis.h"
-#include "shell/path_filter.h"
-#include "shell/socket.h"
+#include "net/path_filter.h"
+#include "net/socket.h"
 
 struct yk_context {
     struct yk_access access;

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 #include "diagnosis/trouble.h"
 
 /* Counts the live nodes: those that can keep an intent for a consumer that is absent. */

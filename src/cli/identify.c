@@ -6,10 +6,10 @@
 #include "cli/context.h"
 #include "cli/explain.h"
 #include "cli/local.h"
-#include "cli/print.h"
 #include "cli/transmit.h"
-#include "cli/verbs.h"
 #include "cli/writer.h"
+#include "command/print.h"
+#include "command/verbs.h"
 #include "core/site/clocks.h"
 #include "core/wire/identify_event.h"
 

@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/access.h"
-#include "cli/print.h"
 #include "cli/token.h"
-#include "cli/verbs.h"
-#include "shell/guard.h"
-#include "shell/key.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "config/guard.h"
+#include "config/key.h"
 
 /* Where the host that joins has an interface in the same network, it needs no other name for it. */
 static bool read_network(struct yk_token *token, const struct yk_access *access,

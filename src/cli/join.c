@@ -3,13 +3,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/access.h"
-#include "cli/print.h"
 #include "cli/secret.h"
 #include "cli/token.h"
-#include "cli/verbs.h"
-#include "shell/guard.h"
-#include "shell/site_file.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "config/guard.h"
+#include "config/site_file.h"
 
 #define PROMPT "Paste the line that \"yoke invite\" prints (it is the key, and is not shown): "
 

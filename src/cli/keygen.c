@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/print.h"
-#include "cli/verbs.h"
-#include "shell/key.h"
-#include "shell/site_file.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "config/key.h"
+#include "config/site_file.h"
 
 /* Checks an interface that is given, since agents would wait for it. */
 static bool begin_site(const struct yk_options *options, char fingerprint[YK_FINGERPRINT_SIZE],

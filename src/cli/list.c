@@ -3,13 +3,13 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
-#include "cli/access.h"
 #include "cli/arrival.h"
 #include "cli/context.h"
 #include "cli/local.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
 #include "cli/writer.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 static int by_id(const void *a, const void *b)
 {

@@ -10,8 +10,8 @@
 
 #include "cli/arrival.h"
 #include "cli/node_parse.h"
-#include "cli/print.h"
-#include "shell/status.h"
+#include "command/print.h"
+#include "monitor/status.h"
 
 #define SOCKET_ENDING ".sock"
 

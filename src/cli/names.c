@@ -4,7 +4,7 @@
 
 #include "base/natural.h"
 #include "base/nearest.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "core/site/clocks.h"
 #include "core/wire/json.h"
 

@@ -1,4 +1,4 @@
-/* node_parse.h - converts the JSON objects of an agent's status (shell/status.h) to frames. */
+/* node_parse.h - converts the JSON objects of an agent's status (monitor/status.h) to frames. */
 #pragma once
 
 #include <jansson.h>

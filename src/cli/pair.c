@@ -7,12 +7,12 @@
 #include "cli/context.h"
 #include "cli/explain.h"
 #include "cli/local.h"
-#include "cli/print.h"
 #include "cli/request.h"
 #include "cli/screens.h"
 #include "cli/transmit.h"
-#include "cli/verbs.h"
 #include "cli/writer.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 /* One consumer. */
 struct target {

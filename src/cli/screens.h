@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/names.h"
-#include "cli/options.h"
+#include "command/options.h"
 
 struct yk_screens {
     size_t count;

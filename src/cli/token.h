@@ -4,7 +4,7 @@
 #pragma once
 
 #include "base/refusal.h"
-#include "shell/config.h"
+#include "config/config.h"
 
 #define YK_TOKEN_KEY_MAX 255 /* bytes of the key; longer ones are copied as files */
 #define YK_TOKEN_MAX (4 + 2 * (YK_TOKEN_KEY_MAX + 18)) /* characters, with the end of the text */

@@ -23,23 +23,6 @@ bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why)
     return true;
 }
 
-void yk_host_for_origin(char *host, size_t capacity)
-{
-    char whole[HOST_NAME_MAX + 1] = "";
-
-    gethostname(whole, sizeof whole);
-    host[0] = '\0';
-    yk_append(host, capacity, "", "%s", whole[0] != '\0' ? whole : "host");
-    for (char *at = host; *at != '\0'; at++) {
-        struct yk_id one;
-
-        if (!yk_id_parse(&one, (struct yk_slice){(const uint8_t *)at, 1}) &&
-            strchr("._-", *at) == NULL) {
-            *at = '-';
-        }
-    }
-}
-
 /* Makes an origin, cli-HOST-HEX. */
 static bool make_origin(struct yk_id *origin, struct yk_refusal *why)
 {

@@ -12,9 +12,6 @@ struct yk_transmitter {
 /* Makes an unpredictable id "PREFIX-HEX". Returns false and fills `why` on an error. */
 bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why);
 
-/* Writes this host's name in the characters of an id; it is cut to `capacity` bytes. */
-void yk_host_for_origin(char *host, size_t capacity);
-
 /* Gives the context a new origin, which shows everybody from which host a frame comes. To be called
  * before anything is received. Returns false and fills `why` on an error. */
 bool yk_transmitter_init(struct yk_transmitter *transmitter, struct yk_context *context,

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "base/build.h"
-#include "cli/access.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
 #include "cli/writer.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 /* Reads the fingerprint of the key that the command line names; "": it names none. */
 static bool read_fingerprint(const struct yk_options *options, char out[YK_FINGERPRINT_SIZE],

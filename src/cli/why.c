@@ -5,14 +5,14 @@
 #include <string.h>
 
 #include "base/interface.h"
-#include "cli/access.h"
 #include "cli/arrival.h"
 #include "cli/context.h"
 #include "cli/local.h"
 #include "cli/names.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
 #include "cli/writer.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
 #include "diagnosis/path.h"
 
 /* The state of one run; `facts` points into it. */

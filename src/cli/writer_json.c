@@ -1,6 +1,6 @@
 /* JSON lines for programs. Members may be added but never renamed; unknown values are null. */
 #include "cli/writer.h"
-#include "shell/line.h"
+#include "monitor/line.h"
 
 static void result(FILE *out, const struct yk_request *operation)
 {

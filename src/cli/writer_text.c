@@ -4,8 +4,8 @@
 
 #include "base/columns.h"
 #include "base/escape.h"
-#include "cli/print.h"
 #include "cli/writer.h"
+#include "command/print.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
 

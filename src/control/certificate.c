@@ -10,8 +10,8 @@
 
 #include "base/clock.h"
 #include "base/file.h"
-#include "cli/print.h"
-#include "control/place.h"
+#include "command/place.h"
+#include "command/print.h"
 
 #define DAY_S 86400
 #define AUTHORITY_DAYS 3653

@@ -8,7 +8,7 @@
 
 #include "base/file.h"
 #include "base/members.h"
-#include "shell/config_site.h"
+#include "config/config_site.h"
 
 #define USUAL_FILE "/etc/yoke/control.json"
 #define USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"

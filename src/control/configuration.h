@@ -1,8 +1,8 @@
 /* configuration.h - control's configuration, yoke-control(8). */
 #pragma once
 
+#include "config/config.h"
 #include "control/panels/settings.h"
-#include "shell/config.h"
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"

@@ -3,8 +3,8 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "command/place.h"
 #include "control/core/values.h"
-#include "control/place.h"
 
 #define BYTES_MAX (1024 * 1024)
 
@@ -110,7 +110,7 @@ static json_t *next_message(const struct yk_feed *feed, struct yk_http_cursor *c
                       json_pack("{s:i, s:s, s:o}", "v", 1, "type", "missed", "missed", count));
 }
 
-size_t yk_feed_read(const struct yk_feed *feed, struct yk_feed_reader *reader, char *out)
+size_t yk_feed_read_events(const struct yk_feed *feed, struct yk_feed_reader *reader, char *out)
 {
     size_t size = 0;
 

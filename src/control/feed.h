@@ -42,4 +42,4 @@ void yk_feed_heartbeat(struct yk_feed *feed, json_t *notes);
 /* Starts a reader after the event with this id; NULL: after the newest. */
 void yk_feed_follow(const struct yk_feed *feed, struct yk_feed_reader *reader, const char *after);
 /* Writes its next bytes, YK_HTTP_MESSAGE_MAX at most, and returns their number. */
-size_t yk_feed_read(const struct yk_feed *feed, struct yk_feed_reader *reader, char *out);
+size_t yk_feed_read_events(const struct yk_feed *feed, struct yk_feed_reader *reader, char *out);

@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "command/place.h"
 #include "control/core/values.h"
 #include "control/page.h"
-#include "control/place.h"
 
 #define LOCK YK_CONTROL_FOLDER "/lock"
 #define PANEL "socket " /* and the account */

@@ -2,20 +2,20 @@
 
 #include <crypt.h>
 
+#include "base/clock.h"
 #include "base/handle.h"
 #include "base/owner.h"
 #include "base/work.h"
-#include "cli/transmit.h"
 #include "control/core/values.h"
 #include "control/local.h"
 #include "control/panels/server.h"
 #include "control/store.h"
 #include "control/web.h"
-#include "shell/coalescer.h"
-#include "shell/join.h"
-#include "shell/log.h"
-#include "shell/notify.h"
-#include "shell/wall.h"
+#include "net/coalescer.h"
+#include "net/join.h"
+#include "service/log.h"
+#include "service/notify.h"
+#include "service/wall.h"
 
 #define BATCHES_MAX 16           /* read at once, so that calls and timers have their turn */
 #define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */

@@ -2,10 +2,10 @@
 
 #include "base/build.h"
 #include "base/handle.h"
+#include "command/place.h"
 #include "control/core/values.h"
-#include "control/place.h"
-#include "shell/metrics.h"
-#include "shell/wall.h"
+#include "monitor/metrics.h"
+#include "service/wall.h"
 
 static void update(struct yk_monitoring *monitoring)
 {

@@ -4,7 +4,7 @@
 
 #include "control/core/control.h"
 #include "monitor/http_view.h"
-#include "shell/path_filter.h"
+#include "net/path_filter.h"
 
 struct yk_monitoring {
     const struct yk_control *core;

@@ -7,10 +7,10 @@
 #include "base/handle.h"
 #include "base/module.h"
 #include "base/turns.h"
+#include "command/place.h"
 #include "control/core/values.h"
-#include "control/place.h"
 #include "control/share.h"
-#include "shell/metrics.h"
+#include "monitor/metrics.h"
 
 #define BODY_MAX (1024 * 1024)
 #define STRANGERS_BODY_MAX 4096
@@ -161,7 +161,8 @@ static size_t read_stream(void *server, struct yk_http_cursor *cursor, char *out
     struct yk_exchange *exchange = ((struct yk_http_request *)cursor)->data;
 
     (void)server;
-    return exchange->feed != NULL ? yk_feed_read(exchange->feed, &exchange->reader, out) : SIZE_MAX;
+    return exchange->feed != NULL ? yk_feed_read_events(exchange->feed, &exchange->reader, out)
+                                  : SIZE_MAX;
 }
 
 static void on_wake(uv_timer_t *timer)

@@ -9,8 +9,8 @@
 #include "base/atomic.h"
 #include "base/clock.h"
 #include "base/file.h"
+#include "command/place.h"
 #include "control/core/values.h"
-#include "control/place.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
 #define BUSY_MS 2000              /* waiting for somebody else's lock */

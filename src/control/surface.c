@@ -2,7 +2,7 @@
 
 #include "base/handle.h"
 #include "control/core/values.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define RETRY_MS 1000
 

@@ -7,11 +7,11 @@
 #include <unistd.h>
 
 #include "base/listen.h"
+#include "command/place.h"
 #include "control/certificate.h"
 #include "control/core/values.h"
 #include "control/page.h"
-#include "control/place.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define BEARER "Bearer "
 #define JSON "application/json"

@@ -3,8 +3,8 @@
  * from the present facts. */
 #pragma once
 
-#include "base/stream.h"
 #include "core/site/site.h"
+#include "media/stream.h"
 
 enum yk_cause {
     YK_CAUSE_NONE,

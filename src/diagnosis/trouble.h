@@ -1,8 +1,8 @@
 /* trouble.h - what is wrong with a node, in a sentence for an installer. */
 #pragma once
 
-#include "base/playback.h"
 #include "core/site/site.h"
+#include "media/playback.h"
 
 #define YK_TROUBLE_MAX 2048 /* an error text from a frame, and our text around it */
 

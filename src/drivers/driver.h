@@ -6,13 +6,12 @@
 #include <jansson.h>
 #include <uv.h>
 
+#include "base/log_level.h"
 #include "base/refusal.h"
-#include "base/stream.h"
-#include "core/node/report.h"
 #include "core/wire/protocol.h"
+#include "core/wire/report.h"
 #include "core/wire/types.h"
-
-enum yk_log_level { YK_LOG_ERROR = 1, YK_LOG_WARNING, YK_LOG_INFO, YK_LOG_DEBUG };
+#include "media/stream.h"
 
 /* Facts about the driver's node that do not change. */
 struct yk_driver_facts {

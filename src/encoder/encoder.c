@@ -13,7 +13,7 @@
 
 #include "encoder/sender.h"
 #include "encoder/source.h"
-#include "screen/sandbox.h"
+#include "media/sandbox.h"
 
 #define LATE_MAX 500000         /* us; what was missed in a longer pause is not made up for */
 #define REPORT_PERIOD 1000000   /* us */

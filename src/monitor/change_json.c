@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "shell/line.h"
+#include "monitor/line.h"
 
 /* Unix time in seconds with microseconds. Written as digits, as a double would round it. */
 void yk_timestamp_json(struct yk_json_writer *line, struct yk_timestamp at)

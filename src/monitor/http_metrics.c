@@ -1,6 +1,6 @@
 /* Metrics: a few series that always exist, and some for each node. */
 #include "monitor/http_view.h"
-#include "shell/metrics.h"
+#include "monitor/metrics.h"
 
 /* Writes the count of changes by event, whether a node announced the event or the observer
  * concluded it. All unknown events share one series. */

@@ -6,8 +6,8 @@
 #include "diagnosis/trouble.h"
 #include "monitor/change_json.h"
 #include "monitor/http_view.h"
+#include "monitor/line.h"
 #include "monitor/words.h"
-#include "shell/line.h"
 
 #define NODES_A_PART 32
 #define NOTE_MAX 512 /* bytes of a note's text */

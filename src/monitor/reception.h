@@ -3,7 +3,7 @@
 
 #include "core/site/observer.h"
 #include "diagnosis/diagnosis.h"
-#include "shell/join.h"
+#include "net/join.h"
 
 /* One point in time on both clocks. */
 struct yk_timestamp {

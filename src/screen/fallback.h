@@ -2,8 +2,8 @@
  * fallback is taken once and lasts until the player restarts. None overrides the user's choice. */
 #pragma once
 
-#include "base/playback.h"
 #include "core/wire/types.h"
+#include "media/playback.h"
 
 struct yk_fallback {
     bool may_change_device;

@@ -2,7 +2,7 @@
  * the sandbox, so that the answers hold for mpv. `dev` is the device folder, "/dev". */
 #pragma once
 
-#include "base/playback.h"
+#include "media/playback.h"
 
 struct yk_decoder_support {
     bool has_v4l2; /* a stateful V4L2 decoder for H.264, as on a Raspberry Pi 4 */

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "screen/protocol.h"
+#include "media/protocol.h"
 
 /* Each character may need an escape sequence or a line break in front of it. */
 #define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 64)

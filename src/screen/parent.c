@@ -18,8 +18,8 @@
 #include <unistd.h>
 
 #include "base/escape.h"
+#include "media/protocol.h"
 #include "screen/player.h"
-#include "screen/protocol.h"
 
 #define AGENT_USER "yoke"
 #define HEARTBEAT_MS (YK_PLAYER_HEARTBEAT / YK_MS)

@@ -11,11 +11,11 @@
 #include <unistd.h>
 
 #include "base/module.h"
+#include "media/sandbox.h"
 #include "screen/check.h"
 #include "screen/devices.h"
 #include "screen/output.h"
 #include "screen/picture.h"
-#include "screen/sandbox.h"
 
 #define FACTS_PERIOD YK_SECOND
 #define STILL_MS 1000     /* without a new picture: it stands still */

@@ -3,7 +3,7 @@
  * nothing. Accepts any bytes. */
 #pragma once
 
-#include "screen/protocol.h"
+#include "media/protocol.h"
 #include "screen/tables.h"
 
 #define YK_TS_SIZE 188                      /* bytes of a transport stream packet */

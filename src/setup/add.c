@@ -6,12 +6,12 @@
 #include "base/owner.h"
 #include "base/path_owner.h"
 #include "cli/local.h"
-#include "cli/print.h"
+#include "command/print.h"
+#include "config/guard.h"
+#include "config/key.h"
 #include "diagnosis/trouble.h"
 #include "setup/setup.h"
 #include "setup/survey.h"
-#include "shell/guard.h"
-#include "shell/key.h"
 
 #define HEARD_LIMIT (15 * YK_SECOND) /* from the start of its service; usual is under a second */
 

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 
 #define TRIES_MAX 5
 #define QUESTIONS_MAX (8 * TRIES_MAX)

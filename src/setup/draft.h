@@ -1,7 +1,7 @@
 /* draft.h - a node that is to be made: its configuration and what its services need. */
 #pragma once
 
-#include "cli/options.h"
+#include "command/options.h"
 #include "setup/service.h"
 
 struct yk_draft {

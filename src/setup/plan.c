@@ -10,8 +10,8 @@
 #include "base/atomic.h"
 #include "base/owner.h"
 #include "base/process.h"
-#include "cli/print.h"
-#include "shell/store.h"
+#include "command/print.h"
+#include "config/store.h"
 
 #define COMMAND_WORDS_MAX 8
 #define COMMAND_LIMIT_MS 120000 /* systemd itself gives up on a start after 90 s */

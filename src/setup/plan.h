@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/file.h"
-#include "shell/site_file.h"
+#include "config/site_file.h"
 
 #define YK_STEPS_MAX 24
 

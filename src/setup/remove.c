@@ -1,11 +1,11 @@
 /* remove: stops a node of this host, and removes its files. */
 #include "base/owner.h"
-#include "cli/print.h"
+#include "command/print.h"
+#include "config/config_defaults.h"
+#include "config/config_site.h"
+#include "config/store.h"
 #include "setup/service.h"
 #include "setup/setup.h"
-#include "shell/config_defaults.h"
-#include "shell/config_site.h"
-#include "shell/store.h"
 
 /* Another place than the usual one counts only when a state is there: it could be the key's. */
 static void find_state(char state[YK_PATH_MAX], const char *file, const char *id)

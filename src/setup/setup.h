@@ -1,7 +1,7 @@
 /* setup.h - the verbs that make a node on this host, and remove one. */
 #pragma once
 
-#include "cli/options.h"
+#include "command/options.h"
 
 /* Runs `yoke add` and returns its exit status. It needs the drivers, so it is a program of its
  * own. */

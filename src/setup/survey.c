@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "cli/local.h"
-#include "cli/print.h"
+#include "command/print.h"
+#include "config/key.h"
 #include "diagnosis/media.h"
 #include "setup/ask.h"
-#include "shell/key.h"
 
 #define STREAM_PORT 5004
 #define GROUPS (250 * 250) /* 239.10.1.1 to 239.10.250.250 */

@@ -5,11 +5,11 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "cli/print.h"
+#include "command/print.h"
+#include "config/config_site.h"
+#include "config/site_file.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "setup/ask.h"
-#include "shell/config_site.h"
-#include "shell/site_file.h"
 
 #define ID_SIZE (sizeof "046d:c31c")
 #define PORTS_MAX 64 /* that are tried */

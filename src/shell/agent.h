@@ -2,8 +2,8 @@
  * effects. It makes no decisions of its own. */
 #pragma once
 
+#include "config/config.h"
 #include "core/node/node.h"
-#include "shell/config.h"
 
 /* Added to the driver's own limit. The core waits that long for the driver at a stop; after that
  * the process ends even when the stop is not complete. */

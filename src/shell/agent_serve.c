@@ -7,8 +7,8 @@
 
 #include "base/handle.h"
 #include "base/owner.h"
+#include "service/log.h"
 #include "shell/agent_internal.h"
-#include "shell/log.h"
 
 #define RETRY_MS 2000
 

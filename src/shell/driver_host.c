@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/wire/json.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 /* Any report with the generation of the last call answers it. Reports of older generations are
  * ignored: they describe a route that has been replaced. */

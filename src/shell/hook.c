@@ -5,43 +5,13 @@
 #include <string.h>
 
 #include "base/members.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 /* The variables in the command's environment. */
 enum variable { ID, ROLE, KIND, STATE, FORMER_STATE, PRODUCER, VARIABLE_COUNT };
 static const char *const variables[VARIABLE_COUNT] = {
     "YOKE_ID", "YOKE_ROLE", "YOKE_KIND", "YOKE_STATE", "YOKE_FORMER_STATE", "YOKE_PRODUCER",
 };
-
-bool yk_hook_check(const json_t *command, struct yk_refusal *why)
-{
-    size_t count = json_array_size(command);
-
-    if (command == NULL) {
-        return true;
-    }
-    if (count < 1 || count > YK_HOOK_WORDS_MAX) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "on_change: %s is not a command; write an array of 1 to %d strings, the program "
-            "first",
-            YK_SHOWN(command), YK_HOOK_WORDS_MAX);
-    }
-    for (size_t i = 0; i < count; i++) {
-        const json_t *word = json_array_get(command, i);
-        size_t size = json_string_length(word);
-
-        if (!json_is_string(word) || size > YK_HOOK_WORD_BYTES_MAX || (i == 0 && size == 0) ||
-            strlen(json_string_value(word)) != size) {
-            return yk_refuse(
-                why, YK_EXIT_CONFIG,
-                "on_change[%zu]: %s is not a word of a command; write a string of at most %d "
-                "bytes",
-                i, YK_SHOWN(word), YK_HOOK_WORD_BYTES_MAX);
-        }
-    }
-    return true;
-}
 
 static void report_failure(struct yk_hook *hook, const char *text)
 {

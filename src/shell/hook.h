@@ -8,10 +8,9 @@
 #include <uv.h>
 
 #include "base/process.h"
+#include "config/config.h"
 #include "core/node/node.h"
 
-#define YK_HOOK_WORDS_MAX 32
-#define YK_HOOK_WORD_BYTES_MAX 1024
 #define YK_HOOK_SECONDS 10 /* after that the command is ended */
 
 struct yk_hook {
@@ -25,9 +24,6 @@ struct yk_hook {
     } reported;
     char failure[256]; /* the last logged failure; "" after a success */
 };
-
-/* Refuses a value that is not a valid command. */
-bool yk_hook_check(const json_t *command, struct yk_refusal *why);
 
 void yk_hook_open(struct yk_hook *hook, uv_loop_t *loop);
 /* Closes the hook; a running command continues to its end. The memory must stay until the loop

@@ -6,8 +6,8 @@
 #include <net/if.h>
 #include <uv.h>
 
+#include "config/config.h"
 #include "diagnosis/diagnosis.h"
-#include "shell/config.h"
 
 /* Interfaces remembered; a new one replaces the one queried longest ago. */
 #define YK_QUERIERS_MAX 8

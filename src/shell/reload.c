@@ -5,8 +5,8 @@
 
 #include "base/fence.h"
 #include "base/members.h"
-#include "shell/key.h"
-#include "shell/log.h"
+#include "config/key.h"
+#include "service/log.h"
 
 /* Top-level members whose changes take effect without a restart. */
 static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change"};

@@ -2,8 +2,8 @@
  * once do so, others are logged as needing a restart, and an invalid file changes nothing. */
 #pragma once
 
+#include "config/config.h"
 #include "core/wire/auth.h"
-#include "shell/config.h"
 
 struct yk_reload {
     const char *path;   /* path of the configuration, borrowed; NULL: no file to read */

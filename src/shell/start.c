@@ -9,12 +9,12 @@
 #include "base/escape.h"
 #include "base/file.h"
 #include "base/owner.h"
+#include "config/config_site.h"
+#include "config/guard.h"
+#include "config/store.h"
+#include "service/log.h"
 #include "shell/agent.h"
-#include "shell/config_site.h"
-#include "shell/guard.h"
-#include "shell/log.h"
 #include "shell/status_describe.h"
-#include "shell/store.h"
 #include "shell/telemetry.h"
 
 #define MIB (1024 * 1024)

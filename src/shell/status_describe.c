@@ -7,7 +7,7 @@
 
 #include "base/build.h"
 #include "base/owner.h"
-#include "shell/status.h"
+#include "monitor/status.h"
 
 static json_t *text_or_null(struct yk_slice text, bool there)
 {

@@ -5,7 +5,7 @@
 
 #include "core/node/node.h"
 #include "diagnosis/diagnosis.h"
-#include "shell/socket.h"
+#include "net/socket.h"
 
 /* What the status needs besides the node's own view; all pointers are borrowed for the call. */
 struct yk_status_facts {

@@ -7,7 +7,7 @@
 #include <sys/types.h>
 
 #include "base/turns.h"
-#include "shell/status.h"
+#include "monitor/status.h"
 
 struct yk_status_text {
     char *bytes; /* NULL: this slot is free */

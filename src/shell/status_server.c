@@ -9,7 +9,7 @@
 
 #include "base/file.h"
 #include "base/handle.h"
-#include "shell/status.h"
+#include "monitor/status.h"
 #include "shell/status_readers.h"
 
 #define BACKLOG 128

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "base/escape.h"
-#include "shell/line.h"
-#include "shell/status.h"
+#include "monitor/line.h"
+#include "monitor/status.h"
 #include "shell/status_describe.h"
 
 /* Longest text of one entry. A node's or an intent's texts fit a frame; escapes make them

@@ -4,10 +4,10 @@
 #include "base/handle.h"
 #include "base/listen.h"
 #include "base/module.h"
-#include "shell/log.h"
-#include "shell/metrics.h"
-#include "shell/status.h"
-#include "shell/wall.h"
+#include "monitor/metrics.h"
+#include "monitor/status.h"
+#include "service/log.h"
+#include "service/wall.h"
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 

@@ -4,9 +4,9 @@
 
 #include <uv.h>
 
+#include "config/config.h"
 #include "core/node/node.h"
 #include "http/http.h"
-#include "shell/config.h"
 #include "shell/status_describe.h"
 
 /* The most nodes that an agent reports. For larger sites there is the snooper, whose only task

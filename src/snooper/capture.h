@@ -4,8 +4,9 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "config/config.h"
 #include "core/site/receiver.h"
-#include "shell/socket.h"
+#include "net/socket.h"
 
 /* The multicast group and port of the datagrams to write or to read. */
 struct yk_capture_group {

@@ -7,11 +7,11 @@
 #include <uv.h>
 
 #include "base/handle.h"
-#include "shell/coalescer.h"
-#include "shell/join.h"
-#include "shell/log.h"
-#include "shell/path_filter.h"
-#include "shell/wall.h"
+#include "net/coalescer.h"
+#include "net/join.h"
+#include "net/path_filter.h"
+#include "service/log.h"
+#include "service/wall.h"
 #include "snooper/silence.h"
 
 /* The most batches read at once, so that signals and timers are handled in between. */

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "cli/print.h"
+#include "command/print.h"
+#include "monitor/line.h"
 #include "monitor/words.h"
-#include "shell/line.h"
 #include "snooper/output_json.h"
 
 #define PLACE_MAX (INET_ADDRSTRLEN + 8)

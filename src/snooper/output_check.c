@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "cli/print.h"
+#include "command/print.h"
+#include "monitor/line.h"
 #include "monitor/words.h"
-#include "shell/line.h"
 #include "snooper/conformance/conformance.h"
 #include "snooper/output_json.h"
 

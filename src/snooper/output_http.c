@@ -5,9 +5,9 @@
 #include "base/build.h"
 #include "base/listen.h"
 #include "base/module.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "monitor/http_view.h"
-#include "shell/metrics.h"
+#include "monitor/metrics.h"
 #include "snooper/page.h"
 
 #define HEARTBEAT (2 * YK_SECOND)

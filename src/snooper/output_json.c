@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/escape.h"
-#include "shell/line.h"
+#include "monitor/line.h"
 #include "snooper/outputs.h"
 
 const char *yk_from_text(char out[YK_FROM_TEXT_MAX], const struct yk_address *from)

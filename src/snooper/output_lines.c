@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 #include "monitor/words.h"
 #include "snooper/output_json.h"
 #include "snooper/severity.h"

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "base/interface.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "snooper/media_print.h"
 
 #define REPORT_EVERY (2 * YK_SECOND)

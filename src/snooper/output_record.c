@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "snooper/capture.h"
 
 static bool is_wanted(const struct yk_options *options)

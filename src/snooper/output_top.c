@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 #include "snooper/top_screen.h"
 
 #define REDRAW_EVERY (500 * YK_MS)

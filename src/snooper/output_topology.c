@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 #include "snooper/outputs.h"
 #include "snooper/topology.h"
 

@@ -4,7 +4,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 #include "snooper/capture.h"
 
 #define FLUSH_EVERY 64  /* datagrams after which the outputs are flushed */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/print.h"
+#include "command/print.h"
 
 #define NOTICE_PAUSE (2 * YK_SECOND) /* time between two notices about losses */
 #define DIAGNOSIS_PAUSE YK_SECOND    /* time between two diagnoses */

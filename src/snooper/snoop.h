@@ -2,7 +2,7 @@
  * the observer, and frames and changes from there to the outputs. */
 #pragma once
 
-#include "cli/access.h"
+#include "command/access.h"
 #include "monitor/reception.h"
 #include "snooper/options.h"
 

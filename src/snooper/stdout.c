@@ -9,7 +9,7 @@
 #include <uv.h>
 
 #include "base/file.h"
-#include "cli/print.h"
+#include "command/print.h"
 
 #define WAITING_MAX (4 * 1024 * 1024) /* bytes that may wait before new lines are left out */
 #define BUFFER (64 * 1024)            /* bytes of the stream's own buffer */

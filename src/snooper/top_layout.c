@@ -4,7 +4,7 @@
 
 #include "base/columns.h"
 #include "base/escape.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
 #include "monitor/words.h"

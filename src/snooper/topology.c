@@ -5,10 +5,10 @@
 
 #include "base/escape.h"
 #include "base/natural.h"
-#include "cli/print.h"
+#include "command/print.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
-#include "shell/line.h"
+#include "monitor/line.h"
 
 /* ---- order */
 

@@ -1,5 +1,5 @@
 """yoke control with real agents: what happens to a switch, and the verbs of a shell. The rules' edges are in
-tests/unit/test_control_*.c."""
+tests/unit/control/core."""
 
 import json
 import os

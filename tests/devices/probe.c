@@ -22,8 +22,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "media/sandbox.h"
 #include "screen/devices.h"
-#include "screen/sandbox.h"
 
 #define KEY 0x796b
 #define PAGE 4096

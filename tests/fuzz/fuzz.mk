@@ -19,7 +19,7 @@ $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:
 	+$(Q)$(FUZZ_MAKE) build/fuzz/fuzzers/$*
 	$(Q)tests/fuzz/run $* $(SECONDS)
 
-$(BUILD)/fuzzers/%: $(BUILD)/corpus/fuzz_%.o $(FUZZ_RIG) $(LIBS)
+$(BUILD)/fuzzers/%: $(BUILD)/corpus/fuzz_%.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -fsanitize=fuzzer -o $@ $^ $(PKG_LIBS)
 
@@ -27,5 +27,5 @@ $(BUILD)/corpus/%.o: tests/fuzz/%.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
-$(CORPUS_PROGRAMS): $(BUILD)/corpus/%: $(BUILD)/corpus/fuzz_%.o $(BUILD)/corpus/replay.o $(FUZZ_RIG) $(LIBS)
+$(CORPUS_PROGRAMS): $(BUILD)/corpus/%: $(BUILD)/corpus/fuzz_%.o $(BUILD)/corpus/replay.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)

@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "config/config.h"
 #include "fuzz/promises.h"
-#include "shell/config.h"
 
 static char path[64];
 

@@ -1,9 +1,9 @@
 /* state - reads any bytes as a state file. Either they are refused with a cause, or the state is
  * valid, is the same after it was saved and read again, and no shorter beginning of its file is
  * a valid state. */
+#include "config/store.h"
 #include "core/wire/json.h"
 #include "fuzz/promises.h"
-#include "shell/store.h"
 
 static bool states_equal(const struct yk_durable *a, const struct yk_durable *b)
 {

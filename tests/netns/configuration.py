@@ -1,4 +1,4 @@
-"""That an agent and its --check refuse a wrong configuration; tests/unit/test_config.c has what is wrong."""
+"""That an agent and its --check refuse a wrong configuration; tests/unit/config/test_config.c has what is wrong."""
 
 import agent
 import case

@@ -24,7 +24,7 @@ ANNOUNCED_WITHIN_S = 6  # 2.5 s, and later on a busy machine; a silent device is
 NOTICED_S = 90 * PATIENCE
 
 # What may happen to the connection of a read, and what is said then; None: nothing is wrong with it. What an answer
-# may contain is in tests/unit/test_jap_answer.c.
+# may contain is in tests/unit/drivers/jap/test_jap_answer.c.
 READ_TROUBLES = {
     "silent": "does not answer within 8 s", "trickle": "did not end it within 8 s",
     "reset": "broke the connection off", "dropped": "broke the connection off",

@@ -1,4 +1,4 @@
-"""Key files as agents and tools use them; tests/unit/test_key.c has which bytes are the key and which files are not."""
+"""Key files as agents and tools use them; tests/unit/config/test_key.c has which bytes are the key and which files are not."""
 
 import os
 

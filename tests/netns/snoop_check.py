@@ -25,7 +25,7 @@ def started(lab):
 def keeps_all(checker, least):
     status, lines = checker.verdict()
     broken = [line for line in lines if line["type"] != "conformance"]
-    # On a busy machine agents announce late: tests/unit/test_node.c holds them to the time.
+    # On a busy machine agents announce late: tests/unit/core/node/test_node.c holds them to the time.
     equal([line for line in broken if line["rule"] != "cadence-slow"], [], "violations")
     equal(status, 1 if broken else 0, f"exit: {checker.process.log()}")
     true(lines[-1]["heard"] >= least, f"enough was heard: {lines[-1]}")

@@ -1,4 +1,4 @@
-"""State files as the agent uses them: refused, named, and left exactly as they were; tests/unit/test_state.c has
+"""State files as the agent uses them: refused, named, and left exactly as they were; tests/unit/config/test_state.c has
 what is wrong with them."""
 
 import os

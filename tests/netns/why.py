@@ -1,4 +1,4 @@
-"""yoke why beside real streams, queriers and twins; tests/unit/test_path.c has each link, how it breaks, and the
+"""yoke why beside real streams, queriers and twins; tests/unit/diagnosis/test_path.c has each link, how it breaks, and the
 command to run next."""
 
 import re

@@ -3,7 +3,7 @@
  * call. */
 #pragma once
 
-#include "core/node/report.h"
+#include "core/wire/report.h"
 #include "core/wire/types.h"
 #include "sim/dice.h"
 

@@ -2,8 +2,8 @@
  * and changed copies. */
 #pragma once
 
-#include "core/node/report.h"
 #include "core/wire/frame.h"
+#include "core/wire/report.h"
 #include "sim/dice.h"
 #include "sim/keys.h"
 

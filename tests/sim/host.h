@@ -3,7 +3,7 @@
  * core takes it. */
 #pragma once
 
-#include "core/node/report.h"
+#include "core/wire/report.h"
 #include "core/wire/types.h"
 
 struct world;

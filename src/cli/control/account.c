@@ -2,9 +2,9 @@
 #include <unistd.h>
 
 #include "cli/control/client.h"
-#include "cli/print.h"
 #include "cli/secret.h"
-#include "cli/verbs.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 #define PASSWORD_MAX 1024 /* more than control takes */
 

@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "base/escape.h"
-#include "cli/print.h"
-#include "control/place.h"
+#include "command/place.h"
+#include "command/print.h"
 
 #define SILENCE_S 30 /* a switch and its followers take 11 s at most */
 

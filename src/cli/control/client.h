@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "cli/options.h"
+#include "command/options.h"
 
 #define YK_CLIENT_PATH_MAX 4096
 

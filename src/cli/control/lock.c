@@ -1,7 +1,7 @@
 /* lock: keeps others from switching screens. */
 #include "cli/control/client.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 /* Makes a call, and adds its locks to `all`, which becomes an error when one call is. */
 static void call(json_t *all, const char *method, const char *path, json_t *body, int *status)

@@ -3,8 +3,8 @@
 #include <time.h>
 
 #include "cli/control/client.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 #define ROWS_USUAL 20
 #define ROWS_MAX 1000 /* with --since */

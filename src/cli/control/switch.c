@@ -1,7 +1,7 @@
 /* switch, undo and salvo: the verbs that have control switch screens. */
 #include "cli/control/client.h"
-#include "cli/print.h"
-#include "cli/verbs.h"
+#include "command/print.h"
+#include "command/verbs.h"
 
 #define EXIT_STATUSES                                                               \
     YK_CLIENT_EXIT_STATUSES("all have acknowledged", ", or screens did not answer", \

@@ -10,7 +10,7 @@
 #include "base/interface.h"
 #include "control/core/labels.h"
 #include "control/core/values.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define LOOK_MS 1000 /* at `is_stopped` */
 #define RETRY_S 2

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "control/core/values.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define REQUESTS_MAX 128 /* of one panel that are not answered; the next ones wait in the kernel */
 #define UNREAD_MS 10000  /* for so long a panel may leave the kernel's buffers full */

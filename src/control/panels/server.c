@@ -12,7 +12,7 @@
 #include "base/turns.h"
 #include "control/core/values.h"
 #include "control/panels/mdns.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define PANELS_MAX 128
 #define AN_ADDRESS_MAX 64

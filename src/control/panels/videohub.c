@@ -3,7 +3,7 @@
 
 #include "control/core/values.h"
 #include "control/panels/panel.h"
-#include "shell/log.h"
+#include "service/log.h"
 
 #define PREAMBLE "PROTOCOL PREAMBLE:\nVersion: 2.8\n\n"
 #define BLOCK_BYTES_MAX (64 * 1024)

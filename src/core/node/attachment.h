@@ -4,8 +4,8 @@
 
 #include "core/node/backoff.h"
 #include "core/node/outbox.h"
-#include "core/node/report.h"
 #include "core/node/status.h"
+#include "core/wire/report.h"
 
 /* The order matters: from ATTACHING on, the driver may hold media. */
 enum yk_attachment_phase {

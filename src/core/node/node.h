@@ -4,9 +4,9 @@
 #pragma once
 
 #include "core/node/intent_cache.h"
-#include "core/node/report.h"
 #include "core/site/site.h"
 #include "core/wire/protocol.h"
+#include "core/wire/report.h"
 
 struct yk_node;
 

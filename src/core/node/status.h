@@ -1,8 +1,8 @@
 /* status.h - a node's state and texts, as its announcement contains them. */
 #pragma once
 
-#include "core/node/report.h"
 #include "core/wire/protocol.h"
+#include "core/wire/report.h"
 
 /* Enough for a sentence with a node id and a driver's text. */
 #define YK_ERR_TEXT_MAX (YK_REPORT_DETAIL_MAX + 2 * YK_ID_MAX)

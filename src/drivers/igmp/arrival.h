@@ -7,9 +7,9 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "base/stream.h"
 #include "drivers/igmp/interface.h"
-#include "drivers/igmp/media.h"
+#include "media/multicast.h"
+#include "media/stream.h"
 
 /* Why a screen is dark while its encoder sends nothing, or the network loses it. */
 extern const char yk_igmp_nothing_arrives[];

@@ -6,10 +6,10 @@
 #include "drivers/driver.h"
 #include "drivers/igmp/arrival.h"
 #include "drivers/igmp/encoder.h"
-#include "drivers/igmp/media.h"
 #include "drivers/igmp/membership.h"
 #include "drivers/igmp/screen.h"
 #include "drivers/igmp/settings.h"
+#include "media/multicast.h"
 
 struct yk_igmp {
     struct yk_igmp_settings settings;

@@ -9,7 +9,7 @@
 
 #include "core/wire/json.h"
 #include "drivers/igmp/arrival.h"
-#include "screen/protocol.h"
+#include "media/protocol.h"
 
 #define CONNECT_MS 1000
 #define SILENT_MS 2000   /* without a datagram, until the stream counts as missing */

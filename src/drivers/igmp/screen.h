@@ -7,7 +7,7 @@
 #include <uv.h>
 
 #include "base/refusal.h"
-#include "base/stream.h"
+#include "media/stream.h"
 
 struct yk_igmp_screen;
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "drivers/announced.h"
+#include "media/announced.h"
 
 #define OCTET_MAX 99 /* of the last two octets: each stands for two decimal digits of the channel */
 #define OCTET_DIGITS_MAX 3

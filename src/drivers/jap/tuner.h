@@ -3,8 +3,8 @@
  * out. */
 #pragma once
 
-#include "core/node/report.h"
 #include "core/wire/protocol.h"
+#include "core/wire/report.h"
 #include "core/wire/types.h"
 #include "drivers/jap/answer.h"
 #include "drivers/jap/media.h"

@@ -3,7 +3,7 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 
-#include "drivers/announced.h"
+#include "media/announced.h"
 
 #define EXAMPLE "{\"busids\": [\"1-1\"], \"host\": \"10.0.5.3\", \"port\": 3240}"
 

@@ -3,7 +3,7 @@
  * reports its result. */
 #pragma once
 
-#include "core/node/report.h"
+#include "core/wire/report.h"
 #include "drivers/usbip/journal.h"
 #include "drivers/usbip/outcome.h"
 

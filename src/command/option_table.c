@@ -1,0 +1,316 @@
+/* The options of all programs, and how their values are read. */
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "command/options.h"
+#include "core/wire/identify_event.h"
+
+bool yk_seconds_parse(const char *text, const char *json_path, yk_time *value,
+                      struct yk_refusal *why)
+{
+    const char *at = text;
+    yk_time seconds = 0, nanoseconds = 0;
+    yk_time unit = YK_SECOND;
+    bool good = *at >= '0' && *at <= '9';
+
+    for (; *at >= '0' && *at <= '9'; at++) {
+        /* Stops growing above the limit, so that it cannot overflow. */
+        seconds = seconds > YK_SECONDS_MAX ? seconds : 10 * seconds + (yk_time)(*at - '0');
+    }
+    if (*at == '.') {
+        at++;
+        good = good && *at >= '0' && *at <= '9';
+        for (; *at >= '0' && *at <= '9'; at++) {
+            unit /= 10;
+            nanoseconds += unit * (yk_time)(*at - '0');
+        }
+    }
+    if (!good || *at != '\0') {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: \"%s\" is not a number of seconds; give one like 5 or 0.25",
+                         json_path, text);
+    }
+    *value = seconds * YK_SECOND + nanoseconds;
+    if (*value > YK_SECONDS_MAX * YK_SECOND) {
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: %s is out of range; give 0 to %d seconds",
+                         json_path, text, YK_SECONDS_MAX);
+    }
+    return true;
+}
+
+/* Returns 0 when the text is not a number from `min`, which is above 0, to `max`. */
+static uint32_t number_between(const char *text, uint32_t min, uint32_t max)
+{
+    size_t digits = strspn(text, "0123456789");
+    unsigned long number =
+        digits > 0 && digits <= 9 && text[digits] == '\0' ? strtoul(text, NULL, 10) : 0;
+
+    return number >= min && number <= max ? (uint32_t)number : 0;
+}
+
+static bool set_group(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return yk_network_set_group(&options->network, value, "--group", why);
+}
+
+static bool set_port(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->network.port = (uint16_t)number_between(value, 1, UINT16_MAX);
+    return options->network.port != 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--port: \"%s\" is not a port; give 1 to 65535", value);
+}
+
+static bool set_interface(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->interface_given = true;
+    return yk_network_set_interface(&options->network, value, "--interface", why);
+}
+
+static bool set_timeout(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return yk_seconds_parse(value, "--timeout", &options->timeout, why);
+}
+
+static bool set_for(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->listen_given = true;
+    return yk_seconds_parse(value, "--for", &options->listen, why);
+}
+
+static bool set_identify(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->identify_seconds = number_between(value, 1, YK_IDENTIFY_SECONDS_MAX);
+    return options->identify_seconds != 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--for: \"%s\" is not a time; give 1 to %d seconds", value,
+                     YK_IDENTIFY_SECONDS_MAX);
+}
+
+static bool set_media(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    (void)why;
+    options->media = true;
+    options->producer = value;
+    return true;
+}
+
+static bool set_tracked(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->tracked = number_between(value, YK_TRACKED_MIN, YK_TRACKED_MAX);
+    return options->tracked != 0 ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--tracked: \"%s\" is not a number of nodes; give %d to %d", value,
+                     YK_TRACKED_MIN, YK_TRACKED_MAX);
+}
+
+static bool set_http(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->http = true;
+    return yk_endpoint_parse(&options->http_at, value, "--http", YK_EXIT_USAGE, why);
+}
+
+static bool add_http_name(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return yk_hostnames_add(&options->http_names, value, "--http-name", YK_EXIT_USAGE, why);
+}
+
+static bool set_blank_after(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return yk_seconds_parse(value, "--blank", &options->blank_after, why);
+}
+
+static bool add_mpv(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    if (options->mpv_count == YK_MPV_OPTIONS_MAX) {
+        return yk_refuse(why, YK_EXIT_USAGE, "--mpv: is given too often; at most %d times",
+                         YK_MPV_OPTIONS_MAX);
+    }
+    options->mpv[options->mpv_count++] = value;
+    return true;
+}
+
+static bool set_devices(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    bool is_first = options->devices == NULL;
+
+    options->devices = value;
+    return is_first ||
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--device: is given too often; give it once, with commas between the devices");
+}
+
+static bool set_minutes(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    options->minutes = number_between(value, 1, 24 * 60);
+    return options->minutes != 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "--minutes: \"%s\" is not a time; give 1 to 1440", value);
+}
+
+const struct yk_choice yk_roles[] = {{"viewer", 1}, {"operator", 2}, {"admin", 3}, {NULL, 0}};
+const struct yk_choice yk_add_kinds[] = {
+    {"screen", YK_ADD_SCREEN},       {"source", YK_ADD_SOURCE},
+    {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
+    {"appliance", YK_ADD_APPLIANCE}, {NULL, 0}};
+static const struct yk_choice log_levels[] = {{"error", YK_LOG_ERROR},
+                                              {"warning", YK_LOG_WARNING},
+                                              {"info", YK_LOG_INFO},
+                                              {"debug", YK_LOG_DEBUG},
+                                              {NULL, 0}};
+static const struct yk_choice topologies[] = {{"text", YK_TOPOLOGY_TEXT},
+                                              {"dot", YK_TOPOLOGY_DOT},
+                                              {"svg", YK_TOPOLOGY_SVG},
+                                              {"json", YK_TOPOLOGY_JSON},
+                                              {NULL, 0}};
+static const struct yk_choice until_active[] = {
+    {"applied", YK_STATE_NONE}, {"active", YK_STATE_ACTIVE}, {NULL, 0}};
+static const struct yk_choice until_idle[] = {
+    {"applied", YK_STATE_NONE}, {"idle", YK_STATE_IDLE}, {NULL, 0}};
+
+#define FLAG(member) YK_VALUE_NONE, offsetof(struct yk_options, member), NULL, NULL
+#define FILE_NAME(member) YK_VALUE_FILE, offsetof(struct yk_options, member), NULL, NULL
+#define TEXT(member) YK_VALUE_TEXT, offsetof(struct yk_options, member), NULL, NULL
+#define NAME(value, member) value, offsetof(struct yk_options, member), NULL, NULL
+#define CHOICE(member, list) YK_VALUE_CHOICE, offsetof(struct yk_options, member), list, NULL
+#define SET(value, function) value, 0, NULL, function
+
+/* In the order in which --help lists them. */
+static const struct yk_option rows[] = {
+    {YK_TAKES_AGENT, "--config", "FILE", "its configuration, a JSON object", FILE_NAME(config)},
+    {YK_TAKES_AGENT, "--commission", NULL,
+     "make the first state file of a new node and exit; refused where one is", FLAG(commission)},
+    {YK_TAKES_AGENT, "--check", NULL, "check configuration, key and state, touch nothing and exit",
+     FLAG(check)},
+    {YK_TAKES_AGENT, "--device", NULL,
+     "with --check: ask the configured device too, changing nothing", FLAG(device)},
+    {YK_TAKES_AGENT, "--log-level", "LEVEL", "error, warning, info or debug, instead of log_level",
+     CHOICE(log_level, log_levels)},
+    {YK_TAKES_SCREEN, "--config", "FILE",
+     "the agent's configuration; node.id, logo and blank_after are read", FILE_NAME(config)},
+    {YK_TAKES_SCREEN, "--check", NULL,
+     "say which output, decoder and sound device are used, and exit", FLAG(check)},
+    {YK_TAKES_SCREEN, "--logo", "FILE", "an image for a screen that is not paired",
+     FILE_NAME(logo)},
+    {YK_TAKES_SCREEN, "--blank", "SECONDS",
+     "switch the output off after that long without a picture",
+     SET(YK_VALUE_TEXT, set_blank_after)},
+    {YK_TAKES_SCREEN, "--mpv", "NAME=VALUE",
+     "an option of mpv(1), like audio-device=alsa/hdmi; may be repeated",
+     SET(YK_VALUE_TEXT, add_mpv)},
+    {YK_TAKES_SNOOP, "--for", "SECONDS", "stop after that long; until interrupted unless given",
+     SET(YK_VALUE_TEXT, set_for)},
+    {YK_TAKES_SNOOP, "-q", NULL, "changes only, not every frame", FLAG(quiet)},
+    {YK_TAKES_SNOOP, "--top", NULL, "a live screen: who shows whom, states, rates, drops; q quits",
+     FLAG(top)},
+    {YK_TAKES_SNOOP, "--topology", "FORM",
+     "at the end, who is paired with whom: text, dot, svg or json", CHOICE(topology, topologies)},
+    {YK_TAKES_SNOOP, "--check", NULL,
+     "check received frames against the rules; exit 1 when one is broken", FLAG(check)},
+    {YK_TAKES_SNOOP, "--rules", NULL, "with --check: only list the rules", FLAG(rules)},
+    {YK_TAKES_SNOOP, "--media", "[PRODUCER]",
+     "join the streams of producers (or of that one) and measure them",
+     SET(YK_VALUE_PRODUCER, set_media)},
+    {YK_TAKES_SNOOP, "--record", "FILE", "write what is heard to a new capture file (pcap)",
+     FILE_NAME(record)},
+    {YK_TAKES_SNOOP, "--read", "FILE", "read a capture file (pcap, pcapng) instead of the network",
+     FILE_NAME(read)},
+    {YK_TAKES_SNOOP, "--tracked", "NODES", "nodes remembered, 16 to 65536; 4096 unless given",
+     SET(YK_VALUE_TEXT, set_tracked)},
+    {YK_TAKES_SNOOP, "--http", "ADDR:PORT",
+     "serve a live page, state, events and metrics; loopback: PORT alone",
+     SET(YK_VALUE_TEXT, set_http)},
+    {YK_TAKES_SNOOP, "--http-name", "HOST",
+     "with --http: a name of this host to answer to; may be repeated",
+     SET(YK_VALUE_TEXT, add_http_name)},
+    {YK_TAKES_ADD, "--name", "TEXT", "its name for people; its id unless given", TEXT(name)},
+    {YK_TAKES_ADD, "--from", "WHAT", "source: test, desktop, capture:/dev/video0 or file:/PATH",
+     TEXT(from)},
+    {YK_TAKES_ADD, "--stream", "ADDR:PORT", "source: its multicast group; a free one unless given",
+     TEXT(stream)},
+    {YK_TAKES_ADD, "--display", "NAME",
+     "screen, desktop: the X server, like :0; found unless given", TEXT(display)},
+    {YK_TAKES_ADD, "--device", "LIST",
+     "usb-device: VENDOR:PRODUCT[:SERIAL] or sockets, with commas",
+     SET(YK_VALUE_TEXT, set_devices)},
+    {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: its IPv4 address", TEXT(host)},
+    {YK_TAKES_ADD, "--no-service", NULL, "only make the files, for a host without systemd",
+     FLAG(no_service)},
+    {YK_TAKES_DRY_RUN, "--dry-run", NULL, "show files and commands, and change nothing",
+     FLAG(dry_run)},
+    {YK_TAKES_CONTROL, "--config", "FILE", "its configuration; /etc/yoke/control.json unless given",
+     FILE_NAME(config)},
+    {YK_TAKES_CONTROL, "--backup", "FILE",
+     "copy the database to a new file and exit; control may run", FILE_NAME(backup)},
+    {YK_TAKES_CONTROL, "--link", NULL, "ask the running one for a link that signs in as admin",
+     FLAG(link)},
+    {YK_TAKES_CONTROL, "--make-certificate", NULL, "make or renew the page's certificate and exit",
+     FLAG(make_certificate)},
+    {YK_TAKES_SWITCH, "--to", "SOURCE", "show this source, by its id or name",
+     NAME(YK_VALUE_SOURCE, to)},
+    {YK_TAKES_SWITCH, "--off", NULL, "show no source", FLAG(off)},
+    {YK_TAKES_SWITCH, "--previous", NULL, "show what each showed before its last switch",
+     FLAG(previous)},
+    {YK_TAKES_SWITCH | YK_TAKES_SALVO, "--dry", NULL, "say what would happen, and switch nothing",
+     FLAG(dry_run)},
+    {YK_TAKES_SALVO, "--list", NULL, "list the salvos with their lines", FLAG(list)},
+    {YK_TAKES_SALVO, "--record", NULL, "keep as NAME what the SCREENs show now; all unless given",
+     FLAG(records)},
+    {YK_TAKES_LOCK, "--minutes", "N", "for so long, 1 to 1440; 30 unless given",
+     SET(YK_VALUE_TEXT, set_minutes)},
+    {YK_TAKES_LOCK, "--reason", "TEXT", "what the others are told", TEXT(reason)},
+    {YK_TAKES_LOCK, "--end", NULL, "end the locks now", FLAG(end)},
+    {YK_TAKES_LOG, "--screen", "SCREEN", "only this screen, pattern or room:NAME",
+     NAME(YK_VALUE_SCREEN, screen)},
+    {YK_TAKES_LOG, "--since", "TIME", "all rows from then on: 10:30, 2h or 2026-12-24T18:00",
+     TEXT(since)},
+    {YK_TAKES_LOG, "--follow", NULL, "go on with new rows until interrupted", FLAG(follow)},
+    {YK_TAKES_ACCOUNT, "--role", "ROLE", "viewer, operator or admin", CHOICE(role, yk_roles)},
+    {YK_TAKES_ACCOUNT, "--rooms", "LIST",
+     "its rooms, with commas; '*' is all, as for a new account", TEXT(rooms)},
+    {YK_TAKES_ACCOUNT, "--password", NULL, "ask for a new password, or read it from standard input",
+     FLAG(password)},
+    {YK_TAKES_ACCOUNT, "--token", NULL, "make a new token, and print it and a link for a panel",
+     FLAG(token)},
+    {YK_TAKES_SALVO | YK_TAKES_ACCOUNT, "--remove", NULL, "remove it", FLAG(remove)},
+    {YK_TAKES_PAIR, "--wait", "WHAT", "applied (saved; the default) or active",
+     CHOICE(wait, until_active)},
+    {YK_TAKES_PAIR, "--blind", NULL, "accept an unknown producer (default without a terminal)",
+     FLAG(blind)},
+    {YK_TAKES_PAIR, "--known", NULL, "reject an unknown producer (default on a terminal)",
+     FLAG(known)},
+    {YK_TAKES_WAIT_IDLE, "--wait", "WHAT", "applied (saved; the default) or idle",
+     CHOICE(wait, until_idle)},
+    {YK_TAKES_TIMEOUT, "--timeout", "SECONDS", "give up after that long; 5 unless given",
+     SET(YK_VALUE_TEXT, set_timeout)},
+    {YK_TAKES_IDENTIFY, "--for", "SECONDS", "show the names that long, 1 to 600; 60 unless given",
+     SET(YK_VALUE_TEXT, set_identify)},
+    {YK_TAKES_FOR, "--for", "SECONDS", "listen that long; 3 unless given",
+     SET(YK_VALUE_TEXT, set_for)},
+    {YK_TAKES_CONFIG, "--config", "FILE", "an agent's configuration; its network and keys are used",
+     FILE_NAME(config)},
+    {YK_TAKES_NETWORK, "--group", "ADDRESS", "multicast group; the site's unless given",
+     SET(YK_VALUE_TEXT, set_group)},
+    {YK_TAKES_NETWORK, "--port", "PORT", "UDP port; the site's unless given",
+     SET(YK_VALUE_TEXT, set_port)},
+    {YK_TAKES_NETWORK, "--interface", "NAME",
+     "network interface, or its IPv4 address; the site's unless given",
+     SET(YK_VALUE_INTERFACE, set_interface)},
+    {YK_TAKES_INTERFACE, "--interface", "NAME",
+     "interface of the control network, or its IPv4 address",
+     SET(YK_VALUE_INTERFACE, set_interface)},
+    {YK_TAKES_NETWORK, "--psk-file", "FILE",
+     "the site key; that of /etc/yoke/site.json unless given", FILE_NAME(psk_file)},
+    {YK_TAKES_JSON, "--json", NULL, "one JSON object a line on standard output", FLAG(json)},
+    {0, "--help", NULL, "this text", FLAG(help)},
+};
+#define ROW_COUNT (sizeof rows / sizeof rows[0])
+_Static_assert(ROW_COUNT <= YK_OPTIONS_MAX, "raise it");
+
+const struct yk_option *yk_option_next(const struct yk_verb *verb, const struct yk_option *last)
+{
+    const struct yk_option *row = last == NULL ? rows : last + 1;
+
+    while (row < rows + ROW_COUNT && row->takes != 0 && (row->takes & verb->takes) == 0) {
+        row++;
+    }
+    return row < rows + ROW_COUNT ? row : NULL;
+}

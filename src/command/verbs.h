@@ -1,0 +1,26 @@
+/* verbs.h - the verbs of `yoke`: the tools, one file each, and those that separate programs run. */
+#pragma once
+
+#include "command/options.h"
+
+/* Add, agent, control, screen and snoop have no `run` here: their programs set it. */
+extern const struct yk_verb yk_verb_add;
+extern const struct yk_verb yk_verb_agent;
+extern const struct yk_verb yk_verb_control;
+extern const struct yk_verb yk_verb_screen;
+extern const struct yk_verb yk_verb_snoop;
+extern const struct yk_verb yk_verb_pair;
+extern const struct yk_verb yk_verb_unpair;
+extern const struct yk_verb yk_verb_list;
+extern const struct yk_verb yk_verb_why;
+extern const struct yk_verb yk_verb_identify;
+extern const struct yk_verb yk_verb_keygen;
+extern const struct yk_verb yk_verb_invite;
+extern const struct yk_verb yk_verb_join;
+extern const struct yk_verb yk_verb_version;
+extern const struct yk_verb yk_verb_switch;
+extern const struct yk_verb yk_verb_undo;
+extern const struct yk_verb yk_verb_salvo;
+extern const struct yk_verb yk_verb_lock;
+extern const struct yk_verb yk_verb_log;
+extern const struct yk_verb yk_verb_account;

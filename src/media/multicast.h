@@ -1,0 +1,23 @@
+/* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004}. */
+#pragma once
+
+#include <netinet/in.h>
+
+#include "base/refusal.h"
+#include "core/wire/types.h"
+
+#define YK_IGMP_MEDIA_TEXT_MAX 24 /* "255.255.255.255:65535", terminated */
+
+struct yk_igmp_media {
+    struct in_addr group;
+    uint16_t port;
+    char text[YK_IGMP_MEDIA_TEXT_MAX]; /* "239.10.0.5:5004" */
+};
+
+/* Reads announced media (canonical JSON object; size 0 is null), which may be hostile. Ignores
+ * unknown members. False and `why`, with the member's path ("media.group"), when group or port
+ * is missing, or when the group is not multicast, is link-local or is `control`. */
+bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
+                        struct yk_refusal *why);
+
+bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_media *b);

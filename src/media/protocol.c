@@ -1,0 +1,142 @@
+#include "media/protocol.h"
+
+#include <stdio.h>
+
+#include "core/wire/json.h"
+
+static const char *const orders[YK_SCREEN_ORDER_END] = {
+    [YK_SCREEN_PLAY] = "play", [YK_SCREEN_STOP] = "stop", [YK_SCREEN_TEXT] = "text"};
+
+static size_t finish(struct yk_json_writer *writer)
+{
+    yk_json_close(writer, '}');
+    return writer->full ? 0 : writer->size;
+}
+
+static void write_number(struct yk_json_writer *writer, const char *name, uint64_t value)
+{
+    yk_json_key(writer, name);
+    yk_json_unsigned(writer, value);
+}
+
+static void write_text(struct yk_json_writer *writer, const char *name, const char *value)
+{
+    yk_json_key(writer, name);
+    yk_json_string(writer, yk_slice_of(value));
+}
+
+size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out)
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, out, YK_SCREEN_MESSAGE_MAX);
+    yk_json_open(&writer, '{');
+    if (request->order == YK_SCREEN_PLAY) {
+        write_number(&writer, "generation", request->generation);
+    }
+    if (request->order == YK_SCREEN_TEXT) {
+        write_number(&writer, "large", request->large);
+        write_number(&writer, "ms", request->ms);
+    }
+    write_text(&writer, "order", orders[request->order]);
+    if (request->order == YK_SCREEN_TEXT) {
+        write_text(&writer, "text", request->text);
+    }
+    return finish(&writer);
+}
+
+size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, out, YK_SCREEN_MESSAGE_MAX);
+    yk_json_open(&writer, '{');
+#define NUMBER(name) write_number(&writer, #name, facts->name);
+#define TEXT(name, size) write_text(&writer, #name, facts->name);
+    YK_SCREEN_FACTS(NUMBER, TEXT)
+#undef NUMBER
+#undef TEXT
+    return finish(&writer);
+}
+
+/* What is absent, or of another type, is 0 or "". */
+static uint64_t read_number(const struct yk_json *json, const char *name)
+{
+    size_t token = yk_json_member(json, 0, name);
+    uint64_t value;
+
+    return token != 0 && yk_json_get_uint(json, token, &value) ? value : 0;
+}
+
+static void read_text(const struct yk_json *json, const char *name, char *out, size_t capacity)
+{
+    size_t token = yk_json_member(json, 0, name);
+    uint8_t text[YK_SCREEN_MESSAGE_MAX];
+    size_t size = 0;
+
+    if (token != 0 && json->tokens[token].type == YK_JSON_STRING) {
+        size = yk_json_unescape(yk_json_raw_string(json, token), text);
+        size = yk_utf8_cut((struct yk_slice){text, size}, capacity - 1);
+    }
+    memcpy(out, text, size);
+    out[size] = '\0';
+}
+
+static bool is_object(struct yk_json *json, struct yk_slice message)
+{
+    return message.size <= YK_SCREEN_MESSAGE_MAX && yk_json_index_canonical(json, message) &&
+           json->tokens[0].type == YK_JSON_OBJECT;
+}
+
+bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
+{
+    struct yk_json json;
+    uint64_t ms;
+    char word[8];
+
+    memset(request, 0, sizeof *request);
+    if (!is_object(&json, message)) {
+        return false;
+    }
+    read_text(&json, "order", word, sizeof word);
+    for (enum yk_screen_order order = YK_SCREEN_PLAY; order < YK_SCREEN_ORDER_END; order++) {
+        if (strcmp(word, orders[order]) == 0) {
+            request->order = order;
+        }
+    }
+    request->generation = read_number(&json, "generation");
+    ms = read_number(&json, "ms");
+    request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
+    request->large = read_number(&json, "large") != 0;
+    read_text(&json, "text", request->text, sizeof request->text);
+    return request->order != 0;
+}
+
+bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message)
+{
+    struct yk_json json;
+    char text[YK_SCREEN_MESSAGE_MAX]; /* of a player that somebody may have taken over */
+
+    memset(facts, 0, sizeof *facts);
+    if (!is_object(&json, message)) {
+        return false;
+    }
+#define NUMBER(name) facts->name = read_number(&json, #name);
+#define TEXT(name, size)                        \
+    read_text(&json, #name, text, sizeof text); \
+    yk_screen_fact_set(facts->name, sizeof facts->name, text);
+    YK_SCREEN_FACTS(NUMBER, TEXT)
+#undef NUMBER
+#undef TEXT
+    return true;
+}
+
+void yk_screen_fact_set(char *out, size_t capacity, const char *text)
+{
+    size_t size = 0;
+
+    for (; text[size] != '\0' && text[size] != '\n' && size + 1 < capacity; size++) {
+        out[size] = text[size] >= ' ' && text[size] <= '~' ? text[size] : '?';
+    }
+    out[size] = '\0';
+}

@@ -1,0 +1,96 @@
+/* protocol.h - the messages between an agent and yoke-screen, the player of one screen.
+ *
+ * The player listens on a Unix socket of type SOCK_SEQPACKET (yk_screen_address). Root, the user yoke and its own
+ * user may connect, one at a time. Each packet is a canonical JSON object. The agent sends orders. The player sends
+ * facts every second, and within 250 ms after a change. Both ignore unknown members, so that either may be newer.
+ *
+ *   {"generation":7,"order":"play"}              with a joined socket (SCM_RIGHTS): show this stream
+ *   {"order":"stop"}                             show no stream: the screen is not paired
+ *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
+ *
+ * The agent joins and leaves the group. It passes a UDP socket that is bound to group and port, with
+ * IP_MULTICAST_ALL off and a large SO_RCVBUF, and shut down for writing. To leave, the agent uses
+ * IP_DROP_MEMBERSHIP, because closing its copy is not enough while the player has the other.
+ *
+ * The old picture stays until the first one of the new stream. When the agent disconnects, the picture goes on
+ * while the group is joined, and stands still when it was left; the text goes. A player that dies or hangs is started again within
+ * about a second, with the last order and text. The connection stays, and the facts report no picture until there is
+ * one. */
+#pragma once
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#include "core/wire/types.h"
+#include "media/playback.h"
+
+#define YK_SCREEN_DIRECTORY "/run/yoke-screen"
+#define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
+#define YK_SCREEN_TEXT_MAX 400 /* bytes, UTF-8 */
+
+enum yk_screen_order { YK_SCREEN_PLAY = 1, YK_SCREEN_STOP, YK_SCREEN_TEXT, YK_SCREEN_ORDER_END };
+
+struct yk_screen_request {
+    enum yk_screen_order order;
+    uint64_t generation;               /* PLAY: repeated in the facts */
+    char text[YK_SCREEN_TEXT_MAX + 1]; /* TEXT: "" removes the last one */
+    uint32_t ms;                       /* TEXT: how long; 0: until the next one */
+    bool large;                        /* TEXT: to be read from far away */
+};
+
+/* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the
+ * last ordered stream. An unknown number is 0, an unknown text "". */
+#define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
+    NUMBER(bytes)                        /* that came, of this stream */                          \
+    TEXT(codec, 16)                      /* of the picture: "h264" */                             \
+    NUMBER(datagrams)                    /* that came */                                          \
+    TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */               \
+    NUMBER(decoder_errors)               /* what the decoder complained of */                     \
+    TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of media/playback.h */           \
+    NUMBER(delay_ms)                     /* of the picture, against what has come */              \
+    NUMBER(frame_rate)                   /* pictures a second, as the stream says */              \
+    NUMBER(generation)   /* of the order that is obeyed; 0: no stream is to be shown */           \
+    NUMBER(height)       /* of the picture */                                                     \
+    NUMBER(key_frame_ms) /* between the last two key frames */                                    \
+    NUMBER(lost)         /* transport stream packets that are missing, of `packets` and these */  \
+    TEXT(output, 16)     /* how mpv draws: "gpu", "x11" */                                        \
+    NUMBER(packets)      /* transport stream packets that came */                                 \
+    NUMBER(picture_ms)   /* from the order to the first picture; 0: there was none */             \
+    TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
+    TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                              \
+    NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \
+    TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of media/playback.h */                           \
+    NUMBER(starts)                    /* of the player, since this program runs */                \
+    NUMBER(still_ms)                  /* since the picture last moved on, or since the order */   \
+    TEXT(trouble, 190)                /* what keeps the player from showing anything */           \
+    NUMBER(waiting_ms)                /* for a key frame, while datagrams come; 0: not waiting */ \
+    NUMBER(width)                     /* of the picture */
+
+struct yk_screen_facts {
+#define NUMBER(name) uint64_t name;
+#define TEXT(name, size) char name[size];
+    YK_SCREEN_FACTS(NUMBER, TEXT)
+#undef NUMBER
+#undef TEXT
+};
+
+/* Both write a message of at most YK_SCREEN_MESSAGE_MAX bytes and return its size; 0 when it is too
+ * long. */
+size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out);
+size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out);
+/* Return false when the message is not valid. Texts that are too long are cut. */
+bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message);
+bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message);
+/* Copies the first line of a text into a fact, with "?" for each byte that is not printable
+ * ASCII. */
+void yk_screen_fact_set(char *out, size_t capacity, const char *text);
+
+/* The address on which the player of a node listens. */
+void yk_screen_address(struct sockaddr_un *address, const struct yk_id *node);
+/* Sends a message, with a descriptor unless it is -1, without waiting. False and errno when it was
+ * not sent. */
+bool yk_screen_send(int socket, struct yk_slice message, int descriptor);
+/* Receives a message without waiting. Returns its size, 0 at the end of the connection, -1 and
+ * errno on an error. `descriptor` is the one that came with the message, which the caller closes,
+ * or -1. It may be NULL when none is expected. An empty message ends the connection. */
+ssize_t yk_screen_receive(int socket, uint8_t out[YK_SCREEN_MESSAGE_MAX], int *descriptor);

@@ -1,0 +1,82 @@
+/* socket.h - the control group's UDP socket. The receiving half (socket_rx.c) and the sending
+ * half (socket_tx.c) are separate objects, so that a program that must not transmit does not
+ * link the second. */
+#pragma once
+
+#include <netinet/in.h>
+#include <stddef.h>
+#include <sys/socket.h>
+
+#include "base/interface.h"
+#include "base/refusal.h"
+#include "core/wire/types.h"
+#include "net/network.h"
+
+#define YK_SOCKET_BATCH 64                 /* datagrams read in one system call */
+#define YK_SOCKET_BUFFER (4 * 1024 * 1024) /* receive buffer asked for, bytes */
+
+struct yk_datagram {
+    struct yk_slice bytes; /* a size of 1201 bytes means "more than a frame" */
+    struct yk_address from;
+};
+
+/* The buffers for recvmmsg. They are set up once: on a quiet network that costs more than
+ * reading a datagram. */
+struct yk_rx_ring {
+    struct mmsghdr messages[YK_SOCKET_BATCH];
+    struct iovec vectors[YK_SOCKET_BATCH];
+    struct sockaddr_in from[YK_SOCKET_BATCH];
+    struct {
+        _Alignas(max_align_t) char bytes[CMSG_SPACE(sizeof(uint32_t))];
+    } controls[YK_SOCKET_BATCH];
+};
+
+/* Must not be moved between yk_socket_open and yk_socket_close. */
+struct yk_socket {
+    int fd;                 /* -1: closed */
+    int granted;            /* size of the receive buffer that the kernel granted, in bytes */
+    int read_error;         /* errno of the last read; 0: it succeeded */
+    uint64_t kernel_drops;  /* datagrams that the kernel dropped on this socket, as last reported */
+    uint32_t drops_counted; /* the kernel's own count, which starts when the descriptor is opened */
+    struct sockaddr_in group;
+    int joined_ifindex; /* 0: not joined */
+    struct in_addr joined_address;
+    bool is_absent; /* joined, but left for a moment by yk_socket_refresh */
+    struct yk_datagram batch[YK_SOCKET_BATCH];
+    struct yk_rx_ring ring;
+    uint8_t buffers[YK_SOCKET_BATCH][YK_FRAME_MAX + 1];
+};
+
+/* Opens the socket, bound to the group's address and port, without joining the group. It is
+ * non-blocking and close-on-exec, with address reuse, IP_MULTICAST_ALL off, TTL 1 and loopback
+ * on. */
+bool yk_socket_open(struct yk_socket *socket, const struct yk_network *network,
+                    struct yk_refusal *why);
+void yk_socket_close(struct yk_socket *socket);
+
+/* Joins the group on that interface (0: the one on the route to the group) and sends from it;
+ * leaves the interface joined before. False, with errno, when the kernel refuses. If the group
+ * is already joined there, does nothing and returns true. */
+bool yk_socket_join(struct yk_socket *socket, int ifindex, struct in_addr address);
+void yk_socket_leave(struct yk_socket *socket);
+
+/* Leaves the joined group or joins it again, as the wall clock says (core/site/refresh.h). To be
+ * called again after the returned time, or earlier. Where joining fails, the group counts as
+ * left. */
+yk_time yk_socket_refresh(struct yk_socket *socket, int64_t wall_ns);
+
+/* True while the other hosts would miss what we send: they have left the group at the same time,
+ * and may join it again a little later than we. */
+bool yk_socket_is_unheard(const struct yk_socket *socket, int64_t wall_ns);
+
+/* Reads up to YK_SOCKET_BATCH datagrams into `batch` and returns their number. 0 means that none
+ * waits, or that `read_error` has the reason why reading failed. */
+size_t yk_socket_read(struct yk_socket *socket);
+
+/* Replaces the socket by a new one with the same descriptor, joined to the same group. False
+ * when that fails; the old one then stays. */
+bool yk_socket_renew(struct yk_socket *socket);
+
+/* Sends one datagram to the group (socket_tx.c). Returns 0 or an errno, ENETDOWN while not
+ * joined. */
+int yk_socket_send(struct yk_socket *socket, struct yk_slice bytes);

@@ -1,0 +1,226 @@
+/* The receiving half of the control group's socket. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stddef.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "core/site/refresh.h"
+#include "net/socket.h"
+
+#define TTL 1 /* docs/protocol.md#transport */
+/* The longest time between two looks at the wall clock: it may have been set. */
+#define REFRESH_LOOK (5 * YK_SECOND)
+
+static bool set(int fd, int level, int option, int value)
+{
+    return setsockopt(fd, level, option, &value, sizeof value) == 0;
+}
+
+/* Asks for a large receive buffer. Without privilege the kernel limits it to net.core.rmem_max.
+ * Returns the size granted, in bytes. */
+static int ask_for_buffer(int fd)
+{
+    int granted = 0;
+    socklen_t size = sizeof granted;
+
+    if (!set(fd, SOL_SOCKET, SO_RCVBUFFORCE, YK_SOCKET_BUFFER)) {
+        set(fd, SOL_SOCKET, SO_RCVBUF, YK_SOCKET_BUFFER);
+    }
+    getsockopt(fd, SOL_SOCKET, SO_RCVBUF, &granted, &size);
+    return granted;
+}
+
+static bool prepare(int fd, const struct sockaddr_in *group)
+{
+    return set(fd, SOL_SOCKET, SO_REUSEADDR, 1) && set(fd, IPPROTO_IP, IP_MULTICAST_ALL, 0) &&
+           set(fd, IPPROTO_IP, IP_MULTICAST_TTL, TTL) &&
+           set(fd, IPPROTO_IP, IP_MULTICAST_LOOP, 1) && set(fd, SOL_SOCKET, SO_RXQ_OVFL, 1) &&
+           bind(fd, (const struct sockaddr *)group, sizeof *group) == 0;
+}
+
+/* Recvmmsg overwrites these lengths, so they are set again after each call. */
+static void set_lengths(struct msghdr *message)
+{
+    message->msg_namelen = sizeof(struct sockaddr_in);
+    message->msg_controllen = sizeof(((struct yk_rx_ring *)0)->controls[0]);
+}
+
+static void make_ring(struct yk_socket *socket_)
+{
+    struct yk_rx_ring *ring = &socket_->ring;
+
+    for (size_t i = 0; i < YK_SOCKET_BATCH; i++) {
+        struct msghdr *message = &ring->messages[i].msg_hdr;
+
+        ring->vectors[i] = (struct iovec){socket_->buffers[i], sizeof socket_->buffers[i]};
+        *message = (struct msghdr){.msg_name = &ring->from[i],
+                                   .msg_iov = &ring->vectors[i],
+                                   .msg_iovlen = 1,
+                                   .msg_control = &ring->controls[i]};
+        set_lengths(message);
+    }
+}
+
+bool yk_socket_open(struct yk_socket *socket_, const struct yk_network *network,
+                    struct yk_refusal *why)
+{
+    const uint8_t *ip = network->group;
+
+    memset(socket_, 0, sizeof *socket_);
+    socket_->group.sin_family = AF_INET;
+    socket_->group.sin_port = htons(network->port);
+    memcpy(&socket_->group.sin_addr, ip, sizeof network->group);
+    socket_->fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (socket_->fd < 0 || !prepare(socket_->fd, &socket_->group)) {
+        yk_refuse(why, YK_EXIT_INTERNAL,
+                  "control group %u.%u.%u.%u port %u: cannot be opened: %s; another program may "
+                  "hold the port alone (\"ss -ulnp\")",
+                  ip[0], ip[1], ip[2], ip[3], network->port, strerror(errno));
+        yk_socket_close(socket_);
+        return false;
+    }
+    socket_->granted = ask_for_buffer(socket_->fd);
+    make_ring(socket_);
+    return true;
+}
+
+void yk_socket_close(struct yk_socket *socket_)
+{
+    if (socket_->fd >= 0) {
+        close(socket_->fd);
+    }
+    socket_->fd = -1;
+    socket_->joined_ifindex = 0;
+}
+
+bool yk_socket_renew(struct yk_socket *socket_)
+{
+    int fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    bool is_new = fd >= 0 && prepare(fd, &socket_->group) && dup3(fd, socket_->fd, O_CLOEXEC) >= 0;
+    int ifindex = socket_->joined_ifindex;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    if (is_new) {
+        socket_->granted = ask_for_buffer(socket_->fd);
+        socket_->drops_counted = 0;
+        socket_->joined_ifindex = 0;
+    }
+    if (is_new && ifindex != 0) {
+        yk_socket_join(socket_, ifindex, socket_->joined_address);
+    }
+    return is_new;
+}
+
+static struct ip_mreqn membership(const struct yk_socket *socket_, int ifindex,
+                                  struct in_addr address)
+{
+    return (struct ip_mreqn){
+        .imr_multiaddr = socket_->group.sin_addr, .imr_address = address, .imr_ifindex = ifindex};
+}
+
+bool yk_socket_join(struct yk_socket *socket_, int ifindex, struct in_addr address)
+{
+    struct ip_mreqn request;
+
+    if (ifindex == 0 && !yk_interface_towards(socket_->group.sin_addr, &ifindex, &address)) {
+        return false;
+    }
+    if (socket_->joined_ifindex == ifindex && socket_->joined_address.s_addr == address.s_addr) {
+        return true;
+    }
+    yk_socket_leave(socket_);
+    request = membership(socket_, ifindex, address);
+    if (setsockopt(socket_->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof request) != 0) {
+        return false;
+    }
+    socket_->joined_ifindex = ifindex;
+    socket_->joined_address = address;
+    socket_->is_absent = false;
+    if (setsockopt(socket_->fd, IPPROTO_IP, IP_MULTICAST_IF, &request, sizeof request) != 0) {
+        int error = errno;
+
+        yk_socket_leave(socket_);
+        errno = error;
+        return false;
+    }
+    return true;
+}
+
+void yk_socket_leave(struct yk_socket *socket_)
+{
+    struct ip_mreqn request = membership(socket_, socket_->joined_ifindex, socket_->joined_address);
+
+    if (socket_->joined_ifindex != 0) {
+        /* Fails when the interface is gone; the membership is then gone too. */
+        setsockopt(socket_->fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
+        socket_->joined_ifindex = 0;
+        socket_->is_absent = false;
+    }
+}
+
+yk_time yk_socket_refresh(struct yk_socket *socket_, int64_t wall_ns)
+{
+    struct ip_mreqn request = membership(socket_, socket_->joined_ifindex, socket_->joined_address);
+    yk_time age = yk_refresh_age(wall_ns > 0 ? (uint64_t)wall_ns : 0);
+    bool be_absent = age < YK_REFRESH_ABSENCE;
+    yk_time left = (be_absent ? YK_REFRESH_ABSENCE : YK_REFRESH_PERIOD) - age;
+
+    if (socket_->joined_ifindex != 0 && socket_->is_absent != be_absent) {
+        int change = be_absent ? IP_DROP_MEMBERSHIP : IP_ADD_MEMBERSHIP;
+
+        if (setsockopt(socket_->fd, IPPROTO_IP, change, &request, sizeof request) == 0) {
+            socket_->is_absent = be_absent;
+        } else if (!be_absent) {
+            yk_socket_leave(socket_);
+        }
+    }
+    return left < REFRESH_LOOK ? left : REFRESH_LOOK;
+}
+
+bool yk_socket_is_unheard(const struct yk_socket *socket_, int64_t wall_ns)
+{
+    return socket_->is_absent || (socket_->joined_ifindex != 0 && wall_ns > 0 &&
+                                  yk_refresh_age((uint64_t)wall_ns) < YK_REFRESH_SILENCE);
+}
+
+/* Adds new drops to the total. The kernel's count has 32 bits and starts at the opening of the
+ * socket. */
+static void read_drops(struct yk_socket *socket_, struct msghdr *message)
+{
+    for (struct cmsghdr *c = CMSG_FIRSTHDR(message); c != NULL; c = CMSG_NXTHDR(message, c)) {
+        if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SO_RXQ_OVFL) {
+            uint32_t count;
+
+            memcpy(&count, CMSG_DATA(c), sizeof count);
+            socket_->kernel_drops += count - socket_->drops_counted;
+            socket_->drops_counted = count;
+        }
+    }
+}
+
+size_t yk_socket_read(struct yk_socket *socket_)
+{
+    struct yk_rx_ring *ring = &socket_->ring;
+    int count;
+
+    do {
+        count = recvmmsg(socket_->fd, ring->messages, YK_SOCKET_BATCH, MSG_DONTWAIT, NULL);
+    } while (count < 0 && errno == EINTR);
+    socket_->read_error = count < 0 && errno != EAGAIN ? errno : 0;
+    for (int i = 0; i < count; i++) {
+        struct yk_datagram *datagram = &socket_->batch[i];
+        struct mmsghdr *message = &ring->messages[i];
+
+        datagram->bytes = (struct yk_slice){socket_->buffers[i], message->msg_len};
+        memcpy(datagram->from.ip, &ring->from[i].sin_addr, sizeof datagram->from.ip);
+        datagram->from.port = ntohs(ring->from[i].sin_port);
+        read_drops(socket_, &message->msg_hdr);
+        set_lengths(&message->msg_hdr);
+    }
+    return count > 0 ? (size_t)count : 0;
+}

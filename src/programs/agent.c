@@ -1,0 +1,43 @@
+/* yoke-agent: the program that `yoke agent` runs. */
+#include <signal.h>
+
+#include "base/descriptors.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "shell/start.h"
+
+static int run(const struct yk_options *options)
+{
+    const struct yk_start_options start = {.config = options->config,
+                                           .check = options->check,
+                                           .commission = options->commission,
+                                           .device = options->device,
+                                           .log_level = options->log_level};
+
+    if (options->config == NULL) {
+        yk_print_error("--config: missing; give the agent's configuration file, --config FILE");
+        return YK_EXIT_USAGE;
+    }
+    if (options->check && options->commission) {
+        yk_print_error("--check and --commission: only one at a time; check first");
+        return YK_EXIT_USAGE;
+    }
+    if (options->device && !options->check) {
+        yk_print_error("--device: belongs to a check; give --check --device");
+        return YK_EXIT_USAGE;
+    }
+    return yk_start(&start);
+}
+
+int main(int argc, char **argv)
+{
+    struct yk_verb verb = yk_verb_agent;
+
+    verb.run = run;
+    yk_descriptors_fill();
+    yk_signals_unblock();
+    /* In a container we may be process 1 and become the parent of processes that commands leave
+     * running. This makes the kernel reap them. */
+    signal(SIGCHLD, SIG_IGN);
+    return yk_verb_main(&verb, argc - 1, argv + 1);
+}

@@ -1,0 +1,115 @@
+/* yoke-control: the program that `yoke control` runs. */
+#include <locale.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+
+#include "base/descriptors.h"
+#include "base/file.h"
+#include "base/owner.h"
+#include "cli/control/client.h"
+#include "command/access.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "config/guard.h"
+#include "control/certificate.h"
+#include "control/core/control.h"
+#include "control/core/values.h"
+#include "control/loop.h"
+#include "control/store.h"
+#include "control/web.h"
+#include "service/log.h"
+
+/* The HTTP server uses a quarter of them. The service has them already. */
+static void allow_descriptors(void)
+{
+    const rlim_t wanted = 4 * YK_SERVER_CONNECTIONS;
+    struct rlimit limit;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < wanted) {
+        limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
+        setrlimit(RLIMIT_NOFILE, &limit);
+    }
+}
+
+static bool serve(const struct yk_control_config *config, struct yk_refusal *why)
+{
+    struct yk_auth *auth = yk_guard_allocate(sizeof *auth);
+    bool good;
+
+    if (auth == NULL) {
+        return yk_refuse(why, YK_EXIT_INTERNAL, "no memory for the key; free some");
+    }
+    if (!yk_web_config_check(&config->web, why) ||
+        !yk_config_load_keys(&config->shared, auth, yk_access_warn, why)) {
+        return false;
+    }
+    yk_log_init(YK_LOG_INFO);
+    if (!auth->key.set) {
+        yk_log(YK_LOG_WARNING, YK_CONTROL_OPEN);
+    }
+    /* The service has this folder already. */
+    if (strcmp(config->database, YK_DATABASE_USUAL) == 0 && mkdir(YK_DATABASE_FOLDER, 0700) == 0) {
+        yk_owner_give(YK_DATABASE_FOLDER);
+    }
+    allow_descriptors();
+    good = yk_control_run(config, auth, why);
+    yk_auth_fini(auth);
+    return good;
+}
+
+static int print_link(const struct yk_options *options)
+{
+    int status;
+    json_t *answer = yk_client_call(options, "POST", "/link", json_object(), &status);
+    const char *link = yk_text_of(answer, "link");
+    char tunnel[YK_REFUSAL_MAX];
+
+    if (link != NULL) {
+        yk_print(stdout, "%s", link);
+        yk_print(stdout, "this signs in as admin, once, within an hour");
+        if (yk_web_tunnel(tunnel, link)) {
+            yk_print(stdout, "%s", tunnel);
+        }
+    }
+    json_decref(answer);
+    return status;
+}
+
+static int run(const struct yk_options *options)
+{
+    static struct yk_control_config config; /* too large for the stack */
+    struct yk_refusal why;
+    bool good;
+
+    if ((options->backup != NULL) + options->link + options->make_certificate > 1) {
+        return yk_client_usage("nothing, --backup FILE, --link, --make-certificate");
+    }
+    if (options->link) {
+        return print_link(options);
+    }
+    good = yk_control_config_load(&config, options->config, &why) &&
+           (options->backup != NULL     ? yk_store_back_up(config.database, options->backup, &why)
+            : options->make_certificate ? yk_certificate_make(&config.web, &why)
+                                        : serve(&config, &why));
+    json_decref(config.document);
+    if (!good) {
+        yk_print_error("%s", why.text);
+    }
+    return good ? YK_EXIT_OK : (int)why.exit;
+}
+
+int main(int argc, char **argv)
+{
+    struct yk_verb verb = yk_verb_control;
+
+    verb.run = run;
+    yk_descriptors_fill();
+    yk_signals_unblock();
+    signal(SIGPIPE, SIG_IGN);
+    umask(0077);
+    setlocale(LC_CTYPE, "C.UTF-8"); /* names match in either case, in any script */
+    json_set_alloc_funcs(yk_allocate,
+                         free); /* half a record could be an account without its rooms */
+    return yk_verb_main(&verb, argc - 1, argv + 1);
+}

@@ -1,0 +1,155 @@
+/* yoke-screen: the program behind `yoke screen`. It runs as two processes: the parent, which the
+ * agent connects to, and the player, which the parent starts with "--player" and the number of a
+ * socket. */
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/descriptors.h"
+#include "base/document.h"
+#include "base/file.h"
+#include "base/module.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "screen/parent.h"
+#include "screen/player.h"
+
+#define ARGUMENTS_MAX 100
+#define PLAYER "--player"
+#define BLANK_AFTER_MAX 1440 /* minutes */
+
+static int player_socket = -1; /* -1: this is the parent */
+static char **our_arguments;
+
+/* The player gets the parent's options after the number of its socket. */
+static int run_parent(const struct yk_id *node)
+{
+    static char self[PATH_MAX];
+    const char *arguments[ARGUMENTS_MAX] = {self, PLAYER, NULL};
+    size_t count = 3;
+
+    if (readlink("/proc/self/exe", self, sizeof self - 1) < 0) {
+        yk_print_error("/proc/self/exe: cannot be read: %s; mount /proc", strerror(errno));
+        return YK_EXIT_INTERNAL;
+    }
+    while (*our_arguments != NULL && count < ARGUMENTS_MAX - 1) {
+        arguments[count++] = *our_arguments++;
+    }
+    return yk_parent_run(node, arguments);
+}
+
+struct config {
+    struct yk_id node;
+    char logo[PATH_MAX];    /* "": none */
+    json_int_t blank_after; /* minutes; 0: never */
+};
+
+static void read_config_of_screen(struct config *config, const json_t *driver)
+{
+    const char *logo = json_string_value(json_object_get(driver, "logo"));
+
+    snprintf(config->logo, sizeof config->logo, "%s", logo != NULL ? logo : "");
+    config->blank_after = json_integer_value(json_object_get(driver, "blank_after"));
+    if (config->blank_after < 0 || config->blank_after > BLANK_AFTER_MAX) {
+        config->blank_after = 0; /* the agent refuses it, and says why */
+    }
+}
+
+static bool read_config(struct config *config, const char *path, struct yk_refusal *why)
+{
+    static uint8_t text[YK_CONFIG_FILE_MAX];
+    char cause[YK_CAUSE_MAX];
+    struct stat facts;
+    json_error_t error;
+    json_t *document;
+    const char *given;
+    size_t size;
+    bool ok;
+
+    if (!yk_file_read(path, true, text, sizeof text, &size, &facts, cause)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: %s; give --config a copy that this user may read, named ID.json; "
+                         "\"{}\" is enough",
+                         path, cause);
+    }
+    document = yk_document_parse((const char *)text, size, &error);
+    given = json_string_value(json_object_get(json_object_get(document, "node"), "id"));
+    ok = given != NULL ? yk_id_parse(&config->node, yk_slice_of(given))
+                       : json_is_object(document) && yk_config_id_of(path, &config->node);
+    read_config_of_screen(config, json_object_get(document, "driver"));
+    json_decref(document);
+    return ok || yk_refuse(why, YK_EXIT_CONFIG,
+                           "%s: has no node.id; see what yoke agent --check says of it", path);
+}
+
+static int run_player(const struct yk_options *options, const struct config *config)
+{
+    const struct yk_player_options given = {
+        .logo = options->logo != NULL     ? options->logo
+                : config->logo[0] != '\0' ? config->logo
+                                          : NULL,
+        .blank_after = options->blank_after != 0 ? options->blank_after
+                                                 : (yk_time)config->blank_after * 60 * YK_SECOND,
+        .mpv = options->mpv,
+        .mpv_count = options->mpv_count,
+    };
+    struct yk_refusal why;
+    int status;
+    const struct yk_player *player = yk_module_table("player", sizeof *player, &why);
+
+    if (player == NULL) {
+        yk_print_error("%s", why.text);
+        return (int)why.exit;
+    }
+    if (!options->check) {
+        return player->run(player_socket, &given);
+    }
+    status = player->check(&given, &why);
+    if (status != YK_EXIT_OK) {
+        yk_print_error("%s", why.text);
+    }
+    return status;
+}
+
+static int run(const struct yk_options *options)
+{
+    struct yk_refusal why = {.text = ""};
+    static struct config config;
+
+    if (options->check && geteuid() == 0) {
+        yk_refuse(&why, YK_EXIT_UNSAFE,
+                  "--check: root may use what the player may not; run: runuser -u yoke-screen -- "
+                  "env DISPLAY=:0 yoke screen --check");
+    } else if (options->check) {
+        return run_player(options, &config);
+    } else if (options->config == NULL) {
+        yk_refuse(&why, YK_EXIT_USAGE,
+                  "--config: missing; give the agent's configuration file, --config FILE");
+    } else if (geteuid() == 0) {
+        yk_refuse(&why, YK_EXIT_UNSAFE,
+                  "screen: does not run as root, for it reads what anybody on the network may "
+                  "send; start yoke-screen@NAME.service, or run it as the user of the desktop");
+    } else if (read_config(&config, options->config, &why)) {
+        return player_socket >= 0 ? run_player(options, &config) : run_parent(&config.node);
+    }
+    yk_print_error("%s", why.text);
+    return (int)why.exit;
+}
+
+int main(int argc, char **argv)
+{
+    struct yk_verb verb = yk_verb_screen;
+
+    verb.run = run;
+    yk_descriptors_fill();
+    if (argc > 2 && strcmp(argv[1], PLAYER) == 0) {
+        player_socket = atoi(argv[2]);
+        argc -= 2;
+        argv += 2;
+    }
+    our_arguments = argv + 1;
+    return yk_verb_main(&verb, argc - 1, argv + 1);
+}

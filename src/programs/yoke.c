@@ -1,0 +1,137 @@
+/* yoke - the tools, one verb each. The agent, the screen and the snooper are separate programs in
+ * the same folder. */
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/descriptors.h"
+#include "base/nearest.h"
+#include "cli/complete.h"
+#include "command/print.h"
+#include "command/verbs.h"
+#include "setup/setup.h"
+
+#ifndef YK_LIBEXECDIR
+#error "YK_LIBEXECDIR: where the programs beside yoke are installed"
+#endif
+
+static int run_complete(const struct yk_options *options);
+
+static const struct yk_verb verb_complete = {
+    .name = "complete",
+    .words = "-- WORD...",
+    .takes = YK_TAKES_REST,
+    .about =
+        "For the completions of shells. The WORDs are a command line without \"yoke\"; the last\n"
+        "one is still being written, \"\" when it is not begun. Prints what may stand in its\n"
+        "place, each on a line, with a tab before what it is; nothing of it needs quotes. The\n"
+        "line \":files\" stands for the names of files. Nodes are those that agents of this\n"
+        "host know.\n",
+    .exit_statuses = "  0   done, also when nothing is known\n"
+                     "  64  the command line is wrong\n"
+                     "  70  internal fault, or standard output cannot be written\n"
+                     "  77  the key file is not safe from others\n"
+                     "  78  configuration, key or network is wrong\n",
+    .run = run_complete,
+};
+
+static const struct yk_verb *const verbs[] = {
+    &yk_verb_add,     &yk_verb_remove,  &yk_verb_invite, &yk_verb_join,     &yk_verb_pair,
+    &yk_verb_unpair,  &yk_verb_list,    &yk_verb_why,    &yk_verb_identify, &yk_verb_snoop,
+    &yk_verb_switch,  &yk_verb_undo,    &yk_verb_salvo,  &yk_verb_lock,     &yk_verb_log,
+    &yk_verb_account, &yk_verb_control, &yk_verb_agent,  &yk_verb_screen,   &yk_verb_keygen,
+    &yk_verb_version, &verb_complete,
+};
+#define VERB_COUNT (sizeof verbs / sizeof verbs[0])
+
+static int run_complete(const struct yk_options *options)
+{
+    return yk_complete(verbs, VERB_COUNT, options->rest, options->rest_count);
+}
+
+static void print_help(FILE *out)
+{
+    fprintf(out, "usage: yoke VERB [arguments]\n\n");
+    for (size_t i = 0; i < VERB_COUNT; i++) {
+        char left[64];
+
+        snprintf(left, sizeof left, "%s %s", verbs[i]->name, verbs[i]->words);
+        if (verbs[i]->summary != NULL) {
+            fprintf(out, "  %-28s %s\n", left, verbs[i]->summary);
+        }
+    }
+    fprintf(out, "\n\"yoke VERB --help\" tells more about each.\n");
+}
+
+/* Replaces this process with the verb's program: the one in the same folder, so that a build
+ * tree uses its own, else the installed one. Returns only when neither can be started. */
+static int run_program(const struct yk_verb *verb, char **arguments)
+{
+    char self[PATH_MAX], path[PATH_MAX + 64];
+    ssize_t size = readlink("/proc/self/exe", self, sizeof self - 1);
+
+    arguments[0] = (char *)verb->program; /* the name that ps shows; execv does not write to it */
+    if (size > 0) {
+        self[size] = '\0';
+        snprintf(path, sizeof path, "%s/%s", dirname(self), verb->program);
+        execv(path, arguments);
+    }
+    snprintf(path, sizeof path, "%s/%s", YK_LIBEXECDIR, verb->program);
+    execv(path, arguments);
+    yk_print_error("%s: %s: %s; install %s there or beside yoke", verb->name, path, strerror(errno),
+                   verb->program);
+    return YK_EXIT_INTERNAL;
+}
+
+static int refuse_verb(const char *name)
+{
+    const char *known[VERB_COUNT];
+    const char *nearest;
+
+    for (size_t i = 0; i < VERB_COUNT; i++) {
+        known[i] = verbs[i]->name;
+    }
+    nearest = yk_nearest(name, known, VERB_COUNT);
+    if (nearest != NULL) {
+        yk_print_error("%s: no such verb; did you mean %s?", name, nearest);
+    } else {
+        yk_print_error("%s: no such verb; see yoke --help", name);
+    }
+    return YK_EXIT_USAGE;
+}
+
+static int run(const char *name, int count, char **arguments)
+{
+    for (size_t i = 0; i < VERB_COUNT; i++) {
+        if (strcmp(name, verbs[i]->name) != 0) {
+            continue;
+        }
+        if (verbs[i]->program != NULL) {
+            return run_program(verbs[i], arguments + 1);
+        }
+        signal(SIGPIPE, SIG_IGN); /* a write to a closed pipe then fails and is reported */
+        return yk_verb_main(verbs[i], count - 2, arguments + 2);
+    }
+    return refuse_verb(name);
+}
+
+int main(int argc, char **argv)
+{
+    const char *name = argc > 1 ? argv[1] : "";
+
+    yk_descriptors_fill();
+    yk_signals_unblock();
+    if (argc < 2) {
+        print_help(stderr);
+        return YK_EXIT_USAGE;
+    }
+    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
+        print_help(stdout);
+        return fflush(stdout) == 0 ? YK_EXIT_OK : YK_EXIT_INTERNAL;
+    }
+    return run(strcmp(name, "--version") == 0 ? "version" : name, argc, argv);
+}

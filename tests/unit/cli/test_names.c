@@ -1,0 +1,189 @@
+/* Finding nodes by id or name, and what a tool knows of them. */
+#include <stdio.h>
+#include <string.h>
+
+#include "cli/names.h"
+#include "lib/suite.h"
+#include "unit/cli_rig.h"
+
+static struct cli_rig rig;
+static struct yk_names found;
+
+static void consumer(const char *id, const char *name)
+{
+    cli_hear(&rig, cli_consumer(id, name, YK_STATE_IDLE, NULL, 0, ""));
+}
+
+static void find(const char *word)
+{
+    yk_names_find(&rig.observer.site.peers, word, &found);
+}
+
+START_TEST(an_id_is_its_node)
+{
+    cli_rig_init(&rig);
+    consumer("dec-1", "Room 3");
+    find("dec-1");
+    ck_assert_int_eq(found.match, YK_MATCH_ID);
+    ck_assert_str_eq(found.nodes[0].text, "dec-1");
+}
+END_TEST
+
+START_TEST(a_name_of_one_node_is_that_node)
+{
+    cli_rig_init(&rig);
+    consumer("dec-1", "Room 3");
+    consumer("dec-2", "Room 33");
+    find("Room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    ck_assert_str_eq(found.nodes[0].text, "dec-1");
+}
+END_TEST
+
+START_TEST(an_id_goes_before_a_name)
+{
+    cli_rig_init(&rig);
+    consumer("lobby", "Room 3");
+    consumer("dec-2", "lobby");
+    find("lobby");
+    ck_assert_int_eq(found.match, YK_MATCH_ID);
+    ck_assert_str_eq(found.nodes[0].text, "lobby");
+}
+END_TEST
+
+START_TEST(a_name_of_several_nodes_lists_the_first_ids_in_order)
+{
+    char id[8];
+
+    cli_rig_init(&rig);
+    for (int i = 19; i >= 10; i--) {
+        snprintf(id, sizeof id, "d%d", i);
+        consumer(id, "Room");
+    }
+    find("Room");
+    ck_assert_int_eq(found.match, YK_MATCH_AMBIGUOUS);
+    ck_assert_uint_eq(found.count, 10);
+    for (int i = 0; i < YK_NAMES_LISTED_MAX; i++) {
+        snprintf(id, sizeof id, "d%d", 10 + i);
+        ck_assert_str_eq(found.nodes[i].text, id);
+    }
+}
+END_TEST
+
+START_TEST(a_live_node_has_its_name_before_one_that_is_gone)
+{
+    cli_rig_init(&rig);
+    consumer("dec-old", "Room 3");
+    cli_hear(&rig, cli_bye("dec-old"));
+    find("Room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    ck_assert_str_eq(found.nodes[0].text, "dec-old");
+    consumer("dec-new", "Room 3");
+    find("Room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    ck_assert_str_eq(found.nodes[0].text, "dec-new");
+}
+END_TEST
+
+START_TEST(a_node_has_its_name_before_one_whose_announcement_is_old)
+{
+    struct yk_peers *peers = &rig.observer.site.peers;
+    struct yk_id old = cli_id("dec-old");
+
+    cli_rig_init(&rig);
+    consumer("dec-old", "Room 3");
+    yk_peers_note_clock(peers, yk_peers_find(peers, &old), -3600 * 1000);
+    find("Room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    consumer("dec-new", "Room 3");
+    find("Room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    ck_assert_str_eq(found.nodes[0].text, "dec-new");
+}
+END_TEST
+
+START_TEST(an_unknown_word_is_nobody)
+{
+    cli_rig_init(&rig);
+    consumer("dec-1", "Room 3");
+    find("dec-2");
+    ck_assert_int_eq(found.match, YK_MATCH_NONE);
+    find("room 3");
+    ck_assert_int_eq(found.match, YK_MATCH_NONE);
+}
+END_TEST
+
+START_TEST(the_nearest_is_of_the_role_asked_for_and_by_id_or_name)
+{
+    char name[YK_NAME_BYTES_MAX + 1];
+    struct yk_id id;
+
+    cli_rig_init(&rig);
+    consumer("dec-1", "Seminar left");
+    consumer("dec-17", "Hall");
+    cli_hear(&rig, cli_producer("dec-i", "Seminar lefd", YK_KIND_HDMI, NULL));
+    ck_assert(yk_names_nearest(&rig.observer.site.peers, "dec-l", YK_ROLE_CONSUMER, &id, name));
+    ck_assert_str_eq(id.text, "dec-1");
+    ck_assert_str_eq(name, "dec-1");
+    ck_assert(
+        yk_names_nearest(&rig.observer.site.peers, "Seminar lef", YK_ROLE_CONSUMER, &id, name));
+    ck_assert_str_eq(id.text, "dec-1");
+    ck_assert_str_eq(name, "Seminar left");
+    ck_assert(
+        !yk_names_nearest(&rig.observer.site.peers, "projector", YK_ROLE_CONSUMER, &id, name));
+}
+END_TEST
+
+START_TEST(a_word_must_be_able_to_be_an_id_or_a_name)
+{
+    char longest[YK_NAME_MAX + 2];
+    struct yk_refusal why;
+
+    memset(longest, 'x', sizeof longest);
+    longest[YK_NAME_MAX + 1] = '\0';
+    ck_assert(!yk_names_check(longest, &why));
+    longest[YK_NAME_MAX] = '\0';
+    ck_assert(yk_names_check(longest, &why));
+    ck_assert(yk_names_check("R\u00e4um 3", &why));
+    ck_assert(!yk_names_check("", &why));
+    ck_assert(!yk_names_check("\xff", &why));
+}
+END_TEST
+
+START_TEST(the_highest_version_of_all_that_speaks_of_it_is_kept)
+{
+    struct yk_id dec = cli_id("dec-1");
+    struct yk_version five = {.n = 5, .author = cli_id("op-b")};
+    struct yk_version newest;
+    struct yk_id sender;
+
+    cli_rig_init(&rig);
+    ck_assert_uint_eq(yk_observer_version(&rig.observer, &dec, NULL).n, 0);
+    cli_hear(&rig, cli_intent("cli-desk", "dec-1", 5, "op-c"));
+    cli_hear(&rig, cli_consumer("dec-1", "", YK_STATE_IDLE, NULL, 4, "op-x"));
+    cli_hear(&rig, cli_ack("dec-1", &five, false, YK_REASON_SUPERSEDED));
+    newest = yk_observer_version(&rig.observer, &dec, &sender);
+    ck_assert_uint_eq(newest.n, 5);
+    ck_assert_str_eq(newest.author.text, "op-c");
+    ck_assert_str_eq(sender.text, "cli-desk");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        an_id_is_its_node,
+        a_name_of_one_node_is_that_node,
+        an_id_goes_before_a_name,
+        a_name_of_several_nodes_lists_the_first_ids_in_order,
+        a_live_node_has_its_name_before_one_that_is_gone,
+        a_node_has_its_name_before_one_whose_announcement_is_old,
+        an_unknown_word_is_nobody,
+        the_nearest_is_of_the_role_asked_for_and_by_id_or_name,
+        a_word_must_be_able_to_be_an_id_or_a_name,
+        the_highest_version_of_all_that_speaks_of_it_is_kept,
+        NULL,
+    };
+
+    return suite_main("names", tests);
+}

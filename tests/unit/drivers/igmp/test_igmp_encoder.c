@@ -1,0 +1,140 @@
+#include "drivers/igmp/encoder.h"
+
+#include <errno.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "drivers/igmp/igmp.h"
+#include "lib/suite.h"
+#include "unit/igmp_rig.h"
+
+#define LISTENING_MIN_MS 2500 /* within which a live node announces itself */
+
+static uv_loop_t loop;
+static struct yk_igmp_encoder *encoder;
+static unsigned changes;
+
+static void count_change(void *owner)
+{
+    ck_assert_ptr_eq(owner, &loop);
+    changes++;
+}
+
+static void open_encoder(void)
+{
+    uv_loop_init(&loop);
+    encoder = yk_igmp_encoder_open(&loop, &loop, count_change);
+    ck_assert_ptr_nonnull(encoder);
+}
+
+static void close_encoder(void)
+{
+    yk_igmp_encoder_close(encoder);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    ck_assert_int_eq(uv_loop_close(&loop), 0);
+}
+
+static void wait_for_change(void)
+{
+    unsigned before = changes;
+
+    while (changes == before) {
+        uv_run(&loop, UV_RUN_ONCE);
+    }
+}
+
+START_TEST(it_may_start_when_all_others_had_the_time_to_announce_themselves)
+{
+    uint64_t start = uv_hrtime();
+
+    open_encoder();
+    ck_assert(!yk_igmp_encoder_may_start(encoder));
+    wait_for_change();
+    ck_assert(yk_igmp_encoder_may_start(encoder));
+    ck_assert_uint_ge((uv_hrtime() - start) / 1000000, LISTENING_MIN_MS);
+    close_encoder();
+}
+END_TEST
+
+START_TEST(it_sends_while_it_reports_that)
+{
+    int process;
+
+    open_encoder();
+    process = yk_igmp_encoder_connect(encoder);
+    ck_assert_int_ge(process, 0);
+    ck_assert(!yk_igmp_encoder_sends(encoder));
+    ck_assert_int_eq(send(process, "", 1, 0), 1);
+    wait_for_change();
+    ck_assert(yk_igmp_encoder_sends(encoder));
+    wait_for_change(); /* nothing more was reported */
+    ck_assert(!yk_igmp_encoder_sends(encoder));
+    close(process);
+    close_encoder();
+}
+END_TEST
+
+START_TEST(a_request_reaches_the_process_that_was_started_last)
+{
+    char request;
+    int former, process;
+
+    open_encoder();
+    yk_igmp_encoder_refresh(encoder); /* nobody is there */
+    former = yk_igmp_encoder_connect(encoder);
+    process = yk_igmp_encoder_connect(encoder);
+    yk_igmp_encoder_refresh(encoder);
+    ck_assert_int_eq(recv(process, &request, 1, 0), 1);
+    ck_assert_int_eq(recv(former, &request, 1, 0), 0);
+    close(former);
+    close(process);
+    yk_igmp_encoder_refresh(encoder); /* it has just ended, and the loop does not know yet */
+    close_encoder();
+}
+END_TEST
+
+START_TEST(a_process_that_reads_nothing_holds_nobody_up)
+{
+    int process;
+
+    open_encoder();
+    process = yk_igmp_encoder_connect(encoder);
+    for (int i = 0; i < 1000000; i++) {
+        yk_igmp_encoder_refresh(encoder);
+    }
+    close(process);
+    close_encoder();
+}
+END_TEST
+
+START_TEST(a_host_without_the_encoder_says_which_package_is_missing)
+{
+    struct driver_rig rig; /* beside a unit test there is none */
+
+    igmp_make_host();
+    rig_open(&rig, &yk_driver_igmp,
+             "{\"type\": \"igmp\", \"interface\": \"eth1\", \"source\": \"test\"}", &rig_producer);
+    rig_attach(&rig, IGMP_MEDIA);
+    ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
+    igmp_expect_detail(&rig, "listens whether another producer has this group");
+    yk_driver_igmp.refresh(rig.self); /* nobody is there */
+    rig_wait(&rig, YK_REPORT_ERROR);
+    igmp_expect_detail(&rig, "cannot start \"yoke-encoder\": No such file or directory; install "
+                             "the package yoke-encoder");
+    rig_close(&rig);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        it_may_start_when_all_others_had_the_time_to_announce_themselves,
+        it_sends_while_it_reports_that,
+        a_request_reaches_the_process_that_was_started_last,
+        a_process_that_reads_nothing_holds_nobody_up,
+        a_host_without_the_encoder_says_which_package_is_missing,
+        NULL,
+    };
+
+    return suite_main("igmp_encoder", tests);
+}

@@ -1,0 +1,297 @@
+#include "drivers/igmp/settings.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "drivers/igmp/igmp.h"
+#include "lib/suite.h"
+#include "unit/driver_rig.h"
+
+static const char *const values[YK_PLACEHOLDER_END] = {
+    [YK_PLACEHOLDER_GROUP] = "239.10.0.5",
+    [YK_PLACEHOLDER_PORT] = "5004",
+    [YK_PLACEHOLDER_ADDRESS] = "10.0.0.2",
+    [YK_PLACEHOLDER_ID] = "dec-1",
+};
+
+static void parse(struct yk_igmp_settings *settings, const char *config)
+{
+    struct yk_refusal why;
+    json_t *json = json_loads(config, 0, NULL);
+
+    ck_assert_ptr_nonnull(json);
+    ck_assert_msg(yk_igmp_settings_parse(settings, json, &why), "%s", why.text);
+    json_decref(json);
+}
+
+/* Expects the single argument after the program to become `wanted`. */
+static void expect_argument(const char *argument, const char *wanted)
+{
+    struct yk_igmp_settings settings;
+    char config[256];
+    const char **argv;
+
+    snprintf(config, sizeof config, "{\"command\": [\"play\", \"%s\"]}", argument);
+    parse(&settings, config);
+    argv = yk_command_expand(&settings.command, values);
+    ck_assert_ptr_nonnull(argv);
+    ck_assert_str_eq(argv[0], "play");
+    ck_assert_str_eq(argv[1], wanted);
+    ck_assert_ptr_null(argv[2]);
+    free(argv);
+    yk_igmp_settings_fini(&settings);
+}
+
+static const char *refusal(const char *config)
+{
+    return rig_refusal(&yk_driver_igmp, config);
+}
+
+START_TEST(everything_but_the_type_is_optional)
+{
+    struct yk_igmp_settings settings;
+
+    parse(&settings, "{\"type\": \"igmp\"}");
+    ck_assert_str_eq(settings.interface, "");
+    ck_assert_uint_eq(settings.command.count, 0);
+    yk_igmp_settings_fini(&settings);
+}
+END_TEST
+
+START_TEST(an_interface_is_a_name_or_an_address)
+{
+    struct yk_igmp_settings settings;
+
+    parse(&settings, "{\"interface\": \"eth1\"}");
+    ck_assert_str_eq(settings.interface, "eth1");
+    parse(&settings, "{\"interface\": \"192.168.100.200\"}");
+    ck_assert_str_eq(settings.interface, "192.168.100.200");
+    parse(&settings, "{\"interface\": \"0.0.0.0\"}");
+    ck_assert_str_eq(settings.interface, "");
+}
+END_TEST
+
+START_TEST(an_interface_the_kernel_cannot_have_is_refused)
+{
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"interface\": \"sixteen-letters-\"}"), "driver.interface"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"interface\": \"eth 1\"}"), "\"eth 1\""));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"interface\": \"a/b\"}"), "\"a/b\""));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"interface\": 1}"), "driver.interface"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"interface\": \"\"}"), "driver.interface"));
+}
+END_TEST
+
+START_TEST(an_unknown_member_gets_the_nearest_known_name)
+{
+    ck_assert_str_eq(refusal("{\"type\": \"igmp\", \"comand\": []}"),
+                     "driver.comand: unknown member; did you mean \"command\"?");
+}
+END_TEST
+
+START_TEST(the_only_player_by_name_is_the_screen_and_it_replaces_a_command)
+{
+    struct yk_igmp_settings settings;
+
+    parse(&settings, "{\"player\": \"screen\"}");
+    ck_assert(settings.has_screen);
+    ck_assert_ptr_nonnull(strstr(refusal("{\"player\": \"vlc\"}"), "driver.player: \"vlc\""));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"player\": [\"vlc\"]}"), "driver.player: [\"vlc\"]"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"player\": \"screen\", \"command\": [\"vlc\"]}"),
+                                 "leave out one of them"));
+}
+END_TEST
+
+/* Expects the arguments of yoke-encoder after the address. */
+static void expect_encoder(const char *config, const char *wanted)
+{
+    struct yk_igmp_settings settings;
+    char found[256];
+
+    parse(&settings, config);
+    ck_assert(settings.has_encoder);
+    ck_assert(settings.command.uses_address);
+    ck_assert_uint_eq(settings.command.count, 8);
+    ck_assert_ptr_nonnull(strstr(settings.command.args[0], "/yoke-encoder"));
+    snprintf(found, sizeof found, "%s %s %s %s", settings.command.args[1], settings.command.args[5],
+             settings.command.args[6], settings.command.args[7]);
+    ck_assert_str_eq(found, wanted);
+    yk_igmp_settings_fini(&settings);
+}
+
+START_TEST(a_source_becomes_a_command_of_the_encoder)
+{
+    expect_encoder("{\"source\": \"test\"}", "test 1280x720 30 3987");
+    expect_encoder("{\"source\": \"capture:/dev/video0\", \"size\": \"1920x1080\"}",
+                   "capture:/dev/video0 1920x1080 30 8721");
+    expect_encoder("{\"source\": \"file:/srv/a film.mp4\", \"size\": \"160x90\", "
+                   "\"frame_rate\": 60, \"kbits_per_s\": 50000}",
+                   "file:/srv/a film.mp4 160x90 60 50000");
+}
+END_TEST
+
+START_TEST(a_source_that_cannot_be_is_refused_with_place_and_value)
+{
+    static const char *const sources[] = {"\"\"",          "\"tests\"",     "\"file:film.mp4\"",
+                                          "\"capture:0\"", "[\"desktop\"]", "null"};
+    char config[64], wanted[64];
+
+    for (size_t i = 0; i < sizeof sources / sizeof sources[0]; i++) {
+        snprintf(config, sizeof config, "{\"source\": %s}", sources[i]);
+        snprintf(wanted, sizeof wanted, "driver.source: %s is unknown; ", sources[i]);
+        ck_assert_ptr_eq(strstr(refusal(config), wanted), refusal(config));
+    }
+    ck_assert_ptr_nonnull(strstr(refusal("{\"source\": \"test\", \"command\": [\"ffmpeg\"]}"),
+                                 "leave out one of them"));
+}
+END_TEST
+
+START_TEST(a_picture_has_bounds)
+{
+    static const char *const details[] = {
+        "\"size\": \"1281x720\"", "\"size\": \"1280x721\"", "\"size\": \"158x90\"",
+        "\"size\": \"160x88\"",   "\"size\": \"3842x90\"",  "\"size\": \"160x2162\"",
+        "\"size\": \"-1x720\"",   "\"size\": \"720p\"",     "\"size\": \"1280x720p\"",
+        "\"size\": 720",          "\"frame_rate\": 0",      "\"frame_rate\": 61",
+        "\"frame_rate\": \"30\"", "\"kbits_per_s\": 199",   "\"kbits_per_s\": 50001"};
+    char config[128], place[64];
+
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        snprintf(config, sizeof config, "{\"source\": \"test\", %s}", details[i]);
+        snprintf(place, sizeof place, "driver.%.*s: ", (int)strcspn(details[i] + 1, "\""),
+                 details[i] + 1);
+        ck_assert_msg(strstr(refusal(config), place) != NULL, "%s", details[i]);
+        snprintf(config, sizeof config, "{%s}", details[i]);
+        ck_assert_ptr_nonnull(strstr(refusal(config), "driver.source, which is missing"));
+    }
+}
+END_TEST
+
+START_TEST(only_a_producer_has_a_source)
+{
+    /* The refusals are those of a consumer's configuration. */
+    ck_assert_str_eq(refusal("{\"source\": \"test\"}"),
+                     "driver.source: only a producer has one; leave it out for this consumer");
+}
+END_TEST
+
+START_TEST(what_a_screen_shows_without_a_picture_needs_yoke_screen)
+{
+    struct yk_igmp_settings settings;
+
+    parse(&settings, "{\"player\": \"screen\", \"words\": false, \"logo\": \"/srv/logo.png\", "
+                     "\"blank_after\": 30}");
+    ck_assert_ptr_nonnull(strstr(refusal("{\"logo\": \"/srv/logo.png\"}"), "driver.logo: only"));
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"player\": \"screen\", \"words\": \"no\"}"), "driver.words: \"no\""));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"player\": \"screen\", \"logo\": \"logo.png\"}"),
+                                 "driver.logo: \"logo.png\""));
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"player\": \"screen\", \"blank_after\": 0}"), "driver.blank_after: 0"));
+}
+END_TEST
+
+START_TEST(placeholders_are_replaced_inside_arguments)
+{
+    expect_argument("udp://{group}:{port}?localaddr={address}",
+                    "udp://239.10.0.5:5004?localaddr=10.0.0.2");
+    expect_argument("{id}{id}", "dec-1dec-1");
+    expect_argument("", "");
+}
+END_TEST
+
+START_TEST(other_braces_are_plain_text)
+{
+    expect_argument("{", "{");
+    expect_argument("{}", "{}");
+    expect_argument("{{port}}", "{5004}");
+    expect_argument("{0} {A} {por", "{0} {A} {por");
+    expect_argument("a}{group", "a}{group");
+}
+END_TEST
+
+START_TEST(an_unknown_placeholder_is_refused_with_the_known_ones)
+{
+    ck_assert_str_eq(refusal("{\"command\": [\"play\", \"-x\", \"{port}{grop}\"]}"),
+                     "driver.command[2]: {grop} is not a placeholder; known here: {group}, {port}, "
+                     "{address} and {id}");
+}
+END_TEST
+
+START_TEST(only_a_used_address_is_needed)
+{
+    struct yk_igmp_settings settings;
+
+    parse(&settings, "{\"command\": [\"play\", \"{group}\"]}");
+    ck_assert(!settings.command.uses_address);
+    yk_igmp_settings_fini(&settings);
+    parse(&settings, "{\"command\": [\"play\", \"{group}\", \"{address}\"]}");
+    ck_assert(settings.command.uses_address);
+    yk_igmp_settings_fini(&settings);
+}
+END_TEST
+
+START_TEST(a_command_is_an_array_of_strings)
+{
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"command\": \"ffplay -fs\"}"), "driver.command: \"ffplay -fs\""));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"command\": []}"), "driver.command: []"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"command\": null}"), "driver.command: null"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"command\": [\"a\", 7]}"), "driver.command[1]: 7"));
+    ck_assert_ptr_nonnull(strstr(refusal("{\"command\": [\"\"]}"), "driver.command[0]: \"\""));
+}
+END_TEST
+
+START_TEST(a_command_is_bounded)
+{
+    struct yk_igmp_settings settings;
+    struct yk_refusal why;
+    json_t *args = json_array();
+    json_t *config = json_pack("{s:o}", "command", args);
+    char longest[YK_COMMAND_ARG_BYTES_MAX + 2];
+
+    for (int i = 0; i < YK_COMMAND_ARGS_MAX; i++) {
+        json_array_append_new(args, json_string("x"));
+    }
+    ck_assert(yk_igmp_settings_parse(&settings, config, &why));
+    yk_igmp_settings_fini(&settings);
+    json_array_append_new(args, json_string("x"));
+    ck_assert(!yk_igmp_settings_parse(&settings, config, &why));
+
+    memset(longest, 'x', sizeof longest - 1);
+    longest[sizeof longest - 1] = 0;
+    json_array_clear(args);
+    json_array_append_new(args, json_string(longest + 1));
+    ck_assert(yk_igmp_settings_parse(&settings, config, &why));
+    yk_igmp_settings_fini(&settings);
+    json_array_append_new(args, json_string(longest));
+    ck_assert(!yk_igmp_settings_parse(&settings, config, &why));
+    ck_assert_ptr_nonnull(strstr(why.text, "driver.command[1]: "));
+    json_decref(config);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        everything_but_the_type_is_optional,
+        an_interface_is_a_name_or_an_address,
+        an_interface_the_kernel_cannot_have_is_refused,
+        an_unknown_member_gets_the_nearest_known_name,
+        the_only_player_by_name_is_the_screen_and_it_replaces_a_command,
+        a_source_becomes_a_command_of_the_encoder,
+        a_source_that_cannot_be_is_refused_with_place_and_value,
+        a_picture_has_bounds,
+        only_a_producer_has_a_source,
+        what_a_screen_shows_without_a_picture_needs_yoke_screen,
+        placeholders_are_replaced_inside_arguments,
+        other_braces_are_plain_text,
+        an_unknown_placeholder_is_refused_with_the_known_ones,
+        only_a_used_address_is_needed,
+        a_command_is_an_array_of_strings,
+        a_command_is_bounded,
+        NULL,
+    };
+
+    return suite_main("igmp settings", tests);
+}

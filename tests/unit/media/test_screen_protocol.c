@@ -1,0 +1,150 @@
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "lib/suite.h"
+#include "media/protocol.h"
+
+static uint8_t message[YK_SCREEN_MESSAGE_MAX];
+
+static void is_message(size_t size, const char *text)
+{
+    ck_assert_msg(size == strlen(text) && memcmp(message, text, size) == 0, "%.*s", (int)size,
+                  (const char *)message);
+}
+
+START_TEST(orders_are_written_as_the_header_shows_them)
+{
+    struct yk_screen_request play = {.order = YK_SCREEN_PLAY, .generation = 7};
+    struct yk_screen_request stop = {.order = YK_SCREEN_STOP};
+    struct yk_screen_request text = {
+        .order = YK_SCREEN_TEXT, .text = "Lobby", .ms = 2000, .large = true};
+
+    is_message(yk_screen_request_write(&play, message), "{\"generation\":7,\"order\":\"play\"}");
+    is_message(yk_screen_request_write(&stop, message), "{\"order\":\"stop\"}");
+    is_message(yk_screen_request_write(&text, message),
+               "{\"large\":1,\"ms\":2000,\"order\":\"text\",\"text\":\"Lobby\"}");
+}
+END_TEST
+
+static struct yk_screen_request read_request(const char *text, bool ok)
+{
+    struct yk_screen_request request;
+
+    ck_assert_msg(yk_screen_request_read(&request, yk_slice_of(text)) == ok, "%s", text);
+    return request;
+}
+
+START_TEST(orders_are_read_whatever_else_they_say)
+{
+    struct yk_screen_request request =
+        read_request("{\"generation\":7,\"new\":[1],\"order\":\"play\"}", true);
+
+    ck_assert_int_eq(request.order, YK_SCREEN_PLAY);
+    ck_assert_uint_eq(request.generation, 7);
+    request = read_request("{\"ms\":99999999999,\"order\":\"text\",\"text\":\"a\\n\"}", true);
+    ck_assert_str_eq(request.text, "a\n");
+    ck_assert_uint_eq(request.ms, UINT32_MAX);
+    read_request("{\"order\":\"dance\"}", false);
+    read_request("{\"order\":7}", false);
+    read_request("[]", false);
+    read_request("{}", false);
+    read_request("", false);
+}
+END_TEST
+
+START_TEST(facts_are_read_as_they_were_written)
+{
+    struct yk_screen_facts facts, read;
+    size_t size;
+
+    memset(&facts, 0, sizeof facts); /* what is between the members, too */
+    memset(&read, 0xff, sizeof read);
+    facts.generation = 7;
+    facts.still_ms = 250;
+    snprintf(facts.codec, sizeof facts.codec, "h264");
+    size = yk_screen_facts_write(&facts, message);
+    ck_assert(yk_screen_facts_read(&read, (struct yk_slice){message, size}));
+    ck_assert_mem_eq(&read, &facts, sizeof facts);
+    ck_assert(yk_screen_facts_read(&read, yk_slice_of("{\"codec\":\"\\u001b[2J\\u0000x\"}")));
+    ck_assert_str_eq(read.codec, "?[2J");
+    ck_assert(!yk_screen_facts_read(&read, yk_slice_of("7")));
+}
+END_TEST
+
+START_TEST(the_longest_facts_fit)
+{
+    struct yk_screen_facts facts;
+    char text[256];
+
+    memset(text, '"', sizeof text - 1);
+    text[sizeof text - 1] = '\0';
+#define NUMBER(name) facts.name = YK_INT_MAX;
+#define TEXT(name, size) yk_screen_fact_set(facts.name, size, text);
+    YK_SCREEN_FACTS(NUMBER, TEXT)
+#undef NUMBER
+#undef TEXT
+    ck_assert_uint_gt(yk_screen_facts_write(&facts, message), 0);
+}
+END_TEST
+
+START_TEST(a_fact_is_plain_text)
+{
+    char fact[8];
+
+    yk_screen_fact_set(fact, sizeof fact, "a\033\xff~bcdefg");
+    ck_assert_str_eq(fact, "a??~bcd");
+}
+END_TEST
+
+START_TEST(a_descriptor_comes_with_its_message_and_others_do_not)
+{
+    int ends[2], pipe_ends[2], got;
+
+    ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+    ck_assert_int_eq(pipe(pipe_ends), 0);
+    ck_assert(yk_screen_send(ends[0], yk_slice_of("one"), pipe_ends[0]));
+    ck_assert(yk_screen_send(ends[0], yk_slice_of("three"), -1));
+    ck_assert_int_eq(yk_screen_receive(ends[1], message, &got), 3);
+    ck_assert_int_eq(write(pipe_ends[1], "x", 1), 1);
+    ck_assert_int_eq(read(got, message, sizeof message), 1);
+    ck_assert_int_eq(fcntl(got, F_GETFD), FD_CLOEXEC);
+    ck_assert_int_eq(yk_screen_receive(ends[1], message, &got), 5);
+    ck_assert_int_eq(got, -1);
+    ck_assert_int_eq(yk_screen_receive(ends[1], message, &got), -1);
+    ck_assert_int_eq(errno, EAGAIN);
+    close(ends[0]);
+    ck_assert_int_eq(yk_screen_receive(ends[1], message, NULL), 0);
+}
+END_TEST
+
+START_TEST(the_descriptor_of_an_empty_message_is_closed)
+{
+    int ends[2], pipe_ends[2], got;
+    char byte;
+
+    ck_assert_int_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+    ck_assert_int_eq(pipe(pipe_ends), 0);
+    ck_assert(yk_screen_send(ends[0], yk_slice_of(""), pipe_ends[1]));
+    close(pipe_ends[1]);
+    ck_assert_int_eq(yk_screen_receive(ends[1], message, &got), 0);
+    ck_assert_int_eq(got, -1);
+    ck_assert_int_eq(fcntl(pipe_ends[0], F_SETFL, O_NONBLOCK), 0);
+    ck_assert_int_eq(read(pipe_ends[0], &byte, 1), 0); /* nobody has the other end any more */
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {orders_are_written_as_the_header_shows_them,
+                                  orders_are_read_whatever_else_they_say,
+                                  facts_are_read_as_they_were_written,
+                                  the_longest_facts_fit,
+                                  a_fact_is_plain_text,
+                                  a_descriptor_comes_with_its_message_and_others_do_not,
+                                  the_descriptor_of_an_empty_message_is_closed,
+                                  NULL};
+
+    return suite_main("screen protocol", tests);
+}
