@@ -9,8 +9,10 @@
 /* Long enough for a switch that forwards nothing until it has learned its spanning tree. */
 #define SETTLED_AFTER (40 * YK_SECOND)
 
-void yk_agent_see(struct yk_agent *agent, struct yk_node_view *view, struct yk_status_facts *facts)
+void yk_agent_see(struct yk_agent_node *node, struct yk_node_view *view,
+                  struct yk_status_facts *facts)
 {
+    struct yk_agent *agent = node->agent;
     const struct yk_network *network = &agent->args->config->network;
     yk_time now = uv_hrtime();
 
@@ -30,17 +32,17 @@ void yk_agent_see(struct yk_agent *agent, struct yk_node_view *view, struct yk_s
             .is_loopback = agent->join.is_loopback,
             .send_failure = agent->send_error != 0 ? strerror(agent->send_error) : "",
             .receive_error = agent->socket.read_error,
-            .save_failure = agent->save_failure,
-            .state_file = agent->saver.path,
-            .saving_for = agent->saver.busy ? now - agent->saver.since : 0,
+            .save_failure = node->save_failure,
+            .state_file = node->saver.path,
+            .saving_for = node->saver.busy ? now - node->saver.since : 0,
             .status_problem = agent->status_problem[0] != 0 ? agent->status_problem : NULL,
             .telemetry_problem = agent->telemetry_problem[0] != 0 ? agent->telemetry_problem : NULL,
             .threadless = yk_work_threadless(),
             .unfenced = yk_spawn_unfenced(),
             .filtered = yk_path_filter_recent(&agent->path_filter, now),
         }};
-    yk_driver_host_see_stream(&agent->host, &facts->stream);
+    yk_driver_host_see_stream(&node->host, &facts->stream);
     yk_querier_see(&agent->querier, agent->socket.joined_ifindex, now, &facts->querier);
-    yk_node_view(agent->node, view);
+    yk_node_view(node->core, view);
     yk_status_see(facts, view);
 }

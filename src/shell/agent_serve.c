@@ -36,7 +36,8 @@ static bool open_status(struct yk_agent *agent, struct yk_refusal *why)
         yk_owner_give(YK_STATUS_DIRECTORY);
     }
     yk_owner_begin();
-    agent->status = yk_status_open(&agent->loop, config->status_socket, agent, write_status, why);
+    agent->status =
+        yk_status_open(&agent->loop, config->status_socket, agent->nodes, write_status, why);
     yk_owner_end();
     return agent->status != NULL;
 }
@@ -46,7 +47,7 @@ static bool open_telemetry(struct yk_agent *agent, struct yk_refusal *why)
     const struct yk_config *config = agent->args->config;
 
     return !config->telemetry ||
-           yk_telemetry_open(&agent->telemetry, &agent->loop, config, agent, get_facts, why);
+           yk_telemetry_open(&agent->telemetry, &agent->loop, config, agent->nodes, get_facts, why);
 }
 
 static void note_problem(char problem[YK_REFUSAL_MAX], bool good, const struct yk_refusal *why)

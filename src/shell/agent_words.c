@@ -39,7 +39,7 @@ static void describe_self(struct yk_peer *self, const struct yk_node_view *view,
 }
 
 /* Checks the way from the pairing to the picture, as `yoke why` does. */
-static void check_path(struct yk_agent *agent, struct yk_path_checks *checks)
+static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks)
 {
     struct yk_findings findings;
     struct yk_status_facts facts;
@@ -47,7 +47,7 @@ static void check_path(struct yk_agent *agent, struct yk_path_checks *checks)
     struct yk_path_facts path;
     struct yk_peer self;
 
-    yk_agent_see(agent, &view, &facts);
+    yk_agent_see(node, &view, &facts);
     yk_diagnose(&findings, &facts.evidence);
     describe_self(&self, &view, &facts);
     path = (struct yk_path_facts){
@@ -75,20 +75,20 @@ static void check_path(struct yk_agent *agent, struct yk_path_checks *checks)
 
 /* Says what is broken. Ages in the text grow: the same trouble is written again after a while
  * only. */
-static void write_trouble(struct yk_agent *agent, const struct yk_node_view *view)
+static void write_trouble(struct yk_agent_node *node, const struct yk_node_view *view)
 {
     static struct yk_path_checks checks; /* too large for the stack */
     const struct yk_peer *producer = yk_peers_find(view->peers, &view->pairing->producer);
     char name[YK_NAME_BYTES_MAX + 1] = "", text[YK_TROUBLE_MAX + YK_NAME_BYTES_MAX + 32];
     const char *last, *reason;
 
-    check_path(agent, &checks);
+    check_path(node, &checks);
     last = checks.checks[checks.count - 1].name;
-    if (agent->words.trouble == last && uv_hrtime() < agent->words.trouble_until) {
+    if (node->words.trouble == last && uv_hrtime() < node->words.trouble_until) {
         return;
     }
-    agent->words.trouble = last;
-    agent->words.trouble_until = uv_hrtime() + TROUBLE_TIME;
+    node->words.trouble = last;
+    node->words.trouble_until = uv_hrtime() + TROUBLE_TIME;
     if (producer != NULL) {
         yk_plain(name, sizeof name, yk_peer_text(producer).name);
     }
@@ -96,80 +96,80 @@ static void write_trouble(struct yk_agent *agent, const struct yk_node_view *vie
     snprintf(text, sizeof text, "No picture from %s%s%s",
              name[0] != '\0' ? name : view->pairing->producer.text, reason[0] != '\0' ? ":\n" : "",
              reason);
-    yk_driver_host_say(&agent->host, text, false);
+    yk_driver_host_say(&node->host, text, false);
 }
 
 /* The id is there too: the screen's fonts may lack the letters of the name. */
-static void write_name(struct yk_agent *agent)
+static void write_name(struct yk_agent_node *node)
 {
-    const struct yk_config *config = agent->args->config;
+    const struct yk_config *config = node->config;
     bool has_name = strcmp(config->name, config->id.text) != 0;
     char text[YK_NAME_BYTES_MAX + YK_ID_MAX + 2];
 
     snprintf(text, sizeof text, "%s%s%s", has_name ? config->name : "", has_name ? "\n" : "",
              config->id.text);
-    if (yk_driver_host_say(&agent->host, text, true) && !agent->words.is_identified) {
-        agent->words.is_identified = agent->waiting.identified = true;
+    if (yk_driver_host_say(&node->host, text, true) && !node->words.is_identified) {
+        node->words.is_identified = node->waiting.identified = true;
     }
 }
 
-static void write_words(struct yk_agent *agent)
+static void write_words(struct yk_agent_node *node)
 {
     char text[YK_NAME_BYTES_MAX + 16];
     struct yk_node_view view;
     enum yk_topic topic;
 
-    yk_node_view(agent->node, &view);
-    topic = yk_words_choose(&agent->words, &view, uv_hrtime());
-    if (topic == agent->words.topic && topic != YK_TOPIC_TROUBLE &&
-        (topic != YK_TOPIC_NAME || agent->words.is_identified)) {
+    yk_node_view(node->core, &view);
+    topic = yk_words_choose(&node->words, &view, uv_hrtime());
+    if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE &&
+        (topic != YK_TOPIC_NAME || node->words.is_identified)) {
         return; /* the driver has it */
     }
-    agent->words.topic = topic;
-    agent->words.trouble = topic == YK_TOPIC_TROUBLE ? agent->words.trouble : NULL;
+    node->words.topic = topic;
+    node->words.trouble = topic == YK_TOPIC_TROUBLE ? node->words.trouble : NULL;
     switch (topic) {
     case YK_TOPIC_NOTHING:
-        yk_driver_host_say(&agent->host, "", false);
+        yk_driver_host_say(&node->host, "", false);
         break;
     case YK_TOPIC_NAME:
-        write_name(agent);
+        write_name(node);
         break;
     case YK_TOPIC_TROUBLE:
-        write_trouble(agent, &view);
+        write_trouble(node, &view);
         break;
     case YK_TOPIC_NO_SOURCE:
-        snprintf(text, sizeof text, "%s\nNo source", agent->args->config->name);
-        yk_driver_host_say(&agent->host, text, false);
+        snprintf(text, sizeof text, "%s\nNo source", node->config->name);
+        yk_driver_host_say(&node->host, text, false);
         break;
     }
 }
 
 static void look(uv_timer_t *timer)
 {
-    struct yk_agent *agent = timer->data;
+    struct yk_agent_node *node = timer->data;
 
-    if (agent->phase == YK_AGENT_RUNNING) {
-        write_words(agent);
+    if (node->phase == YK_AGENT_RUNNING) {
+        write_words(node);
     }
-    if (!agent->words.has_player && agent->words.topic == YK_TOPIC_NOTHING) {
+    if (!node->words.has_player && node->words.topic == YK_TOPIC_NOTHING) {
         uv_timer_stop(timer);
     }
 }
 
-void yk_agent_identify(struct yk_agent *agent, uint32_t seconds)
+void yk_agent_identify(struct yk_agent_node *node, uint32_t seconds)
 {
-    agent->words.identify_until = uv_hrtime() + seconds * YK_SECOND;
-    agent->words.is_identified = false;
-    write_words(agent);
-    uv_timer_start(&agent->words_due, look, LOOK_MS, LOOK_MS);
+    node->words.identify_until = uv_hrtime() + seconds * YK_SECOND;
+    node->words.is_identified = false;
+    write_words(node);
+    uv_timer_start(&node->words_due, look, LOOK_MS, LOOK_MS);
 }
 
-void yk_agent_words_open(struct yk_agent *agent)
+void yk_agent_words_open(struct yk_agent_node *node)
 {
-    yk_words_init(&agent->words, json_object_get(agent->args->config->document, "driver"));
-    uv_timer_init(&agent->loop, &agent->words_due);
-    agent->words_due.data = agent;
-    if (agent->words.has_player) {
-        uv_timer_start(&agent->words_due, look, LOOK_MS, LOOK_MS);
+    yk_words_init(&node->words, json_object_get(node->config->document, "driver"));
+    uv_timer_init(&node->agent->loop, &node->words_due);
+    node->words_due.data = node;
+    if (node->words.has_player) {
+        uv_timer_start(&node->words_due, look, LOOK_MS, LOOK_MS);
     }
 }

@@ -1,0 +1,99 @@
+/* Creates, opens and closes one node of an agent. */
+#include <stdlib.h>
+
+#include "base/handle.h"
+#include "shell/agent_internal.h"
+
+void yk_agent_node_options(struct yk_node_options *options, const struct yk_config *config,
+                           const struct yk_auth *auth)
+{
+    *options = (struct yk_node_options){
+        .id = config->id,
+        .name = yk_slice_of(config->name),
+        .role = config->site.role,
+        .kind = config->site.kind,
+        .media = {config->media, config->driver->longest_media == NULL ? config->media_size : 0},
+        .auth = auth,
+        .tracked = config->tracked,
+        .start_spread = YK_START_SPREAD,
+        .stop_limit = config->driver->stop_limit_ms * YK_MS + YK_STOP_MARGIN,
+    };
+}
+
+struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_config *config,
+                                        const struct yk_durable *state, yk_time state_age,
+                                        struct yk_refusal *why)
+{
+    struct yk_node_options options;
+    struct yk_agent_node *node;
+    void *memory;
+
+    yk_agent_node_options(&options, config, agent->args->auth);
+    if (!yk_random(&options.seed, sizeof options.seed, why)) {
+        return NULL;
+    }
+    node = calloc(1, sizeof *node);
+    memory = calloc(1, yk_node_memory(config->tracked));
+    if (node == NULL || memory == NULL) {
+        free(node);
+        free(memory);
+        yk_refuse(why, YK_EXIT_INTERNAL,
+                  "limits.tracked: no memory for %u nodes; lower it, or free memory",
+                  config->tracked);
+        return NULL;
+    }
+    node->agent = agent;
+    node->config = config;
+    node->state = *state;
+    node->state_age = state_age;
+    node->core = yk_node_init(memory, &options);
+    return node;
+}
+
+/* True when a live consumer announces that it is paired with this producer. */
+static bool is_paired(void *owner)
+{
+    const struct yk_agent_node *node = owner;
+    const struct yk_peer *peer = NULL;
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    while ((peer = yk_peers_next(view.peers, peer)) != NULL) {
+        if (peer->presence == YK_PRESENCE_LIVE && peer->role == YK_ROLE_CONSUMER &&
+            yk_id_equal(&peer->pairing.producer, &node->config->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
+{
+    const struct yk_config *config = node->config;
+    uv_loop_t *loop = &node->agent->loop;
+
+    yk_hook_open(&node->hook, loop);
+    uv_timer_init(loop, &node->timer);
+    node->timer.data = node;
+    yk_agent_words_open(node);
+    yk_saver_init(&node->saver, config->state_file, node, yk_agent_saved);
+    if (!yk_driver_host_open(&node->host, config->driver, config->driver_self, &config->site, loop,
+                             node, yk_agent_reported, why)) {
+        return false;
+    }
+    node->host.is_paired = is_paired;
+    return true;
+}
+
+void yk_agent_node_close(struct yk_agent_node *node)
+{
+    yk_handle_close(&node->timer);
+    yk_handle_close(&node->words_due);
+    yk_hook_close(&node->hook);
+}
+
+void yk_agent_node_free(struct yk_agent_node *node)
+{
+    free(node->core);
+    free(node);
+}
