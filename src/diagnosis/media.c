@@ -1,16 +1,16 @@
 #include "diagnosis/media.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/refusal.h"
 #include "core/wire/json.h"
+#include "core/wire/stream_address.h"
 #include "diagnosis/label.h"
 
 #define MEMBERS_MAX 3
 
-/* The members that one kind of media has, sorted by name, with their types. */
+/* The members that one kind of media needs, sorted by name, with their types. */
 struct shape {
     size_t count;
     const char *names[MEMBERS_MAX];
@@ -62,29 +62,15 @@ static void write_usbip(char *out, const struct yk_json *json, const size_t *val
     }
 }
 
-enum { IGMP }; /* index of the multicast stream in the list */
-
+/* Values are printed as announced, valid or not. */
 static const struct shape shapes[] = {
-    [IGMP] = {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
+    {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
     {2, {"channel", "group"}, {YK_JSON_INTEGER, YK_JSON_STRING}, write_jap},
     {3, {"busids", "host", "port"}, {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER}, write_usbip},
 };
 
-static size_t count_members(const struct yk_json *json)
-{
-    size_t count = 0;
-
-    for (size_t at = 1; at < json->tokens[0].next; at = json->tokens[at + 1].next) {
-        count++;
-    }
-    return count;
-}
-
 static bool has_shape(const struct yk_json *json, const struct shape *shape, size_t *values)
 {
-    if (count_members(json) != shape->count) {
-        return false;
-    }
     yk_json_members(json, 0, shape->names, shape->count, values);
     for (size_t i = 0; i < shape->count; i++) {
         if (values[i] == 0 || json->tokens[values[i]].type != shape->types[i]) {
@@ -109,30 +95,14 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
     yk_plain(out, YK_MEDIA_TEXT_MAX, media);
 }
 
-bool yk_media_address(uint8_t group[4], const struct yk_json *json, size_t token)
-{
-    char text[INET_ADDRSTRLEN];
-    struct yk_slice raw;
-
-    if (json->tokens[token].type != YK_JSON_STRING) {
-        return false;
-    }
-    raw = yk_json_raw_string(json, token);
-    return snprintf(text, sizeof text, "%.*s", size_of(raw), start_of(raw)) < (int)sizeof text &&
-           inet_pton(AF_INET, text, group) == 1 && group[0] >> 4 == 14;
-}
-
 bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port)
 {
-    struct yk_json json;
-    size_t values[MEMBERS_MAX];
-    uint64_t number;
+    struct yk_stream_address address;
 
-    if (!yk_json_index_canonical(&json, media) || json.tokens[0].type != YK_JSON_OBJECT ||
-        !has_shape(&json, &shapes[IGMP], values) || !yk_media_address(group, &json, values[0]) ||
-        !yk_json_get_uint(&json, values[1], &number) || number < 1 || number > UINT16_MAX) {
+    if (yk_stream_address_read(&address, media, NULL) != YK_MEDIA_STREAM) {
         return false;
     }
-    *port = (uint16_t)number;
+    memcpy(group, address.group, sizeof address.group);
+    *port = address.port;
     return true;
 }

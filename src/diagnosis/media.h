@@ -9,7 +9,5 @@
  * (239.10.0.5)" or "10.0.5.3: 1-1.2 1-1.3", depending on the driver. Media of unknown form is
  * copied. The text is not escaped. */
 void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media);
-/* Reads a member of media that names a multicast group; false when it does not. */
-bool yk_media_address(uint8_t group[4], const struct yk_json *json, size_t token);
 /* True when the media is a multicast stream (driver igmp). Then fills `group` and `port`. */
 bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
+#include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
 #include "monitor/change_json.h"
 #include "monitor/http_view.h"
@@ -156,7 +157,7 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
                        const struct yk_peer *peer)
 {
     const struct yk_observer *observer = view->observer;
-    char trouble[YK_TROUBLE_MAX];
+    char trouble[YK_TROUBLE_MAX], brief[YK_MEDIA_TEXT_MAX] = "";
     bool troubled = yk_trouble_of(trouble, &observer->site, peer, view->at.now) ||
                     yk_picture_is_damaged(trouble, peer);
 
@@ -165,6 +166,10 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     yk_line_name(line, "presence",
                  peer->presence == YK_PRESENCE_LIVE ? "live" : yk_presence_name(peer));
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
+    if (peer->has_media) {
+        yk_media_brief(brief, yk_peer_text(peer).media);
+    }
+    yk_line_name(line, "media_brief", brief);
     write_tenths(line, "frames_per_s", yk_rates_of(&view->rates, &peer->entry.id));
     yk_json_close(line, '}');
 }

@@ -7,7 +7,7 @@
 /* One producer whose stream is measured. */
 struct yk_stream {
     struct yk_id id; /* empty: this entry is free */
-    struct yk_stream_target target;
+    struct yk_stream_address target;
     struct yk_stream_socket socket;
     struct yk_meter meter;
     struct yk_meter_rates rates;  /* the rates in the last report */

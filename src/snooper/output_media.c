@@ -141,7 +141,7 @@ static void print_full(struct output *output, const struct yk_id *id)
 }
 
 static void begin(struct output *output, const struct yk_snoop *snoop, const struct yk_id *id,
-                  const struct yk_stream_target *target, enum yk_stream_media media,
+                  const struct yk_stream_address *target, enum yk_stream_media media,
                   struct yk_timestamp at)
 {
     struct yk_stream *stream = find_slot(output, snoop);
@@ -181,7 +181,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
 {
     struct output *output = self;
     struct yk_stream *stream;
-    struct yk_stream_target target;
+    struct yk_stream_address target;
     enum yk_stream_media media;
 
     if (received->verdict != YK_DROP_NONE || received->frame.type != YK_TYPE_ANN ||
@@ -193,7 +193,7 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
         yk_stream_target_read(&target, received->frame.as.ann.media, snoop->access.network.group);
     stream = find(output, &received->frame.origin);
     if (stream != NULL &&
-        (media == YK_STREAM_NO_GROUP || !yk_stream_target_equal(&stream->target, &target))) {
+        (media == YK_STREAM_NO_GROUP || !yk_stream_address_equal(&stream->target, &target))) {
         leave(output, snoop, stream, at,
               media == YK_STREAM_NO_GROUP ? "it announces no group any more"
                                           : "it announces other media");

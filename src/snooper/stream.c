@@ -1,49 +1,16 @@
 #include "snooper/stream.h"
 
-#include "diagnosis/media.h"
-
 /* ---- the group */
 
-/* 224.0.0.0/24 is for routing protocols: it is never forwarded, and switches flood it. */
-static bool is_link_local(const uint8_t group[4])
-{
-    return group[0] == 224 && group[1] == 0 && group[2] == 0;
-}
-
-enum yk_stream_media yk_stream_target_read(struct yk_stream_target *target, struct yk_slice media,
+enum yk_stream_media yk_stream_target_read(struct yk_stream_address *target, struct yk_slice media,
                                            const uint8_t control[4])
 {
-    struct yk_json json;
-    size_t group, port;
-    uint64_t number = 0;
+    enum yk_media_form form = yk_stream_address_read(target, media, control);
 
-    memset(target, 0, sizeof *target);
-    if (media.size == 0 || !yk_json_index_canonical(&json, media) ||
-        json.tokens[0].type != YK_JSON_OBJECT) {
+    if (form == YK_MEDIA_NO_OBJECT || form == YK_MEDIA_NO_GROUP) {
         return YK_STREAM_NO_GROUP;
     }
-    group = yk_json_member(&json, 0, "group");
-    port = yk_json_member(&json, 0, "port");
-    if (group == 0) {
-        return YK_STREAM_NO_GROUP;
-    }
-    if (!yk_media_address(target->group, &json, group) || is_link_local(target->group) ||
-        memcmp(target->group, control, 4) == 0) {
-        return YK_STREAM_UNFIT;
-    }
-    if (port == 0) {
-        return yk_json_member(&json, 0, "channel") != 0 ? YK_STREAM_GROUP : YK_STREAM_UNFIT;
-    }
-    if (!yk_json_get_uint(&json, port, &number) || number < 1 || number > UINT16_MAX) {
-        return YK_STREAM_UNFIT;
-    }
-    target->port = (uint16_t)number;
-    return YK_STREAM_GROUP;
-}
-
-bool yk_stream_target_equal(const struct yk_stream_target *a, const struct yk_stream_target *b)
-{
-    return memcmp(a->group, b->group, sizeof a->group) == 0 && a->port == b->port;
+    return target->is_usable ? YK_STREAM_GROUP : YK_STREAM_UNFIT;
 }
 
 /* ---- counting */

@@ -2,15 +2,10 @@
  * is never read. No I/O, no clock, no heap. */
 #pragma once
 
-#include "core/wire/types.h"
+#include "core/wire/stream_address.h"
 
 /* A longer silence is a gap: it is visible on a decoder that buffers less. */
 #define YK_STREAM_GAP (500 * YK_MS)
-
-struct yk_stream_target {
-    uint8_t group[4];
-    uint16_t port; /* 0: the media names no port, so every UDP datagram to the group counts */
-};
 
 enum yk_stream_media {
     YK_STREAM_NO_GROUP = 1, /* the media is null or not a multicast stream */
@@ -21,9 +16,8 @@ enum yk_stream_media {
 /* Reads the group and port from announced media: canonical JSON that may be hostile; size 0:
  * null. Known are {"group", "port"} of igmp and {"channel", "group"} of jap. Addresses that are
  * not multicast, 224.0.0.0/24 and the `control` group must not be joined. */
-enum yk_stream_media yk_stream_target_read(struct yk_stream_target *target, struct yk_slice media,
+enum yk_stream_media yk_stream_target_read(struct yk_stream_address *target, struct yk_slice media,
                                            const uint8_t control[4]);
-bool yk_stream_target_equal(const struct yk_stream_target *a, const struct yk_stream_target *b);
 
 /* Counts of one stream. Zeroed: nothing has arrived yet. */
 struct yk_meter {

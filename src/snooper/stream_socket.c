@@ -81,7 +81,7 @@ static bool open_plain(struct yk_stream_socket *socket_, struct yk_refusal *why)
     return true;
 }
 
-static bool join(struct yk_stream_socket *socket_, const struct yk_stream_target *target)
+static bool join(struct yk_stream_socket *socket_, const struct yk_stream_address *target)
 {
     memcpy(&socket_->membership.imr_multiaddr, target->group, sizeof target->group);
     return bind_to(socket_->fd, socket_->membership.imr_multiaddr, target->port) &&
@@ -89,7 +89,7 @@ static bool join(struct yk_stream_socket *socket_, const struct yk_stream_target
                       sizeof socket_->membership) == 0;
 }
 
-bool yk_stream_open(struct yk_stream_socket *socket_, const struct yk_stream_target *target,
+bool yk_stream_open(struct yk_stream_socket *socket_, const struct yk_stream_address *target,
                     int ifindex, struct in_addr address, struct yk_refusal *why)
 {
     *socket_ = (struct yk_stream_socket){

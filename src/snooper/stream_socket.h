@@ -24,7 +24,7 @@ struct yk_stream_socket {
 
 /* Joins the target's group on the given interface (`ifindex` 0: the one to which the route
  * leads). Returns false and fills `why` with the cause and the next step on an error. */
-bool yk_stream_open(struct yk_stream_socket *socket, const struct yk_stream_target *target,
+bool yk_stream_open(struct yk_stream_socket *socket, const struct yk_stream_address *target,
                     int ifindex, struct in_addr address, struct yk_refusal *why);
 void yk_stream_close(struct yk_stream_socket *socket);
 

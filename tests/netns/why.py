@@ -40,6 +40,18 @@ def broken(at, consumer, link, *words):
     return links
 
 
+def test_media_with_an_extra_member_keep_their_address(lab):
+    case.encoder(lab, media={**case.MEDIA, "format": "ts"})
+    dec = case.decoder(lab)
+    exits(dec.yoke("pair", "dec", "enc"), 0, "pair")
+    dec.wait_state("active")
+    listed = exits(dec.yoke("list"), 0, "list").out
+    true("239.10.0.5:5004" in listed and "format" not in listed, listed)
+    case.encoder(lab, "enc-2")
+    wait_for("the warning", lambda: "enc-2 announces the same media" in dec.yoke("list").out)
+    broken(dec, "dec", "media", "two producers send to 239.10.0.5:5004")
+
+
 def test_a_picture_that_comes_is_whole(lab):
     lab.stop_querying()  # the switch would ask some time
     _, dec, _ = igmp.streams_up(lab)

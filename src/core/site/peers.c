@@ -52,6 +52,9 @@ static bool store_text(struct yk_peer *peer, const struct yk_ann *ann)
         media.size = 0;
     }
     media_changed = !yk_slice_equal(media, yk_peer_text(peer).media);
+    if (media_changed) {
+        yk_stream_address_read(&peer->stream, media, NULL);
+    }
     peer->has_err = ann->has_err;
     peer->has_evidence = ann->has_evidence;
     peer->has_media = media.size > 0;
@@ -267,10 +270,13 @@ const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct y
                                           const struct yk_peer *except)
 {
     const struct yk_peer *peer = NULL;
+    struct yk_stream_address address;
 
+    yk_stream_address_read(&address, media, NULL);
     while (media.size > 0 && (peer = yk_peers_next_live(peers, peer)) != NULL) {
         if (peer != except && peer->role == YK_ROLE_PRODUCER &&
-            yk_slice_equal(yk_peer_text(peer).media, media)) {
+            (address.is_usable ? yk_stream_address_equal(&peer->stream, &address)
+                               : yk_slice_equal(yk_peer_text(peer).media, media))) {
             return peer;
         }
     }

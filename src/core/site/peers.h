@@ -5,6 +5,7 @@
 #include "core/site/source.h"
 #include "core/wire/auth.h"
 #include "core/wire/frame.h"
+#include "core/wire/stream_address.h"
 
 enum yk_presence {
     YK_PRESENCE_LIVE = 1, /* announced within YK_PEER_TIMEOUT */
@@ -28,8 +29,9 @@ struct yk_peer {
     enum yk_state state;
     /* the state that its last event reported, if that came after the last announcement */
     enum yk_state event_state;
-    yk_time state_since;       /* when it first announced this state for this pairing */
-    struct yk_pairing pairing; /* only for consumers */
+    yk_time state_since;             /* when it first announced this state for this pairing */
+    struct yk_pairing pairing;       /* only for consumers */
+    struct yk_stream_address stream; /* from its media */
     uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
     uint8_t text[YK_FRAME_MAX];
 };
@@ -92,8 +94,9 @@ yk_time yk_peers_deadline(const struct yk_peers *peers);
 /* Finds a peer, live or not; NULL when it is not known. */
 const struct yk_peer *yk_peers_find(const struct yk_peers *peers, const struct yk_id *id);
 bool yk_peers_is_live(const struct yk_peers *peers, const struct yk_id *id);
-/* Finds a live producer that announces this media (canonical JSON), other than `except`, which may
- * be NULL. Gives NULL when there is none, or when `media` is empty. */
+/* Finds a live producer that announces the same group and port as this media (canonical JSON),
+ * other than `except`, which may be NULL. Media without an address are compared byte by byte. Gives
+ * NULL when there is none, or when `media` is empty. */
 const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct yk_slice media,
                                           const struct yk_peer *except);
 /* Iterates over all peers, from the oldest last announcement to the newest: start with NULL;

@@ -60,34 +60,6 @@ const monitor = {
       ? { text: "Switching", severity: "neutral" } : { text: "All is well", severity: "good" };
   };
 
-  // A value of any shape as text: an object of somebody else may have no text of its own.
-  function valueText(value) {
-    return typeof value === "object" ? JSON.stringify(value) : String(value);
-  }
-
-  // The media of a producer in few words; whatever its shape, it is somebody else's text.
-  function mediaText(media) {
-    if (!media) {
-      return "no media";
-    }
-    const has = (name) => media[name] !== undefined;
-    const withPort = (host) => valueText(host) + (has("port") ? ":" + valueText(media.port) : "");
-    const parts = [];
-    if (has("channel")) {
-      parts.push("channel " + valueText(media.channel));
-    }
-    if (has("group")) {
-      parts.push(withPort(media.group));
-    }
-    if (has("host")) {
-      parts.push("at " + withPort(media.host));
-    }
-    if (Array.isArray(media.busids)) {
-      parts.push(media.busids.map(valueText).join(" "));
-    }
-    return plain(parts.length > 0 ? parts.join(", ") : JSON.stringify(media));
-  }
-
   function lookOf(node, isSwitched) {
     if (monitor.isDeaf || (monitor.isUnsure && ["lost", "unheard"].includes(node.presence))) {
       return "unknown";
@@ -108,7 +80,7 @@ const monitor = {
     if (node.trouble || node.also_at) {
       return plain(node.trouble || `two senders use this id: ${node.address} and ${node.also_at}`);
     }
-    return node.role === "consumer" ? plain(node.driver_status?.detail || "") : mediaText(node.media);
+    return node.role === "consumer" ? plain(node.driver_status?.detail || "") : plain(node.media_brief ?? "no media");
   }
 
   function describe(node, isSwitched) {

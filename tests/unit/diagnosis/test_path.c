@@ -393,6 +393,20 @@ START_TEST(a_stream_that_does_not_come_in_breaks_it)
 }
 END_TEST
 
+START_TEST(an_extra_media_member_hides_no_fault)
+{
+    static const char media[] = "{\"format\":\"ts\",\"group\":\"239.10.0.5\",\"port\":5004}";
+
+    begin();
+    cli_hear(&rig, cli_producer("enc", "Player", YK_KIND_HDMI, media));
+    facts.arrival = YK_ARRIVAL_NONE;
+    expect_broken("stream", "nothing came in");
+    begin();
+    cli_hear(&rig, cli_producer("enc-2", "Other", YK_KIND_HDMI, media));
+    expect_broken("media", "two producers send to 239.10.0.5:5004: enc and enc-2");
+}
+END_TEST
+
 START_TEST(a_driver_that_waits_for_the_stream_is_not_the_cause)
 {
     begin();
@@ -457,6 +471,7 @@ int main(void)
         the_producer_must_be_there_of_the_kind_and_with_media,
         a_driver_in_error_names_its_next_try,
         a_stream_that_does_not_come_in_breaks_it,
+        an_extra_media_member_hides_no_fault,
         a_driver_that_waits_for_the_stream_is_not_the_cause,
         what_spoils_a_stream_that_comes_in_breaks_it,
         a_channel_cannot_be_listened_to,

@@ -5,14 +5,14 @@
 
 static const uint8_t control[4] = {239, 121, 111, 107};
 
-static enum yk_stream_media read_media(const char *text, struct yk_stream_target *target)
+static enum yk_stream_media read_media(const char *text, struct yk_stream_address *target)
 {
     return yk_stream_target_read(target, yk_slice_of(text), control);
 }
 
 static void expect_group(const char *text, uint8_t last, uint16_t port)
 {
-    struct yk_stream_target target;
+    struct yk_stream_address target;
     const uint8_t group[4] = {239, 10, 0, last};
 
     ck_assert_msg(read_media(text, &target) == YK_STREAM_GROUP, "%s", text);
@@ -21,7 +21,7 @@ static void expect_group(const char *text, uint8_t last, uint16_t port)
 
 static void expect(const char *text, enum yk_stream_media media)
 {
-    struct yk_stream_target target;
+    struct yk_stream_address target;
 
     ck_assert_msg(read_media(text, &target) == media, "%s", text);
 }

@@ -469,6 +469,36 @@ END_TEST
 
 /* ---- what a node concludes */
 
+START_TEST(media_conflict_by_address_or_else_by_bytes)
+{
+    static const struct {
+        const char *announced, *other;
+        bool conflict;
+    } cases[] = {
+        {"{\"a\":1,\"group\":\"239.1.1.1\",\"port\":1}", "{\"group\":\"239.1.1.1\",\"port\":1}",
+         true},
+        {"{\"a\":1}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},
+        {"{\"group\":\"239.1.1.1\"}", "{\"channel\":1,\"group\":\"239.1.1.1\"}", false},
+        {"{\"a\":1}", "{\"a\":1}", true},
+        {"{\"a\":1}", "{\"a\":2}", false},
+        {"{\"group\":\"239.1.1.1\",\"port\":2}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},
+        {"{\"group\":\"239.1.1.2\",\"port\":1}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},
+        {"{\"a\":1,\"channel\":1,\"group\":\"239.1.1.1\"}",
+         "{\"channel\":1,\"group\":\"239.1.1.1\"}", true},
+    };
+
+    started(YK_ROLE_CONSUMER);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct yk_peer *found;
+
+        rig_hear_producer(&rig, "enc-5", YK_KIND_HDMI, cases[i].announced);
+        found = yk_peers_with_media(view().peers, yk_slice_of(cases[i].other), NULL);
+        ck_assert_msg((found != NULL) == cases[i].conflict, "case %zu", i);
+    }
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(producer_is_found_by_its_own_media_only)
 {
     started(YK_ROLE_CONSUMER);
@@ -533,6 +563,7 @@ int main(void)
         empty_key_is_a_key_like_any_other,
         escaped_slash_is_json_but_not_canonical,
         detail_that_is_cut_short_identifies_no_screen,
+        media_conflict_by_address_or_else_by_bytes,
         producer_is_found_by_its_own_media_only,
         node_that_listens_to_clocks_before_1970_starts_at_the_saved_bound,
         free_attachment_is_idle_only_when_nothing_is_wanted,

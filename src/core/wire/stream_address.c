@@ -1,0 +1,92 @@
+#include "core/wire/stream_address.h"
+
+#include <string.h>
+
+#include "core/wire/json.h"
+
+/* Accepts the same texts as inet_pton, which the core may not call: no leading zeros. */
+static bool parse_ipv4(uint8_t out[4], struct yk_slice text)
+{
+    size_t part = 0, digits = 0;
+    unsigned value = 0;
+
+    for (size_t i = 0; i < text.size; i++) {
+        unsigned digit = (unsigned)text.data[i] - '0';
+
+        if (text.data[i] == '.' && digits > 0 && part < 3) {
+            part++;
+            digits = value = 0;
+            continue;
+        }
+        if (digit > 9 || (digits > 0 && value == 0) || value * 10 + digit > UINT8_MAX) {
+            return false;
+        }
+        value = value * 10 + digit;
+        digits++;
+        out[part] = (uint8_t)value;
+    }
+    return part == 3 && digits > 0;
+}
+
+static enum yk_media_form read_port(uint16_t *port, const struct yk_json *json)
+{
+    size_t token = yk_json_member(json, 0, "port");
+    uint64_t number;
+
+    if (token == 0) {
+        return yk_json_member(json, 0, "channel") != 0 ? YK_MEDIA_CHANNEL : YK_MEDIA_NO_PORT;
+    }
+    if (!yk_json_get_uint(json, token, &number) || number < 1 || number > UINT16_MAX) {
+        return YK_MEDIA_BAD_PORT;
+    }
+    *port = (uint16_t)number;
+    return YK_MEDIA_STREAM;
+}
+
+static enum yk_media_form read_members(struct yk_stream_address *address,
+                                       const struct yk_json *json, const uint8_t *control)
+{
+    static const uint8_t link_local[] = {224, 0, 0};
+    size_t token = yk_json_member(json, 0, "group");
+
+    if (token == 0) {
+        return YK_MEDIA_NO_GROUP;
+    }
+    if (json->tokens[token].type != YK_JSON_STRING ||
+        !parse_ipv4(address->group, yk_json_raw_string(json, token))) {
+        memset(address->group, 0, sizeof address->group);
+        return YK_MEDIA_NOT_IPV4;
+    }
+    if (address->group[0] < 224 || address->group[0] > 239) {
+        return YK_MEDIA_NOT_MULTICAST;
+    }
+    if (memcmp(address->group, link_local, sizeof link_local) == 0) {
+        return YK_MEDIA_LINK_LOCAL;
+    }
+    if (control != NULL && memcmp(address->group, control, sizeof address->group) == 0) {
+        return YK_MEDIA_CONTROL_GROUP;
+    }
+    return read_port(&address->port, json);
+}
+
+enum yk_media_form yk_stream_address_read(struct yk_stream_address *address, struct yk_slice media,
+                                          const uint8_t *control)
+{
+    struct yk_json json;
+    enum yk_media_form form;
+
+    memset(address, 0, sizeof *address);
+    if (media.size == 0 || !yk_json_index_canonical(&json, media) ||
+        json.tokens[0].type != YK_JSON_OBJECT) {
+        return YK_MEDIA_NO_OBJECT;
+    }
+    form = read_members(address, &json, control);
+    address->is_usable = form == YK_MEDIA_STREAM || form == YK_MEDIA_CHANNEL;
+    return form;
+}
+
+bool yk_stream_address_equal(const struct yk_stream_address *a, const struct yk_stream_address *b)
+{
+    return memcmp(a->group, b->group, sizeof a->group) == 0 && a->port == b->port &&
+           a->is_usable == b->is_usable;
+}
