@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/pattern.h"
 #include "cli/context.h"
 #include "cli/explain.h"
 #include "cli/local.h"
@@ -304,7 +305,7 @@ static bool find_screens(struct run *run, struct yk_refusal *why)
     bool has_pattern = false;
 
     for (size_t i = 0; i < consumer_words(run); i++) {
-        has_pattern = has_pattern || yk_screens_is_pattern(run->options->words[i]);
+        has_pattern = has_pattern || yk_pattern_has_wildcard(run->options->words[i]);
     }
     while (has_pattern && !run->context->is_complete && yk_now() < until) {
         yk_context_listen(run->context, until, NULL, NULL);
@@ -418,7 +419,7 @@ static int run_operation(const struct yk_options *options, enum yk_op op)
         yk_print_error("%s", why.text);
         return (int)why.exit;
     }
-    if (op == YK_OP_PAIR && yk_screens_is_pattern(options->words[0])) {
+    if (op == YK_OP_PAIR && yk_pattern_has_wildcard(options->words[0])) {
         run.context->about = producer_word(&run);
     }
     status = run_prepared(&run, &why);
@@ -450,6 +451,8 @@ static int run_unpair(const struct yk_options *options)
     "  77  a configuration or key file is not safe from others\n"                           \
     "  78  configuration, key or network is wrong\n"
 
+#define BY_NAME \
+    "If no consumer of any kind has such an id, it matches ids and names, ignoring case.\n"
 #define WORST                                                                                \
     "If one word is wrong, nothing is sent.\nThe exit status is the worst one: 65, else 1, " \
     "else 69, else 75.\n"
@@ -470,7 +473,7 @@ const struct yk_verb yk_verb_pair = {
         "Several consumers, 1000 at most, are switched at once, and each has a line in the "
         "output.\n"
         "A pattern between quotes, like 'bar-*', stands for the known consumers of the producer's\n"
-        "kind that have such an id. " WORST "\n"
+        "kind that have such an id.\n" BY_NAME WORST "\n"
         "A producer that is offline is paired, and shown when it returns. A producer is unknown\n"
         "if it is neither heard nor remembered and no consumer is paired with it. An unknown\n"
         "producer is paired with a warning; patterns then select screens, or USB ports if no\n"
@@ -500,7 +503,7 @@ const struct yk_verb yk_verb_unpair = {
         "Several consumers, 1000 at most, are switched at once, and each has a line in the "
         "output.\n"
         "A pattern between quotes, like 'bar-*', stands for the known consumers that have such an\n"
-        "id. " WORST,
+        "id.\n" BY_NAME WORST,
     .exit_statuses = EXIT_STATUSES("idle", ""),
     .run = run_unpair,
 };

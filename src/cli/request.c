@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "core/site/resend.h"
+
 static void report_progress(struct yk_request *operation, enum yk_progress_step what)
 {
     operation->progress_bits |= 1u << what;
@@ -129,7 +131,7 @@ static void author(struct yk_request *operation, yk_time now)
     operation->intent.version.n = n + 1;
     operation->intent.version.author = operation->options.authors[operation->authored++];
     operation->phase = YK_PHASE_SEND;
-    operation->retry = YK_REQUEST_RETRY_MIN;
+    operation->retry = YK_RESEND_MIN;
     operation->next_send = now;
 }
 
@@ -399,8 +401,7 @@ static enum yk_want send_now(struct yk_request *operation, yk_time now)
         report_progress(operation, YK_PROGRESS_SENT);
     }
     operation->next_send = now + operation->retry;
-    operation->retry =
-        2 * operation->retry < YK_REQUEST_RETRY_MAX ? 2 * operation->retry : YK_REQUEST_RETRY_MAX;
+    operation->retry = yk_resend_next(operation->retry);
     return YK_WANT_SEND;
 }
 

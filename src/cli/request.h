@@ -6,8 +6,6 @@
 #include "cli/names.h"
 #include "core/site/observer.h"
 
-#define YK_REQUEST_RETRY_MIN (10 * YK_MS)
-#define YK_REQUEST_RETRY_MAX (250 * YK_MS)
 /* New version authors that a request may need: one, and a second one when the first intent was
  * written without knowing the consumer's version and its version is too low. */
 #define YK_REQUEST_AUTHORS 2

@@ -1,17 +1,13 @@
 #include "cli/screens.h"
 
-#include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/natural.h"
+#include "base/pattern.h"
 #include "base/refusal.h"
-
-bool yk_screens_is_pattern(const char *word)
-{
-    return strpbrk(word, "*?[") != NULL;
-}
 
 static bool is_name(const struct yk_peers *peers, const char *word)
 {
@@ -90,17 +86,43 @@ static int by_id(const void *a, const void *b)
     return yk_natural_compare(left->text, right->text);
 }
 
-/* Adds the consumers of that kind whose ids match; YK_KIND_NONE: of any kind. */
+/* Consumers of every kind count: a pattern for the ids of USB ports must not select screens by name. */
+static bool matches_any_id(const struct yk_peers *peers, const char *pattern)
+{
+    const struct yk_peer *peer = NULL;
+
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        if (peer->role == YK_ROLE_CONSUMER && yk_pattern_matches_id(pattern, peer->entry.id.text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool matches(const struct yk_peer *peer, const char *pattern, bool ids_only)
+{
+    struct yk_slice announced = yk_peer_text(peer).name;
+    char name[YK_NAME_BYTES_MAX + 1];
+
+    if (ids_only) {
+        return yk_pattern_matches_id(pattern, peer->entry.id.text);
+    }
+    snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
+    return yk_pattern_matches(pattern, peer->entry.id.text, name);
+}
+
+/* Adds the consumers of that kind that match; YK_KIND_NONE: of any kind. */
 static bool add_matching(struct yk_screens *screens, const struct yk_peers *peers,
                          const char *pattern, enum yk_kind kind, struct yk_refusal *why)
 {
     struct yk_id *first = &screens->matched[screens->matched_count];
     const struct yk_peer *peer = NULL;
+    bool ids_only = matches_any_id(peers, pattern);
     size_t count = 0;
 
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
         if (peer->role != YK_ROLE_CONSUMER || (kind != YK_KIND_NONE && peer->kind != kind) ||
-            fnmatch(pattern, peer->entry.id.text, 0) != 0) {
+            !matches(peer, pattern, ids_only)) {
             continue;
         }
         if (!has_room(screens, pattern, why)) {
@@ -125,7 +147,7 @@ bool yk_screens_find(struct yk_screens *screens, const struct yk_peers *peers,
 {
     screens->count = screens->matched_count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (yk_screens_is_pattern(words[i]) && !is_name(peers, words[i])) {
+        if (yk_pattern_has_wildcard(words[i]) && !is_name(peers, words[i])) {
             if (!add_matching(screens, peers, words[i], kind, why)) {
                 return false;
             }

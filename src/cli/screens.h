@@ -1,5 +1,5 @@
 /* screens.h - which consumers the words of a command line mean: an id, a name, or a pattern like
- * 'bar-*', which stands for the ids of known consumers. */
+ * 'bar-*', which stands for the ids of known consumers, or for their names if no id matches. */
 #pragma once
 
 #include "cli/names.h"
@@ -11,9 +11,6 @@ struct yk_screens {
     size_t matched_count;
     struct yk_id matched[YK_SCREENS_MAX]; /* the ids that `words` has instead of patterns */
 };
-
-/* True when the word may be a pattern. It is a name if a node is called so. */
-bool yk_screens_is_pattern(const char *word);
 
 /* Returns false and fills `why` when the shell has probably changed what was typed, as quotes were
  * missing: an unknown word is a file, or begins the name of a node. */

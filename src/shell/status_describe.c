@@ -8,72 +8,11 @@
 #include "base/build.h"
 #include "base/owner.h"
 #include "monitor/status.h"
-
-static json_t *text_or_null(struct yk_slice text, bool there)
-{
-    return there ? json_stringn((const char *)text.data, text.size) : json_null();
-}
+#include "shell/status_node.h"
 
 static json_t *string_or_null(const char *text)
 {
     return text[0] != 0 ? json_string(text) : json_null();
-}
-
-static json_t *describe_version(const struct yk_version *version)
-{
-    return json_pack("[I,s]", (json_int_t)version->n, version->author.text);
-}
-
-static json_t *describe_pairing(const struct yk_pairing *pairing)
-{
-    return json_pack("{s:o,s:o}", "producer", string_or_null(pairing->producer.text), "version",
-                     describe_version(&pairing->version));
-}
-
-/* True when the value contains a real number. The recursion is limited by the nesting that a
- * frame may have. */
-static bool has_real(const json_t *value)
-{
-    const char *name;
-    json_t *member;
-    size_t index;
-
-    json_object_foreach ((json_t *)value, name, member) {
-        if (has_real(member)) {
-            return true;
-        }
-    }
-    json_array_foreach (value, index, member) {
-        if (has_real(member)) {
-            return true;
-        }
-    }
-    return json_is_real(value);
-}
-
-json_t *yk_status_media(struct yk_slice media, bool *whole)
-{
-    json_t *object = json_loadb((const char *)media.data, media.size, JSON_ALLOW_NUL, NULL);
-
-    *whole = object != NULL && !has_real(object);
-    return object != NULL ? object : json_null();
-}
-
-static void add_media(json_t *node, struct yk_slice media)
-{
-    bool whole = true;
-
-    json_object_set_new(node, "media",
-                        media.size == 0 ? json_null() : yk_status_media(media, &whole));
-    if (!whole) {
-        json_object_set_new(node, "media_text", text_or_null(media, true));
-    }
-}
-
-static json_t *describe_evidence(struct yk_slice evidence)
-{
-    return evidence.size == 0 ? json_null()
-                              : json_pack("{s:o}", "detail", text_or_null(evidence, true));
 }
 
 static void write_ip(char out[16], const uint8_t ip[4])
@@ -108,31 +47,48 @@ static bool is_silent(const struct yk_status_facts *facts)
     return facts->evidence.now >= facts->sent + YK_PEER_TIMEOUT;
 }
 
-static json_t *describe_self(const struct yk_node_view *view, const struct yk_status_facts *facts)
+/* Fills in the record that another node would keep of this one, and returns its texts. */
+static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_node_view *view,
+                                        const struct yk_status_facts *facts)
 {
     const struct yk_node_options *self = view->options;
-    char address[16] = "", also_at[16] = "";
-    bool live = !is_silent(facts);
-    json_int_t age_ms = live ? 0 : (json_int_t)((facts->evidence.now - facts->sent) / YK_MS);
+
+    *peer = (struct yk_peer){
+        .entry.id = self->id,
+        .role = self->role,
+        .kind = self->kind,
+        .state = view->state,
+        .presence = is_silent(facts) ? YK_PRESENCE_LOST : YK_PRESENCE_LIVE,
+        .last_ann = is_silent(facts) ? facts->sent : facts->evidence.now,
+        .has_err = view->err.size > 0,
+        .has_evidence = view->evidence.size > 0,
+        .has_media = self->media.size > 0,
+        .source = {.is_two = view->id_conflict, .other = view->conflict_from},
+    };
+    if (self->role == YK_ROLE_CONSUMER) {
+        peer->pairing = *view->pairing;
+    }
+    if (facts->socket->joined_ifindex != 0) {
+        memcpy(peer->source.address.ip, &facts->socket->joined_address,
+               sizeof peer->source.address.ip);
+    }
+    memcpy(peer->key, facts->auth->key.fingerprint, sizeof peer->key);
+    return (struct yk_peer_text){
+        .name = self->name, .err = view->err, .evidence = view->evidence, .media = self->media};
+}
+
+static json_t *describe_self(const struct yk_node_view *view, const struct yk_status_facts *facts)
+{
+    uint8_t bytes[YK_STATUS_NODE_MAX];
+    struct yk_json_writer part;
+    struct yk_peer peer;
+    struct yk_peer_text text = self_as_peer(&peer, view, facts);
     json_t *object;
 
-    if (facts->socket->joined_ifindex != 0) {
-        write_ip(address, (const uint8_t *)&facts->socket->joined_address);
-    }
-    if (view->id_conflict) {
-        write_ip(also_at, view->conflict_from.ip);
-    }
-    object =
-        json_pack("{s:s,s:s,s:s,s:o,s:s,s:o,s:o,s:o,s:b,s:I,s:o,s:o,s:o,s:n}", "id", self->id.text,
-                  "role", yk_role_name(self->role), "kind", yk_kind_name(self->kind), "name",
-                  text_or_null(self->name, true), "state", yk_state_name(view->state), "err",
-                  text_or_null(view->err, view->err.size > 0), "pairing",
-                  self->role == YK_ROLE_CONSUMER ? describe_pairing(view->pairing) : json_null(),
-                  "driver_status", describe_evidence(view->evidence), "live", live, "age_ms",
-                  age_ms, "address", string_or_null(address), "also_at", string_or_null(also_at),
-                  "key", string_or_null(facts->auth->key.fingerprint), "clock_ahead_ms");
+    yk_json_writer_init(&part, bytes, sizeof bytes);
+    yk_status_node(&part, &peer, text, facts->evidence.now);
+    object = json_loadb((const char *)bytes, part.size, JSON_ALLOW_NUL, NULL);
     if (object != NULL) {
-        add_media(object, self->media);
         json_object_set_new(object, "stream", describe_stream(&facts->stream));
     }
     return object;

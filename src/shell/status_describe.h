@@ -24,9 +24,6 @@ void yk_status_see(struct yk_status_facts *facts, const struct yk_node_view *vie
 
 /* Returns a new object with everything except nodes and intents; NULL without memory. */
 json_t *yk_status_describe(const struct yk_node_view *view, const struct yk_status_facts *facts);
-/* Returns media as a new jansson value. `whole` is false when jansson cannot represent them
- * exactly. */
-json_t *yk_status_media(struct yk_slice media, bool *whole);
 
 /* Writes the whole object; false without memory. */
 bool yk_status_write(const struct yk_node_view *view, const struct yk_status_facts *facts,

@@ -7,74 +7,20 @@
 #include "monitor/line.h"
 #include "monitor/status.h"
 #include "shell/status_describe.h"
+#include "shell/status_node.h"
 
 /* Longest text of one entry. A node's or an intent's texts fit a frame; escapes make them
  * longer, and media may be written twice. */
 #define ENTRY_TEXT_MAX (6 * YK_FRAME_MAX)
-#define DIGITS_MAX 18 /* an integer with more digits may not fit 64 bits */
-
-/* False when the media may contain an escape or a number that other libraries cannot represent.
- * They are then parsed to find out. */
-static bool is_plain(struct yk_slice media)
-{
-    bool quoted = false;
-    size_t digits = 0;
-
-    for (size_t i = 0; i < media.size; i++) {
-        uint8_t byte = media.data[i];
-
-        if (byte == '\\') {
-            return false;
-        }
-        if (byte == '"') {
-            quoted = !quoted;
-        } else if (!quoted && byte >= '0' && byte <= '9') {
-            if (++digits > DIGITS_MAX) {
-                return false;
-            }
-            continue;
-        } else if (digits > 0 && (byte == '.' || byte == 'e')) {
-            return false;
-        }
-        digits = 0;
-    }
-    return true;
-}
 
 static void put_peer(const struct yk_peer *peer, yk_time now, FILE *out)
 {
-    uint8_t bytes[2 * YK_LINE_MAX];
+    uint8_t bytes[YK_STATUS_NODE_MAX];
     struct yk_json_writer part;
-    struct yk_peer_text text = yk_peer_text(peer);
-    struct yk_slice media = text.media;
-    char *near_text = NULL;
-    bool whole = true;
 
-    if (!is_plain(media)) {
-        json_t *near = yk_status_media(media, &whole);
-
-        near_text = json_dumps(near, JSON_COMPACT | JSON_ENCODE_ANY);
-        json_decref(near);
-        text.media = yk_slice_of(near_text != NULL ? near_text : "null");
-    }
     yk_json_writer_init(&part, bytes, sizeof bytes);
-    yk_json_open(&part, '{');
-    yk_line_node_as(&part, peer, &text, now);
-    if (!whole) {
-        yk_line_text(&part, "media_text", true, media);
-    }
-    if (peer->presence == YK_PRESENCE_GONE) {
-        yk_line_bool(&part, "gone", true);
-    }
-    yk_json_key(&part, "clock_ahead_ms");
-    if (peer->has_clock) {
-        yk_json_signed(&part, peer->clock_ahead_ms);
-    } else {
-        yk_json_raw(&part, yk_slice_of("null"));
-    }
-    yk_json_close(&part, '}');
+    yk_status_node(&part, peer, yk_peer_text(peer), now);
     yk_line_put(&part, out);
-    free(near_text);
 }
 
 size_t yk_status_put_peers(const struct yk_peers *peers, yk_time now, size_t most,

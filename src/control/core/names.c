@@ -1,10 +1,10 @@
 #include "control/core/names.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <wctype.h>
 
 #include "base/nearest.h"
+#include "base/pattern.h"
 #include "base/utf8.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
@@ -140,8 +140,7 @@ static json_t *match_screens(const struct yk_rights *rights, const char *word, e
         if ((*at)->role == YK_ROLE_CONSUMER && (kind == YK_KIND_NONE || (*at)->kind == kind) &&
             yk_sees_device(rights, *at) &&
             (room != NULL ? yk_text_is((*at)->room, room)
-                          : fnmatch(word, yk_device_id(*at), FNM_CASEFOLD) == 0 ||
-                                fnmatch(word, yk_device_name(*at), FNM_CASEFOLD) == 0)) {
+                          : yk_pattern_matches(word, yk_device_id(*at), yk_device_name(*at)))) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));
         }
     }

@@ -1,5 +1,7 @@
 #include "control/core/rights.h"
 
+#include "base/pattern.h"
+
 static const char *const rank_names[] = {NULL, "viewer", "operator", "admin"};
 
 enum yk_rank yk_rank_from(const char *role)
@@ -38,7 +40,7 @@ const char *yk_room_in(const char *word)
 
 bool yk_is_pattern(const char *word)
 {
-    return word != NULL && yk_room_in(word) == NULL && strpbrk(word, "*?[") != NULL;
+    return word != NULL && yk_room_in(word) == NULL && yk_pattern_has_wildcard(word);
 }
 
 bool yk_has_room(const struct yk_rights *rights, const char *room)

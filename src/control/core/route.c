@@ -1,9 +1,8 @@
 #include "control/core/route.h"
 
 #include "control/core/author.h"
+#include "core/site/resend.h"
 
-#define PAUSE_MIN (10 * YK_MS) /* between two copies of an intent; it doubles */
-#define PAUSE_MAX (250 * YK_MS)
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
 #define WINNER_WAIT (500 * YK_MS)   /* for the announcement after "superseded" */
 #define ABSENT_SENDING \
@@ -123,7 +122,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     line->is_guessed = !yk_device_is_live(control, screen);
     line->superseded_at = 0;
     line->send_at = control->now;
-    line->pause = PAUSE_MIN;
+    line->pause = YK_RESEND_MIN;
     frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
     yk_observer_learn(&control->observer, &frame, (struct yk_address){.port = 0}, "", control->now);
     yk_control_observed(control);
@@ -243,7 +242,7 @@ static void advance_sent(struct yk_control *control, struct yk_device *screen,
 
         yk_route_repeat(control, screen);
         line->send_at = goes_on ? control->now + line->pause : YK_TIME_NEVER;
-        line->pause = 2 * line->pause < PAUSE_MAX ? 2 * line->pause : PAUSE_MAX;
+        line->pause = yk_resend_next(line->pause);
         yk_control_is_due(control, line->send_at);
     }
     if (line->result != YK_RESULT_OPEN) {

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/pattern.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
 
@@ -52,13 +53,27 @@ START_TEST(a_pattern_stands_for_known_consumers_of_a_kind_in_order)
 }
 END_TEST
 
+START_TEST(names_count_only_when_no_id_matches)
+{
+    start();
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "bar*", NULL), 2); /* not "Bar [2]" */
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "bar *", NULL), 1);
+    ck_assert_str_eq(screens.words[0], "lobby");
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "BAR*", NULL), 3);
+    ck_assert_uint_eq(find(YK_KIND_NONE, "Play*", NULL), 0); /* a producer */
+    hear_consumer("seat-1", "", YK_KIND_USB, NULL);
+    hear_consumer("tv", "Seat 1", YK_KIND_HDMI, NULL);
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "seat*", NULL), 0);
+}
+END_TEST
+
 START_TEST(other_words_stay_as_they_are)
 {
     start();
     ck_assert_uint_eq(find(YK_KIND_HDMI, "nobody", "bar-1?"), 2);
     ck_assert_str_eq(screens.words[0], "nobody");
     ck_assert_str_eq(screens.words[1], "bar-10");
-    ck_assert(yk_screens_is_pattern("Bar [2]") && !yk_screens_is_pattern("Bar 2"));
+    ck_assert(yk_pattern_has_wildcard("Bar [2]") && !yk_pattern_has_wildcard("Bar 2"));
     ck_assert_uint_eq(find(YK_KIND_HDMI, "Bar [2]", NULL), 1);
     ck_assert_str_eq(screens.words[0], "Bar [2]");
 }
@@ -129,6 +144,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_pattern_stands_for_known_consumers_of_a_kind_in_order,
+        names_count_only_when_no_id_matches,
         other_words_stay_as_they_are,
         a_pattern_that_matches_nothing_is_refused,
         too_many_are_refused,
