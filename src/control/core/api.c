@@ -5,50 +5,60 @@
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
+#include "control/core/record_types.h"
 #include "control/core/sessions.h"
 #include "control/core/views.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
 #define SETTINGS "name:sn place:in note:sn number:in replaces:s"
 
+/* Whether a call is answered from memory, or waits for the store. */
+enum needs { MEMORY, STORE };
+
 struct yk_api_row {
     const char *method, *path; /* "#" stands for a name */
     enum yk_rank rank;
+    enum needs needs;
     void (*handle)(struct yk_call *call);
     const char *table; /* of the name */
     const char *form;  /* of the body, see yk_call_check */
 };
 
 static const struct yk_api_row rows[] = {
-    {"POST", "/session", YK_RANK_NONE, yk_post_session, NULL, "name:s password:s token:s panel:sn"},
-    {"DELETE", "/session", YK_RANK_VIEWER, yk_delete_session, NULL, ""},
-    {"POST", "/link", YK_RANK_ADMIN, yk_post_link, NULL, "first:b"},
-    {"GET", "/state", YK_RANK_VIEWER, yk_get_state, NULL, "all:s"},
-    {"GET", "metrics", YK_RANK_VIEWER, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
-    {"GET", "/events", YK_RANK_VIEWER, yk_get_events, NULL, "after:s"},
-    {"GET", "/log", YK_RANK_VIEWER, yk_get_log, NULL,
+    {"POST", "/session", YK_RANK_NONE, STORE, yk_post_session, NULL,
+     "name:s password:s token:s panel:sn"},
+    {"DELETE", "/session", YK_RANK_VIEWER, STORE, yk_delete_session, NULL, ""},
+    {"POST", "/link", YK_RANK_ADMIN, STORE, yk_post_link, NULL, "first:b"},
+    {"GET", "/state", YK_RANK_VIEWER, MEMORY, yk_get_state, NULL, "all:s"},
+    {"GET", "metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
+    {"GET", "/events", YK_RANK_VIEWER, MEMORY, yk_get_events, NULL, "after:s"},
+    {"GET", "/log", YK_RANK_VIEWER, STORE, yk_get_log, NULL,
      "screen:s account:s since:s before:s limit:s"},
-    {"POST", "/switch", YK_RANK_OPERATOR, yk_post_switch, NULL,
+    {"POST", "/switch", YK_RANK_OPERATOR, MEMORY, yk_post_switch, NULL,
      "lines:a screens:l source:sn previous:b " HOW},
-    {"POST", "/undo", YK_RANK_OPERATOR, yk_post_undo, NULL, "request:i partial:b timeout_ms:i"},
-    {"POST", "/identify", YK_RANK_OPERATOR, yk_post_identify, NULL, "screens:l"},
-    {"PUT", "/locks", YK_RANK_OPERATOR, yk_put_locks, NULL, "screens:l minutes:i reason:sn"},
-    {"DELETE", "/locks/#", YK_RANK_OPERATOR, yk_delete_lock, NULL, "reason:s"},
-    {"GET", "/salvos/#", YK_RANK_VIEWER, yk_get_record, "salvos", ""},
-    {"PUT", "/salvos/#", YK_RANK_OPERATOR, yk_put_salvo, "salvos", "lines:a record:l ask:b name:s"},
-    {"DELETE", "/salvos/#", YK_RANK_OPERATOR, yk_delete_salvo, "salvos", ""},
-    {"POST", "/salvos/#/run", YK_RANK_OPERATOR, yk_run_salvo, "salvos", HOW},
-    {"GET", "/rooms/#", YK_RANK_VIEWER, yk_get_record, "rooms", ""},
-    {"PUT", "/rooms/#", YK_RANK_ADMIN, yk_put_room, "rooms", "screens:l sources:l place:in name:s"},
-    {"DELETE", "/rooms/#", YK_RANK_ADMIN, yk_delete_room, "rooms", ""},
-    {"PUT", "/screens/#", YK_RANK_OPERATOR, yk_put_screen, "devices", SETTINGS " follows:sn"},
-    {"PUT", "/sources/#", YK_RANK_OPERATOR, yk_put_source, "devices",
+    {"POST", "/undo", YK_RANK_OPERATOR, MEMORY, yk_post_undo, NULL,
+     "request:i partial:b timeout_ms:i"},
+    {"POST", "/identify", YK_RANK_OPERATOR, MEMORY, yk_post_identify, NULL, "screens:l"},
+    {"PUT", "/locks", YK_RANK_OPERATOR, STORE, yk_put_locks, NULL, "screens:l minutes:i reason:sn"},
+    {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
+    {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
+    {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
+     "lines:a record:l ask:b name:s"},
+    {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
+    {"POST", "/salvos/#/run", YK_RANK_OPERATOR, MEMORY, yk_run_salvo, "salvos", HOW},
+    {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
+    {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
+     "screens:l sources:l place:in name:s"},
+    {"DELETE", "/rooms/#", YK_RANK_ADMIN, STORE, yk_delete_room, "rooms", ""},
+    {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
+     SETTINGS " follows:sn"},
+    {"PUT", "/sources/#", YK_RANK_OPERATOR, STORE, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b"},
-    {"GET", "/accounts", YK_RANK_ADMIN, yk_get_accounts, NULL, ""},
-    {"GET", "/accounts/#", YK_RANK_VIEWER, yk_get_record, "accounts", ""},
-    {"PUT", "/accounts/#", YK_RANK_VIEWER, yk_put_account, "accounts",
+    {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
+    {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
+    {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",
      "role:s rooms:ln password:sn token:b"},
-    {"DELETE", "/accounts/#", YK_RANK_ADMIN, yk_delete_account, "accounts", ""},
+    {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
 };
 
 /* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */
@@ -123,12 +133,8 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 
 bool yk_api_needs_store(const struct yk_call *call)
 {
-    const struct yk_api_row *api = call->api;
-
-    return yk_text_is(api->method, "PUT") || yk_text_is(api->method, "DELETE") ||
-           api->handle == yk_post_session || api->handle == yk_post_link ||
-           api->handle == yk_get_log || api->handle == yk_get_accounts ||
-           json_object_get(call->body, "request") != NULL;
+    /* Undoing a given request looks it up in the log. */
+    return call->api->needs == STORE || json_object_get(call->body, "request") != NULL;
 }
 
 static bool check_surface(struct yk_call *call)
@@ -155,8 +161,7 @@ void yk_api_handle(struct yk_call *call)
     if (!yk_api_admit(call) || !yk_call_check(call, call->body, call->api->form)) {
         return;
     }
-    /* Accounts are the host's users, for whom the case counts. */
-    if (call->table != NULL && !yk_text_is(call->table, "accounts")) {
+    if (call->table != NULL && !yk_record_type_of(call->table)->is_case_sensitive) {
         const char *key = yk_name_key(call->control, call->table, call->name);
         size_t size = strnlen(key, YK_NAME_BYTES_MAX);
 

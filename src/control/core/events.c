@@ -1,5 +1,6 @@
 #include "control/core/events.h"
 
+#include "control/core/record_types.h"
 #include "control/core/views.h"
 
 static void send_change(const struct yk_rights *rights, const char *what, json_t *object)
@@ -57,9 +58,10 @@ json_t *yk_events_watch(struct yk_call *call)
 {
     json_t *audience = yk_object_in(call->control->audiences, call->rights.account);
 
-    for (const char *const *table = yk_shown_tables;
-         *table != NULL && yk_integer_of(audience, "streams") == 0; table++) {
-        review(&call->rights, yk_object_in(audience, *table), *table, true);
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        if (type->visibility != YK_VISIBLE_NEVER && yk_integer_of(audience, "streams") == 0) {
+            review(&call->rights, yk_object_in(audience, type->table), type->table, true);
+        }
     }
     count_streams(audience, 1);
     return json_string(call->rights.account);
@@ -85,20 +87,32 @@ void yk_events_unwatch(struct yk_control *control, const char *account)
     }
 }
 
+static bool changes_rights(const json_t *changed)
+{
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        if (type->changes_rights && json_object_get(changed, type->table) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void send_changes(const struct yk_rights *rights, json_t *audience)
 {
     json_t *changed = rights->control->changed, *value;
-    bool has_new_rights =
-        json_object_get(changed, "rooms") != NULL || json_object_get(changed, "accounts") != NULL;
+    bool has_new_rights = changes_rights(changed);
     const char *key;
     size_t i;
 
-    for (const char *const *table = yk_shown_tables; *table != NULL; table++) {
-        json_object_foreach (json_object_get(changed, *table), key, value) {
-            send_record(rights, json_object_get(audience, *table), *table, key);
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        if (type->visibility == YK_VISIBLE_NEVER) {
+            continue;
+        }
+        json_object_foreach (json_object_get(changed, type->table), key, value) {
+            send_record(rights, json_object_get(audience, type->table), type->table, key);
         }
         if (has_new_rights) {
-            review(rights, json_object_get(audience, *table), *table, false);
+            review(rights, json_object_get(audience, type->table), type->table, false);
         }
     }
     json_array_foreach (rights->control->new_rows, i, value) {

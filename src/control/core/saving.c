@@ -3,6 +3,7 @@
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/handlers.h"
+#include "control/core/record_types.h"
 #include "control/core/route.h"
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
@@ -14,7 +15,7 @@
 static json_t *record_now(const struct yk_control *control, const char *table, const char *key)
 {
     const struct yk_device *device =
-        yk_text_is(table, "devices") ? yk_device_find(control, key) : NULL;
+        yk_record_type_of(table)->is_device ? yk_device_find(control, key) : NULL;
     json_t *record = device != NULL ? yk_device_write(control, device)
                                     : json_incref(yk_record(control, table, key));
 
@@ -64,7 +65,7 @@ static void save_again(struct yk_control *control)
 
     json_object_foreach (json_object_get(control->job, "records"), table, keys) {
         json_object_foreach (keys, key, value) {
-            if (!yk_text_is(table, "links")) { /* a used one is removed as records are */
+            if (yk_record_type_of(table)->is_saved) { /* a used link is removed as records are */
                 yk_record_save(control, table, key);
             }
         }
@@ -105,7 +106,7 @@ static void apply(struct yk_control *control, json_t *changes)
     json_t *records, *record;
 
     json_object_foreach (changes, table, records) {
-        bool are_devices = yk_text_is(table, "devices");
+        bool are_devices = yk_record_type_of(table)->is_device;
 
         json_object_foreach (records, key, record) {
             yk_record_show(control, table, key);

@@ -2,9 +2,9 @@
 
 #include <stdio.h>
 
-#define UNSAVED_ROWS_MAX 1000 /* while the store fails; the oldest are lost */
+#include "control/core/record_types.h"
 
-static const char *const limited_tables[] = {"locks", "notices", "undo", "sessions", NULL};
+#define UNSAVED_ROWS_MAX 1000 /* while the store fails; the oldest are lost */
 
 struct yk_control_effect *yk_control_emit(struct yk_control *control,
                                           enum yk_control_effect_kind kind, json_t *json)
@@ -119,12 +119,9 @@ void yk_record_save(struct yk_control *control, const char *table, const char *k
 
 void yk_record_show(struct yk_control *control, const char *table, const char *key)
 {
-    bool is_lock = strcmp(table, "locks") == 0;
-
     control->revision++;
     json_object_set(yk_object_in(control->changed, table), key, json_true());
-    if (is_lock ||
-        strcmp(table, "settings") == 0) { /* both are part of what is shown of a device */
+    if (yk_record_type_of(table)->is_part_of_device) {
         yk_record_show(control, "devices", key);
     }
 }
@@ -138,8 +135,8 @@ void yk_record_drop(struct yk_control *control, const char *table, const char *k
 
 void yk_records_expire(struct yk_control *control)
 {
-    for (const char *const *table = limited_tables; *table != NULL; table++) {
-        json_t *records = yk_records(control, *table), *record;
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        json_t *records = type->expires ? yk_records(control, type->table) : NULL, *record;
         const char *key;
         void *next;
 
@@ -149,7 +146,7 @@ void yk_records_expire(struct yk_control *control)
             if (!yk_flag_of(record, "lasts") &&
                 (left_ms <= 0 ||
                  yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS))) {
-                yk_record_drop(control, *table, key);
+                yk_record_drop(control, type->table, key);
             }
         }
     }
@@ -157,11 +154,14 @@ void yk_records_expire(struct yk_control *control)
 
 void yk_records_shift(struct yk_control *control, json_t *records, json_int_t step_ms)
 {
-    for (const char *const *table = limited_tables; *table != NULL; table++) {
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
         const char *key;
         json_t *record;
 
-        json_object_foreach (json_object_get(records, *table), key, record) {
+        if (!type->expires) {
+            continue;
+        }
+        json_object_foreach (json_object_get(records, type->table), key, record) {
             json_int_t until_ms = yk_integer_of(record, "until_ms") + step_ms;
             json_int_t latest_ms = yk_control_wall_ms(control) + yk_integer_of(record, "for_ms");
 
@@ -171,8 +171,8 @@ void yk_records_shift(struct yk_control *control, json_t *records, json_int_t st
             json_object_set_new(record, "until_ms",
                                 json_integer(until_ms < latest_ms ? until_ms : latest_ms));
             if (step_ms != 0) {
-                yk_record_save(control, *table, key);
-                yk_record_show(control, *table, key);
+                yk_record_save(control, type->table, key);
+                yk_record_show(control, type->table, key);
             }
         }
     }

@@ -1,6 +1,7 @@
 #include "control/core/views.h"
 
 #include "base/natural.h"
+#include "control/core/record_types.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -9,36 +10,37 @@
 #define PLAYER_TROUBLE_WORDS "screen: "
 #define NO_PLAYER_WORDS "no player at "
 
-const char *const yk_shown_tables[] = {"rooms",    "devices",  "salvos", "locks",
-                                       "accounts", "surfaces", NULL};
+static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibility,
+                       const char *key, const json_t *record)
+{
+    switch (visibility) {
+    case YK_VISIBLE_ALWAYS:
+        return true;
+    case YK_VISIBLE_WITH_DEVICE:
+        return yk_sees_device(rights, yk_device_find(rights->control, key));
+    case YK_VISIBLE_WITH_ROOM:
+        return yk_has_room(rights, key);
+    case YK_VISIBLE_WITH_LINES:
+        return yk_sees_salvo(rights, record);
+    case YK_VISIBLE_TO_OWNER:
+        return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
+               yk_text_is(key, rights->account);
+    case YK_VISIBLE_NEVER:
+        break;
+    }
+    return false;
+}
 
 const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key)
 {
-    const struct yk_device *device = yk_device_find(rights->control, key);
+    const struct yk_record_type *type = yk_record_type_of(table);
+    const struct yk_device *device = type->is_device ? yk_device_find(rights->control, key) : NULL;
     const json_t *record = yk_record(rights->control, table, key);
 
-    if (yk_text_is(table, "devices")) {
-        return device != NULL && yk_sees_device(rights, device) ? yk_role_word(device->role) : NULL;
-    }
-    if (record == NULL) {
+    if ((device == NULL && record == NULL) || !is_visible(rights, type->visibility, key, record)) {
         return NULL;
     }
-    if (yk_text_is(table, "locks")) {
-        return yk_sees_device(rights, device) ? "lock" : NULL;
-    }
-    if (yk_text_is(table, "rooms")) {
-        return yk_has_room(rights, key) ? "room" : NULL;
-    }
-    if (yk_text_is(table, "surfaces")) {
-        return "surface";
-    }
-    if (yk_text_is(table, "salvos")) {
-        return yk_sees_salvo(rights, record) ? "salvo" : NULL;
-    }
-    return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
-                   yk_text_is(key, rights->account)
-               ? "account"
-               : NULL;
+    return device != NULL ? yk_role_word(device->role) : type->name;
 }
 
 /* ---- devices */
@@ -147,41 +149,47 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
 /* ---- all tables */
 
-static json_t *view_key(const char *table, const char *key)
+static json_t *view_account(const json_t *record)
 {
-    return yk_text_is(table, "devices")
-               ? json_pack("{s:s}", "id", key)
-               : json_pack("{s:s, s:s}", "id", key, yk_text_is(table, "locks") ? "screen" : "name",
-                           key);
+    return json_pack("{s:s?, s:O?, s:b, s:b}", "role", yk_text_of(record, "role"), "rooms",
+                     json_object_get(record, "rooms"), "has_password",
+                     yk_text_of(record, "password") != NULL, "has_token",
+                     yk_text_of(record, "token") != NULL);
+}
+
+/* Returns a new object with the key and `members`, which it takes over. */
+static json_t *with_key(const struct yk_record_type *type, const char *key, json_t *members)
+{
+    json_t *view = json_pack("{s:s}", "id", key);
+
+    if (type->key_member != NULL) {
+        json_object_set_new(view, type->key_member, json_string(key));
+    }
+    json_object_update_new(view, members);
+    return view;
 }
 
 json_t *yk_view(const struct yk_rights *rights, const char *table, const char *key)
 {
-    json_t *record = yk_record(rights->control, table, key), *view;
+    const struct yk_record_type *type = yk_record_type_of(table);
+    json_t *record = yk_record(rights->control, table, key);
 
-    if (yk_text_is(table, "devices")) {
+    switch (type->view) {
+    case YK_VIEW_AS_DEVICE:
         return view_device(rights, yk_device_find(rights->control, key));
+    case YK_VIEW_AS_LOCK:
+        return with_key(type, key, yk_lock_view(rights->control, record));
+    case YK_VIEW_AS_ACCOUNT:
+        return with_key(type, key, view_account(record));
+    case YK_VIEW_AS_STORED:
+        break;
     }
-    view = view_key(table, key);
-    if (yk_text_is(table, "accounts")) {
-        json_object_update_new(view, json_pack("{s:s?, s:O?, s:b, s:b}", "role",
-                                               yk_text_of(record, "role"), "rooms",
-                                               json_object_get(record, "rooms"), "has_password",
-                                               yk_text_of(record, "password") != NULL, "has_token",
-                                               yk_text_of(record, "token") != NULL));
-        return view;
-    }
-    json_object_update_new(view, yk_text_is(table, "locks") ? yk_lock_view(rights->control, record)
-                                                            : json_incref(record));
-    return view;
+    return with_key(type, key, json_incref(record));
 }
 
 json_t *yk_view_gone(const char *table, const char *key)
 {
-    json_t *view = view_key(table, key);
-
-    json_object_set(view, "gone", json_true());
-    return view;
+    return with_key(yk_record_type_of(table), key, json_pack("{s:b}", "gone", true));
 }
 
 /* Rooms with a place come first, in that order. */
@@ -202,7 +210,7 @@ json_t *yk_view_keys(struct yk_control *control, const char *table)
     json_t *keys = json_array(), *records = yk_records(control, table), *record;
     const char *key;
 
-    if (yk_text_is(table, "devices") || yk_text_is(table, "locks")) {
+    if (yk_record_type_of(table)->visibility == YK_VISIBLE_WITH_DEVICE) {
         for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
             json_array_append_new(keys, json_string(yk_device_id(*at)));
         }

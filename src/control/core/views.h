@@ -3,9 +3,6 @@
 
 #include "control/core/rights.h"
 
-/* The tables that are shown, then NULL. */
-extern const char *const yk_shown_tables[];
-
 /* What the API calls this record, like "screen" or "lock"; NULL: it is not there, or not for this
  * account. */
 const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key);
