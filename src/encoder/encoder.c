@@ -92,7 +92,7 @@ static void wait_until_due(struct encoder *encoder, int64_t time)
 
     if (late > LATE_MAX) {
         encoder->origin += late;
-    } else if (late < 0 && !encoder->source.is_live) {
+    } else if (late < 0 && !encoder->source.kind->is_live) {
         av_usleep((unsigned)-late);
     }
 }
@@ -155,7 +155,7 @@ static bool open_all(struct encoder *encoder, struct yk_sender_settings *setting
                      struct yk_refusal *why)
 {
     struct yk_source *source = &encoder->source;
-    bool needs_server = source->path == NULL && source->is_live;
+    bool needs_server = source->kind->needs_display;
     int socket = yk_sender_open_socket(settings, why);
     struct yk_refusal memory;
 
@@ -200,13 +200,12 @@ int main(int argc, char **argv)
     struct encoder encoder = {.origin = 0};
     struct yk_refusal why;
 
-    if (!read_arguments(&settings, argc, argv)) {
+    if (!read_arguments(&settings, argc, argv) || !yk_source_init(&encoder.source, argv[1])) {
         fprintf(stderr, "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT "
                         "FRAME-RATE KBITS-PER-S\n");
         return YK_EXIT_USAGE;
     }
     av_log_set_level(AV_LOG_QUIET); /* its messages mean something to developers only */
-    yk_source_init(&encoder.source, argv[1]);
     if (open_all(&encoder, &settings, &why)) {
         run(&encoder, &why);
     }

@@ -4,10 +4,7 @@
 #include <libavutil/error.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#define FILE_PREFIX "file:"
-#define CAPTURE_PREFIX "capture:"
 #define TEXT_MAX 512
 
 /* A soft beep of 0.1 s each second. */
@@ -15,22 +12,16 @@
 #define SOUND_FILTERS \
     "aresample=48000:async=1000,aformat=sample_fmts=fltp:channel_layouts=stereo,asetnsamples=1024"
 
-static bool begins(const char *name, const char *prefix)
+bool yk_source_init(struct yk_source *source, const char *name)
 {
-    return strncmp(name, prefix, strlen(prefix)) == 0;
-}
+    const struct yk_source_kind *kind = yk_source_kind_of(name);
 
-void yk_source_init(struct yk_source *source, const char *name)
-{
-    *source = (struct yk_source){.name = name, .is_live = true};
-    if (begins(name, CAPTURE_PREFIX)) {
-        source->path = name + strlen(CAPTURE_PREFIX);
-    } else if (begins(name, FILE_PREFIX)) {
-        source->path = name + strlen(FILE_PREFIX);
-        source->is_live = false;
-    } else {
-        source->is_live = strcmp(name, "test") != 0;
+    if (kind == NULL) {
+        return false;
     }
+    *source =
+        (struct yk_source){.name = name, .kind = kind, .path = yk_source_kind_path(kind, name)};
+    return true;
 }
 
 bool yk_source_refuse(const struct yk_source *source, int error, struct yk_refusal *why)
@@ -38,22 +29,22 @@ bool yk_source_refuse(const struct yk_source *source, int error, struct yk_refus
     const char *display = getenv("DISPLAY");
     const char *remedy = "install libavdevice, libavfilter and libavcodec of one version";
 
-    if (source->path != NULL && source->is_live) {
+    if (source->kind->type == YK_SOURCE_CAPTURE) {
         remedy = "plug the device in, or name another one (ls /dev/video*); the agent's user has "
                  "to be in the group video";
-    } else if (source->path != NULL) {
+    } else if (source->kind->type == YK_SOURCE_FILE) {
         remedy = "name a film or an image that the agent's user can read";
-    } else if (source->is_live && display == NULL) {
+    } else if (source->kind->type == YK_SOURCE_DESKTOP && display == NULL) {
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "source \"desktop\": the agent has no DISPLAY; set it, as with "
                          "Environment=DISPLAY=:0 in its service");
-    } else if (source->is_live && error == AVERROR(EACCES)) {
+    } else if (source->kind->type == YK_SOURCE_DESKTOP && error == AVERROR(EACCES)) {
         /* x11grab: the server rejected GetImage. A refused connection is EIO. */
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "source \"desktop\": X server \"%.40s\" gives no picture of its screen; "
                          "Wayland desktops are not supported, log in to an X11 session",
                          display);
-    } else if (source->is_live) {
+    } else if (source->kind->type == YK_SOURCE_DESKTOP) {
         return yk_refuse(
             why, YK_EXIT_NOT_YET,
             "source \"desktop\": X server \"%.40s\" does not run, or does not let "
@@ -116,12 +107,12 @@ bool yk_source_open(struct yk_source *source, int width, int height, int frame_r
              "fps=%d,scale=%d:%d:force_original_aspect_ratio=decrease,"
              "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setsar=1,format=yuv420p",
              frame_rate, width, height, width, height);
-    if (source->path != NULL && source->is_live) {
+    if (source->kind->type == YK_SOURCE_CAPTURE) {
         source->pictures = open_capture(pictures, width, height, frame_rate, &error);
-    } else if (source->is_live) {
+    } else if (source->kind->type == YK_SOURCE_DESKTOP) {
         source->pictures = open_desktop(pictures, frame_rate, &error);
     } else {
-        if (source->path == NULL) {
+        if (source->kind->type == YK_SOURCE_TEST) {
             snprintf(test, sizeof test, "testsrc2=size=%dx%d:rate=%d", width, height, frame_rate);
             pictures.format = sound.format = "lavfi";
             pictures.url = test;

@@ -14,12 +14,12 @@
 #include "base/module.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "media/screen_settings.h"
 #include "screen/parent.h"
 #include "screen/player.h"
 
 #define ARGUMENTS_MAX 100
 #define PLAYER "--player"
-#define BLANK_AFTER_MAX 1440 /* minutes */
 
 static int player_socket = -1; /* -1: this is the parent */
 static char **our_arguments;
@@ -43,19 +43,16 @@ static int run_parent(const struct yk_id *node)
 
 struct config {
     struct yk_id node;
-    char logo[PATH_MAX];    /* "": none */
-    json_int_t blank_after; /* minutes; 0: never */
+    char logo[PATH_MAX];  /* "": none */
+    unsigned blank_after; /* minutes; 0: never */
 };
 
 static void read_config_of_screen(struct config *config, const json_t *driver)
 {
-    const char *logo = json_string_value(json_object_get(driver, "logo"));
+    struct yk_screen_settings settings = yk_screen_settings_read(driver);
 
-    snprintf(config->logo, sizeof config->logo, "%s", logo != NULL ? logo : "");
-    config->blank_after = json_integer_value(json_object_get(driver, "blank_after"));
-    if (config->blank_after < 0 || config->blank_after > BLANK_AFTER_MAX) {
-        config->blank_after = 0; /* the agent refuses it, and says why */
-    }
+    snprintf(config->logo, sizeof config->logo, "%s", settings.logo != NULL ? settings.logo : "");
+    config->blank_after = settings.blank_after;
 }
 
 static bool read_config(struct config *config, const char *path, struct yk_refusal *why)

@@ -8,6 +8,7 @@
 
 #include "base/file.h"
 #include "base/module.h"
+#include "media/source_kind.h"
 #include "setup/ask.h"
 #include "setup/usb.h"
 
@@ -130,12 +131,12 @@ static bool check_source_path(const char *path, struct yk_refusal *why)
 
 static bool check_source(const char *from, struct yk_refusal *why)
 {
-    if (strncmp(from, "file:/", strlen("file:/")) == 0 ||
-        strncmp(from, "capture:/", strlen("capture:/")) == 0) {
-        return check_source_path(strchr(from, '/'), why);
+    const struct yk_source_kind *kind = yk_source_kind_of(from);
+
+    if (kind == NULL) {
+        return yk_refuse(why, YK_EXIT_USAGE, "--from: \"%.64s\" is unknown; give " SOURCES, from);
     }
-    return strcmp(from, "test") == 0 || strcmp(from, "desktop") == 0 ||
-           yk_refuse(why, YK_EXIT_USAGE, "--from: \"%.64s\" is unknown; give " SOURCES, from);
+    return !kind->has_path || check_source_path(yk_source_kind_path(kind, from), why);
 }
 
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
@@ -157,7 +158,7 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
         return false;
     }
     draft->service.drop_in = "stream";
-    if (strcmp(from, "desktop") == 0) {
+    if (yk_source_kind_of(from)->needs_display) {
         return choose_display(draft, options->display, why) &&
                (draft->service.display != NULL || refuse_no_display("no X server", why));
     }

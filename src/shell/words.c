@@ -1,13 +1,17 @@
 #include "shell/words.h"
 
+#include "media/screen_settings.h"
+
 /* For so long the last picture stands before its player says that it does. */
 #define STILL_TIME (2 * YK_SECOND)
 
 void yk_words_init(struct yk_words *words, const json_t *driver)
 {
+    struct yk_screen_settings settings = yk_screen_settings_read(driver);
+
     *words = (struct yk_words){.has_player = json_object_get(driver, "player") != NULL,
-                               .is_quiet = json_is_false(json_object_get(driver, "words")),
-                               .has_logo = json_object_get(driver, "logo") != NULL};
+                               .is_quiet = !settings.has_words,
+                               .has_logo = settings.logo != NULL};
 }
 
 /* For how long there has been no picture of the present pairing. */

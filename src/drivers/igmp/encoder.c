@@ -10,6 +10,7 @@
 #include "base/handle.h"
 #include "base/owner.h"
 #include "core/wire/types.h"
+#include "media/source_kind.h"
 
 /* The log names what was heard within a second. */
 #define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
@@ -139,7 +140,8 @@ void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder)
 void yk_igmp_encoder_survey(const struct yk_command *command, void (*note)(const char *line))
 {
     const char *program = command->args[0], *source = command->args[1];
-    const char *path = strchr(source, '/'); /* NULL: it is no file or device */
+    const struct yk_source_kind *kind = yk_source_kind_of(source);
+    const char *path = yk_source_kind_path(kind, source);
     char line[YK_REFUSAL_MAX];
 
     yk_owner_begin();
@@ -149,7 +151,7 @@ void yk_igmp_encoder_survey(const struct yk_command *command, void (*note)(const
     } else if (path != NULL && access(path, R_OK) != 0) {
         snprintf(line, sizeof line, "driver.source: %s: %s; plug it in, or name another one", path,
                  strerror(errno));
-    } else if (strcmp(source, "desktop") == 0 && getenv("DISPLAY") == NULL) {
+    } else if (kind->needs_display && getenv("DISPLAY") == NULL) {
         snprintf(line, sizeof line,
                  "driver.source: no DISPLAY is set here; set it for the agent, or there is no "
                  "desktop to send");

@@ -6,6 +6,8 @@
 
 #include "base/members.h"
 #include "base/module.h"
+#include "media/screen_settings.h"
+#include "media/source_kind.h"
 
 #define JSON_PATH "driver"
 
@@ -140,13 +142,6 @@ static bool make_command(struct yk_igmp_settings *settings, const char *source,
     return settings->has_encoder;
 }
 
-static bool is_source(const char *name)
-{
-    return strcmp(name, "test") == 0 || strcmp(name, "desktop") == 0 ||
-           strncmp(name, "capture:/", strlen("capture:/")) == 0 ||
-           strncmp(name, "file:/", strlen("file:/")) == 0;
-}
-
 static bool parse_source(struct yk_igmp_settings *settings, const json_t *config,
                          struct yk_refusal *why)
 {
@@ -166,7 +161,7 @@ static bool parse_source(struct yk_igmp_settings *settings, const json_t *config
     if (source == NULL) {
         return true;
     }
-    if (name == NULL || !is_source(name)) {
+    if (name == NULL || yk_source_kind_of(name) == NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          JSON_PATH ".source: %s is unknown; write \"test\", \"desktop\", "
                                    "\"capture:/dev/video0\" or \"file:/PATH/FILM\"",
@@ -180,44 +175,6 @@ static bool parse_source(struct yk_igmp_settings *settings, const json_t *config
     return parse_picture(&picture, config, why) && make_command(settings, name, &picture, why);
 }
 
-/* What a screen shows when it has no picture. The agent's words.c reads `words` and `logo`, and
- * yoke-screen `logo` and `blank_after`. */
-static bool check_screen(const struct yk_igmp_settings *settings, const json_t *config,
-                         struct yk_refusal *why)
-{
-    static const char *const names[] = {"words", "logo", "blank_after"};
-    const json_t *words = json_object_get(config, "words");
-    json_int_t minutes = 0;
-    const char *logo = NULL;
-
-    for (size_t i = 0; i < sizeof names / sizeof *names && !settings->has_screen; i++) {
-        if (json_object_get(config, names[i]) != NULL) {
-            return yk_refuse(why, YK_EXIT_CONFIG,
-                             JSON_PATH
-                             ".%s: only yoke-screen knows it; add \"player\": \"screen\", "
-                             "or leave it out",
-                             names[i]);
-        }
-    }
-    if (words != NULL && !json_is_boolean(words)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".words: %s is neither true nor false; write false for a screen "
-                                   "without words",
-                         YK_SHOWN(words));
-    }
-    if (!yk_member_string(config, JSON_PATH, "logo", YK_LOGO_PATH_MAX, &logo, why)) {
-        return false;
-    }
-    if (logo != NULL && logo[0] != '/') {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".logo: %s does not begin with \"/\"; write the whole path, for "
-                                   "the player does not see this folder",
-                         YK_SHOWN(json_object_get(config, "logo")));
-    }
-    return yk_member_integer(config, JSON_PATH, "blank_after", 1, YK_BLANK_AFTER_MAX, &minutes,
-                             why);
-}
-
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
@@ -229,7 +186,8 @@ bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *con
     memset(settings, 0, sizeof *settings);
     return yk_members_check(config, JSON_PATH, known, sizeof known / sizeof known[0], why) &&
            parse_interface(settings, config, why) && parse_player(settings, config, why) &&
-           parse_source(settings, config, why) && check_screen(settings, config, why) &&
+           parse_source(settings, config, why) &&
+           yk_screen_settings_check(config, settings->has_screen, why) &&
            (command == NULL ||
             yk_command_parse(&settings->command, command, JSON_PATH ".command", why));
 }

@@ -6,9 +6,6 @@
 
 #include "drivers/igmp/command.h"
 
-#define YK_LOGO_PATH_MAX 1024
-#define YK_BLANK_AFTER_MAX 1440 /* minutes */
-
 struct yk_igmp_settings {
     char interface[IF_NAMESIZE]; /* a name or an IPv4 address; "": the kernel chooses */
     struct yk_command command;   /* count 0: no command */

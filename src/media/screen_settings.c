@@ -1,0 +1,52 @@
+#include "media/screen_settings.h"
+
+#include "base/members.h"
+
+#define JSON_PATH "driver"
+#define LOGO_PATH_MAX 1024
+#define BLANK_AFTER_MAX 1440 /* minutes */
+
+struct yk_screen_settings yk_screen_settings_read(const json_t *driver)
+{
+    json_int_t minutes = json_integer_value(json_object_get(driver, "blank_after"));
+
+    return (struct yk_screen_settings){
+        .has_words = !json_is_false(json_object_get(driver, "words")),
+        .logo = json_string_value(json_object_get(driver, "logo")),
+        .blank_after = minutes > 0 && minutes <= BLANK_AFTER_MAX ? (unsigned)minutes : 0,
+    };
+}
+
+bool yk_screen_settings_check(const json_t *driver, bool has_screen, struct yk_refusal *why)
+{
+    static const char *const names[] = {"words", "logo", "blank_after"};
+    const json_t *words = json_object_get(driver, "words");
+    json_int_t minutes = 0;
+    const char *logo = NULL;
+
+    for (size_t i = 0; i < sizeof names / sizeof *names && !has_screen; i++) {
+        if (json_object_get(driver, names[i]) != NULL) {
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             JSON_PATH
+                             ".%s: only yoke-screen knows it; add \"player\": \"screen\", "
+                             "or leave it out",
+                             names[i]);
+        }
+    }
+    if (words != NULL && !json_is_boolean(words)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH ".words: %s is neither true nor false; write false for a screen "
+                                   "without words",
+                         YK_SHOWN(words));
+    }
+    if (!yk_member_string(driver, JSON_PATH, "logo", LOGO_PATH_MAX, &logo, why)) {
+        return false;
+    }
+    if (logo != NULL && logo[0] != '/') {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH ".logo: %s does not begin with \"/\"; write the whole path, for "
+                                   "the player does not see this folder",
+                         YK_SHOWN(json_object_get(driver, "logo")));
+    }
+    return yk_member_integer(driver, JSON_PATH, "blank_after", 1, BLANK_AFTER_MAX, &minutes, why);
+}

@@ -1,0 +1,19 @@
+/* source_kind.h - the kinds of source that "driver.source" can name. */
+#pragma once
+
+#include <stdbool.h>
+
+enum yk_source_type { YK_SOURCE_TEST = 1, YK_SOURCE_DESKTOP, YK_SOURCE_CAPTURE, YK_SOURCE_FILE };
+
+struct yk_source_kind {
+    const char *prefix; /* the whole name, unless a path follows */
+    enum yk_source_type type;
+    bool has_path;      /* of a device or file, which the sandbox must allow */
+    bool is_live;       /* delivers each picture when it is due, so it needs no pacing */
+    bool needs_display; /* connects to an X server, so it is opened before entering the sandbox */
+};
+
+/* NULL when the name is unknown, or its path is not absolute. */
+const struct yk_source_kind *yk_source_kind_of(const char *name);
+/* Returns the path inside a name of this kind; NULL when the kind has none. */
+const char *yk_source_kind_path(const struct yk_source_kind *kind, const char *name);
