@@ -14,9 +14,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/escape.h"
 #include "media/protocol.h"
 #include "screen/player.h"
@@ -46,29 +46,21 @@ struct parent {
     struct order show, text;
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
-    time_t started_at;
+    uint64_t started_at; /* seconds */
     /* the last one logged, until there is a picture */
     char trouble[sizeof((struct yk_screen_facts *)0)->trouble];
     enum yk_playback_state logged[YK_PLAYBACK_FEATURE_END];
 };
 
-static time_t seconds(void)
-{
-    struct timespec time;
-
-    clock_gettime(CLOCK_MONOTONIC, &time);
-    return time.tv_sec;
-}
-
 /* A player that somebody took over may report a new trouble a thousand times a second. */
 static void print_error(const char *text)
 {
-    static time_t minute;
+    static uint64_t minute;
     static unsigned lines;
     char escaped[YK_ESCAPED_MAX(YK_REFUSAL_MAX)];
 
-    if (seconds() / 60 != minute) {
-        minute = seconds() / 60;
+    if (yk_now() / YK_SECOND / 60 != minute) {
+        minute = yk_now() / YK_SECOND / 60;
         lines = 0;
     }
     if (lines == LINES_A_MINUTE) {
@@ -392,8 +384,8 @@ static int turn(struct parent *parent)
     if (ready[2].revents != 0) {
         greet_agent(parent);
     }
-    if (parent->player < 0 && seconds() - parent->started_at >= START_PERIOD_S) {
-        parent->started_at = seconds();
+    if (parent->player < 0 && yk_now() / YK_SECOND - parent->started_at >= START_PERIOD_S) {
+        parent->started_at = yk_now() / YK_SECOND;
         start_player(parent);
     }
     return status == YK_EXIT_USAGE || status == YK_EXIT_CONFIG ? status : 0;

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <time.h>
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "base/module.h"
 #include "media/sandbox.h"
 #include "screen/check.h"
@@ -36,14 +36,6 @@ struct player {
     struct yk_output output;
 };
 
-static yk_time now(void)
-{
-    struct timespec time;
-
-    clock_gettime(CLOCK_MONOTONIC, &time);
-    return (yk_time)time.tv_sec * YK_SECOND + (yk_time)time.tv_nsec;
-}
-
 /* ---- orders */
 
 static void play(struct player *player, uint64_t generation, int stream)
@@ -53,7 +45,7 @@ static void play(struct player *player, uint64_t generation, int stream)
     }
     player->stream = stream;
     player->generation = generation;
-    player->ordered_at = now();
+    player->ordered_at = yk_now();
     player->picture_ms = 0;
     player->picture.facts.decoder_errors = 0;
     yk_feed_start(&player->feed);
@@ -83,7 +75,7 @@ static bool obey(struct player *player)
     if (request.order == YK_SCREEN_STOP) {
         play(player, 0, -1);
     } else if (request.order == YK_SCREEN_TEXT) {
-        yk_picture_write(&player->picture, &request, now());
+        yk_picture_write(&player->picture, &request, yk_now());
     }
     if (stream >= 0) {
         close(stream);
@@ -176,17 +168,17 @@ static bool turn(struct player *player, int wait_ms)
 
     poll(ready, sizeof ready / sizeof *ready, wait_ms);
     if (ready[2].revents != 0) {
-        yk_feed_receive(&player->feed, player->stream, now());
+        yk_feed_receive(&player->feed, player->stream, yk_now());
     }
     if (ready[1].revents != 0) {
-        yk_picture_turn(&player->picture, now());
+        yk_picture_turn(&player->picture, yk_now());
     }
     if (ready[0].revents != 0 && !obey(player)) {
         return false;
     }
     if (player->stream >= 0 && player->picture.stream != player->feed.stream &&
-        may_load(player, now())) {
-        yk_picture_play(&player->picture, now());
+        may_load(player, yk_now())) {
+        yk_picture_play(&player->picture, yk_now());
     }
     return true;
 }
@@ -194,10 +186,10 @@ static bool turn(struct player *player, int wait_ms)
 static int go_on(struct player *player)
 {
     struct yk_screen_facts facts;
-    yk_time due = now();
+    yk_time due = yk_now();
 
-    while (turn(player, due > now() ? (int)((due - now()) / YK_MS) + 1 : 0)) {
-        yk_time at = now();
+    while (turn(player, due > yk_now() ? (int)((due - yk_now()) / YK_MS) + 1 : 0)) {
+        yk_time at = yk_now();
 
         if (at < due &&
             !(player->picture.is_seen && player->picture_ms == 0 && player->stream >= 0)) {
@@ -292,7 +284,7 @@ static int run(int control, const struct yk_player_options *options)
     yk_feed_init(&player.feed);
     logo = open_logo(control, options->logo);
     files_are_shut = restrict_files(&files);
-    yk_output_open(&player.output, options->blank_after, now());
+    yk_output_open(&player.output, options->blank_after, yk_now());
     if (!yk_sandbox_memory(&why) ||
         !yk_picture_open(&player.picture, &player.feed, logo, options->mpv, options->mpv_count,
                          &why) ||
@@ -302,7 +294,7 @@ static int run(int control, const struct yk_player_options *options)
     if (!files_are_shut) {
         complain(control, &files);
     }
-    yk_picture_stop(&player.picture, now());
+    yk_picture_stop(&player.picture, yk_now());
     return go_on(&player);
 }
 

@@ -60,11 +60,6 @@ function draw(tag, attributes) {
   return element;
 }
 
-// A name, isolated: its direction cannot reach what stands beside it.
-function bdi(text, className) {
-  return make("bdi", className, plain(text));
-}
-
 // Only what differs is touched: selections, focus and screen readers are left in peace.
 function setText(element, text) {
   if (element.textContent !== text) {
