@@ -11,13 +11,11 @@
 #include "control/panels/server.h"
 #include "control/store.h"
 #include "control/web.h"
-#include "net/coalescer.h"
-#include "net/join.h"
+#include "net/group.h"
 #include "service/log.h"
 #include "service/notify.h"
 #include "service/wall.h"
 
-#define BATCHES_MAX 16           /* read at once, so that calls and timers have their turn */
 #define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 
@@ -27,9 +25,7 @@ struct service {
     uv_loop_t loop;
     uv_timer_t due;
     uv_signal_t terminate, interrupt;
-    struct yk_socket socket;
-    struct yk_coalescer coalescer;
-    struct yk_join join;
+    struct yk_group group;
     struct yk_wall_watch wall;
     struct yk_notify notify;
     struct yk_monitoring monitoring;
@@ -106,7 +102,7 @@ static void begin_hashing(struct service *service, const json_t *job)
 static void send_frame(struct service *service, const json_t *bytes)
 {
     int error = yk_socket_send(
-        &service->socket,
+        &service->group.socket,
         (struct yk_slice){(const uint8_t *)json_string_value(bytes), json_string_length(bytes)});
 
     service->eager_until = yk_now() + EAGER_TIME;
@@ -119,7 +115,7 @@ static void send_frame(struct service *service, const json_t *bytes)
 static void send_held(struct service *service)
 {
     while (json_array_size(service->held) > 0 &&
-           !yk_socket_is_unheard(&service->socket, yk_wall_now())) {
+           !yk_socket_is_unheard(&service->group.socket, yk_wall_now())) {
         send_frame(service, json_array_get(service->held, 0));
         json_array_remove(service->held, 0);
     }
@@ -165,30 +161,21 @@ static void perform(struct service *service, const struct yk_control_effect *eff
 
 /* ---- inputs */
 
-static void read_datagrams(struct service *service)
+static void on_datagram(void *owner, const struct yk_datagram *datagram)
 {
-    struct yk_control_input input = {.kind = YK_CONTROL_DATAGRAM};
-    size_t count = YK_SOCKET_BATCH;
+    struct service *service = owner;
+    struct yk_control_input input = {
+        .kind = YK_CONTROL_DATAGRAM,
+        .now = service->group.read_at,
+        .as.datagram = {.bytes = datagram->bytes, .from = datagram->from}};
 
-    for (int batch = 0; !service->has_stopped && batch < BATCHES_MAX && count == YK_SOCKET_BATCH;
-         batch++) {
-        count = yk_coalescer_read(&service->coalescer);
-        input.now = yk_now();
-        for (size_t i = 0; i < count; i++) {
-            input.as.datagram.bytes = service->socket.batch[i].bytes;
-            input.as.datagram.from = service->socket.batch[i].from;
-            perform(service, yk_control_step(service->core, &input));
-        }
+    if (!service->has_stopped) {
+        perform(service, yk_control_step(service->core, &input));
     }
 }
 
-static void on_readable(void *owner)
+static void on_readable(void *service)
 {
-    struct service *service = owner;
-
-    if (service->socket.read_error != 0) {
-        yk_coalescer_renew(&service->coalescer);
-    }
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
 }
 
@@ -205,11 +192,13 @@ static void step(void *owner, struct yk_control_input *input)
     yk_time due;
 
     send_held(service);
-    read_datagrams(service);
+    if (!service->has_stopped) {
+        yk_group_read(&service->group, YK_GROUP_BATCHES_MAX);
+    }
     input->now = yk_now();
     perform(service, yk_control_step(service->core, input));
     due = json_array_size(service->held) > 0 ||
-                  (input->now < service->eager_until && service->coalescer.pause_ms > 1)
+                  (input->now < service->eager_until && service->group.coalescer.pause_ms > 1)
               ? input->now
               : yk_control_deadline(service->core);
     uv_update_time(&service->loop);
@@ -221,7 +210,7 @@ static void on_network(void *owner)
     struct service *service = owner;
 
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_NETWORK,
-                                             .as.network_problem = service->join.problem});
+                                             .as.network_problem = service->group.join.problem});
 }
 
 static void on_wall(void *service)
@@ -248,6 +237,8 @@ static int watch_signal(struct service *service, uv_signal_t *handle, int number
 static bool open_handles(struct service *service, const struct yk_control_config *config,
                          struct yk_refusal *why)
 {
+    const struct yk_group_callbacks callbacks = {
+        .ready = on_readable, .datagram = on_datagram, .changed = on_network};
     uv_loop_t *loop = &service->loop;
     int error = uv_loop_init(loop);
 
@@ -256,9 +247,6 @@ static bool open_handles(struct service *service, const struct yk_control_config
     error = error != 0 ? error : watch_signal(service, &service->terminate, SIGTERM);
     error = error != 0 ? error : watch_signal(service, &service->interrupt, SIGINT);
     error = error != 0 ? error : yk_wall_open(&service->wall, loop, service, on_wall);
-    error = error != 0 ? error
-                       : yk_coalescer_open(&service->coalescer, loop, &service->socket, service,
-                                           on_readable);
     if (error != 0) {
         return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
                          uv_strerror(error));
@@ -266,8 +254,7 @@ static bool open_handles(struct service *service, const struct yk_control_config
     service->surfaces = (struct yk_surfaces){.loop = loop, .owner = service, .step = step};
     return yk_local_open(&service->surfaces, &service->monitoring,
                          yk_web_add(&service->surfaces, &service->monitoring, &config->web), why) &&
-           yk_join_open(&service->join, loop, &service->socket, config->shared.network.interface,
-                        service, on_network, why);
+           yk_group_start(&service->group, loop, service, callbacks, why);
 }
 
 static void close_all(struct service *service)
@@ -276,8 +263,7 @@ static void close_all(struct service *service)
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);
-    yk_join_close(&service->join);
-    yk_coalescer_close(&service->coalescer);
+    yk_group_close(&service->group);
     yk_wall_close(&service->wall);
     yk_handle_close(&service->terminate);
     yk_handle_close(&service->interrupt);
@@ -285,7 +271,6 @@ static void close_all(struct service *service)
     do { /* a pending uv_stop makes the first run return at once */
         uv_run(&service->loop, UV_RUN_DEFAULT);
     } while (uv_loop_close(&service->loop) == UV_EBUSY);
-    yk_socket_close(&service->socket);
     json_decref(service->held);
     yk_control_free(service->core);
 }
@@ -303,7 +288,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
         !yk_random(options.author_secret, sizeof options.author_secret, why) ||
-        !yk_socket_open(&service.socket, &config->shared.network, why) ||
+        !yk_group_open(&service.group, &config->shared.network, NULL, why) ||
         !open_handles(&service, config, why)) {
         return false;
     }
@@ -311,15 +296,14 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_host_for_origin(host, sizeof host);
     options.wall = (struct yk_wall){yk_wall_now(), yk_now()};
     service.surfaces.core = service.core = yk_control_new(&options);
-    if (!yk_monitoring_open(&service.monitoring, &service.loop, service.core, &service.join,
-                            &config->shared.network, why)) {
+    if (!yk_monitoring_open(&service.monitoring, &service.loop, service.core, &service.group,
+                            why)) {
         return false;
     }
     service.store = (struct yk_store){
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
     yk_notify_open(&service.notify, &service.loop);
     yk_notify_ready(&service.notify);
-    yk_coalescer_want(&service.coalescer, true);
     yk_log(YK_LOG_INFO, "control has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     on_network(&service);

@@ -10,7 +10,7 @@
 static void update(struct yk_monitoring *monitoring)
 {
     monitoring->view.at = (struct yk_timestamp){yk_now(), yk_wall_now()};
-    yk_reception_update(&monitoring->reception, monitoring->join);
+    yk_reception_update(&monitoring->reception, &monitoring->group->join);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -18,16 +18,17 @@ static void on_timer(uv_timer_t *timer)
     struct yk_monitoring *monitoring = timer->data;
 
     yk_rates_pass(&monitoring->view.rates, yk_now());
-    monitoring->reception.filtered = yk_path_filter_recent(&monitoring->path_filter, yk_now());
+    monitoring->reception.filtered = yk_group_filtered(monitoring->group, yk_now());
 }
 
 bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
-                        const struct yk_control *core, const struct yk_join *join,
-                        const struct yk_network *network, struct yk_refusal *why)
+                        const struct yk_control *core, struct yk_group *group,
+                        struct yk_refusal *why)
 {
     monitoring->core = core;
-    monitoring->join = join;
-    monitoring->reception = (struct yk_reception){.network = network, .listening_since = yk_now()};
+    monitoring->group = group;
+    monitoring->reception =
+        (struct yk_reception){.network = group->network, .listening_since = yk_now()};
     monitoring->view = (struct yk_http_view){.observer = yk_control_observer(core),
                                              .reception = &monitoring->reception,
                                              .source = "control",

@@ -4,13 +4,12 @@
 
 #include "control/core/control.h"
 #include "monitor/http_view.h"
-#include "net/path_filter.h"
+#include "net/group.h"
 
 struct yk_monitoring {
     const struct yk_control *core;
-    const struct yk_join *join;
+    struct yk_group *group;
     struct yk_reception reception;
-    struct yk_path_filter path_filter;
     struct yk_http_view view;
     uv_timer_t timer;
 };
@@ -18,8 +17,8 @@ struct yk_monitoring {
 /* `monitoring` is zeroed; the others are borrowed until yk_monitoring_close. Returns false and fills
  * `why` on an error. */
 bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
-                        const struct yk_control *core, const struct yk_join *join,
-                        const struct yk_network *network, struct yk_refusal *why);
+                        const struct yk_control *core, struct yk_group *group,
+                        struct yk_refusal *why);
 /* The memory must stay until the loop has run once more. */
 void yk_monitoring_close(struct yk_monitoring *monitoring);
 

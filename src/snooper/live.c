@@ -7,15 +7,10 @@
 #include <uv.h>
 
 #include "base/handle.h"
-#include "net/coalescer.h"
-#include "net/join.h"
-#include "net/path_filter.h"
+#include "net/group.h"
 #include "service/log.h"
 #include "service/wall.h"
 #include "snooper/silence.h"
-
-/* The most batches read at once, so that signals and timers are handled in between. */
-#define BATCHES_MAX 16
 
 /* SIGHUP (a closed terminal) and SIGQUIT (Control-\) also end the program in order, so that the
  * screen is restored. */
@@ -33,12 +28,9 @@ struct live {
     struct yk_snoop *snoop;
     struct output_watch watches[YK_OUTPUTS_MAX];
     uv_loop_t loop;
-    struct yk_coalescer coalescer;
     uv_timer_t due, limit;
     uv_signal_t signals[SIGNAL_COUNT];
-    struct yk_socket socket;
-    struct yk_join join;
-    struct yk_path_filter path_filter;
+    struct yk_group group;
     struct yk_wall_watch wall;
 };
 
@@ -54,9 +46,9 @@ static void pass(struct live *live, struct yk_timestamp at)
 {
     yk_time due;
 
-    yk_reception_update(&live->snoop->reception, &live->join);
+    yk_reception_update(&live->snoop->reception, &live->group.join);
     if (yk_snoop_diagnosis_is_due(live->snoop, at.now)) { /* reading it takes longer than a frame */
-        live->snoop->reception.filtered = yk_path_filter_recent(&live->path_filter, at.now);
+        live->snoop->reception.filtered = yk_group_filtered(&live->group, at.now);
     }
     yk_snoop_pass(live->snoop, at);
     if (live->snoop->over) {
@@ -77,26 +69,20 @@ static void when_due(uv_timer_t *timer)
     pass(timer->data, yk_live_now());
 }
 
+static void on_datagram(void *owner, const struct yk_datagram *datagram)
+{
+    struct live *live = owner;
+    struct yk_timestamp at = {.now = live->group.read_at, .unix_ns = live->group.read_wall_ns};
+
+    yk_snoop_receive(live->snoop, datagram, at);
+}
+
 static void readable(void *owner)
 {
     struct live *live = owner;
-    struct yk_timestamp at = yk_live_now();
 
-    if (live->socket.read_error != 0 && yk_coalescer_renew(&live->coalescer)) {
-        yk_silence_mute(live->socket.fd);
-    }
-    for (int batch = 0; batch < BATCHES_MAX; batch++) {
-        size_t count = yk_coalescer_read(&live->coalescer);
-
-        at = yk_live_now();
-        for (size_t i = 0; i < count; i++) {
-            yk_snoop_receive(live->snoop, &live->socket.batch[i], at);
-        }
-        if (count < YK_SOCKET_BATCH) {
-            break;
-        }
-    }
-    pass(live, at);
+    yk_group_read(&live->group, YK_GROUP_BATCHES_MAX);
+    pass(live, yk_live_now());
 }
 
 static void stop(struct live *live)
@@ -164,16 +150,10 @@ static bool open_socket(struct live *live, struct yk_refusal *why)
     int ifindex;
 
     if (!yk_access_find_interface(&live->snoop->access, &ifindex, &address, why) ||
-        !yk_socket_open(&live->socket, network, why)) {
+        !yk_group_open(&live->group, network, yk_silence_mute, why)) {
         return false;
     }
-    if (!yk_silence_mute(live->socket.fd)) {
-        return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "control group: the socket cannot be shut down for writing: %s; without "
-                         "that we do not listen",
-                         strerror(errno));
-    }
-    if (!yk_socket_join(&live->socket, ifindex, address)) {
+    if (!yk_socket_join(&live->group.socket, ifindex, address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: cannot join the group: %s; name the interface of the control network "
                          "with --interface (\"ip -br address\" lists them)",
@@ -218,20 +198,16 @@ static int watch_outputs(struct live *live)
 
 static bool open_handles(struct live *live, struct yk_refusal *why)
 {
+    const struct yk_group_callbacks callbacks = {
+        .ready = readable, .datagram = on_datagram, .changed = network_changed};
     const struct yk_options *options = live->snoop->options;
     int error = uv_timer_init(&live->loop, &live->due);
 
     error = error != 0 ? error : uv_timer_init(&live->loop, &live->limit);
-    error = error != 0
-                ? error
-                : yk_coalescer_open(&live->coalescer, &live->loop, &live->socket, live, readable);
     live->due.data = live->limit.data = live;
     error = error != 0 ? error : watch_signals(live);
     error = error != 0 ? error : watch_outputs(live);
     error = error != 0 ? error : yk_wall_open(&live->wall, &live->loop, live, clock_stepped);
-    if (error == 0) {
-        yk_coalescer_want(&live->coalescer, true);
-    }
     if (error == 0 && options->listen_given) {
         error = uv_timer_start(&live->limit, when_over, options->listen / YK_MS, 0);
     }
@@ -239,8 +215,7 @@ static bool open_handles(struct live *live, struct yk_refusal *why)
         return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: %s; free descriptors and try again",
                          uv_strerror(error));
     }
-    return yk_join_open(&live->join, &live->loop, &live->socket,
-                        live->snoop->access.network.interface, live, network_changed, why);
+    return yk_group_start(&live->group, &live->loop, live, callbacks, why);
 }
 
 /* Closes what is open, also after a start that failed halfway. */
@@ -248,7 +223,7 @@ static void close_all(struct live *live)
 {
     yk_handle_close(&live->due);
     yk_handle_close(&live->limit);
-    yk_coalescer_close(&live->coalescer);
+    yk_group_close(&live->group);
     for (size_t i = 0; i < YK_OUTPUTS_MAX; i++) {
         yk_handle_close(&live->watches[i].poll);
     }
@@ -257,9 +232,6 @@ static void close_all(struct live *live)
     }
     if (yk_handle_is_open(&live->wall.poll)) {
         yk_wall_close(&live->wall);
-    }
-    if (yk_handle_is_open(&live->join.retry)) {
-        yk_join_close(&live->join);
     }
     do { /* a pending uv_stop makes the first run return at once */
         uv_run(&live->loop, UV_RUN_DEFAULT);
@@ -305,7 +277,6 @@ bool yk_live_run(struct yk_snoop *snoop, struct yk_refusal *why)
         return false;
     }
     live->snoop = snoop;
-    live->socket.fd = -1;
     signal(SIGPIPE, SIG_IGN); /* a write to a closed pipe then fails and is reported */
     yk_log_init(YK_LOG_WARNING);
     good = uv_loop_init(&live->loop) == 0 ||
@@ -316,7 +287,6 @@ bool yk_live_run(struct yk_snoop *snoop, struct yk_refusal *why)
         close_all(live);
         snoop->reception.network_problem = ""; /* the text belonged to `live` */
     }
-    yk_socket_close(&live->socket);
     free(live);
     return good;
 }
