@@ -1,6 +1,5 @@
 """The recorded releases, and their packages as built from git history."""
 
-import os
 import pathlib
 import shutil
 import subprocess
@@ -39,7 +38,7 @@ def build(commit):
         command([*git, "archive", "--prefix=yoke/", "-o", work / "source.tar", commit])
         command(["tar", "-C", work, "-xf", work / "source.tar"])
         # -w: an old release may use -Werror, and a newer compiler has new warnings.
-        machine.run(["env", "-i", "-C", work / "yoke", f"PATH={os.environ['PATH']}", f"COMMIT={found.stdout.strip()}",
+        machine.run(["env", "-C", work / "yoke", *machine.ENV, f"COMMIT={found.stdout.strip()}",
                      "DEB_BUILD_OPTIONS=noautodbgsym", "DEB_CFLAGS_APPEND=-w", "dpkg-buildpackage", "-b", "-us", "-uc"],
                     f"building the packages of {commit}")
         shutil.copytree(work / "yoke/src", result / "src")
