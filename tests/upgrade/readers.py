@@ -32,6 +32,8 @@ def pick(value, *names):
 def nodes(lab, release):
     """Starts one agent at a time, so that none can learn its pairing from another."""
     box, values = restore(lab, release), {}
+    # Sequence numbers also follow the clock. Set it back, so that only the state file can raise them.
+    box.env |= Clock(lab, "site", context_of(release)["time"] - 3600 - time.time()).env
     for path in sorted(box.state.glob("*.json")):
         node, stored_seq = path.stem, json.loads(path.read_text())["seq"]
         box.run(f"agent --config /etc/yoke/{node}.json --check")
