@@ -24,7 +24,7 @@ cd /run/debian
 mount -t proc proc proc && mount --bind -o ro proc/sys proc/sys
 mount -t sysfs -o ro sysfs sys && mount -t cgroup2 cgroup2 sys/fs/cgroup
 mount -t tmpfs -o mode=755 tmpfs dev
-cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
+for name in null zero full random urandom tty; do cp -a "$1/dev/$name" dev; done
 mkdir dev/pts && mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts && ln -s pts/ptmx dev/ptmx
 mount -t tmpfs tmpfs tmp # otherwise Debian 13 mounts its own over the X sockets
 [ -z "$2" ] || { mkdir -p tmp/.X11-unix && mount --bind -o ro /tmp/.X11-unix tmp/.X11-unix; }
