@@ -104,18 +104,6 @@ int yk_fence_absent(void)
     return version() < 0 ? errno : 0;
 }
 
-const char *yk_fence_remedy(int error)
-{
-    switch (error) {
-    case ENOSYS:
-        return "use a kernel with Landlock built in (CONFIG_SECURITY_LANDLOCK)";
-    case EOPNOTSUPP:
-        return "add landlock to \"lsm=\" on the kernel command line";
-    default:
-        return "allow the landlock_* system calls in the service or container";
-    }
-}
-
 /* The access rights that this kernel can restrict. */
 static uint64_t known_rights(void)
 {
