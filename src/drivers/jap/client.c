@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #define URL_MAX 96
 #define CHANNEL_TEXT_MAX 8
@@ -28,7 +29,8 @@ struct yk_jap_client {
     enum yk_jap_ask ask;
     char channel[CHANNEL_TEXT_MAX];
     size_t header_size, body_size;
-    bool overflow; /* headers or body exceeded their limit */
+    bool overflow;  /* headers or body exceeded their limit */
+    bool has_bytes; /* seen on the socket; curl 8 reports nothing before a whole line */
     uint8_t body[YK_JAP_BODY_MAX];
 };
 
@@ -90,7 +92,7 @@ static bool is_answering(const struct yk_jap_client *client)
     curl_off_t first_byte = 0;
 
     curl_easy_getinfo(client->easy, CURLINFO_STARTTRANSFER_TIME_T, &first_byte);
-    return first_byte != 0;
+    return first_byte != 0 || client->has_bytes;
 }
 
 static void fail_late(const struct yk_jap_client *client, struct yk_jap_answer *answer)
@@ -136,7 +138,12 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
     case CURLE_WRITE_ERROR:
         what = client->overflow ? TOO_LARGE : BROKEN;
         break;
-    case CURLE_OUT_OF_MEMORY: /* curl also reports this for a header line above its own limit */
+#if CURL_AT_LEAST_VERSION(8, 6, 0)
+    case CURLE_TOO_LARGE:
+        what = TOO_LARGE;
+        break;
+#endif
+    case CURLE_OUT_OF_MEMORY: /* curl 7 also reports this for a header line above its own limit */
         what = is_answering(client) ? TOO_LARGE : "could not be asked: out of memory; free some";
         break;
     default: /* newer versions of curl may use another error for an unreadable answer */
@@ -192,11 +199,14 @@ static void socket_ready(uv_poll_t *poll, int status, int events)
     struct yk_jap_client *client = poll->data;
     int flags = status < 0 ? CURL_CSELECT_ERR : 0;
     uv_os_fd_t fd = -1;
-    int running;
+    int running, waiting;
 
     flags |= (events & UV_READABLE) != 0 ? CURL_CSELECT_IN : 0;
     flags |= (events & UV_WRITABLE) != 0 ? CURL_CSELECT_OUT : 0;
     uv_fileno((uv_handle_t *)poll, &fd);
+    if (ioctl(fd, FIONREAD, &waiting) == 0 && waiting > 0) {
+        client->has_bytes = true;
+    }
     curl_multi_socket_action(client->multi, fd, flags, &running);
     handle_finished(client);
 }
@@ -305,7 +315,7 @@ bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16
     client->ask = ask;
     snprintf(client->channel, sizeof client->channel, "%u", channel);
     client->header_size = client->body_size = 0;
-    client->overflow = false;
+    client->overflow = client->has_bytes = false;
     client->easy = curl_easy_init();
     if (client->easy != NULL) {
         set_options(client);
