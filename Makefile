@@ -20,7 +20,8 @@ LIBEXECDIR ?= $(PREFIX)/libexec/yoke
 # What it is built from; a source without its history is given COMMIT.
 COMMIT ?= $(shell git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null || echo unknown)
 # Of when the source is, Unix seconds.
-BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/null || echo 0))
+BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/null || \
+    date +%s -d "$$(sed -n '/^ -- /{s/.*>//p;q}' debian/changelog)" || echo 0))
 # Silent before there is a compiler: the commands install one, and make is started again.
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
