@@ -117,6 +117,7 @@ def populate(box, admin):
     anna.call("PUT", "/locks", {"screens": ["tv-1", "tv-2"], "minutes": 600, "reason": "the final"})
     admin.call("DELETE", "/locks/tv-1?reason=overtime")
     box.run("pair tv-2 news --wait active")
+    wait_for("control logs the switch that bypassed it", lambda: any(row.get("sender") for row in admin.call("GET", "/log")["rows"]))
     box.agents["tv-3"].stop()
     online = set(NODES) - {"tv-3"}
     wait_online(admin, online)
