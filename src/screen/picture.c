@@ -140,14 +140,14 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     }
 
 /* The arguments are named, because their order depends on the version of mpv. Only streams get the
- * format; a logo has another. */
+ * format; a logo has another. Unless the demuxer is named, mpv 0.40 waits for 8 KiB to probe. */
 static void load(struct yk_picture *picture, const char *url, bool is_stream, yk_time now)
 {
-    mpv_node values[] = {TEXT_NODE("mpegts"), TEXT_NODE("no")};
-    mpv_node_list options = {
-        .num = is_stream ? 2 : 0,
-        .values = values,
-        .keys = (char *[]){GIVEN("demuxer-lavf-format"), GIVEN("demuxer-lavf-probe-info")}};
+    mpv_node values[] = {TEXT_NODE("lavf"), TEXT_NODE("mpegts"), TEXT_NODE("no")};
+    mpv_node_list options = {.num = is_stream ? 3 : 0,
+                             .values = values,
+                             .keys = (char *[]){GIVEN("demuxer"), GIVEN("demuxer-lavf-format"),
+                                                GIVEN("demuxer-lavf-probe-info")}};
     mpv_node arguments[] = {
         TEXT_NODE("loadfile"), TEXT_NODE(url), {.u.list = &options, .format = MPV_FORMAT_NODE_MAP}};
     mpv_node_list all = {.num = 3,
