@@ -45,7 +45,7 @@ bool yk_group_start(struct yk_group *group, uv_loop_t *loop, void *owner,
     int error = yk_coalescer_open(&group->coalescer, loop, &group->socket, group, on_ready);
 
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: %s; free descriptors and try again",
+        return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
                          uv_strerror(error));
     }
     group->owner = owner;
