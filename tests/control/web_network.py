@@ -35,7 +35,9 @@ def test_another_sites_page_and_crooked_requests_change_nothing(lab):
     for host in ("Control.Example:9755", "localhost", "[::1]:9755"):
         page.call("GET", "/state", Host=host, Origin=f"http://{host}")
     page.call(*EDIT, 400, Content_Type="text/plain")
-    page.call(*EDIT, 400, Content_Length="2", Transfer_Encoding="chunked")
+    # libmicrohttpd 1.0 rejects this one itself, with a body of its own.
+    ambiguous = page.send(EDIT[0], f"/api/v1{EDIT[1]}", EDIT[2], Content_Length="2", Transfer_Encoding="chunked")
+    equal(ambiguous.getresponse().status, 400, "a body with two lengths")
     page.call("POST", "/session?name=boss&password=x", None, 400)
     page.call("GET", "/log?screen=%ff", None, 400)
     for body in (b"[]", b"{", b"\xff", b"[" * 100000):
