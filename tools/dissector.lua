@@ -29,6 +29,7 @@ local MEMBERS = {
   { "/body/name", "ann.name", "Name" },
   { "/body/state", "ann.state", "State", words.state },
   { "/body/err", "ann.err", "Error" },
+  { "/body/faults", "ann.faults", "Fault codes" },
   { "/body/media", "ann.media", "Media" },
   { "/body/driver_status/detail", "ann.driver_status", "Driver's evidence" },
   { "/body/pairing", "ann.pairing", "Pairing" },

@@ -285,6 +285,21 @@ void yk_explain_absent_producer(const struct yk_request *operation)
                    found ? near : "", found ? "?" : "");
 }
 
+void yk_explain_failed_producer(const struct yk_request *operation)
+{
+    const struct yk_site *site = &operation->observer->site;
+    const struct yk_peer *consumer = yk_peers_find(&site->peers, &operation->consumer.id);
+    struct yk_node_verdict verdict =
+        yk_verdict_from_source(yk_peers_find(&site->peers, &operation->producer.id));
+    char reason[YK_TROUBLE_MAX];
+
+    /* yk_explain_absent_producer reports one that is offline. */
+    if (consumer != NULL && verdict.fault != YK_FAULT_SOURCE_OFFLINE &&
+        yk_verdict_text(reason, site, consumer, &verdict, operation->ended)) {
+        yk_print_error("%s", reason);
+    }
+}
+
 void yk_explain(const struct yk_request *operation, struct yk_context *context, int send_error)
 {
     char consumer[YK_LABEL_MAX];

@@ -17,3 +17,5 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found);
 /* Prints that the pairing waits for a producer that does not announce itself, and a node with a
  * similar name if there is one. */
 void yk_explain_absent_producer(const struct yk_request *operation);
+/* Warns if the producer reports a fault. */
+void yk_explain_failed_producer(const struct yk_request *operation);

@@ -49,6 +49,14 @@ static void parse_address(struct yk_address *address, const char *text)
     }
 }
 
+static void parse_faults(struct yk_ann *ann, const json_t *codes)
+{
+    ann->has_faults = json_is_array(codes);
+    for (size_t i = 0; i < json_array_size(codes); i++) {
+        ann->faults |= YK_FAULT_BIT(yk_fault_parse(text_of(json_array_get(codes, i))));
+    }
+}
+
 /* An agent of this host is trusted, but its texts must keep the bounds of a frame. */
 static bool parse_announcement(struct yk_ann *ann, const json_t *object)
 {
@@ -64,6 +72,7 @@ static bool parse_announcement(struct yk_ann *ann, const json_t *object)
     ann->err = text_of(err);
     ann->has_evidence = json_is_string(detail);
     ann->evidence = text_of(detail);
+    parse_faults(ann, json_object_get(object, "faults"));
     return ann->name.size + ann->err.size + ann->evidence.size <= YK_FRAME_MAX &&
            ann->role != YK_ROLE_NONE && ann->kind != YK_KIND_NONE && ann->state != YK_STATE_NONE &&
            yk_utf8_valid(ann->name, &points) && points <= YK_NAME_MAX &&

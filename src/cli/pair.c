@@ -256,6 +256,9 @@ static int explain(struct run *run)
             yk_explain(&run->targets[i].operation, run->context, run->transmitter.error);
         }
     }
+    if (worst == YK_EXIT_OK && run->screens.count > 0) {
+        yk_explain_failed_producer(&run->targets[0].operation);
+    }
     if (more > 0) {
         yk_print_error("%zu more failed in the same way; yoke list shows how they are", more);
     }

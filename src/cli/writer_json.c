@@ -7,6 +7,8 @@ static void result(FILE *out, const struct yk_request *operation)
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
     bool authored = operation->authored > 0;
+    struct yk_node_verdict verdict = yk_verdict_from_source(
+        yk_peers_find(&operation->observer->site.peers, &operation->producer.id));
 
     yk_line_open(&line, bytes, sizeof bytes, "result");
     yk_line_name(&line, "op", yk_op_name(operation->options.op));
@@ -27,6 +29,9 @@ static void result(FILE *out, const struct yk_request *operation)
     yk_line_text(&line, "err", operation->consumer_heard && operation->has_err,
                  (struct yk_slice){(const uint8_t *)operation->err, operation->err_size});
     yk_line_unsigned(&line, "elapsed_ms", (operation->ended - operation->started) / YK_MS);
+    if (verdict.fault != YK_FAULT_NONE) {
+        yk_line_verdict(&line, verdict);
+    }
     yk_line_close(&line, out);
 }
 
@@ -66,6 +71,7 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     }
     stream(&line,
            roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL);
+    yk_line_verdict(&line, yk_verdict_of(&roster->context->observer->site.peers, peer));
     yk_line_close(&line, out);
 }
 
@@ -98,6 +104,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     yk_line_bool(&line, "whole", whole);
     yk_line_name(&line, "broken", whole ? "" : last->name);
     yk_line_name(&line, "next", whole ? "" : last->next);
+    yk_line_verdict(&line, checks->verdict);
     yk_line_close(&line, out);
 }
 

@@ -93,9 +93,11 @@ static void print_row(FILE *out, const size_t widths[COLUMN_COUNT], const struct
 static void print_reasons(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
 {
     char reason[YK_TROUBLE_MAX], here[INET_ADDRSTRLEN], there[INET_ADDRSTRLEN];
+    const struct yk_site *site = &roster->context->observer->site;
+    struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
 
-    if (yk_trouble_of(reason, &roster->context->observer->site, peer, roster->now)) {
-        yk_print(out, "    %s", reason);
+    if (yk_verdict_text(reason, site, peer, &verdict, roster->now)) {
+        yk_print(out, "    %s [%s]", reason, yk_fault_info(verdict.fault)->code);
     }
     for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
         if (yk_playback_warning(reason, peer, feature)) {
@@ -238,6 +240,10 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     }
     if (checks->checks[checks->count - 1].verdict != YK_CHECK_BROKEN) {
         yk_print(out, "%s: nothing is broken as far as can be seen from here", consumer->text);
+    } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
+        const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
+
+        yk_print(out, "%s: %s [%s]", consumer->text, info->label, info->code);
     }
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/duration.h"
 #include "base/fence.h"
+#include "diagnosis/verdict.h"
 
 /* Nodes that were lost within this time have a common cause. */
 #define AT_ONCE YK_PEER_TIMEOUT
@@ -306,7 +307,8 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
                "(\"timedatectl\")");
     } else if (is_refused(evidence, YK_REFUSED_HIGH)) {
         report(findings, YK_CAUSE_OTHERS_AHEAD, NULL,
-               "nobody is heard: the others number their frames over an hour ahead of the clock, "
+               "nobody is heard: the others number their control messages over an hour ahead of "
+               "the clock, "
                "although their clocks are right; their own warnings say what to do (\"yoke list\" "
                "there)");
     } else if (is_recent(evidence, YK_DROP_VERSION)) {
@@ -324,21 +326,27 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
     return true;
 }
 
-/* True when two or more nodes were lost at about the same time. The cause is then the network
+/* True when nodes on two or more hosts were lost at about the same time. The cause is then the network
  * between them and this host. */
 static bool fell_silent_at_once(const struct yk_peers *peers, yk_time *last)
 {
-    const struct yk_peer *peer = NULL;
-    unsigned lost = 0;
+    const struct yk_peer *peer = NULL, *first = NULL;
 
     *last = 0;
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
         *last = peer->last_ann > *last ? peer->last_ann : *last;
     }
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        lost += peer->presence == YK_PRESENCE_LOST && peer->last_ann + AT_ONCE > *last;
+        if (peer->presence != YK_PRESENCE_LOST || peer->last_ann + AT_ONCE <= *last) {
+            continue;
+        }
+        if (first == NULL) {
+            first = peer;
+        } else if (!yk_same_host(first, peer)) {
+            return true;
+        }
     }
-    return lost >= 2;
+    return false;
 }
 
 static void explain_silence(struct yk_findings *findings, const struct yk_evidence *evidence)

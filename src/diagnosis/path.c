@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/refusal.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
 #include "diagnosis/path_walk.h"
+#include "media/protocol.h"
 
 /* Fails if this host has a problem that `is_meant` selects, because all
  * later checks depend on it. */
@@ -19,6 +21,7 @@ static bool check_host(struct yk_walk *walk, bool (*is_meant)(enum yk_cause caus
         const struct yk_finding *finding = &host->list[i];
 
         if (is_meant(finding->cause)) {
+            walk->checks->is_host_at_fault = true;
             return yk_walk_broken(walk, "host", "", "%s", finding->text);
         }
     }
@@ -112,6 +115,12 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
     }
     if (peer->presence == YK_PRESENCE_LOST) {
         snprintf(next, sizeof next, "ping -c 3 %s", ip);
+        if (yk_verdict_of(walk->peers, peer).fault == YK_FAULT_HOST_DOWN) {
+            const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
+
+            return yk_walk_broken(walk, name, next, "%s was last heard %s ago, from %s: %s; %s",
+                                  label, age, ip, info->detail, info->remedy);
+        }
         return yk_walk_broken(walk, name, next,
                               "%s was last heard %s ago, from %s: its agent, its host or the "
                               "network between is down",
@@ -251,6 +260,19 @@ static bool check_producer(struct yk_walk *walk)
     return yk_walk_ok(walk, "kind", "both are %s", yk_kind_name(producer->kind));
 }
 
+static bool check_source(struct yk_walk *walk)
+{
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
+
+    if (!verdict->is_inherited) {
+        return true;
+    }
+    yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
+    yk_walk_unit_command(walk, walk->producer, &verdict->node, "journalctl -n 20 -u", next);
+    return yk_walk_broken(walk, "source", next, "%s", text);
+}
+
 static bool check_media(struct yk_walk *walk)
 {
     struct yk_slice media = yk_peer_text(walk->producer).media;
@@ -295,6 +317,7 @@ static bool check_driver(struct yk_walk *walk)
     snprintf(journal, sizeof journal, "journalctl -n 20 -u 'yoke-*@%s.service'",
              walk->consumer->entry.id.text);
     yk_walk_at_node(walk, walk->consumer, next, journal);
+    walk->checks->reason_offset = strlen(yk_state_name(walk->consumer->state)) + strlen(": ");
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
                           text, retry);
 }
@@ -383,6 +406,16 @@ static bool check_stream(struct yk_walk *walk)
                              "not checked: it can be seen on the consumer's host only");
 }
 
+/* An active screen can report a damaged picture that no check on this host has seen. */
+static bool check_picture(struct yk_walk *walk)
+{
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    char text[YK_TROUBLE_MAX];
+
+    return !yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now) ||
+           yk_walk_broken(walk, "picture", yk_fault_info(verdict->fault)->remedy, "%s", text);
+}
+
 /* A screen without sound or hardware decoding still has a picture, so this only warns. */
 static bool check_playback(struct yk_walk *walk, const char *name, enum yk_playback_feature feature)
 {
@@ -463,27 +496,43 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     if (consumer != NULL) {
         walk.producer = yk_peers_find(peers, &consumer->pairing.producer);
     }
-    checks->count = 0;
+    checks->count = checks->reason_offset = 0;
+    checks->is_host_at_fault = false;
+    checks->verdict = consumer != NULL
+                          ? yk_verdict_of(peers, consumer)
+                          : yk_verdict_make(YK_FAULT_OFFLINE, &facts->consumer, YK_ROLE_CONSUMER);
     return (!facts->is_here || check_host(&walk, is_own_fault)) &&
            check_received(&walk, consumer, &facts->consumer, "heard") && check_key(&walk) &&
            check_one_sender(&walk, consumer) && check_clock(&walk) && check_role(&walk) &&
            check_version(&walk) && check_paired(&walk) && check_producer(&walk) &&
-           check_media(&walk) && (waits_for_stream(&walk) || check_driver(&walk)) &&
-           check_stream(&walk) && check_playback(&walk, "sound", YK_PLAYBACK_SOUND) &&
+           check_source(&walk) && check_media(&walk) &&
+           (waits_for_stream(&walk) || check_driver(&walk)) && check_stream(&walk) &&
+           check_picture(&walk) && check_playback(&walk, "sound", YK_PLAYBACK_SOUND) &&
            check_playback(&walk, "decoding", YK_PLAYBACK_DECODING) && check_querier(&walk);
 }
 
 const char *yk_path_reason(const struct yk_path_checks *checks)
 {
     const struct yk_check *last = &checks->checks[checks->count - 1];
-    const char *state_end;
 
-    if (last->verdict != YK_CHECK_BROKEN) {
-        return "";
+    return last->verdict == YK_CHECK_BROKEN ? last->text + checks->reason_offset : "";
+}
+
+void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
+                    const char *source)
+{
+    /* A host that receives nobody cannot tell whether its source is offline. */
+    enum yk_fault fault = checks->is_host_at_fault ? YK_FAULT_NO_PICTURE : checks->verdict.fault;
+
+    if (fault == YK_FAULT_SOURCE_OFFLINE) {
+        snprintf(out, YK_NOTICE_MAX, "%s is offline", source);
+    } else if (fault == YK_FAULT_SOURCE_FAILED) {
+        snprintf(out, YK_NOTICE_MAX, "%s has failed", source);
+    } else {
+        snprintf(out, YK_NOTICE_MAX, "%s: %s", source,
+                 yk_fault_info(fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE)->label);
     }
-    /* Whoever sees the screen knows its state (check_driver). */
-    state_end = strcmp(last->name, "driver") == 0 ? strstr(last->text, ": ") : NULL;
-    return state_end != NULL ? state_end + 2 : last->text;
+    yk_append(out, YK_NOTICE_MAX, YK_SCREEN_SMALL_PRINT, "%s", yk_path_reason(checks));
 }
 
 const char *yk_verdict_name(enum yk_verdict verdict)

@@ -52,6 +52,9 @@ struct yk_path_facts {
 };
 
 struct yk_path_checks {
+    struct yk_node_verdict verdict;
+    bool is_host_at_fault; /* the broken check is a finding about this host */
+    size_t reason_offset;  /* where the broken check's text continues after the node's state */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];
 };
@@ -60,5 +63,9 @@ struct yk_path_checks {
 bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *facts);
 /* What is broken, for the person in front of the screen; "" when nothing is. */
 const char *yk_path_reason(const struct yk_path_checks *checks);
+#define YK_NOTICE_MAX (YK_TROUBLE_MAX + YK_NAME_BYTES_MAX + 32)
+/* Writes what a screen without a picture shows: the verdict with the source's name, then the reason in small type. */
+void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
+                    const char *source);
 /* The name of a verdict: "ok", "broken", "unchecked". */
 const char *yk_verdict_name(enum yk_verdict verdict);

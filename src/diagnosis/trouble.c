@@ -3,10 +3,8 @@
 #include <stdio.h>
 
 #include "base/duration.h"
+#include "base/refusal.h"
 #include "diagnosis/label.h"
-
-/* How a player's evidence says that its picture is damaged (drivers/igmp/screen.c). */
-#define LOSS_WORDS "of its packets are lost"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {
@@ -26,8 +24,9 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
 {
     const char *key = site->receiver.auth->key.fingerprint, *why = "";
     const uint8_t *ip = refused->from.ip;
-    int used = snprintf(out, YK_REFUSED_TEXT_MAX, "frames of %s come from %u.%u.%u.%u, but ",
-                        refused->origin.text, ip[0], ip[1], ip[2], ip[3]);
+    int used =
+        snprintf(out, YK_REFUSED_TEXT_MAX, "control messages of %s come from %u.%u.%u.%u, but ",
+                 refused->origin.text, ip[0], ip[1], ip[2], ip[3]);
     size_t left = YK_REFUSED_TEXT_MAX - (size_t)used;
 
     switch (refused->why) {
@@ -130,7 +129,8 @@ static bool is_mixed(char *out, const struct yk_peers *peers, const struct yk_pe
     return true;
 }
 
-bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *peer, yk_time now)
+static bool describe_own(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                         yk_time now)
 {
     const struct yk_peers *peers = &site->peers;
     bool paired = peer->role == YK_ROLE_CONSUMER && peer->pairing.producer.size > 0;
@@ -169,18 +169,57 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
     return true;
 }
 
-bool yk_picture_is_damaged(char *out, const struct yk_peer *peer)
+static void describe_source(char *out, const struct yk_site *site, const struct yk_peer *source,
+                            yk_time now)
 {
-    return strstr(yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence), LOSS_WORDS) != NULL;
+    char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
+
+    if (!describe_own(reason, site, source, now)) {
+        yk_plain(reason, sizeof reason, yk_peer_text(source).evidence);
+    }
+    snprintf(out, YK_TROUBLE_MAX, "source %s %s", yk_label(label, &site->peers, &source->entry.id),
+             source->state == YK_STATE_PENDING ? "is not ready" : "has failed");
+    if (reason[0] != '\0') {
+        yk_append(out, YK_TROUBLE_MAX, ": ", "%s", reason);
+    }
+}
+
+bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                     const struct yk_node_verdict *verdict, yk_time now)
+{
+    const struct yk_peer *source = yk_peers_find(&site->peers, &verdict->node);
+    const struct yk_fault_info *info = yk_fault_info(verdict->fault);
+
+    if (verdict->fault == YK_FAULT_NONE) {
+        return false;
+    }
+    if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
+        describe_source(out, site, source, now);
+    } else if (describe_own(out, site, peer, now)) {
+        if (verdict->fault == YK_FAULT_HOST_DOWN &&
+            yk_site_refused(site, &peer->entry.id, now) == NULL) {
+            yk_append(out, YK_TROUBLE_MAX, "; ", "%s", info->detail);
+        }
+    } else if (verdict->is_inherited) {
+        producer_missing(out, &site->peers, peer, now);
+    } else if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+    }
+    return true;
+}
+
+bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *peer, yk_time now)
+{
+    struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
+
+    return yk_verdict_text(out, site, peer, &verdict, now);
 }
 
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,
                          enum yk_playback_feature feature)
 {
-    char detail[YK_TROUBLE_MAX] = "";
+    bool plays = peer->presence == YK_PRESENCE_LIVE && peer->state == YK_STATE_ACTIVE;
 
-    if (peer->presence == YK_PRESENCE_LIVE && peer->state == YK_STATE_ACTIVE) {
-        yk_plain(detail, sizeof detail, yk_peer_text(peer).evidence);
-    }
-    return yk_playback_describe(out, feature, yk_playback_find(feature, detail));
+    return yk_playback_describe(out, feature,
+                                yk_playback_find(feature, plays ? yk_faults_of(peer) : 0));
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "core/site/site.h"
+#include "diagnosis/verdict.h"
 #include "media/playback.h"
 
 #define YK_TROUBLE_MAX 2048 /* an error text from a frame, and our text around it */
@@ -10,16 +11,16 @@
 const char *yk_presence_name(const struct yk_peer *peer);
 
 /* Writes why the frames of a node are refused. Gives `out`. */
-#define YK_REFUSED_TEXT_MAX 256
+#define YK_REFUSED_TEXT_MAX 272
 const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site *site,
                             const struct yk_refused *refused);
 
 /* Writes one line to `out` (YK_TROUBLE_MAX bytes, not escaped). False when
- * there is nothing to report. */
+ * the verdict on the node is healthy. */
 bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *peer, yk_time now);
-/* Writes the node's evidence to `out` in the same way. True when it says that packets of the stream
- * are lost, which does not end the state active. */
-bool yk_picture_is_damaged(char *out, const struct yk_peer *peer);
+/* The same, for a caller that already has the verdict. */
+bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                     const struct yk_node_verdict *verdict, yk_time now);
 /* Writes cause and remedy when an active screen announces that it lacks the feature. False when it
  * does not. */
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,

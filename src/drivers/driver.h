@@ -29,8 +29,9 @@ struct yk_driver_env {
     uv_loop_t *loop;
     void *host;
     /* Answers an attach, detach or poll, or reports a change. `generation` is that of the last
-     * attach or detach. May be called before that call returns. */
-    void (*report)(void *host, uint64_t generation, enum yk_report status, const char *detail);
+     * attach or detach. May be called before that call returns. Programs act on `faults`, which may be empty while work is in progress; `detail` is only for people. */
+    void (*report)(void *host, uint64_t generation, enum yk_report status, yk_faults faults,
+                   const char *detail);
     /* For a producer's driver that makes its media itself: announces new media (a canonical JSON
      * object, copied), or "" when there are none. */
     void (*announce)(void *host, const char *media);

@@ -11,31 +11,14 @@ static const char *const names[YK_PLAYBACK_STATE_END] = {
     [YK_PLAYBACK_FAILED] = "failed",
 };
 
-/* Other hosts, which may run another release, recognize the summaries: do not reword them. */
-static const struct yk_playback_problem sound_problems[YK_PLAYBACK_STATE_END] = {
-    [YK_PLAYBACK_NO_DEVICE] =
-        {"no sound (no sound card)",
-         "connect a sound card and restart yoke screen, or disable sound with --mpv audio=no"},
-    [YK_PLAYBACK_DENIED] = {"no sound (permission denied)",
-                            "add the player's user to the group audio and restart yoke screen"},
-    [YK_PLAYBACK_BUSY] = {"no sound (device busy)",
-                          "stop the program that holds the sound card (fuser -v /dev/snd/*) and "
-                          "restart yoke screen"},
-    [YK_PLAYBACK_FAILED] = {"no sound (cannot open device)",
-                            "choose a sound card from \"aplay -L\" with --mpv "
-                            "audio-device=alsa/NAME; the player cannot use PipeWire or PulseAudio"},
-};
-
-static const struct yk_playback_problem decoding_problems[YK_PLAYBACK_STATE_END] = {
-    [YK_PLAYBACK_NO_DEVICE] = {"no hardware decoding (no device)",
-                               "load the driver of the GPU or video decoder and restart yoke "
-                               "screen, or accept software decoding with --mpv hwdec=no"},
-    [YK_PLAYBACK_DENIED] =
-        {"no hardware decoding (permission denied)",
-         "add the player's user to the groups video and render and restart yoke screen"},
-    [YK_PLAYBACK_FAILED] = {"no hardware decoding (no driver for this format)",
-                            "install the GPU's video driver (va-driver-all) or send a format that "
-                            "it supports, or accept software decoding with --mpv hwdec=no"},
+static const enum yk_fault codes[YK_PLAYBACK_FEATURE_END][YK_PLAYBACK_STATE_END] = {
+    [YK_PLAYBACK_SOUND][YK_PLAYBACK_NO_DEVICE] = YK_FAULT_SOUND_NO_DEVICE,
+    [YK_PLAYBACK_SOUND][YK_PLAYBACK_DENIED] = YK_FAULT_SOUND_DENIED,
+    [YK_PLAYBACK_SOUND][YK_PLAYBACK_BUSY] = YK_FAULT_SOUND_BUSY,
+    [YK_PLAYBACK_SOUND][YK_PLAYBACK_FAILED] = YK_FAULT_SOUND_FAILED,
+    [YK_PLAYBACK_DECODING][YK_PLAYBACK_NO_DEVICE] = YK_FAULT_HWDEC_NO_DEVICE,
+    [YK_PLAYBACK_DECODING][YK_PLAYBACK_DENIED] = YK_FAULT_HWDEC_DENIED,
+    [YK_PLAYBACK_DECODING][YK_PLAYBACK_FAILED] = YK_FAULT_HWDEC_FAILED,
 };
 
 const char *yk_playback_name(enum yk_playback_state state)
@@ -54,22 +37,16 @@ enum yk_playback_state yk_playback_parse(const char *name)
     return YK_PLAYBACK_UNKNOWN;
 }
 
-const struct yk_playback_problem *yk_playback_problem(enum yk_playback_feature feature,
-                                                      enum yk_playback_state state)
+enum yk_fault yk_playback_fault(enum yk_playback_feature feature, enum yk_playback_state state)
 {
-    const struct yk_playback_problem *problems =
-        feature == YK_PLAYBACK_SOUND ? sound_problems : decoding_problems;
-
     assert(feature < YK_PLAYBACK_FEATURE_END && state < YK_PLAYBACK_STATE_END);
-    return problems[state].summary != NULL ? &problems[state] : NULL;
+    return codes[feature][state];
 }
 
-enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, const char *detail)
+enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, yk_faults faults)
 {
     for (enum yk_playback_state state = YK_PLAYBACK_ON; state < YK_PLAYBACK_STATE_END; state++) {
-        const struct yk_playback_problem *problem = yk_playback_problem(feature, state);
-
-        if (problem != NULL && strstr(detail, problem->summary) != NULL) {
+        if ((faults & YK_FAULT_BIT(yk_playback_fault(feature, state))) != 0) {
             return state;
         }
     }
@@ -79,11 +56,12 @@ enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, const 
 bool yk_playback_describe(char out[YK_PLAYBACK_TEXT_MAX], enum yk_playback_feature feature,
                           enum yk_playback_state state)
 {
-    const struct yk_playback_problem *problem = yk_playback_problem(feature, state);
+    enum yk_fault fault = yk_playback_fault(feature, state);
+    const struct yk_fault_info *info = yk_fault_info(fault);
 
     out[0] = '\0';
-    if (problem != NULL) {
-        snprintf(out, YK_PLAYBACK_TEXT_MAX, "%s; %s", problem->summary, problem->remedy);
+    if (fault != YK_FAULT_NONE) {
+        snprintf(out, YK_PLAYBACK_TEXT_MAX, "%s; %s", info->detail, info->remedy);
     }
-    return problem != NULL;
+    return fault != YK_FAULT_NONE;
 }

@@ -2,7 +2,7 @@
  * Neither is needed for a picture, so these are warnings and never change a node's state. */
 #pragma once
 
-#include <stdbool.h>
+#include "core/wire/fault.h"
 
 #define YK_PLAYBACK_NAME_MAX 10  /* bytes of a state's name, terminated */
 #define YK_PLAYBACK_TEXT_MAX 256 /* bytes of a problem's description, terminated */
@@ -20,20 +20,14 @@ enum yk_playback_state {
     YK_PLAYBACK_STATE_END
 };
 
-struct yk_playback_problem {
-    const char *summary; /* with the cause; short, because nodes announce it */
-    const char *remedy;
-};
-
 /* A state's name in the player's facts and in the status, like "no-device"; "" when unknown. */
 const char *yk_playback_name(enum yk_playback_state state);
 enum yk_playback_state yk_playback_parse(const char *name);
 
-/* NULL when the state is not a problem. */
-const struct yk_playback_problem *yk_playback_problem(enum yk_playback_feature feature,
-                                                      enum yk_playback_state state);
-/* The state whose summary occurs in a node's announced driver status, else YK_PLAYBACK_UNKNOWN. */
-enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, const char *detail);
-/* Writes "SUMMARY; REMEDY". Returns false, and writes "", when the state is not a problem. */
+/* YK_FAULT_NONE when the state is not a problem. */
+enum yk_fault yk_playback_fault(enum yk_playback_feature feature, enum yk_playback_state state);
+/* The state whose fault is in the set, else YK_PLAYBACK_UNKNOWN. */
+enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, yk_faults faults);
+/* Writes "DETAIL; REMEDY". Returns false, and writes "", when the state is not a problem. */
 bool yk_playback_describe(char out[YK_PLAYBACK_TEXT_MAX], enum yk_playback_feature feature,
                           enum yk_playback_state state);

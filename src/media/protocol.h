@@ -26,7 +26,8 @@
 
 #define YK_SCREEN_DIRECTORY "/run/yoke-screen"
 #define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
-#define YK_SCREEN_TEXT_MAX 400 /* bytes, UTF-8 */
+#define YK_SCREEN_TEXT_MAX 400       /* bytes, UTF-8 */
+#define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
 enum yk_screen_order { YK_SCREEN_PLAY = 1, YK_SCREEN_STOP, YK_SCREEN_TEXT, YK_SCREEN_ORDER_END };
 

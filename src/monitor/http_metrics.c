@@ -69,6 +69,17 @@ static void write_state(const struct yk_http_view *view, const struct yk_peer *p
     yk_metrics_state(out, &peer->entry.id, peer->state);
 }
 
+static void write_verdict(const struct yk_http_view *view, const struct yk_peer *peer, FILE *out)
+{
+    yk_metrics_verdict(out, &view->observer->site.peers, peer);
+}
+
+static void write_faults(const struct yk_http_view *view, const struct yk_peer *peer, FILE *out)
+{
+    (void)view;
+    yk_metrics_faults(out, peer);
+}
+
 static void write_age(const struct yk_http_view *view, const struct yk_peer *peer, FILE *out)
 {
     struct yk_label labels[] = {{"id", yk_slice_of(peer->entry.id.text)}};
@@ -116,6 +127,8 @@ bool yk_http_view_metrics(const struct yk_http_view *view, const struct yk_http_
         {"yoke_node_info", "Who a node is; always 1.", write_info},
         {"yoke_node_up", "Whether a node is live.", write_up},
         {"yoke_node_state", YK_METRICS_STATE_HELP, write_state},
+        {"yoke_node_verdict", YK_METRICS_VERDICT_HELP, write_verdict},
+        {"yoke_node_fault", YK_METRICS_FAULT_HELP, write_faults},
         {"yoke_node_announcement_age_seconds", "Time since a node's last announcement.", write_age},
     };
     const size_t count = sizeof families / sizeof families[0];

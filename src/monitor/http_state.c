@@ -158,13 +158,14 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
 {
     const struct yk_observer *observer = view->observer;
     char trouble[YK_TROUBLE_MAX], brief[YK_MEDIA_TEXT_MAX] = "";
-    bool troubled = yk_trouble_of(trouble, &observer->site, peer, view->at.now) ||
-                    yk_picture_is_damaged(trouble, peer);
+    struct yk_node_verdict verdict = yk_verdict_of(&observer->site.peers, peer);
+    bool troubled = yk_verdict_text(trouble, &observer->site, peer, &verdict, view->at.now);
 
     yk_json_open(line, '{');
     yk_line_node(line, peer, view->at.now);
     yk_line_name(line, "presence",
                  peer->presence == YK_PRESENCE_LIVE ? "live" : yk_presence_name(peer));
+    yk_line_verdict(line, verdict);
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
     if (peer->has_media) {
         yk_media_brief(brief, yk_peer_text(peer).media);

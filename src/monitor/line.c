@@ -67,6 +67,22 @@ void yk_line_version(struct yk_json_writer *line, const struct yk_version *versi
     yk_json_close(line, ']');
 }
 
+void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict)
+{
+    struct yk_verdict_members members = yk_verdict_members(&verdict);
+
+    if (verdict.fault == YK_FAULT_NONE) {
+        yk_line_null(line, "verdict");
+        return;
+    }
+    yk_json_key(line, "verdict");
+    yk_json_open(line, '{');
+    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
+        yk_line_name(line, members.list[i].name, members.list[i].value);
+    }
+    yk_json_close(line, '}');
+}
+
 static void pairing(struct yk_json_writer *line, const struct yk_peer *peer)
 {
     yk_json_key(line, "pairing");
@@ -113,6 +129,7 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
     yk_json_key(line, "media");
     yk_json_raw(line, peer->has_media ? text->media : null_json);
     driver_status(line, peer->has_evidence, text->evidence);
+    yk_faults_write(line, yk_faults_of(peer));
     yk_line_bool(line, "live", peer->presence == YK_PRESENCE_LIVE);
     yk_line_unsigned(line, "age_ms", (now - peer->last_ann) / YK_MS);
     yk_line_name(line, "address", address);

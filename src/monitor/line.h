@@ -7,6 +7,7 @@
 
 #include "core/site/peers.h"
 #include "core/wire/json.h"
+#include "diagnosis/verdict.h"
 
 /* Bytes for one line. A peer's texts fit a frame, and grow up to six times when they consist of
  * control characters. */
@@ -29,6 +30,8 @@ void yk_line_bool(struct yk_json_writer *line, const char *name, bool value);
 void yk_line_unsigned(struct yk_json_writer *line, const char *name, uint64_t value);
 /* "version": [n, author] */
 void yk_line_version(struct yk_json_writer *line, const struct yk_version *version);
+/* "verdict": an object, or null when it is healthy */
+void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict);
 /* Adds all members of a node. */
 void yk_line_node(struct yk_json_writer *line, const struct yk_peer *peer, yk_time now);
 /* The same, with these texts instead of the node's own. */

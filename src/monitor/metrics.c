@@ -4,6 +4,7 @@
 
 #include "base/escape.h"
 #include "core/wire/protocol.h"
+#include "diagnosis/verdict.h"
 
 /* Names are the longest texts in labels; longer ones are cut at a character boundary. */
 #define LABEL_MAX YK_ESCAPED_MAX(YK_NAME_BYTES_MAX)
@@ -150,4 +151,26 @@ void yk_metrics_network(FILE *out, const char *problem)
     yk_metric_value(out, "yoke_network_joined", "gauge",
                     "Whether the control group is joined and its interface has a carrier.",
                     problem[0] == '\0' ? 1 : 0);
+}
+
+void yk_metrics_verdict(FILE *out, const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    struct yk_node_verdict verdict = yk_verdict_of(peers, peer);
+    struct yk_label labels[] = {{"id", yk_slice_of(peer->entry.id.text)},
+                                {"code", yk_slice_of(yk_fault_info(verdict.fault)->code)},
+                                {"owner", yk_slice_of(yk_fault_owner_name(verdict.owner))},
+                                {"node", yk_slice_of(verdict.node.text)}};
+
+    yk_sample(out, "yoke_node_verdict", labels, verdict.fault != YK_FAULT_NONE ? 4 : 2, 1);
+}
+
+void yk_metrics_faults(FILE *out, const struct yk_peer *peer)
+{
+    for (yk_faults faults = yk_faults_of(peer); faults != 0;) {
+        struct yk_label labels[] = {
+            {"id", yk_slice_of(peer->entry.id.text)},
+            {"code", yk_slice_of(yk_fault_info(yk_faults_next(&faults))->code)}};
+
+        yk_sample(out, "yoke_node_fault", labels, 2, 1);
+    }
 }

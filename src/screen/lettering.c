@@ -9,6 +9,7 @@
 #define HEIGHT 720
 #define WIDTH_SHARE 0.88
 #define READABLE 32 /* letters of this size can be read from 10 m on a screen of 50 inches */
+#define SMALL_PRINT 24
 #define SMALLEST 8
 #define NARROWEST 200 /* percent of the letters' size */
 
@@ -172,7 +173,7 @@ static bool fits(char *out, const char *text, double aspect, unsigned size, unsi
     return true;
 }
 
-void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect, bool is_large)
+static void write_headline(char *out, const char *text, double aspect, bool is_large)
 {
     const struct limits *most = is_large ? &large : &usual;
     unsigned size = most->size;
@@ -187,5 +188,23 @@ void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double asp
     size = most->size;
     while (!fits(out, text, aspect, size, most->height, true) && size > SMALLEST) {
         size -= size / 16 + 1;
+    }
+}
+
+void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect, bool is_large)
+{
+    const char *gap = is_large ? NULL : strstr(text, YK_SCREEN_SMALL_PRINT);
+    char headline[YK_SCREEN_TEXT_MAX + 1];
+    unsigned size = SMALL_PRINT;
+
+    if (gap == NULL) {
+        write_headline(out, text, aspect, is_large);
+        return;
+    }
+    snprintf(headline, sizeof headline, "%.*s", (int)(gap - text), text);
+    write_headline(out, headline, aspect, false);
+    out += strlen(out);
+    while (!fits(out, gap, aspect, size, HEIGHT * 3 / 10, true) && size > SMALLEST) {
+        size--;
     }
 }

@@ -7,7 +7,7 @@
 #include "media/protocol.h"
 
 /* Each character may need an escape sequence or a line break in front of it. */
-#define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 64)
+#define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 128)
 
 /* Writes `text` (UTF-8) as an event of ASS subtitles, for a screen that is 720 units high and
  * `aspect` times as wide. A large text fills the screen. */

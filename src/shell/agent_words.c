@@ -9,35 +9,6 @@
 #define LOOK_MS 500
 #define TROUBLE_TIME (10 * YK_SECOND)
 
-/* The record that other nodes have of this one. */
-static void describe_self(struct yk_peer *self, const struct yk_node_view *view,
-                          const struct yk_status_facts *facts)
-{
-    const struct yk_slice texts[] = {view->options->name, view->err, view->evidence};
-    size_t used = 0;
-
-    *self = (struct yk_peer){.entry.id = view->options->id,
-                             .presence = YK_PRESENCE_LIVE,
-                             .last_ann = facts->evidence.now,
-                             .role = view->options->role,
-                             .kind = view->options->kind,
-                             .state = view->state,
-                             .pairing = *view->pairing,
-                             .has_err = view->err.size > 0,
-                             .has_evidence = view->evidence.size > 0,
-                             .name_size = (uint16_t)view->options->name.size,
-                             .err_size = (uint16_t)view->err.size,
-                             .evidence_size = (uint16_t)view->evidence.size};
-    snprintf(self->key, sizeof self->key, "%s", facts->auth->key.fingerprint);
-    for (size_t i = 0; i < sizeof texts / sizeof *texts && used + texts[i].size < sizeof self->text;
-         i++) {
-        if (texts[i].size > 0) {
-            memcpy(self->text + used, texts[i].data, texts[i].size);
-        }
-        used += texts[i].size;
-    }
-}
-
 /* Checks the way from the pairing to the picture, as `yoke why` does. */
 static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks)
 {
@@ -49,7 +20,7 @@ static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks
 
     yk_agent_see(node, &view, &facts);
     yk_diagnose(&findings, &facts.evidence);
-    describe_self(&self, &view, &facts);
+    yk_status_self(&self, &view, &facts);
     path = (struct yk_path_facts){
         .site = view.site,
         .consumer = self.entry.id,
@@ -79,23 +50,22 @@ static void write_trouble(struct yk_agent_node *node, const struct yk_node_view 
 {
     static struct yk_path_checks checks; /* too large for the stack */
     const struct yk_peer *producer = yk_peers_find(view->peers, &view->pairing->producer);
-    char name[YK_NAME_BYTES_MAX + 1] = "", text[YK_TROUBLE_MAX + YK_NAME_BYTES_MAX + 32];
-    const char *last, *reason;
+    char name[YK_NAME_BYTES_MAX + 1] = "", text[YK_NOTICE_MAX];
+    const char *last;
 
     check_path(node, &checks);
     last = checks.checks[checks.count - 1].name;
-    if (node->words.trouble == last && uv_hrtime() < node->words.trouble_until) {
+    if (node->words.trouble == last && node->words.fault == checks.verdict.fault &&
+        uv_hrtime() < node->words.trouble_until) {
         return;
     }
     node->words.trouble = last;
+    node->words.fault = checks.verdict.fault;
     node->words.trouble_until = uv_hrtime() + TROUBLE_TIME;
     if (producer != NULL) {
         yk_plain(name, sizeof name, yk_peer_text(producer).name);
     }
-    reason = yk_path_reason(&checks);
-    snprintf(text, sizeof text, "No picture from %s%s%s",
-             name[0] != '\0' ? name : view->pairing->producer.text, reason[0] != '\0' ? ":\n" : "",
-             reason);
+    yk_path_notice(text, &checks, name[0] != '\0' ? name : view->pairing->producer.text);
     yk_driver_host_say(&node->host, text, false);
 }
 

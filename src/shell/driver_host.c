@@ -8,7 +8,8 @@
 
 /* Any report with the generation of the last call answers it. Reports of older generations are
  * ignored: they describe a route that has been replaced. */
-static void on_report(void *host_, uint64_t generation, enum yk_report status, const char *detail)
+static void on_report(void *host_, uint64_t generation, enum yk_report status, yk_faults faults,
+                      const char *detail)
 {
     struct yk_driver_host *host = host_;
     struct yk_host_report *report = &host->report;
@@ -19,6 +20,7 @@ static void on_report(void *host_, uint64_t generation, enum yk_report status, c
     }
     report->generation = generation;
     report->status = status;
+    report->faults = faults;
     report->detail_size =
         text.size <= sizeof report->detail ? text.size : yk_utf8_cut(text, sizeof report->detail);
     memcpy(report->detail, text.data, report->detail_size);

@@ -13,6 +13,7 @@
 struct yk_host_report {
     uint64_t generation;
     enum yk_report status;
+    yk_faults faults;
     size_t detail_size;
     uint8_t detail[YK_REPORT_DETAIL_MAX];
 };

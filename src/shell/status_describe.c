@@ -7,6 +7,7 @@
 
 #include "base/build.h"
 #include "base/owner.h"
+#include "diagnosis/verdict.h"
 #include "monitor/status.h"
 #include "shell/status_node.h"
 
@@ -58,6 +59,8 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .role = self->role,
         .kind = self->kind,
         .state = view->state,
+        .has_faults = true,
+        .faults = view->faults,
         .presence = is_silent(facts) ? YK_PRESENCE_LOST : YK_PRESENCE_LIVE,
         .last_ann = is_silent(facts) ? facts->sent : facts->evidence.now,
         .has_err = view->err.size > 0,
@@ -77,18 +80,59 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .name = self->name, .err = view->err, .evidence = view->evidence, .media = self->media};
 }
 
+/* Appends as much of a text as the record has room for, and returns that size. */
+static uint16_t store_text(struct yk_peer *peer, size_t *used, struct yk_slice text)
+{
+    size_t size = yk_utf8_cut(text, sizeof peer->text - *used);
+
+    if (size > 0) {
+        memcpy(peer->text + *used, text.data, size);
+    }
+    *used += size;
+    return (uint16_t)size;
+}
+
+struct yk_peer_text yk_status_self(struct yk_peer *peer, const struct yk_node_view *view,
+                                   const struct yk_status_facts *facts)
+{
+    struct yk_peer_text text = self_as_peer(peer, view, facts);
+    size_t used = 0;
+
+    peer->media_size = store_text(peer, &used, text.media);
+    peer->name_size = store_text(peer, &used, text.name);
+    peer->err_size = store_text(peer, &used, text.err);
+    peer->evidence_size = store_text(peer, &used, text.evidence);
+    return text;
+}
+
+static json_t *describe_verdict(struct yk_node_verdict verdict)
+{
+    struct yk_verdict_members members = yk_verdict_members(&verdict);
+    json_t *object;
+
+    if (verdict.fault == YK_FAULT_NONE) {
+        return json_null();
+    }
+    object = json_object();
+    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
+        json_object_set_new(object, members.list[i].name, json_string(members.list[i].value));
+    }
+    return object;
+}
+
 static json_t *describe_self(const struct yk_node_view *view, const struct yk_status_facts *facts)
 {
     uint8_t bytes[YK_STATUS_NODE_MAX];
     struct yk_json_writer part;
     struct yk_peer peer;
-    struct yk_peer_text text = self_as_peer(&peer, view, facts);
+    struct yk_peer_text text = yk_status_self(&peer, view, facts);
     json_t *object;
 
     yk_json_writer_init(&part, bytes, sizeof bytes);
     yk_status_node(&part, &peer, text, facts->evidence.now);
     object = json_loadb((const char *)bytes, part.size, JSON_ALLOW_NUL, NULL);
     if (object != NULL) {
+        json_object_set_new(object, "verdict", describe_verdict(yk_verdict_of(view->peers, &peer)));
         json_object_set_new(object, "stream", describe_stream(&facts->stream));
     }
     return object;

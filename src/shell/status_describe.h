@@ -37,3 +37,6 @@ size_t yk_status_put_peers(const struct yk_peers *peers, yk_time now, size_t mos
 
 /* Worst-case memory, in bytes, while answers wait for slow readers. */
 size_t yk_status_memory(uint32_t tracked);
+/* Fills in the record that another node would keep of this one. Returns its texts uncut. */
+struct yk_peer_text yk_status_self(struct yk_peer *peer, const struct yk_node_view *view,
+                                   const struct yk_status_facts *facts);

@@ -98,6 +98,18 @@ static void write_self(const struct yk_node_view *view, FILE *out)
     yk_metrics_state(out, &self->id, view->state);
 }
 
+static void write_verdict(const struct yk_node_view *view, const struct yk_status_facts *facts,
+                          FILE *out)
+{
+    struct yk_peer self;
+
+    yk_status_self(&self, view, facts);
+    yk_metric(out, "yoke_node_verdict", "gauge", YK_METRICS_VERDICT_HELP);
+    yk_metrics_verdict(out, view->peers, &self);
+    yk_metric(out, "yoke_node_fault", "gauge", YK_METRICS_FAULT_HELP);
+    yk_metrics_faults(out, &self);
+}
+
 static void write_stream(const struct yk_stream_seen *stream, FILE *out)
 {
     if (!stream->is_known) {
@@ -137,6 +149,7 @@ static void write_metrics(const struct yk_node_view *view, const struct yk_statu
     yk_sample_seconds(out, "yoke_uptime_seconds", NULL, 0, facts->evidence.now - facts->started);
     yk_metrics_frames(out, view->accepted, view->drops, facts->socket->kernel_drops);
     write_self(view, out);
+    write_verdict(view, facts, out);
     write_health(view, facts, out);
     write_stream(&facts->stream, out);
     yk_metrics_nodes(out, view->peers);

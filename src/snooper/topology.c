@@ -126,6 +126,7 @@ static void write_nodes(const struct yk_topology *topology, FILE *out)
         yk_json_writer_init(&part, bytes, sizeof bytes);
         yk_json_open(&part, '{');
         yk_line_node(&part, peer, topology->now);
+        yk_line_verdict(&part, yk_verdict_of(&topology->snoop->observer->site.peers, peer));
         yk_json_close(&part, '}');
         fputs(i > 0 ? "," : "", out);
         yk_line_put(&part, out);

@@ -188,14 +188,14 @@ def test_faults_and_refusals_are_said_in_words(lab):
         anna.does(tv(1), "[data-source=keys]", answer="Not switched Bar TV 1: USB, not a picture.")
         anna.wait_text("[data-screen=dark]", "No picture")
         anna.does("Dark", answer="Camera sends, nothing arrives here since HH:MM.")
-        anna.does("Clear", "Player failed", answer="The player does not start: no player at")
+        anna.does("Clear", "Player failed", answer="Player failed since HH:MM. No player at")
         venue.crowd.refusals["odd"] = "unknown-producer"
         anna.does("Clear", "Odd", satellite(1), answer="Odd: this source does not exist any more.")
         venue.crowd.refusals.clear()
         venue.crowd.fail("odd", "error", "the appliance refuses this channel")
         anna.does("Odd", satellite(2), answer="Odd: the appliance refuses this channel.")
-        venue.crowd.fail("odd", "active", "picture seen, up to 20 % of its packets are lost")
-        anna.does("Bad picture", answer="Up to 20 % of the picture is lost on the way since HH:MM.")
+        venue.crowd.fail("odd", "active", "a fifth is missing", ["packet-loss"])
+        anna.does("Bad picture", answer="Bad picture since HH:MM. A fifth is missing.")
         venue.crowd.refusals["odd"] = "superseded"
         anna.does(satellite(1), answer="Odd: somebody switched it a moment later.")
         venue.crowd.refusals["odd"] = None

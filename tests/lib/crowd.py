@@ -40,10 +40,10 @@ class Crowd:
                                    "media": None if is_screen else {"of": node_id}}
             self._due[node_id] = 0
 
-    def fail(self, node_id, state, detail):
-        """From now on its driver is in this state, and says that."""
+    def fail(self, node_id, state, detail, codes=None):
+        """From now on its driver is in this state, and says that. Without `codes` it is an agent that predates them."""
         with self._lock:
-            self.faults[node_id] = {"state": state, "driver_status": {"detail": detail}}
+            self.faults[node_id] = {"state": state, "driver_status": {"detail": detail}} | ({} if codes is None else {"faults": codes})
             self._due[node_id] = 0
 
     def stop(self, node_id):

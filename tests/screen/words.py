@@ -3,7 +3,7 @@
 import time
 
 import case
-from lab import command
+from lab import command, wait_for
 from screen import HEIGHT, PORT, RED, WIDTH, Screen, Source, make_picture, need_everything
 
 ID = "screen-1"
@@ -75,11 +75,10 @@ def test_an_agent_writes_why_there_is_no_picture(lab):
     case.encoder(lab, "red", media={"group": RED, "port": PORT})
     decoder = case.decoder(lab, ID, screen.host, driver=DRIVER, name="Lobby")
     screen.eye.wait_ink(lambda ink: ink > LETTERS)
-    no_source = screen.eye.ink()
     case.pair(decoder, ID, "red")
     screen.eye.wait_ink(lambda ink: ink == 0)
     source.process.kill()
-    screen.eye.wait_ink(lambda ink: ink > 2 * no_source)  # a whole sentence
+    screen.eye.wait_ink(lambda ink: ink > LETTERS)
     source.start()
     screen.eye.wait_ink(lambda ink: ink == 0)
     decoder.kill()
@@ -90,6 +89,24 @@ def test_an_agent_writes_why_there_is_no_picture(lab):
     screen.eye.wait("plain")
     time.sleep(2)  # the agent would have written by now
     case.equal(screen.eye.ink(), 0, "ink of a screen without words")
+
+
+def test_a_dead_host_with_two_sources_is_no_missing_querier(lab):
+    need_everything()
+    source = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
+    screen = Screen(lab, has_agent=True)
+    case.encoder(lab, "red", source.host, media={"group": RED, "port": PORT}, name="Lobby player")
+    case.encoder(lab, "menu", source.host, media={"group": "239.10.9.9", "port": PORT})
+    decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
+    case.pair(decoder, ID, "red")
+    wait_for("both sources", lambda: "menu" in decoder.yoke("list").out)
+    screen.eye.wait("red")
+    source.host.unplug()
+    wait_for("why names the host", lambda: "all nodes at this address are offline" in decoder.yoke("why", ID).out)
+    status = decoder.status()
+    case.equal(status["self"]["verdict"]["code"], "source-offline", "the screen's verdict")
+    case.true(not any("querier" in text for text in status["warnings"]), status["warnings"])
+    screen.eye.wait_ink(lambda ink: ink > LETTERS)
 
 
 def test_a_screen_shows_its_name_to_whoever_asks(lab):

@@ -59,7 +59,8 @@ static struct yk_input report_of(const struct bar_node *node, uint64_t generatio
                              .as.report = {generation, status,
                                            yk_slice_of(node->evidence != NULL ? node->evidence
                                                        : node->driver != 0    ? "no display"
-                                                                              : "")}};
+                                                                              : ""),
+                                           YK_FAULT_BIT(node->fault)}};
 }
 
 static void step_node(struct bar_node *node, struct yk_input input)

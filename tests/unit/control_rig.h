@@ -20,7 +20,8 @@ struct bar_node {
     struct yk_node *core; /* NULL: it is off */
     struct yk_durable disk;
     enum yk_report driver; /* what it reports of an attachment; 0: active */
-    const char *evidence;  /* of its driver, or NULL */
+    enum yk_fault fault;
+    const char *evidence; /* of its driver, or NULL */
     bool is_attached;
     bool is_deaf;
 };

@@ -15,7 +15,7 @@ const struct yk_driver_facts rig_producer = {.role = YK_ROLE_PRODUCER,
                                              .node_id = "enc-1",
                                              .control_group = {239, 121, 111, 107}};
 
-static void next_report_of(void *host, uint64_t generation, enum yk_report status,
+static void next_report_of(void *host, uint64_t generation, enum yk_report status, yk_faults faults,
                            const char *detail)
 {
     struct driver_rig *rig = host;
@@ -23,6 +23,8 @@ static void next_report_of(void *host, uint64_t generation, enum yk_report statu
     ck_assert_uint_eq(generation, rig->generation);
     rig->reports++;
     rig->status = status;
+    rig->faults = faults;
+    ck_assert_msg(status != YK_REPORT_ERROR || faults != 0, "an error without a code: %s", detail);
     rig->was_active |= status == YK_REPORT_ACTIVE;
     snprintf(rig->detail, sizeof rig->detail, "%s", detail);
 }

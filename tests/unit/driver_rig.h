@@ -12,6 +12,7 @@ struct driver_rig {
     uint64_t generation; /* of the driver's last call */
     unsigned reports;    /* number of reports */
     enum yk_report status;
+    yk_faults faults;
     char detail[YK_REFUSAL_MAX]; /* of the last report */
     bool was_active;             /* one of the reports was ACTIVE */
     char log[4096];

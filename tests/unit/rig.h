@@ -32,6 +32,8 @@ struct rig {
     uint64_t peer_seq;
     uint8_t peer_ip; /* last byte of the address that others' frames come from */
     bool stopped;
+    yk_faults faults;    /* of the driver's next reports */
+    yk_faults announced; /* in the last announcement */
     unsigned polls;
     char trace[16384];
 };

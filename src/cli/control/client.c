@@ -168,6 +168,7 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
 {
     const char *text = yk_client_text(line, "text", NULL),
                *outcome = yk_client_text(line, "outcome", "");
+    const json_t *verdict = json_object_get(line, "verdict");
 
     snprintf(out, YK_REFUSAL_MAX, "%s", yk_client_text(line, "screen", ""));
     if (json_object_get(line, "source") != NULL && strcmp(outcome, "forbidden") != 0 &&
@@ -178,6 +179,10 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
     }
     if (text != NULL) {
         yk_append(out, YK_REFUSAL_MAX, ": ", "%s", text);
+    }
+    if (verdict != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, ", but ", "%s; %s", yk_client_text(verdict, "detail", ""),
+                  yk_client_text(verdict, "remedy", ""));
     }
     return out;
 }

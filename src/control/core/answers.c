@@ -268,8 +268,10 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
 {
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
     struct yk_peer_text text = yk_peer_text(peer);
-    json_int_t checksum =
-        yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence);
+    struct yk_slice faults = {(const uint8_t *)&peer->faults, sizeof peer->faults};
+    json_int_t checksum = yk_checksum(
+        yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence),
+        faults);
 
     if (device == NULL) {
         device = yk_device_add(control, &peer->entry.id);
@@ -286,7 +288,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;
-        yk_record_show(control, "devices", yk_device_id(device));
+        yk_device_show_health(control, &peer->entry.id);
     }
 }
 

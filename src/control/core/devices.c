@@ -226,3 +226,65 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
     read_asked(control, &device->foreign, json_object_get(record, "foreign"));
     device->last_counter = device->asked.version.n;
 }
+
+static void review_verdict(struct yk_control *control, const struct yk_peer *peer)
+{
+    struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
+    struct yk_node_verdict verdict = yk_verdict_of(&control->observer.site.peers, peer);
+
+    if (device == NULL) {
+        return;
+    }
+    /* An inherited verdict quotes the source, whose text may have changed. */
+    if (verdict.fault != device->fault || verdict.is_inherited) {
+        yk_record_show(control, "devices", yk_device_id(device));
+    }
+    if (verdict.fault != device->fault) {
+        device->fault = verdict.fault;
+        device->checksum_since = control->now;
+    }
+}
+
+void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *changed = yk_peers_find(peers, id), *peer = NULL;
+
+    yk_record_show(control, "devices", id->text);
+    while (changed != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
+        if (peer == changed ||
+            (changed->role == YK_ROLE_PRODUCER && yk_id_equal(&peer->pairing.producer, id)) ||
+            (peer->presence == YK_PRESENCE_LOST && yk_same_host(peer, changed))) {
+            review_verdict(control, peer);
+        }
+    }
+}
+
+void yk_control_observed(struct yk_control *control)
+{
+    for (size_t i = 0; i < control->observer.change_count; i++) {
+        struct yk_change *change = yk_allocate(sizeof *change);
+
+        *change = control->observer.changes[i];
+        yk_control_emit(control, YK_CONTROL_OBSERVED, NULL)->change = change;
+        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
+            change->kind == YK_CHANGE_RETURNED) {
+            yk_device_show_health(control, &change->id);
+        }
+    }
+}
+
+json_t *yk_verdict_value(const struct yk_node_verdict *verdict)
+{
+    struct yk_verdict_members members = yk_verdict_members(verdict);
+    json_t *view;
+
+    if (verdict->fault == YK_FAULT_NONE) {
+        return json_null();
+    }
+    view = json_object();
+    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
+        json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
+    }
+    return view;
+}

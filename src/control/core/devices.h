@@ -3,6 +3,7 @@
 #pragma once
 
 #include "control/core/state.h"
+#include "diagnosis/verdict.h"
 
 /* What a screen shows, and how that came about. */
 struct yk_position {
@@ -30,8 +31,9 @@ struct yk_device {
     enum yk_role role;
     enum yk_kind kind;
     char announced_name[YK_NAME_BYTES_MAX + 1];
-    json_int_t checksum; /* of what it announced last; 0: nothing since the start */
-    yk_time checksum_since;
+    json_int_t checksum;    /* of what it announced last; 0: nothing since the start */
+    yk_time checksum_since; /* or since another node changed its verdict */
+    enum yk_fault fault;    /* its verdict when it was last published */
 
     /* From the records, by yk_devices_index. */
     const json_t *settings;
@@ -72,3 +74,9 @@ json_t *yk_position_write(const struct yk_position *position);
 struct yk_position yk_position_read(const json_t *written);
 json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device);
 void yk_device_read(struct yk_control *control, const char *id, const json_t *record);
+/* Publishes a device whose state or presence changed, and the devices whose verdict changes with it: its screens, and offline nodes on its host. */
+void yk_device_show_health(struct yk_control *control, const struct yk_id *id);
+/* Passes on the changes that the last call of the observer has reported. */
+void yk_control_observed(struct yk_control *control);
+/* A verdict as the API shows it: JSON null when healthy. */
+json_t *yk_verdict_value(const struct yk_node_verdict *verdict);

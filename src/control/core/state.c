@@ -18,20 +18,6 @@ struct yk_control_effect *yk_control_emit(struct yk_control *control,
     return effect;
 }
 
-void yk_control_observed(struct yk_control *control)
-{
-    for (size_t i = 0; i < control->observer.change_count; i++) {
-        struct yk_change *change = yk_allocate(sizeof *change);
-
-        *change = control->observer.changes[i];
-        yk_control_emit(control, YK_CONTROL_OBSERVED, NULL)->change = change;
-        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
-            change->kind == YK_CHANGE_RETURNED) {
-            yk_record_show(control, "devices", change->id.text);
-        }
-    }
-}
-
 void yk_control_send(struct yk_control *control, struct yk_frame *frame)
 {
     const struct yk_site *site = &control->observer.site;

@@ -78,8 +78,6 @@ struct yk_control {
 /* Appends an effect, which owns `json`. */
 struct yk_control_effect *yk_control_emit(struct yk_control *control,
                                           enum yk_control_effect_kind kind, json_t *json);
-/* Passes on the changes that the last call of the observer has reported. */
-void yk_control_observed(struct yk_control *control);
 /* Signs and sends a frame whose type and body are set. */
 void yk_control_send(struct yk_control *control, struct yk_frame *frame);
 /* Sets a note, or removes it for "". A new text is logged. */

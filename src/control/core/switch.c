@@ -291,6 +291,22 @@ static void count_outcomes(const struct yk_switch *request, const json_t *result
     }
 }
 
+/* A switch to a source that does not work is saved, but gives no picture. */
+static void add_source_verdict(const struct yk_switch_line *line, json_t *result)
+{
+    const struct yk_id *id = &line->wanted.source;
+    const struct yk_peer *source = yk_peers_find(&line->of->control->observer.site.peers, id);
+    struct yk_node_verdict verdict =
+        source == NULL && id->size > 0
+            ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
+            : yk_verdict_from_source(source);
+
+    if (line->result >= YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR &&
+        verdict.fault != YK_FAULT_NONE) {
+        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+    }
+}
+
 /* The answer is about acknowledgments, however far the first screens have got meanwhile. */
 static void answer(struct yk_switch *request)
 {
@@ -299,6 +315,7 @@ static void answer(struct yk_switch *request)
     size_t i = 0;
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next, i++) {
+        add_source_verdict(line, json_array_get(results, i));
         if (!request->is_dry && line->result > YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR) {
             json_object_update_new(
                 json_array_get(results, i),

@@ -6,10 +6,6 @@
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
-/* How a player's evidence says that it does not play (drivers/igmp/screen.c). */
-#define PLAYER_TROUBLE_WORDS "screen: "
-#define NO_PLAYER_WORDS "no player at "
-
 static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibility,
                        const char *key, const json_t *record)
 {
@@ -50,47 +46,63 @@ static double seconds_ago(const struct yk_control *control, yk_time age)
     return (double)(yk_control_wall_ms(control) - (json_int_t)(age / YK_MS)) / 1000;
 }
 
-/* Returns the look of a device, and writes why it is not "ok". */
-static const char *look_of(const struct yk_control *control, const struct yk_device *device,
-                           const struct yk_peer *peer, char why[YK_TROUBLE_MAX])
-{
-    const struct yk_site *site = &control->observer.site;
-    bool has_trouble = peer != NULL && yk_trouble_of(why, site, peer, control->now);
+static const char *const looks[] = {
+    [YK_IMPACT_NONE] = "ok",
+    [YK_IMPACT_DEGRADED] = "broken",
+    [YK_IMPACT_WAITING] = "nostream",
+    [YK_IMPACT_FAILED] = "failed",
+    [YK_IMPACT_NO_SOURCE] = "nosource",
+    [YK_IMPACT_OFFLINE] = "unreached",
+};
 
-    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
-        yk_append(why, YK_TROUBLE_MAX, "", "%s", has_trouble ? "" : "not heard");
-        return "unreached";
+static json_t *view_faults(const struct yk_peer *peer)
+{
+    json_t *codes = json_array();
+
+    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : 0; faults != 0;) {
+        json_array_append_new(codes, json_string(yk_fault_info(yk_faults_next(&faults))->code));
     }
-    if (yk_version_compare(&peer->pairing.version, &device->version) < 0 &&
-        device->role == YK_ROLE_CONSUMER) {
-        strcpy(why, "its driver has not confirmed the picture yet");
-        return "nostream";
-    }
-    if (peer->state == YK_STATE_ERROR || strstr(why, PLAYER_TROUBLE_WORDS) == why ||
-        strstr(why, NO_PLAYER_WORDS) == why) {
-        return "failed";
-    }
-    if (peer->state == YK_STATE_PENDING) {
-        return device->position.source.size > 0 &&
-                       !yk_peers_is_live(&site->peers, &device->position.source)
-                   ? "nosource"
-                   : "nostream";
-    }
-    if (has_trouble || yk_picture_is_damaged(why, peer)) {
-        return "broken";
-    }
-    why[0] = 0;
-    return "ok";
+    return codes;
 }
 
-/* A picture breaks while its screen stays active. */
+/* Returns the verdict on a device, and writes why it is not healthy. */
+static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
+                                         const struct yk_device *device, const struct yk_peer *peer,
+                                         char why[YK_TROUBLE_MAX])
+{
+    const struct yk_site *site = &rights->control->observer.site;
+    struct yk_node_verdict verdict;
+
+    if (peer == NULL) {
+        strcpy(why, "not heard");
+        return yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
+    }
+    if (peer->presence == YK_PRESENCE_LIVE && device->role == YK_ROLE_CONSUMER &&
+        yk_version_compare(&peer->pairing.version, &device->version) < 0) {
+        strcpy(why, "its driver has not confirmed the picture yet");
+        return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
+    }
+    verdict = yk_verdict_of(&site->peers, peer);
+    if (verdict.is_inherited &&
+        !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
+        /* The name and the error text of another room's source are not for this account. */
+        yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_fault_info(verdict.fault)->detail);
+    } else {
+        yk_verdict_text(why, site, peer, &verdict, rights->control->now);
+    }
+    return verdict;
+}
+
+/* A picture breaks, or a source fails, while the screen stays active. */
 static yk_time look_since(const struct yk_device *device, const struct yk_peer *peer,
-                          const char *look)
+                          const struct yk_node_verdict *verdict)
 {
     if (peer->presence != YK_PRESENCE_LIVE) {
         return peer->last_ann;
     }
-    return yk_text_is(look, "broken") ? device->checksum_since : peer->state_since;
+    return peer->state == YK_STATE_ACTIVE && verdict->fault != YK_FAULT_NONE
+               ? device->checksum_since
+               : peer->state_since;
 }
 
 static json_t *view_asked(const struct yk_control *control, const struct yk_device *screen)
@@ -121,17 +133,20 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     const json_t *settings = device->settings,
                  *lock = yk_record(control, "locks", yk_device_id(device));
     char why[YK_TROUBLE_MAX] = "";
-    const char *look = look_of(control, device, peer, why);
+    struct yk_node_verdict verdict = verdict_of(rights, device, peer, why);
     json_t *since =
         peer == NULL
             ? NULL
-            : json_real(seconds_ago(control, control->now - look_since(device, peer, look)));
-    json_t *view = json_pack(
-        "{s:s, s:s, s:O?, s:O?, s:O?, s:s, s:s, s:o, s:o?}", "id", yk_device_id(device), "name",
-        yk_device_name(device), "number", json_object_get(settings, "number"), "place",
-        json_object_get(settings, "place"), "note", json_object_get(settings, "note"), "kind",
-        yk_kind_name(device->kind), "look", look, "why", yk_text_value(why), "since", since);
+            : json_real(seconds_ago(control, control->now - look_since(device, peer, &verdict)));
+    json_t *view =
+        json_pack("{s:s, s:s, s:O?, s:O?, s:O?, s:s, s:s, s:o, s:o?}", "id", yk_device_id(device),
+                  "name", yk_device_name(device), "number", json_object_get(settings, "number"),
+                  "place", json_object_get(settings, "place"), "note",
+                  json_object_get(settings, "note"), "kind", yk_kind_name(device->kind), "look",
+                  looks[verdict.impact], "why", yk_text_value(why), "since", since);
 
+    json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
+    json_object_set_new(view, "faults", view_faults(peer));
     if (device->role != YK_ROLE_CONSUMER) {
         json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
         json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));

@@ -38,6 +38,14 @@ static void cut_err(struct yk_frame *frame, const struct yk_outbox *outbox)
     }
 }
 
+/* Codes take precedence over texts, but yk_node_fits reserves no room for them: media that fill
+ * the frame remain valid. */
+static bool has_room_for_faults(struct yk_frame frame, const struct yk_outbox *outbox)
+{
+    frame.as.ann.err.size = 0;
+    return measure(frame, outbox->origin, outbox->auth) > 0;
+}
+
 bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options,
                  const struct yk_pairing *pairing, const struct yk_status_text *status)
 {
@@ -53,8 +61,12 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->err = (struct yk_slice){status->err, status->err_size};
     ann->has_evidence = status->evidence_size > 0;
     ann->evidence = (struct yk_slice){status->evidence, status->evidence_size};
+    /* An empty list tells receivers not to interpret the text. */
+    ann->has_faults = status->faults != 0 || status->err_size + status->evidence_size > 0;
+    ann->faults = status->faults;
     if (measure(frame, outbox->origin, outbox->auth) == 0) {
         ann->has_evidence = false;
+        ann->has_faults = status->faults != 0 && has_room_for_faults(frame, outbox);
     }
     if (ann->has_err && measure(frame, outbox->origin, outbox->auth) == 0) {
         cut_err(&frame, outbox);

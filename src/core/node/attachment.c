@@ -17,8 +17,11 @@ static struct yk_slice text_slice(const struct yk_text *text)
 
 /* Copies as much of a driver's text as fits. Text that is not valid UTF-8 cannot be sent, so
  * another text replaces it. */
-static void set_detail(struct yk_attachment *attachment, struct yk_slice text)
+static void set_detail(struct yk_attachment *attachment, struct yk_report_detail detail)
 {
+    struct yk_slice text = detail.text;
+
+    attachment->faults = detail.faults;
     if (!yk_utf8_valid(text, NULL)) {
         text = yk_slice_of("(the driver's text is not UTF-8)");
     }
@@ -31,6 +34,7 @@ static void set_detail(struct yk_attachment *attachment, struct yk_slice text)
 static void clear_detail(struct yk_attachment *attachment)
 {
     attachment->detail.size = 0;
+    attachment->faults = 0;
 }
 
 static void ask_attach(struct yk_attachment *attachment, struct yk_outbox *outbox)
@@ -140,9 +144,12 @@ static void released(struct yk_attachment *attachment, struct yk_outbox *outbox)
 }
 
 static void failed(struct yk_attachment *attachment, enum yk_attachment_phase phase,
-                   struct yk_slice detail, struct yk_outbox *outbox)
+                   struct yk_report_detail detail, struct yk_outbox *outbox)
 {
-    set_detail(attachment, detail.size > 0 ? detail : yk_slice_of("the driver gives no reason"));
+    if (detail.text.size == 0) {
+        detail.text = yk_slice_of("the driver gives no reason");
+    }
+    set_detail(attachment, detail);
     if (attachment->phase == YK_ATTACHMENT_ATTACHING) {
         attachment->retry.due = YK_TIME_NEVER; /* it was the watchdog of this attempt */
     }
@@ -152,7 +159,7 @@ static void failed(struct yk_attachment *attachment, enum yk_attachment_phase ph
     yk_outbox_event(outbox, YK_EVENT_DRIVER_ERROR, NULL, text_slice(&attachment->detail));
 }
 
-static void attached(struct yk_attachment *attachment, struct yk_slice evidence)
+static void attached(struct yk_attachment *attachment, struct yk_report_detail evidence)
 {
     attachment->phase = YK_ATTACHMENT_ATTACHED;
     attachment->failing = false;
@@ -160,7 +167,7 @@ static void attached(struct yk_attachment *attachment, struct yk_slice evidence)
     set_detail(attachment, evidence);
 }
 
-static void drifted(struct yk_attachment *attachment, struct yk_slice detail,
+static void drifted(struct yk_attachment *attachment, struct yk_report_detail detail,
                     struct yk_outbox *outbox)
 {
     attachment->phase = YK_ATTACHMENT_DRIFTED;
@@ -170,7 +177,8 @@ static void drifted(struct yk_attachment *attachment, struct yk_slice detail,
 
 /* The driver is working on the attach. If its answer gets lost, the attach is repeated
  * after the longest wait. */
-static void arm_watchdog(struct yk_attachment *attachment, struct yk_slice detail, yk_time now)
+static void arm_watchdog(struct yk_attachment *attachment, struct yk_report_detail detail,
+                         yk_time now)
 {
     if (!attachment->failing) {
         set_detail(attachment, detail);
@@ -184,7 +192,7 @@ static void arm_watchdog(struct yk_attachment *attachment, struct yk_slice detai
  * report the driver is asked to release again: at once if we believed that it held nothing,
  * otherwise when the retry is due. */
 static void report_while_not_held(struct yk_attachment *attachment, enum yk_report status,
-                                  struct yk_slice detail, struct yk_outbox *outbox)
+                                  struct yk_report_detail detail, struct yk_outbox *outbox)
 {
     if (status == YK_REPORT_IDLE) {
         if (attachment->phase != YK_ATTACHMENT_FREE) {
@@ -203,7 +211,7 @@ static void report_while_not_held(struct yk_attachment *attachment, enum yk_repo
 }
 
 static void report_while_held(struct yk_attachment *attachment, enum yk_report status,
-                              struct yk_slice detail, struct yk_outbox *outbox)
+                              struct yk_report_detail detail, struct yk_outbox *outbox)
 {
     switch (status) {
     case YK_REPORT_ACTIVE:
@@ -228,7 +236,8 @@ static void report_while_held(struct yk_attachment *attachment, enum yk_report s
 }
 
 void yk_attachment_report(struct yk_attachment *attachment, uint64_t generation,
-                          enum yk_report status, struct yk_slice detail, struct yk_outbox *outbox)
+                          enum yk_report status, struct yk_report_detail detail,
+                          struct yk_outbox *outbox)
 {
     if (generation != attachment->generation) {
         return;
@@ -274,6 +283,7 @@ void yk_attachment_status(const struct yk_attachment *attachment, bool should_ho
                           struct yk_status_text *status)
 {
     status->err_size = status->evidence_size = 0;
+    status->faults = attachment->faults;
     if (attachment->phase == YK_ATTACHMENT_ATTACHED) {
         status->state = YK_STATE_ACTIVE;
         status->evidence_size = attachment->detail.size;

@@ -24,6 +24,12 @@ struct yk_text {
     uint8_t bytes[YK_REPORT_DETAIL_MAX];
 };
 
+/* What a report says beside its status. */
+struct yk_report_detail {
+    struct yk_slice text;
+    yk_faults faults;
+};
+
 struct yk_attachment {
     enum yk_attachment_phase phase;
     /* of the last request to the driver; reports with an older one are ignored */
@@ -35,6 +41,7 @@ struct yk_attachment {
     yk_time poll_due;
     /* ATTACHED: the evidence; failing: the error; otherwise what it waits for */
     struct yk_text detail;
+    yk_faults faults; /* reported together with `detail` */
     size_t media_size;
     uint8_t media[YK_FRAME_MAX];
 };
@@ -59,7 +66,8 @@ void yk_attachment_cancel_next(struct yk_attachment *attachment);
 
 /* Handles a report of the driver. Reports with an older generation are ignored. */
 void yk_attachment_report(struct yk_attachment *attachment, uint64_t generation,
-                          enum yk_report status, struct yk_slice detail, struct yk_outbox *outbox);
+                          enum yk_report status, struct yk_report_detail detail,
+                          struct yk_outbox *outbox);
 /* Does the polls and retries that are due. An attach is retried only when `may_attach`
  * is true. Otherwise the retry is dropped, and the caller uses yk_attachment_attach
  * when circumstances change. */

@@ -183,15 +183,19 @@ static void describe_wait(const struct yk_consumer *consumer, struct yk_status_t
     switch (consumer->readiness) {
     case YK_READINESS_ABSENT:
         set_err(status, "producer ", producer, " is not heard");
+        status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_UNREACHABLE);
         break;
     case YK_READINESS_NO_MEDIA:
         set_err(status, "producer ", producer, " announces no media");
+        status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_NOT_READY);
         break;
     case YK_READINESS_WRONG_ROLE:
         set_err(status, "", producer, " is a consumer, not a producer");
+        status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_KIND_MISMATCH:
         set_err(status, "kind mismatch: this consumer cannot show what ", producer, " produces");
+        status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_UNPAIRED:
     case YK_READINESS_READY:

@@ -248,8 +248,10 @@ static void handle(struct yk_node *node, const struct yk_input *input)
         persisted(node, input->as.persisted.ok);
         break;
     case YK_INPUT_REPORT:
-        yk_attachment_report(attachment_of(node), input->as.report.generation,
-                             input->as.report.status, input->as.report.detail, &node->outbox);
+        yk_attachment_report(
+            attachment_of(node), input->as.report.generation, input->as.report.status,
+            (struct yk_report_detail){input->as.report.detail, input->as.report.faults},
+            &node->outbox);
         break;
     case YK_INPUT_MEDIA:
         set_media(node, input->as.media.bytes);
@@ -309,6 +311,7 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
     *view = (struct yk_node_view){
         .options = &node->options,
         .state = node->published.state,
+        .faults = node->published.faults,
         .err = {node->published.err, node->published.err_size},
         .evidence = {node->published.evidence, node->published.evidence_size},
         .is_attached = attachment->phase == YK_ATTACHMENT_ATTACHED,

@@ -61,6 +61,7 @@ struct yk_input {
             uint64_t generation; /* of the attach, detach or poll that this answers */
             enum yk_report status;
             struct yk_slice detail; /* UTF-8 evidence or error text; borrowed for this call */
+            yk_faults faults;
         } report;
         struct {
             struct yk_slice bytes; /* canonical JSON object, or size 0; borrowed for this call */
@@ -146,6 +147,7 @@ struct yk_node_view {
     enum yk_state state;
     struct yk_slice err;      /* size 0: none */
     struct yk_slice evidence; /* size 0: none */
+    yk_faults faults;
     /* The driver proves that the media is shown or sent. A picture goes on while its producer is
      * not heard; the state is `pending` then. */
     bool is_attached;

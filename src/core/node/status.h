@@ -9,6 +9,7 @@
 
 struct yk_status_text {
     enum yk_state state;
+    yk_faults faults;
     size_t err_size; /* 0: null. In state `error` what failed, in `pending` what it waits for */
     size_t evidence_size; /* 0: none; only in state `active` */
     uint8_t err[YK_ERR_TEXT_MAX];

@@ -154,6 +154,8 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     peer->role = ann->role;
     peer->kind = ann->kind;
     peer->state = ann->state;
+    peer->has_faults = ann->has_faults;
+    peer->faults = ann->faults;
     peer->pairing = ann->pairing;
     change->has_new_media = store_text(peer, ann);
 }

@@ -19,7 +19,8 @@ struct yk_peer {
     uint32_t live_newer, live_older;
     enum yk_presence presence;
     bool has_clock; /* `clock_ahead_ms` is set */
-    bool has_err, has_evidence, has_media;
+    bool has_err, has_evidence, has_media, has_faults;
+    yk_faults faults;       /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
     struct yk_source source;       /* where its frames come from */

@@ -10,6 +10,7 @@ static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts
 enum ann {
     ANN_STATUS,
     ANN_ERR,
+    ANN_FAULTS,
     ANN_KIND,
     ANN_MEDIA,
     ANN_NAME,
@@ -18,8 +19,8 @@ enum ann {
     ANN_STATE,
     ANN_COUNT
 };
-static const char *const ann_names[] = {"driver_status", "err",     "kind", "media",
-                                        "name",          "pairing", "role", "state"};
+static const char *const ann_names[] = {"driver_status", "err",     "faults", "kind", "media",
+                                        "name",          "pairing", "role",   "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -210,6 +211,20 @@ static void read_evidence(struct yk_decoder *decoder, size_t status, struct yk_a
     }
 }
 
+/* Optional too: anything but an array counts as absent. */
+static void read_faults(const struct yk_decoder *decoder, size_t array, struct yk_ann *ann)
+{
+    const struct yk_json_token *tokens = decoder->json.tokens;
+
+    ann->has_faults = is(decoder, array, YK_JSON_ARRAY);
+    if (!ann->has_faults) {
+        return;
+    }
+    for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
+        ann->faults |= YK_FAULT_BIT(yk_fault_parse(word(decoder, code)));
+    }
+}
+
 static bool name_fits(struct yk_slice name)
 {
     size_t points;
@@ -266,6 +281,7 @@ static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
         return false;
     }
     read_evidence(decoder, members[ANN_STATUS], ann);
+    read_faults(decoder, members[ANN_FAULTS], ann);
     return read_name(decoder, members[ANN_NAME], ann) && read_err(decoder, members[ANN_ERR], ann) &&
            read_role_part(decoder, members, ann);
 }

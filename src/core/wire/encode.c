@@ -60,6 +60,9 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
     } else {
         write_null(writer, "err");
     }
+    if (ann->has_faults) {
+        yk_faults_write(writer, ann->faults);
+    }
     write_name(writer, "kind", yk_kind_name(ann->kind));
     if (consumer || ann->media.size == 0) {
         write_null(writer, "media");

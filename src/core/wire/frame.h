@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/wire/auth.h"
+#include "core/wire/fault.h"
 #include "core/wire/json.h"
 #include "core/wire/protocol.h"
 
@@ -21,6 +22,8 @@ struct yk_ann {
     struct yk_slice media;     /* only for producers: a JSON object; size 0: null */
     bool has_evidence;         /* driver_status is present and valid */
     struct yk_slice evidence;  /* driver_status.detail */
+    bool has_faults;           /* the sender reports codes, so its texts are only for people */
+    yk_faults faults;
 };
 
 /* A pairing intent with its known members only (docs/protocol.md#anti-entropy). If op is pair and

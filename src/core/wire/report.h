@@ -1,6 +1,8 @@
 /* report.h - requests to drivers and their reports, as the core and the drivers use them. */
 #pragma once
 
+#include "core/wire/fault.h"
+
 #define YK_REPORT_DETAIL_MAX 240 /* bytes of evidence or error text that are kept of a report */
 
 /* Why a driver has to release what it holds (docs/protocol.md#driver). */

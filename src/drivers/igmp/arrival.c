@@ -214,11 +214,14 @@ static const char *sender_text(char out[YK_STREAM_SENDER_MAX], const struct sock
     return out;
 }
 
-bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, char text[YK_REFUSAL_MAX])
+bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *faults,
+                            char text[YK_REFUSAL_MAX])
 {
     char one[YK_STREAM_SENDER_MAX], other[YK_STREAM_SENDER_MAX];
 
+    *faults = 0;
     if (arrival->state == ARRIVES && arrival->is_mixed) {
+        *faults = YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
         snprintf(
             text, YK_REFUSAL_MAX,
             "two encoders send to this group, %s and %s, which spoils the picture; give one of "
@@ -228,12 +231,14 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, char text[YK_
     }
     switch (arrival->state) {
     case EXPECTED:
+        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
         snprintf(text, YK_REFUSAL_MAX, "no datagram of the stream has come yet");
         return false;
     case ARRIVES:
         snprintf(text, YK_REFUSAL_MAX, "stream comes in");
         return true;
     case MISSING:
+        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
         snprintf(text, YK_REFUSAL_MAX, "%s", yk_igmp_nothing_arrives);
         return false;
     case UNKNOWN:
@@ -241,6 +246,7 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, char text[YK_
     }
     snprintf(text, YK_REFUSAL_MAX, "cannot check whether its stream comes in (port %u: %s)",
              ntohs(arrival->address.sin_port), strerror(arrival->error));
+    *faults = arrival->error == EADDRINUSE ? 0 : YK_FAULT_BIT(YK_FAULT_NO_NETWORK);
     return arrival->error == EADDRINUSE;
 }
 

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <uv.h>
 
+#include "core/wire/fault.h"
 #include "drivers/igmp/interface.h"
 #include "media/multicast.h"
 #include "media/stream.h"
@@ -26,6 +27,7 @@ void yk_igmp_arrival_stop(struct yk_igmp_arrival *arrival);
 
 /* True while datagrams of one encoder arrive, and when that cannot be checked because the player
  * does not share the port. `text` describes the result. */
-bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, char text[YK_REFUSAL_MAX]);
+bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *faults,
+                            char text[YK_REFUSAL_MAX]);
 /* Fills in whether datagrams arrive, if that is known. */
 void yk_igmp_arrival_see(const struct yk_igmp_arrival *arrival, struct yk_stream_seen *stream);

@@ -22,9 +22,10 @@ static bool has_interface(const struct yk_igmp *self)
     return self->at.index != 0;
 }
 
-void yk_igmp_report(struct yk_igmp *self, enum yk_report status, const char *detail)
+void yk_igmp_report(struct yk_igmp *self, enum yk_report status, yk_faults faults,
+                    const char *detail)
 {
-    self->env.report(self->env.host, self->generation, status, detail);
+    self->env.report(self->env.host, self->generation, status, faults, detail);
 }
 
 /* Checks interface and membership in the kernel. */
@@ -62,13 +63,13 @@ bool yk_igmp_is_ending(const struct yk_igmp *self)
 
 /* True while a consumer's player shows pictures or, if that is not known, while the stream
  * arrives. */
-static bool has_stream(const struct yk_igmp *self, char text[YK_REFUSAL_MAX])
+static bool has_stream(const struct yk_igmp *self, yk_faults *faults, char text[YK_REFUSAL_MAX])
 {
-    return self->screen != NULL ? yk_igmp_screen_shows(self->screen, text)
-                                : yk_igmp_stream_arrives(self->arrival, text);
+    return self->screen != NULL ? yk_igmp_screen_shows(self->screen, faults, text)
+                                : yk_igmp_stream_arrives(self->arrival, faults, text);
 }
 
-static bool is_running(const struct yk_igmp *self, struct yk_refusal *why)
+static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_refusal *why)
 {
     if (!has_command(self)) {
         return true;
@@ -84,6 +85,7 @@ static bool is_running(const struct yk_igmp *self, struct yk_refusal *why)
     case YK_PROCESS_STARTS:
         return yk_igmp_refuse_process(self, "started; watched for a moment", why);
     case YK_PROCESS_STOPPED:
+        *faults = YK_FAULT_BIT(YK_FAULT_PROCESS_PAUSED);
         return yk_igmp_refuse_process(self, "is stopped by a signal; continue it with kill -CONT",
                                       why);
     case YK_PROCESS_RUNS:
@@ -91,6 +93,7 @@ static bool is_running(const struct yk_igmp *self, struct yk_refusal *why)
         break;
     }
     if (self->encoder != NULL && !yk_igmp_encoder_sends(self->encoder)) {
+        *faults = YK_FAULT_BIT(YK_FAULT_ENCODER_SILENT);
         return yk_igmp_refuse_process(
             self, "sends nothing; look whether its source has a picture, and at the network", why);
     }
@@ -107,6 +110,7 @@ static void report_evidence(struct yk_igmp *self)
 {
     char text[YK_REFUSAL_MAX], stream[YK_REFUSAL_MAX];
     char address[INET_ADDRSTRLEN];
+    yk_faults faults = 0;
     size_t used = (size_t)snprintf(text, sizeof text, "%s %s", self->media.text,
                                    self->role == YK_ROLE_CONSUMER ? "joined" : "announced");
 
@@ -116,7 +120,7 @@ static void report_evidence(struct yk_igmp *self)
                                  address);
     }
     if (self->role == YK_ROLE_CONSUMER) {
-        has_stream(self, stream);
+        has_stream(self, &faults, stream);
         used += (size_t)snprintf(text + used, sizeof text - used, ", %.*s", YK_REPORT_DETAIL_MAX,
                                  stream);
     }
@@ -128,27 +132,30 @@ static void report_evidence(struct yk_igmp *self)
     } else if (self->role == YK_ROLE_PRODUCER) {
         snprintf(text + used, sizeof text - used, ", no stream process configured");
     }
-    yk_igmp_report(self, YK_REPORT_ACTIVE, text);
+    yk_igmp_report(self, YK_REPORT_ACTIVE, faults, text);
 }
 
 void yk_igmp_report_state(struct yk_igmp *self)
 {
     struct yk_refusal why;
+    yk_faults faults = 0;
 
     if (self->failure.text[0] != 0) {
-        yk_igmp_report(self, YK_REPORT_ERROR, self->failure.text);
+        yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(self->fault), self->failure.text);
     } else if (self->wanted && !yk_igmp_is_ending(self)) {
-        if (is_attached(self, &why) && is_running(self, &why) &&
-            (self->role != YK_ROLE_CONSUMER || has_stream(self, why.text))) {
+        if (!is_attached(self, &why)) {
+            yk_igmp_report(self, YK_REPORT_PENDING, YK_FAULT_BIT(YK_FAULT_NO_NETWORK), why.text);
+        } else if (is_running(self, &faults, &why) &&
+                   (self->role != YK_ROLE_CONSUMER || has_stream(self, &faults, why.text))) {
             report_evidence(self);
         } else {
-            yk_igmp_report(self, YK_REPORT_PENDING, why.text);
+            yk_igmp_report(self, YK_REPORT_PENDING, faults, why.text);
         }
     } else if (self->process != NULL) {
         yk_igmp_refuse_process(
             self, self->wanted ? "is being ended, to be started again" : "is being ended", &why);
-        yk_igmp_report(self, YK_REPORT_PENDING, why.text);
+        yk_igmp_report(self, YK_REPORT_PENDING, 0, why.text);
     } else {
-        yk_igmp_report(self, YK_REPORT_IDLE, "");
+        yk_igmp_report(self, YK_REPORT_IDLE, 0, "");
     }
 }

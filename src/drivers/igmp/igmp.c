@@ -227,6 +227,7 @@ static void converge(struct yk_igmp *self)
         has_network = self->role != YK_ROLE_CONSUMER || ensure_membership(self);
     }
     self->lacks_network = !has_network;
+    self->fault = has_network ? YK_FAULT_PROCESS_FAILED : YK_FAULT_NO_NETWORK;
     /* When a process is ending, this continues after its end. */
     if (has_network &&
         (yk_igmp_is_ending(self) || self->settings.command.count == 0 || ensure_process(self))) {
@@ -266,6 +267,7 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
     self->generation = generation;
     self->failure.text[0] = 0;
     if (!yk_igmp_media_read(&media, json, self->control_group, &self->failure)) {
+        self->fault = YK_FAULT_BAD_MEDIA;
         self->wanted = false;
         release_route(self);
         yk_igmp_report_state(self);
@@ -293,7 +295,7 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
         yk_igmp_screen_clear(self->screen);
     }
     if (self->process == NULL) {
-        yk_igmp_report(self, YK_REPORT_IDLE, "");
+        yk_igmp_report(self, YK_REPORT_IDLE, 0, "");
     } /* otherwise IDLE is reported when the process has ended */
 }
 
@@ -307,7 +309,7 @@ static void process_overdue(struct yk_igmp *self)
     }
     yk_igmp_refuse_process(self, "does not end even when killed; ask \"ps\" what it waits for",
                            &why);
-    yk_igmp_report(self, YK_REPORT_ERROR, why.text);
+    yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(YK_FAULT_PROCESS_FAILED), why.text);
 }
 
 static void process_ended(struct yk_igmp *self, const char *how)
@@ -323,6 +325,7 @@ static void process_ended(struct yk_igmp *self, const char *how)
     } else if (self->ending) {
         converge(self);
     } else {
+        self->fault = YK_FAULT_PROCESS_FAILED;
         yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s%s", how,
                   started                 ? ""
                   : self->encoder != NULL ? "; install the package yoke-encoder"

@@ -30,6 +30,7 @@ struct yk_igmp {
     struct yk_process *process;      /* NULL: no process, not even one that is ending */
     bool ending;                     /* the process has been asked to stop */
     struct yk_refusal failure;       /* why the last attempt failed; text "": it did not */
+    enum yk_fault fault;             /* the code of `failure` */
     void (*closed)(void *host);      /* called when closed; NULL until close is called */
 };
 
@@ -41,6 +42,7 @@ bool yk_igmp_is_ending(const struct yk_igmp *self);
 /* Sets `why` to "ffplay pid 4711 WHAT"; always returns false. */
 bool yk_igmp_refuse_process(const struct yk_igmp *self, const char *what, struct yk_refusal *why);
 
-void yk_igmp_report(struct yk_igmp *self, enum yk_report status, const char *detail);
+void yk_igmp_report(struct yk_igmp *self, enum yk_report status, yk_faults faults,
+                    const char *detail);
 /* Checks the route, and reports what is there. */
 void yk_igmp_report_state(struct yk_igmp *self);

@@ -168,44 +168,49 @@ static void count_packets(struct yk_igmp_screen *screen)
     }
 }
 
-static void append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
-                           const char *state)
+static yk_faults append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
+                                const char *state)
 {
-    const struct yk_playback_problem *problem =
-        yk_playback_problem(feature, yk_playback_parse(state));
+    enum yk_fault fault = yk_playback_fault(feature, yk_playback_parse(state));
 
-    if (problem != NULL) {
-        yk_append(text, YK_REFUSAL_MAX, ", ", "%s", problem->summary);
+    if (fault != YK_FAULT_NONE) {
+        yk_append(text, YK_REFUSAL_MAX, ", ", "%s", yk_fault_info(fault)->detail);
     }
+    return YK_FAULT_BIT(fault);
 }
 
-static void describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
+static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
+    yk_faults faults = 0;
     int used = facts->width == 0
                    ? snprintf(text, YK_REFUSAL_MAX, "picture seen")
                    : snprintf(text, YK_REFUSAL_MAX, "%s picture of %ux%u seen", facts->codec,
                               (unsigned)facts->width, (unsigned)facts->height);
 
     if (screen->lost_percent > 0) {
+        faults |= YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
         used += snprintf(
             text + used, YK_REFUSAL_MAX - (size_t)used, ", up to %u %% of its packets are lost",
             (unsigned)((screen->lost_percent + LOSS_STEP - 1) / LOSS_STEP * LOSS_STEP));
     }
     if (facts->second_sender[0] != 0) {
+        faults |= YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
         snprintf(text + used, YK_REFUSAL_MAX - (size_t)used, ", %s sends to the same group",
                  facts->second_sender);
     }
-    append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
-    append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
+    faults |= append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
+    return faults | append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
 }
 
-bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
+bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
+                          char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
     const char *why = NULL;
 
     if (screen->connection == NULL) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING);
         snprintf(text, YK_REFUSAL_MAX,
                  "no player at %s (%s); start yoke screen (under systemd: systemctl restart "
                  "yoke-screen@%s)",
@@ -213,25 +218,30 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, char text[YK_REFU
         return false;
     }
     if (facts->picture_ms == 0 && facts->trouble[0] != 0) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_FAILED);
         snprintf(text, YK_REFUSAL_MAX, "screen: %s", facts->trouble);
         return false;
     }
+    *faults = YK_FAULT_BIT(YK_FAULT_NO_PICTURE);
     if (facts->generation != screen->generation) {
         why = "the player is about to take the stream";
     } else if (facts->silent_ms >= SILENT_MS) {
+        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
         why = yk_igmp_nothing_arrives;
     } else if (facts->picture_ms == 0) {
+        *faults = YK_FAULT_BIT(facts->datagrams == 0 ? YK_FAULT_NO_STREAM : YK_FAULT_NO_PICTURE);
         why = facts->datagrams == 0   ? "no datagram of the stream has come yet"
               : facts->waiting_ms > 0 ? "the stream comes, but no key frame yet"
                                       : "the stream comes, but no picture yet";
     } else if (facts->still_ms >= STILL_MS) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
         why = "the stream comes, but the picture stands still; restart the encoder";
     }
     if (why != NULL) {
         snprintf(text, YK_REFUSAL_MAX, "%s", why);
         return false;
     }
-    describe_picture(screen, text);
+    *faults = describe_picture(screen, text);
     return true;
 }
 
@@ -269,12 +279,13 @@ static void report_changes(struct yk_igmp_screen *screen)
 {
     uint64_t now = uv_now(screen->loop);
     char text[YK_REFUSAL_MAX];
+    yk_faults faults;
     bool shows;
 
     if (screen->stream < 0) {
         return;
     }
-    shows = yk_igmp_screen_shows(screen, text);
+    shows = yk_igmp_screen_shows(screen, &faults, text);
     if (!shows && now - screen->shown_at < SHOWN_MS) {
         screen->reported[0] = 0; /* a picture that is back is reported at once */
         return;

@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "base/refusal.h"
+#include "core/wire/fault.h"
 #include "media/stream.h"
 
 struct yk_igmp_screen;
@@ -31,6 +32,7 @@ void yk_igmp_screen_clear(struct yk_igmp_screen *screen);
 bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is_large);
 
 /* True while pictures are shown. `text` describes them, or says why there are none. */
-bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX]);
+bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
+                          char text[YK_REFUSAL_MAX]);
 /* Fills in what the player measures of the stream that it was given. */
 void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_seen *stream);

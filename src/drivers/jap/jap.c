@@ -63,7 +63,8 @@ static void answered(void *context, const struct yk_jap_answer *answer);
 static void report(struct jap *self)
 {
     self->tuner.event_log = false;
-    self->env.report(self->env.host, self->generation, self->tuner.status, self->tuner.detail);
+    self->env.report(self->env.host, self->generation, self->tuner.status,
+                     YK_FAULT_BIT(self->tuner.fault), self->tuner.detail);
 }
 
 static void due(uv_timer_t *timer);

@@ -26,8 +26,10 @@ static void watch(struct yk_jap_tuner *tuner, yk_time now)
     }
 }
 
-__attribute__((format(printf, 3, 4))) static void
-set_detail(struct yk_jap_tuner *tuner, enum yk_report status, const char *format, ...)
+__attribute__((format(printf, 4, 5))) static void set_detail(struct yk_jap_tuner *tuner,
+                                                             enum yk_report status,
+                                                             enum yk_fault fault,
+                                                             const char *format, ...)
 {
     va_list arguments;
 
@@ -35,6 +37,7 @@ set_detail(struct yk_jap_tuner *tuner, enum yk_report status, const char *format
     vsnprintf(tuner->detail, sizeof tuner->detail, format, arguments);
     va_end(arguments);
     tuner->status = status;
+    tuner->fault = fault;
     tuner->event_log = true;
 }
 
@@ -105,7 +108,8 @@ void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *me
     }
     describe_goal(tuner, YK_JAP_TUNE, media->channel, media->text);
     if (tuner->status != YK_REPORT_PENDING || !same) {
-        set_detail(tuner, YK_REPORT_PENDING, "%s: asked for %s", tuner->host, tuner->what);
+        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: asked for %s", tuner->host,
+                   tuner->what);
     }
     tuner->event_log = true;
 }
@@ -121,7 +125,8 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
     }
     snprintf(text, sizeof text, "park channel %u", channel);
     describe_goal(tuner, YK_JAP_PARK, channel, text);
-    set_detail(tuner, YK_REPORT_PENDING, "%s: asked for %s", tuner->host, tuner->what);
+    set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: asked for %s", tuner->host,
+               tuner->what);
     tuner->event_log = false;
 }
 
@@ -129,13 +134,13 @@ void yk_jap_tuner_leave(struct yk_jap_tuner *tuner)
 {
     tuner->goal = YK_JAP_LEAVE;
     tuner->step = YK_JAP_WATCH;
-    set_detail(tuner, YK_REPORT_IDLE, "%s", "");
+    set_detail(tuner, YK_REPORT_IDLE, YK_FAULT_NONE, "%s", "");
 }
 
 void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason)
 {
     yk_jap_tuner_leave(tuner);
-    set_detail(tuner, YK_REPORT_ERROR, "%s", reason);
+    set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_BAD_MEDIA, "%s", reason);
 }
 
 /* ---- the next request */
@@ -179,11 +184,11 @@ static void arrived(struct yk_jap_tuner *tuner, yk_time now)
     if (tuner->goal == YK_JAP_PARK) {
         yk_jap_tuner_leave(tuner);
     } else if (tuner->role == YK_ROLE_PRODUCER) {
-        set_detail(tuner, YK_REPORT_ACTIVE, "encoder %s, %s, says %s", tuner->device.model,
-                   tuner->what,
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, says %s",
+                   tuner->device.model, tuner->what,
                    tuner->device.status[0] != 0 ? tuner->device.status : "nothing of its health");
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, "%s, read back", tuner->what);
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, read back", tuner->what);
     }
 }
 
@@ -205,12 +210,12 @@ static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *de
         return;
     }
     if (device->kind == YK_JAP_KIND_UNKNOWN) {
-        set_detail(tuner, YK_REPORT_ERROR,
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
                    "%s: is neither decoder nor encoder by its mode %.40s and model %.40s; %s",
                    tuner->host, device->mode[0] != 0 ? device->mode : "(none)",
                    device->model[0] != 0 ? device->model : "(none)", need);
     } else {
-        set_detail(tuner, YK_REPORT_ERROR,
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
                    "%s: is %s (mode %.40s, model %.40s), and %s; look at driver.host", tuner->host,
                    device->kind == YK_JAP_ENCODER ? "an encoder" : "a decoder", device->mode,
                    device->model, need);
@@ -231,12 +236,13 @@ static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
     tuner->hold = now + wait;
     watch(tuner, now);
     if (tuner->left > 1) {
-        set_detail(tuner, YK_REPORT_PENDING,
+        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
                    "%s: left %s for channel %u, %u times in short: something else switches it too",
                    tuner->host, tuner->what, channel, tuner->left);
     } else {
-        set_detail(tuner, YK_REPORT_PENDING, "%s: left %s for channel %u; it is set again",
-                   tuner->host, tuner->what, channel);
+        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
+                   "%s: left %s for channel %u; it is set again", tuner->host, tuner->what,
+                   channel);
     }
 }
 
@@ -254,12 +260,12 @@ static void still_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
         return;
     }
     if (tuner->set_reason[0] != 0) {
-        set_detail(tuner, YK_REPORT_ERROR,
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
                    "%s: is on channel %u, not %s; when told to switch, it %s", tuner->host, channel,
                    tuner->what, tuner->set_reason);
     } else {
         set_detail(
-            tuner, YK_REPORT_ERROR,
+            tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
             "%s: is on channel %u, not %s, though it answered OK; is it in Unified mode, and not "
             "VLAN-switched?",
             tuner->host, channel, tuner->what);
@@ -270,7 +276,7 @@ static void still_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
 static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
 {
     if (tuner->role == YK_ROLE_PRODUCER) {
-        set_detail(tuner, YK_REPORT_ERROR,
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
                    "%s: sends on channel %u, and %s is announced; set one as the other",
                    tuner->host, channel, tuner->what);
         failed(tuner, YK_JAP_ANSWERED, now);
@@ -319,7 +325,8 @@ static void on_command(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
     tuner->settled = answer->fate == YK_JAP_REFUSED ? now : now + YK_JAP_SETTLE;
     snprintf(tuner->set_reason, sizeof tuner->set_reason, "%s", answer->reason);
     if (answer->fate == YK_JAP_UNSENT) {
-        set_detail(tuner, YK_REPORT_ERROR, "%s: %s", tuner->host, answer->reason);
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_DEVICE_OFFLINE, "%s: %s", tuner->host,
+                   answer->reason);
         failed(tuner, answer->fate, now);
     }
 }
@@ -330,7 +337,9 @@ static void on_failure(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
         tuner->due = now + YK_JAP_READ_BACK;
         return;
     }
-    set_detail(tuner, YK_REPORT_ERROR, "%s: %s", tuner->host, answer->reason);
+    set_detail(tuner, YK_REPORT_ERROR,
+               answer->fate == YK_JAP_REFUSED ? YK_FAULT_DEVICE_REFUSED : YK_FAULT_DEVICE_OFFLINE,
+               "%s: %s", tuner->host, answer->reason);
     failed(tuner, answer->fate, now);
 }
 

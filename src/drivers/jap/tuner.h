@@ -51,6 +51,7 @@ struct yk_jap_tuner {
     yk_time arrived;                    /* when it reached the channel */
     yk_time hold;                       /* no command is sent before this time */
     enum yk_report status;
+    enum yk_fault fault;
     char detail[YK_JAP_DETAIL_MAX];
     bool event_log; /* status and detail have to be reported */
 };

@@ -48,10 +48,10 @@ static void poll_driver(void *context)
     struct null *self = context;
 
     if (self->attached) {
-        self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE,
+        self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE, 0,
                          "null driver: takes any media, touches nothing");
     } else {
-        self->env.report(self->env.host, self->generation, YK_REPORT_IDLE, "");
+        self->env.report(self->env.host, self->generation, YK_REPORT_IDLE, 0, "");
     }
 }
 

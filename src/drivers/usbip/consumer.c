@@ -77,10 +77,13 @@ static void survey(void *context, void (*note)(const char *line))
 
 static void report(struct consumer *self, enum yk_report status, const char text[YK_USBIP_TEXT_MAX])
 {
+    enum yk_fault fault = self->refused.text[0] != 0 ? YK_FAULT_BAD_MEDIA : YK_FAULT_USB_FAILED;
+
     self->answered = true;
     self->status = status;
     memcpy(self->text, text, sizeof self->text);
-    self->env.report(self->env.host, self->generation, status, self->text);
+    self->env.report(self->env.host, self->generation, status,
+                     status == YK_REPORT_ERROR ? YK_FAULT_BIT(fault) : 0, self->text);
 }
 
 /* Reports changes; with `again`, reports in any case. Progress of a release is not reported: a

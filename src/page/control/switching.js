@@ -13,8 +13,12 @@ function linesText(lines, textOf = (line) => line.previous ? "the source before"
 function reportOutcome({ title, lines }) {
   const failed = lines.filter(refusalText);
   if (failed.length === 0) {
-    const lost = lines.find((line) => model.sources.get(line.source)?.look === "unreached");
-    return say(title, linesText(lines) + (lost ? `. ${sourceName(lost.source)} is lost: no picture until it is back.` : ""), lost ? "bad" : "good");
+    const dark = lines.find((line) => line.verdict);
+    if (!dark) {
+      return say(title, linesText(lines), "good");
+    }
+    const state = dark.verdict.code === "source-offline" ? "is lost" : "has failed";
+    return say(dark.verdict.label, `${linesText(lines)}. ${sourceName(dark.source)} ${state}: no picture until it is back.`, "bad");
   }
   const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
   return say(bold, linesText(failed, refusalText) + ".", "bad");
@@ -52,7 +56,7 @@ async function sendSwitch(path, body, said, title) {
 // What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
 function correctLines(row) {
   const newer = new Map(row?.lines.map((line) => [line.screen, line]));
-  lastSwitch.lines = lastSwitch.lines.map((line) => newer.get(line.screen) || line);
+  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, ...(newer.get(line.screen) || line) }));
 }
 
 onChange((what, row) => {

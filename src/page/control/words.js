@@ -2,8 +2,6 @@
 
 const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
-const FAULT_NOTES = { nosource: "Source lost", nostream: "No picture", broken: "Bad picture", failed: "Player failed", unreached: "Not reached" };
-const USB_NOTES = { nostream: "Not attached", broken: "In trouble", failed: "Failed" };
 
 // Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
 const SOURCE_COLOURS = [[216, 62, 40], [36, 68, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
@@ -114,36 +112,30 @@ function noteOf(screen) {
     return { glyph: "asked", text: sourceName(asked.source) };
   }
   if (fault) {
-    return { glyph: fault, text: (screen.kind === "usb" && USB_NOTES[fault]) || FAULT_NOTES[fault] };
+    return { glyph: fault, text: screen.verdict.label };
   }
   return screen.lock ? { glyph: "locked", text: lockText(screen.lock) } : null;
 }
 
-// A driver's commonest sentences (drivers/igmp) are for an engineer: they get plainer words and a time.
-function driverText(screen) {
-  const source = model.sources.get(screen.shows);
-  const [, percent] = screen.why.match(/up to (\d+) % of its packets are lost/) || [];
-  if (percent) {
-    return `Up to ${percent} % of the picture is lost on the way${sinceText(screen)}.`;
-  }
-  if (/^(nothing|no datagram) of the stream/.test(screen.why) && source) {
-    return source.look === "ok" ? `${sourceName(source.id)} sends, nothing arrives here${sinceText(screen)}.`
-      : `Nothing arrives from ${sourceName(source.id)}${sinceText(screen)}: ${plain(source.why)}.`;
-  }
-  return sentence(screen.why.replace(/^screen: |^(?=no player at )/, "The player does not start: "));
-}
-
+// The server's verdict as a sentence, with this site's names and times.
 function faultText(screen) {
-  switch (faultOf(screen)) {
-  case null:
+  if (!faultOf(screen)) {
     return "";
-  case "unreached":
-    return `Not reached${sinceText(screen)}.` +
+  }
+  const { code, label, detail } = screen.verdict;
+  const source = model.sources.get(screen.shows);
+  switch (code) {
+  case "offline": case "host-down":
+    return `${label}${sinceText(screen)}.` +
       (screen.asked ? ` It follows when it is back, until ${timeText(screen.asked.at + DAY_S)}.` : " Press again when it is back.");
-  case "nosource":
-    return `${sourceName(screen.shows)} is not heard${sinceText(model.sources.get(screen.shows))}: its box or its network is down.`;
+  case "source-offline":
+    return `${sourceName(screen.shows)} is not heard${sinceText(source)}: its box or its network is down.`;
+  case "source-failed":
+    return `${sourceName(screen.shows)} has failed. ${sentence(source?.why ?? detail)}`;
+  case "no-stream":
+    return `${sourceName(screen.shows)} sends, nothing arrives here${sinceText(screen)}.`;
   default:
-    return driverText(screen);
+    return `${label}${sinceText(screen)}. ${sentence(screen.why ?? detail)}`;
   }
 }
 

@@ -19,6 +19,7 @@ const monitor = {
   const SILENCE_NOTES = ["silence", "wrong-key", "clock-behind"]; // why no node at all is heard
   const LOOKS = { // the first need attention, in this order
     error: { word: "Error", glyph: "failed", severity: "bad", isTrouble: true },
+    nosource: { word: "Source failed", glyph: "nosource", severity: "bad", isTrouble: true },
     disturbed: { word: "Disturbed", glyph: "broken", severity: "bad", isTrouble: true },
     lost: { word: "Lost", glyph: "unreached", severity: "lost", isTrouble: true },
     unheard: { word: "Not heard", glyph: "unknown", severity: "lost", isTrouble: true },
@@ -37,11 +38,8 @@ const monitor = {
     return Math.floor(ms / 1000 / seconds) + " " + unit;
   };
 
-  // Two sentences of src/diagnosis speak of the protocol's frames.
-  const reword = (text) => text.replace(/frames(?= of \S+ come from| over an hour)/, "control messages");
-
   monitor.notes = () => (monitor.state?.notes || []).filter((note) => !monitor.host.showsNote(note))
-    .map((note) => ({ ...note, text: reword(note.text), isGrave: SILENCE_NOTES.includes(note.what) }));
+    .map((note) => ({ ...note, isGrave: SILENCE_NOTES.includes(note.what) }));
 
   monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? plain(id);
 
@@ -67,10 +65,13 @@ const monitor = {
     if (node.presence !== "live") {
       return node.presence;
     }
+    if (node.verdict?.code === "source-failed") {
+      return "nosource";
+    }
     if (node.state === "pending" || node.state === "error") {
       return node.state === "pending" && isSwitched ? "switching" : node.state;
     }
-    return node.trouble || node.also_at ? "disturbed" : node.state;
+    return node.verdict || node.also_at ? "disturbed" : node.state;
   }
 
   function reasonOf(node) {
@@ -89,7 +90,7 @@ const monitor = {
       ...node, ...LOOKS[look], look,
       rank: Object.keys(LOOKS).indexOf(look),
       title: monitor.host.titleOf(node.id) || nameText(node.name || node.id),
-      reason: reword(reasonOf(node)),
+      reason: reasonOf(node),
       isScreen: node.role === "consumer",
       source: node.pairing?.producer ?? null,
       screens: [], // that are switched to it

@@ -28,7 +28,7 @@
       return node.look === "idle" ? "No source" : node.word;
     }
     const verbs = {
-      active: isUsb ? "Uses" : "Shows", pending: "Waits for", switching: "Switching to", error: "Error with",
+      active: isUsb ? "Uses" : "Shows", pending: "Waits for", switching: "Switching to", error: "Error with", nosource: "Source failed:",
       disturbed: "Disturbed:", lost: "Lost, had", gone: "Stopped, had", idle: "Idle, set to", unknown: "Last had",
     };
     return verbs[node.look] + " " + monitor.titleOf(node.source);

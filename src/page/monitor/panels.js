@@ -54,6 +54,8 @@
     setText(details.title, node.title);
     renderFacts(details.list, {
       State: node.word + (node.isTrouble ? ": " + node.reason : ""),
+      Fault: node.isTrouble && node.verdict ? `${node.verdict.label} (${node.verdict.code})` : "",
+      Remedy: node.isTrouble ? node.verdict?.remedy : "",
       Id: node.id,
       Kind: node.kind.toUpperCase() + " " + node.role,
       Source: node.pairing && sourceTitle(node.source),

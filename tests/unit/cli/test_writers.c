@@ -70,9 +70,13 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
     expect("{\"v\":1,\"type\":\"node\",\"id\":\"dec-1\",\"role\":\"consumer\",\"kind\":\"hdmi\","
            "\"name\":\"Room 3\",\"state\":\"error\",\"err\":\"no \\\"signal\\\"\","
            "\"pairing\":{\"producer\":\"enc-1\",\"version\":[7,\"op-a\"]},\"media\":null,"
-           "\"driver_status\":{\"detail\":\"joined\"},\"live\":true,\"age_ms\":1250,"
+           "\"driver_status\":{\"detail\":\"joined\"},\"faults\":[\"driver-failed\"],"
+           "\"live\":true,\"age_ms\":1250,"
            "\"address\":\"10.0.0.1\",\"also_at\":null,\"key\":null,\"clock_ahead_ms\":null,"
-           "\"stream\":null}\n");
+           "\"stream\":null,\"verdict\":{\"code\":\"driver-failed\",\"owner\":\"screen\","
+           "\"node\":\"dec-1\",\"label\":\"Failed\","
+           "\"detail\":\"the driver failed without a more specific code\","
+           "\"remedy\":\"read the log of yoke-agent@ID\"}}\n");
 }
 END_TEST
 
@@ -85,9 +89,10 @@ START_TEST(what_is_unknown_is_null_and_an_array_stays_an_array)
     expect("{\"v\":1,\"type\":\"node\",\"id\":\"dec-1\",\"role\":\"consumer\",\"kind\":\"hdmi\","
            "\"name\":\"\",\"state\":\"idle\",\"err\":null,"
            "\"pairing\":{\"producer\":null,\"version\":[0,\"\"]},\"media\":null,"
-           "\"driver_status\":null,\"live\":true,\"age_ms\":0,\"address\":null,\"also_at\":null,"
+           "\"driver_status\":null,\"faults\":[],"
+           "\"live\":true,\"age_ms\":0,\"address\":null,\"also_at\":null,"
            "\"key\":null,\"clock_ahead_ms\":null,"
-           "\"stream\":null}\n");
+           "\"stream\":null,\"verdict\":null}\n");
 }
 END_TEST
 
@@ -101,13 +106,13 @@ START_TEST(a_decoder_of_this_host_has_its_stream)
     cli_hear(&rig, cli_consumer("dec-1", "", YK_STATE_IDLE, NULL, 0, ""));
     roster_local = &local;
     print_roster(&yk_writer_json);
-    ck_assert_ptr_nonnull(strstr(printed, "\"stream\":{\"arrives\":true}}"));
+    ck_assert_ptr_nonnull(strstr(printed, "\"stream\":{\"arrives\":true},"));
     free(printed);
     local.list[0].stream.is_measured = true;
     local.list[0].stream.lost_percent = 3;
     print_roster(&yk_writer_json);
     ck_assert_ptr_nonnull(strstr(printed, "\"lost_percent\":3,"));
-    ck_assert_ptr_nonnull(strstr(printed, "\"second_sender\":null}}"));
+    ck_assert_ptr_nonnull(strstr(printed, "\"second_sender\":null},"));
     free(printed);
     roster_local = NULL;
 }
@@ -159,7 +164,7 @@ START_TEST(the_table_is_aligned_by_display_columns_and_escaped)
     expect("ID         ROLE      KIND  STATE    SHOWS / MEDIA  HEARD   ADDRESS   NAME\n"
            "dec-1      consumer  hdmi  pending  enc-9          400 ms  10.0.0.1  "
            "\u6a5f\u6750 \\x1b[31m\n"
-           "    enc-9 is not heard\n"
+           "    enc-9 is not heard [source-offline]\n"
            "enc-lobby  producer  hdmi  active   \u6a5f:5004        400 ms  "
            "10.0.0.1  \n"
            "2 of 2 nodes live at 239.121.111.107:9753 on the default interface, key \n");

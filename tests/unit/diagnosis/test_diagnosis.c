@@ -20,6 +20,7 @@ static void begin(void)
 
     cli_rig_init(&rig);
     cli_hear(&rig, cli_producer("enc-1", "", YK_KIND_HDMI, "{\"port\":1}"));
+    rig.from.ip[3]++;
     cli_hear(&rig, cli_producer("enc-2", "", YK_KIND_HDMI, "{\"port\":2}"));
     evidence = (struct yk_evidence){.site = &rig.observer.site,
                                     .key = "1692b369",
@@ -227,6 +228,18 @@ START_TEST(frames_that_only_count_ahead_accuse_no_clock)
 }
 END_TEST
 
+START_TEST(one_silent_host_is_no_missing_querier)
+{
+    begin_alone();
+    cli_hear(&rig, cli_producer("enc-1", "", YK_KIND_HDMI, "{\"port\":1}"));
+    cli_hear(&rig, cli_producer("enc-2", "", YK_KIND_HDMI, "{\"port\":2}"));
+    fall_silent();
+    yk_diagnose(&findings, &evidence);
+    ck_assert_uint_eq(findings.count, 0);
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(all_that_fall_silent_at_once_have_one_cause)
 {
     static const struct yk_querier_seen querier = {.known = true, .listened = YK_HOUR};
@@ -330,6 +343,7 @@ int main(void)
         frames_from_the_future_mean_that_the_own_clock_is_behind,
         frames_that_only_count_ahead_accuse_no_clock,
         all_that_fall_silent_at_once_have_one_cause,
+        one_silent_host_is_no_missing_querier,
         nothing_at_all_is_said_when_everybody_had_the_time_to_announce_itself,
         own_faults_come_first,
         that_nobody_is_heard_ends_when_somebody_is,

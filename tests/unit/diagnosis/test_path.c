@@ -302,6 +302,35 @@ START_TEST(a_stream_that_does_not_come_and_no_query_are_said_together)
 }
 END_TEST
 
+START_TEST(a_screen_says_that_its_source_is_offline)
+{
+    char text[YK_NOTICE_MAX];
+
+    begin();
+    cli_hear(&rig, cli_bye("enc"));
+    ck_assert(!check());
+    yk_path_notice(text, &checks, "Lobby player");
+    ck_assert_ptr_eq(strstr(text, "Lobby player is offline\n\nenc "), text);
+    host.list[host.count++] = (struct yk_finding){.cause = YK_CAUSE_NETWORK, .text = "no carrier"};
+    ck_assert(!check());
+    yk_path_notice(text, &checks, "Lobby player");
+    ck_assert_str_eq(text, "Lobby player: No picture\n\nno carrier");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_reported_fault_is_never_whole)
+{
+    struct yk_frame frame = cli_consumer("dec", "Screen", YK_STATE_ACTIVE, "enc", 3, "op-1");
+
+    begin();
+    frame.as.ann.has_faults = true;
+    frame.as.ann.faults = YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+    cli_hear(&rig, frame);
+    expect_broken("picture", yk_fault_info(YK_FAULT_PACKET_LOSS)->detail);
+}
+END_TEST
+
 START_TEST(a_screen_names_the_reason_without_its_own_state)
 {
     struct yk_peer self;
@@ -464,6 +493,8 @@ int main(void)
         a_player_that_hangs_is_named,
         a_stream_that_does_not_come_and_no_query_are_said_together,
         a_screen_names_the_reason_without_its_own_state,
+        a_screen_says_that_its_source_is_offline,
+        a_reported_fault_is_never_whole,
         a_newer_version_than_its_own_was_not_saved,
         a_disk_that_hangs_is_named_where_a_version_waits_for_it,
         who_is_paired_with_nobody_is_told_how,

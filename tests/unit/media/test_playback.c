@@ -17,13 +17,12 @@ END_TEST
 
 static void expect_problem(enum yk_playback_feature feature, enum yk_playback_state state)
 {
-    const struct yk_playback_problem *problem = yk_playback_problem(feature, state);
+    enum yk_fault fault = yk_playback_fault(feature, state);
     char text[YK_PLAYBACK_TEXT_MAX];
 
     ck_assert(yk_playback_describe(text, feature, state));
-    ck_assert_ptr_nonnull(strstr(text, problem->remedy));
-    snprintf(text, sizeof text, "picture seen, %s", problem->summary);
-    ck_assert_int_eq(yk_playback_find(feature, text), state);
+    ck_assert_ptr_nonnull(strstr(text, yk_fault_info(fault)->remedy));
+    ck_assert_int_eq(yk_playback_find(feature, YK_FAULT_BIT(fault)), state);
 }
 
 START_TEST(every_problem_has_a_whole_remedy_and_is_recognized_in_an_announcement)
@@ -43,10 +42,12 @@ START_TEST(older_and_newer_players_cause_no_warning)
     struct yk_screen_facts facts;
 
     ck_assert(yk_screen_facts_read(&facts, yk_slice_of("{\"sound\":\"future\",\"width\":320}")));
-    ck_assert_ptr_null(yk_playback_problem(YK_PLAYBACK_SOUND, yk_playback_parse(facts.sound)));
-    ck_assert_ptr_null(
-        yk_playback_problem(YK_PLAYBACK_DECODING, yk_playback_parse(facts.decoding)));
-    ck_assert_int_eq(yk_playback_find(YK_PLAYBACK_SOUND, "picture seen"), YK_PLAYBACK_UNKNOWN);
+    ck_assert_int_eq(YK_FAULT_NONE,
+                     yk_playback_fault(YK_PLAYBACK_SOUND, yk_playback_parse(facts.sound)));
+    ck_assert_int_eq(YK_FAULT_NONE,
+                     yk_playback_fault(YK_PLAYBACK_DECODING, yk_playback_parse(facts.decoding)));
+    ck_assert_int_eq(yk_playback_find(YK_PLAYBACK_SOUND, YK_FAULT_BIT(YK_FAULT_PACKET_LOSS)),
+                     YK_PLAYBACK_UNKNOWN);
 }
 END_TEST
 

@@ -112,7 +112,7 @@
     const isShown = showing.length > 0;
     const mark = coming.length > 0 ? "asked" : isShown && (fault || "done");
     const sums = row.screen ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
-    const label = [sums, isShown && "shown", FAULT_NOTES[fault], mark === "asked" && "to be switched"].filter(Boolean).join(", ");
+    const label = [sums, isShown && "shown", showing.find(faultOf)?.verdict.label, mark === "asked" && "to be switched"].filter(Boolean).join(", ");
     setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : ""));
     setAttribute(cell, "data-fault", fault ?? null);
     setAttribute(cell, "aria-label", label || null);
@@ -126,7 +126,7 @@
     const name = make("span", "cut");
     const note = make("span", "cut");
     setCutText(name, screen ? title : `${title} (${room.screens.length})`);
-    setCutText(note, FAULT_NOTES[fault] ?? (screen?.lock ? nameText(screen.lock.by) : ""));
+    setCutText(note, fault ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : "");
     setAttribute(head, "aria-expanded", screen ? null : isOpen(room));
     head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name,
       nest(make("small", fault ? "grid-fault" : ""), screen?.lock ? glyph("locked") : "", note)));
@@ -135,7 +135,7 @@
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
     const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
-      [screen.shows, faultOf(screen), askedOf(screen), String(held.get(screen.id)), screen.lock?.by])]);
+      [screen.shows, faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
         (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),
@@ -162,9 +162,9 @@
   }
 
   function renderColumnHead(head, id) {
-    const isLost = model.sources.get(id)?.look === "unreached";
+    const source = model.sources.get(id);
     setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
-    setText(head.lastChild, isLost ? "Lost" : "");
+    setText(head.lastChild, source?.look === "unreached" ? "Lost" : source?.verdict?.label ?? "");
   }
 
   function renderCursor() {

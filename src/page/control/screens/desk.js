@@ -10,7 +10,7 @@ function sourceNote(source) {
     return { glyph: "nosource", text: source.since ? "Lost " + timeText(source.since) : "Lost" };
   }
   if (source.look !== "ok") {
-    return { glyph: source.look, text: source.look === "nostream" ? "Not ready" : "In trouble" };
+    return { glyph: source.look, text: source.verdict.label };
   }
   return source.note ? { text: nameText(source.note) } : source.kind === "usb" ? { text: "USB" } : null;
 }

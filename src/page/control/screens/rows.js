@@ -20,9 +20,9 @@ function createRowButton(element, { id }) {
   return nest(made, make("b", "cut wraps"), " ", make("span", "remark"));
 }
 
-function updateRowButton(element, { name, screen, screens }, source) {
+function updateRowButton(element, { name, screen, screens, isFirst }, source) {
   const isShown = screen?.shows === source.id;
-  const note = isShown || !screen ? sourceNote(source) : null;
+  const note = isShown || isFirst ? sourceNote(source) : null;
   element.findBy = sourceName(source.id);
   setText(element.firstChild, element.findBy);
   setRemark(element.lastChild, note);
@@ -42,8 +42,8 @@ function updateRowButton(element, { name, screen, screens }, source) {
 
 function renderRoomRows(list, screens, sources) {
   const isOneRoom = screens.every((screen) => screen.room === screens[0].room);
-  const rows = screens.map((screen) => ({ name: isOneRoom ? shortName(screen) : screenName(screen.id), screen, screens: [screen] }));
-  setRows(list, rows.length > 1 ? [{ name: "All screens", screens }, ...rows] : rows, (row) => row.screen?.id, createRoomRow, (element, row) => {
+  const rows = screens.map((screen) => ({ name: isOneRoom ? shortName(screen) : screenName(screen.id), screen, screens: [screen], isFirst: screens.length === 1 }));
+  setRows(list, rows.length > 1 ? [{ name: "All screens", screens, isFirst: true }, ...rows] : rows, (row) => row.screen?.id, createRoomRow, (element, row) => {
     const [heading, buttons] = element.children;
     const note = row.screen && noteOf(row.screen);
     element.screens = row.screens;

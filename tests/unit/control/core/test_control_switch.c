@@ -103,10 +103,10 @@ START_TEST(a_players_evidence_gives_the_look_and_its_time)
 
     trace_open();
     bar_node("tv-10")->driver = YK_REPORT_PENDING;
-    bar_node("tv-10")->evidence = "screen: no display";
+    bar_node("tv-10")->fault = YK_FAULT_PLAYER_FAILED;
     CALL(SWITCH("anna", "tv-*", "sat"), "tv-1>sat saved, tv-2>sat saved, tv-10>sat saved");
     bar_pass(30 * YK_SECOND);
-    bar_node("tv-2")->evidence = "picture seen, up to 20 % of its packets are lost";
+    bar_node("tv-2")->fault = YK_FAULT_PACKET_LOSS;
     bar_pass(10 * YK_SECOND);
     STATE("anna", "screens", "look", "ok broken failed");
     screens = trace_get("anna GET /state", "screens");

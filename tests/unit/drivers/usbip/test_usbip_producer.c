@@ -242,8 +242,10 @@ static void on_announce(void *host, const char *media)
     snprintf(announced, sizeof announced, "%s", media);
 }
 
-static void on_report(void *host, uint64_t generation, enum yk_report now, const char *text)
+static void on_report(void *host, uint64_t generation, enum yk_report now, yk_faults faults,
+                      const char *text)
 {
+    ck_assert_uint_eq(faults, now == YK_REPORT_ERROR ? YK_FAULT_BIT(YK_FAULT_USB_FAILED) : 0);
     (void)host;
     (void)generation;
     status = now;

@@ -1,0 +1,220 @@
+#include "diagnosis/verdict.h"
+
+#include <string.h>
+
+#include "diagnosis/label.h"
+
+/* COMPATIBILITY: agents up to 9424c83 announce no codes. This is the only function that matches a
+ * node's sentences. They are that release's: never update or extend them. */
+static yk_faults faults_of_9424c83(const struct yk_peer *peer)
+{
+    static const struct {
+        const char *words;
+        bool is_prefix;
+        enum yk_fault fault;
+    } sentences[] = {
+        {"no player at ", true, YK_FAULT_PLAYER_MISSING},
+        {"screen: ", true, YK_FAULT_PLAYER_FAILED},
+        {"nothing of the stream", true, YK_FAULT_NO_STREAM},
+        {"no datagram of the stream", true, YK_FAULT_NO_STREAM},
+        {"the picture stands still", false, YK_FAULT_PICTURE_FROZEN},
+        {"of its packets are lost", false, YK_FAULT_PACKET_LOSS},
+        {" sends to the same group", false, YK_FAULT_SHARED_GROUP},
+        {"two encoders send to this group", true, YK_FAULT_SHARED_GROUP},
+        {" sends nothing; ", false, YK_FAULT_ENCODER_SILENT},
+    };
+    struct yk_peer_text own = yk_peer_text(peer);
+    char text[YK_FRAME_MAX];
+    yk_faults faults = 0;
+
+    yk_plain(text, sizeof text, own.err.size > 0 ? own.err : own.evidence);
+    for (size_t i = 0; i < sizeof sentences / sizeof *sentences; i++) {
+        const char *found = strstr(text, sentences[i].words);
+
+        if (sentences[i].is_prefix ? found == text : found != NULL) {
+            faults |= YK_FAULT_BIT(sentences[i].fault);
+        }
+    }
+    return faults;
+}
+
+/* The first fault that is more than a warning. */
+static enum yk_fault worst(yk_faults faults)
+{
+    while (faults != 0) {
+        enum yk_fault fault = yk_faults_next(&faults);
+
+        if (yk_fault_info(fault)->impact != YK_IMPACT_NONE) {
+            return fault;
+        }
+    }
+    return YK_FAULT_NONE;
+}
+
+static enum yk_fault fault_of_state(const struct yk_peer *peer)
+{
+    if (peer->state != YK_STATE_PENDING) {
+        return peer->state == YK_STATE_ERROR ? YK_FAULT_DRIVER_FAILED : YK_FAULT_NONE;
+    }
+    if (peer->pairing.producer.size == 0) {
+        return YK_FAULT_NOT_READY;
+    }
+    return peer->kind == YK_KIND_USB ? YK_FAULT_USB_NOT_ATTACHED : YK_FAULT_NO_PICTURE;
+}
+
+yk_faults yk_faults_of(const struct yk_peer *peer)
+{
+    yk_faults faults = peer->has_faults ? peer->faults : faults_of_9424c83(peer);
+
+    return worst(faults) != YK_FAULT_NONE ? faults : faults | YK_FAULT_BIT(fault_of_state(peer));
+}
+
+bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
+{
+    return a->source.address.ip[0] != 0 &&
+           memcmp(a->source.address.ip, b->source.address.ip, sizeof a->source.address.ip) == 0;
+}
+
+/* True when several nodes at this address timed out and none there is live. */
+static bool is_host_down(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    const struct yk_peer *other = NULL;
+
+    if (peer->presence != YK_PRESENCE_LOST) {
+        return false;
+    }
+    while ((other = yk_peers_next_live(peers, other)) != NULL) {
+        if (yk_same_host(peer, other)) {
+            return false;
+        }
+    }
+    while ((other = yk_peers_next(peers, other)) != NULL) {
+        if (other != peer && other->presence == YK_PRESENCE_LOST && yk_same_host(peer, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
+                                       enum yk_role role)
+{
+    const struct yk_fault_info *info = yk_fault_info(fault);
+    enum yk_fault_owner self = role == YK_ROLE_PRODUCER ? YK_BLAME_SOURCE : YK_BLAME_SCREEN;
+
+    if (fault == YK_FAULT_NONE) {
+        return (struct yk_node_verdict){0};
+    }
+    return (struct yk_node_verdict){.fault = fault,
+                                    .impact = info->impact,
+                                    .owner = info->owner == YK_BLAME_NODE ? self : info->owner,
+                                    .node = *node};
+}
+
+static struct yk_node_verdict inherit(enum yk_fault fault, const struct yk_id *source)
+{
+    struct yk_node_verdict verdict = yk_verdict_make(fault, source, YK_ROLE_PRODUCER);
+
+    verdict.is_inherited = true;
+    return verdict;
+}
+
+struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source)
+{
+    enum yk_fault fault;
+
+    if (source == NULL || source->role != YK_ROLE_PRODUCER) {
+        return (struct yk_node_verdict){0};
+    }
+    if (source->presence != YK_PRESENCE_LIVE) {
+        return inherit(YK_FAULT_SOURCE_OFFLINE, &source->entry.id);
+    }
+    fault = worst(yk_faults_of(source));
+    if (fault == YK_FAULT_NONE || fault == YK_FAULT_NOT_READY) {
+        return (struct yk_node_verdict){0};
+    }
+    /* A label like "Device offline" would seem to be about the screen. */
+    return inherit(yk_fault_info(fault)->owner == YK_BLAME_SOURCE ? fault : YK_FAULT_SOURCE_FAILED,
+                   &source->entry.id);
+}
+
+static bool shares_group(const struct yk_peers *peers, const struct yk_peer *source)
+{
+    return source != NULL && yk_peers_with_media(peers, yk_peer_text(source).media, source) != NULL;
+}
+
+/* `source` is the node itself for a producer. */
+static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const struct yk_peer *peer,
+                                          const struct yk_peer *source)
+{
+    yk_faults shared = shares_group(peers, source) ? YK_FAULT_BIT(YK_FAULT_SHARED_GROUP) : 0;
+    struct yk_node_verdict verdict =
+        yk_verdict_make(worst(yk_faults_of(peer) | shared), &peer->entry.id, peer->role);
+
+    if (verdict.owner == YK_BLAME_SOURCE && source != NULL) {
+        verdict.node = source->entry.id;
+    }
+    if (peer->state == YK_STATE_ERROR) {
+        verdict.impact = YK_IMPACT_FAILED;
+    } else if (peer->state == YK_STATE_PENDING && verdict.impact == YK_IMPACT_DEGRADED) {
+        verdict.impact = YK_IMPACT_WAITING;
+    }
+    return verdict;
+}
+
+static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
+                                             const struct yk_peer *screen)
+{
+    const struct yk_id *id = &screen->pairing.producer;
+    const struct yk_peer *source = yk_peers_find(peers, id);
+    struct yk_node_verdict verdict = yk_verdict_from_source(source);
+
+    if (verdict.fault != YK_FAULT_NONE) {
+        return verdict;
+    }
+    verdict = own_verdict(peers, screen, source);
+    /* A screen with a picture knows better than an observer that has just started. */
+    if (source == NULL) {
+        return verdict.impact == YK_IMPACT_WAITING ? inherit(YK_FAULT_SOURCE_OFFLINE, id) : verdict;
+    }
+    if (verdict.fault == YK_FAULT_NO_STREAM && source->state == YK_STATE_PENDING) {
+        return inherit(YK_FAULT_SOURCE_NOT_READY, id);
+    }
+    return verdict;
+}
+
+struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    if (peer->presence != YK_PRESENCE_LIVE) {
+        return yk_verdict_make(is_host_down(peers, peer) ? YK_FAULT_HOST_DOWN : YK_FAULT_OFFLINE,
+                               &peer->entry.id, peer->role);
+    }
+    if (peer->role == YK_ROLE_PRODUCER) {
+        return own_verdict(peers, peer, peer);
+    }
+    return peer->pairing.producer.size > 0 ? paired_verdict(peers, peer)
+                                           : own_verdict(peers, peer, NULL);
+}
+
+const char *yk_fault_owner_name(enum yk_fault_owner owner)
+{
+    static const char *const names[] = {[YK_BLAME_NODE] = "",
+                                        [YK_BLAME_SOURCE] = "source",
+                                        [YK_BLAME_NETWORK] = "network",
+                                        [YK_BLAME_SCREEN] = "screen",
+                                        [YK_BLAME_HOST] = "host"};
+
+    return names[owner];
+}
+
+struct yk_verdict_members yk_verdict_members(const struct yk_node_verdict *verdict)
+{
+    const struct yk_fault_info *info = yk_fault_info(verdict->fault);
+
+    return (struct yk_verdict_members){{{"code", info->code},
+                                        {"owner", yk_fault_owner_name(verdict->owner)},
+                                        {"node", verdict->node.text},
+                                        {"label", info->label},
+                                        {"detail", info->detail},
+                                        {"remedy", info->remedy}}};
+}

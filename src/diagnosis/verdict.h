@@ -1,0 +1,39 @@
+/* verdict.h - the one verdict on a node, from its own state and its source's. Tools, APIs, pages,
+ * metrics and the screen all show this result. No I/O, no clock. */
+#pragma once
+
+#include "core/site/peers.h"
+
+struct yk_node_verdict {
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and all other members are zero */
+    enum yk_impact impact;
+    enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
+    struct yk_id node;         /* where to look: the node itself or its source */
+    bool is_inherited;         /* it follows from the source's state, not from the node's own */
+};
+
+/* A verdict's members in JSON, in the same form for every writer. */
+#define YK_VERDICT_MEMBERS 6
+struct yk_verdict_members {
+    struct {
+        const char *name, *value;
+    } list[YK_VERDICT_MEMBERS];
+};
+
+/* What a node last reported about itself, warnings included. A node that is pending or in error
+ * always has a fault. */
+yk_faults yk_faults_of(const struct yk_peer *peer);
+
+/* `peer` need not be one of `peers`. */
+struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer);
+/* The verdict that every screen of this source inherits; healthy when `source` is NULL. */
+struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
+/* The verdict on a node without a current announcement. */
+struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
+                                       enum yk_role role);
+/* The values are valid as long as `verdict` is. */
+struct yk_verdict_members yk_verdict_members(const struct yk_node_verdict *verdict);
+const char *yk_fault_owner_name(enum yk_fault_owner owner);
+
+/* True when both nodes are known to send from one address. */
+bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b);

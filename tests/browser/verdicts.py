@@ -1,0 +1,52 @@
+"""A failed source looks the same everywhere: pages, tools, API and metrics."""
+
+import appliance
+from case import equal, exits, true
+from monitor import Monitor, card, page
+from sites import numbered
+from venue import Venue
+
+
+def test_screens_of_a_dead_transmitter_name_it(lab):
+    venue = Venue(lab, {"Patio": numbered("TV", 9)}, ["Sky 1"], real=False)
+    transmitter = appliance.Appliance(lab.host("transmitter"), channel=7, role="encoder")
+    venue.control.wait_heard(
+        venue.add("sky-2", "producer", "Sky 2", media={"channel": 7, "group": "239.92.0.7"},
+                  driver={"type": "jap", "host": transmitter.address, "port": transmitter.port}),
+        venue.add("door", "consumer", "Door"))
+    door = venue.agents["door"]
+    venue.agents["sky-2"].wait_state("active")
+    venue.control.switch(["door", "patio-tv-1"], "sky-2")
+    with venue.page() as anna:
+        anna.wait_text("[data-screen=door]", "Sky 2")
+        transmitter.close()
+        anna.wait_text("[data-source=sky-2]", "Device offline")
+        anna.wait_text("[data-screen=door]", "Source failed")
+        anna.does("2 in trouble", "Patio TV 1", answer="Sky 2 has failed.")
+        anna.does("Clear", "[data-screen=patio-tv-2]", "[data-source=sky-2]", answer="Source failed Patio TV 2: Sky 2. Sky 2 has failed")
+        anna.audit(axe=False)
+    with page(Monitor(lab)) as seen:
+        seen.wait_text(card("door"), "Source failed: Sky 2")
+        metrics = seen.run("return fetch('/metrics').then((answer) => answer.text())")
+    true('yoke_node_verdict{id="door",code="source-failed",owner="source",node="sky-2"} 1' in metrics, metrics)
+    true('yoke_node_fault{id="sky-2",code="device-offline"} 1' in metrics, metrics)
+
+    verdict = next(screen["verdict"] for screen in venue.control.call("GET", "/state")["screens"] if screen["id"] == "door")
+    equal((verdict["code"], verdict["node"]), ("source-failed", "sky-2"), "control's verdict")
+    listed = next(node for node in door.yoke("list", "--json").json() if node["id"] == "door")
+    equal((listed["state"], listed["verdict"]), ("active", verdict), "list")
+    equal(door.status()["self"]["verdict"], verdict, "the agent's own verdict")
+    why = exits(door.yoke("why", "door", "--json"), 1, "why").json()[-1]
+    equal((why["broken"], why["verdict"]), ("source", verdict), "why")
+    for done in door.yoke("list"), door.yoke("why", "door"), exits(door.yoke("pair", "door", "sky-2"), 0, "pair"):
+        true('source sky-2 "Sky 2" has failed' in done.out + done.err, done.out + done.err)
+
+
+def test_a_dead_source_is_marked_in_a_room_with_one_screen(lab):
+    venue = Venue(lab, {None: ["Lobby"]}, ["Player", "Camera", "Menu"], real=False)
+    venue.control.switch(["lobby"], "player")
+    with venue.page() as anna:
+        venue.crowd.stop("camera")
+        venue.crowd.fail("menu", "error", "any text", ["process-failed"])
+        anna.wait_text(".room-row .troubled[data-source=camera]", "Lost")
+        anna.wait_text(".room-row .troubled[data-source=menu]", "Failed")

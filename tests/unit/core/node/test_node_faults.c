@@ -1,0 +1,77 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/suite.h"
+#include "unit/rig.h"
+
+static struct rig rig;
+
+START_TEST(every_row_has_its_own_code_and_all_texts)
+{
+    yk_faults none = 0;
+
+    for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
+        const struct yk_fault_info *info = yk_fault_info(fault);
+
+        ck_assert_int_eq(yk_fault_parse(yk_slice_of(info->code)), fault);
+        ck_assert(info->label[0] != 0 && info->detail[0] != 0 && info->remedy[0] != 0);
+        ck_assert_uint_le(strlen(info->label), 16); /* it has to fit a tile */
+    }
+    ck_assert_int_eq(yk_fault_parse(yk_slice_of("from-a-later-release")), YK_FAULT_UNKNOWN);
+    ck_assert_int_eq(yk_faults_next(&none), YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(codes_are_announced_while_they_last)
+{
+    rig_start_paired(&rig);
+    rig.faults = YK_FAULT_BIT(YK_FAULT_PACKET_LOSS) | YK_FAULT_BIT(YK_FAULT_SOUND_BUSY);
+    rig_report(&rig, YK_REPORT_ACTIVE, "");
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.announced, rig.faults);
+    rig_bye(&rig, "enc-1");
+    ck_assert_uint_eq(rig.announced, YK_FAULT_BIT(YK_FAULT_SOURCE_UNREACHABLE));
+    rig_intent(&rig, "dec-1", NULL, 8, "op-a");
+    ck_assert_uint_eq(rig.announced, 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+/* Returns the codes of a failed producer whose media leave `room` bytes in a frame. */
+static yk_faults announced_with_room(int room)
+{
+    char media[2 * YK_FRAME_MAX];
+    size_t over;
+    yk_faults announced;
+
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    snprintf(media, sizeof media, "{\"x\":\"%*s\"}", YK_FRAME_MAX, "");
+    rig.options.media = yk_slice_of(media);
+    ck_assert(!yk_node_fits(&rig.options, &over));
+    snprintf(media, sizeof media, "{\"x\":\"%*s\"}", YK_FRAME_MAX - (int)over - room, "");
+    rig.options.media = yk_slice_of(media);
+    rig_start(&rig);
+    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE);
+    rig_report(&rig, YK_REPORT_ERROR, "a text that is longer than the room that the media leave");
+    rig_pass(&rig, 3 * YK_SECOND);
+    rig_expect_has(&rig, "ann error");
+    announced = rig.announced;
+    rig_fini(&rig);
+    return announced;
+}
+
+START_TEST(a_full_frame_loses_text_first_and_codes_last)
+{
+    ck_assert_uint_eq(announced_with_room(30), YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE));
+    ck_assert_uint_eq(announced_with_room(0), 0);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {every_row_has_its_own_code_and_all_texts,
+                                  codes_are_announced_while_they_last,
+                                  a_full_frame_loses_text_first_and_codes_last, NULL};
+
+    return suite_main("node_faults", tests);
+}
