@@ -79,21 +79,18 @@ bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
 static bool is_host_down(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     const struct yk_peer *other = NULL;
+    unsigned lost = 0;
 
     if (peer->presence != YK_PRESENCE_LOST) {
         return false;
     }
-    while ((other = yk_peers_next_live(peers, other)) != NULL) {
-        if (yk_same_host(peer, other)) {
+    while ((other = yk_peers_next_at(peers, peer->source.address.ip, other)) != NULL) {
+        if (!yk_same_host(peer, other) || other->presence == YK_PRESENCE_LIVE) {
             return false;
         }
+        lost += other != peer && other->presence == YK_PRESENCE_LOST;
     }
-    while ((other = yk_peers_next(peers, other)) != NULL) {
-        if (other != peer && other->presence == YK_PRESENCE_LOST && yk_same_host(peer, other)) {
-            return true;
-        }
-    }
-    return false;
+    return lost > 0;
 }
 
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,

@@ -110,8 +110,57 @@ static void set_presence(struct yk_peers *peers, struct yk_peer *peer, enum yk_p
     }
 }
 
+static uint32_t bucket_of(uint32_t hash, const uint8_t *bytes, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        hash = hash * 257 + bytes[i];
+    }
+    return hash % YK_PEER_BUCKETS + 1;
+}
+
+static uint32_t media_bucket(const struct yk_stream_address *address, struct yk_slice media)
+{
+    if (address->is_usable) {
+        return bucket_of(address->port, address->group, sizeof address->group);
+    }
+    return media.size > 0 ? bucket_of(0, media.data, media.size) : 0;
+}
+
+/* Moves the peer to this bucket; 0 removes it from the index. */
+static void reindex(struct yk_peers *peers, struct yk_peer *peer, enum yk_peer_index index,
+                    uint32_t bucket)
+{
+    struct yk_peer_link *link = &peer->links[index];
+    struct yk_peer *previous = peer_at(peers, link->previous), *next = peer_at(peers, link->next);
+    uint32_t *first = peers->buckets[index];
+
+    if (link->bucket == bucket) {
+        return;
+    }
+    *(previous != NULL ? &previous->links[index].next : &first[link->bucket]) = link->next;
+    if (next != NULL) {
+        next->links[index].previous = link->previous;
+    }
+    *link = (struct yk_peer_link){.bucket = bucket, .next = first[bucket]};
+    if (bucket != 0) {
+        first[bucket] = number_of(peers, peer);
+    }
+    next = peer_at(peers, link->next);
+    if (next != NULL) {
+        next->links[index].previous = first[bucket];
+    }
+}
+
+static const struct yk_peer *next_in_bucket(const struct yk_peers *peers, enum yk_peer_index index,
+                                            uint32_t bucket, const struct yk_peer *peer)
+{
+    return peer_at(peers, peer == NULL ? peers->buckets[index][bucket] : peer->links[index].next);
+}
+
 static void forget(struct yk_peers *peers, struct yk_peer *peer)
 {
+    reindex(peers, peer, YK_BY_MEDIA, 0);
+    reindex(peers, peer, YK_BY_HOST, 0);
     set_presence(peers, peer, YK_PRESENCE_GONE);
     yk_table_remove(&peers->table, peer);
 }
@@ -158,14 +207,23 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     peer->faults = ann->faults;
     peer->pairing = ann->pairing;
     change->has_new_media = store_text(peer, ann);
+    if (change->has_new_media) {
+        reindex(peers, peer, YK_BY_MEDIA, media_bucket(&peer->stream, yk_peer_text(peer).media));
+    }
 }
 
 bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, enum yk_drop drop,
                           struct yk_address from, yk_time now)
 {
     struct yk_peer *peer = yk_table_find(&peers->table, &frame->origin);
+    bool has_two_senders;
 
-    return peer != NULL && yk_source_note(&peer->source, frame, drop, from, now);
+    if (peer == NULL) {
+        return false;
+    }
+    has_two_senders = yk_source_note(&peer->source, frame, drop, from, now);
+    reindex(peers, peer, YK_BY_HOST, bucket_of(0, peer->source.address.ip, 4));
+    return has_two_senders;
 }
 
 void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uint8_t here[4],
@@ -177,6 +235,7 @@ void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uin
         peer->source = (struct yk_source){.received = now, .proved = now, .is_two = true};
         memcpy(peer->source.address.ip, here, sizeof peer->source.address.ip);
         memcpy(peer->source.other.ip, there, sizeof peer->source.other.ip);
+        reindex(peers, peer, YK_BY_HOST, bucket_of(0, here, 4));
     }
 }
 
@@ -268,15 +327,27 @@ const struct yk_peer *yk_peers_next(const struct yk_peers *peers, const struct y
     return peer == NULL ? yk_table_oldest(&peers->table) : yk_table_next(&peers->table, peer);
 }
 
+const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8_t ip[4],
+                                       const struct yk_peer *peer)
+{
+    do {
+        peer = next_in_bucket(peers, YK_BY_HOST, bucket_of(0, ip, 4), peer);
+    } while (peer != NULL && memcmp(peer->source.address.ip, ip, 4) != 0);
+    return peer;
+}
+
 const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct yk_slice media,
                                           const struct yk_peer *except)
 {
     const struct yk_peer *peer = NULL;
     struct yk_stream_address address;
+    uint32_t bucket;
 
     yk_stream_address_read(&address, media, NULL);
-    while (media.size > 0 && (peer = yk_peers_next_live(peers, peer)) != NULL) {
-        if (peer != except && peer->role == YK_ROLE_PRODUCER &&
+    bucket = media_bucket(&address, media);
+    while ((peer = next_in_bucket(peers, YK_BY_MEDIA, bucket, peer)) != NULL) {
+        if (peer != except && peer->presence == YK_PRESENCE_LIVE &&
+            peer->role == YK_ROLE_PRODUCER &&
             (address.is_usable ? yk_stream_address_equal(&peer->stream, &address)
                                : yk_slice_equal(yk_peer_text(peer).media, media))) {
             return peer;

@@ -7,6 +7,14 @@
 #include "core/wire/frame.h"
 #include "core/wire/stream_address.h"
 
+/* Hash indexes, so that a verdict on every node does not compare every pair of nodes. */
+enum yk_peer_index { YK_BY_MEDIA, YK_BY_HOST, YK_PEER_INDEXES };
+#define YK_PEER_BUCKETS 251
+struct yk_peer_link {
+    uint32_t bucket; /* counted from 1; 0: not in this index */
+    uint32_t previous, next;
+};
+
 enum yk_presence {
     YK_PRESENCE_LIVE = 1, /* announced within YK_PEER_TIMEOUT */
     YK_PRESENCE_LOST,     /* timed out */
@@ -33,6 +41,7 @@ struct yk_peer {
     yk_time state_since;             /* when it first announced this state for this pairing */
     struct yk_pairing pairing;       /* only for consumers */
     struct yk_stream_address stream; /* from its media */
+    struct yk_peer_link links[YK_PEER_INDEXES];
     uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
     uint8_t text[YK_FRAME_MAX];
 };
@@ -47,6 +56,7 @@ struct yk_peers {
     struct yk_table table;
     uint32_t live_newest, live_oldest, live_count;
     uint64_t evicted; /* peers removed because the table was full */
+    uint32_t buckets[YK_PEER_INDEXES][YK_PEER_BUCKETS + 1]; /* the first peer of each */
 };
 
 size_t yk_peers_memory(uint32_t tracked);
@@ -95,6 +105,9 @@ yk_time yk_peers_deadline(const struct yk_peers *peers);
 /* Finds a peer, live or not; NULL when it is not known. */
 const struct yk_peer *yk_peers_find(const struct yk_peers *peers, const struct yk_id *id);
 bool yk_peers_is_live(const struct yk_peers *peers, const struct yk_id *id);
+/* Iterates over the peers that send from this address, live or not. Start with `peer` NULL. */
+const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8_t ip[4],
+                                       const struct yk_peer *peer);
 /* Finds a live producer that announces the same group and port as this media (canonical JSON),
  * other than `except`, which may be NULL. Media without an address are compared byte by byte. Gives
  * NULL when there is none, or when `media` is empty. */
