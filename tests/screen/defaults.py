@@ -191,12 +191,15 @@ def test_status_list_and_why_warn_while_the_screen_stays_active(lab):
     stream = wait_stream(decoder, "no-device")
     warnings = stream["sound_problem"], stream["decoder_problem"]
     expect(" ".join(warnings), "connect a sound card", "load the driver")
-    expect(decoder.yoke("list", "--json").out, *map(json.dumps, warnings))
+    wait_for("its own host lists both", lambda: all(json.dumps(one) in decoder.yoke("list", "--json").out for one in warnings))
     wait_for("another host lists both", lambda: all(warning in encoder.yoke("list").out for warning in warnings))
-    for node in (decoder, encoder):
+
+    def why_warns(node):
         done = node.yoke("why", screen.node)
-        case.exits(done, 0, "why")
-        expect(done.out, "active", *warnings)
+        return done.exit == 0 and all(text in done.out for text in ("active", *warnings))
+
+    # A busy machine can stall the picture for a moment, and only an active screen warns.
+    wait_for("why warns on both hosts and exits 0", lambda: why_warns(decoder) and why_warns(encoder))
 
 
 def test_working_sound_and_chosen_software_decoding_are_no_problems(lab):
