@@ -4,6 +4,11 @@
 
 #include "diagnosis/label.h"
 
+/* No source causes these, and no other source would give such a screen a picture. */
+#define BROKEN_SCREEN                                                                \
+    (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE) | \
+     YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+
 /* COMPATIBILITY: agents up to 9424c83 announce no codes. This is the only function that matches a
  * node's sentences. They are that release's: never update or extend them. */
 static yk_faults faults_of_9424c83(const struct yk_peer *peer)
@@ -166,7 +171,7 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     const struct yk_peer *source = yk_peers_find(peers, id);
     struct yk_node_verdict verdict = yk_verdict_from_source(source);
 
-    if (verdict.fault != YK_FAULT_NONE) {
+    if (verdict.fault != YK_FAULT_NONE && (yk_faults_of(screen) & BROKEN_SCREEN) == 0) {
         return verdict;
     }
     verdict = own_verdict(peers, screen, source);

@@ -124,6 +124,10 @@ START_TEST(a_screen_inherits_the_fault_of_its_source)
     begin();
     report(saying(source(), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_OFFLINE);
     expect_blamed_source(YK_FAULT_SOURCE_FAILED);
+    report(saying(screen(), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_OFFLINE);
+    ck_assert_int_eq(verdict("tv").fault, YK_FAULT_DEVICE_OFFLINE);
+    ck_assert_str_eq(verdict("tv").node.text, "tv");
+    cli_hear(&rig, screen());
     report(saying(source(), YK_STATE_PENDING, ""), YK_FAULT_NONE);
     ck_assert_int_eq(verdict("tv").fault, YK_FAULT_NONE);
     report(saying(screen(), YK_STATE_PENDING, ""), YK_FAULT_NO_STREAM);
