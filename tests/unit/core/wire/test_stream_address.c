@@ -67,11 +67,24 @@ START_TEST(groups_are_parsed_like_inet_pton)
 }
 END_TEST
 
+START_TEST(addresses_differ_by_port_and_by_usability)
+{
+    const struct yk_stream_address channel = {{239, 1, 1, 1}, 0, true};
+    const struct yk_stream_address stream = {{239, 1, 1, 1}, 5004, true};
+    const struct yk_stream_address unusable = {{239, 1, 1, 1}, 0, false};
+
+    ck_assert(yk_stream_address_equal(&stream, &stream));
+    ck_assert(!yk_stream_address_equal(&channel, &stream));
+    ck_assert(!yk_stream_address_equal(&channel, &unusable));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         only_streams_and_channels_have_an_address,
         groups_are_parsed_like_inet_pton,
+        addresses_differ_by_port_and_by_usability,
         NULL,
     };
 
