@@ -25,6 +25,9 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
         anna.does("2 in trouble", "Patio TV 1", answer="Sky 2 has failed.")
         anna.does("Clear", "[data-screen=patio-tv-2]", "[data-source=sky-2]", answer="Source failed Patio TV 2: Sky 2. Sky 2 has failed")
         anna.audit(axe=False)
+        venue.control.switch(["door"], "sky-2")
+        anna.press("Log")
+        anna.wait_text("body", "Source failed: Sky 2")
     with page(Monitor(lab)) as seen:
         seen.wait_text(card("door"), "Source failed: Sky 2")
         metrics = seen.run("return fetch('/metrics').then((answer) => answer.text())")

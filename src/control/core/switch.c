@@ -95,6 +95,22 @@ void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line)
     *place = line;
 }
 
+/* A switch to a source that does not work is saved, but gives no picture. */
+static void add_source_verdict(const struct yk_switch_line *line, json_t *result)
+{
+    const struct yk_id *id = &line->wanted.source;
+    const struct yk_peer *source = yk_peers_find(&line->of->control->observer.site.peers, id);
+    struct yk_node_verdict verdict =
+        source == NULL && id->size > 0
+            ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
+            : yk_verdict_from_source(source);
+
+    if (line->result >= YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR &&
+        verdict.fault != YK_FAULT_NONE) {
+        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+    }
+}
+
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
                       json_t *text)
 {
@@ -106,6 +122,10 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
     line->decided_at = request->control->now;
     json_decref(line->more);
     line->more = text != NULL ? json_pack("{s:o}", "text", text) : NULL;
+    if (result == YK_RESULT_ACTIVE && line->more == NULL) {
+        line->more = json_object();
+        add_source_verdict(line, line->more);
+    }
     yk_switch_changed(request);
 }
 
@@ -288,22 +308,6 @@ static void count_outcomes(const struct yk_switch *request, const json_t *result
         const char *outcome = yk_text_of(json_array_get(results, i), "outcome");
 
         json_object_set_new(counts, outcome, json_integer(yk_integer_of(counts, outcome) + 1));
-    }
-}
-
-/* A switch to a source that does not work is saved, but gives no picture. */
-static void add_source_verdict(const struct yk_switch_line *line, json_t *result)
-{
-    const struct yk_id *id = &line->wanted.source;
-    const struct yk_peer *source = yk_peers_find(&line->of->control->observer.site.peers, id);
-    struct yk_node_verdict verdict =
-        source == NULL && id->size > 0
-            ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
-            : yk_verdict_from_source(source);
-
-    if (line->result >= YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR &&
-        verdict.fault != YK_FAULT_NONE) {
-        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
     }
 }
 

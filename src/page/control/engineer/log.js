@@ -127,6 +127,10 @@
     const went = lines.filter((line) => !refusalText(line)).length;
     const failed = lines.filter(failureText);
     const details = lines.length === 1 ? capitalised(failureText(lines[0]) ?? "") : linesText(failed, failureText);
+    const dark = lines.find((line) => line.verdict);
+    if (dark && !row.past_lock && failed.length === 0) {
+      return ["Switched", `${dark.verdict.label}: ${sourceName(dark.source)}`, "bad"];
+    }
     if (row.past_lock || failed.length === 0) {
       return row.past_lock ? ["Went past a lock", details, "bad"] : ["Done", "", "good"];
     }
