@@ -100,7 +100,7 @@ def fetch_armhf(folder):
 
 
 def compile_probe(target, *compiler):
-    sources = ("media/sandbox.c", "screen/devices.c", "base/fence.c", "base/refusal.c", "base/utf8.c")
+    sources = ("media/sandbox.c", "screen/devices.c", "base/fence.c", "base/fence_remedy.c", "base/refusal.c", "base/utf8.c")
     run(*compiler, "-std=c17", "-D_GNU_SOURCE", "-I.", "-o", target, HERE / "probe.c", *sources, "-lseccomp", cwd=ROOT / "src")
 
 
