@@ -73,7 +73,8 @@ def driver_of(guest, busid):
 
 def status(guest, busid):
     """usbip_status: 1 available, 2 in use."""
-    return int(guest.run(f"cat /sys/bus/usb/devices/{busid}/usbip_status"))
+    # 0: not bound, as for a moment while the producer reclaims it.
+    return int(guest.run(f"cat /sys/bus/usb/devices/{busid}/usbip_status || echo 0"))
 
 
 def wait_status(guest, busid, wanted):
