@@ -50,8 +50,9 @@ def test_another_program_attaches_at_the_same_moment(building):
     usb.bind_by_hand(building, building.attic, "1-1")
     devices, seat = usb.room(building, "1-1", "1-2")
     seat.pair("devices", wait="applied")
-    other = building.screen.send(f"n=0; until usbip attach -r {building.attic.address} -b 1-1 || [ $n -ge 10 ]; "
-                                 "do n=$((n + 1)); done")
+    # When usbip loses the race for a port, it retries that same port forever.
+    other = building.screen.send(f"n=0; until timeout 15 usbip attach -r {building.attic.address} -b 1-1 || [ $n -ge 10 ]; "
+                                 "do n=$((n + 1)); sleep 1; done")
     seat.wait_state("active", LONG_S)
     case.equal(building.screen.wait(other, LONG_S).status, 0, "the other program's attach")
     in_use = usb.wait_ports(building.screen, 3)
