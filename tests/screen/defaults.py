@@ -66,7 +66,7 @@ def test_the_picture_moves_without_a_gpu_or_a_sound_card(lab):
         case.equal((facts["starts"], facts["decoder_errors"], facts["sound"]), (1, 0, "no-device"), "starts, errors, sound")
     case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
     log = screen.process.log()
-    case.equal((log.count("no sound ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
+    case.equal((log.count("no audio ("), log.count("no hardware decoding (")), (1, 1), f"warnings in:\n{log}")
 
 
 def test_xhost_is_not_advised_when_the_server_accepts_the_user(lab):
@@ -160,9 +160,9 @@ def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
 
 def test_check_names_cause_and_remedy(lab):
     screen = IdleScreen(lab)
-    expect(check(screen), "sound: none", "no sound (no sound card); connect", "no hardware decoding (no device); load")
-    for mode, phrases in ((0o600, ("no sound (permission denied)", "group audio", "groups video and render")),
-                          (0o666, ("no sound (cannot open device)", "aplay -L", "Playback open error", "va-driver-all"))):
+    expect(check(screen), "sound: none", "no audio (no sound card); connect", "no hardware decoding (no device); load")
+    for mode, phrases in ((0o600, ("no audio (permission denied)", "group audio", "groups video and render")),
+                          (0o666, ("no audio (cannot open device)", "aplay -L", "Playback open error", "va-driver-all"))):
         add_device(screen, "snd/controlC0", mode)
         add_device(screen, "dri/renderD128", mode)
         expect(check(screen), *phrases)
