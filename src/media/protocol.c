@@ -34,11 +34,17 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
     if (request->order == YK_SCREEN_PLAY) {
         write_number(&writer, "generation", request->generation);
     }
+    if (request->order == YK_SCREEN_PLAY && request->selection.language[0] != '\0') {
+        write_text(&writer, "language", request->selection.language);
+    }
     if (request->order == YK_SCREEN_TEXT) {
         write_number(&writer, "large", request->large);
         write_number(&writer, "ms", request->ms);
     }
     write_text(&writer, "order", orders[request->order]);
+    if (request->order == YK_SCREEN_PLAY && request->selection.program != 0) {
+        write_number(&writer, "program", request->selection.program);
+    }
     if (request->order == YK_SCREEN_TEXT) {
         write_text(&writer, "text", request->text);
     }
@@ -91,7 +97,7 @@ static bool is_object(struct yk_json *json, struct yk_slice message)
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
 {
     struct yk_json json;
-    uint64_t ms;
+    uint64_t ms, program;
     char word[8];
 
     memset(request, 0, sizeof *request);
@@ -105,11 +111,14 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
         }
     }
     request->generation = read_number(&json, "generation");
+    program = read_number(&json, "program");
+    request->selection.program = (uint16_t)program;
+    read_text(&json, "language", request->selection.language, sizeof request->selection.language);
     ms = read_number(&json, "ms");
     request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
     request->large = read_number(&json, "large") != 0;
     read_text(&json, "text", request->text, sizeof request->text);
-    return request->order != 0;
+    return request->order != 0 && program <= UINT16_MAX;
 }
 
 bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message)

@@ -5,6 +5,7 @@
  * facts every second, and within 250 ms after a change. Both ignore unknown members, so that either may be newer.
  *
  *   {"generation":7,"order":"play"}              with a joined socket (SCM_RIGHTS): show this stream
+ *   {"generation":7,"language":"deu","order":"play","program":28106}    the same, with a selection
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *
@@ -31,12 +32,19 @@
 
 enum yk_screen_order { YK_SCREEN_PLAY = 1, YK_SCREEN_STOP, YK_SCREEN_TEXT, YK_SCREEN_ORDER_END };
 
+/* What to play of a stream that has several programs or audio tracks. */
+struct yk_screen_selection {
+    uint16_t program; /* program number (service ID); 0: the first with unscrambled video */
+    char language[4]; /* preferred audio language, ISO 639-2 in lower case; "": none */
+};
+
 struct yk_screen_request {
     enum yk_screen_order order;
-    uint64_t generation;               /* PLAY: repeated in the facts */
-    char text[YK_SCREEN_TEXT_MAX + 1]; /* TEXT: "" removes the last one */
-    uint32_t ms;                       /* TEXT: how long; 0: until the next one */
-    bool large;                        /* TEXT: to be read from far away */
+    uint64_t generation;                  /* PLAY: repeated in the facts */
+    struct yk_screen_selection selection; /* PLAY */
+    char text[YK_SCREEN_TEXT_MAX + 1];    /* TEXT: "" removes the last one */
+    uint32_t ms;                          /* TEXT: how long; 0: until the next one */
+    bool large;                           /* TEXT: to be read from far away */
 };
 
 /* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the

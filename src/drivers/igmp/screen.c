@@ -32,6 +32,7 @@ struct yk_igmp_screen {
     int error;             /* why it is not connected */
     int stream;            /* -1: none */
     bool is_clear;
+    struct yk_screen_selection selection;
     uint64_t generation;           /* number of the last order to play */
     struct yk_screen_request text; /* the last one */
     struct yk_screen_facts facts;
@@ -67,7 +68,8 @@ static void disconnect(struct yk_igmp_screen *screen, int error)
 
 static void send_order(struct yk_igmp_screen *screen)
 {
-    struct yk_screen_request request = {.order = YK_SCREEN_PLAY, .generation = screen->generation};
+    struct yk_screen_request request = {
+        .order = YK_SCREEN_PLAY, .generation = screen->generation, .selection = screen->selection};
     uint8_t message[YK_SCREEN_MESSAGE_MAX];
 
     if (screen->connection == NULL || (screen->stream < 0 && !screen->is_clear)) {
@@ -80,6 +82,13 @@ static void send_order(struct yk_igmp_screen *screen)
                         (struct yk_slice){message, yk_screen_request_write(&request, message)},
                         screen->stream)) {
         disconnect(screen, errno);
+    }
+}
+
+void yk_igmp_screen_select(struct yk_igmp_screen *screen, struct yk_screen_selection selection)
+{
+    if (screen != NULL) {
+        screen->selection = selection;
     }
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/refusal.h"
 #include "core/wire/fault.h"
+#include "media/protocol.h"
 #include "media/stream.h"
 
 struct yk_igmp_screen;
@@ -19,6 +20,8 @@ struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
 /* Disconnects; the player keeps its picture. The loop has to run once more, to free the memory. */
 void yk_igmp_screen_close(struct yk_igmp_screen *screen);
 
+/* Sets program and language for later calls of yk_igmp_screen_play. `screen` may be NULL. */
+void yk_igmp_screen_select(struct yk_igmp_screen *screen, struct yk_screen_selection selection);
 /* Shows the stream that `socket` receives. The socket must stay open until the next call of one of
  * these three functions. The first two do nothing when `screen` is NULL. */
 void yk_igmp_screen_play(struct yk_igmp_screen *screen, int socket);
