@@ -258,7 +258,7 @@ $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libme
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
-$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libbase.a
+$(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libavutil libseccomp)
 
 $(eval $(call module,http,http,libmicrohttpd))

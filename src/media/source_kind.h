@@ -3,10 +3,16 @@
 
 #include <stdbool.h>
 
-enum yk_source_type { YK_SOURCE_TEST = 1, YK_SOURCE_DESKTOP, YK_SOURCE_CAPTURE, YK_SOURCE_FILE };
+enum yk_source_type {
+    YK_SOURCE_TEST = 1,
+    YK_SOURCE_DESKTOP,
+    YK_SOURCE_CAPTURE,
+    YK_SOURCE_FILE,
+    YK_SOURCE_NETWORK
+};
 
 struct yk_source_kind {
-    const char *prefix; /* the whole name, unless a path follows */
+    const char *prefix; /* the whole name, unless a path or the rest of a URL follows */
     enum yk_source_type type;
     bool has_path;      /* of a device or file, which the sandbox must allow */
     bool is_live;       /* delivers each picture when it is due, so it needs no pacing */

@@ -1,0 +1,38 @@
+/* encoder_settings.h - what yoke-encoder is told at its start:
+ *
+ *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
+ *
+ * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is seconds, audio, program or language. If
+ * SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
+#pragma once
+
+#include <netinet/in.h>
+
+#include "media/source_kind.h"
+#include "media/url.h"
+
+#define YK_ENCODER_USAGE                                                               \
+    "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \
+    "KBITS-PER-S [seconds=N] [audio=DEVICE] [program=N] [language=CODE]\n"
+#define YK_ENCODER_AUTO "auto"
+#define YK_ENCODER_SOURCE_ON_INPUT "-"
+
+struct yk_encoder_settings {
+    const struct yk_source_kind *kind;
+    char source[YK_URL_MAX]; /* "file:/a.mp4", or a normalized URL: show it only redacted */
+    struct sockaddr_in group;
+    struct in_addr interface;
+    int width, height, frame_rate, kbits_per_s;     /* defaults if not given */
+    bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
+    int seconds;                                    /* per image of a folder */
+    char audio[128];                                /* ALSA capture device; "": no audio */
+    int program;      /* MPEG-TS program number; 0: the first one with video */
+    char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
+};
+
+/* Sets the size, rates and seconds that were not given. */
+void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);
+/* Reads the command line, and the source from the socket `input` if it says so. Erases a URL from
+ * `argv`. False on a usage error. */
+bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, char **argv,
+                              int input);

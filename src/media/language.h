@@ -1,0 +1,12 @@
+/* language.h - ISO 639 language codes, as users type them and as audio tracks carry them. */
+#pragma once
+
+#include <stdbool.h>
+
+#define YK_LANGUAGE_MAX 4 /* bytes, terminated */
+
+/* Writes the ISO 639-2/T form of a code: "deu" for "de", "GER" and "deu". Any three letters are
+ * accepted, since broadcasters use private codes such as "qaa". False for other text. */
+bool yk_language_parse(char out[YK_LANGUAGE_MAX], const char *code);
+/* True when both name the same language. `tag` may be NULL, or have a region ("de-AT"). */
+bool yk_language_matches(const char *wanted, const char *tag);

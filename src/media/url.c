@@ -1,0 +1,140 @@
+#include "media/url.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define DIGITS "0123456789"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+#define AUTHORITY_END "/?#"
+
+/* Where each part starts in scheme://login@host:port/rest. */
+struct parts {
+    const char *login, *host, *rest;
+};
+
+/* True when `text` starts with a complete HOST, HOST:PORT or :PORT. */
+static bool is_host(const char *text)
+{
+    const char *at = text + strspn(text, LETTERS DIGITS ".-_");
+
+    if (text[0] == '[') {
+        at = text + 1 + strspn(text + 1, LETTERS DIGITS ":.%");
+        if (*at++ != ']') {
+            return false;
+        }
+    }
+    if (*at == ':') {
+        unsigned long port = isdigit((unsigned char)at[1]) ? strtoul(at + 1, NULL, 10) : 0;
+
+        if (port == 0 || port > 65535) {
+            return false;
+        }
+        at += 1 + strspn(at + 1, DIGITS);
+    }
+    return at > text && strcspn(at, AUTHORITY_END) == 0;
+}
+
+/* Reads the authority that continues at `from`, as RFC 3986 does. */
+static void find_host(struct parts *parts, const char *from)
+{
+    size_t size = strcspn(from, AUTHORITY_END);
+    const char *sign = memrchr(from, '@', size);
+
+    parts->host = sign != NULL ? sign + 1 : from;
+    parts->rest = from + size;
+}
+
+/* Decides whether a later "@" ends the login (admin:12/3@camera) or belongs to the path or query
+ * (cdn.example:80/live@1). */
+static bool is_inside_password(const char *url, const struct parts *parts)
+{
+    size_t size = (size_t)(parts->rest - parts->host);
+
+    if (strncasecmp(url, "srt:", 4) == 0 ||
+        memchr(parts->login, ':', (size_t)(parts->rest - parts->login)) == NULL) {
+        return false;
+    }
+    if (!is_host(parts->host) || parts->rest[0] == '#') {
+        return true;
+    }
+    return strcspn(parts->host, ".[") >= size && strncmp(parts->host, "localhost", 9) != 0 &&
+           parts->rest[strcspn(parts->rest, "=@")] == '@';
+}
+
+/* False when there is no scheme. */
+static bool split(struct parts *parts, const char *url)
+{
+    size_t scheme = strspn(url, LETTERS);
+    const char *sign;
+
+    if (scheme == 0 || strncmp(url + scheme, "://", 3) != 0) {
+        return false;
+    }
+    parts->login = url + scheme + 3;
+    find_host(parts, parts->login);
+    while ((sign = strchr(parts->rest, '@')) != NULL && is_inside_password(url, parts)) {
+        find_host(parts, sign);
+    }
+    return true;
+}
+
+/* True when no other reading of the URL makes the host part of a password or a query. */
+static bool is_host_certain(const struct parts *parts)
+{
+    size_t login = (size_t)(parts->host - parts->login);
+    size_t first = strcspn(parts->login, AUTHORITY_END);
+
+    return is_host(parts->host) && strchr(parts->rest, '@') == NULL &&
+           (first >= login || memchr(parts->login + first, '=', login - first) == NULL);
+}
+
+const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url)
+{
+    struct parts parts;
+
+    if (!split(&parts, url)) {
+        snprintf(out, YK_URL_REDACTED_MAX, "...");
+    } else if (!is_host_certain(&parts)) {
+        snprintf(out, YK_URL_REDACTED_MAX, "%.*s...", (int)(parts.login - url), url);
+    } else {
+        snprintf(out, YK_URL_REDACTED_MAX, "%.*s%.*s%s", (int)(parts.login - url), url,
+                 (int)(parts.rest - parts.host), parts.host,
+                 parts.rest[0] == '/' && parts.rest[1] != '\0' ? "/..." : "");
+    }
+    return out;
+}
+
+static bool needs_encoding(const char *at)
+{
+    if (at[0] == '%') {
+        return !isxdigit((unsigned char)at[1]) || !isxdigit((unsigned char)at[2]);
+    }
+    return strchr(LETTERS DIGITS "-._~:", at[0]) == NULL;
+}
+
+bool yk_url_normalize(char out[YK_URL_MAX], const char *url)
+{
+    struct parts parts;
+    size_t size = 0;
+
+    if (!split(&parts, url) || !is_host(parts.host)) {
+        return false;
+    }
+    for (const char *at = url; *at != '\0'; at++) {
+        unsigned char byte = (unsigned char)*at;
+
+        if (iscntrl(byte) || size + sizeof "%00" > YK_URL_MAX) {
+            return false;
+        }
+        if (at >= parts.login && at + 1 < parts.host && needs_encoding(at)) {
+            size += (size_t)snprintf(out + size, sizeof "%00", "%%%02X", byte);
+        } else {
+            out[size++] = (char)(at < parts.login ? tolower(byte) : byte);
+        }
+    }
+    out[size] = '\0';
+    return true;
+}

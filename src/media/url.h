@@ -1,0 +1,18 @@
+/* url.h - URLs of network sources, which may hold passwords. */
+#pragma once
+
+#include <stdbool.h>
+
+#define YK_URL_MAX 4096         /* bytes, terminated */
+#define YK_URL_REDACTED_MAX 128 /* bytes, terminated */
+
+/* Writes the only form of a URL that may be shown: "rtsp://camera:554/...". The login, the path and
+ * the query are dropped, since devices take passwords and tokens in all three. If the host could be
+ * part of a password, it is dropped too. Accepts any text. Returns `out`. */
+const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url);
+#define YK_URL_REDACTED(url) yk_url_redact((char[YK_URL_REDACTED_MAX]){0}, (url))
+
+/* Writes the URL with a lower-case scheme and a percent-encoded login, so that a password may be
+ * typed with @ / ? # in it. False when it has no valid host and port, contains a control character
+ * or is too long. */
+bool yk_url_normalize(char out[YK_URL_MAX], const char *url);
