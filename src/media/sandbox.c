@@ -5,6 +5,7 @@
 #include <glob.h>
 #include <linux/landlock.h>
 #include <linux/media.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <seccomp.h>
 #include <stdint.h>
@@ -13,6 +14,7 @@
 #include <sys/ioctl.h>
 #include <sys/ipc.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -42,11 +44,15 @@ static const struct file_rule common_files[] = {
     {NULL, 0},
 };
 
-static const struct file_rule player_files[] = {
+static const struct file_rule audio_files[] = {
     /* ALSA. dmix looks up the group that shares its segments. */
     {"/dev/snd", WRITE},
     {"/etc/{alsa,asound.conf,group,nsswitch.conf}", READ},
     {"~/{.asoundrc,.config/alsa}", READ},
+    {NULL, 0},
+};
+
+static const struct file_rule player_files[] = {
     /* Mesa, VA-API and VDPAU */
     {"/dev/dri", WRITE},
     {"/etc/{drirc,egl,glvnd,vulkan,libva.conf,vdpau_wrapper.cfg}", READ},
@@ -62,6 +68,15 @@ static const struct file_rule player_files[] = {
     {"/sys/{bus,class}", LIST},
     {"/run/udev/data", READ},
     {"/dev/dma_heap", WRITE},
+    {NULL, 0},
+};
+
+#define RESOLVER_FILES "/etc/{resolv.conf,hosts,host.conf,nsswitch.conf,gai.conf}"
+
+static const struct file_rule network_files[] = {
+    {RESOLVER_FILES, READ},
+    {"/etc/{ssl/certs,gnutls/config}", READ},
+    {"/dev/urandom", READ},
     {NULL, 0},
 };
 
@@ -95,6 +110,20 @@ static void allow_files(int ruleset, const struct file_rule *rules)
     }
 }
 
+static void allow_role_files(int ruleset, enum yk_sandbox_role role)
+{
+    allow_files(ruleset, common_files);
+    if (role == YK_SANDBOX_PLAYER || role == YK_SANDBOX_RECORDER) {
+        allow_files(ruleset, audio_files);
+    }
+    if (role == YK_SANDBOX_PLAYER) {
+        allow_files(ruleset, player_files);
+    }
+    if (role == YK_SANDBOX_NETWORK) {
+        allow_files(ruleset, network_files);
+    }
+}
+
 bool yk_sandbox_files(enum yk_sandbox_role role, const char *const *more, struct yk_refusal *why)
 {
     struct landlock_ruleset_attr handled = {.handled_access_fs = HANDLED};
@@ -103,24 +132,39 @@ bool yk_sandbox_files(enum yk_sandbox_role role, const char *const *more, struct
 
     prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     if (ruleset >= 0) {
-        allow_files(ruleset, common_files);
-    }
-    if (ruleset >= 0 && role == YK_SANDBOX_PLAYER) {
-        allow_files(ruleset, player_files);
+        allow_role_files(ruleset, role);
     }
     for (; ruleset >= 0 && *more != NULL; more++) {
         allow_file(ruleset, *more, strncmp(*more, "/dev/", 5) == 0 ? WRITE : READ);
     }
     ok = ruleset >= 0 && syscall(SYS_landlock_restrict_self, ruleset, 0) == 0;
     if (!ok) {
-        yk_refuse(why, YK_EXIT_INTERNAL,
-                  "Landlock: %s: this process may read all that its user may; %s", strerror(errno),
-                  yk_fence_remedy(errno));
+        yk_refuse(why, YK_EXIT_INTERNAL, "Landlock: %s: file access is not restricted; %s",
+                  strerror(errno), yk_fence_remedy(errno));
     }
     if (ruleset >= 0) {
         close(ruleset);
     }
     return ok;
+}
+
+bool yk_sandbox_resolver_is_stale(void)
+{
+    glob_t found = {0};
+    bool is_stale = false;
+
+    (void)glob(RESOLVER_FILES, GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
+
+        if (fd >= 0) {
+            close(fd);
+        } else if (errno == EACCES && access(found.gl_pathv[i], R_OK) == 0) {
+            is_stale = true; /* Landlock does not apply to access() */
+        }
+    }
+    globfree(&found);
+    return is_stale;
 }
 
 /* ---- calls */
@@ -149,8 +193,12 @@ static const char *const allowed_calls[] = {
 };
 
 /* System V IPC, for ALSA's dmix and Intel's media driver. yk_sandbox_memory restricts shmget. */
-static const char player_calls[] =
+static const char ipc_calls[] =
     "shmget shmat shmdt shmctl semget semctl semop semtimedop semtimedop_time64";
+
+/* Without listen and accept. RTP and SRT bind UDP ports. */
+static const char network_calls[] = "connect bind shutdown getsockname getpeername getsockopt "
+                                    "setsockopt sendmmsg epoll_create epoll_create1";
 
 /* The requests of /dev/nvidia-uvm are plain numbers: these two, and the others below 256. */
 #define NVIDIA_UVM_INITIALIZE 0x30000001
@@ -222,10 +270,42 @@ static void allow_calls(scmp_filter_ctx filter)
     (void)seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), SCMP_SYS(clone3), 0);
 }
 
-static void allow_player_calls(scmp_filter_ctx filter)
+static void allow_sockets(scmp_filter_ctx filter, uint32_t family, uint32_t type, uint32_t protocol)
+{
+    const uint32_t protocols[] = {0, protocol};
+
+    for (size_t i = 0; i < sizeof protocols / sizeof *protocols; i++) {
+        (void)seccomp_rule_add(
+            filter, SCMP_ACT_ALLOW, SCMP_SYS(socket), 3,
+            SCMP_A0(SCMP_CMP_MASKED_EQ, UINT32_MAX, family),
+            SCMP_A1(SCMP_CMP_MASKED_EQ, ~(uint32_t)(SOCK_CLOEXEC | SOCK_NONBLOCK), type),
+            SCMP_A2(SCMP_CMP_MASKED_EQ, UINT32_MAX, protocols[i]));
+    }
+}
+
+/* No Unix sockets: they would reach the agent, the X server and D-Bus. */
+static void allow_network_calls(scmp_filter_ctx filter)
 {
     allow_calls(filter);
-    allow_names(filter, player_calls);
+    allow_names(filter, network_calls);
+    allow_sockets(filter, AF_INET, SOCK_STREAM, IPPROTO_TCP);
+    allow_sockets(filter, AF_INET, SOCK_DGRAM, IPPROTO_UDP);
+    allow_sockets(filter, AF_INET6, SOCK_STREAM, IPPROTO_TCP);
+    allow_sockets(filter, AF_INET6, SOCK_DGRAM, IPPROTO_UDP);
+    /* libsrt */
+    allow_use(filter, SCMP_SYS(ioctl), 1, UINT32_MAX, FIOCLEX);
+    allow_use(filter, SCMP_SYS(prctl), 0, UINT32_MAX, PR_GET_NAME);
+}
+
+static void allow_recorder_calls(scmp_filter_ctx filter)
+{
+    allow_calls(filter);
+    allow_names(filter, ipc_calls);
+}
+
+static void allow_player_calls(scmp_filter_ctx filter)
+{
+    allow_recorder_calls(filter);
     /* Stateless V4L2 decoders */
     allow_use(filter, SCMP_SYS(ioctl), 1, UINT32_MAX, MEDIA_REQUEST_IOC_QUEUE);
     allow_use(filter, SCMP_SYS(ioctl), 1, UINT32_MAX, MEDIA_REQUEST_IOC_REINIT);
@@ -250,7 +330,7 @@ static bool set_filter(uint32_t otherwise, void (*add_rules)(scmp_filter_ctx fil
     return error == 0 ||
            yk_refuse(
                why, YK_EXIT_INTERNAL,
-               "seccomp: the filter cannot be set: %s; use a kernel with CONFIG_SECCOMP_FILTER, "
+               "seccomp: cannot install the filter: %s; use a kernel with CONFIG_SECCOMP_FILTER, "
                "in a service that allows it (SystemCallFilter=seccomp)",
                strerror(-error));
 }
@@ -281,6 +361,12 @@ bool yk_sandbox_addresses(struct yk_refusal *why)
 
 bool yk_sandbox_calls(enum yk_sandbox_role role, struct yk_refusal *why)
 {
-    return set_filter(SCMP_ACT_ERRNO(EPERM),
-                      role == YK_SANDBOX_PLAYER ? allow_player_calls : allow_calls, why);
+    static void (*const add_rules[])(scmp_filter_ctx) = {
+        [YK_SANDBOX_ENCODER] = allow_calls,
+        [YK_SANDBOX_RECORDER] = allow_recorder_calls,
+        [YK_SANDBOX_NETWORK] = allow_network_calls,
+        [YK_SANDBOX_PLAYER] = allow_player_calls,
+    };
+
+    return set_filter(SCMP_ACT_ERRNO(EPERM), add_rules[role], why);
 }
