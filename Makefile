@@ -259,7 +259,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libavutil libseccomp)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libswresample libavutil libcrypto libseccomp) -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))

@@ -1,209 +1,246 @@
 #include "encoder/sender.h"
 
+#include <assert.h>
 #include <errno.h>
-#include <libavcodec/avcodec.h>
-#include <libavformat/avformat.h>
-#include <libavutil/channel_layout.h>
+#include <libavutil/intreadwrite.h>
 #include <libavutil/opt.h>
+#include <libavutil/time.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define DATAGRAM_SIZE (7 * 188) /* whole packets of a transport stream that fit an Ethernet frame */
-#define KEY_FRAME_S 5           /* seconds between two key frames that nobody asked for */
-#define BEGINNING 1000000 /* us; the first time in the stream: sound begins a little before 0 */
-#define SOUND_BITS_PER_S 128000
-#define SOUND_RATE 48000
+#include "encoder/compat.h"
+
+#define TS_PACKET_SIZE 188
+#define TS_PID_COUNT 8192
+#define TS_VERSION_COUNT 32
+#define DATAGRAM_SIZE (7 * TS_PACKET_SIZE) /* the most that fits an Ethernet frame */
+#define BURST_DATAGRAMS 32                 /* a larger frame could overflow a receive buffer */
+#define BURST_PAUSE_US 1000
+#define FIRST_TIME_US 10000000 /* leaves room for packets that are due before the first frame */
+#define PCR_LEAD_US 200000     /* a frame must have arrived before it is due: ISO 13818-1, 2.4.2 */
+#define SEND_TIMEOUT_US 3000000
+#define WARNING_PERIOD_US 60000000
 
 struct yk_sender {
     int socket;
-    unsigned long count;
-    int error; /* errno of the last failed send; 0 after it was read */
     AVFormatContext *muxer;
-    AVCodecContext *pictures, *sound;
-    AVPacket *packet;
+    int64_t origin;                   /* the clock's time at timestamp 0 */
+    int64_t last_video_at;            /* the latest pts, on the clock */
+    int64_t last_dts[YK_TRACK_COUNT]; /* in the muxer's time base */
+    enum AVCodecID codecs[YK_TRACK_COUNT];
+    int tables_version;
+    uint8_t counters[TS_PID_COUNT];
+    int sent, error;       /* for the current packet: datagrams, and errno of a failed send */
+    int64_t failing_since; /* 0 while datagrams get out */
+    int64_t next_warning_at;
 };
 
-int yk_sender_open_socket(const struct yk_sender_settings *settings, struct yk_refusal *why)
+static void describe_error(struct yk_failure *failure, int error)
 {
-    int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-
-    if (fd < 0 ||
-        setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &settings->interface,
-                   sizeof settings->interface) != 0 ||
-        connect(fd, (const struct sockaddr *)&settings->group, sizeof settings->group) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET,
-                  "the group cannot be sent to: %s; look at the interface with \"ip address\"",
-                  strerror(errno));
-        if (fd >= 0) {
-            close(fd);
-        }
-        return -1;
-    }
-    return fd;
+    yk_fail(failure, YK_FAULT_PROCESS_FAILED, "cannot send to the multicast group: %s; %s",
+            strerror(error),
+            error == EPERM ? "allow the stream in this host's firewall"
+                           : "check the interface with \"ip address\"");
 }
 
-/* ---- opening; what a failure leaves behind ends with the process */
+struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface,
+                                 struct yk_failure *failure)
+{
+    struct yk_sender *sender = calloc(1, sizeof *sender);
 
-/* An error is kept for yk_sender_pop_error: returning it would stop the muxer for good. */
+    if (sender == NULL || (sender->socket = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) < 0 ||
+        setsockopt(sender->socket, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof interface) !=
+            0 ||
+        connect(sender->socket, (const struct sockaddr *)group, sizeof *group) != 0) {
+        describe_error(failure, errno);
+        yk_sender_close(sender);
+        return NULL;
+    }
+    sender->origin = av_gettime_relative() - FIRST_TIME_US;
+    sender->tables_version = -1;
+    return sender;
+}
+
+static void close_muxer(struct yk_sender *sender)
+{
+    if (sender->muxer != NULL && sender->muxer->pb != NULL) {
+        av_freep(&sender->muxer->pb->buffer);
+        avio_context_free(&sender->muxer->pb);
+    }
+    avformat_free_context(sender->muxer);
+    sender->muxer = NULL;
+}
+
+void yk_sender_close(struct yk_sender *sender)
+{
+    if (sender == NULL) {
+        return;
+    }
+    close_muxer(sender);
+    if (sender->socket >= 0) {
+        close(sender->socket);
+    }
+    free(sender);
+}
+
+int64_t yk_sender_now(const struct yk_sender *sender)
+{
+    int64_t now = av_gettime_relative();
+
+    return FFMAX(now, sender->last_video_at + 1000);
+}
+
+/* ---- datagrams */
+
+/* A new muxer would restart the continuity counters, which receivers count as loss. */
+static void renumber(struct yk_sender *sender, uint8_t *packet)
+{
+    uint8_t *counter = &sender->counters[AV_RB16(packet + 1) % TS_PID_COUNT];
+    bool has_payload = (packet[3] & 0x10) != 0;
+
+    *counter = (*counter + has_payload) & 0x0f;
+    packet[3] = (packet[3] & 0xf0) | *counter;
+}
+
+/* Never returns an error, because that would stop the muxer permanently. */
 static int send_datagram(void *context,
-#if LIBAVFORMAT_VERSION_MAJOR >= 61
+#if YK_FFMPEG_7
                          const
 #endif
                          uint8_t *bytes,
                          int size)
 {
     struct yk_sender *sender = context;
+    uint8_t datagram[DATAGRAM_SIZE];
 
-    if (send(sender->socket, bytes, (size_t)size, 0) < 0) {
+    assert(size <= DATAGRAM_SIZE && size % TS_PACKET_SIZE == 0);
+    memcpy(datagram, bytes, (size_t)size);
+    for (int at = 0; at < size; at += TS_PACKET_SIZE) {
+        renumber(sender, datagram + at);
+    }
+    if (send(sender->socket, datagram, (size_t)size, 0) < 0) {
         sender->error = errno;
-    } else {
-        sender->count++;
+    } else if (++sender->sent % BURST_DATAGRAMS == 0) {
+        av_usleep(BURST_PAUSE_US);
     }
     return size;
 }
 
+/* Waits for a link that is down, because the stream then resumes by itself. Other errors may need
+ * a new socket, which the sandbox forbids. */
+static void handle_send_error(struct yk_sender *sender)
+{
+    bool is_offline = sender->error == ENETDOWN || sender->error == ENETUNREACH;
+    int64_t now = av_gettime_relative();
+    struct yk_failure failure;
+
+    describe_error(&failure, sender->error);
+    if (sender->failing_since == 0 || is_offline) {
+        sender->failing_since = now;
+    }
+    if (now - sender->failing_since > SEND_TIMEOUT_US) {
+        yk_status_failed(&failure);
+        _exit(YK_EXIT_NOT_YET);
+    }
+    if (now >= sender->next_warning_at) {
+        fprintf(stderr, "%s\n", failure.text);
+        sender->next_warning_at = now + WARNING_PERIOD_US;
+    }
+}
+
+/* ---- the muxer */
+
 static int open_muxer(struct yk_sender *sender)
 {
-    uint8_t *buffer = av_malloc(DATAGRAM_SIZE);
     int result = avformat_alloc_output_context2(&sender->muxer, NULL, "mpegts", NULL);
+    uint8_t *buffer = result < 0 ? NULL : av_malloc(DATAGRAM_SIZE);
 
-    sender->packet = av_packet_alloc();
-    if (result < 0 || buffer == NULL || sender->packet == NULL) {
+    if (buffer == NULL) {
         return result < 0 ? result : AVERROR(ENOMEM);
     }
     sender->muxer->pb =
         avio_alloc_context(buffer, DATAGRAM_SIZE, 1, sender, NULL, send_datagram, NULL);
-    sender->muxer->flags |= AVFMT_FLAG_FLUSH_PACKETS;
-    sender->muxer->max_delay = 0;
-    sender->muxer->output_ts_offset = BEGINNING;
-    return sender->muxer->pb == NULL ? AVERROR(ENOMEM) : 0;
-}
-
-static int open_encoder(struct yk_sender *sender, AVCodecContext *encoder, const char *options)
-{
-    AVStream *stream = avformat_new_stream(sender->muxer, NULL);
-    int result = av_set_options_string(encoder, options, "=", ":");
-
-    if (stream == NULL) {
+    if (sender->muxer->pb == NULL) {
+        av_free(buffer);
         return AVERROR(ENOMEM);
     }
+    sender->muxer->flags |= AVFMT_FLAG_FLUSH_PACKETS;
+    sender->muxer->max_delay = PCR_LEAD_US;
+    return av_opt_set_int(sender->muxer->priv_data, "tables_version", sender->tables_version, 0);
+}
+
+static int add_track(struct yk_sender *sender, const AVCodecParameters *parameters)
+{
+    AVStream *stream = avformat_new_stream(sender->muxer, NULL);
+
+    return stream == NULL ? AVERROR(ENOMEM) : avcodec_parameters_copy(stream->codecpar, parameters);
+}
+
+int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
+                    const AVCodecParameters *audio)
+{
+    enum AVCodecID codecs[] = {video->codec_id, audio == NULL ? AV_CODEC_ID_NONE : audio->codec_id};
+    int result;
+
+    if (memcmp(codecs, sender->codecs, sizeof codecs) != 0) {
+        memcpy(sender->codecs, codecs, sizeof codecs);
+        sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
+    }
+    close_muxer(sender);
+    result = open_muxer(sender);
     if (result >= 0) {
-        result = avcodec_open2(encoder, NULL, NULL);
+        result = add_track(sender, video);
     }
-    stream->time_base = encoder->time_base;
-    return result < 0 ? result : avcodec_parameters_from_context(stream->codecpar, encoder);
-}
-
-static int open_pictures(struct yk_sender *sender, const struct yk_sender_settings *settings)
-{
-    const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
-    AVCodecContext *encoder = codec == NULL ? NULL : avcodec_alloc_context3(codec);
-
-    if (encoder == NULL) {
-        return AVERROR_ENCODER_NOT_FOUND;
-    }
-    sender->pictures = encoder;
-    encoder->width = settings->width;
-    encoder->height = settings->height;
-    encoder->pix_fmt = AV_PIX_FMT_YUV420P;
-    encoder->framerate = (AVRational){settings->frame_rate, 1};
-    encoder->time_base = (AVRational){1, settings->frame_rate};
-    encoder->gop_size = KEY_FRAME_S * settings->frame_rate;
-    encoder->max_b_frames = 0;
-    /* A small buffer lets no key frame become a burst that a switch drops. */
-    encoder->bit_rate = encoder->rc_max_rate = settings->kbits_per_s * INT64_C(1000);
-    encoder->rc_buffer_size = settings->kbits_per_s * 1000 / 4;
-    return open_encoder(sender, encoder,
-                        "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0");
-}
-
-static int open_sound(struct yk_sender *sender)
-{
-    const AVCodec *codec = avcodec_find_encoder(AV_CODEC_ID_AAC);
-    AVCodecContext *encoder = codec == NULL ? NULL : avcodec_alloc_context3(codec);
-
-    if (encoder == NULL) {
-        return AVERROR_ENCODER_NOT_FOUND;
-    }
-    sender->sound = encoder;
-    encoder->bit_rate = SOUND_BITS_PER_S;
-    encoder->sample_fmt = AV_SAMPLE_FMT_FLTP;
-    encoder->sample_rate = SOUND_RATE;
-    encoder->time_base = (AVRational){1, SOUND_RATE};
-    av_channel_layout_default(&encoder->ch_layout, 2);
-    return open_encoder(sender, encoder, "");
-}
-
-struct yk_sender *yk_sender_open(const struct yk_sender_settings *settings, int socket,
-                                 struct yk_refusal *why)
-{
-    struct yk_sender *sender = calloc(1, sizeof *sender);
-    int result = AVERROR(ENOMEM);
-
-    if (sender != NULL) {
-        sender->socket = socket;
-        result = open_muxer(sender);
-    }
-    if (result >= 0) {
-        result = open_pictures(sender, settings);
-    }
-    if (result >= 0 && settings->has_sound) {
-        result = open_sound(sender);
+    if (result >= 0 && audio != NULL) {
+        result = add_track(sender, audio);
     }
     if (result >= 0) {
         result = avformat_write_header(sender->muxer, NULL);
     }
-    if (result < 0) {
-        yk_refuse(why, YK_EXIT_INTERNAL,
-                  "the stream cannot be encoded: %s; install libavcodec with x264",
-                  av_err2str(result));
-        return NULL;
+    return FFMIN(result, 0);
+}
+
+static void set_timestamps(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
+{
+    assert(packet->pts != AV_NOPTS_VALUE && packet->dts != AV_NOPTS_VALUE);
+    if (track == YK_TRACK_VIDEO) {
+        sender->last_video_at = FFMAX(sender->last_video_at, packet->pts);
     }
-    return sender;
+    packet->pts -= sender->origin;
+    packet->dts -= sender->origin;
+    av_packet_rescale_ts(packet, AV_TIME_BASE_Q, sender->muxer->streams[track]->time_base);
+    packet->dts = FFMAX(packet->dts, sender->last_dts[track] + 1);
+    packet->pts = FFMAX(packet->pts, packet->dts);
+    sender->last_dts[track] = packet->dts;
 }
 
-/* ---- frames */
-
-static int encode(struct yk_sender *sender, AVCodecContext *encoder, int stream, AVFrame *frame)
+int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
 {
-    AVPacket *packet = sender->packet;
-    int result = avcodec_send_frame(encoder, frame);
+    int result;
 
-    while (result >= 0 && (result = avcodec_receive_packet(encoder, packet)) >= 0) {
-        if (stream == 0 && (packet->flags & AV_PKT_FLAG_KEY) != 0) {
-            /* A receiver that joins for this picture knows nothing of the stream yet. */
-            av_opt_set(sender->muxer->priv_data, "mpegts_flags", "+resend_headers", 0);
-        }
-        packet->stream_index = stream;
-        av_packet_rescale_ts(packet, encoder->time_base, sender->muxer->streams[stream]->time_base);
-        result = av_write_frame(sender->muxer, packet);
-        av_packet_unref(packet);
+    assert(sender->muxer != NULL && track < sender->muxer->nb_streams);
+    if (track == YK_TRACK_VIDEO && (packet->flags & AV_PKT_FLAG_KEY) != 0) {
+        /* A receiver that has just joined needs the tables before the keyframe. */
+        av_opt_set(sender->muxer->priv_data, "mpegts_flags", "+resend_headers", 0);
     }
-    return result == AVERROR(EAGAIN) ? 0 : result;
-}
-
-int yk_sender_picture(struct yk_sender *sender, AVFrame *frame, bool is_key)
-{
-    frame->pict_type = is_key ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
-    return encode(sender, sender->pictures, 0, frame);
-}
-
-int yk_sender_sound(struct yk_sender *sender, AVFrame *frame)
-{
-    return encode(sender, sender->sound, 1, frame);
-}
-
-int yk_sender_pop_error(struct yk_sender *sender)
-{
-    int error = sender->error;
-
-    sender->error = 0;
-    return error;
-}
-
-unsigned long yk_sender_count(const struct yk_sender *sender)
-{
-    return sender->count;
+    set_timestamps(sender, track, packet);
+    packet->stream_index = (int)track;
+    sender->sent = sender->error = 0;
+    result = av_write_frame(sender->muxer, packet);
+    av_packet_unref(packet);
+    if (result >= 0 && track == YK_TRACK_AUDIO) {
+        result = av_write_frame(sender->muxer, NULL); /* or it collects audio for half the lead */
+    }
+    if (sender->sent > 0) {
+        sender->failing_since = 0;
+    }
+    if (sender->sent > 0 && track == YK_TRACK_VIDEO) {
+        yk_status_sending();
+    }
+    if (sender->error != 0) {
+        handle_send_error(sender);
+    }
+    return FFMIN(result, 0);
 }

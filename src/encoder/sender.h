@@ -1,35 +1,30 @@
-/* sender.h - encodes pictures and sound, and sends them to a multicast group as an MPEG transport
- * stream. */
+/* sender.h - sends encoded packets to a multicast group as an MPEG transport stream.
+ * Not thread-safe. Functions that return int return 0 or a libav error. */
 #pragma once
 
-#include <libavutil/frame.h>
-#include <libavutil/rational.h>
+#include <libavcodec/avcodec.h>
 #include <netinet/in.h>
-#include <stdbool.h>
 
-#include "base/refusal.h"
+#include "encoder/status.h"
 
-struct yk_sender_settings {
-    struct sockaddr_in group;
-    struct in_addr interface; /* its address; 0.0.0.0: where the routes lead */
-    int width, height;
-    int frame_rate; /* pictures a second, which are their unit of time */
-    int kbits_per_s;
-    bool has_sound; /* stereo, 48000 samples a second, which are their unit of time */
-};
-
-/* Opens the socket. -1 and `why` when that fails. */
-int yk_sender_open_socket(const struct yk_sender_settings *settings, struct yk_refusal *why);
+enum yk_track { YK_TRACK_VIDEO, YK_TRACK_AUDIO, YK_TRACK_COUNT };
 
 struct yk_sender;
 
-/* NULL and `why` when libav cannot encode that. */
-struct yk_sender *yk_sender_open(const struct yk_sender_settings *settings, int socket,
-                                 struct yk_refusal *why);
-/* Encode a frame and send it at once. Return 0 or an error of libav. */
-int yk_sender_picture(struct yk_sender *sender, AVFrame *frame, bool is_key);
-int yk_sender_sound(struct yk_sender *sender, AVFrame *frame);
-/* The errno of the last send that failed since the previous call; 0 if none did. */
-int yk_sender_pop_error(struct yk_sender *sender);
-/* Datagrams that the kernel has accepted so far. */
-unsigned long yk_sender_count(const struct yk_sender *sender);
+/* Opens the socket, so call it outside the sandbox. `interface` 0.0.0.0 follows the routing table.
+ * NULL and `failure` on an error. */
+struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface,
+                                 struct yk_failure *failure);
+void yk_sender_close(struct yk_sender *sender);
+
+/* The time at which a newly opened source starts, in microseconds: av_gettime_relative(), or just
+ * after the last video packet if that is later. */
+int64_t yk_sender_now(const struct yk_sender *sender);
+/* Sets the tracks; `audio` may be NULL. May be called again: continuity counters continue, and the
+ * tables get a new version if the codecs differ. */
+int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
+                    const AVCodecParameters *audio);
+/* Sends a packet immediately and unreferences it. pts and dts are on the clock of yk_sender_now; a
+ * dts that does not increase is corrected. Sent video is reported to the agent. Exits the process
+ * if the host keeps rejecting all datagrams. */
+int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet);

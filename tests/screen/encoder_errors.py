@@ -33,12 +33,12 @@ def test_a_link_that_is_down_is_logged_once_and_waited_for(lab):
     encoder = start_encoder(host, "test")
     wait_for("a key frame", lambda: keys.times)
     host.link_down()
-    encoder.wait_log("the group cannot be sent to: Network is")
+    encoder.wait_log("cannot send to the multicast group: Network is")
     time.sleep(4)  # any other error ends the encoder after 3 s
     keys.times.clear()
     host.link_up()
     wait_for("a key frame", lambda: keys.times, explain=encoder.log)
-    case.equal(encoder.log().count("cannot be sent to"), 1, "warnings")
+    case.equal(encoder.log().count("cannot send to"), 1, "warnings")
 
 
 def test_a_wayland_desktop_is_named(lab):
@@ -76,5 +76,5 @@ def test_the_advice_without_landlock_fits_the_cause(lab):
         encoder = host.spawn(error, [
             "strace", "-o", "/dev/null", "-e", f"inject=landlock_create_ruleset:error={error}",
             BUILD / "yoke-encoder", f"file:{lab.dir}/missing", RED, PORT, host.address, "160x90", 10, 200])
-        encoder.wait()
+        encoder.wait_log("No such file")
         case.true(advice in encoder.log(), f"{error}: {encoder.log()}")

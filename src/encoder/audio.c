@@ -1,0 +1,231 @@
+#include "encoder/audio.h"
+
+#include <libavutil/audio_fifo.h>
+#include <libavutil/opt.h>
+#include <libswresample/swresample.h>
+#include <stdlib.h>
+
+#define RATE 48000
+#define CHANNELS 2
+#define BITS_PER_S 128000
+#define SAMPLE_TIME ((AVRational){1, RATE})
+/* Differences between a frame's time and the end of the track, in samples. */
+#define JITTER_MAX (RATE / 200) /* ignored up to here */
+#define DRIFT_MAX (RATE / 20)   /* corrected by resampling up to here */
+#define SILENCE_MAX (2 * RATE)  /* filled with silence up to here; beyond it, the time jumps */
+#define CORRECTION (RATE / 500) /* samples per second that resampling adds or removes */
+
+struct yk_audio {
+    struct yk_sender *sender;
+    AVCodecContext *encoder;
+    AVCodecParameters *parameters;
+    SwrContext *resampler;
+    AVAudioFifo *fifo; /* samples that do not fill an AAC frame yet */
+    AVFrame *input, *converted, *block;
+    AVPacket *packet;
+    int64_t end;     /* time after the last sample in the FIFO, in samples */
+    bool is_playing; /* the track ends with a frame, not with inserted silence */
+};
+
+static void set_format(AVFrame *frame)
+{
+    av_frame_unref(frame);
+    frame->format = AV_SAMPLE_FMT_FLTP;
+    frame->sample_rate = RATE;
+    av_channel_layout_default(&frame->ch_layout, CHANNELS);
+}
+
+static int init(struct yk_audio *audio)
+{
+    AVCodecContext *encoder = avcodec_alloc_context3(avcodec_find_encoder(AV_CODEC_ID_AAC));
+    int result;
+
+    audio->encoder = encoder;
+    audio->parameters = avcodec_parameters_alloc();
+    audio->fifo = av_audio_fifo_alloc(AV_SAMPLE_FMT_FLTP, CHANNELS, 1);
+    audio->input = av_frame_alloc();
+    audio->converted = av_frame_alloc();
+    audio->block = av_frame_alloc();
+    audio->packet = av_packet_alloc();
+    if (encoder == NULL || audio->parameters == NULL || audio->fifo == NULL ||
+        audio->input == NULL || audio->converted == NULL || audio->block == NULL ||
+        audio->packet == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    encoder->bit_rate = BITS_PER_S;
+    encoder->sample_fmt = AV_SAMPLE_FMT_FLTP;
+    encoder->sample_rate = RATE;
+    encoder->time_base = SAMPLE_TIME;
+    av_channel_layout_default(&encoder->ch_layout, CHANNELS);
+    result = avcodec_open2(encoder, NULL, NULL);
+    return result < 0 ? result : avcodec_parameters_from_context(audio->parameters, encoder);
+}
+
+int yk_audio_open(struct yk_audio **audio, struct yk_sender *sender)
+{
+    int result;
+
+    *audio = calloc(1, sizeof **audio);
+    if (*audio == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    (*audio)->sender = sender;
+    (*audio)->end = AV_NOPTS_VALUE;
+    result = init(*audio);
+    if (result < 0) {
+        yk_audio_close(audio);
+    }
+    return result;
+}
+
+void yk_audio_close(struct yk_audio **audio)
+{
+    struct yk_audio *self = *audio;
+
+    if (self == NULL) {
+        return;
+    }
+    avcodec_free_context(&self->encoder);
+    avcodec_parameters_free(&self->parameters);
+    swr_free(&self->resampler);
+    av_audio_fifo_free(self->fifo);
+    av_frame_free(&self->input);
+    av_frame_free(&self->converted);
+    av_frame_free(&self->block);
+    av_packet_free(&self->packet);
+    free(self);
+    *audio = NULL;
+}
+
+const AVCodecParameters *yk_audio_parameters(const struct yk_audio *audio)
+{
+    return audio->parameters;
+}
+
+/* ---- encoding */
+
+static int allocate_block(struct yk_audio *audio, int count)
+{
+    set_format(audio->block);
+    audio->block->nb_samples = count;
+    return av_frame_get_buffer(audio->block, 0);
+}
+
+static int send_block(struct yk_audio *audio)
+{
+    AVFrame *block = audio->block;
+    int result = allocate_block(audio, audio->encoder->frame_size);
+
+    if (result < 0) {
+        return result;
+    }
+    block->pts = audio->end - av_audio_fifo_size(audio->fifo);
+    av_audio_fifo_read(audio->fifo, (void **)block->data, block->nb_samples);
+    /* The encoder rejects samples that are not finite. That must not stop the video. */
+    (void)avcodec_send_frame(audio->encoder, block);
+    while (result >= 0 && avcodec_receive_packet(audio->encoder, audio->packet) >= 0) {
+        av_packet_rescale_ts(audio->packet, SAMPLE_TIME, AV_TIME_BASE_Q);
+        result = yk_sender_write(audio->sender, YK_TRACK_AUDIO, audio->packet);
+    }
+    return result;
+}
+
+/* Appends all but the first `skipped` samples of a frame. */
+static int append(struct yk_audio *audio, const AVFrame *frame, int skipped)
+{
+    void *planes[CHANNELS] = {(float *)frame->data[0] + skipped, (float *)frame->data[1] + skipped};
+    int result = av_audio_fifo_write(audio->fifo, planes, frame->nb_samples - skipped);
+
+    audio->end += FFMAX(result, 0);
+    while (result >= 0 && av_audio_fifo_size(audio->fifo) >= audio->encoder->frame_size) {
+        result = send_block(audio);
+    }
+    return FFMIN(result, 0);
+}
+
+static int fill(struct yk_audio *audio, int64_t until)
+{
+    int result;
+
+    if (until <= audio->end) {
+        return 0;
+    }
+    audio->is_playing = false;
+    if (audio->end < until - (int64_t)SILENCE_MAX) {
+        audio->end = until;
+        return 0;
+    }
+    result = allocate_block(audio, (int)(until - audio->end));
+    if (result < 0) {
+        return result;
+    }
+    av_samples_set_silence(audio->block->data, 0, audio->block->nb_samples, CHANNELS,
+                           AV_SAMPLE_FMT_FLTP);
+    return append(audio, audio->block, 0);
+}
+
+int yk_audio_fill(struct yk_audio *audio, int64_t until)
+{
+    int64_t end = av_rescale_q(until, AV_TIME_BASE_Q, SAMPLE_TIME);
+
+    return audio->is_playing && end <= audio->end + DRIFT_MAX ? 0 : fill(audio, end);
+}
+
+/* ---- conversion */
+
+static int convert(struct yk_audio *audio)
+{
+    if (audio->resampler == NULL) {
+        audio->resampler = swr_alloc();
+        if (audio->resampler == NULL) {
+            return AVERROR(ENOMEM);
+        }
+        av_opt_set_double(audio->resampler, "rematrix_maxval", 1, 0); /* a downmix must not clip */
+    }
+    set_format(audio->converted);
+    return swr_convert_frame(audio->resampler, audio->converted, audio->input);
+}
+
+/* Fills audio->converted. */
+static bool resample(struct yk_audio *audio, const AVFrame *frame)
+{
+    int result = av_frame_ref(audio->input, frame);
+
+    if (result < 0) {
+        return false;
+    }
+    if (frame->ch_layout.order != AV_CHANNEL_ORDER_NATIVE) {
+        av_channel_layout_uninit(&audio->input->ch_layout);
+        av_channel_layout_default(&audio->input->ch_layout, frame->ch_layout.nb_channels);
+    }
+    result = convert(audio);
+    if (result < 0) { /* the format has changed */
+        swr_free(&audio->resampler);
+        result = convert(audio);
+    }
+    av_frame_unref(audio->input);
+    return result >= 0;
+}
+
+int yk_audio_write(struct yk_audio *audio, const AVFrame *frame)
+{
+    int64_t start = av_rescale_q(frame->pts, AV_TIME_BASE_Q, SAMPLE_TIME);
+    int result;
+
+    if (!resample(audio, frame)) {
+        return 0;
+    }
+    if (audio->is_playing && llabs(start - audio->end) <= DRIFT_MAX) {
+        if (llabs(start - audio->end) > JITTER_MAX) {
+            (void)swr_set_compensation(audio->resampler, FFSIGN(start - audio->end) * CORRECTION,
+                                       RATE);
+        }
+        start = audio->end;
+    }
+    result = fill(audio, start);
+    audio->is_playing = audio->end - start < audio->converted->nb_samples;
+    if (result < 0 || !audio->is_playing) {
+        return result;
+    }
+    return append(audio, audio->converted, (int)(audio->end - start));
+}

@@ -1,0 +1,238 @@
+#include "encoder/convert.h"
+
+#include <libavutil/pixdesc.h>
+#include <math.h>
+
+#include "base/refusal.h"
+#include "encoder/compat.h"
+
+#define ADD(chain, ...) yk_append(chain, YK_FILTER_CHAIN_MAX, ",", __VA_ARGS__)
+
+#define WHITE_NITS 203 /* HDR reference white, ITU-R BT.2408 */
+#define HLG_PEAK_NITS 1000
+#define PQ_PEAK_NITS 10000
+#define INTERLACED_RATE_MAX 30 /* frames per second; a faster output gets a frame per field */
+
+/* ---- geometry */
+
+/* Applied in this order. */
+struct orientation {
+    bool transposes, flips_x, flips_y;
+    int degrees; /* clockwise; what remains of a rotation that is not a right angle */
+};
+
+static struct orientation orientation_of(const AVFrame *frame)
+{
+    const AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_DISPLAYMATRIX);
+    const int32_t *matrix;
+    double a, b;
+
+    if (side == NULL) {
+        return (struct orientation){.degrees = 0};
+    }
+    matrix = (const int32_t *)side->data;
+    a = matrix[0];
+    b = matrix[1];
+    if (fabs(b) > fabs(a)) {
+        return (struct orientation){true, matrix[3] < 0, b < 0,
+                                    (int)lround(atan(-a / b) * 180 / M_PI)};
+    }
+    return (struct orientation){false, a < 0, matrix[4] < 0,
+                                a == 0 ? 0 : (int)lround(atan(b / a) * 180 / M_PI)};
+}
+
+static void add_orientation(char *chain, struct orientation orientation)
+{
+    if (orientation.transposes) {
+        ADD(chain, "transpose=cclock_flip");
+    }
+    if (orientation.flips_x) {
+        ADD(chain, "hflip");
+    }
+    if (orientation.flips_y) {
+        ADD(chain, "vflip");
+    }
+    if (orientation.degrees != 0) {
+        ADD(chain, "rotate=%d*PI/180", orientation.degrees);
+    }
+}
+
+struct size {
+    int width, height;
+};
+
+static int nearest_even(double length, int limit)
+{
+    return 2 * (int)lround(av_clipd(length, 2, limit) / 2);
+}
+
+/* The largest size within the limits that has the frame's display aspect ratio. */
+static struct size fit(const AVFrame *frame, int width, int height)
+{
+    AVRational pixel = frame->sample_aspect_ratio;
+    double aspect =
+        (pixel.num > 0 && pixel.den > 0 ? av_q2d(pixel) : 1) * frame->width / frame->height;
+
+    return (struct size){nearest_even(height * aspect, width),
+                         nearest_even(width / aspect, height)};
+}
+
+/* ---- colour */
+
+struct matrix {
+    enum AVColorSpace tag;
+    const char *name; /* for the scale and colormatrix filters; NULL if only zscale knows it */
+    const char *zscale_name;
+};
+
+static const struct matrix matrices[] = {
+    {AVCOL_SPC_BT709, "bt709", "709"},         {AVCOL_SPC_BT470BG, "bt601", "470bg"},
+    {AVCOL_SPC_SMPTE170M, "bt601", "170m"},    {AVCOL_SPC_FCC, "fcc", "fcc"},
+    {AVCOL_SPC_SMPTE240M, "smpte240m", "709"}, {AVCOL_SPC_BT2020_NCL, "bt2020", "2020_ncl"},
+    {AVCOL_SPC_BT2020_CL, NULL, "2020_cl"},    {AVCOL_SPC_YCGCO, NULL, "ycgco"},
+    {AVCOL_SPC_ICTCP, NULL, "ictcp"},
+};
+static const struct matrix *const bt709 = &matrices[0], *const bt601 = &matrices[1];
+
+static bool is_yuv(const AVFrame *frame)
+{
+    const AVPixFmtDescriptor *format = av_pix_fmt_desc_get(frame->format);
+
+    return format->nb_components >= 3 && (format->flags & AV_PIX_FMT_FLAG_RGB) == 0;
+}
+
+static const struct matrix *matrix_of(const AVFrame *frame)
+{
+    if (!is_yuv(frame)) {
+        return bt709; /* what the scaler converts it to */
+    }
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(matrices); i++) {
+        if (matrices[i].tag == frame->colorspace) {
+            return &matrices[i];
+        }
+    }
+    return frame->width >= 1280 || frame->height > 576 ? bt709 : bt601; /* mpv's guess */
+}
+
+static bool is_hdr(const AVFrame *frame)
+{
+    return frame->color_trc == AVCOL_TRC_SMPTE2084 || frame->color_trc == AVCOL_TRC_ARIB_STD_B67;
+}
+
+/* For zscale; NULL for BT.709 and for the SD primaries, which players display unchanged. */
+static const char *wide_primaries_of(const AVFrame *frame)
+{
+    switch (frame->color_primaries) {
+    case AVCOL_PRI_BT470M:
+    case AVCOL_PRI_FILM:
+    case AVCOL_PRI_BT2020:
+    case AVCOL_PRI_SMPTE431:
+    case AVCOL_PRI_SMPTE432:
+        return av_color_primaries_name(frame->color_primaries);
+    case AVCOL_PRI_UNSPECIFIED:
+        return frame->colorspace == AVCOL_SPC_BT2020_NCL ? "bt2020" : NULL;
+    default:
+        return NULL;
+    }
+}
+
+/* Converts primaries and transfer function by way of linear light. */
+static void add_colour_mapping(char *chain, const AVFrame *frame, const struct matrix *matrix)
+{
+    const char *primaries = wide_primaries_of(frame);
+    bool has_gamma = !is_hdr(frame) && frame->color_trc != AVCOL_TRC_LINEAR;
+
+    ADD(chain,
+        "format=yuv420p10,zscale=rin=tv:min=%s:pin=%s:tin=%s:npl=%d:p=709:t=linear:m=gbr:r=pc",
+        matrix->zscale_name, primaries == NULL ? "709" : primaries,
+        has_gamma ? "709" : av_color_transfer_name(frame->color_trc), WHITE_NITS);
+    ADD(chain, "format=gbrpf32");
+    if (is_hdr(frame)) {
+        ADD(chain, "tonemap=mobius:param=0.5:desat=0:peak=%d/%d",
+            frame->color_trc == AVCOL_TRC_SMPTE2084 ? PQ_PEAK_NITS : HLG_PEAK_NITS, WHITE_NITS);
+    }
+    ADD(chain, "zscale=pin=709:tin=linear:p=709:t=709:m=709:r=tv,format=yuv420p");
+}
+
+/* Scales early, so that the costly filters work on the output size. */
+static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct size size)
+{
+    const AVPixFmtDescriptor *format = av_pix_fmt_desc_get(frame->format);
+    const struct matrix *matrix = matrix_of(frame);
+
+    /* Blending onto black comes first, or hidden colours would bleed into the edges. The scaler
+     * treats formats of few bits as palettes, which it converts with BT.601 only. */
+    if ((format->flags & AV_PIX_FMT_FLAG_ALPHA) != 0 || format->comp[0].depth < 4) {
+        ADD(chain, "scale=in_color_matrix=%s,format=%s,premultiply=inplace=1",
+            matrix->name == NULL ? bt709->name : matrix->name,
+            (format->flags & AV_PIX_FMT_FLAG_PAL) != 0 ? "rgba,scale,format=gbrap" : "gbrap");
+        matrix = bt709;
+    }
+    /* Equal matrices leave YUV unchanged: the scaler would convert it slowly, through RGB. */
+    ADD(chain,
+        "scale=%d:%d:flags=bicubic:in_color_matrix=bt709:out_color_matrix=bt709:out_range=tv%s",
+        size.width, size.height,
+        is_yuv(frame) && (format->flags & AV_PIX_FMT_FLAG_ALPHA) == 0 &&
+                frame->color_range == AVCOL_RANGE_JPEG
+            ? ":in_range=pc"
+            : "");
+    if (is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR || wide_primaries_of(frame) != NULL ||
+        matrix->name == NULL) {
+        add_colour_mapping(chain, frame, matrix);
+    } else if (matrix != bt709) {
+        ADD(chain, "format=yuv420p,colormatrix=%s:bt709", matrix->name);
+    } else {
+        ADD(chain, "format=yuv420p");
+    }
+}
+
+/* ---- frames */
+
+/* Removes the properties that conversion has applied, so that nothing applies them again. */
+static void mark_converted(AVFrame *frame)
+{
+    while (frame->nb_side_data > 0) {
+        av_frame_remove_side_data(frame, frame->side_data[0]->type);
+    }
+    frame->sample_aspect_ratio = (AVRational){1, 1};
+    frame->colorspace = AVCOL_SPC_BT709;
+    frame->color_primaries = AVCOL_PRI_BT709;
+    frame->color_trc = AVCOL_TRC_BT709;
+    frame->color_range = AVCOL_RANGE_MPEG;
+}
+
+int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height)
+{
+    struct orientation orientation = orientation_of(frame);
+    char chain[YK_FILTER_CHAIN_MAX] = "";
+    int result;
+
+    add_scaling_and_colour(chain, frame,
+                           orientation.transposes ? fit(frame, height, width)
+                                                  : fit(frame, width, height));
+    add_orientation(chain, orientation);
+    ADD(chain, "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setfield=prog,format=yuv420p", width, height);
+    frame->colorspace = AVCOL_SPC_UNSPECIFIED; /* the scaler rejects some, and the chain has it */
+    result = yk_filter_send(filter, chain, frame);
+    av_frame_unref(frame);
+    if (result >= 0) {
+        result = yk_filter_receive(filter, frame);
+    }
+    if (result >= 0) {
+        mark_converted(frame);
+    }
+    return result;
+}
+
+bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame)
+{
+    return deinterlacer->graph != NULL || yk_frame_is_interlaced(frame);
+}
+
+int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, int frame_rate)
+{
+    return yk_filter_send(deinterlacer,
+                          frame_rate > INTERLACED_RATE_MAX ? "bwdif=send_field:deint=interlaced"
+                                                           : "bwdif=send_frame:deint=interlaced",
+                          frame);
+}

@@ -1,0 +1,16 @@
+/* convert.h - turns a decoded video frame into what a viewer would display. Functions that return
+ * int return 0 or a libav error. */
+#pragma once
+
+#include <stdbool.h>
+
+#include "encoder/filter.h"
+
+/* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
+ * limited-range BT.709 yuv420p. */
+int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height);
+
+/* True from the first interlaced frame on, because the deinterlacer holds one frame back. */
+bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame);
+/* Passes a frame to the deinterlacer, for an output of `frame_rate`; see yk_filter_receive. */
+int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, int frame_rate);

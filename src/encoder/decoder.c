@@ -1,0 +1,205 @@
+#include "encoder/decoder.h"
+
+#include <libavutil/cpu.h>
+#include <libavutil/intreadwrite.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "encoder/compat.h"
+
+#define THREADS_MAX 8             /* each one holds a frame */
+#define DEFAULT_DURATION_US 40000 /* of a frame in a stream without a frame rate */
+#define TIME_MAX (INT64_MAX / 8)  /* keeps sums of timestamps from overflowing */
+
+struct yk_decoder {
+    const AVStream *stream;
+    AVCodecContext *context;
+    int64_t end;
+    bool has_matrix;
+    int32_t matrix[9]; /* the display matrix: rotation and flips */
+};
+
+/* ---- tracks */
+
+/* Higher is better. Of equal tracks, the first one is used. */
+static int rank(const AVStream *stream)
+{
+    const AVCodecParameters *codec = stream->codecpar;
+    const int secondary = AV_DISPOSITION_ATTACHED_PIC | AV_DISPOSITION_VISUAL_IMPAIRED |
+                          AV_DISPOSITION_HEARING_IMPAIRED | AV_DISPOSITION_DESCRIPTIONS |
+                          AV_DISPOSITION_COMMENT | AV_DISPOSITION_DEPENDENT;
+    bool has_data = codec->width > 0 || codec->sample_rate > 0;
+    bool is_main = (stream->disposition & secondary) == 0;
+    bool is_supported = avcodec_find_decoder(codec->codec_id) != NULL;
+    bool is_default = (stream->disposition & AV_DISPOSITION_DEFAULT) != 0;
+
+    return 16 * is_main + 8 * is_supported + 4 * has_data + 2 * (stream->nb_frames != 1) +
+           is_default;
+}
+
+AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type)
+{
+    AVStream *best = NULL;
+
+    for (unsigned i = 0; i < input->nb_streams; i++) {
+        AVStream *stream = input->streams[i];
+
+        if (stream->codecpar->codec_type == type && (best == NULL || rank(stream) > rank(best))) {
+            best = stream;
+        }
+    }
+    return best;
+}
+
+/* ---- opening */
+
+static const AVCodec *find_codec(const AVStream *stream)
+{
+    enum AVCodecID id = stream->codecpar->codec_id;
+    const AVCodec *codec = NULL;
+
+    /* FFmpeg's own VP8 and VP9 decoders ignore the alpha channel. */
+    if ((id == AV_CODEC_ID_VP8 || id == AV_CODEC_ID_VP9) &&
+        av_dict_get(stream->metadata, "alpha_mode", NULL, 0) != NULL) {
+        codec = avcodec_find_decoder_by_name(id == AV_CODEC_ID_VP8 ? "libvpx" : "libvpx-vp9");
+    }
+    return codec != NULL ? codec : avcodec_find_decoder(id);
+}
+
+static void keep_matrix(struct yk_decoder *decoder, const uint8_t *matrix)
+{
+    if (matrix != NULL) {
+        decoder->has_matrix = true;
+        memcpy(decoder->matrix, matrix, sizeof decoder->matrix);
+    }
+}
+
+static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_decoding mode)
+{
+    const AVCodec *codec = find_codec(stream);
+    AVCodecContext *context = codec == NULL ? NULL : avcodec_alloc_context3(codec);
+    int result;
+
+    if (context == NULL) {
+        return codec == NULL ? AVERROR_DECODER_NOT_FOUND : AVERROR(ENOMEM);
+    }
+    decoder->stream = stream;
+    decoder->context = context;
+    keep_matrix(decoder,
+                yk_stream_side_data(stream, AV_PKT_DATA_DISPLAYMATRIX, sizeof decoder->matrix));
+    result = avcodec_parameters_to_context(context, stream->codecpar);
+    context->pkt_timebase = stream->time_base;
+    context->max_pixels = INT64_C(1000000) * (mode == YK_DECODE_IMAGE ? YK_IMAGE_MEGAPIXELS_MAX
+                                                                      : YK_VIDEO_MEGAPIXELS_MAX);
+    if (codec->type == AVMEDIA_TYPE_VIDEO && mode != YK_DECODE_IMAGE) {
+        context->thread_count = FFMIN(av_cpu_count(), THREADS_MAX);
+        context->thread_type = FF_THREAD_SLICE | (mode == YK_DECODE_FILE ? FF_THREAD_FRAME : 0);
+    }
+    return result < 0 ? result : avcodec_open2(context, codec, NULL);
+}
+
+int yk_decoder_open(struct yk_decoder **decoder, const AVStream *stream, enum yk_decoding mode)
+{
+    int result;
+
+    *decoder = calloc(1, sizeof **decoder);
+    result = *decoder == NULL ? AVERROR(ENOMEM) : init(*decoder, stream, mode);
+    if (result < 0) {
+        yk_decoder_close(decoder);
+    }
+    return result;
+}
+
+void yk_decoder_close(struct yk_decoder **decoder)
+{
+    if (*decoder != NULL) {
+        avcodec_free_context(&(*decoder)->context);
+        free(*decoder);
+        *decoder = NULL;
+    }
+}
+
+/* ---- frames */
+
+int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet)
+{
+    /* An empty packet, as Theora has for a repeated frame, would end decoding. */
+    return packet != NULL && packet->size == 0 ? 0 : avcodec_send_packet(decoder->context, packet);
+}
+
+static int64_t microseconds(int64_t count, AVRational unit)
+{
+    return av_clip64(av_rescale_q(count, unit, AV_TIME_BASE_Q), -TIME_MAX, TIME_MAX);
+}
+
+static int64_t duration_of(const struct yk_decoder *decoder, const AVFrame *frame)
+{
+    AVRational rate = decoder->stream->avg_frame_rate;
+
+    if (frame->sample_rate > 0) {
+        return microseconds(frame->nb_samples, (AVRational){1, frame->sample_rate});
+    }
+    if (yk_frame_duration(frame) > 0) {
+        return microseconds(yk_frame_duration(frame), decoder->stream->time_base);
+    }
+    return rate.num > 0 && rate.den > 0 ? microseconds(1, av_inv_q(rate)) : DEFAULT_DURATION_US;
+}
+
+static void apply_container_crop(const AVStream *stream, AVFrame *frame)
+{
+#if LIBAVCODEC_VERSION_INT >= AV_VERSION_INT(61, 19, 0)
+    const uint8_t *crop = yk_stream_side_data(stream, AV_PKT_DATA_FRAME_CROPPING, 16);
+
+    if (crop != NULL) {
+        frame->crop_top = AV_RL32(crop);
+        frame->crop_bottom = AV_RL32(crop + 4);
+        frame->crop_left = AV_RL32(crop + 8);
+        frame->crop_right = AV_RL32(crop + 12);
+        (void)av_frame_apply_cropping(frame, AV_FRAME_CROP_UNALIGNED);
+    }
+#else
+    (void)stream;
+    (void)frame;
+#endif
+}
+
+/* A display matrix in the bitstream comes with some frames only, and holds for those after it. */
+static int set_geometry(struct yk_decoder *decoder, AVFrame *frame)
+{
+    AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_DISPLAYMATRIX);
+
+    apply_container_crop(decoder->stream, frame);
+    if (decoder->stream->sample_aspect_ratio.num > 0) {
+        frame->sample_aspect_ratio = decoder->stream->sample_aspect_ratio;
+    }
+    if (side != NULL) {
+        keep_matrix(decoder, side->data);
+    } else if (decoder->has_matrix) {
+        side = av_frame_new_side_data(frame, AV_FRAME_DATA_DISPLAYMATRIX, sizeof decoder->matrix);
+        if (side == NULL) {
+            av_frame_unref(frame);
+            return AVERROR(ENOMEM);
+        }
+        memcpy(side->data, decoder->matrix, sizeof decoder->matrix);
+    }
+    return 0;
+}
+
+int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
+{
+    int result = avcodec_receive_frame(decoder->context, frame);
+
+    if (result < 0) {
+        return result;
+    }
+    frame->pts = frame->best_effort_timestamp == AV_NOPTS_VALUE
+                     ? decoder->end
+                     : microseconds(frame->best_effort_timestamp, decoder->stream->time_base);
+    decoder->end = FFMIN(frame->pts + duration_of(decoder, frame), TIME_MAX);
+    return decoder->context->codec_type == AVMEDIA_TYPE_VIDEO ? set_geometry(decoder, frame) : 0;
+}
+
+int64_t yk_decoder_end(const struct yk_decoder *decoder)
+{
+    return decoder->end;
+}

@@ -1,0 +1,35 @@
+/* decoder.h - selects and decodes the tracks of an input. Functions that return int return 0 or a
+ * libav error. */
+#pragma once
+
+#include <libavcodec/avcodec.h>
+#include <libavformat/avformat.h>
+#include <stdbool.h>
+
+/* Larger frames are rejected before memory is allocated for them. */
+#define YK_IMAGE_MEGAPIXELS_MAX 70
+#define YK_VIDEO_MEGAPIXELS_MAX 36 /* 8K */
+
+enum yk_decoding {
+    YK_DECODE_LIVE, /* without the delay of frame threads */
+    YK_DECODE_FILE,
+    YK_DECODE_IMAGE
+};
+
+/* The main video or audio track; NULL if there is none. Cover art, audio description and commentary
+ * are chosen only if there is nothing else. */
+AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type);
+
+struct yk_decoder;
+
+/* `stream` must outlive the decoder. */
+int yk_decoder_open(struct yk_decoder **decoder, const AVStream *stream, enum yk_decoding mode);
+/* Sets *decoder to NULL, which it may be already. */
+void yk_decoder_close(struct yk_decoder **decoder);
+/* Takes a packet, or NULL at the end of the input. Decoding may continue after an error. */
+int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet);
+/* Like avcodec_receive_frame. The frame gets the container's rotation and pixel aspect ratio. Its
+ * pts is always set, in microseconds on the input's own clock. */
+int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame);
+/* The time at which the last received frame ends, on the same clock. */
+int64_t yk_decoder_end(const struct yk_decoder *decoder);

@@ -1,0 +1,219 @@
+#include "encoder/output.h"
+
+#include <assert.h>
+#include <libavutil/opt.h>
+#include <pthread.h>
+#include <stdlib.h>
+
+#include "encoder/audio.h"
+#include "encoder/convert.h"
+
+#define KEYFRAME_PERIOD_S 5 /* unless one is requested */
+
+struct yk_output {
+    pthread_mutex_t lock;
+    struct yk_sender *sender;
+    struct yk_output_format format;
+    AVCodecContext *encoder;
+    struct yk_audio *audio; /* NULL without audio */
+    struct yk_filter deinterlacer, converter;
+    AVFrame *frame; /* being converted */
+    AVFrame *last;  /* the last frame sent; empty before the first */
+    AVPacket *packet;
+    int64_t next_frame_at, next_keyframe_at;
+};
+
+struct yk_output *yk_output_new(struct yk_sender *sender)
+{
+    struct yk_output *output = calloc(1, sizeof *output);
+
+    if (output == NULL) {
+        return NULL;
+    }
+    pthread_mutex_init(&output->lock, NULL);
+    output->sender = sender;
+    output->frame = av_frame_alloc();
+    output->last = av_frame_alloc();
+    output->packet = av_packet_alloc();
+    if (output->frame == NULL || output->last == NULL || output->packet == NULL) {
+        yk_output_free(output);
+        return NULL;
+    }
+    return output;
+}
+
+static void release(struct yk_output *output)
+{
+    avcodec_free_context(&output->encoder);
+    yk_audio_close(&output->audio);
+    yk_filter_reset(&output->deinterlacer);
+    yk_filter_reset(&output->converter);
+    av_frame_unref(output->last);
+    output->next_frame_at = output->next_keyframe_at = 0;
+}
+
+void yk_output_stop(struct yk_output *output)
+{
+    pthread_mutex_lock(&output->lock);
+    release(output);
+    pthread_mutex_unlock(&output->lock);
+}
+
+void yk_output_free(struct yk_output *output)
+{
+    if (output == NULL) {
+        return;
+    }
+    release(output);
+    av_frame_free(&output->frame);
+    av_frame_free(&output->last);
+    av_packet_free(&output->packet);
+    pthread_mutex_destroy(&output->lock);
+    free(output);
+}
+
+static int open_encoder(struct yk_output *output)
+{
+    const struct yk_output_format *format = &output->format;
+    const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
+    AVCodecContext *encoder = codec == NULL ? NULL : avcodec_alloc_context3(codec);
+    int result;
+
+    if (encoder == NULL) {
+        return AVERROR_ENCODER_NOT_FOUND;
+    }
+    output->encoder = encoder;
+    encoder->width = format->width;
+    encoder->height = format->height;
+    encoder->sample_aspect_ratio = (AVRational){1, 1};
+    encoder->pix_fmt = AV_PIX_FMT_YUV420P;
+    encoder->colorspace = AVCOL_SPC_BT709;
+    encoder->color_primaries = AVCOL_PRI_BT709;
+    encoder->color_trc = AVCOL_TRC_BT709;
+    encoder->color_range = AVCOL_RANGE_MPEG;
+    encoder->framerate = (AVRational){format->frame_rate, 1};
+    encoder->time_base = AV_TIME_BASE_Q;
+    encoder->gop_size = KEYFRAME_PERIOD_S * format->frame_rate;
+    encoder->max_b_frames = 0;
+    /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
+    encoder->bit_rate = encoder->rc_max_rate = format->kbits_per_s * INT64_C(1000);
+    encoder->rc_buffer_size = format->kbits_per_s * 1000 / 4;
+    result = av_set_options_string(
+        encoder, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
+    return result < 0 ? result : avcodec_open2(encoder, NULL, NULL);
+}
+
+int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
+{
+    AVCodecParameters *video = avcodec_parameters_alloc();
+    int result;
+
+    assert(format->frame_rate > 0);
+    pthread_mutex_lock(&output->lock);
+    release(output);
+    output->format = *format;
+    result = video == NULL ? AVERROR(ENOMEM) : open_encoder(output);
+    if (result >= 0) {
+        result = avcodec_parameters_from_context(video, output->encoder);
+    }
+    if (result >= 0 && format->has_audio) {
+        result = yk_audio_open(&output->audio, output->sender);
+    }
+    if (result >= 0) {
+        result = yk_sender_start(output->sender, video,
+                                 format->has_audio ? yk_audio_parameters(output->audio) : NULL);
+    }
+    pthread_mutex_unlock(&output->lock);
+    avcodec_parameters_free(&video);
+    return result;
+}
+
+/* Limits the average rate, but lets a frame be early by most of a period to allow for jitter. */
+static bool admit(struct yk_output *output, int64_t pts)
+{
+    int64_t period = AV_TIME_BASE / output->format.frame_rate;
+
+    if (pts < output->next_frame_at - period * 3 / 4) {
+        return false;
+    }
+    output->next_frame_at = FFMAX(output->next_frame_at, pts) + period;
+    return true;
+}
+
+static int send_last(struct yk_output *output, int64_t pts)
+{
+    bool is_keyframe = yk_status_wants_keyframe() || pts >= output->next_keyframe_at;
+    int result;
+
+    output->last->pts = pts;
+    output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
+    result = avcodec_send_frame(output->encoder, output->last);
+    while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
+        if ((output->packet->flags & AV_PKT_FLAG_KEY) != 0) {
+            output->next_keyframe_at = pts + KEYFRAME_PERIOD_S * (int64_t)AV_TIME_BASE;
+        }
+        result = yk_sender_write(output->sender, YK_TRACK_VIDEO, output->packet);
+    }
+    if (result != AVERROR(EAGAIN)) {
+        return result;
+    }
+    return output->audio == NULL ? 0
+                                 : yk_audio_fill(output->audio, pts - output->format.audio_wait_us);
+}
+
+/* Consumes output->frame. */
+static int send_frame(struct yk_output *output)
+{
+    AVFrame *frame = output->frame;
+    int result;
+
+    if (!admit(output, frame->pts)) {
+        av_frame_unref(frame);
+        return 0;
+    }
+    result = yk_convert(&output->converter, frame, output->format.width, output->format.height);
+    if (result < 0) {
+        return result;
+    }
+    av_frame_unref(output->last);
+    av_frame_move_ref(output->last, frame);
+    return send_last(output, output->last->pts);
+}
+
+int yk_output_video(struct yk_output *output, const AVFrame *frame)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    assert(output->encoder != NULL);
+    if (yk_needs_deinterlacing(&output->deinterlacer, frame)) {
+        result = yk_deinterlace(&output->deinterlacer, frame, output->format.frame_rate);
+        while (result >= 0 && yk_filter_receive(&output->deinterlacer, output->frame) >= 0) {
+            result = send_frame(output);
+        }
+    } else if ((result = av_frame_ref(output->frame, frame)) >= 0) {
+        result = send_frame(output);
+    }
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+int yk_output_repeat(struct yk_output *output, int64_t pts)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = output->last->buf[0] != NULL && admit(output, pts) ? send_last(output, pts) : 0;
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+int yk_output_audio(struct yk_output *output, const AVFrame *frame)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = output->audio == NULL ? 0 : yk_audio_write(output->audio, frame);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}

@@ -1,0 +1,37 @@
+/* output.h - converts decoded frames of any format, encodes them and passes them to the sender.
+ *
+ * Each pts is the time at which the frame is due, in microseconds on the clock of yk_sender_now,
+ * so the timeline continues when a source is reopened. Nothing here waits or queues video, except
+ * that deinterlacing needs the following frame. Frames remain the caller's. Video and audio may
+ * come from different threads. Functions that return int return 0 or a libav error. */
+#pragma once
+
+#include <libavutil/frame.h>
+#include <stdbool.h>
+
+#include "encoder/sender.h"
+
+struct yk_output_format {
+    int width, height;
+    int frame_rate;
+    int kbits_per_s;
+    bool has_audio;
+    int64_t audio_wait_us; /* audio that lags the video by more is replaced with silence */
+};
+
+struct yk_output;
+
+/* NULL when out of memory. */
+struct yk_output *yk_output_new(struct yk_sender *sender);
+void yk_output_free(struct yk_output *output);
+
+/* Call this each time a source was opened, before its first frame. Starts with a keyframe. */
+int yk_output_start(struct yk_output *output, const struct yk_output_format *format);
+/* Frees the encoders and all references to the caller's frames. The main loop calls it after a run. */
+void yk_output_stop(struct yk_output *output);
+/* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */
+int yk_output_video(struct yk_output *output, const AVFrame *frame);
+/* Sends the previous frame again, if there is one. */
+int yk_output_repeat(struct yk_output *output, int64_t pts);
+/* Sends audio; see yk_audio_write. Ignored unless the format has audio. */
+int yk_output_audio(struct yk_output *output, const AVFrame *frame);

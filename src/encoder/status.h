@@ -1,0 +1,28 @@
+/* status.h - the encoder's connection to its agent. Thread-safe. */
+#pragma once
+
+#include <stdbool.h>
+
+#include "base/refusal.h"
+#include "core/wire/fault.h"
+
+struct yk_failure {
+    enum yk_fault fault;
+    char text[YK_REFUSAL_MAX]; /* "thing: cause; remedy" */
+    bool needs_restart;        /* a retry inside the sandbox cannot succeed, so the encoder exits */
+};
+
+/* Fills `failure`, with needs_restart false. Always returns false. */
+__attribute__((format(printf, 3, 4))) bool yk_fail(struct yk_failure *failure, enum yk_fault fault,
+                                                   const char *format, ...);
+
+/* Call this once, before entering the sandbox. */
+void yk_status_init(void);
+/* Reports that nothing can be sent. Holds until video is sent again. */
+void yk_status_failed(const struct yk_failure *failure);
+/* Reports a problem that does not stop the video. Holds until it is replaced; NULL clears it. */
+void yk_status_warn(const struct yk_failure *warning);
+/* Reports that video was sent. */
+void yk_status_sending(void);
+/* True if the agent has requested a keyframe since the previous call. */
+bool yk_status_wants_keyframe(void);

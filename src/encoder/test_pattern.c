@@ -1,0 +1,93 @@
+/* The source "test": a moving pattern, with a soft beep of 0.1 s every second. */
+#include <libavutil/time.h>
+
+#include "encoder/decoder.h"
+#include "encoder/source.h"
+
+#define GRAPH                                                                                  \
+    "testsrc2=size=%dx%d:rate=%d[out0];aevalsrc=0.1*sin(2765*t)*lt(mod(t\\,1)\\,0.1):s=48000[" \
+    "out1]"
+#define LATE_MAX_US 500000 /* after a longer stall, the pattern resumes instead of catching up */
+
+struct pattern {
+    AVFormatContext *input;
+    struct yk_decoder *decoders[YK_TRACK_COUNT];
+    AVPacket *packet;
+    AVFrame *frame;
+    int64_t origin;
+};
+
+static bool prepare(struct yk_source *source, struct yk_failure *failure)
+{
+    (void)source;
+    (void)failure;
+    yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
+    return true;
+}
+
+static int open_pattern(struct pattern *pattern, const struct yk_output_format *format)
+{
+    char graph[sizeof GRAPH + 32];
+    int result;
+
+    pattern->packet = av_packet_alloc();
+    pattern->frame = av_frame_alloc();
+    if (pattern->packet == NULL || pattern->frame == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    snprintf(graph, sizeof graph, GRAPH, format->width, format->height, format->frame_rate);
+    result = avformat_open_input(&pattern->input, graph, av_find_input_format("lavfi"), NULL);
+    for (int i = 0; result >= 0 && i < YK_TRACK_COUNT; i++) {
+        result = yk_decoder_open(&pattern->decoders[i], pattern->input->streams[i], YK_DECODE_LIVE);
+    }
+    return result;
+}
+
+static int send_packet(struct pattern *pattern, struct yk_output *output)
+{
+    int track = pattern->packet->stream_index;
+    AVFrame *frame = pattern->frame;
+    int result = yk_decoder_send(pattern->decoders[track], pattern->packet);
+    int64_t late;
+
+    av_packet_unref(pattern->packet);
+    if (result < 0 || (result = yk_decoder_receive(pattern->decoders[track], frame)) < 0) {
+        return result;
+    }
+    late = av_gettime_relative() - pattern->origin - frame->pts;
+    if (late > LATE_MAX_US) {
+        pattern->origin += late;
+    }
+    frame->pts += pattern->origin;
+    yk_sleep_until(frame->pts);
+    if (track == YK_TRACK_AUDIO) {
+        return yk_output_audio(output, frame);
+    }
+    frame->colorspace = AVCOL_SPC_BT709; /* the colours are arbitrary, so skip their conversion */
+    return yk_output_video(output, frame);
+}
+
+static void run(struct yk_source *source, struct yk_failure *failure)
+{
+    struct yk_output_format format = yk_source_format(source);
+    struct pattern pattern = {.input = NULL};
+    int result = open_pattern(&pattern, &format);
+
+    format.has_audio = true;
+    if (result >= 0) {
+        result = yk_output_start(source->output, &format);
+    }
+    pattern.origin = yk_sender_now(source->sender);
+    while (result >= 0 && (result = av_read_frame(pattern.input, pattern.packet)) >= 0) {
+        result = send_packet(&pattern, source->output);
+    }
+    yk_fail_encoding(failure, result);
+    for (int i = 0; i < YK_TRACK_COUNT; i++) {
+        yk_decoder_close(&pattern.decoders[i]);
+    }
+    av_frame_free(&pattern.frame);
+    av_packet_free(&pattern.packet);
+    avformat_close_input(&pattern.input);
+}
+
+const struct yk_source_ops yk_test_source = {prepare, run};
