@@ -29,7 +29,7 @@ static int make_temporary(struct attempt *attempt)
 {
     uint64_t random;
 
-    attempt->step = "making a temporary file";
+    attempt->step = "creating a temporary file";
     if (getrandom(&random, sizeof random, 0) != sizeof random) {
         return errno;
     }
@@ -44,7 +44,7 @@ static int fill(struct attempt *attempt, const void *data, size_t size, enum yk_
 {
     int error;
 
-    attempt->step = "giving it to the directory's owner";
+    attempt->step = "setting the file's owner";
     error = yk_file_give_to_owner(attempt->fd, attempt->directory);
     /* A save must not fail because root has lost the right to change the owner: a file that
      * root owns is safe too. */
@@ -69,11 +69,11 @@ static int check_target(struct attempt *attempt)
 {
     struct stat facts;
 
-    attempt->step = "looking at the old file";
+    attempt->step = "checking the existing file";
     if (fstatat(attempt->directory, attempt->base, &facts, AT_SYMLINK_NOFOLLOW) != 0) {
         return errno == ENOENT ? 0 : errno;
     }
-    attempt->step = "replacing what is no regular file";
+    attempt->step = "replacing a non-regular file";
     return S_ISREG(facts.st_mode) ? 0 : EINVAL;
 }
 
@@ -97,7 +97,7 @@ static int rename_over(struct attempt *attempt, enum yk_atomic_mode mode)
     int error = 0;
 
     if (mode != YK_ATOMIC_REPLACE) {
-        attempt->step = "naming it";
+        attempt->step = "linking the new file";
         return create_name(attempt);
     }
     error = check_target(attempt);

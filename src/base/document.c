@@ -13,7 +13,7 @@ static void refuse_zero(const char *text, const char *zero, json_error_t *error)
         error->line++;
     }
     error->column = (int)(zero - line) + 1;
-    snprintf(error->text, sizeof error->text, "a zero byte");
+    snprintf(error->text, sizeof error->text, "unexpected NUL byte");
 }
 
 json_t *yk_document_parse(const char *text, size_t size, json_error_t *error)

@@ -38,23 +38,22 @@ bool yk_endpoint_parse(struct yk_endpoint *endpoint, const char *text, const cha
 
     if (!parse_port(colon != NULL ? colon + 1 : text, &endpoint->port)) {
         return yk_refuse(why, exit,
-                         "%s: \"" SHOWN "\" has no port from 0 to %d; write ADDR:PORT, like "
-                         "127.0.0.1:9754",
+                         "%s: \"" SHOWN
+                         "\" has no valid port (0 to %d); use ADDR:PORT, such as 127.0.0.1:9754",
                          json_path, text, PORT_MAX);
     }
     if (size > 0) {
         snprintf(address, sizeof address, "%.*s", (int)size, text);
     }
     if (size >= sizeof address || inet_pton(AF_INET, address, &ip) != 1) {
-        return yk_refuse(
-            why, exit,
-            "%s: \"%.*s\" is not an IPv4 address; write one of this host (names are not "
-            "looked up), or 127.0.0.1",
-            json_path, (int)(size < 80 ? size : 80), text);
+        return yk_refuse(why, exit,
+                         "%s: \"%.*s\" is not an IPv4 address; use a local address or 127.0.0.1 "
+                         "(host names are not resolved)",
+                         json_path, (int)(size < 80 ? size : 80), text);
     }
     if (IN_MULTICAST(ntohl(ip.s_addr)) || ip.s_addr == INADDR_BROADCAST) {
         return yk_refuse(why, exit,
-                         "%s: %s is not a host's address; write one of this host, or 127.0.0.1",
+                         "%s: %s is not a unicast address; use a local address or 127.0.0.1",
                          json_path, address);
     }
     memcpy(endpoint->ip, &ip, sizeof endpoint->ip);

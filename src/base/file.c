@@ -25,7 +25,7 @@ static const char *kind_of(mode_t mode)
     case S_IFBLK:
         return "a device";
     default:
-        return "something else";
+        return "a special file";
     }
 }
 
@@ -52,7 +52,7 @@ static bool check_kind(const char *path, bool links, char cause[YK_CAUSE_MAX])
 static void report_larger(char cause[YK_CAUSE_MAX], size_t most, const struct stat *facts)
 {
     if (facts->st_size > (off_t)most) {
-        snprintf(cause, YK_CAUSE_MAX, "is larger than %zu bytes: it has %jd", most,
+        snprintf(cause, YK_CAUSE_MAX, "is larger than %zu bytes (size: %jd)", most,
                  (intmax_t)facts->st_size);
     } else {
         snprintf(cause, YK_CAUSE_MAX, "is larger than %zu bytes", most);
@@ -66,7 +66,7 @@ static bool read_open(int fd, uint8_t *out, size_t capacity, size_t *size, struc
     uint8_t beyond;
 
     if (fstat(fd, facts) != 0 || !S_ISREG(facts->st_mode)) {
-        snprintf(cause, YK_CAUSE_MAX, "is not a regular file any more");
+        snprintf(cause, YK_CAUSE_MAX, "is no longer a regular file");
         errno = EINVAL;
         return false;
     }
@@ -184,18 +184,18 @@ bool yk_file_is_safe(const char *path, const struct stat *facts, mode_t forbidde
         return true;
     }
     if ((facts->st_mode & forbidden) != 0) {
-        snprintf(cause, YK_CAUSE_MAX, "mode %04o is unsafe, group or others may %s it; chmod %s it",
+        snprintf(cause, YK_CAUSE_MAX,
+                 "mode %04o is unsafe, group or others can %s it; run chmod %s on it",
                  (unsigned)(facts->st_mode & 07777), forbidden & 044 ? "use" : "change",
                  forbidden & 044 ? "600" : "go-w");
         return false;
     }
     if (facts->st_uid != 0 && facts->st_uid != user &&
         !(user == 0 && is_directory_owner(path, facts->st_uid))) {
-        snprintf(
-            cause, YK_CAUSE_MAX,
-            "belongs to user %u, who is neither root nor the user who runs (%u); chown -h it to "
-            "one of them",
-            (unsigned)facts->st_uid, (unsigned)user);
+        snprintf(cause, YK_CAUSE_MAX,
+                 "is owned by user %u, not by root or the current user (%u); change its owner with "
+                 "chown -h",
+                 (unsigned)facts->st_uid, (unsigned)user);
         return false;
     }
     return true;
@@ -257,15 +257,17 @@ enum yk_exit yk_file_exit(int error, enum yk_exit final)
 const char *yk_file_remedy(int error, const char *otherwise)
 {
     if (yk_file_exit(error, YK_EXIT_CONFIG) == YK_EXIT_NOT_YET) {
-        return "this may pass: leave the file as it is, and try again (the service does)";
+        return "this may be temporary: leave the file unchanged and try again (the service retries "
+               "automatically)";
     }
     if (error != EACCES) {
         return otherwise;
     }
     return yk_owner_user() == geteuid()
-               ? "run this as its owner or as root (sudo), or set owner and directory right"
-               : "it is opened as the owner of the configuration's directory, or of one above it: "
-                 "chown -h it to that user";
+               ? "run this as its owner or as root (sudo), or correct the ownership of the file "
+                 "and its directory"
+               : "it is opened as the owner of the configuration directory or one of its parents: "
+                 "assign it to that user with chown -h";
 }
 
 int yk_file_give_to_owner(int fd, int directory_fd)

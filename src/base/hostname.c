@@ -38,12 +38,12 @@ bool yk_hostnames_add(struct yk_hostnames *names, const char *name, const char *
 
     if (size_of(name) == 0 || size > YK_HOSTNAME_MAX || strspn(name, LETTERS) != size) {
         return yk_refuse(why, exit,
-                         "%s: \"%.80s\" is not the name of a host; write it as it stands in the "
-                         "browser's address, without http:// and port, like yoke.example.com",
+                         "%s: \"%.80s\" is not a valid host name; use the name without http:// or "
+                         "a port, such as yoke.example.com",
                          json_path, name);
     }
     if (names->count == YK_HOSTNAMES_MAX) {
-        return yk_refuse(why, exit, "%s: more than %d names; leave some out", json_path,
+        return yk_refuse(why, exit, "%s: more than %d names; remove some", json_path,
                          YK_HOSTNAMES_MAX);
     }
     names->names[names->count++] = name;

@@ -55,18 +55,17 @@ static _Bool refuse_absent(const char *interface, struct yk_refusal *why)
     struct in_addr address;
 
     if (inet_pton(AF_INET, interface, &address) == 1) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "interface \"%s\": no interface of this host has that address; \"ip -br "
-                         "address\" lists those there are",
-                         interface);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "interface \"%s\": no local interface has this address; see \"ip -br address\"",
+            interface);
     }
     if (if_nametoindex(interface) == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "interface \"%s\": does not exist; \"ip -br link\" lists those there are",
-                         interface);
+                         "interface \"%s\": does not exist; see \"ip -br link\"", interface);
     }
     return yk_refuse(why, YK_EXIT_CONFIG,
-                     "interface \"%s\": has no IPv4 address; give it one (\"ip address add\")",
+                     "interface \"%s\": has no IPv4 address; assign one with \"ip address add\"",
                      interface);
 }
 
@@ -78,7 +77,7 @@ static _Bool handle_entry(const struct ifaddrs *entry, const char *interface, in
     }
     if ((entry->ifa_flags & IFF_UP) == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "interface \"%s\": is down; \"ip link set %s up\" takes it up", interface,
+                         "interface \"%s\": is down; run \"ip link set %s up\"", interface,
                          entry->ifa_name);
     }
     *ifindex = (int)if_nametoindex(entry->ifa_name);
@@ -98,8 +97,9 @@ _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *add
         return 1;
     }
     if (getifaddrs(&list) != 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": cannot be looked up: %s; wait",
-                         interface, strerror(errno));
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "interface \"%s\": lookup failed: %s; try again later", interface,
+                         strerror(errno));
     }
     found = handle_entry(find_entry(list, interface), interface, ifindex, address, why);
     freeifaddrs(list);

@@ -30,11 +30,11 @@ static int bind_socket(int fd, const struct yk_endpoint *endpoint)
 static bool refuse_address(const struct yk_endpoint *endpoint, const char *slot,
                            struct yk_refusal *why)
 {
-    const char *remedy = errno == EADDRINUSE ? "another program listens there; choose another port"
-                         : errno == EADDRNOTAVAIL
-                             ? "it is not an address of this host (\"ip -br address\" lists them)"
-                         : errno == EACCES ? "choose a port from 1024 on, or run with the right to"
-                                           : "choose another";
+    const char *remedy =
+        errno == EADDRINUSE      ? "another program is using the port; choose another port"
+        : errno == EADDRNOTAVAIL ? "it is not a local address (see \"ip -br address\")"
+        : errno == EACCES        ? "choose a port above 1023, or grant CAP_NET_BIND_SERVICE"
+                                 : "choose another address or port";
     int error = errno;
     char text[YK_ENDPOINT_TEXT_MAX];
 

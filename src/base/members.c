@@ -72,10 +72,10 @@ static _Bool refuse_type(const json_t *value, const char *json_path, const char 
 {
     if (json_is_null(value)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: null is not allowed here; write %s, or leave it out", json_path,
+                         "%s: null is not allowed here; use %s, or omit the setting", json_path,
                          wanted);
     }
-    return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is %s; write %s", json_path, YK_SHOWN(value),
+    return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is %s; expected %s", json_path, YK_SHOWN(value),
                      type_name(value), wanted);
 }
 
@@ -98,13 +98,13 @@ static _Bool refuse_unknown(const char *json_path, const char *name, const char 
 
     yk_json_path(full, json_path, name);
     if (nearest != NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "%s: unknown member; did you mean \"%s\"?", full,
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: unknown setting; did you mean \"%s\"?", full,
                          nearest);
     }
     for (size_t i = 0; i < count; i++) {
         yk_append(list, sizeof list, ", ", "%s", known[i]);
     }
-    return yk_refuse(why, YK_EXIT_CONFIG, "%s: unknown member; known here: %s", full, list);
+    return yk_refuse(why, YK_EXIT_CONFIG, "%s: unknown setting; valid settings: %s", full, list);
 }
 
 _Bool yk_members_check(const json_t *object, const char *json_path, const char *const *known,
@@ -114,8 +114,7 @@ _Bool yk_members_check(const json_t *object, const char *json_path, const char *
     json_t *value;
 
     if (!json_is_object(object)) {
-        return refuse_type(object, json_path[0] != 0 ? json_path : "the whole file", "an object",
-                           why);
+        return refuse_type(object, json_path[0] != 0 ? json_path : "top level", "an object", why);
     }
     json_object_foreach ((json_t *)object, name, value) {
         if (!is_known(name, known, count)) {
@@ -156,12 +155,12 @@ _Bool yk_member_string(const json_t *object, const char *json_path, const char *
         return refuse_type(value, full, "a string", why);
     }
     if (json_string_length(value) == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "%s: \"\" is empty; write a value, or leave it out",
-                         full);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: \"\" is empty; specify a value, or omit the setting", full);
     }
     if (json_string_length(value) > most) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s has %zu bytes; at most %zu are possible",
-                         full, YK_SHOWN(value), json_string_length(value), most);
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is %zu bytes long; the maximum is %zu", full,
+                         YK_SHOWN(value), json_string_length(value), most);
     }
     *out = json_string_value(value);
     return 1;
@@ -183,7 +182,7 @@ _Bool yk_member_integer(const json_t *object, const char *json_path, const char 
     if (json_integer_value(value) < least || json_integer_value(value) > most) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "%s: %" JSON_INTEGER_FORMAT
-                         " is out of range; write an integer from %" JSON_INTEGER_FORMAT
+                         " is out of range; use an integer from %" JSON_INTEGER_FORMAT
                          " to %" JSON_INTEGER_FORMAT,
                          full, json_integer_value(value), least, most);
     }

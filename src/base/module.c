@@ -35,12 +35,12 @@ static _Bool is_cut_short(const char *path)
 static const void *refuse_load(const char *path, struct yk_refusal *why)
 {
     if (access(path, F_OK) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "%s: %s; install it there, from yoke " YK_VERSION, path,
+        yk_refuse(why, YK_EXIT_NOT_YET, "%s: %s; install this module from yoke " YK_VERSION, path,
                   strerror(errno));
     } else {
         yk_refuse(why, YK_EXIT_NOT_YET,
-                  "%s: cannot be loaded: %s; install what is missing, or the module again", path,
-                  dlerror());
+                  "%s: cannot be loaded: %s; install the missing library, or reinstall the module",
+                  path, dlerror());
     }
     return NULL;
 }
@@ -51,19 +51,19 @@ static const void *table_of(void *handle, const char *path, size_t size, struct 
 
     if (module == NULL) {
         yk_refuse(why, YK_EXIT_NOT_YET,
-                  "%s: is not a module of yoke; install the one of yoke " YK_VERSION, path);
+                  "%s: is not a yoke module; reinstall it from yoke " YK_VERSION, path);
         return NULL;
     }
     if (strcmp(module->version, YK_VERSION) != 0) {
         yk_refuse(why, YK_EXIT_NOT_YET,
-                  "%s: is of yoke %.32s, and this is yoke " YK_VERSION
-                  "; install both from one version",
+                  "%s: belongs to yoke %.32s, but this is yoke " YK_VERSION
+                  "; install matching versions",
                   path, module->version);
         return NULL;
     }
     if (module->table_size != size) {
         yk_refuse(why, YK_EXIT_NOT_YET,
-                  "%s: was built from other sources than this program; build both again", path);
+                  "%s: does not match this build; rebuild the program and the module", path);
         return NULL;
     }
     return module->table;
@@ -75,7 +75,7 @@ const void *yk_module_load(const char *path, size_t size, struct yk_refusal *why
     const void *table;
 
     if (is_cut_short(path)) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "%s: is cut short; install it again, from yoke " YK_VERSION,
+        yk_refuse(why, YK_EXIT_NOT_YET, "%s: is truncated; reinstall it from yoke " YK_VERSION,
                   path);
         return NULL;
     }
@@ -99,7 +99,8 @@ _Bool yk_module_path(char *path, size_t size, const char *name, struct yk_refusa
 
     if (used <= 0) {
         return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "/proc/self/exe: %s; mount /proc, modules lie beside it", strerror(errno));
+                         "/proc/self/exe: %s; mount /proc, which is needed to locate modules",
+                         strerror(errno));
     }
     self[used] = 0;
     snprintf(path, size, "%s/%s", dirname(self), name);

@@ -134,14 +134,14 @@ static void describe_end(struct yk_process *process)
                  strerror(end->number));
         return;
     case YK_PROCESS_ABANDONED:
-        snprintf(process->how, HOW_MAX, "%s does not end", process->name);
+        snprintf(process->how, HOW_MAX, "%s does not exit", process->name);
         return;
     case YK_PROCESS_SIGNALLED:
-        snprintf(process->how, HOW_MAX, "%s was ended by signal %d (%s) after %.1f s",
+        snprintf(process->how, HOW_MAX, "%s was killed by signal %d (%s) after %.1f s",
                  process->name, end->number, strsignal(end->number), seconds);
         break;
     case YK_PROCESS_EXITED:
-        snprintf(process->how, HOW_MAX, "%s ended with status %d after %.1f s", process->name,
+        snprintf(process->how, HOW_MAX, "%s exited with status %d after %.1f s", process->name,
                  end->number, seconds);
         break;
     }
@@ -313,7 +313,7 @@ struct yk_process *yk_process_start(uv_loop_t *loop, const char *const argv[],
     int error;
 
     if (process == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%s\": out of memory; free some", argv[0]);
+        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%s\": out of memory", argv[0]);
         return NULL;
     }
     process->owner = owner;
@@ -324,8 +324,8 @@ struct yk_process *yk_process_start(uv_loop_t *loop, const char *const argv[],
     set_name(process, argv[0]);
     error = yk_spawn(&process->spawned, argv, how);
     if (error != 0) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%s\": %s; it is tried again",
-                  process->name, strerror(error));
+        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%s\": %s; retrying", process->name,
+                  strerror(error));
         free(process);
         return NULL;
     }

@@ -37,7 +37,7 @@ void *yk_new(size_t size, struct yk_refusal *why)
     void *memory = calloc(1, size);
 
     if (memory == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some and try again");
+        yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
     }
     return memory;
 }
@@ -45,6 +45,6 @@ void *yk_new(size_t size, struct yk_refusal *why)
 _Bool yk_random(void *bytes, size_t size, struct yk_refusal *why)
 {
     return getrandom(bytes, size, 0) == (ssize_t)size ||
-           yk_refuse(why, YK_EXIT_INTERNAL, "random numbers: the kernel gives none (%s); try again",
-                     strerror(errno));
+           yk_refuse(why, YK_EXIT_INTERNAL,
+                     "cannot get random numbers from the kernel (%s); try again", strerror(errno));
 }

@@ -28,7 +28,7 @@ static void write_it(void *owner)
     struct yk_saver *saver = owner;
 
     saver->error = ENOMEM;
-    saver->step = "making its text";
+    saver->step = "serializing the data";
     if (saver->text != NULL) {
         yk_owner_begin();
         saver->error = yk_atomic_write(saver->path, saver->text, strlen(saver->text),

@@ -124,12 +124,12 @@ void yk_arrival_check(struct yk_path_facts *facts, uid_t player, char *cause, si
     }
     if (!is_joined(group)) {
         facts->arrival = YK_ARRIVAL_UNKNOWN;
-        facts->arrival_why = "the driver has joined no group on this host";
+        facts->arrival_why = "the driver has not joined a group on this host";
         return;
     }
     fd = open_listener(group, port);
     if (fd < 0) {
-        snprintf(cause, capacity, "its port cannot be listened to beside the stream process (%s)",
+        snprintf(cause, capacity, "cannot share the port with the stream process (%s)",
                  strerror(errno));
         facts->arrival = YK_ARRIVAL_UNKNOWN;
         facts->arrival_why = cause;

@@ -52,8 +52,8 @@ bool yk_context_join(struct yk_context *context, struct yk_refusal *why)
     }
     if (!yk_socket_join(&context->socket, ifindex, address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: cannot join the group: %s; name the interface of the control network "
-                         "with --interface (\"ip -br address\" lists them)",
+                         "%s: cannot join the group: %s; select the control network's interface "
+                         "with --interface (see \"ip -br address\")",
                          yk_context_network(context), strerror(errno));
     }
     context->joined = yk_now();
@@ -154,20 +154,16 @@ void yk_context_explain_silence(struct yk_context *context)
         return;
     }
     if (context->has_other_key && context->other_key[0] == '\0') {
-        yk_print_error(
-            "likely cause: the key; an agent on this host is open, and we use key %s; leave out "
-            "the key, or give that agent the site's",
-            context->access.auth.key.fingerprint);
+        yk_print_error("likely cause: key mismatch; a local agent has no key, but this command "
+                       "uses key %s; omit the key, or configure the site key for that agent",
+                       context->access.auth.key.fingerprint);
     } else if (context->has_other_key) {
-        yk_print_error(
-            "likely cause: the key; an agent on this host uses key %s; give its file with "
-            "--config, or the key with --psk-file",
-            context->other_key);
+        yk_print_error("likely cause: key mismatch; a local agent uses key %s; specify its "
+                       "configuration with --config, or the key with --psk-file",
+                       context->other_key);
     } else if (listened < YK_LISTEN_TIME) {
-        yk_print_error(
-            "likely cause: too short a time (a node announces itself every 2 s, and we listened "
-            "for "
-            "%s); give it 3 s or more",
-            yk_duration(duration, listened));
+        yk_print_error("likely cause: the wait was too short (%s; nodes announce themselves every "
+                       "2 s); allow at least 3 s",
+                       yk_duration(duration, listened));
     }
 }

@@ -35,14 +35,14 @@ void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_ro
     struct yk_id id;
 
     if (yk_names_nearest(peers, word, role, &id, name)) {
-        yk_print_error("\"%s\": nobody heard has this id or name; did you mean %s?", word,
+        yk_print_error("\"%s\": no node with this id or name; did you mean %s?", word,
                        yk_label(label, peers, &id));
     } else if (peers->live_count > 0) {
-        yk_print_error("\"%s\": nobody heard has this id or name; yoke list shows who is heard",
-                       word);
+        yk_print_error("\"%s\": no node with this id or name; see yoke list", word);
     } else {
-        yk_print_error(
-            "\"%s\": no node id, and nobody is heard who could have this name; give an id", word);
+        yk_print_error("\"%s\": not a valid node id, and no nodes are online to match it by name; "
+                       "specify an id",
+                       word);
         yk_context_explain_silence(context);
     }
 }
@@ -58,8 +58,7 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found)
     if (listed < found->count) {
         yk_append(list, sizeof list, ", ", "...");
     }
-    yk_print_error("\"%s\": %zu nodes have this name: %s; give the id of the one you mean", word,
-                   found->count, list);
+    yk_print_error("\"%s\": %zu nodes have this name: %s; specify an id", word, found->count, list);
 }
 
 static void explain_no_producer(const struct yk_request *operation, struct yk_context *context)
@@ -68,13 +67,13 @@ static void explain_no_producer(const struct yk_request *operation, struct yk_co
     const char *word = operation->producer.word;
 
     if (find_nearest(operation, &operation->producer, near)) {
-        yk_print_error("%s: nobody knows this producer, and nothing was sent; did you mean %s? "
-                       "(--blind pairs all the same)",
-                       word, near);
+        yk_print_error(
+            "%s: unknown source, nothing was sent; did you mean %s? (use --blind to pair anyway)",
+            word, near);
     } else {
-        yk_print_error("%s: nobody knows this producer, and nothing was sent; yoke list shows who "
-                       "is known, and --blind pairs all the same",
-                       word);
+        yk_print_error(
+            "%s: unknown source, nothing was sent; see yoke list, or use --blind to pair anyway",
+            word);
     }
     if (count_live(operation) == 0) {
         yk_context_explain_silence(context);
@@ -92,23 +91,22 @@ static void explain_role(const struct yk_request *operation)
 
     yk_label(label, peers, &end->id);
     if (operation->options.is_listed && operation->options.op == YK_OP_PAIR) {
-        yk_print_error("%s: a %s; name the consumers first and one producer last (yoke list)",
-                       label, end->role == YK_ROLE_CONSUMER ? "producer" : "consumer");
+        yk_print_error("%s is a %s; specify the screens first and one source last (see yoke list)",
+                       label, end->role == YK_ROLE_CONSUMER ? "source" : "screen");
     } else if (operation->options.op == YK_OP_UNPAIR) {
-        yk_print_error(
-            "%s: a producer, which has no pairing of its own; name the consumer that shows it "
-            "(yoke list)",
-            label);
+        yk_print_error("%s is a source and cannot be unpaired; specify a screen (see yoke list)",
+                       label);
     } else if (first != NULL && first->role == YK_ROLE_PRODUCER &&
                (second == NULL || second->role == YK_ROLE_CONSUMER)) {
-        yk_print_error("%s: a producer, and the consumer comes first; try: yoke pair %s %s", label,
-                       operation->producer.id.text, operation->consumer.id.text);
+        yk_print_error("%s is a source, but the screen must come first; try: yoke pair %s %s",
+                       label, operation->producer.id.text, operation->consumer.id.text);
     } else if (end->role == YK_ROLE_CONSUMER) {
-        yk_print_error("%s: a producer, and so is %s; name the consumer first (yoke list)", label,
-                       operation->producer.id.text);
-    } else {
         yk_print_error(
-            "%s: a consumer, which has nothing to show; name a producer second (yoke list)", label);
+            "%s and %s are both sources; the first argument must be a screen (see yoke list)",
+            label, operation->producer.id.text);
+    } else {
+        yk_print_error("%s is a screen; the second argument must be a source (see yoke list)",
+                       label);
     }
 }
 
@@ -129,7 +127,7 @@ static void explain_usage_error(const struct yk_request *operation, struct yk_co
         explain_role(operation);
         break;
     case YK_USAGE_ERROR_SELF:
-        yk_print_error("%s: a consumer cannot be paired with itself; name the producer second",
+        yk_print_error("%s: a screen cannot be paired with itself; specify the source second",
                        operation->consumer.id.text);
         break;
     case YK_USAGE_ERROR_NONE:
@@ -144,24 +142,21 @@ static void explain_superseded(const struct yk_request *operation, const char *c
 
     yk_observer_version(operation->observer, &operation->consumer.id, &sender);
     if (superseded_by->n == 0 && operation->version_guessed) {
-        yk_print_error(
-            "%s: it has a newer pairing than we could know: it answered, but none of its "
-            "announcements came through; run this again, with a longer --timeout",
-            consumer);
+        yk_print_error("%s: the screen has a newer pairing, but none of its announcements were "
+                       "received; try again with a longer --timeout",
+                       consumer);
         return;
     }
     if (superseded_by->n == 0) {
-        yk_print_error(
-            "%s: a newer pairing governs it; look at yoke list, and run this again if yours is "
-            "the one that should hold",
-            consumer);
+        yk_print_error("%s: superseded by a newer pairing; check yoke list, and run the command "
+                       "again to override it",
+                       consumer);
         return;
     }
-    yk_print_error(
-        "%s: switched meanwhile by %s (version %llu%s%s); look at yoke list, and run this again "
-        "if yours is the one that should hold",
-        consumer, superseded_by->author.text, (unsigned long long)superseded_by->n,
-        sender.size > 0 ? ", heard from " : "", sender.text);
+    yk_print_error("%s: switched in the meantime by %s (version %llu%s%s); check yoke list, and "
+                   "run the command again to override it",
+                   consumer, superseded_by->author.text, (unsigned long long)superseded_by->n,
+                   sender.size > 0 ? ", received from " : "", sender.text);
 }
 
 static void explain_refusal(const struct yk_request *operation, const char *consumer)
@@ -176,26 +171,28 @@ static void explain_refusal(const struct yk_request *operation, const char *cons
         explain_superseded(operation, consumer);
         break;
     case YK_REASON_KIND_MISMATCH:
-        yk_print_error("%s: %s is of another kind; pair it with a producer of kind %s (yoke list)",
-                       consumer, producer, peer != NULL ? yk_kind_name(peer->kind) : "its own");
+        yk_print_error(
+            "%s: %s is a different kind of source; choose one of kind %s (see yoke list)", consumer,
+            producer, peer != NULL ? yk_kind_name(peer->kind) : "hdmi or usb to match");
         break;
     case YK_REASON_SELF_PAIR:
-        yk_print_error("%s: it cannot show itself; name a producer (yoke list)", consumer);
+        yk_print_error(
+            "%s: a screen cannot be paired with itself; specify a source (see yoke list)",
+            consumer);
         break;
     case YK_REASON_UNKNOWN_PRODUCER:
-        yk_print_error(
-            "%s: it does not accept %s as a node id; give the producer's id as yoke list shows it",
-            consumer, producer);
+        yk_print_error("%s: rejected %s as an invalid node id; use the source's id from yoke list",
+                       consumer, producer);
         break;
     case YK_REASON_DRIVER_ERROR:
-        yk_print_error(
-            "%s: its driver refused; its log says why, and the pairing it had still holds",
-            consumer);
+        yk_print_error("%s: the driver rejected the request, so the pairing is unchanged; check "
+                       "the node's log",
+                       consumer);
         break;
     case YK_REASON_APPLIED:
     case YK_REASON_NONE:
     case YK_REASON_END:
-        yk_print_error("%s: it refused without saying why; its log may", consumer);
+        yk_print_error("%s: rejected the request without a reason; check the node's log", consumer);
         break;
     }
 }
@@ -211,17 +208,16 @@ static void explain_absent(const struct yk_request *operation, struct yk_context
     if (find_nearest(operation, &operation->consumer, label)) {
         snprintf(next, sizeof next, "did you mean %s?", label);
     } else if (count == 0) {
-        snprintf(next, sizeof next, "nobody else is heard who would keep it");
+        snprintf(next, sizeof next, "no other node is online to store the request");
     } else if (operation->version_guessed) {
-        snprintf(next, sizeof next, "switch it on and run this again");
+        snprintf(next, sizeof next, "turn it on and run the command again");
     } else {
-        snprintf(next, sizeof next, "the nodes heard (%u) keep it for 24 h", count);
+        snprintf(next, sizeof next, "the online nodes (%u) store the request for 24 h", count);
     }
-    yk_print_error("%s: not heard; sent as version %llu, %s; %s", consumer,
+    yk_print_error("%s: offline; sent as version %llu, %s; %s", consumer,
                    (unsigned long long)operation->intent.version.n,
-                   operation->version_guessed
-                       ? "a guess, which loses to any earlier pairing"
-                       : "above the last one known, so it applies when it appears",
+                   operation->version_guessed ? "a guess, so any existing pairing takes precedence"
+                                              : "which takes effect when the screen is back online",
                    next);
     if (count == 0) {
         yk_context_explain_silence(context);
@@ -236,22 +232,20 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
     char age[32];
 
     if (send_error != 0) {
-        yk_print_error("sending at %s: %s; check cable and --interface",
+        yk_print_error("cannot send to %s: %s; check the cable and --interface",
                        yk_context_network(context), strerror(send_error));
     } else if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
         explain_absent(operation, context, consumer);
     } else if (context->accepted == 0) {
-        yk_print_error("%s: an agent of this host receives it, and this command received nothing; "
-                       "it may have been "
-                       "saved",
+        yk_print_error("%s: online according to a local agent, but this command received no "
+                       "frames; the pairing may have been saved",
                        consumer);
         yk_context_explain_silence(context);
     } else {
-        yk_print_error(
-            "%s: last heard %s ago, and it did not answer: it went off just now (then it "
-            "applies when it appears), or it cannot save (its log says so), or our frames do "
-            "not reach it; try again, with a longer --timeout",
-            consumer, yk_duration(age, operation->ended - peer->last_ann));
+        yk_print_error("%s: last seen %s ago, but did not respond: it just went offline (the "
+                       "pairing applies when it returns), cannot save its state (check its log), "
+                       "or did not receive the request; try again with a longer --timeout",
+                       consumer, yk_duration(age, operation->ended - peer->last_ann));
     }
 }
 
@@ -266,10 +260,10 @@ static void explain_not_reached(const struct yk_request *operation, const char *
     } else if (peer != NULL &&
                yk_trouble_of(reason, &operation->observer->site, peer, operation->ended)) {
         yk_print_error(
-            "%s: saved, but %s: %s; it goes on trying by itself, yoke list shows how it is",
-            consumer, yk_presence_name(peer), reason);
+            "%s: saved, but %s: %s; it retries automatically, see yoke list for its state",
+            consumer, yk_presence_label(peer), reason);
     } else {
-        yk_print_error("%s: saved, but nothing was heard of it since; yoke list shows how it is",
+        yk_print_error("%s: saved, but no status received since; see yoke list for its state",
                        consumer);
     }
 }
@@ -280,7 +274,7 @@ void yk_explain_absent_producer(const struct yk_request *operation)
     char label[YK_LABEL_MAX], near[YK_LABEL_MAX];
     bool found = find_nearest(operation, &operation->producer, near);
 
-    yk_print_error("%s: not heard; the pairing will be pending until it is%s%s%s",
+    yk_print_error("%s: offline; the pairing stays pending until the source is online%s%s%s",
                    yk_label(label, peers, &operation->producer.id), found ? "; did you mean " : "",
                    found ? near : "", found ? "?" : "");
 }
@@ -320,10 +314,9 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         explain_not_reached(operation, consumer);
         break;
     case YK_OUTCOME_EXHAUSTED:
-        yk_print_error(
-            "%s: its version counter is at its end (%lld), nothing newer can be written; give "
-            "it another id and a fresh state (yoke agent --commission)",
-            consumer, (long long)YK_INT_MAX);
+        yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new id "
+                       "and create a new state file (yoke agent --commission)",
+                       consumer, (long long)YK_INT_MAX);
         break;
     case YK_OUTCOME_NONE:
     case YK_OUTCOME_APPLIED:

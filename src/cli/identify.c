@@ -88,7 +88,7 @@ static bool add_named(struct run *run)
             return false;
         }
         if (!is_screen(yk_peers_find(peers, &found.nodes[0]))) {
-            yk_print_error("%s: has no screen; name a consumer of kind hdmi (yoke list)",
+            yk_print_error("%s is not a screen; specify a screen of kind hdmi (see yoke list)",
                            yk_label(label, peers, &found.nodes[0]));
             return false;
         }
@@ -222,18 +222,16 @@ static bool print_screens(struct run *run, struct yk_refusal *why)
 static void explain(const struct run *run)
 {
     if (run->transmitter.error != 0) {
-        yk_print_error("sending at %s: %s; check cable and --interface",
+        yk_print_error("cannot send to %s: %s; check the cable and --interface",
                        yk_context_network(run->context), strerror(run->transmitter.error));
     } else if (run->screens.count == 0) {
-        yk_print_error("not one screen is heard");
+        yk_print_error("no screens found");
         yk_context_explain_silence(run->context);
     } else {
-        yk_print_error(
-            "%zu of %u screens did not answer: they are off, have no player that can write "
-            "on the picture (\"player\": \"screen\"), run an older yoke, or have a clock that is "
-            "over "
-            "an hour from this host's; yoke list shows who is heard",
-            run->silent, run->screens.count);
+        yk_print_error("%zu of %u screens did not respond: they are offline, do not use the "
+                       "built-in player (\"player\": \"screen\"), run an older yoke, or have a "
+                       "clock offset of more than an hour; see yoke list",
+                       run->silent, run->screens.count);
     }
 }
 
@@ -300,17 +298,15 @@ const struct yk_verb yk_verb_identify = {
     .repeats = true,
     .needs_none = true,
     .takes = YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_IDENTIFY,
-    .summary = "each screen shows its name for a minute",
-    .about =
-        "Writes its own name on each SCREEN for a minute, over the picture, and lists which\n"
-        "screens do it: so everybody in front of a wall of screens sees which one is which.\n"
-        "Without SCREEN all screens are asked. Each is a node id, or a human name that exactly\n"
-        "one node has. Nothing is switched.\n",
-    .exit_statuses = "  0   every screen that was asked shows its name\n"
-                     "  64  the command line is wrong, or a SCREEN is not heard or not a screen\n"
-                     "  69  no answer from one of them at least, or not one screen is heard\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  configuration, key or network is wrong\n",
+    .summary = "show each screen's name on its display",
+    .about = "Displays each SCREEN's name over its video for one minute, and lists the screens\n"
+             "that responded. SCREEN is a node id or a unique display name. Without arguments,\n"
+             "all screens are identified. Pairings are not changed.\n",
+    .exit_statuses = "  0   all selected screens show their names\n"
+                     "  64  invalid command line, or a SCREEN was not found or is not a screen\n"
+                     "  69  a screen did not respond, or no screens were found\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  configuration, key or network error\n",
     .run = run_identify,
 };

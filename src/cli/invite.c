@@ -42,7 +42,7 @@ static bool read_key(struct yk_token *token, const struct yk_access *access,
     if (good && size > sizeof token->key) {
         good = yk_refuse(
             why, YK_EXIT_CONFIG,
-            "key: its %zu bytes are too many for a line; copy the file to the other host", size);
+            "key: too long for a token (%zu bytes); copy the key file to the other host", size);
     }
     if (good) {
         memcpy(token->key, key, size);
@@ -57,14 +57,13 @@ static bool make_token(struct yk_token *token, const struct yk_access *access,
 {
     if (access->open) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "invite: this host has no site key; run this on a host of the site and "
-                         "\"yoke join\" here, or begin one with \"yoke add\"");
+                         "invite: this host has no site key; run this on a host in the site and "
+                         "\"yoke join\" here, or create a site with \"yoke add\"");
     }
     if (access->auth.next.set) {
         return yk_refuse(
             why, YK_EXIT_NOT_YET,
-            "invite: the site's key is being changed (psk_file_next), and a host that joins "
-            "now would miss one of the two; invite it afterwards");
+            "invite: key rotation is in progress (psk_file_next); finish it before adding hosts");
     }
     return read_network(token, access, why) && read_key(token, access, options, why);
 }
@@ -81,10 +80,9 @@ static int run_invite(const struct yk_options *options)
     good = yk_access_read(&access, options, &why) && make_token(&token, &access, options, &why);
     if (good) {
         yk_token_write(&token, text);
-        yk_print_error(
-            "this line is the site's key %s: who has it can switch every screen; on the next "
-            "host run \"yoke join\" and paste it there",
-            access.auth.key.fingerprint);
+        yk_print_error("this token contains the site key %s: anyone who has it can switch every "
+                       "screen; run \"yoke join\" on the new host and paste it there",
+                       access.auth.key.fingerprint);
         puts(text);
         explicit_bzero(text, sizeof text);
     } else {
@@ -99,17 +97,15 @@ const struct yk_verb yk_verb_invite = {
     .name = "invite",
     .words = "",
     .takes = YK_TAKES_SITE,
-    .summary = "print what another host needs to join the site",
-    .about =
-        "Prints one line for \"yoke join\" on another host: the site's key and its network, with "
-        "a\n"
-        "check sum. Whoever reads the line can switch every screen, as with the key itself. It\n"
-        "stays valid until the key is changed.\n",
-    .exit_statuses = "  0   done\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  75  the site's key is being changed\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  there is no key, or configuration, key or network is wrong\n",
+    .summary = "print a token for adding a host to the site",
+    .about = "Prints a one-line token for \"yoke join\" on another host. It contains the site\n"
+             "key, the network settings and a checksum. Keep it secret: anyone who has it can\n"
+             "switch every screen. It is valid until the key is changed.\n",
+    .exit_statuses = "  0   success\n"
+                     "  64  invalid command line\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  75  key rotation is in progress\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  no site key, or a configuration, key or network error\n",
     .run = run_invite,
 };

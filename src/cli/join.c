@@ -11,7 +11,7 @@
 #include "config/guard.h"
 #include "config/site_file.h"
 
-#define PROMPT "Paste the line that \"yoke invite\" prints (it is the key, and is not shown): "
+#define PROMPT "Paste the token from \"yoke invite\" (input is hidden): "
 
 /* A token that was broken into several words is put together again. */
 static bool read_text(const struct yk_options *options, char text[YK_TOKEN_MAX],
@@ -26,7 +26,7 @@ static bool read_text(const struct yk_options *options, char text[YK_TOKEN_MAX],
     }
     return text[strspn(text, " \t\r\n")] != '\0' ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "token: nothing was given; \"yoke invite\" on a host of the site prints it");
+                     "token: no input; run \"yoke invite\" on a host in the site to get one");
 }
 
 /* The interface that was named, else the one in the network of the host that invites. */
@@ -49,9 +49,8 @@ static bool choose_interface(const struct yk_options *options, const struct yk_t
         inet_ntop(AF_INET, &address, text, sizeof text);
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "join: no interface of this host is in the network of the one that invites, "
-            "%s/%u; plug it in there, or name the right one with --interface (\"ip -br "
-            "address\" lists them)",
+            "join: no local interface is on the inviting host's network, %s/%u; connect this host "
+            "to it, or select an interface with --interface (see \"ip -br address\")",
             text, token->prefix);
     }
     return yk_network_set_interface(network, name, "interface", why);
@@ -75,9 +74,10 @@ static bool join(const struct yk_options *options, struct yk_site_file *site,
     explicit_bzero(text, sizeof text);
     if (good && options->interface_given &&
         strcmp(site->network.interface, options->network.interface) != 0) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "%s: is there already, with another network.interface; change it there",
-                         YK_SITE_FILE);
+        return yk_refuse(
+            why, YK_EXIT_CANNOT_MAKE,
+            "%s: already exists with a different network.interface; edit the file to change it",
+            YK_SITE_FILE);
     }
     return good;
 }
@@ -95,9 +95,8 @@ static int run_join(const struct yk_options *options)
     yk_print(stdout, "%s: key %s, %s", site.was_there ? "joined already" : "joined",
              site.fingerprint, yk_access_network(&site.network));
     if (!site.was_there) {
-        yk_print_error("the key is in " YK_SITE_FOLDER
-                       "/site.psk now: who reads it can switch every "
-                       "screen");
+        yk_print_error("key saved to " YK_SITE_FOLDER
+                       "/site.psk; anyone who can read it can switch every screen");
     }
     return YK_EXIT_OK;
 }
@@ -109,19 +108,18 @@ const struct yk_verb yk_verb_join = {
     .repeats = true,
     .needs_none = true,
     .takes = YK_TAKES_INTERFACE,
-    .summary = "take this host into a site that \"yoke invite\" names",
-    .about =
-        "Writes /etc/yoke/site.json and the site's key from the line that \"yoke invite\" prints "
-        "on\n"
-        "a host of the site. All agents and tools of this host use them from then on. Without\n"
-        "TOKEN the line is read from standard input, and a terminal does not show it: so it stays\n"
-        "out of the shell's history, which is better, for it is the key. Nothing that is there is\n"
-        "overwritten.\n",
-    .exit_statuses = "  0   done, or done before\n"
-                     "  64  the command line or the token is wrong\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  73  this host is in another site, or a file cannot be made\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  a node of this host would change, or the network is not here\n",
+    .summary = "add this host to an existing site",
+    .about = "Creates /etc/yoke/site.json and the site key from a token printed by\n"
+             "\"yoke invite\". All agents and commands on this host then use them. Existing\n"
+             "files are never overwritten.\n"
+             "\n"
+             "Without TOKEN, the token is read from standard input without echo. This is\n"
+             "recommended because it keeps the key out of the shell history.\n",
+    .exit_statuses = "  0   success, or already joined\n"
+                     "  64  invalid command line or token\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  73  this host belongs to another site, or a file cannot be created\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  joining would affect an existing node, or the network was not found\n",
     .run = run_join,
 };

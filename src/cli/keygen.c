@@ -35,7 +35,7 @@ static bool make(const struct yk_options *options, char fingerprint[YK_FINGERPRI
     if (options->word_count > 1 || options->interface_given) {
         return yk_refuse(
             why, YK_EXIT_USAGE,
-            "keygen: it takes one FILE and no option, or no FILE; leave out the others");
+            "keygen: FILE cannot be combined with other arguments or options; remove them");
     }
     return yk_key_generate(options->words[0], fingerprint, why);
 }
@@ -60,20 +60,20 @@ const struct yk_verb yk_verb_keygen = {
     .repeats = true,
     .needs_none = true,
     .takes = YK_TAKES_INTERFACE,
-    .summary = "begin a site: make its key",
-    .about =
-        "Makes a new random site key, readable by its owner alone, and prints the key's\n"
-        "fingerprint, which is no secret. Run it on one host of a site, for all have the same\n"
-        "key: the others get it by \"yoke invite\" and \"yoke join\".\n"
-        "\n"
-        "The key is /etc/yoke/site.psk, and /etc/yoke/site.json names it for all agents and tools "
-        "of\n"
-        "this host. With FILE only that file is written. Nothing that is there is overwritten.\n",
-    .exit_statuses = "  0   done\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  73  a file is there already, or cannot be made\n"
-                     "  77  a configuration is not safe from others\n"
-                     "  78  a node of this host would change, or the interface is not here\n",
+    .summary = "generate the key for a new site",
+    .about = "Generates a random site key, readable only by its owner, and prints its\n"
+             "fingerprint, which is not secret. Run it on one host only; add the others with\n"
+             "\"yoke invite\" and \"yoke join\".\n"
+             "\n"
+             "The key is written to /etc/yoke/site.psk and referenced in /etc/yoke/site.json,\n"
+             "which all agents and commands on this host read. With FILE, only that file is\n"
+             "written. Existing files are never overwritten.\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  64  invalid command line\n"
+        "  70  internal error, or cannot write to standard output\n"
+        "  73  a file already exists or cannot be created\n"
+        "  77  a configuration file has unsafe permissions or ownership\n"
+        "  78  the key would affect an existing node, or the interface was not found\n",
     .run = run_keygen,
 };

@@ -64,7 +64,7 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
     fflush(stdout);
     free(roster.peers);
     if (roster.count == 0) {
-        yk_print_error("nobody is heard");
+        yk_print_error("no nodes found");
         yk_context_explain_silence(context);
     }
     return true;
@@ -87,8 +87,8 @@ static void print_findings(struct yk_context *context)
 
 static const char *stream_fault(const struct yk_path_facts *facts)
 {
-    return facts->arrival == YK_ARRIVAL_NONE ? "nothing of the stream that it should show comes in"
-           : facts->unread > facts->arrived / 2 ? "its player does not read the stream"
+    return facts->arrival == YK_ARRIVAL_NONE    ? "the stream is not being received"
+           : facts->unread > facts->arrived / 2 ? "the player is not reading the stream"
                                                 : NULL;
 }
 
@@ -112,7 +112,7 @@ static void print_missing_stream(struct yk_context *context, const struct yk_opt
         }
     }
     if (stream_fault(&facts) != NULL) {
-        yk_print_error("%s: %s; \"yoke why %s%s\" says more", facts.consumer.text,
+        yk_print_error("%s: %s; run \"yoke why %s%s\" for details", facts.consumer.text,
                        stream_fault(&facts), facts.consumer.text, yk_access_options(options));
     }
 }
@@ -168,16 +168,15 @@ const struct yk_verb yk_verb_list = {
     .name = "list",
     .words = "",
     .takes = YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_FOR,
-    .summary = "who is there, and how they are",
-    .about =
-        "Lists the nodes with their state, what they show and, where one is not well, why. An\n"
-        "agent on this host is asked, which takes no time, or a second where the stream that it\n"
-        "should show does not come in; without one, or with --for, the network is listened to.\n"
-        "Nobody heard is an empty list and a hint on standard error.\n",
-    .exit_statuses = "  0   done, also when nobody is heard\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  configuration, key or network is wrong\n",
+    .summary = "list nodes and their state",
+    .about = "Lists all nodes with their state, their source and any faults. If an agent is\n"
+             "running on this host, the result is immediate (one second if its stream is\n"
+             "missing). Otherwise, or with --for, the command listens on the network. If no\n"
+             "nodes are found, the list is empty and a hint is printed to standard error.\n",
+    .exit_statuses = "  0   success, even if no nodes were found\n"
+                     "  64  invalid command line\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  configuration, key or network error\n",
     .run = run_list,
 };

@@ -268,13 +268,12 @@ static void add_silent(struct yk_local *local, const char *path, bool is_full)
     }
     finding->agent = agent;
     finding->finding.cause = is_full ? YK_CAUSE_STATUS_SOCKET : YK_CAUSE_AGENT;
-    snprintf(
-        finding->finding.text, sizeof finding->finding.text,
-        is_full ? "it cannot be asked at %s: others take all places there (\"ss -xp\" shows them), "
-                  "or it hangs; \"systemctl status yoke-agent@%s\" says how it is"
-                : "it does not answer at %s: it hangs, or a signal has stopped it; "
-                  "\"systemctl restart yoke-agent@%s\"",
-        path, agent.text);
+    snprintf(finding->finding.text, sizeof finding->finding.text,
+             is_full ? "cannot connect to %s: all connection slots are in use (see \"ss -xp\"), or "
+                       "the agent is hung; check \"systemctl status yoke-agent@%s\""
+                     : "no answer on %s: the agent is hung or suspended; run \"systemctl restart "
+                       "yoke-agent@%s\"",
+             path, agent.text);
     local->finding_count++;
 }
 

@@ -112,9 +112,7 @@ bool yk_names_check(const char *word, struct yk_refusal *why)
     size_t points;
 
     return (text.size > 0 && yk_utf8_valid(text, &points) && points <= YK_NAME_MAX) ||
-           yk_refuse(
-               why, YK_EXIT_USAGE,
-               "\"%s\": can be neither a node id nor a name (1 to %d characters); give one as "
-               "yoke list shows it",
-               word, YK_NAME_MAX);
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "\"%s\": not a valid node id or name (1 to %d characters); see yoke list",
+                     word, YK_NAME_MAX);
 }

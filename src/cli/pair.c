@@ -61,10 +61,10 @@ static void print_progress(const struct run *run, const struct yk_request *opera
     yk_duration(elapsed, yk_now() - operation->started);
     switch (operation->reported) {
     case YK_PROGRESS_CONSUMER_THERE:
-        yk_progress("%s: heard, %s (%s)", consumer, yk_state_name(operation->state), elapsed);
+        yk_progress("%s: online, %s (%s)", consumer, yk_state_name(operation->state), elapsed);
         break;
     case YK_PROGRESS_CONSUMER_ABSENT:
-        yk_progress("%s: not heard; asking it all the same (%s)", consumer, elapsed);
+        yk_progress("%s: offline; sending anyway (%s)", consumer, elapsed);
         break;
     case YK_PROGRESS_PRODUCER_ABSENT:
         yk_explain_absent_producer(operation);
@@ -74,8 +74,7 @@ static void print_progress(const struct run *run, const struct yk_request *opera
                     (unsigned long long)operation->intent.version.n, elapsed);
         break;
     case YK_PROGRESS_REWRITTEN:
-        yk_progress("%s: heard only now, and at a higher version; asking again (%s)", consumer,
-                    elapsed);
+        yk_progress("%s: now online with a newer version; resending (%s)", consumer, elapsed);
         break;
     case YK_PROGRESS_SAVED:
         yk_progress("%s: saved (%s)", consumer, elapsed);
@@ -260,7 +259,7 @@ static int explain(struct run *run)
         yk_explain_failed_producer(&run->targets[0].operation);
     }
     if (more > 0) {
-        yk_print_error("%zu more failed in the same way; yoke list shows how they are", more);
+        yk_print_error("%zu more failed in the same way; see yoke list", more);
     }
     return worst;
 }
@@ -280,7 +279,7 @@ static bool check_words(const struct run *run, struct yk_refusal *why)
     for (size_t i = 0; producer != NULL && i < consumer_words(run); i++) {
         if (strcmp(run->options->words[i], producer) == 0) {
             return yk_refuse(why, YK_EXIT_USAGE,
-                             "%s: a consumer cannot be paired with itself; name the producer %s",
+                             "%s: a screen cannot be paired with itself; specify the source %s",
                              producer, consumer_words(run) > 1 ? "last" : "second");
         }
     }
@@ -442,71 +441,67 @@ static int run_unpair(const struct yk_options *options)
 }
 
 #define TAKES (YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_TIMEOUT)
-#define EXIT_STATUSES(state, unanswered)                                                    \
-    "  0   done\n"                                                                          \
-    "  1   the consumer refused; its reason is printed\n"                                   \
-    "  64  the command line is wrong: no such node, or a consumer and a producer\n"         \
-    "      changed for each other\n"                                                        \
-    "  65  the consumer's versions are used up\n"                                           \
-    "  69  no answer: the consumer is not heard, or did not answer in time" unanswered "\n" \
-    "  70  internal fault, or standard output cannot be written\n"                          \
-    "  75  saved, but not " state " in time\n"                                              \
-    "  77  a configuration or key file is not safe from others\n"                           \
-    "  78  configuration, key or network is wrong\n"
+#define EXIT_STATUSES(state, unanswered)                                       \
+    "  0   success\n"                                                          \
+    "  1   the screen rejected the request; the reason is printed\n"           \
+    "  64  invalid command line: no such node, or screen and source swapped\n" \
+    "  65  the screen's version counter is exhausted\n"                        \
+    "  69  the screen is offline or did not respond in time" unanswered "\n"   \
+    "  70  internal error, or cannot write to standard output\n"               \
+    "  75  saved, but not " state " in time\n"                                 \
+    "  77  a configuration or key file has unsafe permissions or ownership\n"  \
+    "  78  configuration, key or network error\n"
 
-#define BY_NAME \
-    "If no consumer of any kind has such an id, it matches ids and names, ignoring case.\n"
-#define WORST                                                                                \
-    "If one word is wrong, nothing is sent.\nThe exit status is the worst one: 65, else 1, " \
-    "else 69, else 75.\n"
+#define BY_NAME                                                                        \
+    "If no screen or USB port has a matching id, the pattern is matched against ids\n" \
+    "and display names, ignoring case.\n"
+#define WORST                                                                       \
+    "If any argument is invalid, nothing is sent. The exit status is that of the\n" \
+    "worst result, in the order 65, 1, 69, 75.\n"
 
 const struct yk_verb yk_verb_pair = {
     .name = "pair",
-    .words = "CONSUMER... PRODUCER",
+    .words = "SCREEN... SOURCE",
     .word_values = {YK_VALUE_CONSUMER, YK_VALUE_PRODUCER},
     .repeats = true,
     .takes = TAKES | YK_TAKES_PAIR,
-    .summary = "a decoder shows an encoder from now on",
-    .about =
-        "Pairs a consumer (a decoder: screen, USB port) with a producer (an encoder: player,\n"
-        "keyboard). Each is a node id, or a human name that exactly one node has. The pairing\n"
-        "is saved by the consumer and survives a power cut. An agent on this host is asked\n"
-        "for what it knows; without one the network is listened to for up to 2.6 s.\n"
-        "\n"
-        "Several consumers, 1000 at most, are switched at once, and each has a line in the "
-        "output.\n"
-        "A pattern between quotes, like 'bar-*', stands for the known consumers of the producer's\n"
-        "kind that have such an id.\n" BY_NAME WORST "\n"
-        "A producer that is offline is paired, and shown when it returns. A producer is unknown\n"
-        "if it is neither heard nor remembered and no consumer is paired with it. An unknown\n"
-        "producer is paired with a warning; patterns then select screens, or USB ports if no\n"
-        "screen matches.\n"
-        "\n"
-        "If standard input and output are both terminals, or with --known, an unknown producer\n"
-        "is rejected as a likely typo. A host without an agent first listens for it until\n"
-        "--timeout. --blind disables this check.\n",
+    .summary = "route a source to one or more screens",
+    .about = "Pairs a screen with a source, or a USB port with a USB device. Each argument is\n"
+             "a node id or a unique display name. The screen saves the pairing, so it survives\n"
+             "a power failure. Nodes are looked up through a local agent; without one, the\n"
+             "command listens on the network for up to 2.6 s.\n"
+             "\n"
+             "Up to 1000 screens can be switched at once; one result is printed per screen. A\n"
+             "quoted pattern such as 'bar-*' selects the known screens that have a matching id\n"
+             "and the same kind as the source.\n" BY_NAME WORST "\n"
+             "An offline source can be paired and is shown when it returns. A source is\n"
+             "unknown if it is neither online nor remembered and no screen is paired with it.\n"
+             "An unknown source is paired with a warning; patterns then select screens, or USB\n"
+             "ports if no screen matches.\n"
+             "\n"
+             "If standard input and output are both terminals, or with --known, an unknown\n"
+             "source is rejected as a likely typo. A host without an agent first listens for\n"
+             "it until --timeout. --blind disables this check.\n",
     .exit_statuses =
         EXIT_STATUSES("active", ";\n"
-                                "      or an unknown producer was rejected, and nothing was sent"),
+                                "      or an unknown source was rejected, and nothing was sent"),
     .run = run_pair,
 };
 
 const struct yk_verb yk_verb_unpair = {
     .name = "unpair",
-    .words = "CONSUMER...",
+    .words = "SCREEN...",
     .word_values = {YK_VALUE_CONSUMER},
     .repeats = true,
     .takes = TAKES | YK_TAKES_WAIT_IDLE,
-    .summary = "a decoder shows nothing from now on",
+    .summary = "disconnect screens from their sources",
     .about =
-        "Ends the pairing of a consumer (a decoder: screen, USB port), given by its node id\n"
-        "or by a human name that exactly one node has. That it is unpaired is saved by the\n"
-        "consumer and survives a power cut.\n"
+        "Removes the pairing of a screen or USB port. SCREEN is a node id or a unique\n"
+        "display name. The screen saves the change, so it survives a power failure.\n"
         "\n"
-        "Several consumers, 1000 at most, are switched at once, and each has a line in the "
-        "output.\n"
-        "A pattern between quotes, like 'bar-*', stands for the known consumers that have such an\n"
-        "id.\n" BY_NAME WORST,
+        "Up to 1000 screens can be unpaired at once; one result is printed per screen. A\n"
+        "quoted pattern such as 'bar-*' selects the known screens with a matching id.\n" BY_NAME
+            WORST,
     .exit_statuses = EXIT_STATUSES("idle", ""),
     .run = run_unpair,
 };

@@ -41,13 +41,13 @@ bool yk_screens_check_quotes(const struct yk_peers *peers, const char *const *wo
             continue;
         }
         if (begins_name(peers, words + i, count - i, name)) {
-            return yk_refuse(why, YK_EXIT_USAGE,
-                             "%s: this name has blanks; put it between quotes, \"%s\"", name, name);
+            return yk_refuse(why, YK_EXIT_USAGE, "%s: this name contains spaces; quote it: \"%s\"",
+                             name, name);
         }
         if (access(words[i], F_OK) == 0) {
             return yk_refuse(why, YK_EXIT_USAGE,
-                             "%s: nobody heard has this id, and a file here is called so: the "
-                             "shell has replaced a pattern; put it between quotes, like 'bar-*'",
+                             "%s: matches a file but no node, so the shell probably expanded a "
+                             "pattern; quote the pattern, as in 'bar-*'",
                              words[i]);
         }
     }
@@ -75,7 +75,7 @@ static bool has_room(const struct yk_screens *screens, const char *word, struct 
 {
     return screens->count < YK_SCREENS_MAX ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "%s: more than %d consumers; switch them in several commands", word,
+                     "%s: more than %d screens; switch them in several commands", word,
                      YK_SCREENS_MAX);
 }
 
@@ -133,8 +133,8 @@ static bool add_matching(struct yk_screens *screens, const struct yk_peers *peer
     }
     if (count == 0) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: no known consumer%s%s has an id like this; yoke list shows them",
-                         pattern, kind != YK_KIND_NONE ? " of kind " : "", yk_kind_name(kind));
+                         "%s: no known screen%s%s matches this pattern; see yoke list", pattern,
+                         kind != YK_KIND_NONE ? " of kind " : "", yk_kind_name(kind));
     }
     qsort(first, count, sizeof *first, by_id);
     screens->matched_count += count;

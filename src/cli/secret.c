@@ -67,6 +67,6 @@ _Bool yk_secret_read(char *text, size_t capacity, const char *prompt, struct yk_
 
     size = is_terminal ? read_hidden(text, capacity, prompt, &before) : read_all(text, capacity, 0);
     return size >= 0 ||
-           yk_refuse(why, YK_EXIT_USAGE,
-                     "standard input: cannot be read: %s; run this in a terminal", strerror(errno));
+           yk_refuse(why, YK_EXIT_USAGE, "cannot read standard input: %s; run this in a terminal",
+                     strerror(errno));
 }

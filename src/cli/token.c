@@ -124,11 +124,10 @@ static bool decode(struct bytes *bytes, const char *text, size_t *count, struct 
         }
         ++*count;
         if (letter == NULL) {
-            return yk_refuse(
-                why, YK_EXIT_USAGE,
-                "token: character %zu is none that a token has (a to z and 2 to 7); copy "
-                "the line again that \"yoke invite\" prints",
-                START_SIZE + *count);
+            return yk_refuse(why, YK_EXIT_USAGE,
+                             "token: invalid character at position %zu (expected a-z or 2-7); copy "
+                             "the line from \"yoke invite\" again",
+                             START_SIZE + *count);
         }
         pending = (pending << 5 | (unsigned)(letter - letters)) & 0xfff;
         bits += 5;
@@ -154,30 +153,27 @@ static bool check(const struct bytes *bytes, size_t count, struct yk_refusal *wh
     uint8_t digest[YK_DIGEST_SIZE];
 
     if (wanted == 0) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "token: only its first %zu characters are here; copy the whole line that "
-                         "\"yoke invite\" prints",
-                         START_SIZE + count);
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "token: truncated after %zu characters; copy the whole line from \"yoke invite\"",
+            START_SIZE + count);
     }
     if (count < wanted) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "token: %zu of its %zu characters are missing, probably the last ones; copy "
-            "the whole line that \"yoke invite\" prints",
-            wanted - count, START_SIZE + wanted);
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "token: %zu of its %zu characters are missing; copy the whole line from "
+                         "\"yoke invite\"",
+                         wanted - count, START_SIZE + wanted);
     }
     if (count > wanted) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "token: has %zu characters too many, probably something after it; copy only "
-            "the line that \"yoke invite\" prints",
-            count - wanted);
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "token: %zu characters too long; copy only the line from \"yoke invite\"",
+                         count - wanted);
     }
     get_check(bytes->data, bytes->size - CHECK_SIZE, digest);
     return memcmp(digest, bytes->data + bytes->size - CHECK_SIZE, CHECK_SIZE) == 0 ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "token: a character is wrong, or two changed places; copy the line that "
-                     "\"yoke invite\" prints, do not type it");
+                     "token: checksum mismatch; copy and paste the line from \"yoke invite\" "
+                     "instead of typing it");
 }
 
 static void unpack_key(struct yk_token *token, const uint8_t *data, size_t size, bool packed)
@@ -208,7 +204,8 @@ static bool unpack(struct yk_token *token, const struct bytes *bytes, struct yk_
         (packed ? 2 : 1) * (size_t)at[5] > YK_TOKEN_KEY_MAX || token->port == 0 ||
         token->group[0] >> 4 != 14) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "token: is of another version of yoke; install the same on both hosts");
+                         "token: created by an incompatible version of yoke; install the same "
+                         "version on both hosts");
     }
     unpack_key(token, at + 6, at[5], packed);
     return true;
@@ -224,8 +221,7 @@ bool yk_token_read(struct yk_token *token, const char *text, struct yk_refusal *
     if (strncasecmp(text, START, START_SIZE) != 0) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "token: does not begin with \"" START
-                         "\", so its beginning is missing, or it "
-                         "is something else; copy the whole line that \"yoke invite\" prints");
+                         "\"; copy the whole line from \"yoke invite\"");
     }
     good = decode(&bytes, text + START_SIZE, &count, why) && check(&bytes, count, why) &&
            unpack(token, &bytes, why);

@@ -69,14 +69,14 @@ const struct yk_verb yk_verb_version = {
     .name = "version",
     .words = "",
     .takes = YK_TAKES_JSON | YK_TAKES_SITE,
-    .summary = "versions of yoke and its libraries, and the key's fingerprint",
-    .about = "Prints the version of yoke, the commit it was built from, and the versions of the\n"
-             "libraries it runs with; with --config or --psk-file the key's fingerprint too, so\n"
-             "that two hosts can be compared by eye.\n",
-    .exit_statuses = "  0   done\n"
-                     "  64  the command line is wrong\n"
-                     "  70  standard output cannot be written\n"
-                     "  77  the key file is not safe from others\n"
-                     "  78  configuration or key is wrong\n",
+    .summary = "show versions and the key fingerprint",
+    .about = "Prints the version of yoke, the commit it was built from, and the versions of\n"
+             "its libraries. With --config or --psk-file, also prints the key fingerprint for\n"
+             "comparison with other hosts.\n",
+    .exit_statuses = "  0   success\n"
+                     "  64  invalid command line\n"
+                     "  70  cannot write to standard output\n"
+                     "  77  the key file has unsafe permissions or ownership\n"
+                     "  78  invalid configuration or key\n",
     .run = run_version,
 };

@@ -132,16 +132,14 @@ static int unknown_word(const struct run *run, const char *word)
     struct yk_id near;
 
     if (peers->table.count == 0) {
-        yk_print_error("nobody is heard");
+        yk_print_error("no nodes found");
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
     }
     if (yk_names_nearest(peers, word, YK_ROLE_CONSUMER, &near, name)) {
-        yk_print_error("\"%s\": not one node heard has this id or name; did you mean %s?", word,
-                       name);
+        yk_print_error("\"%s\": no node with this id or name; did you mean %s?", word, name);
     } else {
-        yk_print_error(
-            "\"%s\": not one node heard has this id or name; yoke list shows who is heard", word);
+        yk_print_error("\"%s\": no node with this id or name; see yoke list", word);
     }
     return YK_EXIT_USAGE;
 }
@@ -168,7 +166,7 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
         return unknown_word(run, options->words[0]);
     }
     if (nobody_answers(run)) {
-        yk_print_error("nobody is heard");
+        yk_print_error("no nodes found");
         yk_local_print_findings(&run->local); /* of an agent that hangs */
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
@@ -191,7 +189,7 @@ static int run_why(const struct yk_options *options)
     int status;
 
     if (run == NULL) {
-        yk_print_error("memory: none left; free some and try again");
+        yk_print_error("out of memory");
         return YK_EXIT_INTERNAL;
     }
     if (!yk_names_check(options->words[0], &why) ||
@@ -215,27 +213,24 @@ static int run_why(const struct yk_options *options)
 
 const struct yk_verb yk_verb_why = {
     .name = "why",
-    .words = "CONSUMER",
+    .words = "SCREEN",
     .word_values = {YK_VALUE_CONSUMER},
     .takes = YK_TAKES_SITE | YK_TAKES_JSON,
-    .summary = "why a decoder does not show what it should",
-    .about =
-        "Walks from the pairing to the picture: is the consumer heard, and signed with our key; "
-        "are\n"
-        "the clocks sane; was the newest version saved; is the producer there, of the right kind,\n"
-        "with media known; what does the driver say; does the stream come in. The first broken "
-        "link\n"
-        "ends it, with the command to run next. What cannot be seen from here is said: most can "
-        "be\n"
-        "seen on the consumer's own host. It listens for up to 2.6 s, asks the agents of this "
-        "host,\n"
-        "and sends nothing.\n",
-    .exit_statuses = "  0   no link is broken\n"
-                     "  1   a link is broken\n"
-                     "  64  the command line is wrong, or not one node heard has this name\n"
-                     "  69  nobody is heard\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  configuration, key or network is wrong\n",
+    .summary = "diagnose a screen that has no picture",
+    .about = "Checks each step from the pairing to the picture: the screen's connection, key\n"
+             "and clock; the saved pairing; the source's state, kind and media; the driver;\n"
+             "and stream reception. Stops at the first failed check and suggests what to run\n"
+             "next.\n"
+             "\n"
+             "Checks that cannot run on this host are marked \"?\". Run the command on the\n"
+             "screen's host for the most complete result. It queries local agents, listens for\n"
+             "up to 2.6 s and sends nothing to the network.\n",
+    .exit_statuses = "  0   no check failed\n"
+                     "  1   a check failed\n"
+                     "  64  invalid command line, or no node has this name\n"
+                     "  69  no nodes were found\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  configuration, key or network error\n",
     .run = run_why,
 };

@@ -15,9 +15,14 @@
 enum column { ID, ROLE, KIND, STATE, SHOWS, AGE, ADDRESS, NAME, COLUMN_COUNT };
 
 static const char *const titles[COLUMN_COUNT] = {
-    [ID] = "ID",       [ROLE] = "ROLE",           [KIND] = "KIND",
-    [STATE] = "STATE", [SHOWS] = "SHOWS / MEDIA", [AGE] = "HEARD",
-    [NAME] = "NAME",   [ADDRESS] = "ADDRESS",
+    [ID] = "ID",
+    [ROLE] = "ROLE",
+    [KIND] = "KIND",
+    [STATE] = "STATE",
+    [SHOWS] = "SOURCE / MEDIA",
+    [AGE] = "SEEN",
+    [NAME] = "NAME",
+    [ADDRESS] = "ADDRESS",
 };
 
 /* One line of the table; its texts are escaped. */
@@ -55,9 +60,9 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
         inet_ntop(AF_INET, peer->source.address.ip, address, sizeof address);
     }
     set_cell(row, ID, yk_slice_of(peer->entry.id.text));
-    set_cell(row, ROLE, yk_slice_of(yk_role_name(peer->role)));
+    set_cell(row, ROLE, yk_slice_of(yk_role_label(peer)));
     set_cell(row, KIND, yk_slice_of(yk_kind_name(peer->kind)));
-    set_cell(row, STATE, yk_slice_of(yk_presence_name(peer)));
+    set_cell(row, STATE, yk_slice_of(yk_presence_label(peer)));
     if (peer->role == YK_ROLE_PRODUCER && peer->has_media) {
         set_media(row, text.media);
     } else {
@@ -137,7 +142,7 @@ static void print_summary(FILE *out, const struct yk_roster *roster)
     for (size_t i = 0; i < roster->count; i++) {
         live += roster->peers[i]->presence == YK_PRESENCE_LIVE;
     }
-    yk_print(out, "%zu of %zu nodes live at %s, %s%s", live, roster->count,
+    yk_print(out, "%zu of %zu nodes online at %s, %s%s", live, roster->count,
              yk_context_network(context), context->access.open ? "OPEN (not signed)" : "key ",
              context->access.auth.key.fingerprint);
 }
@@ -204,18 +209,19 @@ static void result(FILE *out, const struct yk_request *operation)
         break;
     case YK_OUTCOME_NOT_ACTIVE:
     case YK_OUTCOME_NOT_IDLE:
-        yk_print(out, "%s: %s (version %llu), and is %s after %s", outcome, about, n,
+        yk_print(out, "%s: %s (version %llu), but its state is %s after %s", outcome, about, n,
                  yk_state_name(operation->state), elapsed);
         break;
     case YK_OUTCOME_REFUSED:
-        yk_print(out, "%s: %s said %s to version %llu", outcome, consumer,
+        yk_print(out, "%s: %s returned %s for version %llu", outcome, consumer,
                  yk_reason_name(operation->reason), n);
         break;
     case YK_OUTCOME_EXHAUSTED:
-        yk_print(out, "%s: %s has used up its versions; nothing was sent", outcome, consumer);
+        yk_print(out, "%s: %s has reached the maximum pairing version; nothing was sent", outcome,
+                 consumer);
         break;
     case YK_OUTCOME_UNANSWERED:
-        yk_print(out, "%s: %s did not answer version %llu within %s", outcome, consumer, n,
+        yk_print(out, "%s: %s did not acknowledge version %llu within %s", outcome, consumer, n,
                  elapsed);
         break;
     case YK_OUTCOME_NONE:
@@ -239,7 +245,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
         }
     }
     if (checks->checks[checks->count - 1].verdict != YK_CHECK_BROKEN) {
-        yk_print(out, "%s: nothing is broken as far as can be seen from here", consumer->text);
+        yk_print(out, "%s: no problems found from this host", consumer->text);
     } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
         const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
 

@@ -102,9 +102,9 @@ bool yk_access_read(struct yk_access *access, const struct yk_options *options,
         return false;
     }
     if (access->open && !options->may_lack_key) {
-        yk_print_error("OPEN: no site key, so nothing is signed or checked; %s",
-                       geteuid() == 0 ? "--psk-file or --config names one"
-                                      : "root (sudo) uses the one of this host");
+        yk_print_error("OPEN: no site key, so messages are not signed or verified; %s",
+                       geteuid() == 0 ? "specify a key with --psk-file or --config"
+                                      : "run as root (sudo) to use this host's key");
     }
     return true;
 }

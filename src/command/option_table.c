@@ -28,12 +28,12 @@ bool yk_seconds_parse(const char *text, const char *json_path, yk_time *value,
     }
     if (!good || *at != '\0') {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: \"%s\" is not a number of seconds; give one like 5 or 0.25",
-                         json_path, text);
+                         "%s: \"%s\" is not a number of seconds; examples: 5, 0.25", json_path,
+                         text);
     }
     *value = seconds * YK_SECOND + nanoseconds;
     if (*value > YK_SECONDS_MAX * YK_SECOND) {
-        return yk_refuse(why, YK_EXIT_USAGE, "%s: %s is out of range; give 0 to %d seconds",
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: %s is out of range; expected 0 to %d seconds",
                          json_path, text, YK_SECONDS_MAX);
     }
     return true;
@@ -58,7 +58,8 @@ static bool set_port(struct yk_options *options, const char *value, struct yk_re
 {
     options->network.port = (uint16_t)number_between(value, 1, UINT16_MAX);
     return options->network.port != 0 ||
-           yk_refuse(why, YK_EXIT_USAGE, "--port: \"%s\" is not a port; give 1 to 65535", value);
+           yk_refuse(why, YK_EXIT_USAGE, "--port: \"%s\" is not a port; expected 1 to 65535",
+                     value);
 }
 
 static bool set_interface(struct yk_options *options, const char *value, struct yk_refusal *why)
@@ -82,7 +83,8 @@ static bool set_identify(struct yk_options *options, const char *value, struct y
 {
     options->identify_seconds = number_between(value, 1, YK_IDENTIFY_SECONDS_MAX);
     return options->identify_seconds != 0 ||
-           yk_refuse(why, YK_EXIT_USAGE, "--for: \"%s\" is not a time; give 1 to %d seconds", value,
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--for: \"%s\" is not a valid duration; expected 1 to %d seconds", value,
                      YK_IDENTIFY_SECONDS_MAX);
 }
 
@@ -99,7 +101,7 @@ static bool set_tracked(struct yk_options *options, const char *value, struct yk
     options->tracked = number_between(value, YK_TRACKED_MIN, YK_TRACKED_MAX);
     return options->tracked != 0 ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "--tracked: \"%s\" is not a number of nodes; give %d to %d", value,
+                     "--tracked: \"%s\" is not a valid number of nodes; expected %d to %d", value,
                      YK_TRACKED_MIN, YK_TRACKED_MAX);
 }
 
@@ -122,7 +124,7 @@ static bool set_blank_after(struct yk_options *options, const char *value, struc
 static bool add_mpv(struct yk_options *options, const char *value, struct yk_refusal *why)
 {
     if (options->mpv_count == YK_MPV_OPTIONS_MAX) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--mpv: is given too often; at most %d times",
+        return yk_refuse(why, YK_EXIT_USAGE, "--mpv: specified too many times; the maximum is %d",
                          YK_MPV_OPTIONS_MAX);
     }
     options->mpv[options->mpv_count++] = value;
@@ -134,16 +136,16 @@ static bool set_devices(struct yk_options *options, const char *value, struct yk
     bool is_first = options->devices == NULL;
 
     options->devices = value;
-    return is_first ||
-           yk_refuse(why, YK_EXIT_USAGE,
-                     "--device: is given too often; give it once, with commas between the devices");
+    return is_first || yk_refuse(why, YK_EXIT_USAGE,
+                                 "--device: specified more than once; use a comma-separated list");
 }
 
 static bool set_minutes(struct yk_options *options, const char *value, struct yk_refusal *why)
 {
     options->minutes = number_between(value, 1, 24 * 60);
     return options->minutes != 0 ||
-           yk_refuse(why, YK_EXIT_USAGE, "--minutes: \"%s\" is not a time; give 1 to 1440", value);
+           yk_refuse(why, YK_EXIT_USAGE,
+                     "--minutes: \"%s\" is not a valid duration; expected 1 to 1440", value);
 }
 
 const struct yk_choice yk_roles[] = {{"viewer", 1}, {"operator", 2}, {"admin", 3}, {NULL, 0}};
@@ -175,132 +177,126 @@ static const struct yk_choice until_idle[] = {
 
 /* In the order in which --help lists them. */
 static const struct yk_option rows[] = {
-    {YK_TAKES_AGENT, "--config", "FILE", "its configuration, a JSON object", FILE_NAME(config)},
+    {YK_TAKES_AGENT, "--config", "FILE", "configuration file (JSON)", FILE_NAME(config)},
     {YK_TAKES_AGENT, "--commission", NULL,
-     "make the first state file of a new node and exit; refused where one is", FLAG(commission)},
-    {YK_TAKES_AGENT, "--check", NULL, "check configuration, key and state, touch nothing and exit",
+     "create a new node's state file and exit; fails if it exists", FLAG(commission)},
+    {YK_TAKES_AGENT, "--check", NULL, "validate the configuration, key and state, and exit",
      FLAG(check)},
-    {YK_TAKES_AGENT, "--device", NULL,
-     "with --check: ask the configured device too, changing nothing", FLAG(device)},
-    {YK_TAKES_AGENT, "--log-level", "LEVEL", "error, warning, info or debug, instead of log_level",
+    {YK_TAKES_AGENT, "--device", NULL, "with --check: also query the device (read-only)",
+     FLAG(device)},
+    {YK_TAKES_AGENT, "--log-level", "LEVEL", "error, warning, info or debug; overrides log_level",
      CHOICE(log_level, log_levels)},
-    {YK_TAKES_SCREEN, "--config", "FILE",
-     "the agent's configuration; node.id, logo and blank_after are read", FILE_NAME(config)},
+    {YK_TAKES_SCREEN, "--config", "FILE", "agent configuration (for node.id, logo and blank_after)",
+     FILE_NAME(config)},
     {YK_TAKES_SCREEN, "--check", NULL,
-     "say which output, decoder and sound device are used, and exit", FLAG(check)},
-    {YK_TAKES_SCREEN, "--logo", "FILE", "an image for a screen that is not paired",
+     "print the output, decoder and audio device in use, and exit", FLAG(check)},
+    {YK_TAKES_SCREEN, "--logo", "FILE", "image to show while the screen is unpaired",
      FILE_NAME(logo)},
-    {YK_TAKES_SCREEN, "--blank", "SECONDS",
-     "switch the output off after that long without a picture",
+    {YK_TAKES_SCREEN, "--blank", "SECONDS", "turn the output off after this long without video",
      SET(YK_VALUE_TEXT, set_blank_after)},
     {YK_TAKES_SCREEN, "--mpv", "NAME=VALUE",
-     "an option of mpv(1), like audio-device=alsa/hdmi; may be repeated",
-     SET(YK_VALUE_TEXT, add_mpv)},
-    {YK_TAKES_SNOOP, "--for", "SECONDS", "stop after that long; until interrupted unless given",
+     "mpv(1) option, such as audio-device=alsa/hdmi; may be repeated", SET(YK_VALUE_TEXT, add_mpv)},
+    {YK_TAKES_SNOOP, "--for", "SECONDS", "stop after this time (default: run until interrupted)",
      SET(YK_VALUE_TEXT, set_for)},
-    {YK_TAKES_SNOOP, "-q", NULL, "changes only, not every frame", FLAG(quiet)},
-    {YK_TAKES_SNOOP, "--top", NULL, "a live screen: who shows whom, states, rates, drops; q quits",
-     FLAG(top)},
-    {YK_TAKES_SNOOP, "--topology", "FORM",
-     "at the end, who is paired with whom: text, dot, svg or json", CHOICE(topology, topologies)},
-    {YK_TAKES_SNOOP, "--check", NULL,
-     "check received frames against the rules; exit 1 when one is broken", FLAG(check)},
+    {YK_TAKES_SNOOP, "-q", NULL, "show only changes, not every frame", FLAG(quiet)},
+    {YK_TAKES_SNOOP, "--top", NULL, "live view of pairings, states, rates and drops", FLAG(top)},
+    {YK_TAKES_SNOOP, "--topology", "FORMAT", "print the pairings on exit: text, dot, svg or json",
+     CHOICE(topology, topologies)},
+    {YK_TAKES_SNOOP, "--check", NULL, "check protocol conformance; exit 1 on a violation",
+     FLAG(check)},
     {YK_TAKES_SNOOP, "--rules", NULL, "with --check: only list the rules", FLAG(rules)},
-    {YK_TAKES_SNOOP, "--media", "[PRODUCER]",
-     "join the streams of producers (or of that one) and measure them",
-     SET(YK_VALUE_PRODUCER, set_media)},
-    {YK_TAKES_SNOOP, "--record", "FILE", "write what is heard to a new capture file (pcap)",
+    {YK_TAKES_SNOOP, "--media", "[SOURCE]",
+     "join and measure the streams of all sources, or of one", SET(YK_VALUE_PRODUCER, set_media)},
+    {YK_TAKES_SNOOP, "--record", "FILE", "record received frames to a new pcap file",
      FILE_NAME(record)},
     {YK_TAKES_SNOOP, "--read", "FILE", "read a capture file (pcap, pcapng) instead of the network",
      FILE_NAME(read)},
-    {YK_TAKES_SNOOP, "--tracked", "NODES", "nodes remembered, 16 to 65536; 4096 unless given",
+    {YK_TAKES_SNOOP, "--tracked", "NODES", "maximum nodes to track, 16 to 65536 (default: 4096)",
      SET(YK_VALUE_TEXT, set_tracked)},
     {YK_TAKES_SNOOP, "--http", "ADDR:PORT",
-     "serve a live page, state, events and metrics; loopback: PORT alone",
+     "serve the monitoring page, API and metrics (default ADDR: loopback)",
      SET(YK_VALUE_TEXT, set_http)},
-    {YK_TAKES_SNOOP, "--http-name", "HOST",
-     "with --http: a name of this host to answer to; may be repeated",
+    {YK_TAKES_SNOOP, "--http-name", "HOST", "with --http: accept this host name; may be repeated",
      SET(YK_VALUE_TEXT, add_http_name)},
-    {YK_TAKES_ADD, "--name", "TEXT", "its name for people; its id unless given", TEXT(name)},
+    {YK_TAKES_ADD, "--name", "TEXT", "display name (default: the id)", TEXT(name)},
     {YK_TAKES_ADD, "--from", "WHAT", "source: test, desktop, capture:/dev/video0 or file:/PATH",
      TEXT(from)},
-    {YK_TAKES_ADD, "--stream", "ADDR:PORT", "source: its multicast group; a free one unless given",
+    {YK_TAKES_ADD, "--stream", "ADDR:PORT", "source: multicast group (default: an unused one)",
      TEXT(stream)},
     {YK_TAKES_ADD, "--display", "NAME",
-     "screen, desktop: the X server, like :0; found unless given", TEXT(display)},
+     "screen, desktop: X display, such as :0 (default: detected)", TEXT(display)},
     {YK_TAKES_ADD, "--device", "LIST",
-     "usb-device: VENDOR:PRODUCT[:SERIAL] or sockets, with commas",
+     "usb-device: comma-separated VENDOR:PRODUCT[:SERIAL] or bus ids",
      SET(YK_VALUE_TEXT, set_devices)},
-    {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: its IPv4 address", TEXT(host)},
-    {YK_TAKES_ADD, "--no-service", NULL, "only make the files, for a host without systemd",
+    {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host)},
+    {YK_TAKES_ADD, "--no-service", NULL, "only create the files, for hosts without systemd",
      FLAG(no_service)},
-    {YK_TAKES_DRY_RUN, "--dry-run", NULL, "show files and commands, and change nothing",
+    {YK_TAKES_DRY_RUN, "--dry-run", NULL, "show files and commands without making changes",
      FLAG(dry_run)},
-    {YK_TAKES_CONTROL, "--config", "FILE", "its configuration; /etc/yoke/control.json unless given",
+    {YK_TAKES_CONTROL, "--config", "FILE", "configuration file (default: /etc/yoke/control.json)",
      FILE_NAME(config)},
     {YK_TAKES_CONTROL, "--backup", "FILE",
-     "copy the database to a new file and exit; control may run", FILE_NAME(backup)},
-    {YK_TAKES_CONTROL, "--link", NULL, "ask the running one for a link that signs in as admin",
+     "copy the database to a new file and exit; safe while running", FILE_NAME(backup)},
+    {YK_TAKES_CONTROL, "--link", NULL, "get an admin sign-in link from the running server",
      FLAG(link)},
-    {YK_TAKES_CONTROL, "--make-certificate", NULL, "make or renew the page's certificate and exit",
+    {YK_TAKES_CONTROL, "--make-certificate", NULL, "create or renew the TLS certificate and exit",
      FLAG(make_certificate)},
-    {YK_TAKES_SWITCH, "--to", "SOURCE", "show this source, by its id or name",
+    {YK_TAKES_SWITCH, "--to", "SOURCE", "switch to this source (id or display name)",
      NAME(YK_VALUE_SOURCE, to)},
-    {YK_TAKES_SWITCH, "--off", NULL, "show no source", FLAG(off)},
-    {YK_TAKES_SWITCH, "--previous", NULL, "show what each showed before its last switch",
+    {YK_TAKES_SWITCH, "--off", NULL, "disconnect the screens from their sources", FLAG(off)},
+    {YK_TAKES_SWITCH, "--previous", NULL, "switch each screen back to its previous source",
      FLAG(previous)},
-    {YK_TAKES_SWITCH | YK_TAKES_SALVO, "--dry", NULL, "say what would happen, and switch nothing",
+    {YK_TAKES_SWITCH | YK_TAKES_SALVO, "--dry", NULL, "show what would happen without switching",
      FLAG(dry_run)},
-    {YK_TAKES_SALVO, "--list", NULL, "list the salvos with their lines", FLAG(list)},
-    {YK_TAKES_SALVO, "--record", NULL, "keep as NAME what the SCREENs show now; all unless given",
-     FLAG(records)},
-    {YK_TAKES_LOCK, "--minutes", "N", "for so long, 1 to 1440; 30 unless given",
+    {YK_TAKES_SALVO, "--list", NULL, "list the presets and their contents", FLAG(list)},
+    {YK_TAKES_SALVO, "--record", NULL,
+     "save the current sources of the SCREENs (default: all) as NAME", FLAG(records)},
+    {YK_TAKES_LOCK, "--minutes", "N", "lock duration, 1 to 1440 (default: 30)",
      SET(YK_VALUE_TEXT, set_minutes)},
-    {YK_TAKES_LOCK, "--reason", "TEXT", "what the others are told", TEXT(reason)},
-    {YK_TAKES_LOCK, "--end", NULL, "end the locks now", FLAG(end)},
-    {YK_TAKES_LOG, "--screen", "SCREEN", "only this screen, pattern or room:NAME",
+    {YK_TAKES_LOCK, "--reason", "TEXT", "reason shown to other users", TEXT(reason)},
+    {YK_TAKES_LOCK, "--end", NULL, "unlock the screens", FLAG(end)},
+    {YK_TAKES_LOG, "--screen", "SCREEN", "filter by screen, pattern or room:NAME",
      NAME(YK_VALUE_SCREEN, screen)},
-    {YK_TAKES_LOG, "--since", "TIME", "all rows from then on: 10:30, 2h or 2026-12-24T18:00",
+    {YK_TAKES_LOG, "--since", "TIME", "show entries since TIME: 10:30, 2h or 2026-12-24T18:00",
      TEXT(since)},
-    {YK_TAKES_LOG, "--follow", NULL, "go on with new rows until interrupted", FLAG(follow)},
+    {YK_TAKES_LOG, "--follow", NULL, "print new entries until interrupted", FLAG(follow)},
     {YK_TAKES_ACCOUNT, "--role", "ROLE", "viewer, operator or admin", CHOICE(role, yk_roles)},
     {YK_TAKES_ACCOUNT, "--rooms", "LIST",
-     "its rooms, with commas; '*' is all, as for a new account", TEXT(rooms)},
-    {YK_TAKES_ACCOUNT, "--password", NULL, "ask for a new password, or read it from standard input",
-     FLAG(password)},
-    {YK_TAKES_ACCOUNT, "--token", NULL, "make a new token, and print it and a link for a panel",
+     "comma-separated rooms, or '*' for all (default for new accounts)", TEXT(rooms)},
+    {YK_TAKES_ACCOUNT, "--password", NULL,
+     "prompt for a new password, or read it from standard input", FLAG(password)},
+    {YK_TAKES_ACCOUNT, "--token", NULL, "generate and print a new token and sign-in link",
      FLAG(token)},
-    {YK_TAKES_SALVO | YK_TAKES_ACCOUNT, "--remove", NULL, "remove it", FLAG(remove)},
-    {YK_TAKES_PAIR, "--wait", "WHAT", "applied (saved; the default) or active",
+    {YK_TAKES_SALVO | YK_TAKES_ACCOUNT, "--remove", NULL, "remove NAME", FLAG(remove)},
+    {YK_TAKES_PAIR, "--wait", "STATE", "wait until applied (saved; the default) or active",
      CHOICE(wait, until_active)},
-    {YK_TAKES_PAIR, "--blind", NULL, "accept an unknown producer (default without a terminal)",
+    {YK_TAKES_PAIR, "--blind", NULL, "accept an unknown source (default without a terminal)",
      FLAG(blind)},
-    {YK_TAKES_PAIR, "--known", NULL, "reject an unknown producer (default on a terminal)",
+    {YK_TAKES_PAIR, "--known", NULL, "reject an unknown source (default on a terminal)",
      FLAG(known)},
-    {YK_TAKES_WAIT_IDLE, "--wait", "WHAT", "applied (saved; the default) or idle",
+    {YK_TAKES_WAIT_IDLE, "--wait", "STATE", "wait until applied (saved; the default) or idle",
      CHOICE(wait, until_idle)},
-    {YK_TAKES_TIMEOUT, "--timeout", "SECONDS", "give up after that long; 5 unless given",
+    {YK_TAKES_TIMEOUT, "--timeout", "SECONDS", "maximum time to wait (default: 5)",
      SET(YK_VALUE_TEXT, set_timeout)},
-    {YK_TAKES_IDENTIFY, "--for", "SECONDS", "show the names that long, 1 to 600; 60 unless given",
+    {YK_TAKES_IDENTIFY, "--for", "SECONDS", "how long to show the names, 1 to 600 (default: 60)",
      SET(YK_VALUE_TEXT, set_identify)},
-    {YK_TAKES_FOR, "--for", "SECONDS", "listen that long; 3 unless given",
+    {YK_TAKES_FOR, "--for", "SECONDS", "how long to listen (default: 3)",
      SET(YK_VALUE_TEXT, set_for)},
-    {YK_TAKES_CONFIG, "--config", "FILE", "an agent's configuration; its network and keys are used",
+    {YK_TAKES_CONFIG, "--config", "FILE", "use the network and keys of this agent configuration",
      FILE_NAME(config)},
-    {YK_TAKES_NETWORK, "--group", "ADDRESS", "multicast group; the site's unless given",
+    {YK_TAKES_NETWORK, "--group", "ADDRESS", "multicast group (default: the site's)",
      SET(YK_VALUE_TEXT, set_group)},
-    {YK_TAKES_NETWORK, "--port", "PORT", "UDP port; the site's unless given",
+    {YK_TAKES_NETWORK, "--port", "PORT", "UDP port (default: the site's)",
      SET(YK_VALUE_TEXT, set_port)},
     {YK_TAKES_NETWORK, "--interface", "NAME",
-     "network interface, or its IPv4 address; the site's unless given",
+     "interface name or IPv4 address (default: the site's)",
      SET(YK_VALUE_INTERFACE, set_interface)},
     {YK_TAKES_INTERFACE, "--interface", "NAME",
-     "interface of the control network, or its IPv4 address",
-     SET(YK_VALUE_INTERFACE, set_interface)},
-    {YK_TAKES_NETWORK, "--psk-file", "FILE",
-     "the site key; that of /etc/yoke/site.json unless given", FILE_NAME(psk_file)},
-    {YK_TAKES_JSON, "--json", NULL, "one JSON object a line on standard output", FLAG(json)},
-    {0, "--help", NULL, "this text", FLAG(help)},
+     "control network interface, by name or IPv4 address", SET(YK_VALUE_INTERFACE, set_interface)},
+    {YK_TAKES_NETWORK, "--psk-file", "FILE", "site key file (default: from /etc/yoke/site.json)",
+     FILE_NAME(psk_file)},
+    {YK_TAKES_JSON, "--json", NULL, "print one JSON object per line", FLAG(json)},
+    {0, "--help", NULL, "show this help", FLAG(help)},
 };
 #define ROW_COUNT (sizeof rows / sizeof rows[0])
 _Static_assert(ROW_COUNT <= YK_OPTIONS_MAX, "raise it");

@@ -64,7 +64,7 @@ static const struct yk_option *find_option(const struct yk_verb *verb, const cha
 
 static bool refuse_empty(const char *name, struct yk_refusal *why)
 {
-    return yk_refuse(why, YK_EXIT_USAGE, "%s: the name is empty; give the name of a file", name);
+    return yk_refuse(why, YK_EXIT_USAGE, "%s: the value is empty; specify a file name", name);
 }
 
 static bool set_choice(int *member, const struct yk_option *option, const char *value,
@@ -82,8 +82,8 @@ static bool set_choice(int *member, const struct yk_option *option, const char *
         }
         snprintf(list + size, sizeof list - size, "%s%s", size == 0 ? "" : comma, choice->word);
     }
-    return yk_refuse(why, YK_EXIT_USAGE, "%s: \"%.64s\" is unknown; give %s", option->name, value,
-                     list);
+    return yk_refuse(why, YK_EXIT_USAGE, "%s: \"%.64s\" is unknown; expected %s", option->name,
+                     value, list);
 }
 
 static bool set(struct yk_options *options, const struct yk_option *option, const char *value,
@@ -130,7 +130,7 @@ static bool parse_option(struct yk_options *options, const struct yk_verb *verb,
         return false;
     }
     if (option->value_name == NULL && joined != NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE, "%s: it takes no value; leave out \"=%s\"", name,
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: does not take a value; remove \"=%s\"", name,
                          joined);
     }
     if (option->value_name == NULL || joined != NULL) {
@@ -158,13 +158,13 @@ static bool parse_word_argument(struct yk_options *options, const struct yk_verb
 {
     if (verb->repeats && options->word_count == YK_WORDS_MAX) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "\"%s\": one word too many; a command takes %d consumers at most", word,
+                         "\"%s\": too many arguments; the maximum is %d screens", word,
                          YK_SCREENS_MAX);
     }
     if (!verb->repeats && options->word_count == words_of(verb)) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "\"%s\": one word too many; usage: yoke %s%s%s [options] (a name with "
-                         "blanks goes between quotes)",
+                         "\"%s\": unexpected argument; usage: yoke %s%s%s [options] (quote names "
+                         "that contain spaces)",
                          word, verb->name, verb->words[0] != '\0' ? " " : "", verb->words);
     }
     if (yk_options_expect(options, verb) == YK_VALUE_FILE && word[0] == '\0') {
@@ -182,14 +182,14 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
     size_t missing = needed > options->word_count ? needed - options->word_count : 0;
 
     if (open != NULL && open->value_name[0] != '[') {
-        return yk_refuse(why, YK_EXIT_USAGE, "%s: its value is missing; give %s %s", open->name,
-                         open->name, open->value_name);
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: missing value; use %s %s", open->name, open->name,
+                         open->value_name);
     }
     if (options->config != NULL && options->network_option != NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: it cannot stand beside --config, which names the network and keys "
-                         "already; give one or the other",
-                         options->network_option);
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "%s cannot be combined with --config, which sets the network and keys; use one of them",
+            options->network_option);
     }
     if (options->known && options->blind) {
         return yk_refuse(why, YK_EXIT_USAGE,
@@ -197,9 +197,9 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
     }
     if (missing > 0) {
         return yk_refuse(
-            why, YK_EXIT_USAGE, "%s: %s missing; usage: yoke %s %s [options]%s", verb->name,
-            missing > 1 ? "words are" : "a word is", verb->name, verb->words,
-            (verb->takes & YK_TAKES_SITE) != 0 ? ", and yoke list shows who is there" : "");
+            why, YK_EXIT_USAGE, "%s: missing %s; usage: yoke %s %s [options]%s", verb->name,
+            missing > 1 ? "arguments" : "argument", verb->name, verb->words,
+            (verb->takes & YK_TAKES_SITE) != 0 ? " (see yoke list for node names)" : "");
     }
     return true;
 }
@@ -280,8 +280,7 @@ int yk_verb_main(const struct yk_verb *verb, int count, char *const *arguments)
         status = verb->run(&options);
     }
     if (fflush(stdout) != 0 || ferror(stdout)) {
-        yk_print_error("standard output: cannot be written (%s); the result is lost",
-                       strerror(errno));
+        yk_print_error("standard output: cannot be written (%s)", strerror(errno));
         return YK_EXIT_INTERNAL;
     }
     return status;

@@ -8,33 +8,33 @@ const struct yk_verb yk_verb_add = {
     .word_values = {YK_VALUE_ADD_KIND, YK_VALUE_TEXT},
     .needs_none = true,
     .takes = YK_TAKES_ADD | YK_TAKES_DRY_RUN | YK_TAKES_INTERFACE,
-    .summary = "make a node on this host, and start it",
-    .about =
-        "Writes the configuration of a node, starts it now and at each boot, waits until it is\n"
-        "heard, and says what to do next. Run it as root. On a terminal it asks for what is\n"
-        "missing. It overwrites nothing, and when a step fails it undoes the others.\n"
-        "\n"
-        "  yoke add screen lobby-1 --name \"Lobby screen\"\n"
-        "  yoke add source player-1 --from desktop\n"
-        "  yoke add source camera-1 --stream 239.10.0.5:5004\n"
-        "  yoke add usb-port seat-1\n"
-        "  yoke add usb-device kvm-1 --device 046d:c31c\n"
-        "  yoke add appliance wall-1 --host 10.0.5.20\n"
-        "\n"
-        "A source with --stream alone is an encoder that sends by itself. An appliance (Just\n"
-        "Add Power) is asked whether it is a screen or a source, and for its channel.\n"
-        "\n"
-        "A host without a key listens for 3 s. If nothing arrives, it begins a new site.\n"
-        "Otherwise it has to join the one that is there first: see \"yoke join\".\n",
+    .summary = "create and start a node on this host",
+    .about = "Creates a node's configuration, enables and starts its service, waits until it\n"
+             "is online, and prints the next steps. Must be run as root. On a terminal, it\n"
+             "prompts for missing values. Existing files are never overwritten, and all\n"
+             "changes are rolled back if a step fails.\n"
+             "\n"
+             "  yoke add screen lobby-1 --name \"Lobby screen\"\n"
+             "  yoke add source player-1 --from desktop\n"
+             "  yoke add source camera-1 --stream 239.10.0.5:5004\n"
+             "  yoke add usb-port seat-1\n"
+             "  yoke add usb-device kvm-1 --device 046d:c31c\n"
+             "  yoke add appliance wall-1 --host 10.0.5.20\n"
+             "\n"
+             "Use --stream without --from for an external encoder. For an appliance (Just Add\n"
+             "Power), the role and channel are read from the device.\n"
+             "\n"
+             "A host without a site key listens for 3 s and creates a new site if it finds\n"
+             "none. If a site exists, run \"yoke join\" first.\n",
     .exit_statuses =
-        "  0   done\n"
-        "  64  the command line is wrong\n"
-        "  69  the node was not heard, and is removed again\n"
-        "  70  internal fault, or standard output cannot be written\n"
-        "  73  its id, name or stream is taken, or a file cannot be made\n"
-        "  75  it was added and does not work yet; or interrupted, and nothing is left\n"
-        "  77  a configuration or key file is not safe from others\n"
-        "  78  a value is wrong, or this host lacks something: key, device, clock, systemd\n",
+        "  0   success\n"
+        "  64  invalid command line\n"
+        "  69  the node did not come online and was removed\n"
+        "  70  internal error, or cannot write to standard output\n"
+        "  73  the id, name or stream is in use, or a file cannot be created\n"
+        "  75  added but not working yet, or interrupted and rolled back\n"
+        "  77  a configuration or key file has unsafe permissions or ownership\n"
+        "  78  invalid value, or a missing prerequisite: key, device, clock, systemd\n",
 };
 
 const struct yk_verb yk_verb_agent = {
@@ -43,20 +43,18 @@ const struct yk_verb yk_verb_agent = {
     .words = "--config FILE",
     .takes = YK_TAKES_AGENT,
     .takes_prefixes = true,
-    .summary = "run a node: an encoder or a decoder",
-    .about =
-        "Runs the agent of one encoder or decoder, in the foreground; its log goes to standard "
-        "error.\n"
-        "SIGTERM or SIGINT stops it in an orderly way; SIGHUP reads the configuration again.\n"
-        "Options may be abbreviated to any unambiguous prefix.\n",
-    .exit_statuses = "  0   stopped, checked or commissioned\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault\n"
-                     "  73  a file could not be made, or --commission found a state\n"
-                     "  75  the state is in use by another agent, or what stands in the way may "
-                     "pass: try again\n"
-                     "  77  a configuration, key or state file with unsafe owner or mode\n"
-                     "  78  configuration, key or state is wrong\n",
+    .summary = "run the agent for a screen or source",
+    .about = "Runs the agent for one screen or source in the foreground and logs to standard\n"
+             "error. SIGTERM or SIGINT shuts it down cleanly; SIGHUP reloads the\n"
+             "configuration. Options may be abbreviated to any unambiguous prefix.\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  64  invalid command line\n"
+        "  70  internal error\n"
+        "  73  a file cannot be created, or --commission found an existing state file\n"
+        "  75  another agent is using the state file, or a temporary failure; try again\n"
+        "  77  a configuration, key or state file has unsafe permissions or ownership\n"
+        "  78  invalid configuration, key or state\n",
 };
 
 const struct yk_verb yk_verb_control = {
@@ -64,20 +62,20 @@ const struct yk_verb yk_verb_control = {
     .program = "yoke-control",
     .words = "",
     .takes = YK_TAKES_CONTROL,
-    .summary = "run the one place that decides who may switch what",
-    .about =
-        "Runs control in the foreground, on one host of a site: accounts, rooms, locks, salvos,\n"
-        "undo and a log for \"yoke switch\", the page, the API and panels. Nothing depends on\n"
-        "it: screens keep their pictures without it, and \"yoke pair\" works.\n",
-    .exit_statuses = "  0   stopped; or backup, link or certificate is made\n"
-                     "  1   the link was refused\n"
-                     "  64  the command line is wrong\n"
-                     "  69  --link: control does not run on this host\n"
-                     "  70  internal fault\n"
-                     "  73  socket, backup or certificate cannot be made\n"
-                     "  75  it runs already, or what stands in the way may pass: try again\n"
-                     "  77  a configuration or key file is not safe from others\n"
-                     "  78  configuration or key is wrong, or the database cannot be copied\n",
+    .summary = "run the control server",
+    .about = "Runs the control server in the foreground, on one host per site. It provides\n"
+             "accounts, rooms, locks, presets, undo and a log for \"yoke switch\", the web UI,\n"
+             "the API and panels. It is optional: without it, screens keep playing and\n"
+             "\"yoke pair\" still works.\n",
+    .exit_statuses = "  0   success\n"
+                     "  1   --link: the request was rejected\n"
+                     "  64  invalid command line\n"
+                     "  69  --link: no control server on this host\n"
+                     "  70  internal error\n"
+                     "  73  the socket, backup or certificate cannot be created\n"
+                     "  75  already running, or a temporary failure; try again\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  invalid configuration or key, or the database cannot be copied\n",
 };
 
 const struct yk_verb yk_verb_screen = {
@@ -85,65 +83,63 @@ const struct yk_verb yk_verb_screen = {
     .program = "yoke-screen",
     .words = "--config FILE",
     .takes = YK_TAKES_SCREEN,
-    .summary = "show on this host's screen what a decoder is paired with",
-    .about =
-        "Shows the picture of a decoder on this host's screen, in the foreground. No switch is\n"
-        "black: the last picture stays until the first one of the next encoder has come. The\n"
-        "agent's driver needs \"player\": \"screen\".\n"
-        "\n"
-        "The process that reads the streams can open no file of others, no socket and no program.\n"
-        "It is started again within a second when it dies or hangs.\n",
-    .exit_statuses = "  0   stopped\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault\n"
-                     "  73  the socket for the agent cannot be made\n"
-                     "  77  it was started as root\n"
-                     "  78  the configuration is wrong\n",
+    .summary = "run the player for a screen",
+    .about = "Plays the paired source on this host's display, in the foreground. During a\n"
+             "switch, the last frame stays visible until the new source's first frame arrives.\n"
+             "Requires \"player\": \"screen\" in the agent's driver settings.\n"
+             "\n"
+             "The process that decodes streams is sandboxed: it cannot access other users'\n"
+             "files, open sockets or run programs. It is restarted within a second if it\n"
+             "crashes or hangs.\n",
+    .exit_statuses = "  0   success\n"
+                     "  64  invalid command line\n"
+                     "  70  internal error\n"
+                     "  73  the socket for the agent cannot be created\n"
+                     "  77  started as root, which is not allowed\n"
+                     "  78  invalid configuration\n",
 };
 
 static const char snoop_about[] =
-    "Listens to the control network and shows every frame and what it changes: nodes that come\n"
-    "and go, and each pairing from the request to the picture. Frames that do not verify are\n"
-    "shown, marked with the reason, and change nothing. Nothing is ever transmitted.\n"
+    "Listens on the control network and prints every frame and its effect: nodes\n"
+    "going online or offline, and the progress of each pairing. Frames that fail\n"
+    "verification are printed with the reason and otherwise ignored. Nothing is ever\n"
+    "transmitted.\n"
     "\n"
-    "With --check what was heard is held against the rules of the protocol: a line a violation,\n"
-    "and a sum. Who comes late or loses frames cannot prove what was not said: a few rules say\n"
-    "\"heard\", and mean it. An unknown event or a reused version author is reported as a note\n"
-    "and does not affect the exit status.\n"
+    "--check tests received frames against the protocol rules and prints each\n"
+    "violation and a summary. Rules about missing frames can also be triggered by a\n"
+    "late start or packet loss. An unknown event or a reused version author is\n"
+    "reported as a note and does not affect the exit status.\n"
     "\n"
-    "With --top the terminal shows what is, not what comes: each producer and below it who shows\n"
-    "it, with state, age of the last announcement, frames a second and the reason where one is "
-    "not\n"
-    "well; drops, operations without an answer, the last events. Arrows, PgUp, PgDn, Home and End\n"
-    "scroll, q quits. Where there is no terminal, or a dumb one, a picture is printed every 2 s.\n"
-    "With --read it shows how things stood at the end of the capture.\n"
+    "--top shows each source and its screens with their state, time since the last\n"
+    "announcement, frames per second and any fault, as well as drops, unanswered\n"
+    "operations and recent events. Scroll with the arrow keys, PgUp, PgDn, Home and\n"
+    "End; quit with q. Without a terminal, or on a dumb one, a snapshot is printed\n"
+    "every 2 s. With --read, it shows the state at the end of the capture.\n"
     "\n"
-    "With --media the multicast groups that igmp and jap producers announce are joined, on the\n"
-    "interface of the control network, and measured: a line when a stream begins, falls silent "
-    "for\n"
-    "more than 0.5 s (a gap) and comes again, and one every 2 s with its rates (-q: none of\n"
-    "these). Counted are UDP datagrams to the group and port, in bits of UDP payload; where the\n"
-    "media names no port (jap), any UDP to the group, which needs the capability CAP_NET_RAW. The\n"
-    "payload itself is never read. PRODUCER is an id or a human name; at most 64 groups are "
-    "joined\n"
-    "at a time, each by a socket of its own. Producers that come, change and go are followed; one\n"
-    "that only falls silent on the control network is still measured.\n";
+    "--media joins the multicast groups of igmp and jap sources on the control\n"
+    "network's interface. It reports when a stream starts, pauses for more than 0.5 s\n"
+    "(a gap) or resumes, and prints its rates every 2 s (suppressed by -q). Rates\n"
+    "count the UDP payload sent to the group and port; the payload is never read. If\n"
+    "the media has no port (jap), all UDP traffic to the group is counted, which\n"
+    "requires CAP_NET_RAW. SOURCE is an id or a display name. Up to 64 groups are\n"
+    "joined at a time, with one socket each. Sources are tracked as they appear,\n"
+    "change and shut down; one that only stops announcing itself is still measured.\n";
 
 static const char snoop_exit_statuses[] =
-    "  0   stopped, or the time of --for is over\n"
-    "  1   --check: a rule was broken\n"
-    "  64  the command line is wrong\n"
-    "  70  internal fault, or standard output cannot be written\n"
-    "  73  the file of --record cannot be made or written\n"
-    "  77  a configuration or key file is not safe from others\n"
-    "  78  configuration, key, network, the file of --read or the address of --http is wrong\n";
+    "  0   stopped, or the --for time elapsed\n"
+    "  1   --check: a rule was violated\n"
+    "  64  invalid command line\n"
+    "  70  internal error, or cannot write to standard output\n"
+    "  73  the --record file cannot be created or written\n"
+    "  77  a configuration or key file has unsafe permissions or ownership\n"
+    "  78  invalid configuration, key, network, --read file or --http address\n";
 
 const struct yk_verb yk_verb_snoop = {
     .name = "snoop",
     .program = "yoke-snoop",
     .words = "",
     .takes = YK_TAKES_SNOOP | YK_TAKES_SITE | YK_TAKES_JSON,
-    .summary = "see every frame and what it changes; transmit nothing",
+    .summary = "monitor the control network passively",
     .about = snoop_about,
     .exit_statuses = snoop_exit_statuses,
 };

@@ -20,6 +20,7 @@ extern const struct yk_verb yk_verb_join;
 extern const struct yk_verb yk_verb_version;
 extern const struct yk_verb yk_verb_switch;
 extern const struct yk_verb yk_verb_undo;
+extern const struct yk_verb yk_verb_preset;
 extern const struct yk_verb yk_verb_salvo;
 extern const struct yk_verb yk_verb_lock;
 extern const struct yk_verb yk_verb_log;

@@ -44,7 +44,7 @@ static bool word_member(const json_t *object, const char *json_path, const char 
     *value = parse_word(yk_slice_of(text));
     if (*value == 0) {
         yk_json_path(full, json_path, name);
-        return yk_refuse(why, YK_EXIT_CONFIG, "%s: \"%.64s\" is unknown; write %s", full, text,
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: \"%.64s\" is unknown; expected %s", full, text,
                          choices);
     }
     return true;
@@ -60,14 +60,14 @@ static bool set_id(struct yk_config *config, const json_t *node, struct yk_refus
     if (id == NULL) {
         return yk_member_missing(
             "node", "id",
-            "this node's id, like \"dec-room-03\", or name the file so: dec-room-03.json", why);
+            "this node's id, such as \"dec-room-03\", or name the file after it: dec-room-03.json",
+            why);
     }
     if (!yk_id_parse(&config->id, yk_slice_of(id))) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "node.id: \"%.80s\" is not a node id; write 1 to %d ASCII letters, digits, "
-            "\".\", \"_\" or \"-\", beginning with a letter or digit",
-            id, YK_ID_MAX);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "node.id: \"%.80s\" is not a node id; use 1 to %d ASCII letters, digits, "
+                         "\".\", \"_\" or \"-\", beginning with a letter or digit",
+                         id, YK_ID_MAX);
     }
     config->site.node_id = config->id.text;
     return true;
@@ -128,10 +128,10 @@ static bool set_state_file(struct yk_config *config, const json_t *root, struct 
     }
     if (strlen(yk_file_base(config->state_file)) > NAME_MAX - STATE_SUFFIX_MAX ||
         yk_file_base(config->state_file)[0] == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "state_file: \"%.200s\" must end in a file name of 1 to %d bytes; "
-                         "write one",
-                         config->state_file, NAME_MAX - STATE_SUFFIX_MAX);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "state_file: \"%.200s\" must end in a file name of 1 to %d bytes; change the path",
+            config->state_file, NAME_MAX - STATE_SUFFIX_MAX);
     }
     config->site.state_file = config->state_file;
     return true;
@@ -194,7 +194,8 @@ static bool set_telemetry(struct yk_config *config, const json_t *root, struct y
         return false;
     }
     if (listen == NULL) {
-        return yk_member_missing("telemetry", "listen", "where, like \"127.0.0.1:9754\"", why);
+        return yk_member_missing("telemetry", "listen",
+                                 "an address and port, such as \"127.0.0.1:9754\"", why);
     }
     config->telemetry = true;
     return yk_endpoint_parse(&config->telemetry_at, listen, "telemetry.listen", YK_EXIT_CONFIG,
@@ -212,11 +213,10 @@ static bool set_driver(struct yk_config *config, const json_t *root, struct yk_r
         return false;
     }
     if (json_is_null(json_object_get(driver, "type"))) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "driver.type: null is not a driver; write one of: %s (the driver without a "
-            "backend is the string \"null\")",
-            yk_driver_names());
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "driver.type: null is not a driver; use one of: %s (the driver without a "
+                         "backend is the string \"null\")",
+                         yk_driver_names());
     }
     if (driver != NULL && !yk_member_string(driver, "driver", "type", YK_PATH_MAX, &type, why)) {
         return false;
@@ -224,7 +224,7 @@ static bool set_driver(struct yk_config *config, const json_t *root, struct yk_r
     if (type == NULL) {
         char remedy[YK_REFUSAL_MAX / 2];
 
-        snprintf(remedy, sizeof remedy, "an object \"driver\" whose \"type\" is one of: %s",
+        snprintf(remedy, sizeof remedy, "a \"driver\" object whose \"type\" is one of: %s",
                  yk_driver_names());
         return yk_member_missing("driver", "type", remedy, why);
     }
@@ -294,11 +294,10 @@ bool yk_hook_check(const json_t *command, struct yk_refusal *why)
         return true;
     }
     if (count < 1 || count > YK_HOOK_WORDS_MAX) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "on_change: %s is not a command; write an array of 1 to %d strings, the program "
-            "first",
-            YK_SHOWN(command), YK_HOOK_WORDS_MAX);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "on_change: %s is not a command; use an array of 1 to %d strings, "
+                         "starting with the program",
+                         YK_SHOWN(command), YK_HOOK_WORDS_MAX);
     }
     for (size_t i = 0; i < count; i++) {
         const json_t *word = json_array_get(command, i);
@@ -308,9 +307,8 @@ bool yk_hook_check(const json_t *command, struct yk_refusal *why)
             strlen(json_string_value(word)) != size) {
             return yk_refuse(
                 why, YK_EXIT_CONFIG,
-                "on_change[%zu]: %s is not a word of a command; write a string of at most %d "
-                "bytes",
-                i, YK_SHOWN(word), YK_HOOK_WORD_BYTES_MAX);
+                "on_change[%zu]: %s is not a valid argument; use a string of at most %d bytes", i,
+                YK_SHOWN(word), YK_HOOK_WORD_BYTES_MAX);
         }
     }
     return true;

@@ -54,19 +54,17 @@ static bool check_elements(struct walk *walk, json_t *array, unsigned level)
 static bool check_value(struct walk *walk, json_t *value, unsigned level)
 {
     if (json_is_real(value)) {
-        return yk_refuse(
-            walk->why, YK_EXIT_CONFIG,
-            "%s: %s is not an integer, and announcements carry no other numbers; write an "
-            "integer or a string",
-            walk->json_path, YK_SHOWN(value));
+        return yk_refuse(walk->why, YK_EXIT_CONFIG,
+                         "%s: %s is not an integer; use an integer or a string", walk->json_path,
+                         YK_SHOWN(value));
     }
     if (!json_is_object(value) && !json_is_array(value)) {
         return true;
     }
     if (level > YK_DEPTH_MAX) {
         return yk_refuse(walk->why, YK_EXIT_CONFIG,
-                         "%s: nested %u levels deep, and media may have %u; make it flatter",
-                         walk->json_path, level - MEDIA_LEVEL + 1, YK_DEPTH_MAX - MEDIA_LEVEL + 1);
+                         "%s: nested %u levels deep; the maximum for media is %u", walk->json_path,
+                         level - MEDIA_LEVEL + 1, YK_DEPTH_MAX - MEDIA_LEVEL + 1);
     }
     return json_is_object(value) ? check_members(walk, value, level)
                                  : check_elements(walk, value, level);
@@ -75,7 +73,7 @@ static bool check_value(struct walk *walk, json_t *value, unsigned level)
 static bool refuse_size(size_t size, struct yk_refusal *why)
 {
     return yk_refuse(why, YK_EXIT_CONFIG,
-                     "media: %zu bytes, and a frame has %d for everything; shorten it", size,
+                     "media: %zu bytes, but a whole frame is limited to %d; shorten it", size,
                      YK_FRAME_MAX);
 }
 
@@ -88,11 +86,11 @@ static bool encode(struct yk_config *config, json_t *media, struct yk_refusal *w
     bool ok = false;
 
     if (text == NULL || json == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "media: out of memory; free some and start again");
+        yk_refuse(why, YK_EXIT_INTERNAL, "media: out of memory");
     } else if (strlen(text) > YK_FRAME_MAX) {
         refuse_size(strlen(text), why);
     } else if (!yk_json_index(json, yk_slice_of(text))) {
-        yk_refuse(why, YK_EXIT_CONFIG, "media: cannot be put on the wire; simplify it");
+        yk_refuse(why, YK_EXIT_CONFIG, "media: cannot be encoded in an announcement; simplify it");
     } else {
         config->media_size = yk_json_canonicalise(json, config->media, sizeof config->media);
         ok = config->media_size > 0 || refuse_size(strlen(text), why);
@@ -109,13 +107,12 @@ bool yk_config_set_media(struct yk_config *config, json_t *media, struct yk_refu
 
     config->media_size = 0;
     if (given && config->site.role == YK_ROLE_CONSUMER) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "media: %s on a consumer, which shows the media of its producer; remove it",
-            YK_SHOWN(media));
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "media: %s is not allowed when node.role is \"consumer\"; remove it",
+                         YK_SHOWN(media));
     }
     if (given && !json_is_object(media)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "media: %s is not an object; write an object or null",
+        return yk_refuse(why, YK_EXIT_CONFIG, "media: %s is not an object; use an object or null",
                          YK_SHOWN(media));
     }
     if (given && (!check_value(&walk, media, MEDIA_LEVEL) || !encode(config, media, why))) {

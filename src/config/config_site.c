@@ -52,9 +52,9 @@ static json_t *parse(const char *path, struct yk_slice text, struct yk_refusal *
     if (overflow && yk_config_refuse_overflow(text, why)) {
         yk_config_refuse_in(path, why);
     } else if (root == NULL && (overflow || !yk_config_refuse_slip(path, text, why))) {
-        yk_refuse(why, YK_EXIT_CONFIG, "%s: line %d, column %d: %s; %s there", path, error.line,
+        yk_refuse(why, YK_EXIT_CONFIG, "%s: line %d, column %d: %s; %s", path, error.line,
                   error.column, error.text,
-                  overflow ? "write a number of at most 64 bits" : "correct the JSON");
+                  overflow ? "use a number that fits in 64 bits" : "correct the JSON");
     }
     return root;
 }
@@ -66,14 +66,14 @@ static bool adopt_owner(const char *path, uid_t owner, struct yk_refusal *why)
         break;
     case YK_OWNER_DENIED:
         return yk_refuse(why, YK_EXIT_UNSAFE,
-                         "%s: its directory, or one above it, belongs to user %u, and root may not "
-                         "act as that user here (%s); give the service CAP_SETUID and CAP_SETGID "
-                         "(drop-in usbip.conf), or chown file and directory to root",
+                         "%s: its directory or a parent is owned by user %u, and root cannot "
+                         "switch to that user (%s); grant the service CAP_SETUID and CAP_SETGID "
+                         "(drop-in usbip.conf), or chown the file and directory to root",
                          path, (unsigned)owner, strerror(errno));
     case YK_OWNER_CHANGED:
         return yk_refuse(why, YK_EXIT_UNSAFE,
-                         "%s: its directory, or one above it, belongs to another user than at the "
-                         "start; restart the agent",
+                         "%s: the owner of its directory or a parent has changed since startup; "
+                         "restart the agent",
                          path);
     }
     return true;
@@ -82,7 +82,7 @@ static bool adopt_owner(const char *path, uid_t owner, struct yk_refusal *why)
 static bool refuse_unread(const char *path, const char *cause, struct yk_refusal *why)
 {
     return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "%s: %s; %s", path, cause,
-                     yk_file_remedy(errno, "give --config a configuration file"));
+                     yk_file_remedy(errno, "specify a configuration file with --config"));
 }
 
 static bool read_text(const char *path, uint8_t *text, size_t *size, struct stat *facts,
@@ -136,7 +136,7 @@ json_t *yk_config_read_node(const char *path, struct yk_legacy_paths *legacy,
     json_t *root = NULL;
 
     if (text == NULL) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "%s: out of memory; free some", path);
+        yk_refuse(why, YK_EXIT_NOT_YET, "%s: out of memory", path);
     } else if (read_as_owner(path, text, &size, why)) {
         root = parse(path, (struct yk_slice){text, size}, why);
         yk_config_resolve_paths(path, root, legacy);
@@ -183,8 +183,7 @@ bool yk_config_set_path(const json_t *root, const char *name, size_t most, char 
     }
     if (path[0] == ' ' || (path[0] != 0 && path[strlen(path) - 1] == ' ')) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: \"%.200s\" has a blank before or after the path; remove it", name,
-                         path);
+                         "%s: \"%.200s\" has a leading or trailing space; remove it", name, path);
     }
     snprintf(out, YK_PATH_MAX, "%s", path);
     return true;
@@ -200,10 +199,10 @@ bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_
         return false;
     }
     if (config->psk_file_next[0] != 0 && config->psk_file[0] == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "psk_file_next: \"%.200s\" without a psk_file; a second key is only "
-                         "accepted beside a first: add psk_file, or remove this",
-                         config->psk_file_next);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "psk_file_next: \"%.200s\" requires psk_file; add psk_file, or remove psk_file_next",
+            config->psk_file_next);
     }
     return true;
 }
@@ -292,7 +291,8 @@ static bool read_shared(struct yk_config *config, const json_t *root, struct yk_
 {
     return json_is_object(root)
                ? yk_config_set_network(config, root, why) && yk_config_set_keys(config, root, why)
-               : yk_refuse(why, YK_EXIT_CONFIG, "no object; give the configuration of an agent");
+               : yk_refuse(why, YK_EXIT_CONFIG,
+                           "not a JSON object; specify an agent configuration file");
 }
 
 bool yk_config_load_network(struct yk_config *config, const char *path, const char *site,
@@ -304,8 +304,7 @@ bool yk_config_load_network(struct yk_config *config, const char *path, const ch
     memset(config, 0, sizeof *config);
     root = path != NULL ? yk_config_read_node(path, &config->legacy, why) : json_object();
     if (root == NULL) {
-        return path != NULL ? false
-                            : yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some");
+        return path != NULL ? false : yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
     }
     ok = yk_config_add_site(config, root, site, why) &&
          (read_shared(config, root, why) || yk_config_refuse_from(path, why));
@@ -339,9 +338,8 @@ bool yk_config_set_names(struct yk_hostnames *out, const json_t *names, const ch
     }
     if (!good) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s is not an array of names; write one like "
-                         "[\"yoke.example.com\"]",
-                         member, YK_SHOWN(names));
+                         "%s: %s is not an array of names; example: [\"yoke.example.com\"]", member,
+                         YK_SHOWN(names));
     }
     return true;
 }

@@ -70,28 +70,26 @@ static const char *slip_at(const struct cursor *cursor, char before)
     uint8_t byte = *cursor->at;
 
     if (is_comment(cursor)) {
-        return "a comment, which JSON does not have; remove it";
+        return "JSON does not allow comments; remove the comment";
     }
     if (byte == '\'' || is_typographic(cursor)) {
-        return "not the quotes of JSON; write \" before and after the text";
+        return "invalid quotation mark; use straight double quotes (\")";
     }
     if (byte >= 0x80) {
-        return "a special character, perhaps an invisible one from a web page; type this line "
-               "again";
+        return "unexpected special character, possibly invisible; retype this line";
     }
     if (is_one_of(byte, "=;")) {
-        return "write \":\" between name and value, and a comma between two members";
+        return "unexpected separator; use \":\" after a name and a comma between settings";
     }
     if (before == ',' ? is_one_of(byte, ",]}") : before != VALUE && byte == ',') {
-        return "a comma too many, here or just before; remove it";
+        return "extra comma at or before this position; remove it";
     }
     if (before == VALUE && (is_one_of(byte, "\"{[-0123456789") || is_word(byte))) {
-        return "a comma is missing before this (or a colon, after a name); add it";
+        return "missing comma (or colon after a name) before this position; add it";
     }
     if (is_word(byte) && !starts_with(cursor, "true") && !starts_with(cursor, "false") &&
         !starts_with(cursor, "null")) {
-        return "a word without quotes; write \" before and after it (only true, false and null "
-               "have none)";
+        return "unquoted string; enclose it in double quotes";
     }
     return NULL;
 }
@@ -156,7 +154,7 @@ static const char *find_slip(struct cursor *cursor)
             before = VALUE;
         } else {
             *cursor = start;
-            return "this text has no closing quote on its line; add it";
+            return "missing closing quote on this line; add it";
         }
     }
     return NULL;
@@ -243,8 +241,8 @@ bool yk_config_refuse_overflow(struct yk_slice text, struct yk_refusal *why)
         if (json.tokens[token].type == YK_JSON_INTEGER && is_beyond(number)) {
             find_slot(&json, token, json_path);
             yk_refuse(why, YK_EXIT_CONFIG,
-                      "%s: %.*s%s is beyond 64 bits; write an integer from -2^63 to 2^63-1",
-                      json_path[0] != 0 ? json_path : "the whole file",
+                      "%s: %.*s%s does not fit in 64 bits; use an integer from -2^63 to 2^63-1",
+                      json_path[0] != 0 ? json_path : "top level",
                       (int)(number.size < DIGITS_SHOWN ? number.size : DIGITS_SHOWN),
                       (const char *)number.data, number.size > DIGITS_SHOWN ? "..." : "");
             return true;

@@ -39,18 +39,18 @@ static void warn_about_edges(const char *path, const uint8_t *key, size_t size, 
 
     if (size >= 3 && (memcmp(key, "\xef\xbb\xbf", 3) == 0 || memcmp(key, "\xff\xfe", 2) == 0)) {
         snprintf(warning, YK_REFUSAL_MAX,
-                 "key %s: begins with a byte order mark, as an editor of Windows writes it, which "
-                 "belongs to the key; copy the site's key there as it is (scp)",
+                 "key %s: begins with a byte order mark, which counts as part of the key; copy the "
+                 "site key with scp instead of a text editor",
                  path);
     } else if (key[size - 1] == 0) {
         snprintf(warning, YK_REFUSAL_MAX,
-                 "key %s: ends with NUL bytes, which add nothing to a key; if its copy was cut "
-                 "short, copy the site's key there again",
+                 "key %s: ends with NUL bytes, which are ignored; if the file is damaged, copy the "
+                 "site key again",
                  path);
     } else if (end != NULL) {
         snprintf(warning, YK_REFUSAL_MAX,
-                 "key %s: %s with a blank, CR or second LF, which counts as part of the key; "
-                 "remove it, unless all nodes have the same file",
+                 "key %s: %s with a space, CR or extra LF, which counts as part of the key; remove "
+                 "it unless all nodes have the same file",
                  path, end);
     }
 }
@@ -63,9 +63,9 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
 
     warning[0] = 0;
     if (!yk_file_read(path, true, key, YK_KEY_MAX, size, &facts, cause)) {
-        return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "key %s: %s; %s", path, cause,
-                         yk_file_remedy(errno, "copy the site's key there, or make one with \"yoke "
-                                               "keygen\""));
+        return yk_refuse(
+            why, yk_file_exit(errno, YK_EXIT_CONFIG), "key %s: %s; %s", path, cause,
+            yk_file_remedy(errno, "copy the site key there, or create one with \"yoke keygen\""));
     }
     if (!yk_file_is_safe(path, &facts, UNSAFE_BITS, cause)) {
         explicit_bzero(key, *size);
@@ -75,10 +75,10 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
         --*size;
     }
     if (is_empty(key, *size)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "key %s: %s; copy the site's key there, or make one with \"yoke keygen\"",
-                         path,
-                         *size == 0 ? "empty" : "nothing but NUL bytes, which is as good as empty");
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "key %s: %s; copy the site key there, or create one with \"yoke keygen\"", path,
+            *size == 0 ? "empty" : "contains only NUL bytes, so it is effectively empty");
     }
     warn_about_edges(path, key, *size, warning);
     return true;
@@ -129,8 +129,8 @@ void yk_key_guard(const struct yk_auth *auth, void (*warn)(const char *line))
         !is_warned) {
         is_warned = true;
         snprintf(line, sizeof line,
-                 "the key cannot be kept out of swap: %s; raise the limit of locked memory "
-                 "(ulimit -l, LimitMEMLOCK=)",
+                 "the key cannot be kept out of swap: %s; raise the locked memory limit (ulimit "
+                 "-l, LimitMEMLOCK=)",
                  strerror(errno));
         warn(line);
     }
@@ -194,11 +194,11 @@ bool yk_key_generate(const char *path, char fingerprint[YK_FINGERPRINT_SIZE],
     explicit_bzero(text, sizeof text);
     if (error == EEXIST) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "key %s: is there already; name another file, or move it away first",
+                         "key %s: already exists; choose another file, or move it away first",
                          path);
     }
     return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                                   "key %s: cannot be made: %s: %s; its directory must exist, "
-                                   "be writable and have room",
+                                   "key %s: cannot be created: %s: %s; its directory must exist, "
+                                   "be writable and have free space",
                                    path, step, strerror(error));
 }

@@ -9,7 +9,7 @@
 
 #include "config/store.h"
 
-#define MUST_BE "it must be a file in a directory this user may write"
+#define MUST_BE "it must be a file in a directory that this user can write to"
 #define FLAGS (O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
 
 /* Checks that an existing file may be used as the lock. In a directory that others can write, it
@@ -23,8 +23,7 @@ static bool is_lock(int fd, const char *path, char cause[YK_CAUSE_MAX])
         return false;
     }
     if (facts.st_nlink > 1) {
-        snprintf(cause, YK_CAUSE_MAX,
-                 "has other names too (hard links), so it is not ours; remove it");
+        snprintf(cause, YK_CAUSE_MAX, "has multiple hard links; remove it");
         return false;
     }
     return yk_file_is_safe(path, &facts, 0, cause);
@@ -87,11 +86,10 @@ int yk_lease_acquire(const char *state_path, struct yk_refusal *why)
     error = errno;
     close(fd);
     if (error == EWOULDBLOCK) {
-        yk_refuse(
-            why, YK_EXIT_NOT_YET,
-            "state_file %s: in use by another agent, which holds %s; stop that agent, or give "
-            "this one a state file of its own",
-            state_path, path);
+        yk_refuse(why, YK_EXIT_NOT_YET,
+                  "state_file %s: in use by another agent, which holds %s; stop that agent, or use "
+                  "a separate state file",
+                  state_path, path);
     } else {
         yk_refuse(why, yk_file_exit(error, YK_EXIT_CANNOT_MAKE),
                   "%s: cannot be locked: %s; put the state on a local file system", path,

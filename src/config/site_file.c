@@ -35,7 +35,7 @@ bool yk_site_file_check(const char *folder, struct yk_refusal *why)
     return faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) == 0 ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: %s; %s", folder,
                      errno == ENOENT ? "does not exist" : strerror(errno),
-                     errno == ENOENT ? "install the package, or make this folder"
+                     errno == ENOENT ? "install the package, or create this directory"
                                      : "run this as root (sudo)");
 }
 
@@ -72,11 +72,10 @@ static bool compare_file(struct writing *writing, struct yk_refusal *why)
     if (good && (!is_same_key(&auth.key, &writing->auth.key) ||
                  memcmp(config->network.group, network->group, sizeof network->group) != 0 ||
                  config->network.port != network->port)) {
-        good =
-            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                      "%s: is there already, and is another site's: its key is %s, and the new one "
-                      "%s; to leave that site, move the file and its key away first",
-                      writing->file, name_of(&auth.key), name_of(&writing->auth.key));
+        good = yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "%s: already exists and belongs to another site (current key %s, new key "
+                         "%s); to leave that site, move the file and its key away first",
+                         writing->file, name_of(&auth.key), name_of(&writing->auth.key));
     }
     *network = config->network;
     writing->site->was_there = good;
@@ -92,11 +91,10 @@ static bool compare_key(const struct writing *writing, struct yk_refusal *why)
     bool good = yk_key_load(&auth, writing->key_file, "", ignore, why);
 
     if (good && !is_same_key(&auth.key, &writing->auth.key)) {
-        good = yk_refuse(
-            why, YK_EXIT_CANNOT_MAKE,
-            "key %s: is there already, and is another one: %s, and the new one is %s; move "
-            "it away first, unless it is this site's",
-            writing->key_file, name_of(&auth.key), name_of(&writing->auth.key));
+        good = yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "key %s: already exists with a different key (current %s, new %s); move "
+                         "it away first, unless it is this site's key",
+                         writing->key_file, name_of(&auth.key), name_of(&writing->auth.key));
     }
     yk_auth_fini(&auth);
     return good;
@@ -148,17 +146,15 @@ static bool check_node(const struct writing *writing, const char *path, struct y
     if (json_object_get(root, "node") == NULL) {
         change = NULL; /* a tool's */
     } else if (json_object_get(root, "psk_file") == NULL) {
-        good = yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: has no psk_file, so this node is open and would get the site's key; write "
-            "\"psk_file\": \"%s\" into it, or null to keep it open",
-            path, writing->key_file);
+        good = yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: has no psk_file, so this open node would start using the site key; "
+                         "add \"psk_file\": \"%s\", or null to keep it open",
+                         path, writing->key_file);
     } else if (change != NULL) {
-        good =
-            yk_refuse(why, YK_EXIT_CONFIG,
-                      "%s: has no network.%s, so this node would move to the site's network; write "
-                      "the one that it uses into it",
-                      path, change);
+        good = yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: has no network.%s, so this node would move to the site's network; "
+                         "add its current value to the file",
+                         path, change);
     }
     json_decref(root);
     return good;
@@ -187,11 +183,10 @@ static bool write_new(const char *path, const void *data, size_t size, enum yk_a
     const char *step;
     int error = yk_atomic_write(path, data, size, mode, &step);
 
-    return error == 0 ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: cannot be made: %s: %s; its directory must exist, be writable "
-                     "and have room",
-                     path, step, strerror(error));
+    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                                   "%s: cannot be created: %s: %s; its directory must exist, be "
+                                   "writable and have free space",
+                                   path, step, strerror(error));
 }
 
 static bool write_key(const struct writing *writing, struct yk_slice key, struct yk_refusal *why)
@@ -200,8 +195,8 @@ static bool write_key(const struct writing *writing, struct yk_slice key, struct
     bool good;
 
     if (key.size >= sizeof text) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "key: has more than %d bytes; copy its file",
-                         YK_KEY_MAX - 1);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "key: longer than %d bytes; copy the key file instead", YK_KEY_MAX - 1);
     }
     memcpy(text, key.data, key.size);
     text[key.size] = '\n'; /* does not belong to the key */
@@ -244,7 +239,7 @@ static bool write_file(const struct writing *writing, struct yk_refusal *why)
     bool good;
 
     if (text == NULL) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some");
+        return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
     }
     good = write_new(writing->file, text, strlen(text), YK_ATOMIC_CREATE_PUBLIC, why);
     free(text);

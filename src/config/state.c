@@ -15,9 +15,8 @@
 #define UNSAFE_BITS 022 /* whoever may write a state can pair */
 
 /* For messages: what a lost or broken state means and what to do. */
-#define RECOVERY                                                                                 \
-    "restore a copy, or move it away and run yoke agent --commission (this node then counts as " \
-    "new)"
+#define RECOVERY \
+    "restore a backup, or move it away and run yoke agent --commission to start as a new node"
 
 size_t yk_statefile_encode(const struct yk_durable *state, char out[YK_STATE_MAX])
 {
@@ -88,7 +87,7 @@ static bool read_version(const json_t *value, struct yk_version *version, char c
         return read_id(author, "pairing.version[1]", &version->author, cause);
     }
     if (!json_is_string(author) || json_string_length(author) != 0) {
-        return bad_value(cause, "pairing.version[1]", author, "\"\", as the zero version has it");
+        return bad_value(cause, "pairing.version[1]", author, "\"\", as required for version 0");
     }
     return true;
 }
@@ -99,7 +98,7 @@ static bool read_pairing(const json_t *value, struct yk_pairing *pairing, char c
     const json_t *version = json_object_get(value, "version");
 
     if (producer == NULL || version == NULL || json_object_size(value) != 2) {
-        return bad_value(cause, "pairing", value, "an object of exactly producer and version");
+        return bad_value(cause, "pairing", value, "an object with only producer and version");
     }
     if (!read_version(version, &pairing->version, cause)) {
         return false;
@@ -112,7 +111,7 @@ static bool read_pairing(const json_t *value, struct yk_pairing *pairing, char c
         return false;
     }
     if (pairing->version.n == 0) {
-        return bad_value(cause, "pairing.producer", producer, "null, as the zero version has it");
+        return bad_value(cause, "pairing.producer", producer, "null, as required for version 0");
     }
     return true;
 }
@@ -123,7 +122,7 @@ static bool read_state(const json_t *root, struct yk_durable *state, char cause[
     const json_t *pairing = json_object_get(root, "pairing");
 
     if (seq == NULL || pairing == NULL || json_object_size(root) != 2) {
-        return bad_value(cause, "it", root, "an object of exactly pairing and seq");
+        return bad_value(cause, "it", root, "an object with only pairing and seq");
     }
     return read_count(seq, "seq", &state->seq, cause) &&
            read_pairing(pairing, &state->pairing, cause);
@@ -158,7 +157,7 @@ bool yk_statefile_load(const char *path, struct yk_durable *state, struct yk_ref
         if (errno == ENOENT) {
             return yk_refuse(why, YK_EXIT_CONFIG,
                              "state_file %s: does not exist; for a new node run yoke agent "
-                             "--commission, else restore a copy",
+                             "--commission, otherwise restore a backup",
                              path);
         }
         return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "state_file %s: %s; %s", path,
@@ -193,17 +192,16 @@ bool yk_statefile_commission(const char *path, struct yk_refusal *why)
         yk_atomic_write(path, text, yk_statefile_encode(&fresh, text), YK_ATOMIC_CREATE, &step);
 
     if (error == EEXIST) {
-        return yk_refuse(
-            why, YK_EXIT_CANNOT_MAKE,
-            "state_file %s: is there already; start the agent without --commission, or "
-            "move the file away to begin as a new node",
-            path);
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "state_file %s: already exists; start the agent without --commission, or "
+                         "move the file away to start as a new node",
+                         path);
     }
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "state_file %s: %s: %s; its directory must exist, be writable and have "
-                         "room",
-                         path, step, strerror(error));
+        return yk_refuse(
+            why, YK_EXIT_CANNOT_MAKE,
+            "state_file %s: %s: %s; its directory must exist, be writable and have free space",
+            path, step, strerror(error));
     }
     return true;
 }

@@ -88,19 +88,18 @@ static void check_network(struct yk_findings *findings, const struct yk_evidence
         report(findings, YK_CAUSE_NETWORK, NULL, "%s", evidence->network_problem);
     } else if (evidence->is_loopback) {
         report(findings, YK_CAUSE_LOOPBACK, NULL,
-               "the control group is joined on the loopback interface, so only this host is heard: "
-               "the route to the group leads there; name the network's interface "
-               "(network.interface, --interface)");
+               "the control group is routed to the loopback interface, so only local nodes are "
+               "visible; select the network interface (network.interface, --interface)");
     }
     if (evidence->receive_error != 0) {
         report(findings, YK_CAUSE_RECEIVING, NULL,
-               "receiving on %s fails: %s; this node hears nobody; look at what confines this "
-               "program (sandbox, SELinux, AppArmor: \"journalctl -k\")",
+               "receiving on %s failed: %s; this node cannot see other nodes; check for sandbox, "
+               "SELinux or AppArmor denials (\"journalctl -k\")",
                evidence->interface, strerror(evidence->receive_error));
     }
     if (evidence->send_failure[0] != '\0') {
         report(findings, YK_CAUSE_SENDING, NULL,
-               "sending on %s fails: %s; this node is lost for the others; look at this host's "
+               "sending on %s failed: %s; this node appears offline to others; check this host's "
                "firewall and routes (\"nft list ruleset\", \"ip route\")",
                evidence->interface, evidence->send_failure);
     }
@@ -112,18 +111,19 @@ static void check_disk(struct yk_findings *findings, const struct yk_evidence *e
 
     if (evidence->saving_for > SAVE_SLOW) {
         report(findings, YK_CAUSE_DISK_SLOW, NULL,
-               "saving %s for %s: the disk does not answer, and a new pairing waits for it; all "
-               "else goes on; look at the disk (\"dmesg\")",
+               "saving %s has taken %s: the disk is not responding, which delays new pairings; "
+               "check the disk (\"dmesg\")",
                evidence->state_file, yk_duration(time, evidence->saving_for));
     }
     if (evidence->is_mute) {
         report(findings, YK_CAUSE_NUMBERS, NULL,
-               "this node cannot announce itself, and the others call it lost: the disk takes no "
-               "new numbers for its frames%s%s; make room, or mend the disk",
+               "this node cannot announce itself and appears offline: new sequence numbers cannot "
+               "be saved%s%s; free disk space or repair the disk",
                evidence->save_failure[0] != '\0' ? ": " : "", evidence->save_failure);
     } else if (evidence->save_failure[0] != '\0') {
         report(findings, YK_CAUSE_SAVING, NULL,
-               "the state cannot be saved, so no pairing is taken: %s", evidence->save_failure);
+               "the state cannot be saved, so new pairings are not accepted: %s",
+               evidence->save_failure);
     }
 }
 
@@ -135,19 +135,17 @@ static void report_ahead(struct yk_findings *findings, const struct yk_evidence 
     char time[YK_DURATION_MAX];
 
     if (evidence->clocks != NULL || evidence->seq_bound <= wall_ns + YK_SEQ_FUTURE) {
-        report(
-            findings, YK_CAUSE_CLOCK_AHEAD, NULL,
-            "this node's numbers are over an hour ahead of the clock, so others drop its frames; "
-            "set the clocks right");
+        report(findings, YK_CAUSE_CLOCK_AHEAD, NULL,
+               "this node's sequence numbers are over an hour ahead of the clock, so others drop "
+               "its frames; synchronize the clocks");
         return;
     }
-    report(
-        findings, YK_CAUSE_CLOCK_AHEAD, NULL,
-        "this node's numbers are over an hour ahead of the clock, so others drop its frames, for "
-        "%s from now: they were saved when the clock was ahead; set the clock if it is wrong now, "
-        "else stop the agent, move its state_file away, run yoke agent --commission, start it and "
-        "pair it again",
-        yk_duration(time, evidence->seq_bound - wall_ns - YK_SEQ_FUTURE));
+    report(findings, YK_CAUSE_CLOCK_AHEAD, NULL,
+           "this node's sequence numbers are over an hour ahead of the clock, so others drop its "
+           "frames for the next %s: they were saved while the clock was ahead; if the clock is "
+           "wrong, set it; otherwise stop the agent, move its state_file away, run yoke agent "
+           "--commission, then start it and pair it again",
+           yk_duration(time, evidence->seq_bound - wall_ns - YK_SEQ_FUTURE));
 }
 
 static void check_clock(struct yk_findings *findings, const struct yk_evidence *evidence)
@@ -161,8 +159,8 @@ static void check_clock(struct yk_findings *findings, const struct yk_evidence *
             strftime(date, sizeof date, "%Y-%m-%d", &utc);
         }
         report(findings, YK_CAUSE_CLOCK_UNSET, NULL,
-               "this host's clock says %s, which is before this program was made; set it, or this "
-               "node hears nobody whose clock is right",
+               "this host's clock reads %s, which is before this program was built; set the clock, "
+               "or frames from other nodes will be dropped",
                date);
     }
     if (evidence->is_ahead) {
@@ -179,12 +177,10 @@ static void check_id(struct yk_findings *findings, const struct yk_evidence *evi
     const struct yk_address *other = evidence->conflict;
 
     if (other != NULL) {
-        report(
-            findings, YK_CAUSE_ID_CONFLICT, NULL,
-            "id conflict: %u.%u.%u.%u port %u sends under the id %s too; give one of them another "
-            "id",
-            other->ip[0], other->ip[1], other->ip[2], other->ip[3], other->port,
-            evidence->id->text);
+        report(findings, YK_CAUSE_ID_CONFLICT, NULL,
+               "id conflict: %u.%u.%u.%u port %u also uses the id %s; give one of them another id",
+               other->ip[0], other->ip[1], other->ip[2], other->ip[3], other->port,
+               evidence->id->text);
     }
 }
 
@@ -194,11 +190,10 @@ static void check_media(struct yk_findings *findings, const struct yk_evidence *
         yk_peers_with_media(&evidence->site->peers, evidence->media, NULL);
 
     if (other != NULL) {
-        report(
-            findings, YK_CAUSE_SAME_MEDIA, NULL,
-            "%s announces the same media as this node: two streams in one group are garbage; give "
-            "one of them another group",
-            other->entry.id.text);
+        report(findings, YK_CAUSE_SAME_MEDIA, NULL,
+               "%s announces the same media as this node, which corrupts both streams; give one of "
+               "them another group",
+               other->entry.id.text);
     }
 }
 
@@ -206,15 +201,14 @@ bool yk_stream_problem(char out[YK_FINDING_MAX], const struct yk_stream_seen *st
 {
     out[0] = '\0';
     if (stream->second_sender[0] != '\0') {
-        snprintf(
-            out, YK_FINDING_MAX,
-            "a second encoder, %s, sends to the group of the stream that is shown; give one of "
-            "the two another group",
-            stream->second_sender);
+        snprintf(out, YK_FINDING_MAX,
+                 "a second encoder, %s, is sending to this stream's group; give one of them "
+                 "another group",
+                 stream->second_sender);
     } else if (stream->lost_percent > LOST_PERCENT_MAX) {
         snprintf(out, YK_FINDING_MAX,
-                 "%" PRIu64 " %% of the stream's packets are lost on the way, which spoils the "
-                 "picture; look at the counters of the switches' ports",
+                 "%" PRIu64 " %% of the stream's packets are being lost; check the error counters "
+                 "on the switch ports",
                  stream->lost_percent);
     }
     return out[0] != '\0';
@@ -234,17 +228,16 @@ static void check_optional(struct yk_findings *findings, const struct yk_evidenc
 {
     if (evidence->threadless != 0) {
         report(findings, YK_CAUSE_THREADS, NULL,
-               "no thread can be started (%s), so this node hears nobody while it saves; raise the "
-               "limits of tasks and memory (TasksMax=, ulimit -u, ulimit -v)",
+               "cannot start a thread (%s), so reception pauses while the state is saved; raise "
+               "the task and memory limits (TasksMax=, ulimit -u, ulimit -v)",
                strerror(evidence->threadless));
     }
     if (evidence->status_problem != NULL) {
-        report(findings, YK_CAUSE_STATUS_SOCKET, NULL,
-               "%s; this node works without it, and tries again", evidence->status_problem);
+        report(findings, YK_CAUSE_STATUS_SOCKET, NULL, "%s; continuing without it and retrying",
+               evidence->status_problem);
     }
     if (evidence->telemetry_problem != NULL) {
-        report(findings, YK_CAUSE_TELEMETRY, NULL,
-               "%s; this node works without telemetry, and tries again",
+        report(findings, YK_CAUSE_TELEMETRY, NULL, "%s; continuing without telemetry and retrying",
                evidence->telemetry_problem);
     }
 }
@@ -294,32 +287,30 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
 
     if (is_other_key && evidence->key[0] == '\0') {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
-               "nobody is heard: the site has a key, and this host has none; give it the site's "
-               "(\"yoke join\", psk_file, --psk-file)");
+               "no nodes are visible: the site has a key, but this host has none; install the site "
+               "key (\"yoke join\", psk_file, --psk-file)");
     } else if (is_other_key) {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
-               "nobody is heard: the site has another key than %s; give this host the site's "
+               "no nodes are visible: the site uses another key, not %s; install the site key "
                "(\"yoke join\", psk_file, --psk-file)",
                evidence->key);
     } else if (is_refused(evidence, YK_REFUSED_AHEAD)) {
         report(findings, YK_CAUSE_CLOCK_BEHIND, NULL,
-               "nobody is heard: this host's clock is over an hour behind the others'; set it "
-               "(\"timedatectl\")");
+               "no nodes are visible: this host's clock is over an hour behind the other nodes; "
+               "set it (\"timedatectl\")");
     } else if (is_refused(evidence, YK_REFUSED_HIGH)) {
         report(findings, YK_CAUSE_OTHERS_AHEAD, NULL,
-               "nobody is heard: the others number their control messages over an hour ahead of "
-               "the clock, "
-               "although their clocks are right; their own warnings say what to do (\"yoke list\" "
-               "there)");
+               "no nodes are visible: their sequence numbers are over an hour ahead, although "
+               "their clocks are correct; run \"yoke list\" on their hosts for instructions");
     } else if (is_recent(evidence, YK_DROP_VERSION)) {
-        report(findings, YK_CAUSE_OTHER_VERSION, NULL,
-               "nobody is heard: the others speak another version of the protocol; look for an "
-               "update of yoke");
+        report(
+            findings, YK_CAUSE_OTHER_VERSION, NULL,
+            "no nodes are visible: they use a different protocol version; check for a yoke update");
     } else if (evidence->site->peers.table.count == 0 &&
                (is_recent(evidence, YK_DROP_MALFORMED) || is_recent(evidence, YK_DROP_OVERSIZE))) {
         report(findings, YK_CAUSE_OTHER_PROGRAM, NULL,
-               "nobody is heard: another program uses this group and port; choose others for the "
-               "site (network.group, network.port)");
+               "no nodes are visible: another program uses this group and port; change the site's "
+               "network.group or network.port");
     } else {
         return false;
     }
@@ -359,20 +350,18 @@ static void explain_silence(struct yk_findings *findings, const struct yk_eviden
         yk_duration(queries, unqueried);
     }
     if (fell_silent_at_once(&evidence->site->peers, &last)) {
-        report(
-            findings, YK_CAUSE_SILENCE, NULL,
-            "all nodes fell silent at once, %s ago: a switch with IGMP snooping has stopped "
-            "multicast because there is no querier%s%s%s, or a firewall or a cable on the way did; "
-            "switch a querier on in the network, and look at the switch",
-            yk_duration(time, evidence->now - last),
-            queries[0] != '\0' ? " (no query came for " : "", queries,
-            queries[0] != '\0' ? ")" : "");
+        report(findings, YK_CAUSE_SILENCE, NULL,
+               "all nodes went offline at once, %s ago: either a switch with IGMP snooping stopped "
+               "forwarding multicast because there is no querier%s%s%s, or a firewall or cable is "
+               "at fault; enable an IGMP querier and check the switch",
+               yk_duration(time, evidence->now - last),
+               queries[0] != '\0' ? " (no query received for " : "", queries,
+               queries[0] != '\0' ? ")" : "");
     } else if (evidence->site->peers.table.count == 0 && evidence->is_settled) {
-        report(
-            findings, YK_CAUSE_ALONE, NULL,
-            "nobody is heard, and nothing at all comes in: no other agent runs on this network, or "
-            "it does not pass multicast on; look with \"yoke snoop\" here and there, at "
-            "interface, switch and firewall");
+        report(findings, YK_CAUSE_ALONE, NULL,
+               "no nodes are visible and no traffic is received: no other agent is running, or the "
+               "network does not forward multicast; run \"yoke snoop\" on both hosts, and check "
+               "the interface, switch and firewall");
     }
 }
 
@@ -386,10 +375,9 @@ static void check_hearing(struct yk_findings *findings, const struct yk_evidence
     }
     if (evidence->filtered > 0) {
         report(findings, YK_CAUSE_PATH_FILTER, NULL,
-               "the kernel's reverse path filter (rp_filter) drops packets of hosts to which no "
-               "route leads over %s: %" PRIu64
-               " lately; if these are hosts of the site, add the route, or set "
-               "net.ipv4.conf.all.rp_filter=0 and the same for %s",
+               "the kernel's reverse path filter (rp_filter) drops packets from hosts with no "
+               "route via %s (%" PRIu64 " recently); if they belong to the site, add a route, or "
+               "set net.ipv4.conf.all.rp_filter=0 and the same for %s",
                evidence->interface, evidence->filtered, evidence->interface);
     } else if (!is_heard) {
         explain_silence(findings, evidence);
@@ -425,26 +413,26 @@ void yk_diagnose(struct yk_findings *findings, const struct yk_evidence *evidenc
     check_media(findings, evidence);
     check_hearing(findings, evidence);
     if (evidence->kernel_drops > 0) {
-        report(findings, YK_CAUSE_LOSSES, NULL,
-               "the kernel dropped %" PRIu64 " datagrams for want of room (receive buffer %d "
-               "bytes); raise net.core.rmem_max if it goes on",
-               evidence->kernel_drops, evidence->receive_buffer);
+        report(
+            findings, YK_CAUSE_LOSSES, NULL,
+            "the kernel dropped %" PRIu64
+            " datagrams: receive buffer full (%d bytes); raise net.core.rmem_max if this persists",
+            evidence->kernel_drops, evidence->receive_buffer);
     }
     check_stream(findings, evidence);
     if (evidence->unfenced != 0) {
         report(findings, YK_CAUSE_UNFENCED, NULL,
-               "the stream process is not fenced (%s): a malicious stream that takes it over could "
-               "read "
-               "the site key; %s",
+               "the stream process is not sandboxed (%s): a malicious stream that compromises it "
+               "could read the site key; %s",
                strerror(evidence->unfenced),
-               evidence->unfenced == EPERM ? "copy the drop-in stream.conf to the service again"
+               evidence->unfenced == EPERM ? "reinstall the service's drop-in stream.conf"
                                            : yk_fence_remedy(evidence->unfenced));
     }
     check_optional(findings, evidence);
     if (evidence->key[0] == '\0') {
         report(findings, YK_CAUSE_OPEN, NULL,
-               "OPEN: there is no key, so anybody on this network can switch; make one with \"yoke "
-               "keygen\"");
+               "OPEN: no site key, so anyone on this network can switch screens; create one with "
+               "\"yoke keygen\"");
     }
     check_senders(findings, &evidence->site->peers);
 }
@@ -492,13 +480,13 @@ void yk_clocks_text(char out[YK_FINDING_MAX], const struct yk_clocks *clocks)
     yk_duration(apart, yk_clock_distance(clocks->ahead_ms));
     if (clocks->peers == 1) {
         snprintf(out, YK_FINDING_MAX,
-                 "clocks differ: this host's is %s %s that of the one node heard; set the one that "
-                 "is wrong (\"timedatectl\" on both)",
+                 "clocks differ: this host is %s %s the only other node; check \"timedatectl\" on "
+                 "both hosts",
                  apart, where);
     } else {
-        snprintf(out, YK_FINDING_MAX,
-                 "this host's clock is %s %s the clocks of the %u nodes heard last; set it "
-                 "(\"timedatectl\")",
-                 apart, where, clocks->peers);
+        snprintf(
+            out, YK_FINDING_MAX,
+            "this host's clock is %s %s the %u most recently seen nodes; set it (\"timedatectl\")",
+            apart, where, clocks->peers);
     }
 }

@@ -36,7 +36,7 @@ static bool unheard(struct yk_walk *walk, const struct yk_id *id, const char *na
     snprintf(next, sizeof next, "on its host: systemctl status yoke-agent@%s", id->text);
     return yk_walk_broken(
         walk, name, next,
-        "%s is not heard at %s: it is switched off, on another network, or has another id",
+        "%s was not found at %s: it is offline, is on another network, or has a different id",
         id->text, walk->facts->network);
 }
 
@@ -110,23 +110,22 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
     if (peer->presence == YK_PRESENCE_GONE) {
         yk_walk_unit_command(walk, peer, id, "systemctl start", next);
         return yk_walk_broken(walk, name, next,
-                              "%s said goodbye; last heard %s ago: its agent was stopped", label,
-                              age);
+                              "%s is offline, last seen %s ago: its agent was stopped", label, age);
     }
     if (peer->presence == YK_PRESENCE_LOST) {
         snprintf(next, sizeof next, "ping -c 3 %s", ip);
         if (yk_verdict_of(walk->peers, peer).fault == YK_FAULT_HOST_DOWN) {
             const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
-            return yk_walk_broken(walk, name, next, "%s was last heard %s ago, from %s: %s; %s",
+            return yk_walk_broken(walk, name, next, "%s is offline, last seen %s ago at %s: %s; %s",
                                   label, age, ip, info->detail, info->remedy);
         }
-        return yk_walk_broken(walk, name, next,
-                              "%s was last heard %s ago, from %s: its agent, its host or the "
-                              "network between is down",
-                              label, age, ip);
+        return yk_walk_broken(
+            walk, name, next,
+            "%s is offline, last seen %s ago at %s: its agent, its host or the network is down",
+            label, age, ip);
     }
-    return yk_walk_ok(walk, name, "%s, %s ago, from %s", label, age, ip);
+    return yk_walk_ok(walk, name, "%s: agent online, last seen %s ago at %s", label, age, ip);
 }
 
 static bool check_key(struct yk_walk *walk)
@@ -134,10 +133,11 @@ static bool check_key(struct yk_walk *walk)
     const char *theirs = walk->consumer->key, *ours = walk->facts->key;
 
     if (ours[0] == '\0') {
-        return yk_walk_ok(walk, "key", "open: nothing is signed");
+        return yk_walk_ok(walk, "key", "open: messages are not signed");
     }
     return yk_walk_ok(walk, "key", "signs with %s, %s", theirs,
-                      strcmp(theirs, ours) == 0 ? "as we do" : "our second key (psk_file_next)");
+                      strcmp(theirs, ours) == 0 ? "the same key as this host"
+                                                : "this host's second key (psk_file_next)");
 }
 
 static bool check_one_sender(struct yk_walk *walk, const struct yk_peer *peer)
@@ -157,12 +157,13 @@ static bool check_distance(struct yk_walk *walk, const char *what, int64_t ahead
 {
     if (yk_clock_distance(ahead_ms) > YK_SEQ_FUTURE) {
         return yk_walk_broken(walk, "clock", "timedatectl, on both hosts",
-                              "%s; over an hour apart, frames are dropped", what);
+                              "%s; frames are dropped when clocks differ by over an hour", what);
     }
     if (yk_clock_is_apart(ahead_ms)) {
-        return yk_walk_ok(walk, "clock", "%s; it works, but set the one that is wrong", what);
+        return yk_walk_ok(walk, "clock",
+                          "%s; this is tolerated, but the clocks should be synchronized", what);
     }
-    return yk_walk_ok(walk, "clock", "near this host's");
+    return yk_walk_ok(walk, "clock", "in sync with this host");
 }
 
 static bool check_clock(struct yk_walk *walk)
@@ -173,7 +174,7 @@ static bool check_clock(struct yk_walk *walk)
 
     if (!walk->consumer->has_clock) {
         return yk_walk_unchecked(walk, "clock", "",
-                                 "an agent here hears it, and we did not hear it ourselves");
+                                 "not checked: the node was seen only through a local agent");
     }
     yk_clocks_compare(&clocks, walk->peers, 0);
     if (clocks.peers > 1 && yk_clock_is_apart(clocks.ahead_ms)) {
@@ -193,8 +194,7 @@ static bool check_role(struct yk_walk *walk)
         return true;
     }
     snprintf(next, sizeof next, "yoke list%s", walk->facts->options);
-    return yk_walk_broken(walk, "role", next,
-                          "%s is a producer, which shows nothing; name a consumer",
+    return yk_walk_broken(walk, "role", next, "%s is a source; specify a screen",
                           walk->consumer->entry.id.text);
 }
 
@@ -217,11 +217,11 @@ static bool check_version(struct yk_walk *walk)
                              next);
         return yk_walk_broken(walk, "saved", next,
                               "it still has version %" PRIu64 ", but %s requested version %" PRIu64
-                              ": it could not save it, or did not receive it",
+                              ": the request was not received or could not be saved",
                               own->n, newest->author.text, newest->n);
     }
     return own->n == 0 ||
-           yk_walk_ok(walk, "saved", "version %" PRIu64 ", and no newer one is known", own->n);
+           yk_walk_ok(walk, "saved", "version %" PRIu64 ", the latest known", own->n);
 }
 
 static bool check_paired(struct yk_walk *walk)
@@ -230,9 +230,9 @@ static bool check_paired(struct yk_walk *walk)
     char next[YK_CHECK_NEXT_MAX], label[YK_LABEL_MAX];
 
     if (producer->size == 0) {
-        snprintf(next, sizeof next, "yoke pair %s PRODUCER%s", walk->consumer->entry.id.text,
+        snprintf(next, sizeof next, "yoke pair %s SOURCE%s", walk->consumer->entry.id.text,
                  walk->facts->options);
-        return yk_walk_broken(walk, "paired", next, "it is paired with nobody");
+        return yk_walk_broken(walk, "paired", next, "not paired with a source");
     }
     return yk_walk_ok(walk, "paired", "with %s", yk_label(label, walk->peers, producer));
 }
@@ -249,7 +249,7 @@ static bool check_producer(struct yk_walk *walk)
     }
     snprintf(next, sizeof next, "yoke list%s", walk->facts->options);
     if (producer->role != YK_ROLE_PRODUCER) {
-        return yk_walk_broken(walk, "kind", next, "%s is a consumer and has nothing to show",
+        return yk_walk_broken(walk, "kind", next, "%s is a screen, not a source",
                               producer->entry.id.text);
     }
     if (producer->kind != walk->consumer->kind) {
@@ -283,7 +283,7 @@ static bool check_media(struct yk_walk *walk)
     if (other != NULL) {
         yk_walk_unit_command(walk, other, &other->entry.id, "systemctl stop", next);
         return yk_walk_broken(walk, "media", next,
-                              "two producers send to %s: %s and %s; give one of them another group",
+                              "two sources send to %s: %s and %s; give one of them another group",
                               brief, walk->producer->entry.id.text, other->entry.id.text);
     }
     if (walk->producer->has_media) {
@@ -291,9 +291,10 @@ static bool check_media(struct yk_walk *walk)
     }
     yk_walk_unit_command(walk, walk->producer, &walk->producer->entry.id, "journalctl -n 20 -u",
                          next);
-    return yk_walk_broken(walk, "media", next,
-                          "%s announces none: its driver is not ready, or none is configured",
-                          walk->producer->entry.id.text);
+    return yk_walk_broken(
+        walk, "media", next,
+        "%s announces no media: its driver is not ready, or no media is configured",
+        walk->producer->entry.id.text);
 }
 
 static bool check_driver(struct yk_walk *walk)
@@ -310,7 +311,7 @@ static bool check_driver(struct yk_walk *walk)
     }
     yk_trouble_of(text, facts->site, walk->consumer, facts->now);
     if (facts->retry_ms >= 0) {
-        snprintf(retry, sizeof retry, "; asked again in %s",
+        snprintf(retry, sizeof retry, "; retrying in %s",
                  yk_duration(in, yk_time_of_ms((uint64_t)facts->retry_ms)));
     }
     /* yoke-screen, if it is the player, has a log of its own. */
@@ -374,7 +375,8 @@ static bool check_stream(struct yk_walk *walk)
     unqueried(silent, &facts->querier);
     text = yk_peer_text(walk->producer);
     if (!yk_media_group(text.media, group, &port)) {
-        return yk_walk_unchecked(walk, "stream", "", "only the driver can tell whether it is seen");
+        return yk_walk_unchecked(walk, "stream", "",
+                                 "not checked: only the driver can verify this type of media");
     }
     yk_duration(time, facts->arrival_time);
     switch (facts->arrival) {
@@ -384,18 +386,18 @@ static bool check_stream(struct yk_walk *walk)
                                  "systemctl restart", next);
             return yk_walk_broken(
                 walk, "stream", next,
-                "it comes in, but the player does not read it: it hangs, or is too slow");
+                "the stream is received, but the player is not reading it: it is hung or too slow");
         }
         return check_quality(walk) &&
-               yk_walk_ok(walk, "stream", "%u datagrams came in within %s", facts->arrived, time);
+               yk_walk_ok(walk, "stream", "%u datagrams received in %s", facts->arrived, time);
     case YK_ARRIVAL_NONE:
         snprintf(next, sizeof next, "yoke snoop --media %s --for 5 -q%s",
                  walk->producer->entry.id.text, facts->options);
         return yk_walk_broken(
             walk, "stream", next,
-            "nothing came in within %s: the producer does not send, a switch with IGMP snooping "
-            "does not pass it on, or this host's firewall drops it%s%s",
-            time, silent[0] != '\0' ? "; no IGMP query was heard for " : "", silent);
+            "no packets received in %s: the source is not sending, a switch with IGMP snooping is "
+            "not forwarding the stream, or this host's firewall drops it%s%s",
+            time, silent[0] != '\0' ? "; no IGMP query received for " : "", silent);
     case YK_ARRIVAL_UNKNOWN:
         return yk_walk_unchecked(walk, "stream", "", "not checked: %s", facts->arrival_why);
     case YK_ARRIVAL_ELSEWHERE:
@@ -403,7 +405,7 @@ static bool check_stream(struct yk_walk *walk)
     }
     ask_there(walk, next);
     return yk_walk_unchecked(walk, "stream", next,
-                             "not checked: it can be seen on the consumer's host only");
+                             "not checked: only possible on the screen's host");
 }
 
 /* An active screen can report a damaged picture that no check on this host has seen. */
@@ -439,43 +441,40 @@ static bool check_querier(struct yk_walk *walk)
         return true;
     }
     if (seen->received && seen->age <= YK_QUERIER_GONE) {
-        return yk_walk_ok(walk, "querier", "%s asked %s ago on %s (IGMPv%d)", seen->address,
+        return yk_walk_ok(walk, "querier", "%s sent a query %s ago on %s (IGMPv%d)", seen->address,
                           yk_duration(time, seen->age), seen->interface, seen->version);
     }
     if (!seen->known && walk->facts->is_here) {
         yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "systemctl status",
                              next);
         return yk_walk_unchecked(walk, "querier", next,
-                                 "not checked: the agent of this host did not answer; ask again");
+                                 "not checked: the local agent did not respond; try again");
     }
     if (!seen->known) {
         ask_there(walk, next);
         return yk_walk_unchecked(
             walk, "querier", next,
-            "not checked: the consumer's host can tell; a query has to come every "
-            "125 s, or switches with IGMP snooping stop the stream after some minutes");
+            "not checked: only possible on the screen's host; without a query every 125 s, "
+            "switches with IGMP snooping stop the stream after a few minutes");
     }
     snprintf(command, sizeof command, "tcpdump -ni %s igmp", seen->interface);
     yk_walk_at_node(walk, walk->consumer, next, command);
     if (seen->unheard[0] != '\0') {
-        return yk_walk_unchecked(
-            walk, "querier", next,
-            "not checked: the agent may not listen for queries (%s); give it the "
-            "drop-in querier.conf",
-            seen->unheard);
+        return yk_walk_unchecked(walk, "querier", next,
+                                 "not checked: the agent cannot listen for queries (%s); install "
+                                 "the drop-in querier.conf",
+                                 seen->unheard);
     }
     if (unqueried(time, seen)[0] == '\0') {
-        return yk_walk_unchecked(
-            walk, "querier", next,
-            "none heard on %s yet, and the agent has listened for %s only; one has to "
-            "come within 125 s",
-            seen->interface, yk_duration(time, seen->listened));
+        return yk_walk_unchecked(walk, "querier", next,
+                                 "no query on %s yet after %s; one is expected every 125 s",
+                                 seen->interface, yk_duration(time, seen->listened));
     }
-    return yk_walk_unchecked(
-        walk, "querier", next,
-        "none heard on %s for %s: where a switch snoops IGMP, streams stop after some "
-        "minutes; switch a querier on",
-        seen->interface, yk_duration(time, seen->received ? seen->age : seen->listened));
+    return yk_walk_unchecked(walk, "querier", next,
+                             "no query on %s for %s: switches with IGMP snooping stop streams "
+                             "after a few minutes; enable an IGMP querier",
+                             seen->interface,
+                             yk_duration(time, seen->received ? seen->age : seen->listened));
 }
 
 /* Problems that prevent this host's node from sending or receiving, whatever other nodes do. */

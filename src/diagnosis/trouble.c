@@ -19,41 +19,54 @@ const char *yk_presence_name(const struct yk_peer *peer)
     return "";
 }
 
+const char *yk_presence_label(const struct yk_peer *peer)
+{
+    return peer->presence == YK_PRESENCE_LIVE ? yk_state_name(peer->state) : "offline";
+}
+
+const char *yk_role_label(const struct yk_peer *peer)
+{
+    if (peer->role == YK_ROLE_PRODUCER) {
+        return "source";
+    }
+    return peer->kind == YK_KIND_USB ? "usb-port" : "screen";
+}
+
 const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site *site,
                             const struct yk_refused *refused)
 {
     const char *key = site->receiver.auth->key.fingerprint, *why = "";
     const uint8_t *ip = refused->from.ip;
     int used =
-        snprintf(out, YK_REFUSED_TEXT_MAX, "control messages of %s come from %u.%u.%u.%u, but ",
-                 refused->origin.text, ip[0], ip[1], ip[2], ip[3]);
+        snprintf(out, YK_REFUSED_TEXT_MAX,
+                 "control messages from %s at %u.%u.%u.%u are dropped: ", refused->origin.text,
+                 ip[0], ip[1], ip[2], ip[3]);
     size_t left = YK_REFUSED_TEXT_MAX - (size_t)used;
 
     switch (refused->why) {
     case YK_REFUSED_KEY:
         if (key[0] != '\0') {
             /* Anybody may send them: nobody is to be led to hand him the key. */
-            snprintf(
-                out + used, left,
-                "signed with another key than %s, which is used here; if that is its host, give "
-                "it the site's key",
-                key);
+            snprintf(out + used, left,
+                     "they are signed with another key, not %s; if that host belongs to this site, "
+                     "install the site key on it",
+                     key);
             return out;
         }
-        why = "signed, and this host has no key; give it the site's (\"yoke join\", psk_file, "
-              "--psk-file)";
+        why = "they are signed, but this host has no key; install the site key (\"yoke join\", "
+              "psk_file, --psk-file)";
         break;
     case YK_REFUSED_AHEAD:
-        why = "numbered over an hour ahead of this host's clock; set the clocks right";
+        why = "their sequence numbers are over an hour ahead of this host's clock; synchronize the "
+              "clocks";
         break;
     case YK_REFUSED_HIGH:
-        why = "numbered over an hour ahead of the clock, although its clock is right: they were "
-              "saved "
-              "when that was ahead; commission it again";
+        why = "their sequence numbers were saved while its clock was over an hour ahead; "
+              "commission it again";
         break;
     case YK_REFUSED_LOW:
-        why = "numbered below those that came under its id before; restart its agent, and "
-              "commission it again when that does not help";
+        why = "their sequence numbers went backwards; restart its agent, and commission it again "
+              "if that does not help";
         break;
     }
     snprintf(out + used, left, "%s", why);
@@ -69,8 +82,8 @@ static bool silent(char *out, const struct yk_site *site, const struct yk_peer *
         yk_refused_text(out, site, refused);
         return true;
     }
-    snprintf(out, YK_TROUBLE_MAX, "%s %s ago; it was %s then",
-             peer->presence == YK_PRESENCE_GONE ? "said goodbye; last heard" : "last heard",
+    snprintf(out, YK_TROUBLE_MAX, "%s %s ago; last state: %s",
+             peer->presence == YK_PRESENCE_GONE ? "agent stopped; last seen" : "last seen",
              yk_duration(age, now - peer->last_ann), yk_state_name(peer->state));
     return true;
 }
@@ -85,15 +98,15 @@ static bool producer_missing(char *out, const struct yk_peers *peers, const stru
 
     yk_label(label, peers, id);
     if (producer == NULL) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is not heard", label);
+        snprintf(out, YK_TROUBLE_MAX, "%s is offline", label);
     } else if (producer->presence != YK_PRESENCE_LIVE) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is not heard since %s", label,
+        snprintf(out, YK_TROUBLE_MAX, "%s was last seen %s ago", label,
                  yk_duration(age, now - producer->last_ann));
     } else if (producer->role != YK_ROLE_PRODUCER) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is a consumer and has nothing to show", label);
+        snprintf(out, YK_TROUBLE_MAX, "%s is a screen, not a source", label);
     } else if (producer->kind != peer->kind) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is %s, this is %s", label, yk_kind_name(producer->kind),
-                 yk_kind_name(peer->kind));
+        snprintf(out, YK_TROUBLE_MAX, "%s is %s, but this node is %s", label,
+                 yk_kind_name(producer->kind), yk_kind_name(peer->kind));
     } else if (!producer->has_media) {
         snprintf(out, YK_TROUBLE_MAX, "%s announces no media", label);
     } else {
@@ -116,15 +129,13 @@ static bool is_mixed(char *out, const struct yk_peers *peers, const struct yk_pe
         return false;
     }
     if (producer == peer) {
-        snprintf(out, YK_TROUBLE_MAX,
-                 "%s announces the same media; give one of the two another group",
+        snprintf(out, YK_TROUBLE_MAX, "%s announces the same media; give one of them another group",
                  other->entry.id.text);
     } else {
-        snprintf(
-            out, YK_TROUBLE_MAX,
-            "%s and %s announce the same media, so both come here; give one of the two another "
-            "group",
-            producer->entry.id.text, other->entry.id.text);
+        snprintf(out, YK_TROUBLE_MAX,
+                 "%s and %s announce the same media, so this screen receives both; give one of "
+                 "them another group",
+                 producer->entry.id.text, other->entry.id.text);
     }
     return true;
 }
@@ -158,9 +169,9 @@ static bool describe_own(char *out, const struct yk_site *site, const struct yk_
     if (peer->has_evidence && text.evidence.size > 0) {
         yk_plain(out, YK_TROUBLE_MAX, text.evidence);
     } else if (peer->state == YK_STATE_ERROR) {
-        snprintf(out, YK_TROUBLE_MAX, "its driver failed and is retried; its log says why");
+        snprintf(out, YK_TROUBLE_MAX, "its driver failed and will be retried; check its log");
     } else if (paired) {
-        snprintf(out, YK_TROUBLE_MAX, "its driver has not confirmed the picture yet");
+        snprintf(out, YK_TROUBLE_MAX, "its driver has not confirmed playback yet");
     } else if (peer->role == YK_ROLE_CONSUMER) {
         snprintf(out, YK_TROUBLE_MAX, "its driver has not confirmed the release yet");
     } else {

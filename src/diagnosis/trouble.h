@@ -9,6 +9,10 @@
 
 /* The announced state of a live node; "lost" or "gone" for any other. */
 const char *yk_presence_name(const struct yk_peer *peer);
+/* The same for people: a node that is lost or gone is "offline". */
+const char *yk_presence_label(const struct yk_peer *peer);
+/* A node's role for people: "source", "screen" or "usb-port". */
+const char *yk_role_label(const struct yk_peer *peer);
 
 /* Writes why the frames of a node are refused. Gives `out`. */
 #define YK_REFUSED_TEXT_MAX 272

@@ -26,7 +26,8 @@ static const struct yk_driver_ops *load(const char *name, struct yk_refusal *why
     const struct yk_driver_ops *ops = yk_module_table(name, sizeof *ops, &cause);
 
     if (ops == NULL) {
-        yk_refuse(why, cause.exit, "driver.type: \"%s\" is a module: %s", name, cause.text);
+        yk_refuse(why, cause.exit, "driver.type: cannot load the \"%s\" module: %s", name,
+                  cause.text);
     }
     return ops;
 }
@@ -43,7 +44,7 @@ static void refuse_unknown(const char *name, struct yk_refusal *why)
         yk_refuse(why, YK_EXIT_CONFIG, "driver.type: \"%.64s\" is unknown; did you mean \"%s\"?",
                   name, nearest);
     } else {
-        yk_refuse(why, YK_EXIT_CONFIG, "driver.type: \"%.64s\" is unknown; write one of: %s", name,
+        yk_refuse(why, YK_EXIT_CONFIG, "driver.type: \"%.64s\" is unknown; use one of: %s", name,
                   yk_driver_names());
     }
 }

@@ -8,7 +8,7 @@ static void write_events(const struct yk_http_view_counts *counts, FILE *out)
 {
     static const char name[] = "yoke_events_total";
 
-    yk_metric(out, name, "counter", "Changes that were observed, by event.");
+    yk_metric(out, name, "counter", "Observed changes, by event.");
     yk_sample_labelled(out, name, "event", "node-new", counts->node_new);
     yk_sample_labelled(out, name, "event", "node-gone", counts->node_gone);
     for (int event = YK_EVENT_NONE + 1; event < YK_EVENT_END; event++) {
@@ -21,7 +21,7 @@ static void write_events(const struct yk_http_view_counts *counts, FILE *out)
     }
     yk_sample_labelled(out, name, "event", "other", counts->events[YK_EVENT_NONE]);
     yk_metric(out, "yoke_operations_total", "counter",
-              "Operations that came to an outcome; one may come to several in turn.");
+              "Operation outcomes; one operation can have several in sequence.");
     for (int outcome = YK_SEEN_WAITING; outcome < YK_SEEN_END; outcome++) {
         yk_sample_labelled(out, "yoke_operations_total", "outcome",
                            yk_operation_outcome_name((enum yk_operation_outcome)outcome),
@@ -99,20 +99,20 @@ static bool write_all(const struct yk_http_view *view, const struct yk_http_coun
         return false;
     }
     yk_metrics_build(out, view->program, view->commit);
-    yk_metric(out, "yoke_uptime_seconds", "gauge", "How long this has been running.");
+    yk_metric(out, "yoke_uptime_seconds", "gauge", "Time since the process started.");
     yk_sample_seconds(out, "yoke_uptime_seconds", NULL, 0, view->at.now - view->started.now);
     yk_metrics_frames(out, observer->site.receiver.drops[YK_DROP_NONE],
                       observer->site.receiver.drops, view->reception->kernel_drops);
     yk_metrics_network(out, view->reception->network_problem);
     yk_metric_value(out, "yoke_not_kept_total", "counter",
-                    "Nodes and operations that were pushed out of full tables.",
+                    "Nodes and operations evicted from full tables.",
                     yk_observer_discarded(observer));
     write_events(&view->counts, out);
     yk_metrics_http(http, out);
     yk_metrics_nodes(out, &observer->site.peers);
     yk_metric_value(
         out, "yoke_nodes_without_series", "gauge",
-        "Nodes beyond the bound on series: counted, and not told one by one.",
+        "Nodes omitted from per-node metrics because of the series limit.",
         nodes->count > YK_VIEW_METRICS_NODES_MAX ? nodes->count - YK_VIEW_METRICS_NODES_MAX : 0);
     return true;
 }
@@ -124,8 +124,8 @@ bool yk_http_view_metrics(const struct yk_http_view *view, const struct yk_http_
         const char *name, *help;
         void (*write)(const struct yk_http_view *view, const struct yk_peer *peer, FILE *out);
     } families[] = {
-        {"yoke_node_info", "Who a node is; always 1.", write_info},
-        {"yoke_node_up", "Whether a node is live.", write_up},
+        {"yoke_node_info", "Node identity; always 1.", write_info},
+        {"yoke_node_up", "Whether a node is online.", write_up},
         {"yoke_node_state", YK_METRICS_STATE_HELP, write_state},
         {"yoke_node_verdict", YK_METRICS_VERDICT_HELP, write_verdict},
         {"yoke_node_fault", YK_METRICS_FAULT_HELP, write_faults},

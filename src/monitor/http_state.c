@@ -93,7 +93,8 @@ static void write_notes(const struct yk_http_view *view, struct yk_json_writer *
         yk_json_close(line, '}');
     }
     if (discarded > 0) {
-        snprintf(text, sizeof text, "%llu nodes and operations could not be kept: %u of each are",
+        snprintf(text, sizeof text,
+                 "%llu nodes and operations were evicted: the limit is %u of each",
                  (unsigned long long)discarded, view->observer->site.peers.table.capacity);
         open_note(line, "not-kept", text);
         yk_json_close(line, '}');

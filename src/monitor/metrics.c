@@ -74,22 +74,22 @@ void yk_metrics_build(FILE *out, const char *program, const char *commit)
                                 {"version", yk_slice_of(YK_VERSION)},
                                 {"revision", yk_slice_of(commit)}};
 
-    yk_metric(out, "yoke_build_info", "gauge", "What is running; always 1.");
+    yk_metric(out, "yoke_build_info", "gauge", "Build information; always 1.");
     yk_sample(out, "yoke_build_info", labels, 3, 1);
 }
 
 void yk_metrics_frames(FILE *out, uint64_t accepted, const uint64_t *drops, uint64_t kernel_drops)
 {
     yk_metric_value(out, "yoke_frames_accepted_total", "counter",
-                    "Frames that verified and were new.", accepted);
-    yk_metric(out, "yoke_frames_dropped_total", "counter",
-              "Datagrams of the control group that were not accepted, by reason.");
+                    "Frames that passed signature and replay checks.", accepted);
+    yk_metric(out, "yoke_frames_dropped_total", "counter", "Control datagrams dropped, by reason.");
     for (int drop = YK_DROP_NONE + 1; drop < YK_DROP_END; drop++) {
         yk_sample_labelled(out, "yoke_frames_dropped_total", "reason",
                            yk_drop_name((enum yk_drop)drop), drops[drop]);
     }
     yk_metric_value(out, "yoke_receive_lost_total", "counter",
-                    "Datagrams that the kernel dropped for want of room.", kernel_drops);
+                    "Datagrams dropped by the kernel because the receive buffer was full.",
+                    kernel_drops);
 }
 
 void yk_metrics_nodes(FILE *out, const struct yk_peers *peers)
@@ -106,7 +106,7 @@ void yk_metrics_nodes(FILE *out, const struct yk_peers *peers)
         counts[peer->role][column]++;
     }
     yk_metric(out, "yoke_nodes", "gauge",
-              "Nodes that were heard and are remembered, by announced state, lost or gone.");
+              "Known nodes by state; offline nodes count as lost or gone.");
     for (int role = YK_ROLE_NONE + 1; role < YK_ROLE_END; role++) {
         for (int column = YK_STATE_NONE + 1; column < END; column++) {
             const char *word = column == LOST   ? "lost"
@@ -132,18 +132,17 @@ void yk_metrics_state(FILE *out, const struct yk_id *id, enum yk_state state)
 
 void yk_metrics_http(const struct yk_http_counts *counts, FILE *out)
 {
-    yk_metric_value(out, "yoke_http_connections", "gauge", "Connections that are open.",
+    yk_metric_value(out, "yoke_http_connections", "gauge", "Open HTTP connections.",
                     counts->connections);
-    yk_metric_value(out, "yoke_http_streams", "gauge", "Event streams that are open.",
-                    counts->streams);
-    yk_metric_value(out, "yoke_http_connections_total", "counter", "Connections that were taken.",
+    yk_metric_value(out, "yoke_http_streams", "gauge", "Open event streams.", counts->streams);
+    yk_metric_value(out, "yoke_http_connections_total", "counter", "Accepted HTTP connections.",
                     counts->connections_total);
-    yk_metric_value(out, "yoke_http_requests_total", "counter", "Requests that were understood.",
+    yk_metric_value(out, "yoke_http_requests_total", "counter", "Well-formed HTTP requests.",
                     counts->requests_total);
     yk_metric_value(out, "yoke_http_requests_refused_total", "counter",
-                    "Requests that were answered with an error.", counts->refused_total);
+                    "HTTP requests answered with an error.", counts->refused_total);
     yk_metric_value(out, "yoke_http_connections_cut_total", "counter",
-                    "Connections that were cut for being too slow.", counts->cut_total);
+                    "HTTP connections closed for being too slow.", counts->cut_total);
 }
 
 void yk_metrics_network(FILE *out, const char *problem)

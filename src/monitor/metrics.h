@@ -40,14 +40,13 @@ void yk_metrics_frames(FILE *out, uint64_t accepted, const uint64_t *drops, uint
 /* Writes the number of peers by role and by state; peers that are not live are counted
  * separately. */
 void yk_metrics_nodes(FILE *out, const struct yk_peers *peers);
-#define YK_METRICS_STATE_HELP "The state announced last: 1 for that one, 0 for the others."
+#define YK_METRICS_STATE_HELP "1 for the last announced state, 0 for the others."
 /* Writes the samples of yoke_node_state for one node. */
 void yk_metrics_state(FILE *out, const struct yk_id *id, enum yk_state state);
-#define YK_METRICS_VERDICT_HELP \
-    "The verdict on a node, with the code ok when it is healthy; always 1."
+#define YK_METRICS_VERDICT_HELP "A node's diagnosis, with code ok when healthy; always 1."
 /* Writes the sample of yoke_node_verdict for one node. */
 void yk_metrics_verdict(FILE *out, const struct yk_peers *peers, const struct yk_peer *peer);
-#define YK_METRICS_FAULT_HELP "A fault or warning that a node reported last; always 1."
+#define YK_METRICS_FAULT_HELP "A fault or warning in a node's latest announcement; always 1."
 /* Writes the samples of yoke_node_fault for one node. */
 void yk_metrics_faults(FILE *out, const struct yk_peer *peer);
 /* Writes the HTTP server's own counts. */

@@ -8,6 +8,7 @@
 #include "base/escape.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
+#include "diagnosis/trouble.h"
 
 #define RAW_SHOWN 48 /* bytes shown of a datagram that is not a frame */
 
@@ -56,7 +57,7 @@ static void add_announcement(struct words *words, const struct yk_ann *ann)
         yk_media_brief(media, ann->media);
         add(words, ", %s", media);
     } else if (ann->pairing.version.n > 0) {
-        add(words, ", shows %s",
+        add(words, ", showing %s",
             ann->pairing.producer.size > 0 ? ann->pairing.producer.text : "nothing");
         add_version(words, &ann->pairing.version);
     }
@@ -76,7 +77,7 @@ static void add_intent(struct words *words, enum yk_op op, const struct yk_id *p
 {
     add(words, "%s", yk_op_name(op));
     if (op == YK_OP_PAIR) {
-        add(words, " with %s", producer->size > 0 ? producer->text : "what is not a node id");
+        add(words, " with %s", producer->size > 0 ? producer->text : "an invalid node id");
     }
 }
 
@@ -129,7 +130,7 @@ void yk_frame_text(char out[YK_TEXT_MAX_BYTES], const struct yk_received_frame *
         add(&words, "%s", start.size < received->raw.size ? "..." : "");
     }
     if (received->canonical.size > 0 && !received->is_canonical) {
-        add(&words, " (not spelled canonically)");
+        add(&words, " (non-canonical encoding)");
     }
     finish(&words, out);
 }
@@ -141,7 +142,7 @@ static void add_new_node(struct words *words, const struct yk_peers *peers, cons
 
     if (peer != NULL) {
         text = yk_peer_text(peer);
-        add(words, "new: %s %s %s, \"", yk_kind_name(peer->kind), yk_role_name(peer->role),
+        add(words, "new: %s %s %s, \"", yk_kind_name(peer->kind), yk_role_label(peer),
             yk_state_name(peer->state));
         add_text(words, text.name);
         add(words, "\"");
@@ -185,7 +186,7 @@ void yk_change_text(char out[YK_TEXT_MAX_BYTES], const struct yk_observer *obser
         add_new_node(&words, peers, &change->id);
         break;
     case YK_CHANGE_NODE_GONE:
-        add(&words, "gone: said goodbye");
+        add(&words, "offline: agent stopped");
         break;
     case YK_CHANGE_OPERATION:
         add_operation(&words, &change->operation);
@@ -198,10 +199,11 @@ void yk_change_text(char out[YK_TEXT_MAX_BYTES], const struct yk_observer *obser
         }
         break;
     case YK_CHANGE_LOST:
-        add(&words, "lost: silent for %.1f s", (double)YK_PEER_TIMEOUT / (double)YK_SECOND);
+        add(&words, "offline: no announcement for %.1f s",
+            (double)YK_PEER_TIMEOUT / (double)YK_SECOND);
         break;
     case YK_CHANGE_RETURNED:
-        add(&words, "back: heard again");
+        add(&words, "back online");
         break;
     case YK_CHANGE_STATE:
         add_state(&words, peers, change);

@@ -21,8 +21,7 @@ bool yk_group_open(struct yk_group *group, const struct yk_network *network, boo
     group->mute = mute;
     return apply_mute(group) ||
            yk_refuse(why, YK_EXIT_INTERNAL,
-                     "control group: the socket cannot be shut down for writing: %s; without "
-                     "that we do not listen",
+                     "control group: cannot make the socket receive-only: %s; refusing to listen",
                      strerror(errno));
 }
 
@@ -45,7 +44,8 @@ bool yk_group_start(struct yk_group *group, uv_loop_t *loop, void *owner,
     int error = yk_coalescer_open(&group->coalescer, loop, &group->socket, group, on_ready);
 
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "event loop: %s; raise the open file limit (ulimit -n)",
                          uv_strerror(error));
     }
     group->owner = owner;

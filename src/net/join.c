@@ -56,8 +56,8 @@ static bool join_now(struct yk_join *join, struct yk_refusal *why)
     }
     if (!yk_socket_join(socket, ifindex, address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "interface \"%s\": the group cannot be joined: %s; look at \"ip -4 route "
-                         "get\" for the group and at \"ip -br address\"",
+                         "interface \"%s\": cannot join the group: %s; check \"ip -4 route get "
+                         "GROUP\" and \"ip -br address\"",
                          join->interface, strerror(errno));
     }
     if (socket->joined_ifindex != was_ifindex) {
@@ -89,7 +89,7 @@ static void check_network(struct yk_join *join)
         /* The membership stays: programs on this host can still be received. */
         join->carrier_lost = true;
         yk_refuse(&why, YK_EXIT_CONFIG,
-                  "interface \"%s\": has no carrier; plug in its cable or switch on the other end",
+                  "interface \"%s\": has no carrier; check the cable and the switch",
                   join->interface);
         log_waiting(join, why.text);
         return;
@@ -175,7 +175,7 @@ bool yk_join_open(struct yk_join *join, uv_loop_t *loop, struct yk_socket *socke
     error = yk_watch_open(&join->watch, loop, join, carrier_lost, network_changed);
     if (error != 0) {
         return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "netlink: cannot be opened: %s; allow AF_NETLINK to this program",
+                         "cannot open a netlink socket: %s; allow AF_NETLINK for this program",
                          uv_strerror(error));
     }
     uv_timer_init(loop, &join->retry);

@@ -15,11 +15,10 @@ bool yk_network_set_group(struct yk_network *network, const char *text, const ch
     struct in_addr address;
 
     if (inet_pton(AF_INET, text, &address) != 1 || !IN_MULTICAST(ntohl(address.s_addr))) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: \"%.64s\" is not an IPv4 multicast address; write one from 224.0.0.0 to "
-            "239.255.255.255, like 239.121.111.107",
-            json_path, text);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: \"%.64s\" is not an IPv4 multicast address; use one from 224.0.0.0 "
+                         "to 239.255.255.255, such as 239.121.111.107",
+                         json_path, text);
     }
     memcpy(network->group, &address, sizeof network->group);
     return true;
@@ -30,7 +29,7 @@ bool yk_network_set_port(struct yk_network *network, int64_t port, const char *j
 {
     if (port < 1 || port > 65535) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %" PRId64 " is not a port; write one from 1 to 65535, like 9753",
+                         "%s: %" PRId64 " is not a port; use one from 1 to 65535, such as 9753",
                          json_path, port);
     }
     network->port = (uint16_t)port;
@@ -50,19 +49,17 @@ static bool check_address(const char *text, const char *json_path, struct yk_ref
     uint32_t host;
 
     if (inet_pton(AF_INET, text, &address) != 1) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: \"%.64s\" is not an IPv4 address; write an IPv4 address of this host or "
-            "the name of an interface (\"ip -br address\" lists them)",
-            json_path, text);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: \"%.64s\" is not an IPv4 address; use a local IPv4 address or an "
+                         "interface name (see \"ip -br address\")",
+                         json_path, text);
     }
     host = ntohl(address.s_addr);
     if (host != INADDR_ANY && (host >> 24 == 0 || host >> 28 >= 14)) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: \"%.64s\" is not a unicast address; write an IPv4 address of this host, "
-            "or 0.0.0.0 for the kernel's choice",
-            json_path, text);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: \"%.64s\" is not a unicast address; use a local IPv4 address, or "
+                         "0.0.0.0 to let the kernel choose",
+                         json_path, text);
     }
     return true;
 }
@@ -75,11 +72,10 @@ bool yk_network_set_interface(struct yk_network *network, const char *text, cons
             return false;
         }
     } else if (strlen(text) >= IF_NAMESIZE || strpbrk(text, "/ \t\r\n\v\f") != NULL) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "%s: \"%.64s\" is not an interface name (1 to %d bytes, no blank or \"/\"); "
-            "\"ip -br link\" lists those of this host",
-            json_path, text, IF_NAMESIZE - 1);
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: \"%.64s\" is not an interface name (1 to %d bytes, no spaces or "
+                         "\"/\"); see \"ip -br link\"",
+                         json_path, text, IF_NAMESIZE - 1);
     }
     snprintf(network->interface, sizeof network->interface, "%s", text);
     return true;

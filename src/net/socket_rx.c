@@ -77,7 +77,7 @@ bool yk_socket_open(struct yk_socket *socket_, const struct yk_network *network,
     if (socket_->fd < 0 || !prepare(socket_->fd, &socket_->group)) {
         yk_refuse(why, YK_EXIT_INTERNAL,
                   "control group %u.%u.%u.%u port %u: cannot be opened: %s; another program may "
-                  "hold the port alone (\"ss -ulnp\")",
+                  "have bound the port exclusively (see \"ss -ulnp\")",
                   ip[0], ip[1], ip[2], ip[3], network->port, strerror(errno));
         yk_socket_close(socket_);
         return false;

@@ -15,15 +15,15 @@ static int run(const struct yk_options *options)
                                            .log_level = options->log_level};
 
     if (options->config == NULL) {
-        yk_print_error("--config: missing; give the agent's configuration file, --config FILE");
+        yk_print_error("--config: missing; specify the agent's configuration with --config FILE");
         return YK_EXIT_USAGE;
     }
     if (options->check && options->commission) {
-        yk_print_error("--check and --commission: only one at a time; check first");
+        yk_print_error("--check cannot be combined with --commission");
         return YK_EXIT_USAGE;
     }
     if (options->device && !options->check) {
-        yk_print_error("--device: belongs to a check; give --check --device");
+        yk_print_error("--device requires --check");
         return YK_EXIT_USAGE;
     }
     return yk_start(&start);

@@ -25,26 +25,24 @@ static const struct yk_verb verb_complete = {
     .name = "complete",
     .words = "-- WORD...",
     .takes = YK_TAKES_REST,
-    .about =
-        "For the completions of shells. The WORDs are a command line without \"yoke\"; the last\n"
-        "one is still being written, \"\" when it is not begun. Prints what may stand in its\n"
-        "place, each on a line, with a tab before what it is; nothing of it needs quotes. The\n"
-        "line \":files\" stands for the names of files. Nodes are those that agents of this\n"
-        "host know.\n",
-    .exit_statuses = "  0   done, also when nothing is known\n"
-                     "  64  the command line is wrong\n"
-                     "  70  internal fault, or standard output cannot be written\n"
-                     "  77  the key file is not safe from others\n"
-                     "  78  configuration, key or network is wrong\n",
+    .about = "Generates shell completions. The WORDs are the command line without \"yoke\"; the\n"
+             "last one is the word to complete and may be empty. Prints one candidate per\n"
+             "line, followed by a tab and a description. Candidates never need quoting. The\n"
+             "line \":files\" requests file name completion. Node ids come from local agents.\n",
+    .exit_statuses = "  0   success, even if there are no candidates\n"
+                     "  64  invalid command line\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  77  the key file has unsafe permissions or ownership\n"
+                     "  78  configuration, key or network error\n",
     .run = run_complete,
 };
 
 static const struct yk_verb *const verbs[] = {
-    &yk_verb_add,     &yk_verb_remove,  &yk_verb_invite, &yk_verb_join,     &yk_verb_pair,
-    &yk_verb_unpair,  &yk_verb_list,    &yk_verb_why,    &yk_verb_identify, &yk_verb_snoop,
-    &yk_verb_switch,  &yk_verb_undo,    &yk_verb_salvo,  &yk_verb_lock,     &yk_verb_log,
-    &yk_verb_account, &yk_verb_control, &yk_verb_agent,  &yk_verb_screen,   &yk_verb_keygen,
-    &yk_verb_version, &verb_complete,
+    &yk_verb_add,    &yk_verb_remove,  &yk_verb_invite,  &yk_verb_join,     &yk_verb_pair,
+    &yk_verb_unpair, &yk_verb_list,    &yk_verb_why,     &yk_verb_identify, &yk_verb_snoop,
+    &yk_verb_switch, &yk_verb_undo,    &yk_verb_preset,  &yk_verb_salvo,    &yk_verb_lock,
+    &yk_verb_log,    &yk_verb_account, &yk_verb_control, &yk_verb_agent,    &yk_verb_screen,
+    &yk_verb_keygen, &yk_verb_version, &verb_complete,
 };
 #define VERB_COUNT (sizeof verbs / sizeof verbs[0])
 
@@ -55,7 +53,11 @@ static int run_complete(const struct yk_options *options)
 
 static void print_help(FILE *out)
 {
-    fprintf(out, "usage: yoke VERB [arguments]\n\n");
+    fprintf(out, "usage: yoke COMMAND [arguments]\n"
+                 "\n"
+                 "Route HDMI and USB sources to screens over an IP network.\n"
+                 "\n"
+                 "Commands:\n");
     for (size_t i = 0; i < VERB_COUNT; i++) {
         char left[64];
 
@@ -64,7 +66,8 @@ static void print_help(FILE *out)
             fprintf(out, "  %-28s %s\n", left, verbs[i]->summary);
         }
     }
-    fprintf(out, "\n\"yoke VERB --help\" tells more about each.\n");
+    fprintf(out, "\n"
+                 "Run \"yoke COMMAND --help\" for details.\n");
 }
 
 /* Replaces this process with the verb's program: the one in the same folder, so that a build
@@ -82,8 +85,8 @@ static int run_program(const struct yk_verb *verb, char **arguments)
     }
     snprintf(path, sizeof path, "%s/%s", YK_LIBEXECDIR, verb->program);
     execv(path, arguments);
-    yk_print_error("%s: %s: %s; install %s there or beside yoke", verb->name, path, strerror(errno),
-                   verb->program);
+    yk_print_error("%s: %s: %s; install %s there or in the same directory as yoke", verb->name,
+                   path, strerror(errno), verb->program);
     return YK_EXIT_INTERNAL;
 }
 
@@ -97,9 +100,9 @@ static int refuse_verb(const char *name)
     }
     nearest = yk_nearest(name, known, VERB_COUNT);
     if (nearest != NULL) {
-        yk_print_error("%s: no such verb; did you mean %s?", name, nearest);
+        yk_print_error("%s: unknown command; did you mean %s?", name, nearest);
     } else {
-        yk_print_error("%s: no such verb; see yoke --help", name);
+        yk_print_error("%s: unknown command; see yoke --help", name);
     }
     return YK_EXIT_USAGE;
 }

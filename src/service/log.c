@@ -147,7 +147,7 @@ static void write_entry(enum yk_log_level level, const char *text, unsigned left
     yk_escape(escaped, sizeof escaped, text, strlen(text));
     size = strlen(escaped);
     if (left_out > 0) {
-        snprintf(escaped + size, sizeof escaped - size, " (%u more of these left out before)",
+        snprintf(escaped + size, sizeof escaped - size, " (%u similar messages suppressed)",
                  left_out);
     }
     write_line(level, escaped);
@@ -251,7 +251,7 @@ void yk_log_flush(yk_time now)
     char text[YK_LOG_LINE_MAX];
 
     while ((kind = yk_log_limit_quiet(&state.limit, now)) != NULL) {
-        snprintf(text, sizeof text, "%s: %u more left out", kind->name, kind->left_out);
+        snprintf(text, sizeof text, "%s: %u more suppressed", kind->name, kind->left_out);
         kind->left_out = 0;
         write_entry((enum yk_log_level)kind->level, text, 0);
     }

@@ -148,7 +148,7 @@ static void write_route(char *out, size_t capacity, const struct yk_node_view *v
     } else if (producer[0] == '\0') {
         snprintf(out, capacity, ", not paired");
     } else if (view->state == YK_STATE_ACTIVE) {
-        snprintf(out, capacity, ", shows %s", producer);
+        snprintf(out, capacity, ", showing %s", producer);
     } else {
         snprintf(out, capacity, ", paired with %s", producer);
     }
@@ -166,7 +166,7 @@ static void write_line(char out[YK_NOTIFY_MAX], const struct yk_node_view *view,
     if (view->err.size > 0) {
         snprintf(cause, sizeof cause, ": %.*s", (int)view->err.size, (const char *)view->err.data);
     }
-    snprintf(raw, sizeof raw, "%s%s%s%s, %u nodes heard%s", problem, before,
+    snprintf(raw, sizeof raw, "%s%s%s%s, %u nodes online%s", problem, before,
              yk_state_name(view->state), route, view->peers->live_count, cause);
     yk_escape(out, YK_NOTIFY_MAX, raw, strlen(raw));
 }

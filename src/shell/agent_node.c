@@ -38,7 +38,7 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
         free(node);
         free(memory);
         yk_refuse(why, YK_EXIT_INTERNAL,
-                  "limits.tracked: no memory for %u nodes; lower it, or free memory",
+                  "limits.tracked: not enough memory for %u nodes; lower the limit",
                   config->tracked);
         return NULL;
     }

@@ -91,8 +91,9 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
     host->reported = reported;
     error = uv_async_init(loop, &host->wake, woken);
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "driver %s: cannot be hosted: %s; start again",
-                         ops->name, uv_strerror(error));
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "driver %s: initialization failed: %s; restart the agent", ops->name,
+                         uv_strerror(error));
     }
     host->wake.data = host;
     if (!ops->open(self, &env, why)) {

@@ -17,7 +17,7 @@ static void report_failure(struct yk_hook *hook, const char *text)
 {
     if (strcmp(hook->failure, text) != 0) {
         snprintf(hook->failure, sizeof hook->failure, "%.*s", (int)sizeof hook->failure - 1, text);
-        yk_log(YK_LOG_WARNING, "on_change: %s; look at the command, nothing else is concerned",
+        yk_log(YK_LOG_WARNING, "on_change: %s; check the command (the pairing is not affected)",
                text);
     }
 }
@@ -29,9 +29,9 @@ static void check(struct yk_hook *hook, const struct yk_process_end *end)
     if (end->way == YK_PROCESS_UNSTARTED) {
         snprintf(text, sizeof text, "cannot be started: %s", strerror(end->number));
     } else if (end->late) {
-        snprintf(text, sizeof text, "took longer than %d s and was ended", YK_HOOK_SECONDS);
+        snprintf(text, sizeof text, "timed out after %d s and was killed", YK_HOOK_SECONDS);
     } else if (end->way == YK_PROCESS_SIGNALLED) {
-        snprintf(text, sizeof text, "ended by signal %d", end->number);
+        snprintf(text, sizeof text, "killed by signal %d", end->number);
     } else if (end->number != 0) {
         snprintf(text, sizeof text, "exit status %d", end->number);
     } else {
@@ -49,7 +49,7 @@ static void on_output(void *owner, enum yk_process_event event, const char *text
     struct yk_hook *hook = owner;
 
     if (event == YK_PROCESS_OUTPUT) {
-        yk_log_kind(YK_LOG_INFO, "on_change says", "on_change says: %s", text);
+        yk_log_kind(YK_LOG_INFO, "on_change output", "on_change output: %s", text);
     } else if (event == YK_PROCESS_OVERDUE) {
         yk_process_abandon(hook->process);
     } else if (event == YK_PROCESS_ENDED) {

@@ -51,7 +51,7 @@ static bool is_live(const char *name)
 static void log_left(const char *json_path)
 {
     yk_log(YK_LOG_WARNING,
-           "%s: changed in the configuration, which takes a restart; left as it was", json_path);
+           "%s: changing this setting requires a restart; keeping the current value", json_path);
 }
 
 /* Logs members that have changed; objects are compared one level down. */
@@ -132,9 +132,9 @@ static bool adopt(struct yk_reload *reload, struct yk_config *config, struct yk_
     }
     adopt_document(reload, config->document);
     fence_files(reload);
-    yk_log(YK_LOG_INFO, "configuration read again: key %s, second key %s%s",
+    yk_log(YK_LOG_INFO, "configuration reloaded: key %s, second key %s%s",
            name_of(&auth->key, "OPEN"), name_of(&auth->next, "none"),
-           auth->key.set ? "" : "; anybody on this network can switch");
+           auth->key.set ? "" : "; anyone on this network can switch screens");
     return true;
 }
 
@@ -149,9 +149,10 @@ bool yk_reload(struct yk_reload *reload, struct yk_auth *auth)
         good = adopt(reload, config, auth, &why);
         yk_config_fini(config);
     } else if (config == NULL) {
-        yk_refuse(&why, YK_EXIT_INTERNAL, "memory: none left; free some and reload again");
+        yk_refuse(&why, YK_EXIT_INTERNAL, "out of memory");
     } else if (reload->path == NULL) {
-        yk_refuse(&why, YK_EXIT_INTERNAL, "no configuration file; restart to change it");
+        yk_refuse(&why, YK_EXIT_INTERNAL,
+                  "no configuration file; restart the agent to change settings");
     }
     if (!good) {
         yk_log(YK_LOG_ERROR, "reload: %s; nothing was changed", why.text);

@@ -48,17 +48,16 @@ static bool check_fit(const struct yk_config *config, const struct yk_auth *auth
     }
     return yk_node_fits(&options, &over) ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: media: %zu bytes too many for a frame; shorten media or node.name", path,
-                     over);
+                     "%s: media: exceeds the frame size by %zu bytes; shorten media or node.name",
+                     path, over);
 }
 
 /* Warns at every start, also for a check, that there is no key. */
 static void log_open(const struct yk_config *config)
 {
     if (config->psk_file[0] == 0) {
-        yk_start_print_error(
-            "OPEN: no psk_file is configured, so anybody on this network can switch; make "
-            "a key with \"yoke keygen\"");
+        yk_start_print_error("OPEN: no psk_file is configured, so anyone on this network can "
+                             "switch screens; create a key with \"yoke keygen\"");
     }
 }
 
@@ -74,7 +73,7 @@ static bool check_device(const struct yk_config *config, struct yk_refusal *why)
 {
     if (config->driver->inspect == NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "--device: driver %s has no device to ask; leave it out",
+                         "--device: driver %s has no device to query; omit the option",
                          config->driver->name);
     }
     return config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why);
@@ -127,8 +126,8 @@ static void check_program(const char *place, const json_t *command)
     if (program != NULL && !yk_file_is_program(program)) {
         snprintf(line, sizeof line, "%s[0]: \"%.200s\" cannot be started: %s", place, program,
                  strchr(program, ' ') != NULL
-                     ? "it has blanks; write each word of the command as a string of its own"
-                     : "there is no such program; install it, or write its path");
+                     ? "the name contains spaces; put each argument in a separate string"
+                     : "no such program; install it, or specify its full path");
         yk_start_print_error(line);
     }
 }
@@ -142,16 +141,16 @@ static void check_path(const char *path)
     if (statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, 0, &facts) == 0 &&
         (facts.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0) {
         snprintf(line, sizeof line,
-                 "state_file %.500s: is a mount point, so no save can replace it; mount its "
-                 "directory instead",
+                 "state_file %.500s: is a mount point and cannot be replaced when saving; mount "
+                 "its directory instead",
                  path);
         yk_start_print_error(line);
     }
     if (yk_file_directory(path, directory, sizeof directory) &&
         faccessat(AT_FDCWD, directory, W_OK, AT_EACCESS) != 0) {
         snprintf(line, sizeof line,
-                 "state_file %.500s: its directory may not be written, so nothing can be saved; "
-                 "chown -h it to the user who runs",
+                 "state_file %.500s: its directory is not writable, so nothing can be saved; "
+                 "assign it to the agent's user with chown -h",
                  path);
         yk_start_print_error(line);
     }
@@ -181,7 +180,7 @@ static int check(const struct yk_config *config, const struct yk_auth *auth, boo
     }
     check_host(config);
     printf("%s: ok\nkey: %s%s%s\n", config->id.text, auth->key.set ? auth->key.fingerprint : "OPEN",
-           config->key_from != NULL ? ", as in " : "",
+           config->key_from != NULL ? ", from " : "",
            config->key_from != NULL ? config->key_from : "");
     printf("memory: at most %.1f MiB for %u nodes, and %.1f MiB more while its status is read\n",
            (double)yk_agent_memory(config->tracked) / MIB, config->tracked,
@@ -272,7 +271,7 @@ static int start_configured(const struct yk_config *config, const struct yk_star
     int status;
 
     if (auth == NULL) {
-        yk_refuse(&why, YK_EXIT_INTERNAL, "no memory for the key; free some");
+        yk_refuse(&why, YK_EXIT_INTERNAL, "cannot allocate memory for the key");
         return refuse(&why);
     }
     if (!yk_config_load_keys(config, auth, yk_start_print_error, &why)) {

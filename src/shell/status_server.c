@@ -26,8 +26,7 @@ struct yk_status {
 static bool refuse(struct yk_refusal *why, const char *path, const char *cause)
 {
     return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "status_socket %s: %s; free the path or set status_socket to another", path,
-                     cause);
+                     "status_socket %s: %s; free the path or change status_socket", path, cause);
 }
 
 /* Returns NULL when no program listens on the socket file, otherwise the reason why the file
@@ -45,7 +44,7 @@ static const char *find_listener(const char *path)
     error = connect(fd, (const struct sockaddr *)&address, sizeof address) == 0 ? 0 : errno;
     close(fd);
     if (error == 0 || error == EAGAIN) {
-        return "another program serves it";
+        return "in use by another program";
     }
     return error == ECONNREFUSED || error == ENOENT ? NULL : strerror(error);
 }
@@ -64,7 +63,7 @@ static bool clear_path(const char *path, struct yk_refusal *why)
         return errno == ENOENT || refuse(why, path, strerror(errno));
     }
     if (!S_ISSOCK(facts.st_mode)) {
-        return refuse(why, path, "a file that is no socket is there");
+        return refuse(why, path, "exists and is not a socket");
     }
     cause = find_listener(path);
     if (cause != NULL) {
@@ -159,7 +158,7 @@ struct yk_status *yk_status_open(uv_loop_t *loop, const char *path, void *owner,
     listener = listen_on(&status->address, why);
     if (listener < 0 || !serve(status, loop, listener, write)) {
         if (listener >= 0) {
-            refuse(why, path, "out of descriptors");
+            refuse(why, path, "out of file descriptors");
         }
         free(status);
         return NULL;

@@ -92,7 +92,7 @@ static void write_self(const struct yk_node_view *view, FILE *out)
                                 {"name", self->name},
                                 {"producer", yk_slice_of(producer->text)}};
 
-    yk_metric(out, "yoke_node_info", "gauge", "Who a node is; always 1.");
+    yk_metric(out, "yoke_node_info", "gauge", "Node identity; always 1.");
     yk_sample(out, "yoke_node_info", labels, producer->size > 0 ? 5 : 4, 1);
     yk_metric(out, "yoke_node_state", "gauge", YK_METRICS_STATE_HELP);
     yk_metrics_state(out, &self->id, view->state);
@@ -116,8 +116,7 @@ static void write_stream(const struct yk_stream_seen *stream, FILE *out)
         return;
     }
     yk_metric_value(out, "yoke_stream_arrives", "gauge",
-                    "Whether datagrams of the stream that this node shows arrive.",
-                    stream->arrives ? 1 : 0);
+                    "Whether this node is receiving its source's stream.", stream->arrives ? 1 : 0);
     if (stream->is_measured) {
 #define NUMBER(name, help) yk_metric_value(out, "yoke_stream_" #name, "gauge", help, stream->name);
         YK_STREAM_NUMBERS(NUMBER)
@@ -133,19 +132,19 @@ static void write_health(const struct yk_node_view *view, const struct yk_status
                     "Whether the last save of the state succeeded.",
                     facts->evidence.save_failure[0] == '\0' ? 1 : 0);
     yk_metric_value(out, "yoke_id_conflict", "gauge",
-                    "Whether another node sends under this one's id.", view->id_conflict ? 1 : 0);
+                    "Whether another node is using this node's id.", view->id_conflict ? 1 : 0);
     yk_metric_value(out, "yoke_clock_ahead", "gauge",
-                    "Whether the numbers of this node are too far ahead of the clock.",
+                    "Whether this node's sequence numbers are too far ahead of the clock.",
                     view->clock_ahead ? 1 : 0);
-    yk_metric_value(out, "yoke_sequence_left", "gauge",
-                    "Sequence numbers that are reserved and not used yet.", view->seq_left);
+    yk_metric_value(out, "yoke_sequence_left", "gauge", "Reserved sequence numbers not yet used.",
+                    view->seq_left);
 }
 
 static void write_metrics(const struct yk_node_view *view, const struct yk_status_facts *facts,
                           const struct yk_http_counts *http, FILE *out)
 {
     yk_metrics_build(out, "yoke-agent", yk_build_commit);
-    yk_metric(out, "yoke_uptime_seconds", "gauge", "How long this has been running.");
+    yk_metric(out, "yoke_uptime_seconds", "gauge", "Time since the process started.");
     yk_sample_seconds(out, "yoke_uptime_seconds", NULL, 0, facts->evidence.now - facts->started);
     yk_metrics_frames(out, view->accepted, view->drops, facts->socket->kernel_drops);
     write_self(view, out);
@@ -228,11 +227,12 @@ bool yk_telemetry_open(struct yk_telemetry *telemetry, uv_loop_t *loop,
                          telemetry, readable);
     if (error != 0) {
         yk_telemetry_close(telemetry);
-        return yk_refuse(why, YK_EXIT_INTERNAL, "telemetry: %s; free descriptors",
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "telemetry: %s; raise the open file limit (ulimit -n)",
                          uv_strerror(error));
     }
     yk_log(YK_LOG_INFO, "telemetry: http://%s" YK_METRICS_PATH "%s", yk_endpoint_text(text, &at),
-           yk_endpoint_is_loopback(&at) ? "" : ", for everybody who reaches that address");
+           yk_endpoint_is_loopback(&at) ? "" : ", open to anyone who can reach this address");
     return true;
 }
 

@@ -198,20 +198,19 @@ bool yk_blocks_next(struct yk_blocks *blocks, struct yk_block_packet *packet, co
         uint32_t type = get32(blocks, start);
 
         if (!read_body(blocks, type, start + 4)) {
-            *error = feof(blocks->file) ? "the file ends within a block"
-                                        : "a block of impossible length";
+            *error = feof(blocks->file) ? "truncated block" : "invalid block length";
             return false;
         }
         if (type == INTERFACE && blocks->size >= 8 && blocks->interface_count < INTERFACES_MAX) {
             handle_interface(blocks);
         } else if (type == PACKET || type == OLD_PACKET || type == SIMPLE_PACKET) {
             if (!handle_packet(blocks, type, packet)) {
-                *error = "a packet of an interface that the file does not describe";
+                *error = "a packet refers to an undefined interface";
                 return false;
             }
             return true;
         }
     }
-    *error = got > 0 ? "the file ends within a block" : NULL;
+    *error = got > 0 ? "truncated block" : NULL;
     return false;
 }

@@ -57,9 +57,10 @@ static bool refuse_link(const struct yk_capture_reader *reader, struct yk_refusa
 {
     const char *name = pcap_datalink_val_to_name(reader->link);
 
-    return yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: its link type is %s (%d); capture on Ethernet, or with tcpdump -i any",
-                     reader->path, name != NULL ? name : "unknown", reader->link);
+    return yk_refuse(
+        why, YK_EXIT_CONFIG,
+        "%s: unsupported link type %s (%d); capture on Ethernet, or with tcpdump -i any",
+        reader->path, name != NULL ? name : "unknown", reader->link);
 }
 
 /* `reason` is the text from libpcap or the system. */
@@ -67,7 +68,7 @@ static bool refuse_file(const struct yk_capture_reader *reader, const char *reas
                         struct yk_refusal *why)
 {
     return yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: cannot be read as a capture: %s; give a pcap or pcapng file",
+                     "%s: cannot be read as a capture: %s; expected a pcap or pcapng file",
                      reader->path, reason);
 }
 
@@ -84,14 +85,13 @@ static bool open_file(struct yk_capture_reader *reader, struct yk_refusal *why)
     ungetc(first, reader->file);
     if (first == GZIP_FIRST_BYTE) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: is compressed with gzip; unpack it first (\"gunzip -k\")",
+                         "%s: is compressed with gzip; decompress it first (\"gunzip -k\")",
                          reader->path);
     }
     if (first == YK_BLOCKS_FIRST_BYTE) {
         reader->blocks = yk_blocks_open(reader->file);
         return reader->blocks != NULL ||
-               yk_refuse(why, YK_EXIT_INTERNAL, "%s: no memory to read it; free some",
-                         reader->path);
+               yk_refuse(why, YK_EXIT_INTERNAL, "%s: out of memory", reader->path);
     }
     reader->handle =
         pcap_fopen_offline_with_tstamp_precision(reader->file, PCAP_TSTAMP_PRECISION_NANO, error);
@@ -109,7 +109,7 @@ struct yk_capture_reader *yk_capture_open(const char *path, struct yk_capture_gr
     struct yk_capture_reader *reader = calloc(1, sizeof *reader);
 
     if (reader == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "%s: no memory to read it; free some", path);
+        yk_refuse(why, YK_EXIT_INTERNAL, "%s: out of memory", path);
         return NULL;
     }
     reader->group = group;
@@ -326,7 +326,7 @@ enum yk_capture_result yk_capture_next(struct yk_capture_reader *reader,
     if (error == NULL) {
         return YK_CAPTURE_END;
     }
-    yk_refuse(why, YK_EXIT_CONFIG, "%s: broken after packet %llu: %s; what came before was read",
+    yk_refuse(why, YK_EXIT_CONFIG, "%s: corrupt after packet %llu: %s; earlier packets were read",
               reader->path, (unsigned long long)reader->counts.packets, error);
     return YK_CAPTURE_BROKEN;
 }

@@ -65,11 +65,10 @@ static int make_file(struct yk_capture_writer *writer, const char *path, struct 
     }
     if (fd < 0 && (errno == EEXIST || errno == ELOOP)) {
         yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                  "%s: is there already; move it away, or give another name", path);
+                  "%s: already exists; move it away, or choose another name", path);
     } else if (fd < 0) {
         yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                  "%s: cannot be made: %s; give a file in a folder you may write to", path,
-                  strerror(errno));
+                  "%s: cannot be created: %s; choose a writable directory", path, strerror(errno));
     }
     return fd;
 }
@@ -128,7 +127,7 @@ struct yk_capture_writer *yk_capture_create(const char *path, struct yk_capture_
 
     if (fd < 0) {
         if (writer == NULL) {
-            yk_refuse(why, YK_EXIT_INTERNAL, "%s: no memory to write it; free some", path);
+            yk_refuse(why, YK_EXIT_INTERNAL, "%s: out of memory", path);
         } else {
             free_writer(writer);
         }
@@ -138,7 +137,8 @@ struct yk_capture_writer *yk_capture_create(const char *path, struct yk_capture_
     snprintf(writer->path, sizeof writer->path, "%s", path);
     if (!start_dump(writer, fd)) {
         yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                  "%s: cannot be begun: %s; look whether its disk is full", path, strerror(errno));
+                  "%s: cannot start recording: %s; check the free disk space", path,
+                  strerror(errno));
         remove_made(writer);
         free_writer(writer);
         return NULL;
@@ -230,10 +230,9 @@ static bool check_written(const struct yk_capture_writer *writer, struct yk_refu
 {
     return writer->error == 0 ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: cannot be written any more: %s; make room, and record to another file",
+                     "%s: write failed: %s; free disk space, and record to another file",
                      writer->path,
-                     writer->error == ENOSPC ? "its disk is full, except for what others may need"
-                                             : strerror(writer->error));
+                     writer->error == ENOSPC ? "the disk is almost full" : strerror(writer->error));
 }
 
 bool yk_capture_flush(struct yk_capture_writer *writer, struct yk_refusal *why)

@@ -155,8 +155,8 @@ static bool open_socket(struct live *live, struct yk_refusal *why)
     }
     if (!yk_socket_join(&live->group.socket, ifindex, address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: cannot join the group: %s; name the interface of the control network "
-                         "with --interface (\"ip -br address\" lists them)",
+                         "%s: cannot join the group: %s; select the control network's interface "
+                         "with --interface (see \"ip -br address\")",
                          yk_access_network(network), strerror(errno));
     }
     return true;
@@ -212,7 +212,8 @@ static bool open_handles(struct live *live, struct yk_refusal *why)
         error = uv_timer_start(&live->limit, when_over, options->listen / YK_MS, 0);
     }
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: %s; free descriptors and try again",
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "event loop: %s; raise the open file limit (ulimit -n)",
                          uv_strerror(error));
     }
     return yk_group_start(&live->group, &live->loop, live, callbacks, why);
@@ -280,7 +281,8 @@ bool yk_live_run(struct yk_snoop *snoop, struct yk_refusal *why)
     signal(SIGPIPE, SIG_IGN); /* a write to a closed pipe then fails and is reported */
     yk_log_init(YK_LOG_WARNING);
     good = uv_loop_init(&live->loop) == 0 ||
-           yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free descriptors");
+           yk_refuse(why, YK_EXIT_INTERNAL,
+                     "cannot create the event loop; check the memory and open file limits");
     if (good) {
         good = open_socket(live, why) && run(live, why);
         hold_sigterm();

@@ -55,7 +55,7 @@ static void add_gaps(char *out, size_t capacity, const struct yk_stream *stream,
     char longest[32];
 
     if (meter->gaps == 0) {
-        snprintf(out, capacity, "no gap");
+        snprintf(out, capacity, "no gaps");
     } else {
         snprintf(out, capacity, "%" PRIu64 " gap%s (longest %s)", meter->gaps,
                  meter->gaps > 1 ? "s" : "", yk_duration(longest, yk_meter_longest(meter, now)));

@@ -30,25 +30,21 @@ static bool check_outputs(const struct yk_options *options, struct yk_refusal *w
 
     if (count > 1) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: it cannot stand beside another of --top, --topology, --check and "
-                         "--media; give one of them",
+                         "%s: --top, --topology, --check and --media are mutually exclusive",
                          output);
     }
     if (count > 0 && !options->media && options->quiet) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "-q: %s prints no frames anyway; leave out one of them", output);
+        return yk_refuse(why, YK_EXIT_USAGE, "-q cannot be combined with %s", output);
     }
     if (options->topology != YK_TOPOLOGY_NONE && options->json) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "--json: it cannot stand beside --topology; give --topology json");
+                         "--json cannot be combined with --topology; use --topology json");
     }
     if (options->top && options->json) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--json: it cannot stand beside --top; leave out one of them");
+        return yk_refuse(why, YK_EXIT_USAGE, "--json cannot be combined with --top");
     }
     if (options->media && options->read != NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--read: a capture of the control group has no media; leave out --media");
+        return yk_refuse(why, YK_EXIT_USAGE, "--read cannot be combined with --media");
     }
     return true;
 }
@@ -56,14 +52,13 @@ static bool check_outputs(const struct yk_options *options, struct yk_refusal *w
 bool yk_snoop_options_check(const struct yk_options *options, struct yk_refusal *why)
 {
     if (options->rules && !options->check) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--rules: it needs --check; give both");
+        return yk_refuse(why, YK_EXIT_USAGE, "--rules requires --check");
     }
     if (options->http_names.count > 0 && !options->http) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--http-name: it needs --http; give both");
+        return yk_refuse(why, YK_EXIT_USAGE, "--http-name requires --http");
     }
     if (options->read != NULL && options->http) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--http: a capture passes too fast to be watched; leave out --read");
+        return yk_refuse(why, YK_EXIT_USAGE, "--http cannot be combined with --read");
     }
     return check_outputs(options, why);
 }

@@ -131,9 +131,9 @@ static void sum_line(const struct output *output, const struct yk_snoop *snoop)
     yk_snoop_sum(snoop, sum);
     yk_print(stdout, "%s", sum);
     if (snoop->reception.received == 0) {
-        yk_print(stdout, "nothing was heard, so nothing was checked");
+        yk_print(stdout, "no frames received, so nothing was checked");
     } else if (broken == 0) {
-        yk_print(stdout, "none of %d rules was broken, as far as was heard", YK_RULE_END - 1);
+        yk_print(stdout, "no violations of the %d rules in the received frames", YK_RULE_END - 1);
     } else {
         yk_print(stdout, "broken: %u of %d rules, %llu times", broken, YK_RULE_END - 1,
                  (unsigned long long)totals[YK_RULE_NONE]);

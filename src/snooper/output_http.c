@@ -93,9 +93,9 @@ static bool serve(struct output *output, const struct yk_options *options, struc
         (output->http = output->table->open(&content, listener, why)) == NULL) {
         return false;
     }
-    yk_print_error("http://%s/ shows this%s", yk_endpoint_text(text, &endpoint),
-                   yk_endpoint_is_loopback(&endpoint) ? ""
-                                                      : ", to everybody who reaches that address");
+    yk_print_error(
+        "http://%s/ shows this site's status%s", yk_endpoint_text(text, &endpoint),
+        yk_endpoint_is_loopback(&endpoint) ? "" : ", open to anyone who can reach this address");
     return true;
 }
 

@@ -112,9 +112,9 @@ static void print_sum(const struct yk_snoop *snoop)
     yk_snoop_sum(snoop, sum);
     yk_print_error("%s", sum);
     if (snoop->reception.received == 0 && snoop->options->read == NULL) {
-        yk_print_error(
-            "nothing at all was heard at %s; check cable and --interface, and that agents run",
-            yk_access_network(&snoop->access.network));
+        yk_print_error("no traffic received at %s; check the cable and --interface, and that "
+                       "agents are running",
+                       yk_access_network(&snoop->access.network));
     }
 }
 

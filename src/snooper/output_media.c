@@ -37,7 +37,8 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     (void)snoop;
     output->epoll = epoll_create1(EPOLL_CLOEXEC);
     if (output->epoll < 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "--media: no descriptor left; free some");
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "--media: out of file descriptors; raise the limit (ulimit -n)");
     }
     for (size_t i = 0; i < YK_STREAMS_MAX; i++) {
         output->streams[i].socket.fd = -1;
@@ -94,7 +95,7 @@ static void leave(struct output *output, const struct yk_snoop *snoop, struct yk
     char sum[160], words[256];
 
     yk_stream_sum_text(sum, stream, at.now);
-    snprintf(words, sizeof words, "left: %s; in all %s", reason, sum);
+    snprintf(words, sizeof words, "left: %s; total: %s", reason, sum);
     yk_stream_print(stream, is_json(snoop), at, "left", words);
     unwatch(output, stream);
     *stream = (struct yk_stream){.socket = {.fd = -1}};
@@ -113,7 +114,8 @@ static void join(struct output *output, const struct yk_snoop *snoop, struct yk_
                           &why) &&
         yk_stream_open(&stream->socket, &stream->target, output->ifindex, output->address, &why) &&
         epoll_ctl(output->epoll, EPOLL_CTL_ADD, stream->socket.fd, &event) != 0) {
-        yk_refuse(&why, YK_EXIT_INTERNAL, "it cannot be watched; free descriptors");
+        yk_refuse(&why, YK_EXIT_INTERNAL,
+                  "cannot poll the socket; raise the open file limit (ulimit -n)");
         close_socket(stream);
     }
     if (stream->socket.fd < 0) {
@@ -134,9 +136,9 @@ static void print_full(struct output *output, const struct yk_id *id)
 {
     if (!output->full_reported) {
         output->full_reported = true;
-        yk_print_error("%s and others are not measured: %d groups are joined, the most; name one: "
-                       "--media %s",
-                       id->text, YK_STREAMS_MAX, id->text);
+        yk_print_error(
+            "%s and others are not measured: the limit is %d groups; select one with --media %s",
+            id->text, YK_STREAMS_MAX, id->text);
     }
 }
 
@@ -151,7 +153,7 @@ static void begin(struct output *output, const struct yk_snoop *snoop, const str
         return;
     }
     if (stream->id.size > 0) {
-        leave(output, snoop, stream, at, "its place was needed, and its producer is not heard");
+        leave(output, snoop, stream, at, "the source is offline and the group limit was reached");
     }
     stream->id = *id;
     stream->target = *target;
@@ -160,8 +162,7 @@ static void begin(struct output *output, const struct yk_snoop *snoop, const str
         return;
     }
     snprintf(stream->problem, sizeof stream->problem,
-             "its media names no group and port that may be joined; give the producer a group from "
-             "239.0.0.0/8");
+             "its media has no usable group and port; assign the source a group in 239.0.0.0/8");
     yk_stream_print(stream, is_json(snoop), at, "unmeasured", stream->problem);
 }
 
@@ -195,8 +196,8 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
     if (stream != NULL &&
         (media == YK_STREAM_NO_GROUP || !yk_stream_address_equal(&stream->target, &target))) {
         leave(output, snoop, stream, at,
-              media == YK_STREAM_NO_GROUP ? "it announces no group any more"
-                                          : "it announces other media");
+              media == YK_STREAM_NO_GROUP ? "the source no longer announces a group"
+                                          : "the source's media changed");
         stream = NULL;
     }
     if (stream == NULL && media != YK_STREAM_NO_GROUP) {
@@ -214,7 +215,7 @@ static void changed(void *self, const struct yk_snoop *snoop, struct yk_timestam
     struct yk_stream *stream = change->kind == YK_CHANGE_NODE_GONE ? find(self, &change->id) : NULL;
 
     if (stream != NULL) {
-        leave(self, snoop, stream, at, "its producer said goodbye");
+        leave(self, snoop, stream, at, "the source was stopped");
     }
 }
 
@@ -227,14 +228,14 @@ static void print_change(const struct yk_snoop *snoop, const struct yk_stream *s
 
     switch (change) {
     case YK_METER_STARTED:
-        yk_stream_print(stream, is_json(snoop), at, "present", "the first packet");
+        yk_stream_print(stream, is_json(snoop), at, "present", "first packet received");
         break;
     case YK_METER_RESUMED:
-        snprintf(words, sizeof words, "again, after a gap of %s", yk_duration(duration, gap));
+        snprintf(words, sizeof words, "resumed after a gap of %s", yk_duration(duration, gap));
         yk_stream_print(stream, is_json(snoop), at, "present", words);
         break;
     case YK_METER_SILENT:
-        yk_stream_print(stream, is_json(snoop), at, "silent", "a gap begins");
+        yk_stream_print(stream, is_json(snoop), at, "silent", "stream interrupted");
         break;
     case YK_METER_SAME:
         break;
@@ -349,11 +350,9 @@ static void print_nobody(const struct yk_snoop *snoop)
     const char *producer = snoop->options->producer;
 
     if (producer != NULL) {
-        yk_print_error(
-            "--media %s: no producer of that id or name was heard; yoke list shows who is there",
-            producer);
+        yk_print_error("--media %s: no source with this id or name; see yoke list", producer);
     } else {
-        yk_print_error("--media: no producer was heard; yoke list shows who is there");
+        yk_print_error("--media: no sources found; see yoke list");
     }
 }
 
@@ -363,7 +362,7 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
 
     for (size_t i = 0; i < YK_STREAMS_MAX; i++) {
         if (output->streams[i].id.size > 0) {
-            leave(output, snoop, &output->streams[i], at, "this program ends");
+            leave(output, snoop, &output->streams[i], at, "exiting");
         }
     }
     if (snoop->started && !output->received) {

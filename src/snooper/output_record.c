@@ -52,8 +52,7 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
     choose_path(path, snoop->options);
     output->writer = yk_capture_create(path, group, why);
     if (output->writer != NULL && strcmp(path, snoop->options->record) != 0) {
-        yk_print_error("%s: is there already, so this is recorded to %s", snoop->options->record,
-                       path);
+        yk_print_error("%s: already exists; recording to %s instead", snoop->options->record, path);
     }
     return output->writer != NULL;
 }

@@ -172,7 +172,7 @@ static bool flush(void *self, const struct yk_snoop *snoop, struct yk_refusal *w
         return true; /* a capture is read too fast to watch: only its end is drawn */
     }
     if (!draw(output, snoop, at)) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some and try again");
+        return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
     }
     output->due = at.now + (output->screen ? REDRAW_EVERY : PRINT_EVERY);
     return yk_snoop_flush_output(self, snoop, why);

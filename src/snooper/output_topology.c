@@ -51,14 +51,14 @@ static bool open_painter(struct output *output, struct yk_refusal *why)
 
     if (error != 0) {
         output->painter = 0;
-        return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "--topology svg: the program dot cannot be started: %s; install graphviz, "
-                         "or give --topology dot",
-                         strerror(error));
+        return yk_refuse(
+            why, YK_EXIT_INTERNAL,
+            "--topology svg: cannot start dot: %s; install graphviz, or use --topology dot",
+            strerror(error));
     }
     close(ends[0]);
     output->out = fdopen(ends[1], "w");
-    return output->out != NULL || yk_refuse(why, YK_EXIT_INTERNAL, "memory: none left; free some");
+    return output->out != NULL || yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
 }
 
 static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refusal *why)
@@ -70,7 +70,7 @@ static bool open_output(void *self, const struct yk_snoop *snoop, struct yk_refu
         return false;
     }
     if (!snoop->options->listen_given) {
-        yk_progress("listening; the graph is drawn when you interrupt (Control-C)");
+        yk_progress("listening; press Ctrl+C to print the graph");
     }
     return true;
 }
@@ -110,7 +110,7 @@ static enum yk_exit draw_all(const struct output *output, const struct yk_snoop 
     char sum[YK_REFUSAL_MAX];
 
     if (!yk_topology_init(&topology, snoop, now)) {
-        yk_print_error("memory: none left; free some and try again");
+        yk_print_error("out of memory");
         return YK_EXIT_INTERNAL;
     }
     draw(&topology, snoop->options->topology, output->out);
@@ -126,7 +126,8 @@ static enum yk_exit close_output(void *self, const struct yk_snoop *snoop, struc
     enum yk_exit status = snoop->started ? draw_all(output, snoop, at.now) : YK_EXIT_OK;
 
     if (output->painter != 0 && !wait_for_painter(output) && snoop->started) {
-        yk_print_error("--topology svg: dot failed; look at its message, or give --topology dot");
+        yk_print_error(
+            "--topology svg: dot failed; check its error message, or use --topology dot");
         status = YK_EXIT_INTERNAL;
     }
     return status;

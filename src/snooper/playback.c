@@ -50,20 +50,19 @@ static void print_counts(const struct yk_capture_counts *counts, const struct yk
                          const char *path)
 {
     if (counts->datagrams == 0 && counts->tunnelled > 0) {
-        yk_print_error(
-            "%s: %llu of its packets are in the tunnel of a switch that mirrors (VXLAN, ERSPAN); "
-            "take the tunnel's header off: editcap -L -C 50 %s plain.pcap",
-            path, (unsigned long long)counts->tunnelled, path);
+        yk_print_error("%s: %llu packets are inside a port mirroring tunnel (VXLAN, ERSPAN); strip "
+                       "the tunnel header with: editcap -L -C 50 %s plain.pcap",
+                       path, (unsigned long long)counts->tunnelled, path);
     } else if (counts->datagrams == 0 && counts->packets > counts->fragments + counts->cut) {
         yk_print_error(
-            "%s: none of its %llu packets went to %s; give the site's --group and --port", path,
-            (unsigned long long)counts->packets, yk_access_network(&snoop->access.network));
+            "%s: none of its %llu packets were sent to %s; specify the site's --group and --port",
+            path, (unsigned long long)counts->packets, yk_access_network(&snoop->access.network));
     }
     if (counts->fragments + counts->cut > 0) {
-        yk_print_error(
-            "%s: %llu fragments and %llu packets captured in part were skipped; capture whole "
-            "packets (tcpdump -s 0)",
-            path, (unsigned long long)counts->fragments, (unsigned long long)counts->cut);
+        yk_print_error("%s: %llu fragments and %llu truncated packets were skipped; capture whole "
+                       "packets (tcpdump -s 0)",
+                       path, (unsigned long long)counts->fragments,
+                       (unsigned long long)counts->cut);
     }
 }
 

@@ -96,10 +96,10 @@ bool yk_silence_seal(bool answers, struct yk_refusal *why)
     error = error != 0 ? error : seccomp_load(filter);
     seccomp_release(filter);
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "seccomp: the filter cannot be set: %s; use a kernel with "
-                         "CONFIG_SECCOMP_FILTER",
-                         strerror(-error));
+        return yk_refuse(
+            why, YK_EXIT_INTERNAL,
+            "seccomp: cannot install the filter: %s; use a kernel with CONFIG_SECCOMP_FILTER",
+            strerror(-error));
     }
     return true;
 }

@@ -142,17 +142,17 @@ static void print_losses(struct yk_snoop *snoop, yk_time now)
         return;
     }
     if (snoop->reception.kernel_drops != snoop->drops_printed) {
-        yk_print_error(
-            "%llu datagrams were lost before we could read them (receive buffer %d bytes): "
-            "raise net.core.rmem_max, or show less (-q)",
-            (unsigned long long)snoop->reception.kernel_drops, snoop->reception.receive_buffer);
+        yk_print_error("%llu datagrams were lost: receive buffer full (%d bytes); raise "
+                       "net.core.rmem_max, or reduce output with -q",
+                       (unsigned long long)snoop->reception.kernel_drops,
+                       snoop->reception.receive_buffer);
         snoop->drops_printed = snoop->reception.kernel_drops;
         snoop->notices_due = now + NOTICE_PAUSE;
     }
     if (discarded != snoop->discarded_reported) {
-        yk_print_error("%llu nodes and operations could not be kept: %u of each are, the "
-                       "newest; give --tracked",
-                       (unsigned long long)discarded, snoop->observer->site.peers.table.capacity);
+        yk_print_error(
+            "%llu nodes and operations were evicted: the limit is %u of each; raise --tracked",
+            (unsigned long long)discarded, snoop->observer->site.peers.table.capacity);
         snoop->discarded_reported = discarded;
         snoop->notices_due = now + NOTICE_PAUSE;
     }
@@ -204,10 +204,10 @@ bool yk_snoop_flush_output(void *self, const struct yk_snoop *snoop, struct yk_r
     (void)self;
     (void)snoop;
     if (fflush(stdout) != 0 || ferror(stdout)) {
-        return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "standard output: cannot be written (%s); whoever read it is gone, or its "
-                         "disk is full",
-                         strerror(errno));
+        return yk_refuse(
+            why, YK_EXIT_INTERNAL,
+            "standard output: cannot be written (%s); the pipe is closed or the disk is full",
+            strerror(errno));
     }
     return true;
 }
@@ -229,7 +229,7 @@ void yk_snoop_sum(const struct yk_snoop *snoop, char *out)
         }
     }
     yk_append(out, YK_REFUSAL_MAX, dropped > 0 ? ")" : "",
-              "; %llu lost before we could read them; %llu nodes and operations not kept",
+              "; %llu lost to buffer overflow; %llu nodes and operations evicted",
               (unsigned long long)snoop->reception.kernel_drops,
               (unsigned long long)yk_observer_discarded(snoop->observer));
 }

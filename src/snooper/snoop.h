@@ -45,7 +45,8 @@ struct yk_open_output {
 /* Anybody can send datagrams that are refused. Outputs for people, which may end in a journal, show
  * so many a minute. */
 #define YK_SNOOP_REFUSED_MAX 100
-#define YK_SNOOP_SURPLUS "more is refused than can be shown; it is counted, and --json shows it"
+#define YK_SNOOP_SURPLUS \
+    "too many dropped frames to display; all are counted, and --json shows them"
 
 struct yk_snoop {
     const struct yk_options *options;

@@ -226,10 +226,8 @@ void yk_stdout_finish(void)
     left_out = output.left_out;
     uv_mutex_unlock(&output.lock);
     if (left_out > 0) {
-        yk_print_error(
-            "standard output: %llu lines were left out, for its reader stood still or was too "
-            "slow; read "
-            "faster, or write to a file",
-            left_out);
+        yk_print_error("standard output: %llu lines were dropped because the reader is too slow; "
+                       "consider writing to a file",
+                       left_out);
     }
 }

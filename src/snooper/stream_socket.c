@@ -63,8 +63,8 @@ static bool use_reserved(struct yk_stream_socket *socket_, struct yk_refusal *wh
 {
     if (reserve_count == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "its media names no port, and counting any UDP to a group needs the "
-                         "capability CAP_NET_RAW; run as root, or with it");
+                         "its media has no port, and counting all UDP traffic to a group requires "
+                         "CAP_NET_RAW; run as root, or grant the capability");
     }
     socket_->fd = reserve[--reserve_count];
     socket_->reserved = true;
@@ -76,7 +76,8 @@ static bool open_plain(struct yk_stream_socket *socket_, struct yk_refusal *why)
     socket_->fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (socket_->fd < 0 || !prepare(socket_->fd)) {
         return yk_refuse(why, YK_EXIT_INTERNAL,
-                         "no socket for it: %s; free descriptors (ulimit -n)", strerror(errno));
+                         "cannot open a socket: %s; raise the open file limit (ulimit -n)",
+                         strerror(errno));
     }
     return true;
 }
@@ -100,7 +101,7 @@ bool yk_stream_open(struct yk_stream_socket *socket_, const struct yk_stream_add
     }
     if (!join(socket_, target)) {
         yk_refuse(why, YK_EXIT_CONFIG,
-                  "the group cannot be joined: %s; look at the interface and at who holds the port "
+                  "cannot join the group: %s; check the interface and whether the port is in use "
                   "(ip -br address, ss -ulnp)",
                   strerror(errno));
         yk_stream_close(socket_);

@@ -126,10 +126,10 @@ static void add_head(struct layout *layout)
 
     yk_clock_text(clock, layout->view->at);
     add(layout, line, "%.8s  %s  %s%s", clock, yk_access_network(&snoop->access.network),
-        snoop->access.open ? "OPEN: nothing is signed" : "key ",
+        snoop->access.open ? "OPEN (not signed)" : "key ",
         snoop->access.open ? "" : snoop->access.auth.key.fingerprint);
     line = next_line(layout, YK_SEVERITY_PLAIN);
-    add(layout, line, "%u nodes, %u live   %llu frames, %u.%u/s   %llu dropped, %u.%u/s",
+    add(layout, line, "%u nodes, %u online   %llu frames, %u.%u/s   %llu dropped, %u.%u/s",
         observer->site.peers.table.count, observer->site.peers.live_count,
         (unsigned long long)snoop->reception.received, rate / 10, rate % 10,
         (unsigned long long)(snoop->reception.received - accepted),
@@ -138,7 +138,7 @@ static void add_head(struct layout *layout)
     add_drops(layout, line);
     line = next_line(layout, YK_SEVERITY_BAD);
     if (snoop->reception.kernel_drops + yk_observer_discarded(observer) > 0) {
-        add(layout, line, "%llu lost before they could be read, %llu not kept  ",
+        add(layout, line, "%llu lost to buffer overflow, %llu evicted  ",
             (unsigned long long)snoop->reception.kernel_drops,
             (unsigned long long)yk_observer_discarded(observer));
     }
@@ -161,7 +161,7 @@ static void add_columns(struct layout *layout)
     char text[YK_TOP_COLUMNS_MAX];
 
     snprintf(text, sizeof text, "%-*s %-7s %7s %6s  %s", (int)node_columns(layout), "NODE", "STATE",
-             "AGE", "FR/S", "WHY, OR WHAT IT SHOWS");
+             "AGE", "FR/S", "DETAILS");
     add_bar(layout, text);
 }
 
@@ -215,7 +215,7 @@ static void add_node(struct layout *layout, const struct yk_peer *peer)
     yk_label(label + indent, peers, &peer->entry.id);
     reason_of(layout, peer, reason);
     put(layout, line, label, node_columns(layout));
-    add(layout, line, " %-7s %7s %4u.%u  %s", yk_presence_name(peer),
+    add(layout, line, " %-7s %7s %4u.%u  %s", yk_presence_label(peer),
         yk_duration(age, layout->view->at.now - peer->last_ann), rate / 10, rate % 10, reason);
 }
 
@@ -238,7 +238,7 @@ static void add_nodes(struct layout *layout)
                                        : NULL;
 
         if (line != NULL && peer->pairing.producer.size > 0) {
-            add(layout, line, "%s  not heard", peer->pairing.producer.text);
+            add(layout, line, "%s  offline", peer->pairing.producer.text);
         } else if (line != NULL) {
             add(layout, line, "unpaired");
         }
@@ -288,7 +288,7 @@ static void add_operations(struct layout *layout, const struct yk_operation *ope
 {
     char text[64], age[32], words[YK_TEXT_MAX_BYTES];
 
-    snprintf(text, sizeof text, "OPERATIONS WITHOUT AN ANSWER: %zu", all);
+    snprintf(text, sizeof text, "UNANSWERED OPERATIONS: %zu", all);
     add_bar(layout, text);
     for (size_t i = 0; i < all && i < YK_TOP_OPERATIONS; i++) {
         struct yk_change change = {
@@ -306,7 +306,7 @@ static void add_events(struct layout *layout, size_t count)
 {
     const struct yk_top *top = layout->top;
 
-    add_bar(layout, "LAST EVENTS");
+    add_bar(layout, "RECENT EVENTS");
     for (size_t i = 0; i < count; i++) {
         const struct yk_top_event *event =
             &top->events[(top->event_count - 1 - i) % YK_TOP_EVENTS_MAX];

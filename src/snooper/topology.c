@@ -84,7 +84,7 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
         yk_media_brief(media, text.media);
     }
     yk_print(out, "%s%s  %s %s  %s%s%s", before, yk_label(label, peers, &peer->entry.id),
-             yk_kind_name(peer->kind), yk_role_name(peer->role), yk_presence_name(peer),
+             yk_kind_name(peer->kind), yk_role_label(peer), yk_presence_label(peer),
              media[0] != '\0' ? "  " : "", media);
     if (yk_trouble_of(trouble, &topology->snoop->observer->site, peer, topology->now)) {
         yk_print(out, "        %s", trouble);
@@ -95,7 +95,7 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
 static void print_absent(FILE *out, const struct yk_id *producer)
 {
     if (producer->size > 0) {
-        yk_print(out, "%s  not heard", producer->text);
+        yk_print(out, "%s  offline", producer->text);
     } else {
         yk_print(out, "unpaired");
     }
@@ -212,7 +212,7 @@ static void write_dot_node(FILE *out, const struct yk_peer *peer)
             is_consumer(peer) ? "box" : "ellipse", colour_of(peer));
     write_quoted(out, yk_plain(plain, sizeof plain, yk_peer_text(peer).name));
     fprintf(out, "\\n%s, %s %s\"];\n", peer->entry.id.text, yk_kind_name(peer->kind),
-            yk_presence_name(peer));
+            yk_presence_label(peer));
 }
 
 static void write_dot_edge(const struct yk_topology *topology, FILE *out,
@@ -221,7 +221,7 @@ static void write_dot_edge(const struct yk_topology *topology, FILE *out,
     const struct yk_id *producer = &peer->pairing.producer;
 
     if (yk_peers_find(&topology->snoop->observer->site.peers, producer) == NULL) {
-        fprintf(out, "  \"%s\" [shape=ellipse, style=dashed, label=\"%s\\nnot heard\"];\n",
+        fprintf(out, "  \"%s\" [shape=ellipse, style=dashed, label=\"%s\\noffline\"];\n",
                 producer->text, producer->text);
     }
     fprintf(out, "  \"%s\" -> \"%s\" [color=\"%s\", style=%s];\n", producer->text,

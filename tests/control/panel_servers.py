@@ -24,7 +24,7 @@ def test_a_surface_says_why_it_is_closed_and_opens_when_it_can(lab):
     wait_surface(control, "line", "run: yoke account panels --role operator")
     events = control.send("GET", "/events").getresponse()
     control.call("PUT", "/accounts/panels", {"role": "viewer"})
-    wait_surface(control, "line", "not an address of this host")
+    wait_surface(control, "line", "not a local address")
     why = wait_surface(control, "videohub", "Companion listens on 9990")["why"]
     true({"what": "videohub", "text": why} in control.call("GET", "/state")["notes"], "no note")
     wait_for("the event", lambda: b'"what":"surface"' in events.readline())

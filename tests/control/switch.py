@@ -51,20 +51,20 @@ def test_the_verbs_switch_record_undo_and_show_the_log(lab):
     control, agents = bar(lab)
     for words, printed in (
             (["switch", "tv-*", "--to", "sat"], "saved: tv-1 to sat\nsaved: tv-2 to sat\n"),
-            (["salvo", "--record", "open"], "open\n    tv-1 to sat\n    tv-2 to sat\n"),
+            (["preset", "--record", "open"], "open\n    tv-1 to sat\n    tv-2 to sat\n"),
             (["switch", "TÜR", "--off"], "saved: tv-1 to no source\n"),
             (["salvo", "open", "--dry"], "will switch: tv-1 to sat\nthere already: tv-2 to sat\n"),
-            (["salvo", "open"], "saved: tv-1 to sat\nsaved: tv-2 to sat\n"),
+            (["preset", "open"], "saved: tv-1 to sat\nsaved: tv-2 to sat\n"),
             (["undo"], "saved: tv-1 to no source\n"),
             (["switch", "tv-1", "--previous"], "saved: tv-1 to sat\n"),
             (["complete", "--", "switch", "tv-1", "--to", ""], "keys\npc\nsat\n"),
-            (["complete", "--", "salvo", ""], "open\n"),
+            (["complete", "--", "preset", ""], "open\n"),
             (["salvo", "--list"], "open\n    tv-1 to sat\n    tv-2 to sat\n"),
             (["salvo", "open", "--remove"], "open: removed\n"),
             (["log", "--since", "2099-01-01"], "")):
         equal(exits(control.yoke(*words), 0, words).out, printed, words)
     equal(shows(agents, "tv-1", "tv-2"), ["sat", "sat"], "what was saved")
-    equal(re.findall(r"root: (.*)", control.yoke("log", "--screen", "tv-2", "--since", "2h").out), ["switch", "salvo open"], "the log")
+    equal(re.findall(r"root: (.*)", control.yoke("log", "--screen", "tv-2", "--since", "2h").out), ["switch", "preset open"], "the log")
     follower = control.host.spawn("follow", [agent.YOKE, "log", "--follow"])
     follower.wait_log("edit salvo open: removed")
     equal(outcomes(*control.yoke("switch", "tv-2", "--to", "pc", "--json").json()), {"tv-2": "saved"}, "one line of JSON")
@@ -91,7 +91,7 @@ def test_group_account_rooms_and_locks_decide_who_may(lab):
     refused(control.yoke("switch", "*", "--to", "pc"), 75, f"locked by {ANNA} for", "the match")
     equal(shows(agents, "tv-1", "tv-2"), ["sat", "pc"], "with partial")
     case.pair(agents["pc"], "tv-1", "pc")
-    wait_for("it is logged", lambda: re.search(r"cli-\S+ at 10.77.0.1: switch, PAST A LOCK", as_anna(control, "log").out))
+    wait_for("it is logged", lambda: re.search(r"cli-\S+ at 10.77.0.1: switch, LOCK BYPASSED", as_anna(control, "log").out))
     true("superseded: tv-1" in exits(as_anna(control, "undo"), 1, "undo").out, "it stays")
     refused(control.yoke("lock", "tv-1", "--end"), 1, "give a reason")
     exits(control.yoke("lock", "tv-1", "--end", "--reason", "50% + more"), 0, "end")

@@ -79,7 +79,7 @@ def test_a_stop_in_the_middle_of_everything_is_orderly(lab):
     made = {f"a{number}" for number, one in enumerate(waiting) if one.getresponse().status == 200}
     unfinished.close()
     with control.host.entered(), socket.create_server(("127.0.0.1", PORT)):
-        true("another program listens" in notes(control.start())["http"], "the port is held")
+        true("another program is using the port" in notes(control.start())["http"], "the port is held")
     control.process.wait_log("http: listens")
     equal({account["name"] for account in page.call("GET", "/accounts")["accounts"]}, {"boss", *made}, "accounts")
     until(page.call("GET", f"/events?after={after}"), type="missed")

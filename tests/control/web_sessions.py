@@ -42,7 +42,7 @@ def test_a_link_signs_in_the_admin_once_within_an_hour(lab):
     clock.leap(HOUR_S)
     Client(control.host).call("POST", "/session", {"token": third}, 401)
     control.process.kill()
-    refused(control.yoke("control", "--link"), 69, "does not run")
+    refused(control.yoke("control", "--link"), 69, "is not running")
     exits(control.start().yoke("control", "--link"), 0, "whoever there is")
     true("#token" not in control.process.log(), "there is an admin")
 

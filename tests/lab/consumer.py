@@ -84,11 +84,11 @@ def test_an_import_without_its_record_is_told_and_left(building):
     with Export(building, "1-1") as room:
         room.sink.pair("source")
         building.screen.run("rm /run/vhci_hcd/port0")
-        room.sink.wait_log("port 0 is not provably ours any more")
+        room.sink.wait_log("port 0 can no longer be verified")
         room.sink.unpair()
         case.equal(sorted(ports(building.screen)), [0], "ports")
         building.screen.run("usbip detach -p 0")
-        room.sink.wait_log("port 0 needs no recovery any more")
+        room.sink.wait_log("port 0 no longer needs recovery")
         nothing_is_left(building.screen)
 
 
@@ -110,7 +110,7 @@ def test_a_producer_that_says_nothing_holds_nobody_up(building):
     here.wait_hears("source")
     here.pair("source", wait="applied")
     me = here.wait_state("error")
-    case.true("no answer in time" in me["err"], f"error: {me}")
+    case.true("timed out" in me["err"], f"error: {me}")
     here.unpair()
     nothing_is_left(building.screen)
     building.desk.call(f"kill {silent}")

@@ -85,7 +85,7 @@ def test_a_power_cut_of_the_producer_is_seen_through_when_it_is_back(building):
     seat.wait_state("pending")
     building.desk.boot()
     devices.start().wait_state("active")
-    wait_for("the dead import is replaced", lambda: usb.status(building.desk, "1-1") == 2, LONG_S)
+    wait_for("the stale import is replaced", lambda: usb.status(building.desk, "1-1") == 2, LONG_S)
     seat.wait_state("active", LONG_S)
     usb.press_until_seen(building.desk, building.screen)
 
@@ -180,7 +180,7 @@ def test_another_device_in_the_socket_is_not_exported(building):
     building.desk.unplug("2")
     usb.wait_ports(building.screen, 0)
     building.desk.plug("2", MOUSE)
-    devices.wait_me("names the stranger", lambda me: me["err"] is not None and "another device is there (0627:0001" in me["err"])
+    devices.wait_me("names the stranger", lambda me: me["err"] is not None and "a different device is plugged in (0627:0001" in me["err"])
     case.equal(usb.driver_of(building.desk, "1-2"), "usb", "driver of the stranger")
     case.equal(usb.ports(building.screen), [], "ports")
     building.desk.unplug("2")

@@ -74,7 +74,7 @@ def test_a_binding_by_another_program_is_exported_and_not_released(building):
 def test_an_explicit_unbind_is_not_repaired(building):
     devices, seat = usb.room(building, "1-1")
     building.desk.run("usbip unbind -b 1-1")
-    says(devices, "1-1: somebody unbound it")
+    says(devices, "1-1: unbound by another program")
     case.equal(usb.driver_of(building.desk, "1-1"), "usb", "its driver")
     devices.stop()
     devices.start().wait_state("active")
@@ -99,7 +99,7 @@ def test_a_missing_module_is_named_and_all_is_well_when_it_comes(building):
 
 def test_a_missing_usbipd_is_named_and_all_is_well_when_it_comes(building):
     devices = usb.export(building, "1-1", usbipd=False).start()
-    says(devices, "no usbipd at port 3240")
+    says(devices, "no usbipd on port 3240")
     building.desk.run("usbipd -D")
     devices.wait_state("active")
     building.desk.run("kill $(pidof usbipd)")
@@ -109,7 +109,7 @@ def test_a_taken_port_is_noticed_by_who_starts_usbipd(building):
     building.desk.run("usbipd -D")
     building.desk.wait_for("it listens", "usbip list -r 127.0.0.1")
     devices = usb.export(building, "1-1").start()
-    says(devices, "usbipd", "is port 3240 taken?")
+    says(devices, "usbipd", "is port 3240 in use?")
     building.desk.run("kill $(pidof usbipd)")
     devices.wait_state("active", LONG_S)
 

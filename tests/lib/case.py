@@ -69,7 +69,7 @@ def sent_after(earlier, later):
 
 def was_clock_set(made):
     """Somebody sets this machine's clock, as some virtual machines have it: an agent announces each time."""
-    return "the wall clock was set" in made.process.log()
+    return "the system clock was changed" in made.process.log()
 
 
 def exits(result, wanted, what):

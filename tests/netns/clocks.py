@@ -24,7 +24,7 @@ def test_a_clock_far_from_the_others_is_said_by_its_own_host_until_it_is_set(lab
     clock = Clock(lab, "odd", wall_s=630)
     enc, dec = case.encoder(lab), case.decoder(lab)
     odd = case.decoder(lab, "odd", start=False).start(env=clock.env)
-    text = "this host's clock is 10 min ahead of the clocks of the 2 nodes"
+    text = "this host's clock is 10 min ahead of the 2 most recently seen nodes"
     case.wait_both(enc, dec)
     enc.wait_hears("odd")
     odd.wait_status("its clock is wrong", lambda s: any(text in w for w in s["warnings"]))
@@ -49,7 +49,7 @@ def test_a_node_whose_numbers_are_ahead_of_the_clock_says_that_it_is_mute(lab):
     dec.state_file.write_bytes(agent.state_text(time.time_ns() + 2 * HOUR_S * 10**9, "enc", (3, "op-x")))
     dec.state_file.chmod(0o600)
     dec.start()
-    text = "this node's numbers are over an hour ahead of the clock, so others drop its frames"
+    text = "this node's sequence numbers are over an hour ahead of the clock, so others drop its frames"
     dec.process.wait_log("clock-ahead")
     dec.process.wait_log(text)
     true(warned(dec, text), dec.status()["warnings"])
@@ -57,7 +57,7 @@ def test_a_node_whose_numbers_are_ahead_of_the_clock_says_that_it_is_mute(lab):
     said = exits(dec.yoke("why", "dec"), 1, "why on its host").out
     true(text in said and "--commission" in said, said)
     said = exits(enc.yoke("why", "dec"), 1, "why elsewhere").out
-    true("although its clock is right" in said, said)
+    true("were saved while its clock was" in said, said)
     dec.wait_hears("enc")
     enc.wait_status("dropped its frames", lambda s: s["drops"]["stale"] > 1)
     equal(enc.status()["nodes"], [], "whom the others hear")
@@ -69,7 +69,7 @@ def test_of_two_nodes_nobody_knows_whose_clock_is_wrong(lab):
     case.encoder(lab, start=False).start(env=clock.env)
     dec = case.decoder(lab)
     dec.wait_hears("enc")
-    dec.wait_status("clocks differ", lambda s: any("clocks differ: this host's is" in w for w in s["warnings"]))
+    dec.wait_status("clocks differ", lambda s: any("clocks differ: this host is" in w for w in s["warnings"]))
 
 
 def test_a_board_that_boots_in_1970_works_once_its_clock_is_set(lab):
@@ -77,12 +77,12 @@ def test_a_board_that_boots_in_1970_works_once_its_clock_is_set(lab):
     enc = case.encoder(lab)
     dec = case.decoder(lab, start=False)
     dec.start(env=clock.env)
-    dec.process.wait_log("this host's clock says 1970-01-01")
+    dec.process.wait_log("this host's clock reads 1970-01-01")
     dec.wait_status("why nobody is heard", lambda s: any("clock is over an hour behind" in w for w in s["warnings"]))
-    true(warned(dec, "clock says 1970"), dec.status()["warnings"])
+    true(warned(dec, "clock reads 1970"), dec.status()["warnings"])
     true(dec.saved()["seq"] < 10**15, "the numbers of 1970 are small")
     fifo = clock.set(0)
-    dec.process.wait_log("clock can be right now")
+    dec.process.wait_log("clock is now set")
     os.close(fifo)
     case.wait_both(enc, dec)
     dec.wait_status("no warning any more", lambda s: not any("clock" in w for w in s["warnings"]))

@@ -40,7 +40,7 @@ def test_a_check_names_what_this_host_does_not_have(lab):
     state = made.state_file
     for driver, words in (({"interface": "eth9"}, ['"eth9"', "does not exist"]),
                           ({"command": ["no-such-player", "{group}"]}, ["driver.command[0]", '"no-such-player"']),
-                          ({"command": ["sleep 1000"]}, ["driver.command[0]", '"sleep 1000"', "blanks"]),
+                          ({"command": ["sleep 1000"]}, ["driver.command[0]", '"sleep 1000"', "spaces"]),
                           ({"command": ["sleep", "1000"]}, [])):
         made.config["driver"] = {"type": "igmp", **driver}
         made.write_config()

@@ -66,7 +66,7 @@ def test_a_save_that_hangs_delays_its_pairing_and_nothing_else(lab):
     dec.wait_shows("other")
     dec.wait_state("active")
     observer.wait("the acknowledgment", "ack", "dec", lambda b: is_its_ack(b) and b["applied"])
-    dec.process.wait_log("the disk answers again")
+    dec.process.wait_log("the disk is responding again")
     lost = [h for h in observer.select("evt", since=mark) if h.frame["body"]["event"] == "peer-lost"]
     equal(lost, [], "events of a loss that was none")
     true("node-lost" not in enc.process.log() + other.process.log(), "an encoder lost the decoder")

@@ -68,10 +68,10 @@ def test_a_recording_that_fills_the_disk_ends_with_what_it_has(lab):
     dec.host.run(["mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", path])
     enc = case.encoder(lab)
     case.wait_both(enc, dec)
-    case.refused(dec.yoke("snoop", "--record", path / "x.pcap", "-q"), 73, path / "x.pcap", "its disk is full")
+    case.refused(dec.yoke("snoop", "--record", path / "x.pcap", "-q"), 73, path / "x.pcap", "the disk is almost full")
     read = dec.yoke("snoop", "--read", path / "x.pcap", "--json")
     true(read.exit in (0, 78) and any(line["type"] == "frame" for line in read.json()), read)
-    true(read.exit == 0 or "what came before was read" in read.err, read.err)
+    true(read.exit == 0 or "earlier packets were read" in read.err, read.err)
 
 
 def test_a_lease_that_cannot_be_made_now_is_tried_again(lab):
@@ -91,7 +91,7 @@ def test_without_a_status_socket_the_agent_works(lab):
     made = case.offline(lab).commission()
     read_only(made.host, "/run")
     made.start(wait=False)
-    made.process.wait_log("works without it, and tries again")
+    made.process.wait_log("continuing without it and retrying")
     made.process.wait_log(" started")
 
 

@@ -59,7 +59,7 @@ def attacked(lab, choose=attempts):
 def outcomes(enc, report):
     """What came of each attempt."""
     wait_for("the stream process has tried it all", report.exists)
-    if "is not fenced" in enc.process.log():
+    if "is not sandboxed" in enc.process.log():
         raise case.Skip("this kernel has no Landlock")
     return dict(line.split() for line in report.read_text().splitlines())
 
@@ -72,7 +72,7 @@ def test_a_stream_process_reaches_neither_key_nor_state(lab):
     enc, report = attacked(lab)
     enc.start()
     nothing_works(enc, report)
-    true(not any("fenced" in text for text in enc.status()["warnings"]), "a warning without a reason")
+    true(not any("sandboxed" in text for text in enc.status()["warnings"]), "a warning without a reason")
 
 
 def test_a_stream_process_of_the_agents_own_user_reaches_neither(lab):
@@ -117,6 +117,6 @@ def test_a_kernel_without_landlock_plays_and_says_so_once(lab):
     enc.start(env={"LD_PRELOAD": str(BUILD / "tests/preload/no_landlock.so")})
     wait_for("the stream process has tried it all", report.exists)
     true("key worked" in report.read_text(), "the process does not find the hole that is there")
-    enc.process.wait_log("is not fenced (Function not implemented)")
-    true(any("is not fenced" in text for text in enc.status()["warnings"]), "the status does not say it")
-    equal(enc.process.log().count("is not fenced"), 1, "times it is said")
+    enc.process.wait_log("is not sandboxed (Function not implemented)")
+    true(any("is not sandboxed" in text for text in enc.status()["warnings"]), "the status does not say it")
+    equal(enc.process.log().count("is not sandboxed"), 1, "times it is said")

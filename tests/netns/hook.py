@@ -52,7 +52,7 @@ def test_a_slow_command_is_ended_and_delays_nobody(lab):
     enc = case.encoder(lab)
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")  # within the command's time
-    dec.process.wait_log("on_change: took longer than 10 s and was ended")
+    dec.process.wait_log("on_change: timed out after 10 s and was killed")
     wait_for("then told of what is", lambda: lines()[-1].endswith(">active [enc]"), explain=lines)
 
 

@@ -36,7 +36,7 @@ def test_all_screens_show_their_names_and_are_listed(lab):
     true(asked.frame["origin"].startswith("cli-"), "who asked is seen in the origin")
     for number, screen in enumerate(screens):
         equal(texts(screen), [rf"Wall {number}\n{screen.id}"], f"{screen.id}: shown once, however many copies came")
-    equal(texts(usb), [], "a USB port has no screen")
+    equal(texts(usb), [], "a USB port is not a screen")
     keeps_all(checker, 15)
 
 
@@ -55,14 +55,14 @@ def test_a_screen_that_cannot_show_a_text_is_named(lab):
     case.wait_both(able, unable)
     done = exits(able.yoke("identify", "--json"), 69, "one is silent")
     equal(shown(done), {"dec-1": True, "dec-2": False}, "screens")
-    true("1 of 2 screens did not answer" in done.err, done.err)
+    true("1 of 2 screens did not respond" in done.err, done.err)
 
 
 def test_whoever_is_no_screen_is_refused(lab):
     enc, dec = case.encoder(lab), case.decoder(lab, "screen-1")
     case.wait_both(enc, dec)
     case.refused(enc.yoke("identify", "screen-2"), 64, "screen-2", "did you mean screen-1?")
-    case.refused(enc.yoke("identify", "screen-1", "enc"), 64, "enc", "has no screen")
+    case.refused(enc.yoke("identify", "screen-1", "enc"), 64, "enc", "is not a screen")
     case.refused(enc.yoke("identify", "--for", "601"), 64, "--for", "601")
     equal(texts(dec), [], "nothing was asked")
 
@@ -71,7 +71,7 @@ def test_a_site_without_a_screen_is_said(lab):
     enc = case.encoder(lab)
     done = exits(enc.yoke("identify"), 69, "nobody to ask")
     equal(done.out, "", "standard output")
-    true("not one screen is heard" in done.err, done.err)
+    true("no screens found" in done.err, done.err)
 
 
 def recorded(node, event, detail=None):

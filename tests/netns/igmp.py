@@ -232,7 +232,7 @@ def test_the_last_words_of_a_player_are_the_reason_everywhere(lab):
 
     def is_said():  # not in the moment when it is started again
         why = enc.yoke("why", "dec").out
-        return "sh ended with status 1" in why and "s: No display: set DISPLAY" in why
+        return "sh exited with status 1" in why and "s: No display: set DISPLAY" in why
     wait_for("why says it", is_said, explain=lambda: enc.yoke("why", "dec").out)
 
 

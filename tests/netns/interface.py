@@ -58,7 +58,7 @@ def test_a_default_interface_that_is_loopback_is_warned_of(lab):
     host.run(["ip", "link", "set", "lo", "multicast", "on"])
     host.run(["ip", "route", "replace", "224.0.0.0/4", "dev", "lo"])
     dec = case.decoder(lab, host=host, interface="0.0.0.0")
-    dec.process.wait_log("is joined on the loopback interface")
+    dec.process.wait_log("is routed to the loopback interface")
     true(any("loopback" in w for w in dec.status()["warnings"]), dec.status()["warnings"])
 
 

@@ -17,7 +17,7 @@ from lab import BUILD, PATIENCE, wait_for
 CHANNEL = 7
 MEDIA = {"channel": CHANNEL, "group": "239.92.0.7"}
 OTHER_MEDIA = {"channel": 1001, "group": "239.92.10.1"}
-EVIDENCE = "channel 7 (239.92.0.7), read back"
+EVIDENCE = "channel 7 (239.92.0.7), verified"
 PARK = 9999
 ANNOUNCED_WITHIN_S = 6  # 2.5 s, and later on a busy machine; a silent device is waited for 8 s
 # A read that fails is the poll's, or a retry's; each may last as long as the driver waits.
@@ -26,11 +26,11 @@ NOTICED_S = 90 * PATIENCE
 # What may happen to the connection of a read, and what is said then; None: nothing is wrong with it. What an answer
 # may contain is in tests/unit/drivers/jap/test_jap_answer.c.
 READ_TROUBLES = {
-    "silent": "does not answer within 8 s", "trickle": "did not end it within 8 s",
-    "reset": "broke the connection off", "dropped": "broke the connection off",
-    "closed": "without an answer", "reset-midway": "broke", "cut": "broke its answer off",
+    "silent": "did not respond within 8 s", "trickle": "did not complete its response within 8 s",
+    "reset": "reset the connection", "dropped": "reset the connection",
+    "closed": "without a response", "reset-midway": "broke", "cut": "truncated response",
     "garbage": "not HTTP", "empty": "nothing", "huge": "larger than 16 KiB",
-    "huge-header": "larger than 16 KiB", "huge-line": "larger than 16 KiB", "bad-chunk": "broken answer",
+    "huge-header": "larger than 16 KiB", "huge-line": "larger than 16 KiB", "bad-chunk": "malformed response",
     "bad-length": "not HTTP",
     "late": None, "chunked": None, "no-length": None, "bare-lf": None, "http10": None, "continue": None,
 }
@@ -142,10 +142,10 @@ def test_each_trouble_of_a_read_has_its_reason_and_passes(lab):
 # The command's answer is lost or worthless; the device has obeyed.
 LOST = ["silent", "reset", "cut", "html", "late", "lagging"]
 # The device has not obeyed: what is said while it is so.
-NOT_OBEYED = {"stuck": "is on channel 3, not channel 7 (239.92.0.7), though it answered OK",
+NOT_OBEYED = {"stuck": "is on channel 3, not channel 7 (239.92.0.7), although it returned OK",
               "elsewhere": "is on channel 8, not channel 7",
               "fault-500": "status 500",
-              "dropped": "is on channel 3, not channel 7 (239.92.0.7); when told to switch, it broke"}
+              "dropped": "is on channel 3, not channel 7 (239.92.0.7); switching failed: it reset"}
 
 
 def test_only_what_is_read_back_counts(lab):
@@ -293,9 +293,9 @@ def test_a_parking_that_is_not_confirmed_is_an_error_and_tried_again(lab):
     encoder(lab)
     boxes, hosts = lab.host("boxes"), lab.host("decoders")
     made = {}
-    for name, words in (("silent", "does not answer"), ("fault-500", "status 500"),
+    for name, words in (("silent", "did not respond"), ("fault-500", "status 500"),
                         ("stuck", "is on channel 7, not park channel 9999"),
-                        ("dropped", "broke the connection off")):
+                        ("dropped", "reset the connection")):
         box = appliance.Appliance(boxes, channel=CHANNEL)
         made[name] = (box, decoder(lab, f"dec-{name}", box, hosts), words)
     for name, (box, dec, _) in made.items():
@@ -334,13 +334,13 @@ def test_a_channel_that_others_change_is_set_again_and_not_fought_over(lab):
     mark = observer.mark()
     box.turn(5)
     observer.wait("it says so", "ann", "dec", lambda b: b["state"] == "pending" and b["err"] ==
-                  f"{box.address}: left channel 7 (239.92.0.7) for channel 5; it is set again", mark)
+                  f"{box.address}: changing from channel 7 (239.92.0.7) to channel 5; switching it back", mark)
     wait_active(dec)
     equal(box.commands(), [CHANNEL, CHANNEL], "commands")
     turned = time.monotonic()
     box.turn(5)
     observer.wait("it says who", "ann", "dec", lambda b: b["state"] == "pending" and
-                         "2 times in short: something else switches it too" in (b["err"] or ""),
+                         "2 times in a row: another system is also switching it" in (b["err"] or ""),
                          mark)
     wait_active(dec)
     command = [r.at for r in box.requests if r.method == "POST"][-1]
@@ -353,7 +353,7 @@ def test_media_that_disagrees_is_refused_with_both_numbers(lab):
     encoder(lab, media={"channel": 300, "group": "239.92.1.44"})
     box = appliance.Appliance(lab.host("box"), channel=3)
     dec = decoder(lab, "dec", box)
-    wait_error(dec, "channel 300 and group \"239.92.1.44\" disagree, for that group is channel 144")
+    wait_error(dec, "channel 300 does not match group \"239.92.1.44\", which is channel 144")
     equal(box.commands(), [], "commands")
 
 
@@ -371,7 +371,7 @@ def test_a_producer_checks_its_encoder_and_sets_nothing(lab):
     box.turn(CHANNEL)
     enc.wait_state("active", NOTICED_S)
     equal(enc.status()["self"]["driver_status"]["detail"],
-          'encoder "3G TX", channel 7 (239.92.0.7), says "Streaming Video"', "evidence")
+          'encoder "3G TX", channel 7 (239.92.0.7), status "Streaming Video"', "evidence")
     mark = observer.mark()
     box.status = "No Video from Source"
     observer.wait("its health", "ann", "enc", lambda b: "No Video from Source" in
@@ -391,9 +391,9 @@ def test_the_wrong_sort_of_device_is_named_and_never_commanded(lab):
     strange = appliance.Appliance(boxes, role="Something", model="3G", channel=3)
     dec2 = decoder(lab, "dec2", strange)
     enc = producer(lab, appliance.Appliance(boxes, role="decoder", channel=CHANNEL), "enc2")
-    wait_error(dec, 'is an encoder (mode "Transmitter", model "3G TX"), and a consumer needs a decoder')
-    wait_error(dec2, 'is neither decoder nor encoder by its mode "Something"')
-    wait_error(enc, 'is a decoder (mode "Receiver", model "3G RX"), and a producer needs an encoder')
+    wait_error(dec, 'is an encoder (mode "Transmitter", model "3G TX"), but a screen needs a decoder')
+    wait_error(dec2, 'is neither a decoder nor an encoder (mode "Something"')
+    wait_error(enc, 'is a decoder (mode "Receiver", model "3G RX"), but a source needs an encoder')
     equal((wrong.commands(), strange.commands()), ([], []), "commands")
     wrong.role, wrong.model = "decoder", "3G RX"
     wait_active(dec)
@@ -416,18 +416,18 @@ def test_check_device_asks_the_live_device(lab):
     true(all(r.method == "GET" for r in box.requests), "nothing is changed")
     box.firmware = "B1.9.9"
     done = exits(check_device(dec), 0, "check of old firmware")
-    true('firmware "B1.9.9" is too old to be switched by channel; the oldest is B2.1.0' in done.err,
+    true('firmware "B1.9.9" is too old for channel switching; the minimum is B2.1.0' in done.err,
          done.err)
     box.system = "vlan"
-    true('system mode is "vlan", and channels need "multicast"' in check_device(dec).err, "mode")
+    true('system mode is "vlan", but channel switching requires "multicast"' in check_device(dec).err, "mode")
     box.firmware, box.system = "B2.3.9", "multicast"
     box.trouble("unknown-uri")
     case.refused(check_device(dec), 78, box.address, "Invalid URI")
     box.calm()
     box.role, box.model = "encoder", "3G TX"
-    case.refused(check_device(dec), 78, box.address, "is an encoder, and a consumer needs a decoder")
+    case.refused(check_device(dec), 78, box.address, "is an encoder, but a screen needs a decoder")
     box.close()
-    case.refused(check_device(dec), 78, box.address, "refuses the connection")
+    case.refused(check_device(dec), 78, box.address, "refused the connection")
 
 
 def test_check_device_of_a_producer_compares_the_channel(lab):
@@ -441,7 +441,7 @@ def test_check_device_of_a_producer_compares_the_channel(lab):
 def test_check_device_needs_a_check_and_a_device(lab):
     dec = case.offline(lab).commission()
     case.refused(check_device(dec), 78, "--device: driver null has no device")
-    case.refused(case.run_agent(dec, "--device"), 64, "--check --device")
+    case.refused(case.run_agent(dec, "--device"), 64, "--device requires --check")
 
 
 # ---- the module
@@ -470,7 +470,7 @@ def test_a_missing_module_is_said_in_a_line(lab):
     shutil.copy(BUILD / "yoke-agent", bare)
     done = dec.host.call([bare / "yoke-agent", "--config", dec.config_file, "--check"],
                          env=agent.SANITIZER_ENV)
-    case.refused(agent.Result(done, 0), 75, f'driver.type: "jap" is a module: {bare}/yoke-jap.so: No such file')
+    case.refused(agent.Result(done, 0), 75, f'driver.type: cannot load the "jap" module: {bare}/yoke-jap.so: No such file')
     equal(done.stderr.count("\n"), 1, f"lines of {done.stderr!r}")
 
 

@@ -10,7 +10,7 @@ from case import equal, exits, refused, true
 from disks import FULL
 from lab import command
 
-PROMPT = b"is not shown): "
+PROMPT = b"input is hidden): "
 
 
 def inviting(lab):

@@ -44,7 +44,7 @@ def test_agent_reload_and_tools_use_the_old_files(lab):
     for log in (node.process.log(), reload.reload(node)):
         for member in ("state_file", "psk_file", "psk_file_next", "status_socket"):
             warned(log, member, old / node.config[member])
-        true("takes a restart" not in log, log)
+        true("requires a restart" not in log, log)
     done = exits(run_in(old, node, "unpair", "dec", "--timeout", "40"), 0, "unpair")
     warned(done.err, "psk_file", old / "site.psk")
     true("state_file" not in done.err, done.err)

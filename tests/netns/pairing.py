@@ -42,9 +42,9 @@ def test_pair_is_saved_acknowledged_and_announced(lab):
 def test_a_switch_makes_the_encoder_send_a_key_frame(lab):
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
-    true("key frame" not in enc.process.log(), "nobody waits for a picture yet")
+    true("keyframe" not in enc.process.log(), "nobody waits for a picture yet")
     case.pair(dec, "dec", "enc")
-    wait_for("a key frame is requested", lambda: "a key frame is requested" in enc.process.log())
+    wait_for("keyframe requested", lambda: "keyframe requested" in enc.process.log())
 
 
 def test_unpair_releases_and_keeps_the_version(lab):
@@ -80,7 +80,7 @@ def test_a_mistyped_producer_switches_nothing(lab):
     case.wait_both(enc, dec)
     before = case.pair(dec, "dec", "player-1")["version"]
     done = dec.yoke("pair", "dec", "playr-1", "--known", "--timeout", "5")
-    case.refused(done, 69, "playr-1: nobody knows this producer", "did you mean player-1", "--blind")
+    case.refused(done, 69, "playr-1: unknown source", "did you mean player-1", "--blind")
     equal((done.out, dec.saved()["pairing"]["version"]), ("", before), "what was printed and switched")
     enc.stop()
     dec.wait_state("pending")

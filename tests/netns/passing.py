@@ -32,8 +32,8 @@ def test_telemetry_waits_for_its_address(lab):
     host = lab.host("dec")
     late = "10.77.9.9"
     dec = case.decoder(lab, host=host, more={"telemetry": {"listen": f"{late}:{PORT}"}})
-    true("is not an address of this host" in causes(dec.status())["telemetry"], dec.status()["findings"])
-    true("works without telemetry" in dec.process.log(), "the log says so")
+    true("is not a local address" in causes(dec.status())["telemetry"], dec.status()["findings"])
+    true("continuing without telemetry" in dec.process.log(), "the log says so")
     host.run(["ip", "addr", "add", f"{late}/24", "dev", "eth0"])
     served(dec, late)
     dec.wait_status("no finding", lambda status: "telemetry" not in causes(status))
@@ -49,7 +49,7 @@ def test_telemetry_waits_for_its_port(lab):
     enc = case.encoder(lab)
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
-    true("another program listens there" in causes(dec.status())["telemetry"], dec.status()["findings"])
+    true("another program is using the port" in causes(dec.status())["telemetry"], dec.status()["findings"])
     other.close()
     served(dec, "127.0.0.1")
 
@@ -65,7 +65,7 @@ def test_telemetry_waits_for_its_module(lab):
     module = (BUILD / "yoke-http.so").read_bytes()
     (bare / "new").write_bytes(module[:8000])
     (bare / "new").rename(bare / "yoke-http.so")
-    dec.wait_status("it is cut short", lambda status: "cut short" in causes(status).get("telemetry", ""))
+    dec.wait_status("it is cut short", lambda status: "truncated" in causes(status).get("telemetry", ""))
     (bare / "new").write_bytes(module)
     (bare / "new").rename(bare / "yoke-http.so")
     served(dec, "127.0.0.1")
@@ -93,7 +93,7 @@ def test_without_threads_a_pairing_is_taken(lab):
             os.chown(path, int(user), int(user))
     dec.start(through=("prlimit", "--nproc=1", "setpriv", "--reuid", user, "--regid", user, "--clear-groups"))
     case.wait_both(enc, dec)
-    true("no thread can be started" in causes(dec.status()).get("threads", ""), dec.status()["findings"])
+    true("cannot start a thread" in causes(dec.status()).get("threads", ""), dec.status()["findings"])
     case.pair(enc, "dec", "enc")
     equal(dec.saved()["pairing"]["producer"], "enc", "what is saved")
 
@@ -126,7 +126,7 @@ def test_a_file_that_cannot_be_opened_now_is_tried_again(lab):
     for path in (dec.config_file, dec.key_file, dec.state_file):
         done = dec.host.call(["strace", "-f", "-qq", "-o", "/dev/null", "-P", path, "-e", "trace=openat", "-e",
                               "inject=openat:error=ENFILE", agent.YOKE, "agent", "--config", dec.config_file])
-        case.refused(agent.Result(done, 0), 75, path, "Too many open files in system", "this may pass")
+        case.refused(agent.Result(done, 0), 75, path, "Too many open files in system", "this may be temporary")
 
 
 def test_a_recording_that_is_there_is_left_and_the_next_number_taken(lab):
@@ -136,7 +136,7 @@ def test_a_recording_that_is_there_is_left_and_the_next_number_taken(lab):
     kept = path.read_bytes()
     second = case.exits(dec.yoke("snoop", "-q", "--for", "0.1", "--record", path), 0, "the second")
     true(re.search(rf"{path}: \d+ datagrams", first.err), first)
-    true(f"recorded to {lab.dir}/site-2.pcap" in second.err, second)
+    true(f"recording to {lab.dir}/site-2.pcap" in second.err, second)
     true(path.read_bytes() == kept and (lab.dir / "site-2.pcap").exists(), "both are there")
 
 

@@ -10,7 +10,7 @@ from lab import wait_for
 NEW_KEY = b"the key that comes after"
 
 
-def reload(made, wait="configuration read again"):
+def reload(made, wait="configuration reloaded"):
     """Tells the agent to read its configuration again; what its log says of it."""
     before = len(made.process.log())
     made.process.signal(signal.SIGHUP)
@@ -91,11 +91,11 @@ def test_what_takes_a_restart_is_named_and_left(lab):
     change(dec, node={**dec.config["node"], "name": "after"}, limits={"tracked": 100})
     said = reload(dec)
     for place in ("node.name", "limits"):
-        case.true(f"{place}: changed" in said, f"{place} is not named: {said}")
+        case.true(f"{place}: changing" in said, f"{place} is not named: {said}")
     case.true("node.id" not in said and "network" not in said, f"too much is named: {said}")
     case.equal(dec.status()["self"]["name"], "before", "name")
     said = reload(dec)
-    case.true("node.name: changed" in said, "the second time it is not named any more")
+    case.true("node.name: changing" in said, "the second time it is not named any more")
 
 
 def test_the_log_level_changes_while_the_agent_runs(lab):

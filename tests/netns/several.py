@@ -80,12 +80,12 @@ def test_one_wrong_word_switches_nobody(lab):
     (folder / "bar-1.json").touch()
     for words, status, said in (
             (["bar-1", "bar-2", "sat-33", "--known", "--timeout", "5"], 69, "did you mean sat-3"),
-            (["bar-1", "sat-4", "sat-3"], 64, "a producer; name the consumers first"),
-            (["sat-3", "bar-1", "bar-2"], 64, "sat-3: a producer; name the consumers first"),
-            (["bar-1", "foyer-*", "sat-3"], 64, "foyer-*: no known consumer of kind hdmi"),
+            (["bar-1", "sat-4", "sat-3"], 64, "is a source; specify the screens first"),
+            (["sat-3", "bar-1", "bar-2"], 64, "sat-3 is a source; specify the screens first"),
+            (["bar-1", "foyer-*", "sat-3"], 64, "foyer-*: no known screen of kind hdmi"),
             (["bar-1", "sat-3", "sat-3"], 64, "cannot be paired with itself"),
-            (["bar-1", "Satellite", "two"], 64, 'put it between quotes, "Satellite two"'),
-            (["bar-1", "bar-1.json", "sat-3"], 64, "between quotes")):
+            (["bar-1", "Satellite", "two"], 64, 'quote it: "Satellite two"'),
+            (["bar-1", "bar-1.json", "sat-3"], 64, "quote the pattern")):
         done = enc.host.call(["sh", "-c", 'cd "$0" && exec "$@"', folder, agent.YOKE, "pair", *words, "--config", enc.config_file])
         equal((done.returncode, done.stdout), (status, ""), f"{words}: {done.stderr}")
         true(said in done.stderr and ";" in done.stderr, f"{words}: {done.stderr}")
@@ -99,4 +99,4 @@ def test_the_worst_status_counts(lab):
     crowd.on = {"bar-1"}
     done = exits(enc.yoke("pair", "bar-1", "bar-2", "port", "sat-3", "--timeout", "15", "--json"), 1, "one refuses, one is off")
     equal(outcomes(done), {"bar-1": "applied", "bar-2": "unanswered", "port": "refused"}, "outcomes")
-    true("bar-2: " in done.err and "port: sat-3 is of another kind" in done.err, done.err)
+    true("bar-2: " in done.err and "port: sat-3 is a different kind" in done.err, done.err)

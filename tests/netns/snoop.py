@@ -134,7 +134,7 @@ def test_bad_signatures_are_shown_and_change_nothing(lab):
     monitor.wait("the forged announcement", lambda line: line.get("verdict") == "auth")
     other.close()
     true(all(line["type"] == "frame" for line in monitor.stop()), "no change is told")
-    true("the site has another key than" in monitor.process.log(), monitor.process.log())
+    true("the site uses another key, not" in monitor.process.log(), monitor.process.log())
 
 
 def test_open_mode_and_a_missing_key_are_named(lab):
@@ -142,7 +142,7 @@ def test_open_mode_and_a_missing_key_are_named(lab):
     true("OPEN" in exits(snoop(host, None, seconds=0.1), 0, "open").err, "OPEN is said")
     monitor = Snooper(lab, host, None)
     case.join(lab, lab.host("py"), "enc-1", "producer")
-    monitor.process.wait_log("the site has a key, and this host has none")
+    monitor.process.wait_log("the site has a key, but this host has none")
     monitor.stop()
 
 
@@ -251,7 +251,7 @@ def test_a_reader_that_stands_still_stops_nothing_else(lab):
         process.send_signal(signal.SIGINT)
         said = process.communicate(timeout=lab_module.DEADLINE_S)[1]
     equal(process.returncode, 0, f"it ends: {said}")
-    true(re.search(r"standard output: \d+ lines were left out", said), said)
+    true(re.search(r"standard output: \d+ lines were dropped", said), said)
     with open(ours, encoding="utf-8") as reader:
         lines = reader.read().split("\n")
     true(len(lines) > 10 and all(json.loads(line) for line in lines[:-1]), "lines are whole up to the last")
@@ -275,10 +275,10 @@ def test_a_flood_is_bounded_and_what_is_not_kept_is_counted(lab):
     equal(monitor.process.wait(), 0, "exit status")
     log = monitor.process.log()
     heard, accepted, lost, not_kept = map(int, re.search(
-        r"(\d+) frames: (\d+) accepted, .*; (\d+) lost before .*; (\d+) nodes", log).groups())
+        r"(\d+) frames: (\d+) accepted, .*; (\d+) lost to buffer .*; (\d+) nodes", log).groups())
     equal(heard + lost, 50001, f"every datagram is heard or counted: {log}")
     equal(not_kept, max(0, accepted - 4096), f"nodes not kept: {log}")
-    true("could not be kept" in log or accepted <= 4096, log)
+    true("were evicted" in log or accepted <= 4096, log)
     true(lab_module.SANITIZED or high < 64 * 1024, f"memory: {high} kB")
 
 

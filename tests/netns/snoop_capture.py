@@ -118,7 +118,7 @@ def test_of_a_broken_capture_what_could_be_read_is_shown(lab):
     host, path = lab.host("mon"), lab.dir / "cut.pcap"
     path.write_bytes(pcap.pcap([(1, pcap.udp(b"one")), (2, pcap.udp(b"two"))])[:-3])
     done = read(host, key_of(lab), path, "--json")
-    case.refused(done, 78, path, "broken after packet 1")
+    case.refused(done, 78, path, "corrupt after packet 1")
     equal([line["raw"] for line in done.json()], [b"one".hex()], "lines")
     case.refused(read(host, key_of(lab), "/nowhere/c.pcap"), 78, "/nowhere/c.pcap")
     other = lab.dir / "text"
@@ -134,7 +134,7 @@ def test_a_capture_of_something_else_says_what_to_give(lab):
     true("none of its 1 packets" in done.err and "--group" in done.err, done.err)
     exits(read(host, key_of(lab), path, "--port", "9999", "--json"), 0, "with the port")
     done = exits(read(host, key_of(lab), path), 0, "for people")
-    true("none of its 1 packets" in done.err and "check cable" not in done.err, done.err)
+    true("none of its 1 packets" in done.err and "check the cable" not in done.err, done.err)
 
 
 def test_a_capture_that_cannot_be_used_is_told_by_its_own_fault(lab):
@@ -148,7 +148,7 @@ def test_a_capture_that_cannot_be_used_is_told_by_its_own_fault(lab):
     packet = pcap.udp(b"cut off")
     path.write_bytes(whole[:24] + struct.pack("<IIII", 1, 0, 30, len(packet)) + packet[:30])
     done = exits(read(host, key_of(lab), path), 0, "cut")
-    true("captured in part" in done.err and "--group" not in done.err, done.err)
+    true("truncated packets" in done.err and "--group" not in done.err, done.err)
 
 
 def test_a_capture_of_several_days_tells_them_apart(lab):
@@ -164,7 +164,7 @@ def test_a_capture_of_another_key_says_so(lab):
     raw = wire.encode(b"another key", rogue.make("bye", {}))
     path.write_bytes(pcap.pcap([(1796018523, pcap.udp(raw))]))
     done = exits(read(host, key_of(lab), path), 0, "read")
-    true("the site has another key than" in done.err, done.err)
+    true("the site uses another key, not" in done.err, done.err)
 
 
 def test_no_recording_is_lost_to_another(lab):
@@ -192,7 +192,7 @@ def test_a_recording_leaves_room_on_the_disk(lab):
     wait_for("it listens", lambda: host.memberships().get(agent.GROUP))
     wait_for("it ends", lambda: [rogue.send_raw(bytes(1100)) for _ in range(50)] and not monitor.running())
     equal(monitor.wait(), 73, "exit status")
-    true("its disk is full, except for what others may need" in monitor.log(), monitor.log())
+    true("the disk is almost full" in monitor.log(), monitor.log())
     free = int(host.run(["stat", "-f", "-c", "%a", disk]))
     true(free > 0, f"{free} blocks are left")
 

@@ -173,7 +173,7 @@ def test_people_are_told_the_rule_and_the_verdict(lab):
     host = lab.host("mon")
     quiet = exits(agent.yoke(host, "snoop", "--psk-file", key_of(lab), "--interface", "eth0",
                              "--check", "--for", "0.2"), 0, "silence").out
-    true("nothing was heard" in quiet, quiet)
+    true("no frames received" in quiet, quiet)
     checker = Checker(lab, host, key_of(lab), "--check")
     rogue = case.join(lab, lab.host("py"), "enc-1", None)
     rogue.send("evt", {"event": "lunch", "detail": {}})

@@ -38,7 +38,7 @@ def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(la
     screen.wait("the first", lambda text: "lines 1-" in text and "of 60" in text)
     flood = start_flood(host, key_of(lab), "junk", "nodes", "changes")
     screen.wait("what is full and what is dropped", lambda text: re.search(r"[1-9]\d* dropped", text)
-                and re.search(r"of 4096\b", text) and re.search(r"[1-9]\d* not kept", text))
+                and re.search(r"of 4096\b", text) and re.search(r"[1-9]\d* evicted", text))
     before = resident(screen.snooper())
     for _ in range(10):
         screen.keys("Down", "Down", "Down", "Up")
@@ -58,7 +58,7 @@ def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(la
     sent = int(flood.log().split()[0])
     print(f"{flood.log().strip()}, {more:.1f} MiB more, {heard} heard, {missed} lost, {not_kept} not kept")
     true(0 < heard and heard + missed <= sent + 60 + 1, f"all are accounted for: {text}")
-    true(not_kept > 0, "what could not be kept is counted")
+    true(not_kept > 0, "what were evicted is counted")
 
 
 @case.alone
@@ -69,7 +69,7 @@ def test_no_face_grows_and_each_says_what_it_could_not_keep(lab):
              for name, arguments in FACES.items()}
     start_flood(lab.host("py"), key, "changes", "junk", "nodes")
     for process in faces.values():
-        process.wait_log("could not be kept: 4096 of each are, the newest; give --tracked")
+        process.wait_log("were evicted: the limit is 4096 of each; raise --tracked")
     before = {name: resident(process.pid) for name, process in faces.items()}
     time.sleep(2)  # of the flood, for all of them
     for name, process in faces.items():
@@ -93,7 +93,7 @@ def test_refused_datagrams_fill_no_journal(lab):
     node.send("evt", {"event": "the-last", "detail": {}})
     monitors[0].wait_log("the-last")
     for monitor in monitors:
-        monitor.wait_log("more is refused than can be shown")
+        monitor.wait_log("too many dropped frames to display")
         host.wait_read(agent.PORT)
         monitor.signal(signal.SIGINT)
         monitor.wait()

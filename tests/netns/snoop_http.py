@@ -280,29 +280,29 @@ def test_series_are_bounded_however_many_nodes_there_are(lab):
 
 def test_an_address_that_cannot_be_is_refused_in_one_line(lab):
     host = lab.host("mon")
-    for value, words in (("localhost:9754", "names are not looked up"), ("9999999", "no port"),
-                         ("127.0.0.1", "no port"), ("[::1]:80", "not an IPv4 address"),
-                         ("239.1.2.3:80", "not a host's address")):
+    for value, words in (("localhost:9754", "names are not resolved"), ("9999999", "no valid port"),
+                         ("127.0.0.1", "no valid port"), ("[::1]:80", "not an IPv4 address"),
+                         ("239.1.2.3:80", "not a unicast address")):
         case.refused(snoop(host, None, "--http", value), 64, "--http", words)
     case.refused(snoop(host, None, "--http", "9754", "--read", "x.pcap"), 64, "--http")
-    case.refused(snoop(host, None, "--http-name", "yoke"), 64, "--http-name", "it needs --http")
+    case.refused(snoop(host, None, "--http-name", "yoke"), 64, "--http-name", "requires --http")
     case.refused(snoop(host, None, "--http", "9754", "--http-name", "http://yoke"), 64, "--http-name",
-                 "not the name of a host")
+                 "not a valid host name")
     case.refused(snoop(host, None, "--http", "10.99.0.1:9754"), 78, "--http", "10.99.0.1:9754",
-                 "not an address of this host")
+                 "not a local address")
     with host.entered():
         taken = socket.create_server(("127.0.0.1", 0))
     with taken:
         port = taken.getsockname()[1]
         result = snoop(host, key_of(lab), "--http", f"127.0.0.1:{port}")
-        case.refused(result, 78, "--http", str(port), "another program listens there")
+        case.refused(result, 78, "--http", str(port), "another program is using the port")
         equal(len(result.err.splitlines()), 1, f"lines: {result.err}")
 
 
 def test_an_address_that_others_reach_is_said_and_served(lab):
     host, other = lab.host("mon"), lab.host("py")
     monitor = Snooper(lab, host, key_of(lab), "--http", f"{host.address}:9754")
-    monitor.process.wait_log("to everybody who reaches that address")
+    monitor.process.wait_log("open to anyone who can reach this address")
     equal(web.ask(other, 9754, "/api/v1/state", address=host.address,
                   headers=["X: y"]).status, 200, "from another host")
     monitor.stop()

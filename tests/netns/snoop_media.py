@@ -98,7 +98,7 @@ def test_one_producer_is_chosen_by_id_or_name(lab):
     equal({json.loads(line)["id"] for line in out.splitlines()}, {"enc-2"}, "measured")
     done = exits(snoop(mon, key_of(lab), "--media=nobody", seconds=0.2), 0,
                  "nobody")
-    true("no producer of that id or name" in done.err, done.err)
+    true("no source with this id or name" in done.err, done.err)
 
 
 def test_media_without_a_port_counts_any_udp_to_the_group(lab):
@@ -145,7 +145,7 @@ def test_more_groups_than_a_socket_may_join_and_a_bound(lab):
                               "err": None, "pairing": None,
                               "media": {"group": f"239.11.0.{i + 1}", "port": 5004}})
         time.sleep(1)
-        return "64 groups are joined, the most" in monitor.process.log()
+        return "the limit is 64 groups" in monitor.process.log()
     wait_for("the bound is said", are_joined)
     joined = [g for g in monitor.host.memberships() if g.startswith("239.11.")]
     equal(len(joined), 64, "groups")
@@ -169,7 +169,7 @@ def test_people_read_how_long_a_stream_was_away(lab):
     first = stream(host)
     lab_module.wait_for("the first packet", lambda: " present " in monitor.out.read_text())
     first.kill()
-    lab_module.wait_for("a gap", lambda: "a gap begins" in monitor.out.read_text())
+    lab_module.wait_for("a gap", lambda: "stream interrupted" in monitor.out.read_text())
     stream(host)
     lab_module.wait_for(
         "the end of it",

@@ -98,7 +98,7 @@ def test_it_shows_who_shows_whom_at_80x24(lab):
     lines = text.splitlines()
     equal(len(lines), 24, f"lines: {text}")
     true(max(map(len, lines)) <= 80, text)
-    true("2 nodes, 2 live" in text and "LAST EVENTS" in text and "q quit" in lines[-1], text)
+    true("2 nodes, 2 live" in text and "RECENT EVENTS" in text and "q quit" in lines[-1], text)
     dec.kill()
     screen.wait("that it is lost", lambda text: re.search(r"-> dec.* lost ", text))
     screen.keys("q")
@@ -139,11 +139,11 @@ def test_each_end_gives_the_terminal_back(lab):
     host = lab.host("mon")
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT):
         screen = Screen(lab, host)
-        screen.wait("something", lambda text: "LAST EVENTS" in text)
+        screen.wait("something", lambda text: "RECENT EVENTS" in text)
         os.kill(screen.snooper(), number)
         screen.left()
     screen = Screen(lab, host)
-    screen.wait("something", lambda text: "LAST EVENTS" in text)
+    screen.wait("something", lambda text: "RECENT EVENTS" in text)
     screen.keys("C-c")
     screen.left()
     screen = Screen(lab, host, "--for", "1")
@@ -155,10 +155,10 @@ def test_each_end_gives_the_terminal_back(lab):
 def test_what_is_said_meanwhile_is_on_the_screen_and_behind_it(lab):
     screen = Screen(lab, lab.host("mon"))
     announce(case.join(lab, lab.host("py"), "enc-1", None, key=b"another key"))
-    screen.wait("the notice", lambda text: "the site has another key than" in text
-                and "LAST EVENTS" in text)
+    screen.wait("the notice", lambda text: "the site uses another key, not" in text
+                and "RECENT EVENTS" in text)
     screen.keys("q")
-    true("the site has another key than" in screen.left(), "behind it")
+    true("the site uses another key, not" in screen.left(), "behind it")
 
 
 def test_hostile_names_draw_nothing(lab):
@@ -187,7 +187,7 @@ def test_wide_characters_and_terminals_that_know_ascii_alone(lab):
 
 def test_a_terminal_newer_than_this_host_gets_a_screen(lab):
     screen = Screen(lab, lab.host("mon"), env=("TERM=xterm-newer",))
-    screen.wait("the screen", lambda text: "LAST EVENTS" in text and "q quit" in text)
+    screen.wait("the screen", lambda text: "RECENT EVENTS" in text and "q quit" in text)
     screen.keys("q")
     screen.left()
 
@@ -199,7 +199,7 @@ def test_a_dumb_terminal_and_none_get_pictures_one_below_the_other(lab):
     case.join(lab, lab.host("py2"), "enc-9", "producer")
     done = exits(snoop(host, key, "--top", seconds=15), 0, "no terminal")
     true("\x1b" not in done.out and "enc-9" in done.out, done.out)
-    true(done.out.count("LAST EVENTS") >= 2, done.out)
+    true(done.out.count("RECENT EVENTS") >= 2, done.out)
     ours, theirs = os.openpty()
     with subprocess.Popen(host.inside([agent.YOKE, "snoop", *CONTROL, "--psk-file", key, "--top",
                                        "--for", "15"]), stdout=theirs, stderr=subprocess.DEVNULL,

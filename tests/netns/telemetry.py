@@ -86,7 +86,7 @@ def test_what_is_no_address_is_refused(lab):
     dec = case.offline(lab).commission()
     dec.config["telemetry"] = {"listen": "monitor:80"}
     dec.write_config()
-    case.refused(case.run_agent(dec, "--check"), 78, "telemetry.listen", "names are not looked up")
+    case.refused(case.run_agent(dec, "--check"), 78, "telemetry.listen", "names are not resolved")
 
 
 # ---- a hundred of them

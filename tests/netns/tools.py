@@ -173,7 +173,7 @@ def test_an_agent_that_hangs_is_named(lab):
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
     dec.process.signal(signal.SIGSTOP)
-    text = f"does not answer at {dec.status_socket}: it hangs"
+    text = f"no answer on {dec.status_socket}: the agent is hung"
     true(text in exits(dec.yoke("list"), 0, "list").err, "list does not name it")
     true(text in exits(dec.yoke("why", "dec"), 1, "why").out, "why does not name it")
     dec.process.signal(signal.SIGCONT)
@@ -193,7 +193,7 @@ def test_an_agent_that_others_ask_all_the_time_is_not_said_to_hang(lab):
             others[-1].connect(str(dec.host.root / dec.status_socket.lstrip("/")))
     except BlockingIOError:
         pass
-    text = f"cannot be asked at {dec.status_socket}: others take all places there"
+    text = f"cannot connect to {dec.status_socket}: all connection slots are in use"
     said = exits(dec.yoke("list", "--for", "3"), 0, "list").err
     true(text in said and "restart" not in said, said)
     dec.process.signal(signal.SIGCONT)
@@ -205,4 +205,4 @@ def test_a_node_that_said_goodbye_is_not_called_lost_later(lab):
     case.wait_both(enc, dec)
     enc.stop()
     dec.wait_status("its time is over", lambda status: status["nodes"][0]["age_ms"] > 7000)
-    lab_module.wait_for("the list says so", lambda: "said goodbye" in dec.yoke("list").out)
+    lab_module.wait_for("the list says so", lambda: "agent stopped" in dec.yoke("list").out)

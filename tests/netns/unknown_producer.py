@@ -9,7 +9,7 @@ import several
 from case import equal, exits, true
 from lab import TOOL_LIMIT_S
 
-WARNING = "not heard; the pairing will be pending"
+WARNING = "offline; the pairing stays pending"
 
 
 def pair_with_terminals(dec, terminals, producer, options):

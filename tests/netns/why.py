@@ -49,7 +49,7 @@ def test_media_with_an_extra_member_keep_their_address(lab):
     true("239.10.0.5:5004" in listed and "format" not in listed, listed)
     case.encoder(lab, "enc-2")
     wait_for("the warning", lambda: "enc-2 announces the same media" in dec.yoke("list").out)
-    broken(dec, "dec", "media", "two producers send to 239.10.0.5:5004")
+    broken(dec, "dec", "media", "two sources send to 239.10.0.5:5004")
 
 
 def test_a_picture_that_comes_is_whole(lab):
@@ -59,7 +59,7 @@ def test_a_picture_that_comes_is_whole(lab):
     for name in ("heard", "key", "clock", "saved", "paired", "producer", "kind", "media", "driver", "stream"):
         equal(links[name]["verdict"], "ok", f"{name}: {links.get(name)}")
     equal(links["querier"]["verdict"], "unchecked", "querier")
-    true("none heard on eth0 yet" in links["querier"]["text"], links["querier"])
+    true("no query on eth0 yet" in links["querier"]["text"], links["querier"])
 
 
 def querier(at):
@@ -111,7 +111,7 @@ def test_a_stream_that_does_not_come_is_the_broken_link(lab):
         equal(dec.status()["self"]["stream"], {"arrives": False}, "the stream of the status")
         enc.wait_status("hears why", lambda s, dec=dec: any(
             n["id"] == dec.id and "nothing of the stream comes in" in (n["err"] or "") for n in s["nodes"]))
-        broken(dec, dec.id, "stream", "nothing came in", "yoke snoop --media enc")
+        broken(dec, dec.id, "stream", "no packets received", "yoke snoop --media enc")
         for at in (dec, enc):
             true(re.search(rf"^{dec.id} .*pending", exits(at.yoke("list"), 0, "list").out, re.MULTILINE), f"list on {at.id}")
         broken(enc, dec.id, "driver", "nothing of the stream comes in")
@@ -126,7 +126,7 @@ def test_a_player_that_hangs_is_the_broken_link(lab):
     dec = case.decoder(lab, driver=igmp.igmp(sys.executable, "-c", READS_NOTHING, "{group}", "{port}"))
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
-    wait_for("its queue is full", lambda: "does not read it" in dec.yoke("why", "dec").out)
+    wait_for("its queue is full", lambda: "is not reading it" in dec.yoke("why", "dec").out)
 
 
 def test_a_tool_that_is_held_up_does_not_blame_the_player(lab):
@@ -155,7 +155,7 @@ def test_another_users_program_is_not_taken_for_the_player(lab):
             return any(line.split()[7] == "4711" and int(line.split()[-1]) > 0 for line in list(sockets)[1:])
     wait_for("its queue is full", is_full)
     why(dec, "dec", 0)
-    true("does not read" not in dec.yoke("list").err, "list accuses the player")
+    true("is not reading" not in dec.yoke("list").err, "list accuses the player")
 
 
 def test_both_agents_of_one_id_name_each_other(lab):
@@ -173,7 +173,7 @@ def test_nobody_at_all_exits_69_and_sends_nothing(lab):
     observer = case.observe(lab)
     key = case.offline(lab).key_file
     done = exits(agent.yoke(host, "why", "dec", "--psk-file", key, "--interface", "eth0"), 69, "why")
-    true("nobody is heard" in done.err, done.err)
+    true("no nodes found" in done.err, done.err)
     equal([h for h in observer.heard if h.source[0] == host.address], [], "frames it sent")
 
 

@@ -138,7 +138,7 @@ def test_sound_falls_back_to_the_card_when_the_default_device_fails(lab):
     Screen.start(screen)
     screen.play(RED)
     screen.wait_fact("picture and sound", lambda facts: facts["picture_ms"] and facts["sound"] == "on")
-    case.true("no sound" not in screen.process.log(), screen.process.log())
+    case.true("no audio" not in screen.process.log(), screen.process.log())
     case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
 
 

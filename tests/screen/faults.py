@@ -100,7 +100,7 @@ def test_an_encoder_without_its_cable(lab):
 def test_an_encoder_that_sends_nothing(lab):
     room = Room(lab)
     room.sources["red"].process.kill()
-    room.expect_fault("stream .*nothing came in")
+    room.expect_fault("stream .*no packets received")
     room.sources["red"].start()
     room.expect_pictures()
 
@@ -124,7 +124,7 @@ def test_two_encoders_in_one_group(lab):
     blue.write_config()
     blue.stop()
     blue.start()
-    room.expect_fault("media .*two producers")
+    room.expect_fault("media .*two sources")
     case.equal(room.is_right(OWN), True, "yoke-screen goes on with the first one")
     room.decoders[OTHER].wait_state("pending")
     copy.process.kill()

@@ -77,7 +77,7 @@ def follow_first_room(lab, release):
     case.within(time.monotonic() - start, SECONDS_MAX, "from the packages to the picture")
     case.true(screen.eye.colours() >= COLOURS_MIN, "it is still the test picture")
     log = machines["screen"].run("journalctl -u 'yoke-screen@*'")
-    case.true("ended by signal" not in log, f"the player crashed: {log}")
+    case.true("by signal" not in log, f"the player crashed: {log}")
     if os.environ.get("PICTURES"):  # for a person to look at
         screen.eye.save(f"{os.environ['PICTURES']}/first-room-debian-{release}.png")
     for one in machines.values():

@@ -23,7 +23,7 @@ static void print_account(const json_t *account)
                  yk_client_text(account, "role", ""),
                  json_is_null(rooms) ? "all rooms"
                  : list[0] != 0      ? list
-                                     : "no room",
+                                     : "no rooms",
                  json_is_true(json_object_get(account, "has_password")) ? "; has a password" : "",
                  json_is_true(json_object_get(account, "has_token")) ? "; has a token" : "");
     }
@@ -39,9 +39,9 @@ static bool read_password(char password[PASSWORD_MAX], struct yk_refusal *why)
     char again[PASSWORD_MAX];
     bool good = yk_secret_read(password, PASSWORD_MAX, "new password: ", why) &&
                 (!isatty(STDIN_FILENO) ||
-                 (yk_secret_read(again, sizeof again, "again: ", why) &&
+                 (yk_secret_read(again, sizeof again, "retype new password: ", why) &&
                   (strcmp(password, again) == 0 ||
-                   yk_refuse(why, YK_EXIT_NO, "password: the two differ; run this again"))));
+                   yk_refuse(why, YK_EXIT_NO, "passwords do not match; try again"))));
 
     password[strcspn(password, "\r\n")] = 0;
     return good;
@@ -88,8 +88,8 @@ static int run_account(const struct yk_options *options)
 
     if ((size_t)changes + options->remove > options->word_count ||
         (options->password && options->token)) {
-        return yk_client_usage(
-            "nothing, NAME [--role ROLE] [--rooms LIST] [--password | --token], NAME --remove");
+        return yk_client_usage("no arguments, NAME [--role ROLE] [--rooms LIST] [--password | "
+                               "--token], NAME --remove");
     }
     if (options->password && !read_password(password, &why)) {
         return yk_client_status(NULL, &why);
@@ -118,12 +118,14 @@ const struct yk_verb yk_verb_account = {
     .word_values = {YK_VALUE_ACCOUNT},
     .needs_none = true,
     .takes = YK_TAKES_ACCOUNT | YK_TAKES_JSON,
-    .summary = "who may use control, and in which rooms",
-    .about =
-        "Lists the accounts, or shows, makes or changes one; what is not given stays. A user of\n"
-        "this host has the account of the same name, and has to be in the group yoke-control.\n"
-        "A viewer sees; an operator switches, locks and runs salvos; an admin does the rest.\n"
-        "On the network it needs a password or a token; a new one ends its sessions.\n",
-    .exit_statuses = YK_CLIENT_EXIT_STATUSES("done", "", ""),
+    .summary = "manage control server accounts",
+    .about = "Lists all accounts, or shows, creates or modifies one. Omitted settings keep\n"
+             "their values. Local users use the account with their user name and must be in\n"
+             "the group yoke-control.\n"
+             "\n"
+             "A viewer has read-only access. An operator can switch, lock and run presets. An\n"
+             "admin has full access. Network access requires a password or token; changing\n"
+             "either ends the account's sessions.\n",
+    .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", ""),
     .run = run_account,
 };

@@ -35,11 +35,11 @@ static FILE *connect_to_control(struct yk_refusal *why)
     }
     if (errno == EACCES) {
         yk_refuse(why, YK_EXIT_NO,
-                  "control: is for members of the group " YK_CONTROL_GROUP
-                  "; root can run \"usermod -aG " YK_CONTROL_GROUP " USER\", then log in again");
+                  "access to the control server requires membership in the group " YK_CONTROL_GROUP
+                  "; as root, run \"usermod -aG " YK_CONTROL_GROUP " USER\", then log in again");
     } else {
         yk_refuse(why, YK_EXIT_UNANSWERED,
-                  "control: does not run on this host; start it with \"systemctl start "
+                  "the control server is not running on this host; start it with \"systemctl start "
                   "yoke-control\", or switch with \"yoke pair\"");
     }
     close(fd);
@@ -49,8 +49,8 @@ static FILE *connect_to_control(struct yk_refusal *why)
 static void refuse_silence(struct yk_refusal *why)
 {
     yk_refuse(why, YK_EXIT_UNANSWERED,
-              "control: gave no answer, and may have done it all the same; look at \"yoke log\", "
-              "or switch with \"yoke pair\"");
+              "the control server did not respond, but may have applied the request; check \"yoke "
+              "log\", or switch with \"yoke pair\"");
 }
 
 FILE *yk_client_open(const char *method, const char *path, json_t *body, struct yk_refusal *why)
@@ -59,7 +59,8 @@ FILE *yk_client_open(const char *method, const char *path, json_t *body, struct 
     FILE *connection = NULL;
 
     if (text == NULL && (strcmp(method, "PUT") == 0 || strcmp(method, "POST") == 0)) {
-        yk_refuse(why, YK_EXIT_USAGE, "a word is not UTF-8; set the terminal to that encoding");
+        yk_refuse(why, YK_EXIT_USAGE,
+                  "an argument is not valid UTF-8; set the terminal's encoding to UTF-8");
     } else if ((connection = connect_to_control(why)) != NULL) {
         /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
         dprintf(fileno(connection),
@@ -189,6 +190,6 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
 
 int yk_client_usage(const char *usage)
 {
-    yk_print_error("these words and options do not make a command; give one of: %s", usage);
+    yk_print_error("invalid combination of arguments; use one of: %s", usage);
     return YK_EXIT_USAGE;
 }

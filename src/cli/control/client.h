@@ -36,10 +36,10 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line);
 /* Prints that the command line has to be like `usage`, and returns the exit status for that. */
 int yk_client_usage(const char *usage);
 
-#define YK_CLIENT_EXIT_STATUSES(done, unanswered, locked)     \
-    "  0   " done "\n"                                        \
-    "  1   it was refused; the reason is printed\n"           \
-    "  64  the command line is wrong\n"                       \
-    "  69  control does not run on this host" unanswered "\n" \
-    "  70  internal fault, or standard output cannot be written\n" locked
-#define YK_CLIENT_EXIT_LOCKED "  75  only somebody else's lock stood in the way\n"
+#define YK_CLIENT_EXIT_STATUSES(done, unanswered, locked)  \
+    "  0   " done "\n"                                     \
+    "  1   request rejected; the reason is printed\n"      \
+    "  64  invalid command line\n"                         \
+    "  69  no control server on this host" unanswered "\n" \
+    "  70  internal error, or cannot write to standard output\n" locked
+#define YK_CLIENT_EXIT_LOCKED "  75  blocked only by another user's lock\n"

@@ -58,11 +58,13 @@ const struct yk_verb yk_verb_lock = {
     .word_values = {YK_VALUE_SCREEN},
     .repeats = true,
     .takes = YK_TAKES_LOCK | YK_TAKES_JSON,
-    .summary = "let nobody else switch these screens for a time",
-    .about =
-        "Locks all these screens, or none: only your account switches them through control until\n"
-        "the time is over. Run it again to renew. An admin can end another's lock with a reason.\n"
-        "\"yoke pair\" is not stopped by a lock; the log shows that.\n",
-    .exit_statuses = YK_CLIENT_EXIT_STATUSES("done", "", YK_CLIENT_EXIT_LOCKED),
+    .summary = "prevent others from switching screens",
+    .about = "Locks the given screens; if one cannot be locked, none is. Until the lock\n"
+             "expires, only your account can switch them through the control server. Run the\n"
+             "command again to renew the lock. An admin can remove another user's lock by\n"
+             "giving a reason.\n"
+             "\n"
+             "\"yoke pair\" ignores locks; such switches are marked in the log.\n",
+    .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", YK_CLIENT_EXIT_LOCKED),
     .run = run_lock,
 };

@@ -59,6 +59,8 @@ static void print_head(const json_t *row)
 {
     time_t seconds = (time_t)json_number_value(json_object_get(row, "time"));
     const char *address = yk_client_text(row, "address", NULL),
+               *what = yk_client_text(row, "what", ""),
+               *summary = yk_client_text(row, "summary", NULL),
                *detail = yk_client_text(row, "salvo", yk_client_text(row, "text", NULL));
     char when[32] = "";
     struct tm parts;
@@ -66,13 +68,18 @@ static void print_head(const json_t *row)
     if (localtime_r(&seconds, &parts) != NULL) {
         strftime(when, sizeof when, "%F %T", &parts);
     }
+    if (summary != NULL) {
+        what = summary;
+        detail = NULL;
+    } else if (strcmp(what, "salvo") == 0) {
+        what = "preset";
+    }
     yk_print(stdout, "%s  %s%s%s: %s%s%s%s", when,
              yk_client_text(row, "account", yk_client_text(row, "sender", "control")),
-             address != NULL ? " at " : "", address != NULL ? address : "",
-             yk_client_text(row, "what", ""), detail != NULL ? " " : "",
-             detail != NULL ? detail : "",
-             json_object_get(row, "past_lock") == json_true() ? ", PAST A LOCK"
-             : yk_client_text(row, "sender", NULL) != NULL    ? ", past control"
+             address != NULL ? " at " : "", address != NULL ? address : "", what,
+             detail != NULL ? " " : "", detail != NULL ? detail : "",
+             json_object_get(row, "past_lock") == json_true() ? ", LOCK BYPASSED"
+             : yk_client_text(row, "sender", NULL) != NULL    ? ", bypassing the control server"
                                                               : "");
 }
 
@@ -157,13 +164,14 @@ static int follow(FILE *stream, const json_t *screens, bool as_json)
             print_row(row, screens, as_json);
         }
         if (json_object_get(event, "missed") != NULL) {
-            yk_print_error("rows came faster than they were read; \"yoke log\" has those left out");
+            yk_print_error("some entries were skipped because they arrived too fast; run \"yoke "
+                           "log\" to see them");
         }
         json_decref(event);
     }
     free(line);
     if (!ferror(stdout)) {
-        yk_print_error("control: has ended the stream of its log; run this again");
+        yk_print_error("the control server closed the log stream; run the command again");
     }
     return YK_EXIT_UNANSWERED;
 }
@@ -178,7 +186,7 @@ static int run_log(const struct yk_options *options)
 
     if (options->since != NULL && !parse_since(options->since, &since)) {
         yk_print_error(
-            "--since: \"%.64s\" is not a time; give one like 10:30, 2h or 2026-12-24T18:00",
+            "--since: \"%.64s\" is not a valid time; examples: 10:30, 2h, 2026-12-24T18:00",
             options->since);
         return YK_EXIT_USAGE;
     }
@@ -196,7 +204,8 @@ static int run_log(const struct yk_options *options)
     }
     fflush(stdout);
     if (json_array_size(rows) == ROWS_MAX) {
-        yk_print_error("these are only the newest %d rows; --screen shows older ones", ROWS_MAX);
+        yk_print_error("showing only the newest %d entries; filter with --screen to see older ones",
+                       ROWS_MAX);
     }
     yk_client_print_notes(answer);
     if (stream != NULL) {
@@ -211,11 +220,10 @@ const struct yk_verb yk_verb_log = {
     .name = "log",
     .words = "",
     .takes = YK_TAKES_LOG | YK_TAKES_JSON,
-    .summary = "who switched what, and when",
-    .about =
-        "Prints the last 20 rows of control's log, the newest last: switches, locks and edits,\n"
-        "and switches that were made past control. What is wrong with control follows on\n"
-        "standard error.\n",
-    .exit_statuses = YK_CLIENT_EXIT_STATUSES("done", "", ""),
+    .summary = "show the control server's activity log",
+    .about = "Prints the last 20 entries of the control server's log, oldest first: switches,\n"
+             "locks, edits, and switches that bypassed the control server. Server warnings are\n"
+             "printed to standard error.\n",
+    .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", ""),
     .run = run_log,
 };

@@ -3,8 +3,8 @@
 #include "command/print.h"
 #include "command/verbs.h"
 
-#define EXIT_STATUSES                                                               \
-    YK_CLIENT_EXIT_STATUSES("all have acknowledged", ", or screens did not answer", \
+#define EXIT_STATUSES                                                                    \
+    YK_CLIENT_EXIT_STATUSES("all screens acknowledged", ", or a screen did not respond", \
                             YK_CLIENT_EXIT_LOCKED)
 
 static const struct outcome {
@@ -105,7 +105,7 @@ static int list_salvos(const struct yk_options *options)
     yk_client_print_notes(state);
     if (state != NULL && json_array_size(salvos) == 0) {
         yk_progress(
-            "there is no salvo; \"yoke salvo --record NAME\" keeps what the screens show now");
+            "no presets defined; save the current routing with \"yoke preset --record NAME\"");
     }
     json_decref(state);
     return status;
@@ -151,11 +151,13 @@ const struct yk_verb yk_verb_switch = {
     .word_values = {YK_VALUE_SCREEN},
     .repeats = true,
     .takes = YK_TAKES_SWITCH | YK_TAKES_JSON,
-    .summary = "switch screens through control: locks, log and undo apply",
-    .about =
-        "Has the control of this host switch screens, under the account of your name. A SCREEN\n"
-        "is an id, a name, a pattern between quotes like 'bar-*', or room:NAME. Each has a line\n"
-        "in the output; those that are locked or off hold up no other.\n",
+    .summary = "switch screens through the control server",
+    .about = "Switches screens through the local control server, using the account with your\n"
+             "user name. Locks apply, and the switch is logged and can be undone.\n"
+             "\n"
+             "SCREEN is an id, a display name, a quoted pattern such as 'bar-*', or room:NAME.\n"
+             "One result is printed per screen. Locked or offline screens do not block the\n"
+             "others.\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_switch,
 };
@@ -164,12 +166,27 @@ const struct yk_verb yk_verb_undo = {
     .name = "undo",
     .words = "",
     .takes = YK_TAKES_JSON,
-    .summary = "take back your last switch",
-    .about = "Takes back your last \"yoke switch\" or \"yoke salvo\"; again: the one before, 20 at "
-             "most,\n"
-             "for 12 hours. A screen that somebody else has switched or locked since stays.\n",
+    .summary = "undo your last switch",
+    .about = "Reverts your last \"yoke switch\" or \"yoke preset\". Repeat the command to undo up\n"
+             "to 20 switches from the last 12 hours. Screens that another user has since\n"
+             "switched or locked are not changed.\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_undo,
+};
+
+const struct yk_verb yk_verb_preset = {
+    .name = "preset",
+    .words = "NAME [SCREEN...]",
+    .word_values = {YK_VALUE_SALVO},
+    .repeats = true,
+    .needs_none = true,
+    .takes = YK_TAKES_SALVO | YK_TAKES_JSON,
+    .summary = "run, record or list presets",
+    .about = "Runs a preset, a saved list of screens and their sources. All screens switch at\n"
+             "the same time, and one result is printed per screen. To schedule a preset, run\n"
+             "this command from cron or a systemd timer.\n",
+    .exit_statuses = EXIT_STATUSES,
+    .run = run_salvo,
 };
 
 const struct yk_verb yk_verb_salvo = {
@@ -179,10 +196,8 @@ const struct yk_verb yk_verb_salvo = {
     .repeats = true,
     .needs_none = true,
     .takes = YK_TAKES_SALVO | YK_TAKES_JSON,
-    .summary = "run or record a named list of switches",
-    .about =
-        "Runs a salvo: all its screens switch at one moment, and each has a line in the output.\n"
-        "For a schedule, run this from cron or a timer of systemd.\n",
+    .summary = "alias for preset",
+    .about = "Alias for \"yoke preset\".\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_salvo,
 };

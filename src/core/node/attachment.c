@@ -147,7 +147,7 @@ static void failed(struct yk_attachment *attachment, enum yk_attachment_phase ph
                    struct yk_report_detail detail, struct yk_outbox *outbox)
 {
     if (detail.text.size == 0) {
-        detail.text = yk_slice_of("the driver gives no reason");
+        detail.text = yk_slice_of("unspecified driver error");
     }
     set_detail(attachment, detail);
     if (attachment->phase == YK_ATTACHMENT_ATTACHING) {

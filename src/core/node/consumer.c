@@ -182,19 +182,19 @@ static void describe_wait(const struct yk_consumer *consumer, struct yk_status_t
 
     switch (consumer->readiness) {
     case YK_READINESS_ABSENT:
-        set_err(status, "producer ", producer, " is not heard");
+        set_err(status, "source ", producer, " is offline or unreachable");
         status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_UNREACHABLE);
         break;
     case YK_READINESS_NO_MEDIA:
-        set_err(status, "producer ", producer, " announces no media");
+        set_err(status, "source ", producer, " announces no media");
         status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_NOT_READY);
         break;
     case YK_READINESS_WRONG_ROLE:
-        set_err(status, "", producer, " is a consumer, not a producer");
+        set_err(status, "", producer, " is a screen, not a source");
         status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_KIND_MISMATCH:
-        set_err(status, "kind mismatch: this consumer cannot show what ", producer, " produces");
+        set_err(status, "kind mismatch: source ", producer, " is not compatible with this node");
         status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_UNPAIRED:

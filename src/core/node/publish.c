@@ -203,7 +203,7 @@ static void publish_warnings(struct yk_node *node)
     if (ahead && !node->clock_ahead_reported) {
         yk_outbox_note(
             &node->outbox, YK_NOTE_CLOCK_AHEAD, NULL,
-            yk_slice_of(node->ahead_of_clock ? "of our own clock" : "of every peer's clock"));
+            yk_slice_of(node->ahead_of_clock ? "of the local clock" : "of every peer's clock"));
     }
     node->clock_ahead_reported = ahead;
     if (mute && !node->mute_reported) {

@@ -217,7 +217,7 @@ static void on_own_id(struct yk_node *node, const struct yk_frame *frame, enum y
     if (!node->id_conflict) {
         node->id_conflict = true;
         yk_outbox_note(&node->outbox, YK_NOTE_ID_CONFLICT, &node->options.id,
-                       yk_slice_of("another node sends under our id: give one of them a new id"));
+                       yk_slice_of("another node is using this id: give one of them a new id"));
     }
 }
 

@@ -39,7 +39,7 @@ static const json_t *error_words(const json_t *error)
 static const char *remedy(enum yk_jap_ask ask, long status)
 {
     if (status != 404) {
-        return "look at its web page";
+        return "check its web interface";
     }
     return ask == YK_JAP_ASK_CHANNEL || ask == YK_JAP_ASK_SET ? "is it in Unified mode?"
                                                               : "is this the device's API?";
@@ -55,19 +55,19 @@ static void refuse(struct yk_jap_answer *answer, long status, const json_t *erro
     }
     if (status == 401 || status == 403) {
         yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED,
-                           "wants a login (status %ld), and yoke has none; %s", status,
+                           "requires a login (status %ld), which yoke does not support; %s", status,
                            remedy(ask, status));
     } else if (status >= 300 && status < 400) {
-        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED,
-                           "answers with a redirect (status %ld), which is not followed; is this "
-                           "the device's API?",
-                           status);
+        yk_jap_answer_fail(
+            answer, ask, YK_JAP_REFUSED,
+            "returned a redirect (status %ld), which is not followed; is this the device's API?",
+            status);
     } else if (words[0] != 0) {
-        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "refuses: %s (status %ld); %s", words,
-                           status, remedy(ask, status));
+        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "rejected the request: %s (status %ld); %s",
+                           words, status, remedy(ask, status));
     } else {
-        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "refuses with status %ld; %s", status,
-                           remedy(ask, status));
+        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "rejected the request with status %ld; %s",
+                           status, remedy(ask, status));
     }
 }
 
@@ -93,7 +93,7 @@ static void read_channel(struct yk_jap_answer *answer, const json_t *data)
     }
     if (value < 0 || value > YK_JAP_CHANNEL_MAX) {
         yk_jap_answer_fail(answer, YK_JAP_ASK_CHANNEL, YK_JAP_INVALID,
-                           "says its channel is %.60s, and channels are 0 to %d", YK_SHOWN(data),
+                           "reported an invalid channel, %.60s (expected 0 to %d)", YK_SHOWN(data),
                            YK_JAP_CHANNEL_MAX);
         return;
     }
@@ -143,9 +143,9 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
     const char *model = member_text(data, "model", device->model);
 
     if (!json_is_object(data)) {
-        yk_jap_answer_fail(
-            answer, YK_JAP_ASK_DEVICE, YK_JAP_INVALID,
-            "does not describe itself: \"data\" is not an object; is this the device's API?");
+        yk_jap_answer_fail(answer, YK_JAP_ASK_DEVICE, YK_JAP_INVALID,
+                           "returned invalid device details: \"data\" is not an object; is this "
+                           "the device's API?");
         return;
     }
     device->kind = kind_of(mode, model);
@@ -171,7 +171,7 @@ static void read_data(struct yk_jap_answer *answer, const json_t *data)
     case YK_JAP_ASK_END:
         if (!json_is_string(data) || strcmp(json_string_value(data), "OK") != 0) {
             yk_jap_answer_fail(answer, YK_JAP_ASK_SET, YK_JAP_INVALID,
-                               "answers %s instead of \"OK\"", YK_SHOWN(data));
+                               "returned %s instead of \"OK\"", YK_SHOWN(data));
         }
         break;
     }
@@ -189,7 +189,7 @@ static void read_document(struct yk_jap_answer *answer, long status, const json_
         refuse(answer, status, error);
     } else if (data == NULL) {
         yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID,
-                           "answers JSON without \"data\"; is this the device's API?");
+                           "returned JSON without \"data\"; is this the device's API?");
     } else {
         read_data(answer, data);
     }
@@ -209,10 +209,10 @@ void yk_jap_answer_read(struct yk_jap_answer *answer, enum yk_jap_ask ask, long 
         read_document(answer, status, document);
     } else if (body.size == 0) {
         yk_jap_answer_fail(answer, ask, YK_JAP_INVALID,
-                           "answers with nothing; is this the device's API?");
+                           "returned an empty response; is this the device's API?");
     } else {
         yk_jap_answer_fail(answer, ask, YK_JAP_INVALID,
-                           "answers what is not JSON; is this the device's API?");
+                           "returned a response that is not JSON; is this the device's API?");
     }
     json_decref(document);
 }

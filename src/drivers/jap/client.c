@@ -11,9 +11,9 @@
 #define CHANNEL_TEXT_MAX 8
 /* What a person can do about an answer that is not understood. */
 #define IS_IT_THE_API "; is this the device's API?"
-#define WHEN_IT_LASTS "; restart it when that lasts"
-#define TOO_LARGE "gives an answer larger than 16 KiB" IS_IT_THE_API
-#define BROKEN "gives a broken answer" WHEN_IT_LASTS
+#define WHEN_IT_LASTS "; restart it if this persists"
+#define TOO_LARGE "returned a response larger than 16 KiB" IS_IT_THE_API
+#define BROKEN "returned a malformed response" WHEN_IT_LASTS
 
 struct yk_jap_client {
     uv_loop_t *loop;
@@ -78,11 +78,12 @@ static void fail_connect(const struct yk_jap_client *client, struct yk_jap_answe
 
     curl_easy_getinfo(client->easy, CURLINFO_OS_ERRNO, &number);
     if (number == ECONNREFUSED) {
-        yk_jap_answer_fail(answer, client->ask, YK_JAP_UNSENT,
-                           "refuses the connection; it is starting, or is another kind of device");
+        yk_jap_answer_fail(
+            answer, client->ask, YK_JAP_UNSENT,
+            "refused the connection; it is still starting, or is not a supported device");
     } else {
         yk_jap_answer_fail(answer, client->ask, YK_JAP_UNSENT,
-                           "cannot be reached (%s); look at its power, cable and address",
+                           "cannot be reached (%s); check its power, cable and address",
                            number != 0 ? strerror((int)number) : "no connection");
     }
 }
@@ -102,21 +103,21 @@ static void fail_late(const struct yk_jap_client *client, struct yk_jap_answer *
     curl_easy_getinfo(client->easy, CURLINFO_CONNECT_TIME_T, &connected);
     if (connected == 0) {
         yk_jap_answer_fail(answer, client->ask, YK_JAP_UNSENT,
-                           "cannot be reached within %d s; look at its power, cable and address",
+                           "cannot be reached within %d s; check its power, cable and address",
                            YK_JAP_CONNECT_MS / 1000);
     } else if (!is_answering(client)) {
         yk_jap_answer_fail(answer, client->ask, YK_JAP_INVALID,
-                           "does not answer within %d s" WHEN_IT_LASTS, YK_JAP_TOTAL_MS / 1000);
+                           "did not respond within %d s" WHEN_IT_LASTS, YK_JAP_TOTAL_MS / 1000);
     } else {
         yk_jap_answer_fail(answer, client->ask, YK_JAP_INVALID,
-                           "began an answer and did not end it within %d s" WHEN_IT_LASTS,
+                           "did not complete its response within %d s" WHEN_IT_LASTS,
                            YK_JAP_TOTAL_MS / 1000);
     }
 }
 
 static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_jap_answer *answer)
 {
-    const char *what = "gives an answer that is not HTTP" IS_IT_THE_API;
+    const char *what = "returned a response that is not HTTP" IS_IT_THE_API;
 
     switch (code) {
     case CURLE_COULDNT_CONNECT:
@@ -127,13 +128,13 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
         return;
     case CURLE_SEND_ERROR:
     case CURLE_RECV_ERROR:
-        what = client->header_size == 0 ? "broke the connection off" WHEN_IT_LASTS : BROKEN;
+        what = client->header_size == 0 ? "reset the connection" WHEN_IT_LASTS : BROKEN;
         break;
     case CURLE_GOT_NOTHING:
-        what = "closed the connection without an answer" WHEN_IT_LASTS;
+        what = "closed the connection without a response" WHEN_IT_LASTS;
         break;
     case CURLE_PARTIAL_FILE:
-        what = "broke its answer off" WHEN_IT_LASTS;
+        what = "returned a truncated response" WHEN_IT_LASTS;
         break;
     case CURLE_WRITE_ERROR:
         what = client->overflow ? TOO_LARGE : BROKEN;
@@ -144,7 +145,7 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
         break;
 #endif
     case CURLE_OUT_OF_MEMORY: /* curl 7 also reports this for a header line above its own limit */
-        what = is_answering(client) ? TOO_LARGE : "could not be asked: out of memory; free some";
+        what = is_answering(client) ? TOO_LARGE : "could not be queried: out of memory";
         break;
     default: /* newer versions of curl may use another error for an unreadable answer */
         break;
@@ -337,7 +338,7 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
 
     if (client == NULL || curl_global_init(CURL_GLOBAL_NOTHING) != CURLE_OK) {
         free(client);
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
     client->multi = curl_multi_init();
@@ -347,7 +348,7 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
         curl_slist_free_all(client->headers);
         curl_global_cleanup();
         free(client);
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
     client->loop = loop;

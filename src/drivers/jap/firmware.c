@@ -11,9 +11,9 @@ static const struct floor {
     const char *text;
 } floors[] = {
     {"A", {~0u, 0, 0}, "2G firmware has no HTTP API"},
-    {"B", {2, 1, 0}, "the oldest is B2.1.0"},
-    {"MAX v", {3, 5, 2}, "the oldest is MAX v3.5.2"},
-    {"v", {3, 5, 2}, "the oldest is MAX v3.5.2"},
+    {"B", {2, 1, 0}, "the minimum is B2.1.0"},
+    {"MAX v", {3, 5, 2}, "the minimum is MAX v3.5.2"},
+    {"v", {3, 5, 2}, "the minimum is MAX v3.5.2"},
 };
 
 bool yk_jap_firmware_warning(const char *firmware, char warning[YK_JAP_REASON_MAX])
@@ -34,7 +34,7 @@ bool yk_jap_firmware_warning(const char *firmware, char warning[YK_JAP_REASON_MA
                     return false;
                 }
                 snprintf(warning, YK_JAP_REASON_MAX,
-                         "firmware %.40s is too old to be switched by channel; %s", firmware,
+                         "firmware %.40s is too old for channel switching; %s", firmware,
                          floors[i].text);
                 return true;
             }

@@ -28,7 +28,7 @@ static const struct yk_jap_answer *ask(struct inspection *inspection, enum yk_ja
     inspection->done = false;
     if (!yk_jap_client_ask(inspection->client, question, 0)) {
         yk_jap_answer_fail(&inspection->answer, question, YK_JAP_UNSENT,
-                           "could not be asked: out of memory; free some");
+                           "could not be queried: out of memory");
         return &inspection->answer;
     }
     while (!inspection->done) {
@@ -39,7 +39,7 @@ static const struct yk_jap_answer *ask(struct inspection *inspection, enum yk_ja
 
 static const char *word(const char *text)
 {
-    return text[0] != 0 ? text : "not said";
+    return text[0] != 0 ? text : "unknown";
 }
 
 static bool inspect_device(struct inspection *inspection, const struct yk_jap_settings *settings,
@@ -64,13 +64,12 @@ static bool inspect_device(struct inspection *inspection, const struct yk_jap_se
         warn(text);
     }
     return device->kind == right ||
-           yk_refuse(why, YK_EXIT_CONFIG, "driver.host: %s is %s, and a %s needs %s; write another",
-                     settings->host,
-                     device->kind == YK_JAP_ENCODER ? "an encoder"
-                     : device->kind == YK_JAP_DECODER
-                         ? "a decoder"
-                         : "neither decoder nor encoder, as far as it says",
-                     role == YK_ROLE_CONSUMER ? "consumer" : "producer",
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "driver.host: %s is %s, but a %s needs %s; check the address", settings->host,
+                     device->kind == YK_JAP_ENCODER   ? "an encoder"
+                     : device->kind == YK_JAP_DECODER ? "a decoder"
+                                                      : "neither a decoder nor an encoder",
+                     role == YK_ROLE_CONSUMER ? "screen" : "source",
                      role == YK_ROLE_CONSUMER ? "a decoder" : "an encoder");
 }
 
@@ -83,9 +82,10 @@ static void inspect_system(struct inspection *inspection, const struct yk_jap_se
 
     if (answer->fate == YK_JAP_ANSWERED && answer->system[0] != 0 &&
         strcmp(answer->system, "\"multicast\"") != 0) {
-        snprintf(text, sizeof text,
-                 "driver.host: %s: its system mode is %s, and channels need \"multicast\"",
-                 settings->host, answer->system);
+        snprintf(
+            text, sizeof text,
+            "driver.host: %s: its system mode is %s, but channel switching requires \"multicast\"",
+            settings->host, answer->system);
         warn(text);
     }
 }
@@ -109,7 +109,7 @@ static bool inspect_channel(struct inspection *inspection, const struct yk_jap_s
     fact(line);
     return announced < 0 || announced == answer->channel ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "media.channel: %d is announced, and %s sends on %u; set one as the other",
+                     "media.channel: %d is announced, but %s sends on %u; change one to match",
                      announced, settings->host, answer->channel);
 }
 
@@ -132,7 +132,8 @@ static bool begin_inspection(struct inspection *inspection, const struct yk_jap_
                              struct yk_refusal *why)
 {
     if (uv_loop_init(&inspection->loop) != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free memory");
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "cannot create the event loop; check the memory and open file limits");
     }
     inspection->client = yk_jap_client_open(&inspection->loop, settings->host, settings->port,
                                             inspection, answered, why);

@@ -32,7 +32,7 @@ static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk
     struct jap *self = calloc(1, sizeof *self);
 
     if (self == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
     self->site = *site;
@@ -94,8 +94,7 @@ static void advance(struct jap *self)
                           channel);
         }
         if (!yk_jap_client_ask(self->client, ask, channel)) {
-            yk_jap_answer_fail(&failure, ask, YK_JAP_UNSENT,
-                               "could not be asked: out of memory; free some");
+            yk_jap_answer_fail(&failure, ask, YK_JAP_UNSENT, "could not be queried: out of memory");
             yk_jap_tuner_answer(&self->tuner, &failure, uv_hrtime());
         }
     }
@@ -120,7 +119,7 @@ static void log_device(struct jap *self, const struct yk_jap_device *device)
         return;
     }
     memcpy(self->known_as, text, sizeof text);
-    self->env.log(self->env.host, YK_LOG_INFO, "%s: is %s", self->settings.host, text);
+    self->env.log(self->env.host, YK_LOG_INFO, "%s: detected %s", self->settings.host, text);
     if (yk_jap_firmware_warning(device->firmware, warning)) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s", self->settings.host, warning);
     }
@@ -134,7 +133,7 @@ static void answered(void *context, const struct yk_jap_answer *answer)
         log_device(self, &answer->device);
     }
     if (answer->ask == YK_JAP_ASK_SET && answer->fate != YK_JAP_ANSWERED) {
-        self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; its channel is read back",
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; verifying its channel",
                       self->settings.host, answer->reason);
     }
     yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
@@ -175,7 +174,7 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
     } else if (self->site.role == YK_ROLE_CONSUMER &&
                media.channel == self->settings.park_channel) {
         yk_refuse(&why, YK_EXIT_CONFIG,
-                  "media.channel: %u is this decoder's park_channel; give one of them another",
+                  "media.channel: %u is this decoder's park_channel; change one of them",
                   media.channel);
         yk_jap_tuner_refuse(&self->tuner, why.text);
     } else {

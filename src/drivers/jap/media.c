@@ -43,19 +43,19 @@ static bool check_pair(const struct yk_jap_media *media, const char *encoded,
 
     if (media->group[0] < 224 || media->group[0] > 239) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is not a multicast address; write the encoder's own",
+                         "media.group: %s is not a multicast address; use the encoder's group",
                          encoded);
     }
     if (channel < 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s has no channel, for its last two octets may be 0 to %d; "
-                         "write the encoder's own",
+                         "media.group: %s does not map to a channel (the last two octets must be 0 "
+                         "to %d); use the encoder's group",
                          encoded, OCTET_MAX);
     }
     if (channel != media->channel) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media: channel %d and group %s disagree, for that group is channel %d; "
-                         "write the encoder's own",
+                         "media: channel %d does not match group %s, which is channel %d; use the "
+                         "encoder's values",
                          media->channel, encoded, channel);
     }
     return memcmp(media->group, control, 4) != 0 ||
@@ -71,11 +71,11 @@ static bool read_channel(struct yk_jap_media *media, const struct yk_json *json,
     uint64_t channel;
 
     if (token == 0) {
-        return yk_member_missing("media", "channel", "the encoder's channel, like 7", why);
+        return yk_member_missing("media", "channel", "the encoder's channel, such as 7", why);
     }
     if (!yk_json_get_uint(json, token, &channel) || channel > YK_JAP_CHANNEL_MAX) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.channel: %s is not a channel; write an integer from 0 to %d",
+                         "media.channel: %s is not a channel; use an integer from 0 to %d",
                          YK_ANNOUNCED(json, token), YK_JAP_CHANNEL_MAX);
     }
     media->channel = (uint16_t)channel;
@@ -89,12 +89,13 @@ static bool read_group(struct yk_jap_media *media, char text[INET_ADDRSTRLEN],
     size_t token = yk_json_member(json, 0, "group");
 
     if (token == 0) {
-        return yk_member_missing("media", "group", "the channel's group, like \"239.92.0.7\"", why);
+        return yk_member_missing("media", "group", "the channel's group, such as \"239.92.0.7\"",
+                                 why);
     }
     if (!yk_announced_string(text, INET_ADDRSTRLEN, json, token) ||
         !parse_group(media->group, text)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is not an IPv4 address; write one like \"239.92.0.7\"",
+                         "media.group: %s is not an IPv4 address; example: \"239.92.0.7\"",
                          YK_ANNOUNCED(json, token));
     }
     return check_pair(media, YK_ANNOUNCED(json, token), control, why);
@@ -109,7 +110,7 @@ static bool read_media(struct yk_jap_media *media, char group[INET_ADDRSTRLEN],
     if (!yk_announced_index(&index, json)) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "media: no object; write one like {\"channel\": 7, \"group\": \"239.92.0.7\"}");
+            "media: not an object; example: {\"channel\": 7, \"group\": \"239.92.0.7\"}");
     }
     if (!read_channel(media, &index, why) || !read_group(media, group, &index, control, why)) {
         return false;
@@ -137,7 +138,8 @@ bool yk_jap_media_check(struct yk_jap_media *media, struct yk_slice json, const 
     }
     inet_ntop(AF_INET, media->group, plain, sizeof plain);
     return strcmp(plain, group) == 0 ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "media.group: \"%s\" is padded, which others cannot read; write \"%s\"", group,
-                     plain);
+           yk_refuse(
+               why, YK_EXIT_CONFIG,
+               "media.group: \"%s\" has leading zeros, which other programs may reject; use \"%s\"",
+               group, plain);
 }

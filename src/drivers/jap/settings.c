@@ -25,14 +25,13 @@ static bool parse_host(struct yk_jap_settings *settings, const json_t *config,
         return false;
     }
     if (host == NULL) {
-        return yk_member_missing(JSON_PATH, "host", "the device's IPv4 address, like \"10.0.5.20\"",
-                                 why);
+        return yk_member_missing(JSON_PATH, "host",
+                                 "the device's IPv4 address, such as \"10.0.5.20\"", why);
     }
     if (inet_pton(AF_INET, host, &address) != 1 || !is_host_address(address)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH
-                         ".host: %s is not a host's IPv4 address; write the device's own, "
-                         "like \"10.0.5.20\"",
+                         JSON_PATH ".host: %s is not a unicast IPv4 address; use the device's "
+                                   "address, such as \"10.0.5.20\"",
                          YK_SHOWN(json_object_get(config, "host")));
     }
     inet_ntop(AF_INET, &address, settings->host, sizeof settings->host);
@@ -54,8 +53,7 @@ bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *confi
     }
     if (role == YK_ROLE_PRODUCER && json_object_get(config, "park_channel") != NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".park_channel: %d on a producer, whose channel is never set; "
-                                   "remove it",
+                         JSON_PATH ".park_channel: %d is not allowed on a source; remove it",
                          (int)park);
     }
     settings->port = (uint16_t)port;

@@ -108,7 +108,7 @@ void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *me
     }
     describe_goal(tuner, YK_JAP_TUNE, media->channel, media->text);
     if (tuner->status != YK_REPORT_PENDING || !same) {
-        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: asked for %s", tuner->host,
+        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
                    tuner->what);
     }
     tuner->event_log = true;
@@ -125,7 +125,7 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
     }
     snprintf(text, sizeof text, "park channel %u", channel);
     describe_goal(tuner, YK_JAP_PARK, channel, text);
-    set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: asked for %s", tuner->host,
+    set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NONE, "%s: requested %s", tuner->host,
                tuner->what);
     tuner->event_log = false;
 }
@@ -184,19 +184,19 @@ static void arrived(struct yk_jap_tuner *tuner, yk_time now)
     if (tuner->goal == YK_JAP_PARK) {
         yk_jap_tuner_leave(tuner);
     } else if (tuner->role == YK_ROLE_PRODUCER) {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, says %s",
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, status %s",
                    tuner->device.model, tuner->what,
-                   tuner->device.status[0] != 0 ? tuner->device.status : "nothing of its health");
+                   tuner->device.status[0] != 0 ? tuner->device.status : "unknown");
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, read back", tuner->what);
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, verified", tuner->what);
     }
 }
 
 static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *device, yk_time now)
 {
     enum yk_jap_kind right = tuner->role == YK_ROLE_CONSUMER ? YK_JAP_DECODER : YK_JAP_ENCODER;
-    const char *need = tuner->role == YK_ROLE_CONSUMER ? "a consumer needs a decoder"
-                                                       : "a producer needs an encoder";
+    const char *need =
+        tuner->role == YK_ROLE_CONSUMER ? "a screen needs a decoder" : "a source needs an encoder";
 
     tuner->device = *device;
     if (device->kind == right && tuner->role == YK_ROLE_PRODUCER && tuner->step == YK_JAP_WATCH &&
@@ -211,12 +211,12 @@ static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *de
     }
     if (device->kind == YK_JAP_KIND_UNKNOWN) {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
-                   "%s: is neither decoder nor encoder by its mode %.40s and model %.40s; %s",
+                   "%s: is neither a decoder nor an encoder (mode %.40s, model %.40s); %s",
                    tuner->host, device->mode[0] != 0 ? device->mode : "(none)",
                    device->model[0] != 0 ? device->model : "(none)", need);
     } else {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
-                   "%s: is %s (mode %.40s, model %.40s), and %s; look at driver.host", tuner->host,
+                   "%s: is %s (mode %.40s, model %.40s), but %s; check driver.host", tuner->host,
                    device->kind == YK_JAP_ENCODER ? "an encoder" : "a decoder", device->mode,
                    device->model, need);
     }
@@ -237,11 +237,12 @@ static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
     watch(tuner, now);
     if (tuner->left > 1) {
         set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
-                   "%s: left %s for channel %u, %u times in short: something else switches it too",
+                   "%s: changed from %s to channel %u, %u times in a row: another system is also "
+                   "switching it",
                    tuner->host, tuner->what, channel, tuner->left);
     } else {
         set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
-                   "%s: left %s for channel %u; it is set again", tuner->host, tuner->what,
+                   "%s: changed from %s to channel %u; switching it back", tuner->host, tuner->what,
                    channel);
     }
 }
@@ -261,14 +262,13 @@ static void still_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
     }
     if (tuner->set_reason[0] != 0) {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-                   "%s: is on channel %u, not %s; when told to switch, it %s", tuner->host, channel,
+                   "%s: is on channel %u, not %s; switching failed: it %s", tuner->host, channel,
                    tuner->what, tuner->set_reason);
     } else {
-        set_detail(
-            tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-            "%s: is on channel %u, not %s, though it answered OK; is it in Unified mode, and not "
-            "VLAN-switched?",
-            tuner->host, channel, tuner->what);
+        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
+                   "%s: is on channel %u, not %s, although it returned OK; check that it uses "
+                   "Unified mode, not VLAN switching",
+                   tuner->host, channel, tuner->what);
     }
     failed(tuner, YK_JAP_ANSWERED, now);
 }
@@ -277,8 +277,8 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
 {
     if (tuner->role == YK_ROLE_PRODUCER) {
         set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_CHANNEL,
-                   "%s: sends on channel %u, and %s is announced; set one as the other",
-                   tuner->host, channel, tuner->what);
+                   "%s: sends on channel %u, but %s is announced; change one to match", tuner->host,
+                   channel, tuner->what);
         failed(tuner, YK_JAP_ANSWERED, now);
         return;
     }

@@ -21,7 +21,7 @@ static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk
     }
     self = calloc(1, sizeof *self);
     if (self == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
     }
     return self;
 }
@@ -49,7 +49,7 @@ static void poll_driver(void *context)
 
     if (self->attached) {
         self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE, 0,
-                         "null driver: takes any media, touches nothing");
+                         "simulated, no video");
     } else {
         self->env.report(self->env.host, self->generation, YK_REPORT_IDLE, 0, "");
     }
@@ -79,7 +79,7 @@ static void refresh(void *context)
 {
     struct null *self = context;
 
-    self->env.log(self->env.host, YK_LOG_INFO, "a key frame is requested");
+    self->env.log(self->env.host, YK_LOG_INFO, "keyframe requested");
 }
 
 static bool say(void *context, const char *text, bool is_large)

@@ -307,16 +307,16 @@ static const char *step_names(enum yk_usbip_step step)
 {
     switch (step) {
     case YK_USBIP_ENTER:
-        return "entering it into match_busid of usbip-host";
+        return "adding it to usbip-host's match_busid";
     case YK_USBIP_ACQUIRE:
-        return "taking it from its driver";
+        return "unbinding it from its driver";
     case YK_USBIP_BIND:
         return "binding it to usbip-host";
     case YK_USBIP_UNBIND:
         return "unbinding it from usbip-host";
     case YK_USBIP_REMOVE:
     case YK_USBIP_RETURN:
-        return "giving it back to its own driver";
+        return "restoring its original driver";
     case YK_USBIP_REST:
     case YK_USBIP_SAVE_JOURNAL:
         break;
@@ -330,7 +330,7 @@ static void describe_failure(const struct yk_usbip_item *item, char *text, size_
 
     snprintf(text, capacity, "%s: %s: %s; %s", item->busid, step_names(item->failed),
              strerror(item->error),
-             denied ? "run the agent as root" : "it is tried again; \"dmesg\" may say more");
+             denied ? "run the agent as root" : "retrying; see \"dmesg\" for details");
 }
 
 static void describe_mismatch(const struct yk_usbip_item *item, char *text, size_t capacity)
@@ -340,16 +340,18 @@ static void describe_mismatch(const struct yk_usbip_item *item, char *text, size
     if (!seen->present) {
         snprintf(text, capacity, "%s: not plugged in", item->busid);
     } else if (seen->hub) {
-        snprintf(text, capacity, "%s: is a hub; name the devices behind it, like %s.1", item->busid,
-                 item->busid);
+        snprintf(text, capacity, "%s: is a hub; specify the devices connected to it, such as %s.1",
+                 item->busid, item->busid);
     } else if (seen->imported) {
         snprintf(text, capacity,
-                 "%s: this host imports it itself; export it where it is plugged in", item->busid);
+                 "%s: is an imported device; export it from the host it is plugged into",
+                 item->busid);
     } else {
-        snprintf(text, capacity,
-                 "%s: another device is there (%04x:%04x%s%.40s); plug in the configured one",
-                 item->busid, seen->vendor, seen->product, seen->serial[0] != 0 ? ", serial " : "",
-                 seen->serial);
+        snprintf(
+            text, capacity,
+            "%s: a different device is plugged in (%04x:%04x%s%.40s); plug in the configured one",
+            item->busid, seen->vendor, seen->product, seen->serial[0] != 0 ? ", serial " : "",
+            seen->serial);
     }
 }
 
@@ -357,26 +359,26 @@ bool yk_usbip_item_problem(const struct yk_usbip_binder *binder, const struct yk
                            char *text, size_t capacity)
 {
     if (!binder->loaded) {
-        snprintf(text, capacity, "kernel module usbip-host is missing; modprobe usbip-host");
+        snprintf(text, capacity, "kernel module usbip-host is missing; run modprobe usbip-host");
     } else if (!yk_usbip_item_is_right(item)) {
         describe_mismatch(item, text, capacity);
     } else if (item->failed != YK_USBIP_REST) {
         describe_failure(item, text, capacity);
     } else if (yk_usbip_item_is_bound(item) && item->seen.status == YK_USBIP_EXPORT_BROKEN &&
                item->hold != YK_USBIP_BOUND) {
-        snprintf(text, capacity,
-                 "%s: usbip-host has it in error state; usbip unbind -b %s, then usbip bind -b %s",
-                 item->busid, item->busid, item->busid);
-    } else if (!yk_usbip_item_is_bound(item) && item->let_go != 0) {
-        snprintf(text, capacity,
-                 "%s: somebody unbound it; usbip bind -b %s, or restart the agent to have it bound",
-                 item->busid, item->busid);
-    } else if (!yk_usbip_item_is_bound(item) && table_is_full(binder, item)) {
         snprintf(
             text, capacity,
-            "%s: usbip-host remembers %d busids and no more; usbip unbind one of them, or load "
-            "usbip-host again, which ends all its exports",
-            item->busid, YK_USBIP_TABLE_MAX);
+            "%s: usbip-host reports an error state; run usbip unbind -b %s, then usbip bind -b %s",
+            item->busid, item->busid, item->busid);
+    } else if (!yk_usbip_item_is_bound(item) && item->let_go != 0) {
+        snprintf(text, capacity,
+                 "%s: unbound by another program; run usbip bind -b %s, or restart the agent",
+                 item->busid, item->busid);
+    } else if (!yk_usbip_item_is_bound(item) && table_is_full(binder, item)) {
+        snprintf(text, capacity,
+                 "%s: usbip-host is limited to %d busids; release one with usbip unbind, or reload "
+                 "usbip-host, which ends all exports",
+                 item->busid, YK_USBIP_TABLE_MAX);
     } else {
         return false;
     }

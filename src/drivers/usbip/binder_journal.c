@@ -73,9 +73,8 @@ static bool decode(void *binder, const json_t *root)
 static const struct yk_usbip_journal_form form = {
     .size = sizeof(struct yk_usbip_binder),
     .text_max = YK_USBIP_BINDER_JOURNAL_MAX,
-    .no_journal =
-        "is not a journal of bindings; unbind with \"usbip unbind\" what yoke bound, and remove "
-        "the file",
+    .no_journal = "is not a valid binding journal; release yoke's devices with \"usbip unbind\", "
+                  "and remove the file",
     .meanwhile = "nothing is bound or unbound",
     .decode = decode,
 };

@@ -351,7 +351,7 @@ static void load(struct consumer *self)
 
     self->trouble.text[0] = 0;
     if (journal == NULL) {
-        yk_refuse(&self->trouble, YK_EXIT_INTERNAL, "out of memory; free some");
+        yk_refuse(&self->trouble, YK_EXIT_INTERNAL, "out of memory");
     } else if (!yk_usbip_boot_id(self->boot_id, self->paths, cause)) {
         yk_refuse(&self->trouble, YK_EXIT_CONFIG, "%s", cause);
     } else if (yk_usbip_journal_load(journal, self->journal_file, self->node_id, self->boot_id,

@@ -97,11 +97,11 @@ static void mark_suspect(struct yk_usbip_reconciler *reconciler, struct yk_usbip
     entry->port = port->status.number;
     entry->stamp = port->stamp;
     reconciler->dirty = true;
-    yk_usbip_report(
-        reconciler,
-        "manual recovery required: port %u may hold %s of %s:%u for us, and no record proves it; "
-        "if nothing else uses it: %s",
-        entry->port, entry->target.busid, entry->target.host, entry->target.port, remedy);
+    yk_usbip_report(reconciler,
+                    "manual recovery required: port %u may hold this node's import of %s from "
+                    "%s:%u, but has no matching record; if nothing else uses it, run: %s",
+                    entry->port, entry->target.busid, entry->target.host, entry->target.port,
+                    remedy);
 }
 
 /* Marks all ports that may be ours: there is no proof which one is. */
@@ -138,10 +138,10 @@ static void give_up_attach(struct yk_usbip_reconciler *reconciler,
         if (port->status.state != YK_USBIP_FREE && port->has_target &&
             yk_usbip_target_equal(&port->target, target)) {
             write_remedy(remedy, port->status.number);
-            yk_usbip_fail(reconciler,
-                          "%s is imported here already, at port %u, by another program; let that "
-                          "go (%s), and it is attached",
-                          target->busid, port->status.number, remedy);
+            yk_usbip_fail(
+                reconciler,
+                "%s is already imported on port %u by another program; detach it first (%s)",
+                target->busid, port->status.number, remedy);
         }
     }
     yk_usbip_fail(reconciler, "%s", reconciler->outcome);
@@ -184,11 +184,10 @@ static void follow_coming(struct yk_usbip_reconciler *reconciler, struct yk_usbi
 {
     if (now - entry->now.since >= YK_USBIP_APPEAR && !entry->now.is_invalid) {
         entry->now.is_invalid = true;
-        yk_usbip_fail(
-            reconciler,
-            "%s of %s:%u was imported at port %u and its device did not appear; see the kernel's "
-            "log, and replug it at the producer",
-            entry->target.busid, entry->target.host, entry->target.port, entry->port);
+        yk_usbip_fail(reconciler,
+                      "%s from %s:%u was imported on port %u, but the device did not appear; check "
+                      "the kernel log, and replug it at the source",
+                      entry->target.busid, entry->target.host, entry->target.port, entry->port);
     }
 }
 
@@ -232,14 +231,13 @@ static bool follow(struct yk_usbip_reconciler *reconciler, size_t i,
         return true;
     case YK_USBIP_LOST:
         if (is_missing_for(entry, YK_USBIP_MISSING, now) && !entry->now.is_invalid) {
-            yk_usbip_drifted(reconciler, entry,
-                             "has lost its device on this host; it is created again");
+            yk_usbip_drifted(reconciler, entry, "has lost its device on this host; reattaching");
             entry->now.is_invalid = true;
         }
         return true;
     case YK_USBIP_DOUBTFUL:
         if (is_missing_for(entry, YK_USBIP_SETTLE, now)) {
-            yk_usbip_drifted(reconciler, entry, "is not provably ours any more");
+            yk_usbip_drifted(reconciler, entry, "can no longer be verified as this node's import");
             mark_suspect(reconciler, entry, port);
         }
         return true;
@@ -253,15 +251,16 @@ static bool follow(struct yk_usbip_reconciler *reconciler, size_t i,
             return true;
         }
         yk_usbip_drifted(reconciler, entry,
-                         "is free: the producer let it go, or it was unplugged there");
+                         "is free: the device was released or unplugged at the source");
         break;
     case YK_USBIP_OTHERS:
-        yk_usbip_drifted(reconciler, entry, "has another import now");
+        yk_usbip_drifted(reconciler, entry, "is now used by another import");
         break;
     }
     if (entry->stage == YK_USBIP_MADE && reconciler->trying &&
         entry->now.attempt == reconciler->attempt) {
-        yk_usbip_fail(reconciler, "%s of %s:%u came and went again; see the producer's log",
+        yk_usbip_fail(reconciler,
+                      "%s from %s:%u disconnected right after attaching; check the source's log",
                       entry->target.busid, entry->target.host, entry->target.port);
     }
     yk_usbip_drop(reconciler, i);
@@ -288,7 +287,7 @@ void yk_usbip_follow(struct yk_usbip_reconciler *reconciler, const struct yk_usb
 
         if (stage == YK_USBIP_SUSPECT &&
             is_suspect_resolved(&reconciler->journal.entries[i], seen)) {
-            yk_usbip_report(reconciler, "port %u needs no recovery any more",
+            yk_usbip_report(reconciler, "port %u no longer needs recovery",
                             reconciler->journal.entries[i].port);
             yk_usbip_drop(reconciler, i);
         } else if (stage == YK_USBIP_SUSPECT || stage == YK_USBIP_INTENT ||

@@ -26,9 +26,10 @@ static bool decode_root(const struct yk_usbip_journal_form *form, void *journal,
         return refuse_corrupt(form, path, why);
     }
     if (strcmp(node, node_id) != 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "journal_file %.200s: is that of node \"%.64s\"; give each node its own",
-                         path, node);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "journal_file %.200s: belongs to node \"%.64s\"; use a separate file for each node",
+            path, node);
     }
     if (strcmp(boot, boot_id) == 0 && !form->decode(journal, root)) {
         memset(journal, 0, form->size);
@@ -73,7 +74,7 @@ bool yk_usbip_journal_file_load(const struct yk_usbip_journal_form *form, void *
         ok = yk_usbip_journal_file_decode(form, journal, (struct yk_slice){text, size}, path,
                                           node_id, boot_id, why);
     } else if (!absent) {
-        yk_refuse(why, YK_EXIT_CONFIG, "journal_file %.200s: %s; until it can be read %s", path,
+        yk_refuse(why, YK_EXIT_CONFIG, "journal_file %.200s: %s; until it can be read, %s", path,
                   cause, form->meanwhile);
     }
     free(text);

@@ -27,13 +27,13 @@ static bool read_host(struct yk_usbip_target *target, const struct yk_json *json
     size_t token = yk_json_member(json, 0, "host");
 
     if (token == 0) {
-        return yk_member_missing("media", "host", "the producer's IPv4 address", why);
+        return yk_member_missing("media", "host", "the source's IPv4 address", why);
     }
     if (!yk_announced_string(target->host, INET_ADDRSTRLEN, json, token) ||
         !yk_usbip_host_is_valid(target->host)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.host: %s is not the IPv4 address of a host; let the producer "
-                         "announce one like \"10.0.5.3\"",
+                         "media.host: %s is not a unicast IPv4 address; the source must announce "
+                         "one such as \"10.0.5.3\"",
                          YK_ANNOUNCED(json, token));
     }
     return true;
@@ -45,13 +45,13 @@ static bool read_port(struct yk_usbip_target *target, const struct yk_json *json
     size_t token = yk_json_member(json, 0, "port");
 
     if (token == 0) {
-        return yk_member_missing("media", "port", "the TCP port of usbipd, like 3240", why);
+        return yk_member_missing("media", "port", "the TCP port of usbipd, such as 3240", why);
     }
     if (!yk_announced_port(&target->port, json, token)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.port: %s is not a port; let the producer announce an integer from "
-                         "1 to 65535",
-                         YK_ANNOUNCED(json, token));
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "media.port: %s is not a port; the source must announce an integer from 1 to 65535",
+            YK_ANNOUNCED(json, token));
     }
     return true;
 }
@@ -64,22 +64,22 @@ static bool read_busid(struct yk_usbip_media *media, const struct yk_usbip_targe
 
     if (!yk_announced_string(text, sizeof text, json, token) ||
         !yk_usbip_busid_parse(target.busid, yk_slice_of(text))) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.busids[%zu]: %s is not a busid; let the producer announce one like "
-                         "\"1-1.2\"",
-                         media->count, YK_ANNOUNCED(json, token));
-    }
-    if (yk_usbip_media_has(media, &target)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.busids[%zu]: %s is there twice; let the producer announce it once",
-                         media->count, YK_ANNOUNCED(json, token));
-    }
-    if (!yk_usbip_record_fits(&target)) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "media.busids[%zu]: %s with this host is too long for the record of usbip; "
-            "plug the device in nearer to the host",
+            "media.busids[%zu]: %s is not a busid; the source must announce one such as \"1-1.2\"",
             media->count, YK_ANNOUNCED(json, token));
+    }
+    if (yk_usbip_media_has(media, &target)) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "media.busids[%zu]: %s is listed twice; remove the duplicate at the source",
+            media->count, YK_ANNOUNCED(json, token));
+    }
+    if (!yk_usbip_record_fits(&target)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "media.busids[%zu]: %s and the host address are too long for usbip's "
+                         "record; connect the device through fewer hubs",
+                         media->count, YK_ANNOUNCED(json, token));
     }
     media->targets[media->count++] = target;
     return true;
@@ -92,19 +92,19 @@ static bool read_busids(struct yk_usbip_media *media, const struct yk_usbip_targ
     size_t end;
 
     if (token == 0) {
-        return yk_member_missing("media", "busids", "the producer's devices, like [\"1-1\"]", why);
+        return yk_member_missing("media", "busids", "the source's devices, such as [\"1-1\"]", why);
     }
     end = json->tokens[token].next;
     if (json->tokens[token].type != YK_JSON_ARRAY || end == token + 1) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.busids: %s is not a list of devices; let the producer announce one "
-                         "like [\"1-1\"]",
+                         "media.busids: %s is not a list of devices; the source must announce one "
+                         "such as [\"1-1\"]",
                          YK_ANNOUNCED(json, token));
     }
     for (size_t at = token + 1; at < end; at = json->tokens[at].next) {
         if (media->count == YK_USBIP_BUSIDS_MAX) {
             return yk_refuse(why, YK_EXIT_CONFIG,
-                             "media.busids: more than %d; let the producer announce fewer",
+                             "media.busids: more than %d devices; export fewer from the source",
                              YK_USBIP_BUSIDS_MAX);
         }
         if (!read_busid(media, site, json, at, why)) {
@@ -123,7 +123,7 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
     memset(media, 0, sizeof *media);
     memset(&site, 0, sizeof site);
     if (!yk_announced_index(&index, json)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "media: no object; write one like " EXAMPLE);
+        return yk_refuse(why, YK_EXIT_CONFIG, "media: not an object; example: " EXAMPLE);
     }
     ok = read_host(&site, &index, why) && read_port(&site, &index, why) &&
          read_busids(media, &site, &index, why);

@@ -22,22 +22,23 @@ void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role
 
     if (!is_there(consumes ? paths->vhci : paths->host_driver)) {
         snprintf(line, sizeof line,
-                 "usbip: missing: kernel module %s; modprobe %s, and name it in "
+                 "usbip: missing: kernel module %s; run modprobe %s, and add it to "
                  "/etc/modules-load.d/yoke.conf",
                  module, module);
         note(line);
         all = false;
     }
     if (!yk_file_is_program(paths->tool)) {
-        snprintf(line, sizeof line, "usbip: missing: program %s; apt install usbip", paths->tool);
+        snprintf(line, sizeof line, "usbip: missing: program %s; run apt install usbip",
+                 paths->tool);
         note(line);
         all = false;
     }
     if (geteuid() != 0) {
-        note("usbip: missing: root; the agent has to run as root to reach the kernel's ports");
+        note("usbip: missing: root privileges; run the agent as root");
         all = false;
     }
     if (all) {
-        note("usbip: kernel module, program and root are there");
+        note("usbip: kernel module, program and root privileges are available");
     }
 }

@@ -14,23 +14,24 @@ static const struct hint {
     const char *meaning;
 } hints[] = {
     {"Device busy", true,
-     "is busy at %s: another host imports it, or this one did before it crashed; unpair that "
-     "consumer, or on the producer: usbip unbind and bind"},
+     "is busy at %s: imported by another host, or by this one before a crash; unpair that USB "
+     "port, or run usbip unbind and bind on the source"},
     {"Device not found", false,
      "is not exported at %s; plug it in there, or bind it to usbip-host"},
-    {"error state", false, "is in error state at %s; on the producer: usbip unbind and bind"},
-    {"version mismatch", false, "cannot be had: what answers at %s is not usbipd; check the port"},
+    {"error state", false, "is in an error state at %s; run usbip unbind and bind on the source"},
+    {"version mismatch", false, "is unavailable: the service at %s is not usbipd; check the port"},
     {"tcp connect", false,
-     "cannot be had: no connection to %s; is usbipd up there, and let through?"},
+     "is unavailable: no connection to %s; check usbipd and the firewall on that host"},
     {"record connection", false,
-     "of %s was imported and not recorded: /var/run/vhci_hcd cannot be written; make room there"},
-    {"import device", false, "of %s is not taken by the kernel; run as root, and check its speed"},
+     "from %s was imported but not recorded: cannot write to /var/run/vhci_hcd; free some space "
+     "there"},
+    {"import device", false,
+     "from %s was rejected by the kernel; run as root, and check the device's speed"},
     {"udev_device_new_from_subsystem_sysname", false,
-     "of %s cannot be imported: vhci-hcd is not loaded; modprobe vhci-hcd"},
+     "from %s cannot be imported: vhci-hcd is not loaded; run modprobe vhci-hcd"},
     {"open vhci_driver", true,
-     "of %s cannot be imported now: usbip cannot read the ports; one may be coming up, or have "
-     "lost "
-     "its device (\"usbip port\" fails too: write its number to .../vhci_hcd.0/detach)"},
+     "from %s cannot be imported now: usbip cannot read the ports; one is initializing or has lost "
+     "its device (if \"usbip port\" also fails, write its number to .../vhci_hcd.0/detach)"},
 };
 
 static bool contains(struct yk_slice text, const char *words)
@@ -62,7 +63,7 @@ static void read_refusal(struct yk_usbip_outcome *outcome, struct yk_slice outpu
     } /* go back to the start of the last line */
     yk_escape(line, sizeof line, (const char *)output.data + from, output.size - from);
     snprintf(outcome->text, sizeof outcome->text,
-             "%s of %.40s: usbip failed with \"%s\"; ask the producer's /etc/hosts.deny and log",
+             "%s from %.40s: usbip failed with \"%s\"; check the source's /etc/hosts.deny and log",
              busid, peer, line);
 }
 
@@ -80,25 +81,25 @@ void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usb
             read_refusal(outcome, end->output, busid, peer);
         } else {
             snprintf(outcome->text, sizeof outcome->text,
-                     "%s of %s was imported and went at once; see the kernel's log", busid, peer);
+                     "%s from %s was imported but disconnected immediately; check the kernel log",
+                     busid, peer);
         }
         break;
     case YK_PROCESS_SIGNALLED:
         snprintf(outcome->text, sizeof outcome->text,
-                 end->late ? "%s of %s: no answer in time; is the producer up, and nothing else "
-                             "attaching here?"
-                           : "%s of %s: usbip was ended by a signal",
+                 end->late ? "%s from %s: timed out; check that the source is online and that no "
+                             "other attach is running here"
+                           : "%s from %s: usbip was killed by a signal",
                  busid, peer);
         break;
     case YK_PROCESS_UNSTARTED:
         snprintf(outcome->text, sizeof outcome->text,
-                 "the program usbip cannot be started: %s; apt install usbip",
-                 strerror(end->number));
+                 "cannot start usbip: %s; run apt install usbip", strerror(end->number));
         break;
     case YK_PROCESS_ABANDONED:
         outcome->stuck = true;
         snprintf(outcome->text, sizeof outcome->text,
-                 "%s of %s: usbip does not end even when killed; see the kernel's log", busid,
+                 "%s from %s: usbip does not exit even after SIGKILL; check the kernel log", busid,
                  peer);
         break;
     }

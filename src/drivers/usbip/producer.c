@@ -139,13 +139,13 @@ static void report_state(struct producer *self, bool again)
                 return;
             }
             status = YK_REPORT_PENDING;
-            strcpy(text, "giving the devices back");
+            strcpy(text, "releasing the devices");
         }
     } else {
         yk_usbip_problem_text(&facts, text, &waits);
         if (waits) {
-            strcpy(text, self->act.busy || self->saver.busy ? "binding the devices"
-                                                            : "usbipd is being asked");
+            strcpy(text,
+                   self->act.busy || self->saver.busy ? "binding the devices" : "querying usbipd");
         } else if (text[0] != 0) {
             status = YK_REPORT_ERROR;
         } else {

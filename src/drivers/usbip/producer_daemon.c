@@ -14,9 +14,9 @@ static void on_end(struct yk_usbip_daemon *daemon, const char *text)
     daemon->env->log(daemon->env->host, daemon->stopping ? YK_LOG_INFO : YK_LOG_WARNING, "%s",
                      text);
     if (yk_process_end(daemon->process)->way == YK_PROCESS_UNSTARTED) {
-        snprintf(daemon->end, sizeof daemon->end, "%.180s; apt install usbip", text);
+        snprintf(daemon->end, sizeof daemon->end, "%.180s; run apt install usbip", text);
     } else {
-        snprintf(daemon->end, sizeof daemon->end, "%.180s; is port %u taken? see ss -ltnp", text,
+        snprintf(daemon->end, sizeof daemon->end, "%.180s; is port %u in use? see ss -ltnp", text,
                  daemon->port);
     }
     daemon->process = NULL;
@@ -29,7 +29,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     if (event == YK_PROCESS_ENDED) {
         on_end(daemon, text);
     } else if (event == YK_PROCESS_OUTPUT) {
-        daemon->env->log(daemon->env->host, YK_LOG_INFO, "usbipd says: %s", text);
+        daemon->env->log(daemon->env->host, YK_LOG_INFO, "usbipd: %s", text);
         return;
     } else if (event == YK_PROCESS_OVERDUE && daemon->closing) {
         yk_process_abandon(daemon->process);

@@ -35,11 +35,10 @@ static bool parse_id(struct yk_usbip_identity *identity, const json_t *object,
     }
     identity->has_id = strlen(id) == strlen(ID_EXAMPLE) && id[4] == ':' &&
                        parse_hex(&identity->vendor, id) && parse_hex(&identity->product, id + 5);
-    return identity->has_id ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s.id: %s is not a vendor and product; write them as \"lsusb\" does, like "
-                     "\"" ID_EXAMPLE "\"",
-                     json_path, YK_SHOWN(json_object_get(object, "id")));
+    return identity->has_id || yk_refuse(why, YK_EXIT_CONFIG,
+                                         "%s.id: %s is not a vendor and product id; use the form "
+                                         "shown by \"lsusb\", such as \"" ID_EXAMPLE "\"",
+                                         json_path, YK_SHOWN(json_object_get(object, "id")));
 }
 
 static bool parse_object(struct yk_usbip_export *out, const json_t *object, const char *json_path,
@@ -56,8 +55,8 @@ static bool parse_object(struct yk_usbip_export *out, const json_t *object, cons
     }
     if (*busid == NULL && !out->identity.has_id) {
         return yk_member_missing(
-            json_path, "id", "vendor and product as \"lsusb\" says them, or a socket as \"busid\"",
-            why);
+            json_path, "id",
+            "the vendor and product id from \"lsusb\", or a physical port as \"busid\"", why);
     }
     snprintf(out->identity.serial, sizeof out->identity.serial, "%s", serial);
     return true;
@@ -75,13 +74,12 @@ static bool parse_export(struct yk_usbip_settings *settings, const json_t *value
     out->is_anywhere = busid == NULL;
     if (!out->is_anywhere && !yk_usbip_busid_parse(out->busid, yk_slice_of(busid))) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s is not a busid; write one that \"usbip list -l\" says, like "
-                         "\"1-1.2\"",
+                         "%s: %s is not a busid; use one from \"usbip list -l\", such as \"1-1.2\"",
                          json_path, YK_SHOWN(value));
     }
     for (size_t i = 0; i < settings->count && !out->is_anywhere; i++) {
         if (strcmp(settings->exports[i].busid, out->busid) == 0) {
-            return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is there twice; remove one", json_path,
+            return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is listed twice; remove one", json_path,
                              YK_SHOWN(value));
         }
     }
@@ -97,16 +95,15 @@ static bool parse_busids(struct yk_usbip_settings *settings, const json_t *confi
     size_t index;
 
     if (list == NULL) {
-        return yk_member_missing(JSON_PATH, "busids",
-                                 "the devices to export, as \"usbip list -l\" says, like "
-                                 "[\"1-1.2\"]",
-                                 why);
+        return yk_member_missing(
+            JSON_PATH, "busids",
+            "the devices to export (see \"usbip list -l\"), such as [\"1-1.2\"]", why);
     }
     if (!json_is_array(list) || json_array_size(list) == 0 ||
         json_array_size(list) > YK_USBIP_BUSIDS_MAX) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".busids: %s is not a list of 1 to %d devices; write one like "
-                                   "[\"1-1.2\"]",
+                         JSON_PATH
+                         ".busids: %s is not a list of 1 to %d devices; example: [\"1-1.2\"]",
                          YK_SHOWN(list), YK_USBIP_BUSIDS_MAX);
     }
     json_array_foreach (list, index, value) {
@@ -129,7 +126,7 @@ static bool parse_boolean(bool *out, const json_t *config, const char *name, str
     *out = json_is_true(value);
     if (value != NULL && !json_is_boolean(value)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".%s: %s is neither true nor false; write one", name,
+                         JSON_PATH ".%s: %s is not a boolean; use true or false", name,
                          YK_SHOWN(value));
     }
     return true;
@@ -145,9 +142,8 @@ static bool parse_host(struct yk_usbip_settings *settings, const json_t *config,
     }
     if (host[0] != 0 && !yk_usbip_host_is_valid(host)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH
-                         ".host: \"%.64s\" is not the IPv4 address of a host; write the one "
-                         "that consumers reach, or leave it out",
+                         JSON_PATH ".host: \"%.64s\" is not a unicast IPv4 address; use an address "
+                                   "that other hosts can reach, or omit the setting",
                          host);
     }
     snprintf(settings->host, sizeof settings->host, "%.*s", INET_ADDRSTRLEN - 1, host);
@@ -190,13 +186,14 @@ static bool contradicts(const struct yk_usbip_settings *settings,
     }
     if (!same) {
         yk_refuse(why, YK_EXIT_CONFIG,
-                  "media.busids: are not those of driver.busids; remove \"media\", the driver "
-                  "makes it");
+                  "media.busids: does not match driver.busids; remove \"media\", which the driver "
+                  "generates");
     } else if (settings->host[0] != 0 && strcmp(settings->host, target->host) != 0) {
-        yk_refuse(why, YK_EXIT_CONFIG, "media.host: \"%s\" is not driver.host \"%s\"; remove one",
-                  target->host, settings->host);
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "media.host: \"%s\" does not match driver.host \"%s\"; remove one", target->host,
+                  settings->host);
     } else if (settings->port != 0 && settings->port != target->port) {
-        yk_refuse(why, YK_EXIT_CONFIG, "media.port: %u is not driver.port %u; remove one",
+        yk_refuse(why, YK_EXIT_CONFIG, "media.port: %u does not match driver.port %u; remove one",
                   target->port, settings->port);
     } else {
         return false;

@@ -34,14 +34,15 @@ static void handle_answer(struct yk_usbip_view *view, const struct yk_usbip_end 
     }
     view->cause[0] = 0;
     if (end->way == YK_PROCESS_UNSTARTED) {
-        snprintf(view->cause, sizeof view->cause, "%.60s: %.40s; apt install usbip",
+        snprintf(view->cause, sizeof view->cause, "%.60s: %.40s; run apt install usbip",
                  view->paths->tool, strerror(end->number));
     } else if (end->late) {
         snprintf(view->cause, sizeof view->cause,
-                 "usbipd at port %u does not answer; is it usbipd? see ss -ltnp", view->port);
+                 "usbipd on port %u does not respond; check what is listening with ss -ltnp",
+                 view->port);
     } else if (!answered) {
         snprintf(view->cause, sizeof view->cause,
-                 "no usbipd at port %u; start usbipd -D, or set \"usbipd\": true", view->port);
+                 "no usbipd on port %u; start usbipd -D, or set \"usbipd\": true", view->port);
     }
 }
 

@@ -42,8 +42,8 @@ static void describe_view(const struct yk_usbip_facts *facts, char problem[YK_US
 
     if (view->other_listener != 0) {
         yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
-                  "user %u listens at port %u in the place of usbipd; end that program "
-                  "(\"ss -ltnp\"), and start usbipd",
+                  "a program run by user %u is listening on port %u instead of usbipd; stop it "
+                  "(see \"ss -ltnp\") and start usbipd",
                   (unsigned)view->other_listener, facts->settings->port);
         return;
     }
@@ -62,7 +62,7 @@ static void describe_view(const struct yk_usbip_facts *facts, char problem[YK_US
             return;
         } else {
             yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
-                      "%s: bound, but usbipd at port %u does not show it; restart usbipd",
+                      "%s: bound, but usbipd on port %u does not list it; restart usbipd",
                       item->busid, facts->settings->port);
         }
     }
@@ -105,8 +105,7 @@ void yk_usbip_problem_text(const struct yk_usbip_facts *facts, char problem[YK_U
     describe_absent(facts->settings, problem);
     if (facts->host[0] == 0) {
         yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
-                  "no IPv4 address on \"%.32s\"; give it one, or set driver.host",
-                  facts->interface);
+                  "no IPv4 address on \"%.32s\"; assign one, or set driver.host", facts->interface);
     }
     if (facts->settings->usbipd && facts->daemon == NULL) {
         yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ", "%s",
@@ -136,11 +135,10 @@ void yk_usbip_evidence_text(const struct yk_usbip_facts *facts, char text[YK_USB
         const struct yk_usbip_item *item = &facts->binder->items[i];
 
         if (item->wanted && item->quiet) {
-            yk_append(
-                text, YK_USBIP_MESSAGE_MAX, "; ",
-                "%s: in use, but no traffic and nobody paired; if its importer is gone: usbip "
-                "unbind -b %s, then bind; or \"reclaim\": true",
-                item->busid, item->busid);
+            yk_append(text, YK_USBIP_MESSAGE_MAX, "; ",
+                      "%s: in use, but idle and unpaired; if its importer is offline, run usbip "
+                      "unbind -b %s, then bind, or set \"reclaim\": true",
+                      item->busid, item->busid);
             break;
         }
     }
@@ -160,8 +158,9 @@ bool yk_usbip_release_text(const struct yk_usbip_facts *facts, enum yk_report *s
 
         if (item->failed != YK_USBIP_REST && (item->hold != YK_USBIP_NOT_OURS || item->entered)) {
             *status = YK_REPORT_ERROR;
-            snprintf(text, YK_USBIP_MESSAGE_MAX, "%s: cannot be given back: %s; usbip unbind -b %s",
-                     item->busid, strerror(item->error), item->busid);
+            snprintf(text, YK_USBIP_MESSAGE_MAX,
+                     "%s: cannot be released: %s; run usbip unbind -b %s", item->busid,
+                     strerror(item->error), item->busid);
             return true;
         }
     }

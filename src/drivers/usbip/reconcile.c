@@ -34,10 +34,8 @@ static void request_lock(struct yk_usbip_reconciler *reconciler, struct yk_usbip
         reconciler->lock_since = now;
     }
     if (now - reconciler->lock_since >= YK_USBIP_LOCK_WAIT && reconciler->wanted.count == 0) {
-        yk_usbip_fail(
-            reconciler,
-            "another usbip call on this host does not end; what the previous run began is "
-            "cleared after that");
+        yk_usbip_fail(reconciler, "another usbip call on this host is still running; cleanup of "
+                                  "the previous run is waiting for it");
     }
 }
 
@@ -119,7 +117,7 @@ static bool step_release(struct yk_usbip_reconciler *reconciler, const struct yk
         }
     }
     if (overdue) {
-        yk_usbip_fail(reconciler, "port %u does not become free; see the kernel's log", port);
+        yk_usbip_fail(reconciler, "port %u was not released; check the kernel log", port);
     }
     return left;
 }
@@ -148,10 +146,8 @@ static void prepare(struct yk_usbip_reconciler *reconciler, const struct yk_usbi
     struct yk_usbip_journal *journal = &reconciler->journal;
 
     if (journal->count == YK_USBIP_ENTRIES_MAX) {
-        yk_usbip_fail(
-            reconciler,
-            "the journal is full of ports that need manual recovery; see the log, and usbip "
-            "port");
+        yk_usbip_fail(reconciler, "the journal is full of ports that need manual recovery; check "
+                                  "the log and \"usbip port\"");
         return;
     }
     journal->entries[journal->count] = (struct yk_usbip_entry){
@@ -193,11 +189,10 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
         wait_until(action, reconciler->try_due);
     } else if (!seen->may_attach) {
         yk_usbip_fail(reconciler,
-                      "the kernel takes no imports from this user; run the agent as root");
+                      "this user is not permitted to import devices; run the agent as root");
     } else if (!seen->may_record) {
-        yk_usbip_fail(reconciler,
-                      "usbip could not record an import, and could not find it again; make "
-                      "/var/run/vhci_hcd a folder that this agent can write");
+        yk_usbip_fail(reconciler, "usbip cannot record imports; make /var/run/vhci_hcd a directory "
+                                  "that the agent can write to");
     } else if (!locked) {
         request_lock(reconciler, action, now);
     } else {
@@ -350,15 +345,14 @@ void yk_usbip_saved(struct yk_usbip_reconciler *reconciler, const char *path, co
     }
     reconciler->save_due = now + YK_USBIP_SAVE_AGAIN;
     if (reconciler->trying) {
-        yk_usbip_fail(
-            reconciler,
-            "journal_file %.120s: %s; its folder must be writable and have room, until then "
-            "nothing is attached",
-            path, cause);
+        yk_usbip_fail(reconciler,
+                      "journal_file %.120s: %s; nothing is attached until its directory is "
+                      "writable and has free space",
+                      path, cause);
     } else if (reconciler->failure[0] == 0) {
         yk_usbip_report(reconciler,
-                        "journal_file %s: %s; its folder must be writable and have room", path,
-                        cause);
+                        "journal_file %s: %s; its directory must be writable and have free space",
+                        path, cause);
     }
 }
 
@@ -378,9 +372,8 @@ void yk_usbip_attached(struct yk_usbip_reconciler *reconciler,
 
 void yk_usbip_no_lock(struct yk_usbip_reconciler *reconciler, const char *path, const char *cause)
 {
-    yk_usbip_fail(reconciler,
-                  "lock file %.100s: %s; run the agent as root, with a /run it can write", path,
-                  cause);
+    yk_usbip_fail(reconciler, "lock file %.100s: %s; run the agent as root with a writable /run",
+                  path, cause);
 }
 
 void yk_usbip_listed(struct yk_usbip_reconciler *reconciler, struct yk_slice output)
@@ -390,9 +383,8 @@ void yk_usbip_listed(struct yk_usbip_reconciler *reconciler, struct yk_slice out
 
         if (entry->stage == YK_USBIP_HELD && entry->now.since < reconciler->list_started &&
             is_wanted(reconciler, entry) && yk_usbip_list_has(output, entry->target.busid)) {
-            yk_usbip_drifted(
-                reconciler, entry,
-                "is a dead import: the producer offers the device again; it is created again");
+            yk_usbip_drifted(reconciler, entry,
+                             "is a stale import: the source offers the device again; reattaching");
             entry->now.is_invalid = true;
         }
     }

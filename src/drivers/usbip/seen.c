@@ -42,7 +42,7 @@ static bool read_in(const char *folder, const char *name, char *out, size_t capa
     char path[PATH_MAX];
 
     if (snprintf(path, sizeof path, "%s/%s", folder, name) >= (int)sizeof path) {
-        snprintf(cause, YK_CAUSE_MAX, "has too long a path");
+        snprintf(cause, YK_CAUSE_MAX, "exceeds the path length limit");
         errno = ENAMETOOLONG;
         return false;
     }
@@ -60,7 +60,7 @@ static bool read_number(const char *folder, const char *name, unsigned *value,
         return false;
     }
     if (sscanf(text, "%9u%c", value, &end) != 2 || end != '\n') {
-        snprintf(cause, YK_CAUSE_MAX, "has no number in it");
+        snprintf(cause, YK_CAUSE_MAX, "does not contain a number");
         errno = EINVAL;
         return false;
     }
@@ -141,12 +141,12 @@ static bool read_controller(struct scan *scan, unsigned controller)
         snprintf(name, sizeof name, "status.%u", controller);
     }
     if (!read_in(scan->paths->vhci, name, text, sizeof text, &size, &facts, cause)) {
-        return be_unclear(seen, "%s/%s %s; load vhci-hcd again", scan->paths->vhci, name, cause);
+        return be_unclear(seen, "%s/%s %s; reload vhci-hcd", scan->paths->vhci, name, cause);
     }
     wrong =
         yk_usbip_status_parse((struct yk_slice){(const uint8_t *)text, size}, scan, handle_status);
     if (wrong > 0 && seen->readiness != YK_USBIP_UNCLEAR) {
-        be_unclear(seen, "%s/%s: line %zu is not understood; report it with your kernel's version",
+        be_unclear(seen, "%s/%s: cannot parse line %zu; report this with your kernel version",
                    scan->paths->vhci, name, wrong);
     }
     return wrong == 0;
@@ -194,13 +194,12 @@ static bool read_controllers(struct scan *scan)
     if (half_loaded || !read_number(scan->paths->vhci, "nports", &ports, cause)) {
         if (half_loaded || errno == ENOENT) {
             seen->readiness = YK_USBIP_ABSENT;
-            snprintf(
-                seen->cause, sizeof seen->cause,
-                "the kernel module vhci-hcd is not loaded; run \"modprobe vhci-hcd\", and name "
-                "it in /etc/modules-load.d for the next boot");
+            snprintf(seen->cause, sizeof seen->cause,
+                     "the kernel module vhci-hcd is not loaded; run \"modprobe vhci-hcd\", and add "
+                     "it to /etc/modules-load.d to load it at boot");
             return false;
         }
-        return be_unclear(seen, "%s/nports %s; load vhci-hcd again", scan->paths->vhci, cause);
+        return be_unclear(seen, "%s/nports %s; reload vhci-hcd", scan->paths->vhci, cause);
     }
     seen->may_attach = may_write(scan->paths->vhci, "attach");
     seen->may_record = may_record(scan->paths->records);
@@ -216,8 +215,7 @@ static bool read_controllers(struct scan *scan)
     }
     return scan->lines == ports ||
            be_unclear(seen,
-                      "%s: %u ports are told of and there are %u; report it with your "
-                      "kernel's version",
+                      "%s: %u ports are listed, expected %u; report this with your kernel version",
                       scan->paths->vhci, scan->lines, ports);
 }
 
@@ -273,16 +271,17 @@ static bool read_records(struct scan *scan)
             return true;
         }
         return be_unclear(scan->seen,
-                          errno == ENOTDIR ? "%s: %s; remove that file: usbip needs the "
-                                             "folder for its records"
-                                           : "%s: %s; run as root",
+                          errno == ENOTDIR
+                              ? "%s: %s; remove that file: usbip needs a directory there"
+                              : "%s: %s; run as root",
                           folder, strerror(errno));
     }
     for (struct dirent *entry = readdir(directory); entry != NULL && ok;
          entry = readdir(directory)) {
         ok = ++looked <= RECORDS_SCAN_MAX ||
-             be_unclear(scan->seen, "%s: more than %d entries; remove what is no record of usbip",
-                        folder, RECORDS_SCAN_MAX);
+             be_unclear(scan->seen,
+                        "%s: more than %d entries; remove files that are not usbip records", folder,
+                        RECORDS_SCAN_MAX);
         if (ok && parse_record_name(entry->d_name, &number)) {
             ok = read_record(scan, entry->d_name, number);
         }
@@ -343,7 +342,8 @@ bool yk_usbip_boot_id(char out[YK_USBIP_BOOT_ID_MAX + 1], const struct yk_usbip_
         return false;
     }
     if (size != YK_USBIP_BOOT_ID_MAX + 1 || memchr(text, 0, size) != NULL) {
-        snprintf(cause, YK_USBIP_CAUSE_MAX, "%s has no boot id in it; mount /proc", paths->boot_id);
+        snprintf(cause, YK_USBIP_CAUSE_MAX, "%s does not contain a boot id; mount /proc",
+                 paths->boot_id);
         return false;
     }
     memcpy(out, text, YK_USBIP_BOOT_ID_MAX);

@@ -61,8 +61,7 @@ yk_usbip_tool_start(uv_loop_t *loop, const char *const argv[], unsigned limit_ms
     struct yk_usbip_tool *tool = calloc(1, sizeof *tool);
 
     if (tool == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%.80s\": out of memory; free some",
-                  argv[0]);
+        yk_refuse(why, YK_EXIT_INTERNAL, "cannot start \"%.80s\": out of memory", argv[0]);
         return NULL;
     }
     tool->owner = owner;

@@ -86,22 +86,22 @@ static void add_progress(char text[YK_USBIP_TEXT_MAX], const struct yk_usbip_rec
         }
         if (entry != NULL && entry->stage == YK_USBIP_MADE) {
             yk_append(text, YK_USBIP_TEXT_MAX, "",
-                      "%s of %s:%u: imported on port %u, its device is not there yet",
-                      target->busid, target->host, target->port, entry->port);
+                      "%s from %s:%u: imported on port %u, waiting for the device", target->busid,
+                      target->host, target->port, entry->port);
         } else if (entry != NULL && entry->now.missing != 0) {
-            yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: the device at port %u is missing",
+            yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: the device on port %u is missing",
                       target->busid, entry->port);
         } else if (reconciler->lock_since != 0) {
             yk_append(text, YK_USBIP_TEXT_MAX, "",
-                      "%s of %s:%u: waiting for another usbip call on this host", target->busid,
+                      "%s from %s:%u: waiting for another usbip call on this host", target->busid,
                       target->host, target->port);
         } else {
-            yk_append(text, YK_USBIP_TEXT_MAX, "", "%s of %s:%u: being imported", target->busid,
+            yk_append(text, YK_USBIP_TEXT_MAX, "", "%s from %s:%u: importing", target->busid,
                       target->host, target->port);
         }
         return;
     }
-    yk_append(text, YK_USBIP_TEXT_MAX, "", "all is imported, and being written down");
+    yk_append(text, YK_USBIP_TEXT_MAX, "", "all devices imported; saving the journal");
 }
 
 enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
@@ -119,7 +119,7 @@ enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
         yk_append(text, YK_USBIP_TEXT_MAX, "", "%s", reconciler->failure);
         verdict = YK_REPORT_ERROR;
     } else if (unwanted != NULL) {
-        yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: letting go", unwanted->target.busid);
+        yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: detaching", unwanted->target.busid);
     } else if (!reconciler->trying && yk_usbip_all_are_up(reconciler)) {
         add_evidence(text, reconciler, seen);
         verdict = YK_REPORT_ACTIVE;

@@ -56,10 +56,10 @@ bool yk_rule_pairing_version(struct yk_rule_context *context)
         return false;
     }
     if (!read_version(context, token, &n)) {
-        return yk_rule_report(context, "a version of another form");
+        return yk_rule_report(context, "malformed version");
     }
     return n == 0 && context->received->frame.type != YK_TYPE_ANN &&
-           yk_rule_report(context, "version [0,\"\"] of an operation");
+           yk_rule_report(context, "version [0,\"\"] in an operation");
 }
 
 bool yk_rule_zero_paired(struct yk_rule_context *context)
@@ -71,7 +71,7 @@ bool yk_rule_zero_paired(struct yk_rule_context *context)
            read_version(context, version_token(context), &n) && n == 0 &&
            is(context, yk_json_member(yk_view_json(context), pairing, "producer"),
               YK_JSON_STRING) &&
-           yk_rule_report(context, "a producer under version [0,\"\"]");
+           yk_rule_report(context, "a producer with version [0,\"\"]");
 }
 
 /* `parse` returns an enum, which is an unsigned int for the compiler. */
@@ -81,7 +81,7 @@ static bool is_odd_word(struct yk_rule_context *context, const char *name,
     size_t token = yk_rule_member(context, name);
 
     return is(context, token, YK_JSON_STRING) && parse(text_of(context, token)) == 0 &&
-           yk_rule_report(context, "%s is none of them", name);
+           yk_rule_report(context, "invalid %s", name);
 }
 
 bool yk_rule_name(struct yk_rule_context *context)
@@ -146,13 +146,13 @@ bool yk_rule_slug_form(struct yk_rule_context *context)
     /* Both members have the right type, so only the form of the event's name can be wrong. */
     return is(context, event, YK_JSON_STRING) &&
            is(context, yk_rule_member(context, "detail"), YK_JSON_OBJECT) &&
-           yk_rule_report(context, "an event of another form");
+           yk_rule_report(context, "malformed event name");
 }
 
 bool yk_rule_body(struct yk_rule_context *context)
 {
     return !context->body_explained &&
-           yk_rule_report(context, "%s: a member is missing or of another type",
+           yk_rule_report(context, "%s: a member is missing or has the wrong type",
                           yk_type_name(context->received->frame.type));
 }
 
@@ -224,15 +224,15 @@ bool yk_rule_ack_reason(struct yk_rule_context *context)
     const struct yk_ack *ack = &context->received->frame.as.ack;
 
     return ack->applied != (ack->reason == YK_REASON_APPLIED) &&
-           yk_rule_report(context, "applied is %s, the reason %s", ack->applied ? "true" : "false",
-                          yk_reason_name(ack->reason));
+           yk_rule_report(context, "applied is %s, but the reason is %s",
+                          ack->applied ? "true" : "false", yk_reason_name(ack->reason));
 }
 
 bool yk_rule_evidence(struct yk_rule_context *context)
 {
     return yk_rule_member(context, "driver_status") != 0 &&
            !context->received->frame.as.ann.has_evidence &&
-           yk_rule_report(context, "driver_status of another shape");
+           yk_rule_report(context, "malformed driver_status");
 }
 
 bool yk_rule_media_budget(struct yk_rule_context *context)
@@ -263,7 +263,7 @@ bool yk_rule_self_pair(struct yk_rule_context *context)
     const struct yk_ann *ann = consumer(context);
 
     return ann != NULL && yk_id_equal(&ann->pairing.producer, &context->received->frame.origin) &&
-           yk_rule_report(context, "it names itself");
+           yk_rule_report(context, "paired with itself");
 }
 
 bool yk_rule_active_unpaired(struct yk_rule_context *context)

@@ -78,7 +78,7 @@ bool yk_rule_foreign(struct yk_rule_context *context)
         ip != NULL && (context->received->verdict == YK_DROP_DUP || is_old_frame(context));
 
     return is_copy && is_elsewhere(context) &&
-           yk_rule_report(context, "%s with seq %llu, as %u.%u.%u.%u sent it",
+           yk_rule_report(context, "%s with seq %llu, first sent by %u.%u.%u.%u",
                           yk_type_name(context->received->frame.type),
                           (unsigned long long)context->received->frame.seq, ip[0], ip[1], ip[2],
                           ip[3]);
@@ -129,7 +129,7 @@ bool yk_rule_silent(struct yk_rule_context *context)
     }
     gap = gap_since(context->received, sender->ann_at, sender->ann_ts_ms);
     return gap.ours > SILENT_LEAST && gap.its > SILENT_LEAST &&
-           yk_rule_report(context, "%.1f s after the last, and no frame was missed",
+           yk_rule_report(context, "%.1f s after the previous one, with no frames missed",
                           (double)gap.ours / (double)YK_SECOND);
 }
 

@@ -11,7 +11,7 @@ bool yk_rule_json(struct yk_rule_context *context)
 {
     return context->received->verdict == YK_DROP_MALFORMED &&
            context->received->canonical.size == 0 &&
-           yk_rule_report(context, "%zu bytes that are none", context->received->raw.size);
+           yk_rule_report(context, "%zu bytes of invalid JSON", context->received->raw.size);
 }
 
 /* Returns the index of the first byte that differs, or the length of the shorter text. */
@@ -30,7 +30,7 @@ bool yk_rule_canonical(struct yk_rule_context *context)
     const struct yk_received_frame *received = context->received;
 
     return !received->is_canonical &&
-           yk_rule_report(context, "spelled otherwise from byte %zu on",
+           yk_rule_report(context, "differs from the canonical form at byte %zu",
                           first_difference(received->raw, received->canonical));
 }
 
@@ -68,8 +68,7 @@ bool yk_rule_version_form(struct yk_rule_context *context)
 
 bool yk_rule_version_other(struct yk_rule_context *context)
 {
-    return context->received->verdict == YK_DROP_VERSION &&
-           yk_rule_report(context, "v is another number");
+    return context->received->verdict == YK_DROP_VERSION && yk_rule_report(context, "v is not 1");
 }
 
 bool yk_rule_envelope(struct yk_rule_context *context)
@@ -79,7 +78,7 @@ bool yk_rule_envelope(struct yk_rule_context *context)
 
     return context->received->verdict == YK_DROP_MALFORMED && !context->received->has_envelope &&
            !is_reported &&
-           yk_rule_report(context, "a member is missing, too many or of another type");
+           yk_rule_report(context, "a member is missing, unexpected or has the wrong type");
 }
 
 /* ---- signatures */
@@ -110,7 +109,7 @@ static enum sig_trouble sig_trouble(const struct yk_rule_context *context)
 bool yk_rule_sig_form(struct yk_rule_context *context)
 {
     return sig_trouble(context) == SIG_MISFORMED &&
-           yk_rule_report(context, "sig has %zu bytes, or others than small hex digits",
+           yk_rule_report(context, "sig (%zu bytes) is not 64 lowercase hex digits",
                           context->observer->site.receiver.decoder.sig.size);
 }
 
@@ -121,13 +120,13 @@ bool yk_rule_unsigned(struct yk_rule_context *context)
 
 bool yk_rule_signed_open(struct yk_rule_context *context)
 {
-    return sig_trouble(context) == SIG_NEEDLESS && yk_rule_report(context, "it is signed");
+    return sig_trouble(context) == SIG_NEEDLESS && yk_rule_report(context, "the frame is signed");
 }
 
 bool yk_rule_signature(struct yk_rule_context *context)
 {
     return sig_trouble(context) == SIG_WRONG &&
-           yk_rule_report(context, "it is signed with another key, or was changed on its way");
+           yk_rule_report(context, "signed with another key, or modified in transit");
 }
 
 bool yk_rule_future(struct yk_rule_context *context)

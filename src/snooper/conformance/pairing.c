@@ -40,8 +40,8 @@ bool yk_rule_ack_old(struct yk_rule_context *context)
             ? &context->sender->pairing.version
             : &context->sender->applied;
     return yk_version_compare(&ack->version, governing) < 0 &&
-           yk_rule_report(context, "applied [%llu,%s] under [%llu,%s]", VERSION_TEXT(&ack->version),
-                          VERSION_TEXT(governing));
+           yk_rule_report(context, "applied [%llu,%s] while [%llu,%s] is in effect",
+                          VERSION_TEXT(&ack->version), VERSION_TEXT(governing));
 }
 
 bool yk_rule_ack_unshown(struct yk_rule_context *context)
@@ -60,7 +60,7 @@ bool yk_rule_ack_below(struct yk_rule_context *context)
 
     return version != NULL && context->sender != NULL &&
            yk_version_compare(version, &context->sender->superseded) < 0 &&
-           yk_rule_report(context, "announces [%llu,%s] and called [%llu,%s] superseded",
+           yk_rule_report(context, "announces [%llu,%s] after rejecting [%llu,%s] as superseded",
                           VERSION_TEXT(version), VERSION_TEXT(&context->sender->superseded));
 }
 
@@ -104,7 +104,7 @@ bool yk_rule_version_twice(struct yk_rule_context *context)
               yk_version_compare(version, &context->sender->pairing.version) == 0 &&
               !yk_id_equal(&frame->as.ann.pairing.producer, &context->sender->pairing.producer);
     return (differs || became_ambiguous(context, &frame->origin, version)) &&
-           yk_rule_report(context, "[%llu,%s] with another producer than before",
+           yk_rule_report(context, "[%llu,%s] with a different producer than before",
                           VERSION_TEXT(version));
 }
 
@@ -113,7 +113,7 @@ bool yk_rule_two_bodies(struct yk_rule_context *context)
     const struct yk_intent *intent = &context->received->frame.as.intent;
 
     return became_ambiguous(context, &intent->consumer, &intent->version) &&
-           yk_rule_report(context, "[%llu,%s] of %s asks for two things",
+           yk_rule_report(context, "[%llu,%s] of %s has conflicting intents",
                           VERSION_TEXT(&intent->version), intent->consumer.text);
 }
 

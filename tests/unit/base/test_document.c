@@ -45,7 +45,7 @@ END_TEST
 START_TEST(a_zero_byte_is_named_with_line_and_column)
 {
     ck_assert(!PARSES("{\n\"a\":5\0}"));
-    ck_assert_str_eq(error.text, "a zero byte");
+    ck_assert_str_eq(error.text, "unexpected NUL byte");
     ck_assert_int_eq(error.line, 2);
     ck_assert_int_eq(error.column, 6);
     ck_assert(!PARSES("\n\0"));

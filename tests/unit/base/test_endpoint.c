@@ -48,21 +48,21 @@ END_TEST
 
 START_TEST(what_is_no_port_is_refused)
 {
-    refused("", "no port");
-    refused("127.0.0.1", "no port");
-    refused("127.0.0.1:", "no port");
-    refused("127.0.0.1:65536", "no port");
-    refused("127.0.0.1:99999999999999999999", "no port");
-    refused("127.0.0.1:-1", "no port");
-    refused("127.0.0.1:+1", "no port");
-    refused("127.0.0.1: 1", "no port");
-    refused("127.0.0.1:http", "no port");
+    refused("", "no valid port");
+    refused("127.0.0.1", "no valid port");
+    refused("127.0.0.1:", "no valid port");
+    refused("127.0.0.1:65536", "no valid port");
+    refused("127.0.0.1:99999999999999999999", "no valid port");
+    refused("127.0.0.1:-1", "no valid port");
+    refused("127.0.0.1:+1", "no valid port");
+    refused("127.0.0.1: 1", "no valid port");
+    refused("127.0.0.1:http", "no valid port");
 }
 END_TEST
 
 START_TEST(a_name_is_not_looked_up)
 {
-    refused("localhost:9754", "names are not looked up");
+    refused("localhost:9754", "names are not resolved");
     refused("monitor.example:9754", "\"monitor.example\" is not an IPv4 address");
     refused("[::1]:9754", "not an IPv4 address");
     refused("1.2.3:9754", "not an IPv4 address");
@@ -75,8 +75,8 @@ END_TEST
 
 START_TEST(an_address_of_many_hosts_is_refused)
 {
-    refused("239.121.111.107:9754", "not a host's address");
-    refused("255.255.255.255:9754", "not a host's address");
+    refused("239.121.111.107:9754", "not a unicast address");
+    refused("255.255.255.255:9754", "not a unicast address");
 }
 END_TEST
 

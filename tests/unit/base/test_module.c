@@ -51,19 +51,19 @@ END_TEST
 
 START_TEST(a_module_with_another_table_is_refused)
 {
-    refused(sample("other_table"), "other sources", "build both again");
+    refused(sample("other_table"), "does not match this build", "rebuild the program");
 }
 END_TEST
 
 START_TEST(a_shared_object_of_others_is_refused)
 {
-    refused(sample("stranger"), "is not a module of yoke", "install the one of yoke");
+    refused(sample("stranger"), "is not a yoke module", "reinstall it from yoke");
 }
 END_TEST
 
 START_TEST(a_module_that_is_not_there_is_named_with_its_place)
 {
-    refused("/nowhere/yoke-x.so", "No such file", "install it there, from yoke " YK_VERSION);
+    refused("/nowhere/yoke-x.so", "No such file", "install this module from yoke " YK_VERSION);
 }
 END_TEST
 
@@ -81,8 +81,7 @@ START_TEST(a_module_that_was_copied_in_part_is_refused)
     ck_assert_ptr_nonnull(whole);
     ck_assert_uint_eq(fread(bytes, 1, sizeof bytes, whole), sizeof bytes);
     fclose(whole);
-    refused(files_write("yoke-x.so", bytes, sizeof bytes, 0600), "is cut short",
-            "install it again");
+    refused(files_write("yoke-x.so", bytes, sizeof bytes, 0600), "is truncated", "reinstall it");
 }
 END_TEST
 

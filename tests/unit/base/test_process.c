@@ -189,10 +189,10 @@ END_TEST
 START_TEST(an_end_is_told_with_status_and_duration)
 {
     start_script("sleep 0.2; exit 3 # %s");
-    expect_ended("sh ended with status 3 after ");
+    expect_ended("sh exited with status 3 after ");
     ck_assert(told_seconds() >= 0.1);
     start_script("kill -SEGV $$ # %s");
-    expect_ended("sh was ended by signal 11 (Segmentation fault) after ");
+    expect_ended("sh was killed by signal 11 (Segmentation fault) after ");
     told_seconds();
 }
 END_TEST
@@ -203,7 +203,7 @@ START_TEST(what_a_process_left_behind_ends_with_it)
 
     start_script("sleep 1000 & echo $! >%s; exit 0");
     left = atoi(written());
-    expect_ended("sh ended with status 0");
+    expect_ended("sh exited with status 0");
     ck_assert(!is_alive(left));
 }
 END_TEST
@@ -211,7 +211,7 @@ END_TEST
 START_TEST(the_last_words_are_the_reason)
 {
     start_script("echo one; printf 'No display: set DISPLAY' >&2; exit 1 # %s");
-    expect_ended("sh ended with status 1 after ");
+    expect_ended("sh exited with status 1 after ");
     ck_assert_msg(strstr(how, " s: No display: set DISPLAY") != NULL, "%s", how);
     ck_assert_str_eq(said, "one|No display: set DISPLAY|");
     start_script("printf '10 s\\r11 s\\r\\n\\n\\033\\377x\\rwrong\\n'; exit 0 # %s");
@@ -227,7 +227,7 @@ START_TEST(a_process_that_dies_at_once_was_never_up)
 {
     do { /* on a busy host it may live for longer */
         start_script("exit 0 # %s");
-        expect_ended("ended with status 0");
+        expect_ended("exited with status 0");
     } while (told_seconds() >= 0.7);
     ck_assert(!settled);
 }
@@ -242,7 +242,7 @@ START_TEST(a_process_is_up_when_it_outlived_its_start)
     wait_for(&settled, RIG_WAIT_MS);
     expect_waited(begin, YK_PROCESS_SETTLE_MS);
     ck_assert_int_eq(yk_process_state(process), YK_PROCESS_RUNS);
-    stop("sh was ended by signal");
+    stop("sh was killed by signal");
 }
 END_TEST
 
@@ -267,7 +267,7 @@ START_TEST(a_stopped_process_does_not_run_until_it_goes_on)
             ck_assert_uint_lt(now_ms() - begin, RIG_WAIT_MS);
         }
     }
-    stop("was ended by signal");
+    stop("was killed by signal");
 }
 END_TEST
 
@@ -279,7 +279,7 @@ START_TEST(a_session_of_its_own_does_not_save_it)
 
     start_script("setsid sh -c 'trap \"\" HUP; sleep 1000 & echo $! >%s; exit' & exec sleep 1000");
     player = atoi(written());
-    stop("was ended by signal");
+    stop("was killed by signal");
     ck_assert(!is_alive(player));
 }
 END_TEST
@@ -292,7 +292,7 @@ START_TEST(what_has_a_limit_is_ended_then)
     start_script_as("exec sleep 1000 # %s", &limited);
     wait_for(&ended, RIG_WAIT_MS);
     expect_waited(begin, 300);
-    expect_ended("was ended by signal");
+    expect_ended("was killed by signal");
 }
 END_TEST
 
@@ -345,7 +345,7 @@ START_TEST(term_comes_first_and_can_be_answered)
 {
     start_script("trap 'exit 5' TERM; echo ready >%s; while :; do sleep 0.01; done");
     written();
-    stop("ended with status 5");
+    stop("exited with status 5");
 }
 END_TEST
 
@@ -359,7 +359,7 @@ START_TEST(who_ignores_term_is_killed_after_a_second)
     yk_process_stop(process);
     wait_for(&ended, RIG_WAIT_MS);
     expect_waited(begin, YK_KEEPER_TERM_MS);
-    expect_ended("was ended by signal 9 (Killed)");
+    expect_ended("was killed by signal 9 (Killed)");
 }
 END_TEST
 
@@ -379,7 +379,7 @@ START_TEST(the_end_is_told_only_when_the_whole_group_is_gone)
     wait_for(&ended, RIG_WAIT_MS);
     expect_waited(begin, YK_KEEPER_TERM_MS);
     ck_assert(!is_alive(-group));
-    expect_ended("sh ended with status 0");
+    expect_ended("sh exited with status 0");
 }
 END_TEST
 
@@ -404,7 +404,7 @@ END_TEST
 START_TEST(a_stop_right_after_the_start_works)
 {
     start_script("exec sleep 1000 # %s");
-    stop("was ended by signal");
+    stop("was killed by signal");
 }
 END_TEST
 
@@ -459,7 +459,7 @@ START_TEST(an_end_that_does_not_come_is_told_as_overdue)
     ck_assert(!ended);
     kill(tracer, SIGKILL);
     waitpid(tracer, NULL, 0);
-    expect_ended("was ended by signal"); /* still watched */
+    expect_ended("was killed by signal"); /* still watched */
 }
 END_TEST
 
@@ -469,7 +469,7 @@ START_TEST(an_abandoned_process_is_not_waited_for)
     written();
     yk_process_abandon(process);
     wait_for(&ended, RIG_WAIT_MS);
-    ck_assert_ptr_nonnull(strstr(how, "does not end"));
+    ck_assert_ptr_nonnull(strstr(how, "does not exit"));
     unlink(path);
 }
 END_TEST
@@ -517,7 +517,7 @@ static void expect_descriptors(void)
     while (!has_its_descriptors()) {
         ck_assert_uint_lt(now_ms() - begin, RIG_WAIT_MS);
     }
-    stop("was ended by signal");
+    stop("was killed by signal");
 }
 
 START_TEST(a_process_has_null_for_input_and_a_pipe_for_both_outputs)
@@ -572,7 +572,7 @@ START_TEST(signals_are_as_for_a_new_login)
     ck_assert_str_eq(written(), "SigBlk: 0 SigIgn: 0\n");
     sigprocmask(SIG_BLOCK, NULL, &mask);
     ck_assert(sigismember(&mask, SIGUSR2)); /* ours is as it was */
-    stop("was ended by signal");
+    stop("was killed by signal");
 }
 END_TEST
 
@@ -581,7 +581,7 @@ START_TEST(a_process_leads_a_group_of_its_own)
     start_script("cut -d' ' -f5 /proc/self/stat >%s; exec sleep 1000");
     ck_assert_int_eq(atoi(written()), yk_process_id(process));
     ck_assert_int_ne(yk_process_id(process), getpgrp());
-    stop("was ended by signal");
+    stop("was killed by signal");
 }
 END_TEST
 

@@ -84,10 +84,10 @@ START_TEST(a_pattern_that_matches_nothing_is_refused)
     start();
     ck_assert_uint_eq(find(YK_KIND_USB, "lobby*", NULL), 0);
     ck_assert_int_eq(why.exit, YK_EXIT_USAGE);
-    ck_assert_str_eq(why.text, "lobby*: no known consumer of kind usb has an id like this; yoke "
-                               "list shows them");
+    ck_assert_str_eq(why.text,
+                     "lobby*: no known screen of kind usb matches this pattern; see yoke list");
     ck_assert_uint_eq(find(YK_KIND_NONE, "bar-10", "x*"), 0);
-    ck_assert_str_eq(why.text, "x*: no known consumer has an id like this; yoke list shows them");
+    ck_assert_str_eq(why.text, "x*: no known screen matches this pattern; see yoke list");
 }
 END_TEST
 
@@ -107,7 +107,7 @@ START_TEST(too_many_are_refused)
     words[YK_SCREENS_MAX - 1] = "bar-*";
     ck_assert(!yk_screens_find(&screens, &rig.observer.site.peers, words, YK_SCREENS_MAX,
                                YK_KIND_HDMI, &why));
-    ck_assert_str_eq(why.text, "bar-*: more than 1000 consumers; switch them in several commands");
+    ck_assert_str_eq(why.text, "bar-*: more than 1000 screens; switch them in several commands");
 }
 END_TEST
 
@@ -133,9 +133,9 @@ START_TEST(quotes_that_were_missing_are_noticed)
 
     start();
     ck_assert(!yk_screens_check_quotes(peers, split, 4, &why));
-    ck_assert_str_eq(why.text, "Bar [2]: this name has blanks; put it between quotes, \"Bar [2]\"");
+    ck_assert_str_eq(why.text, "Bar [2]: this name contains spaces; quote it: \"Bar [2]\"");
     ck_assert(!yk_screens_check_quotes(peers, replaced, 3, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "/dev/null: nobody heard has this id, and a file"));
+    ck_assert_ptr_nonnull(strstr(why.text, "/dev/null: matches a file but no node"));
     ck_assert(yk_screens_check_quotes(peers, sound, 3, &why));
 }
 END_TEST

@@ -86,16 +86,16 @@ START_TEST(a_cut_one_says_how_much_is_missing)
     make(DRAWN, 64);
     size = strlen(text);
     text[size - 5] = '\0';
-    refused("5 of its 73 characters are missing, probably the last ones");
+    refused("5 of its 73 characters are missing");
     text[10] = '\0';
-    refused("only its first 10 characters");
+    refused("truncated after 10 characters");
     text[4] = '\0';
-    refused("only its first 4 characters");
+    refused("truncated after 4 characters");
     make(DRAWN, 64);
     memmove(text, text + 3, size - 2);
-    refused("its beginning is missing");
+    refused("does not begin with");
     text[0] = '\0';
-    refused("its beginning is missing");
+    refused("does not begin with");
 }
 END_TEST
 
@@ -103,7 +103,7 @@ START_TEST(one_with_something_after_it_says_so)
 {
     make(DRAWN, 64);
     strcat(text, "abc");
-    refused("3 characters too many");
+    refused("3 characters too long");
 }
 END_TEST
 

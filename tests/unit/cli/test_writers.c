@@ -161,13 +161,13 @@ START_TEST(the_table_is_aligned_by_display_columns_and_escaped)
              cli_producer("enc-lobby", "", YK_KIND_HDMI, "{\"group\":\"\u6a5f\",\"port\":5004}"));
     rig.now += 400 * YK_MS;
     print_roster(&yk_writer_text);
-    expect("ID         ROLE      KIND  STATE    SHOWS / MEDIA  HEARD   ADDRESS   NAME\n"
-           "dec-1      consumer  hdmi  pending  enc-9          400 ms  10.0.0.1  "
+    expect("ID         ROLE    KIND  STATE    SOURCE / MEDIA  SEEN    ADDRESS   NAME\n"
+           "dec-1      screen  hdmi  pending  enc-9           400 ms  10.0.0.1  "
            "\u6a5f\u6750 \\x1b[31m\n"
-           "    enc-9 is not heard [source-offline]\n"
-           "enc-lobby  producer  hdmi  active   \u6a5f:5004        400 ms  "
+           "    enc-9 is offline [source-offline]\n"
+           "enc-lobby  source  hdmi  active   \u6a5f:5004         400 ms  "
            "10.0.0.1  \n"
-           "2 of 2 nodes live at 239.121.111.107:9753 on the default interface, key \n");
+           "2 of 2 nodes online at 239.121.111.107:9753 on the default interface, key \n");
 }
 END_TEST
 
@@ -176,7 +176,7 @@ START_TEST(an_open_site_says_so_in_the_table)
     cli_rig_init(&rig);
     context.access.open = true;
     print_roster(&yk_writer_text);
-    expect("0 of 0 nodes live at 239.121.111.107:9753 on the default interface, OPEN (not "
+    expect("0 of 0 nodes online at 239.121.111.107:9753 on the default interface, OPEN (not "
            "signed)\n");
 }
 END_TEST
@@ -264,7 +264,7 @@ START_TEST(text_tells_saved_from_active)
     operation = operation_of(YK_OUTCOME_REFUSED);
     operation.reason = YK_REASON_KIND_MISMATCH;
     print_result(&yk_writer_text, &operation);
-    expect("refused: dec-1 \"Room\\n3\" said kind-mismatch to version 7\n");
+    expect("refused: dec-1 \"Room\\n3\" returned kind-mismatch for version 7\n");
 }
 END_TEST
 
@@ -281,16 +281,16 @@ START_TEST(a_pending_consumer_is_explained_by_its_producer)
 {
     cli_rig_init(&rig);
     cli_hear(&rig, cli_consumer("dec-1", "", YK_STATE_PENDING, "enc-1", 1, "op-a"));
-    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 is not heard");
+    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 is offline");
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_HDMI, NULL));
     ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" announces no media");
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_USB, NULL));
-    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" is usb, this is hdmi");
+    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" is usb, but this node is hdmi");
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_HDMI, "{}"));
-    ck_assert_str_eq(trouble_of("dec-1"), "its driver has not confirmed the picture yet");
+    ck_assert_str_eq(trouble_of("dec-1"), "its driver has not confirmed playback yet");
     cli_hear(&rig, cli_bye("enc-1"));
     rig.now += 3 * YK_SECOND;
-    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" is not heard since 3.0 s");
+    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" was last seen 3.0 s ago");
 }
 END_TEST
 
@@ -320,7 +320,7 @@ START_TEST(a_silent_node_says_since_when_and_how_it_was)
     cli_hear(&rig, cli_consumer("dec-1", "", YK_STATE_ACTIVE, "enc-1", 1, "op-a"));
     rig.now += 90 * YK_SECOND;
     yk_peers_expire_all(&rig.observer.site.peers, rig.now);
-    ck_assert_str_eq(trouble_of("dec-1"), "last heard 90 s ago; it was active then");
+    ck_assert_str_eq(trouble_of("dec-1"), "last seen 90 s ago; last state: active");
 }
 END_TEST
 

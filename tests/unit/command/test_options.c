@@ -87,8 +87,8 @@ END_TEST
 
 START_TEST(values_are_where_they_belong)
 {
-    REFUSES("value is missing", pair, "a", "b", "--timeout");
-    REFUSES("takes no value", pair, "a", "b", "--json=yes");
+    REFUSES("missing value", pair, "a", "b", "--timeout");
+    REFUSES("does not take a value", pair, "a", "b", "--json=yes");
     REFUSES("applied or active", pair, "a", "b", "--wait", "idle");
     REFUSES("applied or idle", unpair, "a", "--wait", "active");
     REFUSES("--psk-file", pair, "a", "b", "--psk-file", "");
@@ -97,11 +97,11 @@ END_TEST
 
 START_TEST(the_number_of_words_is_checked)
 {
-    REFUSES("words are missing", pair, "--json");
-    REFUSES("a word is missing", pair, "a");
-    REFUSES("a word is missing", unpair, "--json");
-    REFUSES("one word too many", why, "a", "b");
-    REFUSES("one word too many", list, "a");
+    REFUSES("missing arguments", pair, "--json");
+    REFUSES("missing argument;", pair, "a");
+    REFUSES("missing argument;", unpair, "--json");
+    REFUSES("unexpected argument", why, "a", "b");
+    REFUSES("unexpected argument", list, "a");
 }
 END_TEST
 
@@ -123,10 +123,10 @@ START_TEST(identify_takes_any_number_of_screens)
     }
     ck_assert(parse(&yk_verb_identify, many, YK_WORDS_MAX));
     ck_assert(!parse(&yk_verb_identify, many, YK_WORDS_MAX + 1));
-    ck_assert_ptr_nonnull(strstr(why.text, "1000 consumers at most"));
-    REFUSES("give 1 to 600 seconds", identify, "--for", "0");
-    REFUSES("give 1 to 600 seconds", identify, "--for", "601");
-    REFUSES("give 1 to 600 seconds", identify, "--for", "1.5");
+    ck_assert_ptr_nonnull(strstr(why.text, "the maximum is 1000 screens"));
+    REFUSES("expected 1 to 600 seconds", identify, "--for", "0");
+    REFUSES("expected 1 to 600 seconds", identify, "--for", "601");
+    REFUSES("expected 1 to 600 seconds", identify, "--for", "1.5");
 }
 END_TEST
 
@@ -226,13 +226,13 @@ START_TEST(every_program_reads_its_command_line_alike)
         ck_assert(!parse(verb, (const char *const[]){"--confg", "a"}, 2));
         ck_assert_ptr_nonnull(strstr(why.text, "did you mean --config?"));
         ck_assert(!parse(verb, (const char *const[]){"--config"}, 1));
-        ck_assert_ptr_nonnull(strstr(why.text, "value is missing"));
+        ck_assert_ptr_nonnull(strstr(why.text, "missing value"));
         ck_assert(!parse(verb, (const char *const[]){"--config", ""}, 2));
-        ck_assert_ptr_nonnull(strstr(why.text, "name is empty"));
+        ck_assert_ptr_nonnull(strstr(why.text, "value is empty"));
         ck_assert(!parse(verb, (const char *const[]){"--help=x"}, 1));
-        ck_assert_ptr_nonnull(strstr(why.text, "takes no value"));
+        ck_assert_ptr_nonnull(strstr(why.text, "does not take a value"));
         ck_assert(!parse(verb, (const char *const[]){"--", "--help"}, 2));
-        ck_assert_ptr_nonnull(strstr(why.text, "one word too many"));
+        ck_assert_ptr_nonnull(strstr(why.text, "unexpected argument"));
     }
 }
 END_TEST
@@ -270,8 +270,8 @@ START_TEST(the_agent_accepts_every_prefix_of_version_0_1_0)
     }
     REFUSES("--c: ambiguous option; use --config or --commission or --check", agent, "--c");
     REFUSES("--co: ambiguous option; use --config or --commission", agent, "--co=a");
-    REFUSES("--config: its value is missing", agent, "--conf");
-    REFUSES("takes no value", agent, "--ch=1");
+    REFUSES("--config: missing value", agent, "--conf");
+    REFUSES("does not take a value", agent, "--ch=1");
     REFUSES("no such option", agent, "--=a");
     REFUSES("no such option", agent, "--configs", "a");
     REFUSES("no such option", list, "--conf", "a");

@@ -132,7 +132,7 @@ START_TEST(unknown_members_are_refused_with_place_and_nearest_name)
     refused_decoder("\"limits\":{\"trackd\":16}", "limits.trackd", "\"tracked\"");
     refused("{" DECODER_NODE ",\"state_file\":\"/s\",\"driver\":{\"type\":\"null\",\"typ\":1}}",
             "driver.typ", "\"type\"");
-    refused_decoder("\"zebra\":1", "zebra", "known here");
+    refused_decoder("\"zebra\":1", "zebra", "valid settings");
 }
 END_TEST
 
@@ -141,7 +141,7 @@ START_TEST(on_change_is_a_command)
     ck_assert_msg(load("{" DECODER_NODE REST ",\"on_change\":[\"/bin/true\"]}"), "%s", why.text);
     yk_config_fini(&config);
     refused_decoder("\"on_change\":\"/bin/true\"", "on_change", "not a command");
-    refused_decoder("\"on_change\":[\"/bin/true\",7]", "on_change[1]", "not a word");
+    refused_decoder("\"on_change\":[\"/bin/true\",7]", "on_change[1]", "not a valid argument");
 }
 END_TEST
 
@@ -161,7 +161,7 @@ START_TEST(telemetry_listens_where_it_is_told)
     refused_decoder("\"telemetry\":{\"listen\":9754}", "telemetry.listen", "string");
     refused_decoder("\"telemetry\":{\"lisen\":\"9754\"}", "telemetry.lisen", "\"listen\"");
     refused_decoder("\"telemetry\":{\"listen\":\"localhost:9754\"}", "telemetry.listen",
-                    "names are not looked up");
+                    "names are not resolved");
 }
 END_TEST
 
@@ -178,7 +178,7 @@ START_TEST(telemetry_answers_to_the_names_it_is_told)
     refused_decoder("\"telemetry\":{\"listen\":\"9754\",\"names\":[\"yoke\",5]}", "telemetry.names",
                     "not an array of names");
     refused_decoder("\"telemetry\":{\"listen\":\"9754\",\"names\":[\"yoke\",\"yoke:80\"]}",
-                    "telemetry.names[1]", "not the name of a host");
+                    "telemetry.names[1]", "not a valid host name");
 }
 END_TEST
 
@@ -315,7 +315,7 @@ START_TEST(paths_that_cannot_work_are_refused)
         "\"status_socket\":\"/"
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaa\"",
-        "status_socket", "at most 107");
+        "status_socket", "the maximum is 107");
 }
 END_TEST
 
@@ -339,16 +339,16 @@ END_TEST
 START_TEST(media_with_an_integer_beyond_64_bits_is_refused_with_its_place)
 {
     refused_media("\n{\"rate\":36893488147419103232}",
-                  "media.rate: ", "36893488147419103232 is beyond 64 bits; write an integer");
+                  "media.rate: ", "36893488147419103232 does not fit in 64 bits; use an integer");
     refused_media("{\"o\":{\"x\":[]},\"a\":[{\"big\":7},[-1,{\"big\":9223372036854775808}]]}",
-                  "media.a[1][1].big: ", "9223372036854775808 is beyond");
+                  "media.a[1][1].big: ", "9223372036854775808 does not fit");
     refused_media("{\"a\":[-9223372036854775808,-9223372036854775809]}",
-                  "media.a[1]: ", "-9223372036854775809 is beyond");
+                  "media.a[1]: ", "-9223372036854775809 does not fit");
     refused_media("{\"a\":1234567890123456789012345678901234567890123}",
-                  "media.a: ", "1234567890123456789012345678901234567890... is beyond");
+                  "media.a: ", "1234567890123456789012345678901234567890... does not fit");
     refused("{\"node\":[\"\",{\"\\u0061 \\n\":99999999999999999999}],\"x\":0}",
-            "node[1].\\u0061 \\n: ", "99999999999999999999 is beyond");
-    refused("18446744073709551616 ", "the whole file: ", "18446744073709551616 is beyond");
+            "node[1].\\u0061 \\n: ", "99999999999999999999 does not fit");
+    refused("18446744073709551616 ", "top level: ", "18446744073709551616 does not fit");
 }
 END_TEST
 
@@ -358,8 +358,8 @@ START_TEST(a_number_out_of_range_in_a_larger_text_is_refused_with_line_and_colum
     char text[8192];
 
     snprintf(text, sizeof text, "%*s{\n\"a\":99999999999999999999}", 6000, "");
-    refused(text, "line 2, column ", "write a number of at most 64 bits there");
-    refused("{\"a\":1e999}", "line 1, column ", "write a number of at most 64 bits there");
+    refused(text, "line 2, column ", "use a number that fits in 64 bits");
+    refused("{\"a\":1e999}", "line 1, column ", "use a number that fits in 64 bits");
 }
 END_TEST
 
@@ -413,7 +413,7 @@ START_TEST(media_is_an_object_or_null_and_a_producers)
 {
     refused_media("[1]", "media", "[1] is not an object");
     refused_media("\"x\"", "media", "\"x\" is not an object");
-    refused_decoder("\"media\":{\"a\":1}", "media", "on a consumer");
+    refused_decoder("\"media\":{\"a\":1}", "media", "is not allowed when node.role");
     ck_assert_msg(load("{" DECODER_NODE REST ",\"media\":null}"), "%s", why.text);
     yk_config_fini(&config);
     ck_assert_msg(load("{" ENCODER_NODE REST ",\"media\":null}"), "%s", why.text);
@@ -438,7 +438,7 @@ START_TEST(text_that_is_no_json_is_refused_with_line_and_column)
     refused("", "line ", "column");
     refused("{\n \"node\": {\n", "line ", "column");
     refused("{} x", "line 1, column 4", "end of file");
-    refused("[]", "the whole file", "an object");
+    refused("[]", "top level", "an object");
     refused("{\"a\":\"\xff\"}", "line 1, column 7", "save the file as UTF-8");
 }
 END_TEST
@@ -448,23 +448,23 @@ START_TEST(what_editors_and_fingers_do_is_named)
     static const struct {
         const char *text, *json_path, *word;
     } slips[] = {
-        {"{\"a\": 1,\n}", "line 2, column 1", "a comma too many"},
-        {"{\"a\": [1, 2,]}", "line 1, column 13", "a comma too many"},
-        {"{\"a\": 1,, \"b\": 2}", "line 1, column 9", "a comma too many"},
-        {"{\"a\": \"x\"\r\n \"b\": 2}", "line 2, column 2", "a comma is missing"},
-        {"{\"a\": {}\n \"b\": 2}", "line 2, column 2", "a comma is missing"},
-        {"{\"a\": [true false]}", "line 1, column 13", "a comma is missing"},
-        {"{ // why\n \"a\": 1}", "line 1, column 3", "a comment"},
-        {"/* who */ {}", "line 1, column 1", "a comment"},
-        {"{\"a\": \"http://x#y\"} # why", "line 1, column 21", "a comment"},
-        {"{\"\u00e4\": 1 # why\n}", "line 1, column 9", "a comment"},
-        {"{'a': 1}", "line 1, column 2", "not the quotes"},
-        {"{\"a\": \u201cx\u201d}", "line 1, column 7", "not the quotes"},
-        {"{\"a\":\u00a01}", "line 1, column 6", "type this line again"},
-        {"{\"a\" = 1}", "line 1, column 6", "write \":\""},
-        {"{node: 1}", "line 1, column 2", "a word without quotes"},
-        {"{\"a\": True}", "line 1, column 7", "a word without quotes"},
-        {"{\"a\": \"x\\\"\n}", "line 1, column 7", "no closing quote"},
+        {"{\"a\": 1,\n}", "line 2, column 1", "extra comma"},
+        {"{\"a\": [1, 2,]}", "line 1, column 13", "extra comma"},
+        {"{\"a\": 1,, \"b\": 2}", "line 1, column 9", "extra comma"},
+        {"{\"a\": \"x\"\r\n \"b\": 2}", "line 2, column 2", "missing comma"},
+        {"{\"a\": {}\n \"b\": 2}", "line 2, column 2", "missing comma"},
+        {"{\"a\": [true false]}", "line 1, column 13", "missing comma"},
+        {"{ // why\n \"a\": 1}", "line 1, column 3", "does not allow comments"},
+        {"/* who */ {}", "line 1, column 1", "does not allow comments"},
+        {"{\"a\": \"http://x#y\"} # why", "line 1, column 21", "does not allow comments"},
+        {"{\"\u00e4\": 1 # why\n}", "line 1, column 9", "does not allow comments"},
+        {"{'a': 1}", "line 1, column 2", "invalid quotation mark"},
+        {"{\"a\": \u201cx\u201d}", "line 1, column 7", "invalid quotation mark"},
+        {"{\"a\":\u00a01}", "line 1, column 6", "retype this line"},
+        {"{\"a\" = 1}", "line 1, column 6", "use \":\""},
+        {"{node: 1}", "line 1, column 2", "unquoted string"},
+        {"{\"a\": True}", "line 1, column 7", "unquoted string"},
+        {"{\"a\": \"x\\\"\n}", "line 1, column 7", "missing closing quote"},
     };
 
     for (size_t i = 0; i < sizeof slips / sizeof *slips; i++) {

@@ -79,11 +79,11 @@ END_TEST
 START_TEST(another_site_or_key_is_not_overwritten)
 {
     ck_assert(write_site(KEY));
-    refused("other", "site.json", "another site's");
+    refused("other", "site.json", "belongs to another site");
     ck_assert_int_eq(unlink(files_path("site.json")), 0);
-    refused("other", "site.psk", "another one");
+    refused("other", "site.psk", "a different key");
     files_text("site.json", "{\"psk_file\":null}");
-    refused(KEY, "site.json", "its key is none");
+    refused(KEY, "site.json", "current key none");
 }
 END_TEST
 

@@ -168,19 +168,18 @@ START_TEST(a_refusal_names_place_and_value_bounded_and_escaped)
         {"{\"pairing\":{\"producer\":null,\"version\":[0,\"\"]},\"seq\":-4}",
          "seq is -4, not an integer from 0 to 2^63-1"},
         {"{\"pairing\":{\"producer\":\"enc-1\",\"version\":[0,\"\"]},\"seq\":1}",
-         "pairing.producer is \"enc-1\", not null, as the zero version has it"},
+         "pairing.producer is \"enc-1\", not null, as required for version 0"},
         {"{\"pairing\":{\"producer\":null,\"version\":[0,\"op\"]},\"seq\":1}",
-         "pairing.version[1] is \"op\", not \"\", as the zero version has it"},
+         "pairing.version[1] is \"op\", not \"\", as required for version 0"},
         {"{\"pairing\":{\"producer\":\"a\\n\xe2\x80\xae\",\"version\":[1,\"a\"]},\"seq\":1}",
          "pairing.producer is \"a\\n\\u202E\", not a node id"},
         {"{\"pairing\":{\"producer\":null,\"version\":[7]},\"seq\":1}",
          "pairing.version is [7], not an array of a counter and an author"},
-        {"{\"pairing\":7,\"seq\":1}",
-         "pairing is 7, not an object of exactly producer and version"},
-        {"[1]", "it is [1], not an object of exactly pairing and seq"},
+        {"{\"pairing\":7,\"seq\":1}", "pairing is 7, not an object with only producer and version"},
+        {"[1]", "it is [1], not an object with only pairing and seq"},
         {"[\"0123456789012345678901234567890123456789012345678901234567890123456789012345678\"]",
          "it is [\"01234567890123456789012345678901234567890123456789012345678901234567890123..., "
-         "not an object of exactly pairing and seq"},
+         "not an object with only pairing and seq"},
     };
     struct yk_durable state;
     char cause[YK_CAUSE_MAX];
@@ -204,7 +203,7 @@ START_TEST(a_state_with_a_nul_is_refused)
                                    &state, cause));
     ck_assert(!yk_statefile_decode((struct yk_slice){(const uint8_t *)inside, sizeof inside - 1},
                                    &state, cause));
-    ck_assert_str_eq(cause, "line 1, column 54: a zero byte");
+    ck_assert_str_eq(cause, "line 1, column 54: unexpected NUL byte");
 }
 END_TEST
 
@@ -269,7 +268,7 @@ START_TEST(state_input_is_limited_to_4096_bytes)
     ck_assert_msg(yk_statefile_load(files_write("fits", text, YK_STATE_MAX, 0600), &state, &why),
                   "%s", why.text);
     files_write("large", text, YK_STATE_MAX + 1, 0600);
-    refused("large", YK_EXIT_CONFIG, "larger than 4096 bytes: it has 4097");
+    refused("large", YK_EXIT_CONFIG, "larger than 4096 bytes (size: 4097)");
 }
 END_TEST
 

@@ -285,7 +285,7 @@ START_TEST(root_gives_the_directorys_owner_only_a_lock_that_it_made)
     ck_assert_int_eq(unlink(files_path("state.lock")), 0);
     files_text("state.lock", "");
     ck_assert_int_eq(chown(files_path("state.lock"), OWNER + 1, GROUP), 0);
-    expect_no_lease("belongs to user 12346");
+    expect_no_lease("is owned by user 12346");
     expect_owner("state.lock", OWNER + 1);
 }
 END_TEST

@@ -80,7 +80,7 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     expect(YK_CAUSE_LOOPBACK, "network.interface");
     begin();
     evidence.receive_error = EPERM;
-    expect(YK_CAUSE_RECEIVING, "receiving on eth0 fails: Operation not permitted");
+    expect(YK_CAUSE_RECEIVING, "receiving on eth0 failed: Operation not permitted");
     begin();
     evidence.send_failure = "Operation not permitted";
     expect(YK_CAUSE_SENDING, "firewall");
@@ -90,24 +90,24 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     begin();
     evidence.save_failure = "No space left on device";
     evidence.is_mute = true; /* one cause, not two */
-    expect(YK_CAUSE_NUMBERS, "No space left on device; make room");
+    expect(YK_CAUSE_NUMBERS, "No space left on device; free disk space");
     begin();
     evidence.state_file = "/var/lib/yoke/dec.json";
     evidence.saving_for = 9 * YK_SECOND;
     expect(YK_CAUSE_DISK_SLOW, "saving /var/lib/yoke/dec.json for 9.0 s: ");
     begin();
     evidence.wall_ns = 0;
-    expect(YK_CAUSE_CLOCK_UNSET, "clock says 1970-01-01");
+    expect(YK_CAUSE_CLOCK_UNSET, "clock reads 1970-01-01");
     begin();
     evidence.is_ahead = true;
-    expect(YK_CAUSE_CLOCK_AHEAD, "set the clocks right");
+    expect(YK_CAUSE_CLOCK_AHEAD, "synchronize the clocks");
     begin();
     evidence.is_ahead = true;
     evidence.seq_bound = (uint64_t)WALL + 25 * YK_HOUR;
-    expect(YK_CAUSE_CLOCK_AHEAD, "for 24 h from now: they were saved when the clock was ahead");
+    expect(YK_CAUSE_CLOCK_AHEAD, "for the next 24 h: they were saved while the clock was ahead");
     begin();
     evidence.clocks = &(const struct yk_clocks){.peers = 1, .ahead_ms = -7200000};
-    expect(YK_CAUSE_CLOCK_APART, "this host's is 2 h behind that of the one");
+    expect(YK_CAUSE_CLOCK_APART, "this host is 2 h behind the only other");
     begin();
     evidence.conflict = &other;
     expect(YK_CAUSE_ID_CONFLICT, "10.0.0.9 port 9753");
@@ -116,16 +116,16 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     expect(YK_CAUSE_SAME_MEDIA, "enc-2 announces the same media");
     begin();
     evidence.filtered = 7;
-    expect(YK_CAUSE_PATH_FILTER, "if these are hosts of the site, add the route");
+    expect(YK_CAUSE_PATH_FILTER, "if they belong to the site, add a route");
     begin();
     evidence.kernel_drops = 3;
     expect(YK_CAUSE_LOSSES, "3 datagrams");
     begin();
     evidence.stream = &(const struct yk_stream_seen){.lost_percent = 7};
-    expect(YK_CAUSE_STREAM, "7 % of the stream's packets are lost");
+    expect(YK_CAUSE_STREAM, "7 % of the stream's packets are being lost");
     begin();
     evidence.stream = &(const struct yk_stream_seen){.second_sender = "10.0.0.8:5004"};
-    expect(YK_CAUSE_STREAM, "a second encoder, 10.0.0.8:5004, sends to the group");
+    expect(YK_CAUSE_STREAM, "a second encoder, 10.0.0.8:5004, is sending to this stream's group");
     begin();
     evidence.unfenced = EPERM;
     expect(YK_CAUSE_UNFENCED, "drop-in stream.conf");
@@ -134,10 +134,10 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     expect(YK_CAUSE_THREADS, "TasksMax=");
     begin();
     evidence.status_problem = "status_socket /x: No such file or directory";
-    expect(YK_CAUSE_STATUS_SOCKET, "/x: No such file or directory; this node works without it");
+    expect(YK_CAUSE_STATUS_SOCKET, "/x: No such file or directory; continuing without it");
     begin();
     evidence.telemetry_problem = "telemetry.listen: 10.0.0.9:9754: Address already in use";
-    expect(YK_CAUSE_TELEMETRY, "Address already in use; this node works without");
+    expect(YK_CAUSE_TELEMETRY, "Address already in use; continuing without");
     begin();
     evidence.key = "";
     expect(YK_CAUSE_OPEN, "yoke keygen");
@@ -161,8 +161,8 @@ START_TEST(a_host_that_has_heard_nobody_says_why)
         enum yk_drop drop;
         enum yk_cause cause;
         const char *word;
-    } cases[] = {{YK_DROP_AUTH, YK_CAUSE_OTHER_KEY, "another key than 1692b369"},
-                 {YK_DROP_VERSION, YK_CAUSE_OTHER_VERSION, "an update of yoke"},
+    } cases[] = {{YK_DROP_AUTH, YK_CAUSE_OTHER_KEY, "another key, not 1692b369"},
+                 {YK_DROP_VERSION, YK_CAUSE_OTHER_VERSION, "a yoke update"},
                  {YK_DROP_MALFORMED, YK_CAUSE_OTHER_PROGRAM, "another program"}};
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -190,11 +190,11 @@ START_TEST(a_site_that_went_on_to_another_key_or_version_is_noticed)
     begin();
     fall_silent();
     refuse_for_its_key("enc-2");
-    expect(YK_CAUSE_OTHER_KEY, "another key than 1692b369");
+    expect(YK_CAUSE_OTHER_KEY, "another key, not 1692b369");
     begin();
     fall_silent();
     rig.observer.site.receiver.last_at[YK_DROP_VERSION] = evidence.now;
-    expect(YK_CAUSE_OTHER_VERSION, "an update of yoke");
+    expect(YK_CAUSE_OTHER_VERSION, "a yoke update");
 }
 END_TEST
 
@@ -224,7 +224,7 @@ START_TEST(frames_that_only_count_ahead_accuse_no_clock)
     begin_alone();
     rig.observer.site.refused[0] =
         (struct yk_refused){.origin = cli_id("enc-1"), .why = YK_REFUSED_HIGH, .at = evidence.now};
-    expect(YK_CAUSE_OTHERS_AHEAD, "although their clocks are right");
+    expect(YK_CAUSE_OTHERS_AHEAD, "although their clocks are correct");
 }
 END_TEST
 
@@ -250,7 +250,7 @@ START_TEST(all_that_fall_silent_at_once_have_one_cause)
     begin();
     evidence.querier = &querier;
     fall_silent();
-    expect(YK_CAUSE_SILENCE, "no querier (no query came for 60 min), or");
+    expect(YK_CAUSE_SILENCE, "no querier (no query received for 60 min), or");
     begin();
     rig.now += 2 * YK_PEER_TIMEOUT; /* lost at different times: no common cause */
     cli_hear(&rig, cli_producer("enc-2", "", YK_KIND_HDMI, "{\"port\":2}"));

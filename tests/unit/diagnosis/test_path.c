@@ -96,7 +96,7 @@ START_TEST(an_id_nobody_has_is_not_heard)
 {
     begin();
     facts.consumer = cli_id("dec-2");
-    expect_broken("heard", "not heard at somewhere");
+    expect_broken("heard", "not found at somewhere");
 }
 END_TEST
 
@@ -113,17 +113,17 @@ START_TEST(frames_that_are_refused_say_why_whether_their_node_was_known_or_not)
     begin();
     facts.consumer = cli_id("dec-2");
     refuse("dec-2", YK_REFUSED_KEY);
-    expect_broken("heard", "come from 10.0.0.9, but signed, and this host has no key");
+    expect_broken("heard", "at 10.0.0.9 are dropped: they are signed, but this host has no key");
     begin();
     refuse("dec", YK_REFUSED_AHEAD);
     facts.now = rig.now + YK_PEER_TIMEOUT;
     yk_peers_expire_all(&rig.observer.site.peers, facts.now);
-    expect_broken("heard", "set the clocks right");
+    expect_broken("heard", "synchronize the clocks");
     begin();
     refuse("dec", YK_REFUSED_HIGH);
     facts.now = rig.now + YK_PEER_TIMEOUT;
     yk_peers_expire_all(&rig.observer.site.peers, facts.now);
-    expect_broken("heard", "although its clock is right: they were saved when that was ahead");
+    expect_broken("heard", "were saved while its clock was over an hour ahead");
 }
 END_TEST
 
@@ -136,7 +136,7 @@ START_TEST(nobody_is_told_to_give_the_key_to_any_host_that_sends_under_an_id)
     refuse("dec", YK_REFUSED_KEY);
     facts.now = rig.now + YK_PEER_TIMEOUT;
     yk_peers_expire_all(&rig.observer.site.peers, facts.now);
-    expect_broken("heard", "if that is its host, give it the site's key");
+    expect_broken("heard", "if that host belongs to this site, install the site key");
 }
 END_TEST
 
@@ -178,7 +178,7 @@ START_TEST(two_producers_of_one_group_are_both_named)
 {
     begin();
     cli_hear(&rig, cli_producer("enc-2", "Copy", YK_KIND_HDMI, MEDIA));
-    expect_broken("media", "two producers send to 239.10.0.5:5004: enc and enc-2");
+    expect_broken("media", "two sources send to 239.10.0.5:5004: enc and enc-2");
 }
 END_TEST
 
@@ -196,11 +196,11 @@ START_TEST(who_said_goodbye_and_who_fell_silent_differ)
 {
     begin();
     cli_hear(&rig, cli_bye("dec"));
-    expect_broken("heard", "said goodbye");
+    expect_broken("heard", "stopped");
     begin();
     facts.now = rig.now + 2 * YK_PEER_TIMEOUT;
     yk_peers_expire_all(&rig.observer.site.peers, facts.now);
-    expect_broken("heard", "last heard");
+    expect_broken("heard", "last seen");
 }
 END_TEST
 
@@ -231,7 +231,7 @@ START_TEST(where_several_agree_it_is_this_hosts_clock_that_is_wrong)
 {
     begin();
     set_clocks(-7200000, -7300000);
-    expect_broken("clock", "this host's clock is 2 h ahead of the clocks of the 2 nodes");
+    expect_broken("clock", "this host's clock is 2 h ahead of the 2 most recently seen nodes");
 }
 END_TEST
 
@@ -257,21 +257,21 @@ START_TEST(the_querier_is_told_by_the_agent_where_it_may_listen)
                                        .age = YK_QUERIER_GONE};
 
     begin();
-    expect_querier(YK_CHECK_UNCHECKED, "the agent of this host did not answer");
+    expect_querier(YK_CHECK_UNCHECKED, "the local agent did not respond");
     begin();
     facts.is_here = false;
-    expect_querier(YK_CHECK_UNCHECKED, "the consumer's host can tell");
+    expect_querier(YK_CHECK_UNCHECKED, "only possible on the screen's host");
     begin();
     facts.querier = received;
     expect_querier(YK_CHECK_OK, "10.0.0.1 asked 4 min ago on eth1 (IGMPv2)");
     begin();
     facts.querier = received;
     facts.querier.age += YK_SECOND;
-    expect_querier(YK_CHECK_UNCHECKED, "none heard on eth1 for 4 min");
+    expect_querier(YK_CHECK_UNCHECKED, "no query on eth1 for 4 min");
     begin();
     facts.querier = received;
     facts.querier.received = false;
-    expect_querier(YK_CHECK_UNCHECKED, "none heard on eth1 for 60 min");
+    expect_querier(YK_CHECK_UNCHECKED, "no query on eth1 for 60 min");
     begin();
     facts.querier = received;
     facts.querier.received = false;
@@ -280,7 +280,7 @@ START_TEST(the_querier_is_told_by_the_agent_where_it_may_listen)
     begin();
     facts.querier = (struct yk_querier_seen){
         .known = true, .interface = "eth1", .unheard = "Operation not permitted"};
-    expect_querier(YK_CHECK_UNCHECKED, "(Operation not permitted); give it the drop-in");
+    expect_querier(YK_CHECK_UNCHECKED, "(Operation not permitted); install the drop-in");
 }
 END_TEST
 
@@ -288,7 +288,7 @@ START_TEST(a_player_that_hangs_is_named)
 {
     begin();
     facts.unread = facts.arrived;
-    expect_broken("stream", "the player does not read it");
+    expect_broken("stream", "the player is not reading it");
 }
 END_TEST
 
@@ -298,7 +298,7 @@ START_TEST(a_stream_that_does_not_come_and_no_query_are_said_together)
     facts.querier =
         (struct yk_querier_seen){.known = true, .interface = "eth1", .listened = YK_HOUR};
     facts.arrival = YK_ARRIVAL_NONE;
-    expect_broken("stream", "no IGMP query was heard for 60 min");
+    expect_broken("stream", "no IGMP query received for 60 min");
 }
 END_TEST
 
@@ -340,8 +340,8 @@ START_TEST(a_screen_names_the_reason_without_its_own_state)
     self.state = YK_STATE_PENDING;
     facts.self = &self;
     ck_assert(!check());
-    ck_assert_str_eq(last()->text, "pending: its driver has not confirmed the picture yet");
-    ck_assert_str_eq(yk_path_reason(&checks), "its driver has not confirmed the picture yet");
+    ck_assert_str_eq(last()->text, "pending: its driver has not confirmed playback yet");
+    ck_assert_str_eq(yk_path_reason(&checks), "its driver has not confirmed playback yet");
     self.pairing.producer = cli_id("gone");
     ck_assert(!check());
     ck_assert_str_eq(yk_path_reason(&checks), last()->text);
@@ -378,7 +378,7 @@ START_TEST(who_is_paired_with_nobody_is_told_how)
 {
     begin();
     cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_IDLE, NULL, 4, "op-2"));
-    expect_broken("paired", "nobody");
+    expect_broken("paired", "not paired");
 }
 END_TEST
 
@@ -386,7 +386,7 @@ START_TEST(a_producer_shows_nothing)
 {
     begin();
     facts.consumer = cli_id("enc");
-    expect_broken("role", "a producer");
+    expect_broken("role", "is a source");
 }
 END_TEST
 
@@ -394,13 +394,13 @@ START_TEST(the_producer_must_be_there_of_the_kind_and_with_media)
 {
     begin();
     cli_hear(&rig, cli_bye("enc"));
-    expect_broken("producer", "said goodbye");
+    expect_broken("producer", "stopped");
     begin();
     cli_hear(&rig, cli_producer("enc", "Player", YK_KIND_USB, MEDIA));
     expect_broken("kind", "enc is usb, dec is hdmi");
     begin();
     cli_hear(&rig, cli_producer("enc", "Player", YK_KIND_HDMI, NULL));
-    expect_broken("media", "announces none");
+    expect_broken("media", "announces no media");
 }
 END_TEST
 
@@ -409,7 +409,7 @@ START_TEST(a_driver_in_error_names_its_next_try)
     begin();
     cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_ERROR, "enc", 3, "op-1"));
     facts.retry_ms = 4200;
-    expect_broken("driver", "asked again in 4.2 s");
+    expect_broken("driver", "retrying in 4.2 s");
     ck_assert_ptr_nonnull(strstr(last()->next, "journalctl -n 20 -u 'yoke-*@dec.service'"));
 }
 END_TEST
@@ -418,7 +418,7 @@ START_TEST(a_stream_that_does_not_come_in_breaks_it)
 {
     begin();
     facts.arrival = YK_ARRIVAL_NONE;
-    expect_broken("stream", "nothing came in");
+    expect_broken("stream", "no packets received");
 }
 END_TEST
 
@@ -429,10 +429,10 @@ START_TEST(an_extra_media_member_hides_no_fault)
     begin();
     cli_hear(&rig, cli_producer("enc", "Player", YK_KIND_HDMI, media));
     facts.arrival = YK_ARRIVAL_NONE;
-    expect_broken("stream", "nothing came in");
+    expect_broken("stream", "no packets received");
     begin();
     cli_hear(&rig, cli_producer("enc-2", "Other", YK_KIND_HDMI, media));
-    expect_broken("media", "two producers send to 239.10.0.5:5004: enc and enc-2");
+    expect_broken("media", "two sources send to 239.10.0.5:5004: enc and enc-2");
 }
 END_TEST
 
@@ -442,7 +442,7 @@ START_TEST(a_driver_that_waits_for_the_stream_is_not_the_cause)
     cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_PENDING, "enc", 3, "op-1"));
     facts.arrival = YK_ARRIVAL_NONE;
     facts.stream.is_known = true;
-    expect_broken("stream", "nothing came in");
+    expect_broken("stream", "no packets received");
     begin();
     cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_PENDING, "enc", 3, "op-1"));
     facts.arrival =
@@ -458,7 +458,7 @@ START_TEST(what_spoils_a_stream_that_comes_in_breaks_it)
     expect_whole();
     begin();
     facts.stream = (struct yk_stream_seen){.is_known = true, .arrives = true, .lost_percent = 2};
-    expect_broken("stream", "2 % of the stream's packets are lost on the way");
+    expect_broken("stream", "2 % of the stream's packets are being lost");
 }
 END_TEST
 

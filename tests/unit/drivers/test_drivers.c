@@ -18,7 +18,7 @@ START_TEST(other_names_are_refused)
     ck_assert_str_eq(why.text, "driver.type: \"igpm\" is unknown; did you mean \"igmp\"?");
     ck_assert_ptr_null(yk_driver_find("vnc", YK_ROLE_CONSUMER, &why));
     ck_assert_str_eq(why.text,
-                     "driver.type: \"vnc\" is unknown; write one of: igmp, jap, null, usbip");
+                     "driver.type: \"vnc\" is unknown; use one of: igmp, jap, null, usbip");
     ck_assert_ptr_null(yk_driver_find("", YK_ROLE_CONSUMER, &why));
     ck_assert_int_eq(why.exit, YK_EXIT_CONFIG);
 }
@@ -29,7 +29,7 @@ START_TEST(a_driver_whose_module_is_missing_says_where_it_was_looked_for)
     ck_assert_ptr_null(
         yk_driver_find("jap", YK_ROLE_CONSUMER, &why)); /* its module is not next to this program */
     ck_assert_int_eq(why.exit, YK_EXIT_NOT_YET);
-    ck_assert_ptr_nonnull(strstr(why.text, "driver.type: \"jap\" is a module: /"));
+    ck_assert_ptr_nonnull(strstr(why.text, "driver.type: cannot load the \"jap\" module: /"));
     ck_assert_ptr_nonnull(strstr(why.text, "/tests/yoke-jap.so: No such file"));
     ck_assert_ptr_nonnull(strstr(why.text, "; install"));
 }

@@ -155,7 +155,7 @@ START_TEST(nodes_come_in_the_order_of_their_ids_with_ages_and_presence)
     ck_assert_uint_eq(json_array_size(nodes), 2);
     ck_assert_str_eq(text_at(json_array_get(nodes, 0), "id"), "node-9");
     ck_assert_str_eq(text_at(json_array_get(nodes, 0), "presence"), "live");
-    ck_assert_str_eq(text_at(json_array_get(nodes, 0), "trouble"), "enc-9 is not heard");
+    ck_assert_str_eq(text_at(json_array_get(nodes, 0), "trouble"), "enc-9 is offline");
     ck_assert_int_eq(number_at(json_array_get(nodes, 0), "age_ms"), 2000);
     ck_assert_str_eq(text_at(json_array_get(nodes, 1), "id"), "node-10");
     ck_assert_str_eq(text_at(json_array_get(nodes, 1), "presence"), "gone");

@@ -247,7 +247,7 @@ START_TEST(an_interface_that_is_not_there_is_named)
     ck_assert(!yk_interface_find("yk-none", &index, &address, &why));
     ck_assert_int_eq(strncmp(why.text, "interface \"yk-none\": does not exist; ", 37), 0);
     ck_assert(!yk_interface_find("192.0.2.77", &index, &address, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "interface \"192.0.2.77\": no interface"));
+    ck_assert_ptr_nonnull(strstr(why.text, "interface \"192.0.2.77\": no local interface"));
     ck_assert(!yk_interface_has_carrier(1000000));
 }
 END_TEST

@@ -128,12 +128,12 @@ START_TEST(one_kind_of_event_is_limited_and_the_rest_counted)
     yk_log_flush(YK_LOG_BURST + 4 + YK_LOG_PACE);
     ck_assert_str_eq(logged(), "");
     yk_log_flush(YK_LOG_BURST + 5 + YK_LOG_PACE);
-    ck_assert_ptr_nonnull(strstr(logged(), "peer-new: 5 more left out\n"));
+    ck_assert_ptr_nonnull(strstr(logged(), "peer-new: 5 more suppressed\n"));
     /* The line above was the one allowed in this time. */
     log_event(YK_NOTE_PEER_NEW, 6 + YK_LOG_PACE);
     ck_assert_uint_eq(lines(), 0);
     log_event(YK_NOTE_PEER_NEW, 1 + 2 * YK_LOG_PACE);
-    ck_assert_ptr_nonnull(strstr(logged(), "{\"node\":\"a\"} (1 more of these left out before)\n"));
+    ck_assert_ptr_nonnull(strstr(logged(), "{\"node\":\"a\"} (1 similar messages suppressed)\n"));
     log_event(YK_NOTE_PEER_NEW, 1 + 3 * YK_LOG_PACE);
     ck_assert_ptr_nonnull(strstr(logged(), "{\"node\":\"a\"}\n"));
 }
@@ -167,9 +167,9 @@ START_TEST(what_one_place_says_is_of_one_kind)
     }
     ck_assert_uint_eq(lines(), 3 * YK_LOG_BURST + 1);
     yk_log_flush(YK_TIME_NEVER);
-    ck_assert_ptr_nonnull(strstr(logged(), "try 16: 7 more left out\n"));
-    ck_assert_ptr_nonnull(strstr(text, "whatever the driver says: 7 more left out\n"));
-    ck_assert_ptr_nonnull(strstr(text, "nothing of the like: 6 more left out\n"));
+    ck_assert_ptr_nonnull(strstr(logged(), "try 16: 7 more suppressed\n"));
+    ck_assert_ptr_nonnull(strstr(text, "whatever the driver says: 7 more suppressed\n"));
+    ck_assert_ptr_nonnull(strstr(text, "nothing of the like: 6 more suppressed\n"));
     yk_log_flush(YK_TIME_NEVER);
     ck_assert_str_eq(logged(), "");
 }

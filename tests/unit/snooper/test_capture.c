@@ -91,7 +91,7 @@ START_TEST(nobodys_capture_is_overwritten)
 
     ck_assert_ptr_null(yk_capture_create(path, capture_group, &capture.why));
     ck_assert_int_eq(capture.why.exit, YK_EXIT_CANNOT_MAKE);
-    ck_assert_ptr_nonnull(strstr(capture.why.text, "is there already"));
+    ck_assert_ptr_nonnull(strstr(capture.why.text, "already exists"));
     ck_assert_uint_eq(files_read("old.pcap", content, sizeof content), strlen("precious"));
     ck_assert_ptr_null(yk_capture_create("/nowhere/c.pcap", capture_group, &capture.why));
     ck_assert_int_eq(capture.why.exit, YK_EXIT_CANNOT_MAKE);
@@ -148,7 +148,7 @@ START_TEST(root_follows_no_link_that_others_may_change)
     ck_assert_int_eq(symlink("/dev/null", files_path("link")), 0);
     ck_assert_int_eq(chown(files_path("."), 12345, 12345), 0);
     ck_assert_ptr_null(yk_capture_create(files_path("link"), capture_group, &capture.why));
-    ck_assert_ptr_nonnull(strstr(capture.why.text, "is there already"));
+    ck_assert_ptr_nonnull(strstr(capture.why.text, "already exists"));
 }
 END_TEST
 
@@ -333,7 +333,7 @@ START_TEST(of_a_truncated_file_what_could_be_read_is_given)
                                          capture_group, &capture.why);
         ck_assert_ptr_nonnull(capture.reader);
         capture_expect("first");
-        expect_broken("broken after packet 1");
+        expect_broken("corrupt after packet 1");
     }
 }
 END_TEST
@@ -349,7 +349,7 @@ START_TEST(a_packet_of_absurd_size_is_an_error)
     capture_put("rest", 4);
     capture_open_file();
     capture_expect("first");
-    expect_broken("broken after packet 1");
+    expect_broken("corrupt after packet 1");
 }
 END_TEST
 

@@ -98,11 +98,11 @@ START_TEST(each_frame_says_what_it_means)
     start();
     snoop_producer(&rig, "enc-1", YK_STATE_ACTIVE);
     ck_assert_str_eq(frame_words(), "hdmi producer active, 239.10.0.5:5004, \"enc-1\"");
-    ck_assert_str_eq(change_words(), "new: hdmi producer active, \"enc-1\"");
+    ck_assert_str_eq(change_words(), "new: hdmi source active, \"enc-1\"");
     snoop_consumer(&rig, "dec-1", "enc-1", 7, "op-a", YK_STATE_PENDING);
-    ck_assert_str_eq(frame_words(), "hdmi consumer pending, shows enc-1 (7/op-a), \"dec-1\"");
+    ck_assert_str_eq(frame_words(), "hdmi consumer pending, showing enc-1 (7/op-a), \"dec-1\"");
     snoop_consumer(&rig, "dec-1", NULL, 8, "op-b", YK_STATE_IDLE);
-    ck_assert_str_eq(frame_words(), "hdmi consumer idle, shows nothing (8/op-b), \"dec-1\"");
+    ck_assert_str_eq(frame_words(), "hdmi consumer idle, showing nothing (8/op-b), \"dec-1\"");
     ck_assert_str_eq(change_words(), "idle, was pending");
     snoop_intent(&rig, "cli-1", "dec-1", "enc-1", 9, "op-c");
     ck_assert_str_eq(frame_words(), "dec-1: pair with enc-1 (9/op-c)");
@@ -116,7 +116,7 @@ START_TEST(each_frame_says_what_it_means)
     ck_assert_str_eq(frame_words(), "media-down");
     snoop_bye(&rig, "dec-1");
     ck_assert_str_eq(frame_words(), "");
-    ck_assert_str_eq(change_words(), "gone: said goodbye");
+    ck_assert_str_eq(change_words(), "offline: agent stopped");
     stop();
 }
 END_TEST
@@ -132,7 +132,7 @@ START_TEST(what_is_no_frame_is_shown_by_its_beginning)
     ck_assert_str_eq(frame_words(),
                      "100 bytes: \\x1b[31m\\xff\\x00xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx...");
     snoop_bytes(&rig, " {\"v\": 2}", 9);
-    ck_assert_str_eq(frame_words(), "9 bytes:  {\"v\": 2} (not spelled canonically)");
+    ck_assert_str_eq(frame_words(), "9 bytes:  {\"v\": 2} (non-canonical encoding)");
     stop();
 }
 END_TEST
@@ -270,14 +270,14 @@ START_TEST(the_graph_groups_consumers_by_what_they_show)
     snoop_consumer(&rig, "dec-1", "enc-1", 1, "op-a", YK_STATE_ACTIVE);
     snoop_producer(&rig, "enc-1", YK_STATE_ACTIVE);
     text = graph(yk_topology_text);
-    ck_assert_str_eq(text, "enc-1  hdmi producer  active  239.10.0.5:5004\n"
-                           "  -> dec-1  hdmi consumer  active\n"
-                           "  -> dec-2  hdmi consumer  active\n"
-                           "enc-9  not heard\n"
-                           "  -> dec-3  hdmi consumer  pending\n"
-                           "        enc-9 is not heard\n"
+    ck_assert_str_eq(text, "enc-1  hdmi source  active  239.10.0.5:5004\n"
+                           "  -> dec-1  hdmi screen  active\n"
+                           "  -> dec-2  hdmi screen  active\n"
+                           "enc-9  offline\n"
+                           "  -> dec-3  hdmi screen  pending\n"
+                           "        enc-9 is offline\n"
                            "unpaired\n"
-                           "  -> dec-4  hdmi consumer  idle\n");
+                           "  -> dec-4  hdmi screen  idle\n");
     free(text);
     text = graph(yk_topology_json);
     ck_assert_ptr_nonnull(strstr(
@@ -318,8 +318,8 @@ START_TEST(the_sum_names_every_drop_and_what_is_missing)
     snoop.reception.received = 3;
     snoop.reception.kernel_drops = 5;
     yk_snoop_sum(&snoop, sum);
-    ck_assert_str_eq(sum, "3 frames: 1 accepted, 2 dropped (1 malformed, 1 dup); 5 lost before we "
-                          "could read them; 0 nodes and operations not kept");
+    ck_assert_str_eq(sum, "3 frames: 1 accepted, 2 dropped (1 malformed, 1 dup); 5 lost to buffer "
+                          "overflow; 0 nodes and operations evicted");
     stop();
 }
 END_TEST

@@ -92,7 +92,7 @@ START_TEST(who_shows_whom_stands_in_order)
     lay(24, 80, 0);
     ck_assert_int_eq(line_with("-> dec-2"), line_with("enc-1 ") + 1);
     ck_assert_int_eq(line_with("-> dec-10"), line_with("enc-1 ") + 2);
-    ck_assert_int_eq(line_with("-> dec-3"), line_with("enc-9  not heard") + 1);
+    ck_assert_int_eq(line_with("-> dec-3"), line_with("enc-9  offline") + 1);
     ck_assert_int_eq(line_with("-> dec-4"), line_with("unpaired") + 1);
     expect_line("-> dec-2", "active");
     expect_line("enc-1 ", "239.10.0.5:5004");
@@ -109,7 +109,7 @@ START_TEST(a_state_comes_with_its_reason_and_its_age)
     lay(24, 80, 0);
     expect_line("-> dec-1", "pending");
     expect_line("-> dec-1", " 3.0 s ");
-    expect_line("-> dec-1", "enc-9 is not heard");
+    expect_line("-> dec-1", "enc-9 is offline");
     snoop_pass(&rig, 9 * YK_SECOND);
     lay(24, 80, 0);
     expect_line("-> dec-1", "lost");
@@ -162,7 +162,7 @@ START_TEST(more_nodes_than_lines_scroll_to_the_last)
     ck_assert_uint_eq(page.nodes_first, 0);
     ck_assert_uint_lt(page.nodes_shown, 16);
     ck_assert_int_ge(line_with("enc-10 "), 0);
-    ck_assert_int_ge(line_with("LAST EVENTS"), 0);
+    ck_assert_int_ge(line_with("RECENT EVENTS"), 0);
     lay(24, 80, 2);
     ck_assert_uint_eq(page.nodes_first, 2);
     ck_assert(strncmp(page.lines[4].text, "enc-12 ", 7) == 0);
@@ -181,7 +181,7 @@ START_TEST(a_small_screen_keeps_the_nodes)
     show();
     lay(8, 40, 0);
     ck_assert_int_eq(line_with("enc-1 "), 4);
-    ck_assert_int_eq(line_with("LAST EVENTS"), -1);
+    ck_assert_int_eq(line_with("RECENT EVENTS"), -1);
     stop();
 }
 END_TEST
@@ -229,7 +229,7 @@ START_TEST(operations_without_an_answer_are_shown_the_latest_first_and_counted)
     }
     snoop_ack(&rig, "dec-4", 7, "op-4", true, YK_REASON_APPLIED);
     lay(24, 80, 0);
-    expect_line("OPERATIONS", "ANSWER: 4");
+    expect_line("OPERATIONS", "UNANSWERED OPERATIONS: 4");
     expect_line("op-5", "dec-5  waiting: pair with enc-1");
     ck_assert_int_eq(line_with("op-3"), line_with("op-5") + 1);
     ck_assert_int_eq(line_with("op-2"), line_with("op-5") + 2);
@@ -279,7 +279,7 @@ START_TEST(what_is_missing_and_what_was_said_is_shown)
     snoop.reception.kernel_drops = 12;
     snprintf(top.notice, sizeof top.notice, "yoke: \x1b every frame fails");
     lay(24, 80, 0);
-    expect_line("12 lost before", "\\x1b every frame fails");
+    expect_line("12 lost to buffer", "\\x1b every frame fails");
     stop();
 }
 END_TEST
@@ -292,7 +292,7 @@ START_TEST(the_last_events_come_first_and_a_ring_forgets)
         show();
     }
     lay(60, 80, 0);
-    ck_assert_int_eq(line_with("enc-2  started"), line_with("LAST EVENTS") + 1);
+    ck_assert_int_eq(line_with("enc-2  started"), line_with("RECENT EVENTS") + 1);
     ck_assert_uint_eq(top.event_count, 3 * YK_TOP_EVENTS_MAX);
     stop();
 }
@@ -310,7 +310,7 @@ START_TEST(more_senders_than_are_kept_push_out_the_oldest)
     }
     ck_assert_uint_eq(top.rates.senders.count, SNOOP_TRACKED);
     lay(24, 80, 0);
-    expect_line("not kept", "32 not kept");
+    expect_line("evicted", "32 evicted");
     stop();
 }
 END_TEST

@@ -11,7 +11,7 @@ START_TEST(unheard_producer_is_applied_as_pending_and_attached_when_it_announces
     rig_intent(&rig, "dec-1", "enc-1", 1, "op-a");
     rig_expect(&rig, "persist bound+0 enc-1 1/op-a\nack 1/op-a applied\nevt pairing-applied\n"
                      "evt media-pending\n"
-                     "ann pending enc-1 1/op-a err=\"producer enc-1 is not heard\"\n");
+                     "ann pending enc-1 1/op-a err=\"source enc-1 is offline or unreachable\"\n");
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, NULL);
     rig_expect(&rig, "note peer-new\n");
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
@@ -133,8 +133,9 @@ START_TEST(lost_producer_makes_pending_and_detaches_nothing)
     rig_pass(&rig, 6500 * YK_MS - 1);
     rig_expect_not(&rig, "peer-lost");
     rig_pass(&rig, 1);
-    rig_expect_has(&rig, "evt peer-lost\nevt media-pending\n"
-                         "ann pending enc-1 7/op-a err=\"producer enc-1 is not heard\"\n");
+    rig_expect_has(&rig,
+                   "evt peer-lost\nevt media-pending\n"
+                   "ann pending enc-1 7/op-a err=\"source enc-1 is offline or unreachable\"\n");
     rig_expect_not(&rig, "detach");
     rig_forget(&rig);
     rig_report(&rig, YK_REPORT_ACTIVE, "joined"); /* a poll that reports active does not end it */

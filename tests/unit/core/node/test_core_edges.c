@@ -238,7 +238,7 @@ START_TEST(driver_that_fails_without_a_word_is_an_error_with_words)
 {
     paired();
     rig_report(&rig, YK_REPORT_ERROR, "");
-    rig_expect_has(&rig, "err=\"the driver gives no reason\"");
+    rig_expect_has(&rig, "err=\"unspecified driver error\"");
     rig_fini(&rig);
 }
 END_TEST

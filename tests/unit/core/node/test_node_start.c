@@ -113,7 +113,7 @@ START_TEST(a_pairing_ends_the_wait)
                      "ack 3/op-a applied\n"
                      "evt pairing-applied\n"
                      "evt media-pending\n"
-                     "ann pending enc-1 3/op-a err=\"producer enc-1 is not heard\"\n");
+                     "ann pending enc-1 3/op-a err=\"source enc-1 is offline or unreachable\"\n");
     rig_pass(&rig, SPREAD);
     rig_expect(&rig, "");
 }

@@ -231,7 +231,7 @@ START_TEST(a_process_that_dies_is_an_error_and_started_by_the_next_attach)
     pid = igmp_evident_pid(&rig);
     kill(pid, SIGKILL);
     rig_wait(&rig, YK_REPORT_ERROR);
-    igmp_expect_detail(&rig, "sleep was ended by signal 9 (Killed) after ");
+    igmp_expect_detail(&rig, "sleep was killed by signal 9 (Killed) after ");
     ck_assert_int_eq(rig_poll(&rig), YK_REPORT_ERROR);
     ck_assert(igmp_kernel_lists("eth1", IGMP_GROUP_5));
     rig_attach(&rig, IGMP_MEDIA);
@@ -255,7 +255,7 @@ START_TEST(a_process_that_dies_at_once_is_never_active)
         rig.was_active = false;
         rig_attach(&rig, IGMP_MEDIA);
         rig_wait(&rig, YK_REPORT_ERROR);
-        ck_assert_msg(sscanf(rig.detail, "false ended with status 1 after %lf s", &seconds) == 1,
+        ck_assert_msg(sscanf(rig.detail, "false exited with status 1 after %lf s", &seconds) == 1,
                       "%s", rig.detail);
         if (seconds < 0.7) { /* a busy host may take longer for an end at once */
             ck_assert(!rig.was_active);
@@ -417,7 +417,7 @@ START_TEST(placeholders_get_media_address_and_id)
              &rig_producer);
     rig_attach(&rig, IGMP_MEDIA);
     rig_wait(&rig, YK_REPORT_ERROR);
-    igmp_expect_detail(&rig, "sh ended with status 42");
+    igmp_expect_detail(&rig, "sh exited with status 42");
     rig_close(&rig);
 }
 END_TEST

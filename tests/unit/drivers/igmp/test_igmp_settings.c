@@ -85,7 +85,7 @@ END_TEST
 START_TEST(an_unknown_member_gets_the_nearest_known_name)
 {
     ck_assert_str_eq(refusal("{\"type\": \"igmp\", \"comand\": []}"),
-                     "driver.comand: unknown member; did you mean \"command\"?");
+                     "driver.comand: unknown setting; did you mean \"command\"?");
 }
 END_TEST
 
@@ -212,9 +212,10 @@ END_TEST
 
 START_TEST(an_unknown_placeholder_is_refused_with_the_known_ones)
 {
-    ck_assert_str_eq(refusal("{\"command\": [\"play\", \"-x\", \"{port}{grop}\"]}"),
-                     "driver.command[2]: {grop} is not a placeholder; known here: {group}, {port}, "
-                     "{address} and {id}");
+    ck_assert_str_eq(
+        refusal("{\"command\": [\"play\", \"-x\", \"{port}{grop}\"]}"),
+        "driver.command[2]: {grop} is not a placeholder; valid settings: {group}, {port}, "
+        "{address} and {id}");
 }
 END_TEST
 

@@ -51,10 +51,11 @@ START_TEST(what_is_no_channel_is_shown)
 
     for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
         snprintf(body, sizeof body, "{\"data\":%s}", values[i]);
-        fails(YK_JAP_ASK_CHANNEL, 200, body, YK_JAP_INVALID, "channels are 0 to 9999");
+        fails(YK_JAP_ASK_CHANNEL, 200, body, YK_JAP_INVALID, "expected 0 to 9999");
     }
     fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":\"7\\u0000\"}", YK_JAP_INVALID, "not JSON");
-    fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":-1}", YK_JAP_INVALID, "says its channel is -1");
+    fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":-1}", YK_JAP_INVALID,
+          "reported an invalid channel, -1");
     fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":9999999999999999999999}", YK_JAP_INVALID, "not JSON");
 }
 END_TEST
@@ -63,17 +64,19 @@ START_TEST(a_refusal_is_told_in_the_devices_words)
 {
     fails(YK_JAP_ASK_CHANNEL, 404,
           "{\"error\":[{\"details\":\"Invalid URI\",\"uri\":\"/details/channel\"}]}\n",
-          YK_JAP_REFUSED, "refuses: \"Invalid URI\" (status 404); is it in Unified mode?");
+          YK_JAP_REFUSED,
+          "rejected the request: \"Invalid URI\" (status 404); is it in Unified mode?");
     fails(YK_JAP_ASK_DEVICE, 404, "{\"error\":\"Nothing here\"}", YK_JAP_REFUSED,
           "\"Nothing here\" (status 404); is this the device's API?");
     fails(YK_JAP_ASK_SET, 200, "{\"error\":{\"details\":\"Busy\"}}", YK_JAP_REFUSED, "\"Busy\"");
     fails(YK_JAP_ASK_SET, 200, "{\"error\":[]}", YK_JAP_REFUSED, "[]");
     fails(YK_JAP_ASK_SET, 200, "{\"error\":[7]}", YK_JAP_REFUSED, "7");
     fails(YK_JAP_ASK_SET, 200, "{\"data\":\"OK\",\"error\":\"half\"}", YK_JAP_REFUSED, "\"half\"");
-    fails(YK_JAP_ASK_CHANNEL, 500, "<html>", YK_JAP_REFUSED, "refuses with status 500");
-    fails(YK_JAP_ASK_CHANNEL, 204, "", YK_JAP_REFUSED, "refuses with status 204");
+    fails(YK_JAP_ASK_CHANNEL, 500, "<html>", YK_JAP_REFUSED,
+          "rejected the request with status 500");
+    fails(YK_JAP_ASK_CHANNEL, 204, "", YK_JAP_REFUSED, "rejected the request with status 204");
     fails(YK_JAP_ASK_CHANNEL, 201, "{\"data\":7}", YK_JAP_REFUSED, "status 201");
-    fails(YK_JAP_ASK_CHANNEL, 401, "{\"error\":\"x\"}", YK_JAP_REFUSED, "wants a login");
+    fails(YK_JAP_ASK_CHANNEL, 401, "{\"error\":\"x\"}", YK_JAP_REFUSED, "requires a login");
     fails(YK_JAP_ASK_CHANNEL, 302, "", YK_JAP_REFUSED, "redirect");
 }
 END_TEST
@@ -87,7 +90,7 @@ START_TEST(what_is_not_the_api_is_no_answer)
     memset(deep + used + 4000, ']', 4000);
     strcpy(deep + used + 8000, "}");
     fails(YK_JAP_ASK_CHANNEL, 200, deep, YK_JAP_INVALID, "not JSON");
-    fails(YK_JAP_ASK_CHANNEL, 200, "", YK_JAP_INVALID, "answers with nothing");
+    fails(YK_JAP_ASK_CHANNEL, 200, "", YK_JAP_INVALID, "empty response");
     fails(YK_JAP_ASK_CHANNEL, 200, "<html>", YK_JAP_INVALID, "not JSON");
     fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":7", YK_JAP_INVALID, "not JSON");
     fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":7}x", YK_JAP_INVALID, "not JSON");
@@ -96,7 +99,7 @@ START_TEST(what_is_not_the_api_is_no_answer)
     fails(YK_JAP_ASK_CHANNEL, 200, "{}", YK_JAP_INVALID, "without \"data\"");
     fails(YK_JAP_ASK_SET, 200, "{\"data\":\"ok\"}", YK_JAP_INVALID, "answers \"ok\" instead");
     fails(YK_JAP_ASK_SET, 200, "{\"data\":true}", YK_JAP_INVALID, "answers true instead");
-    fails(YK_JAP_ASK_DEVICE, 200, "{\"data\":\"3G\"}", YK_JAP_INVALID, "describe itself");
+    fails(YK_JAP_ASK_DEVICE, 200, "{\"data\":\"3G\"}", YK_JAP_INVALID, "invalid device details");
 }
 END_TEST
 

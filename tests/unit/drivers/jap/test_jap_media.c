@@ -68,23 +68,23 @@ START_TEST(padded_octets_are_decimal_when_announced_and_refused_when_configured)
 
     ck_assert_str_eq(taken(padded), "channel 108 (239.92.1.8)");
     ck_assert(!yk_jap_media_check(&media, yk_slice_of(padded), control, &why));
-    ck_assert_str_eq(why.text, "media.group: \"239.92.01.08\" is padded, which others cannot read; "
-                               "write \"239.92.1.8\"");
+    ck_assert_str_eq(why.text, "media.group: \"239.92.01.08\" has leading zeros, which other "
+                               "programs may reject; use \"239.92.1.8\"");
 }
 END_TEST
 
 START_TEST(where_the_two_disagree_both_numbers_are_named)
 {
     ck_assert_str_eq(refusal("{\"channel\":300,\"group\":\"239.92.1.44\"}"),
-                     "media: channel 300 and group \"239.92.1.44\" disagree, for that group is "
-                     "channel 144; write the encoder's own");
+                     "media: channel 300 does not match group \"239.92.1.44\", which is "
+                     "channel 144; use the encoder's values");
 }
 END_TEST
 
 START_TEST(what_is_no_channel_or_group_is_refused_with_its_place)
 {
-    refused("null", "media: no object");
-    refused("[]", "media: no object");
+    refused("null", "media: not an object");
+    refused("[]", "media: not an object");
     refused("{\"group\":\"239.92.0.7\"}", "media.channel");
     refused("{\"channel\":7}", "media.group");
     refused("{\"channel\":-1,\"group\":\"239.92.0.7\"}", "media.channel: -1");
@@ -99,7 +99,7 @@ START_TEST(what_is_no_channel_or_group_is_refused_with_its_place)
     refused("{\"channel\":7,\"group\":\"239.92..7\"}", "media.group");
     refused("{\"channel\":7,\"group\":\"\"}", "media.group");
     refused("{\"channel\":7,\"group\":\"10.92.0.7\"}", "not a multicast address");
-    refused("{\"channel\":100,\"group\":\"239.92.0.100\"}", "has no channel");
+    refused("{\"channel\":100,\"group\":\"239.92.0.100\"}", "does not map to a channel");
     refused("{\"channel\":5050,\"group\":\"239.92.50.50\"}", "is the control group");
 }
 END_TEST
@@ -119,7 +119,7 @@ START_TEST(settings_have_defaults_and_bounds)
     ck_assert_uint_eq(settings.port, 8080);
     ck_assert_uint_eq(settings.park_channel, 0);
     ck_assert(!yk_jap_settings_parse(&settings, all, YK_ROLE_PRODUCER, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "driver.park_channel: 0 on a producer"));
+    ck_assert_ptr_nonnull(strstr(why.text, "driver.park_channel: 0 is not allowed on a source"));
     json_decref(least);
     json_decref(all);
 }

@@ -171,7 +171,7 @@ static void start(enum yk_role role)
 #define ACTIVE YK_REPORT_ACTIVE
 #define IDLE YK_REPORT_IDLE
 #define ERROR YK_REPORT_ERROR
-#define READ_BACK "channel 7 (239.92.0.7), read back"
+#define READ_BACK "channel 7 (239.92.0.7), verified"
 #define HISTORY(role, ...)                              \
     do {                                                \
         static const struct row rows[] = {__VA_ARGS__}; \
@@ -182,7 +182,7 @@ static void start(enum yk_role role)
 #define PRODUCER(...) HISTORY(YK_ROLE_PRODUCER, __VA_ARGS__)
 /* From channel 3 to channel 7. */
 #define TUNED                                                                  \
-    {TUNE, 7, ASKS_DEVICE, 0, PENDING, HOST ": asked for channel 7"},          \
+    {TUNE, 7, ASKS_DEVICE, 0, PENDING, HOST ": requested channel 7"},          \
         {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, SETS, 7, 0, NULL}, \
         {OK, 0, ASKS_CHANNEL, 0, 0, NULL},                                     \
     {                                                                          \
@@ -207,7 +207,7 @@ START_TEST(channel_zero_is_a_channel)
 {
     CONSUMER({TUNE, 0, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 7, SETS, 0, 0, NULL}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 0, NOTHING, 0, ACTIVE, "channel 0 (239.92.0.0), read back"});
+             {CHANNEL, 0, NOTHING, 0, ACTIVE, "channel 0 (239.92.0.0), verified"});
 }
 END_TEST
 
@@ -249,7 +249,7 @@ START_TEST(an_ok_that_moves_nothing_is_an_error_with_both_channels)
 {
     CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 3, SETS, 7, 0, NULL}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL});
-    never_settles(3, HOST ": is on channel 3, not channel 7 (239.92.0.7), though it answered OK");
+    never_settles(3, HOST ": is on channel 3, not channel 7 (239.92.0.7), although it returned OK");
 }
 END_TEST
 
@@ -257,8 +257,8 @@ START_TEST(a_lost_answer_that_moved_nothing_keeps_its_reason)
 {
     CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 3, SETS, 7, 0, NULL}, {SPOILT, 0, ASKS_CHANNEL, 0, 0, NULL});
-    never_settles(
-        3, "is on channel 3, not channel 7 (239.92.0.7); when told to switch, it says nothing");
+    never_settles(3,
+                  "is on channel 3, not channel 7 (239.92.0.7); switching failed: it says nothing");
 }
 END_TEST
 
@@ -266,7 +266,7 @@ START_TEST(a_refused_command_is_read_back_once)
 {
     CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 3, SETS, 7, 0, NULL}, {REFUSED, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 3, NOTHING, 0, ERROR, "when told to switch, it says no"},
+             {CHANNEL, 3, NOTHING, 0, ERROR, "switching failed: it says no"},
              /* Not switched again without a new attempt. */
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, NOTHING, 0, 0, NULL},
              {TUNE, 7, ASKS_CHANNEL, 0, PENDING, NULL}, {CHANNEL, 3, SETS, 7, 0, NULL});
@@ -326,7 +326,8 @@ START_TEST(another_channel_is_not_held_back_by_a_fight_over_the_last)
              {TUNE, 8, ASKS_CHANNEL, 0, PENDING, NULL}, {CHANNEL, 5, SETS, 8, 0, NULL},
              {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 5, NOTHING, 0, PENDING, "left channel 8 (239.92.0.8) for channel 5; it is"});
+             {CHANNEL, 5, NOTHING, 0, PENDING,
+              "changed from channel 8 (239.92.0.8) to channel 5; switching"});
 }
 END_TEST
 
@@ -354,7 +355,7 @@ START_TEST(a_channel_that_held_for_a_minute_was_not_fought_over)
     static const struct row poll[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
                                       {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL}};
     static const struct row left[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-                                      {CHANNEL, 5, NOTHING, 0, PENDING, "it is set again"}};
+                                      {CHANNEL, 5, NOTHING, 0, PENDING, "switching it back"}};
     static const struct row back[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
                                       {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL}};
 
@@ -426,7 +427,7 @@ START_TEST(another_wish_waits_for_the_question_under_way)
              {CHANNEL, 3, SETS, 7, 0, NULL}, {LEAVE, 0, NOTHING, 0, IDLE, NULL},
              {TUNE, 8, NOTHING, 0, PENDING, "channel 8"}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 7, SETS, 8, 0, NULL}, {OK, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 8, NOTHING, 0, ACTIVE, "channel 8 (239.92.0.8), read back"});
+             {CHANNEL, 8, NOTHING, 0, ACTIVE, "channel 8 (239.92.0.8), verified"});
 }
 END_TEST
 
@@ -490,7 +491,7 @@ START_TEST(the_wrong_sort_of_device_is_named_and_asked_again_what_it_is)
     tuner.event_log = false;
     run((const struct row[]){{TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}}, 1);
     answer_device(YK_JAP_KIND_UNKNOWN, "");
-    ck_assert_ptr_nonnull(strstr(tuner.detail, "neither decoder nor encoder by its mode (none)"));
+    ck_assert_ptr_nonnull(strstr(tuner.detail, "neither a decoder nor an encoder (mode (none)"));
     PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL});
     answer_device(YK_JAP_DECODER, "\"Receiver\"");
     ck_assert_ptr_nonnull(strstr(tuner.detail, "is a decoder (mode \"Receiver\""));

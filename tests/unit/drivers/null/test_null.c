@@ -52,7 +52,7 @@ END_TEST
 START_TEST(an_unknown_member_is_refused_with_its_place)
 {
     ck_assert_str_eq(rig_refusal(&yk_driver_null, "{\"type\": \"null\", \"tipe\": 1}"),
-                     "driver.tipe: unknown member; did you mean \"type\"?");
+                     "driver.tipe: unknown setting; did you mean \"type\"?");
 }
 END_TEST
 
@@ -73,7 +73,7 @@ START_TEST(what_an_encoder_or_a_screen_would_do_is_logged)
 
     rig_open(&rig, &yk_driver_null, "{\"type\": \"null\"}", &rig_consumer);
     yk_driver_null.refresh(rig.self);
-    ck_assert_ptr_nonnull(strstr(rig.log, "a key frame is requested"));
+    ck_assert_ptr_nonnull(strstr(rig.log, "keyframe requested"));
     ck_assert(yk_driver_null.say(rig.self, "Lobby", true));
     ck_assert_ptr_nonnull(strstr(rig.log, "on the screen: \"Lobby\""));
     rig_close(&rig);

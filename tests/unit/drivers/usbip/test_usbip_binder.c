@@ -334,7 +334,7 @@ START_TEST(a_full_table_is_found_before_anything_is_taken)
     world.others = YK_USBIP_TABLE_MAX;
     yk_usbip_binder_begin(&binder, true);
     expect("");
-    expect_problem("usbip-host remembers 16 busids and no more");
+    expect_problem("usbip-host is limited to 16 busids");
     world.others--;
     expect("keep take enter bind keep ");
 }
@@ -350,7 +350,7 @@ START_TEST(a_hub_and_an_import_are_never_taken)
     world.device.hub = false;
     world.device.imported = true;
     expect("");
-    expect_problem("imports it itself");
+    expect_problem("is an imported device");
 }
 END_TEST
 
@@ -449,7 +449,7 @@ START_TEST(another_device_in_the_socket_is_not_exported)
         yk_usbip_binder_want(&binder, "1-1", &wrong[i]);
         yk_usbip_binder_begin(&binder, true);
         expect("");
-        expect_problem("another device is there (0627:0001, serial A1)");
+        expect_problem("a different device is plugged in (0627:0001, serial A1)");
     }
     yk_usbip_binder_want(&binder, "1-1", &right);
     expect("keep take enter bind keep ");
@@ -477,7 +477,7 @@ START_TEST(an_explicit_unbind_by_somebody_is_not_repaired_until_the_device_is_pl
     unbind();
     snprintf(world.device.driver, sizeof world.device.driver, "usb");
     expect("keep ");
-    expect_problem("somebody unbound it");
+    expect_problem("unbound by another program");
     yk_usbip_binder_begin(&binder, true);
     expect("");
     unplug();
@@ -707,13 +707,13 @@ START_TEST(a_journal_of_another_node_or_of_nothing_is_refused_and_says_so)
 
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         ck_assert(!yk_usbip_binder_decode(&binder, yk_slice_of(texts[i]), "/j", NODE, BOOT, &why));
-        ck_assert_ptr_nonnull(strstr(why.text, "/j: is not a journal of bindings"));
+        ck_assert_ptr_nonnull(strstr(why.text, "/j: is not a valid binding journal"));
         ck_assert_uint_eq(binder.count, 0);
     }
     ck_assert(!yk_usbip_binder_decode(
         &binder, yk_slice_of("{\"v\":1,\"node\":\"other\",\"boot\":\"b\",\"held\":[]}"), "/j", NODE,
         BOOT, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "is that of node \"other\""));
+    ck_assert_ptr_nonnull(strstr(why.text, "belongs to node \"other\""));
 }
 END_TEST
 

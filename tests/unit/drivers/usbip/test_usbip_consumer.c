@@ -135,7 +135,7 @@ START_TEST(busy_is_said_in_words_that_help_and_leaves_nothing)
     usbip_set_mode("busy");
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ERROR);
-    usbip_expect_detail(&rig, "1-1 is busy at 10.77.0.1:3240: another host imports it");
+    usbip_expect_detail(&rig, "1-1 is busy at 10.77.0.1:3240: imported by another host");
     usbip_set_mode("ok");
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ACTIVE);
@@ -208,7 +208,7 @@ START_TEST(an_import_without_a_record_is_left_and_told_and_blocks_nobody)
     rig_wait(&rig, YK_REPORT_ACTIVE);
     ck_assert_str_eq(rig.detail, "1-2 on port 1 as 3-2; manual recovery required: port 0 (1-1)");
     usbip_drop(0);
-    usbip_wait_log(&rig, "port 0 needs no recovery any more");
+    usbip_wait_log(&rig, "port 0 no longer needs recovery");
     ck_assert_int_eq(rig_poll(&rig), YK_REPORT_ACTIVE);
     usbip_close(&rig);
     ck_assert_uint_eq(usbip_port_state(1), 4);
@@ -222,7 +222,7 @@ START_TEST(an_import_that_the_producer_drops_is_a_drift)
     rig_wait(&rig, YK_REPORT_ACTIVE);
     usbip_drop(0);
     usbip_poll_until(&rig, YK_REPORT_PENDING);
-    usbip_expect_detail(&rig, "1-1: port 0 is free: the producer let it go");
+    usbip_expect_detail(&rig, "1-1: port 0 is free: the device was released");
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ACTIVE);
     usbip_close(&rig);
@@ -237,7 +237,7 @@ START_TEST(an_import_whose_device_is_offered_again_is_dead_and_made_anew)
     usbip_set_list("1-2 1-1");
     rig_attach(&rig, USBIP_MEDIA); /* the producer is back */
     ck_assert_int_eq(rig.status, YK_REPORT_ACTIVE);
-    usbip_wait_log(&rig, "1-1: port 0 is a dead import");
+    usbip_wait_log(&rig, "1-1: port 0 is a stale import");
     usbip_set_list("");
     usbip_poll_until(&rig, YK_REPORT_PENDING);
     rig_attach(&rig, USBIP_MEDIA);
@@ -314,7 +314,7 @@ START_TEST(a_journal_that_cannot_be_read_stops_everything_and_is_named)
     usbip_open(&rig);
     rig_attach(&rig, USBIP_MEDIA);
     ck_assert_int_eq(rig.status, YK_REPORT_ERROR);
-    usbip_expect_detail(&rig, "host/journal: is not a journal of imports");
+    usbip_expect_detail(&rig, "host/journal: is not a valid import journal");
     rig_detach(&rig, YK_DETACH_UNPAIR);
     ck_assert_int_eq(rig.status, YK_REPORT_ERROR);
     ck_assert_str_eq(usbip_calls(), "");
@@ -331,7 +331,7 @@ START_TEST(the_journal_of_another_node_is_refused)
     files_text("host/journal", "{\"v\":1,\"node\":\"usb-7\",\"boot\":\"x\"}");
     usbip_open(&rig);
     rig_attach(&rig, USBIP_MEDIA);
-    usbip_expect_detail(&rig, "is that of node \"usb-7\"; give each node its own");
+    usbip_expect_detail(&rig, "belongs to node \"usb-7\"; use a separate file for each node");
     usbip_close(&rig);
 }
 END_TEST
@@ -388,7 +388,7 @@ START_TEST(a_file_in_the_place_of_the_records_is_refused_before_anything_is_done
     usbip_open(&rig);
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ERROR);
-    usbip_expect_detail(&rig, "usbip needs the folder for its records");
+    usbip_expect_detail(&rig, "usbip needs a directory there");
     ck_assert_str_eq(usbip_calls(), "");
     usbip_close(&rig);
 }
@@ -409,7 +409,7 @@ START_TEST(a_check_names_what_is_missing_on_this_host)
     usbip_host.vhci = files_path("host/no-vhci");
     rig.ops->survey(rig.self, take_note);
     ck_assert(notes >= 1);
-    ck_assert_ptr_null(strstr(last_note, "are there"));
+    ck_assert_ptr_null(strstr(last_note, "are available"));
     usbip_close(&rig);
 }
 END_TEST

@@ -338,7 +338,7 @@ static void expect_words(const char *output, const char *part)
 START_TEST(what_usbip_says_is_told_with_what_helps)
 {
     expect_words("usbip: error: Attach Request for 1-1 failed - Device busy (exported)\n\n",
-                 "is busy at 10.77.0.1:3240: another host imports it");
+                 "is busy at 10.77.0.1:3240: imported by another host");
     expect_words("usbip: error: Attach Request for 1-1 failed - Device not found\n\n",
                  "is not exported at 10.77.0.1:3240");
     expect_words("usbip: error: tcp connect\n", "no connection to 10.77.0.1:3240");
@@ -349,7 +349,7 @@ START_TEST(what_usbip_says_is_told_with_what_helps)
     expect_words("usbip: error: USBIP Kernel and tool version mismatch: 26725 273:\n"
                  "usbip: error: Attach Request for 1-1 failed - Request Completed Successfully\n",
                  "is not usbipd");
-    expect_words("usbip: error: record connection\n", "was imported and not recorded");
+    expect_words("usbip: error: record connection\n", "was imported but not recorded");
     expect_words("usbip: error: import device\n", "run as root");
 }
 END_TEST
@@ -378,7 +378,7 @@ START_TEST(only_what_may_pass_is_called_passing)
     ck_assert(strstr(outcome.text, "apt install usbip") != NULL);
     end = (struct yk_usbip_end){.way = YK_PROCESS_SIGNALLED, .number = 15, .late = true};
     yk_usbip_outcome_read(&outcome, &end, &target_1_1);
-    ck_assert(strstr(outcome.text, "no answer in time") != NULL);
+    ck_assert(strstr(outcome.text, "timed out") != NULL);
     end = (struct yk_usbip_end){.way = YK_PROCESS_ABANDONED};
     yk_usbip_outcome_read(&outcome, &end, &target_1_1);
     ck_assert(outcome.stuck);

@@ -70,14 +70,14 @@ START_TEST(what_is_wrong_is_refused_with_place_value_and_remedy)
         {"{\"busids\":\"1-1\"}", "driver.busids: \"1-1\" is not a list"},
         {"{\"busids\":[\"-r\"]}", "driver.busids[0]: \"-r\" is not a busid"},
         {"{\"busids\":[\"1-1\",\"../2\"]}", "driver.busids[1]: \"../2\" is not a busid"},
-        {"{\"busids\":[\"1-1\",\"1-1\"]}", "driver.busids[1]: \"1-1\" is there twice"},
+        {"{\"busids\":[\"1-1\",\"1-1\"]}", "driver.busids[1]: \"1-1\" is listed twice"},
         {"{\"busids\":[7]}", "driver.busids[0]"},
         {"{\"busids\":[{\"serial\":\"A1\"}]}", "driver.busids[0].id"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":\"46d:c31c\"}]}", "is not a vendor and product"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":\"046d:c31g\"}]}", "is not a vendor and product"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":7}]}", "driver.busids[0].id"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"serail\":\"A\"}]}", "serial"},
-        {"{\"busids\":[\"1-1\"],\"usbipd\":1}", "driver.usbipd: 1 is neither true nor false"},
+        {"{\"busids\":[\"1-1\"],\"usbipd\":1}", "driver.usbipd: 1 is not a boolean"},
         {"{\"busids\":[\"1-1\"],\"host\":\"example.org\"}", "driver.host: \"example.org\""},
         {"{\"busids\":[\"1-1\"],\"host\":\"239.1.1.1\"}", "driver.host"},
         {"{\"busids\":[\"1-1\"],\"port\":70000}", "driver.port"},
@@ -362,8 +362,8 @@ START_TEST(no_other_user_takes_the_place_of_usbipd)
     wait_report(YK_REPORT_ACTIVE, "");
     put_listener("tcp6", "00000000000000000000000000000000", 4711);
     wait_report(YK_REPORT_ERROR, "");
-    ck_assert_str_eq(detail, "user 4711 listens at port 3240 in the place of usbipd; end that "
-                             "program (\"ss -ltnp\"), and start usbipd");
+    ck_assert_str_eq(detail, "a program run by user 4711 is listening on port 3240 instead of "
+                             "usbipd; stop it (see \"ss -ltnp\") and start usbipd");
     ck_assert_str_eq(announced, "");
     put("tcp6", "", 0600);
     wait_report(YK_REPORT_ACTIVE, "");
@@ -422,7 +422,7 @@ START_TEST(what_is_missing_is_said_device_by_device)
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\",\"1-9\"],\"host\":\"10.0.5.3\"}");
     expect_report(YK_REPORT_ERROR,
-                  "1-9: not plugged in; no usbipd at port 3240; start usbipd -D, or set "
+                  "1-9: not plugged in; no usbipd on port 3240; start usbipd -D, or set "
                   "\"usbipd\": true");
     ck_assert_str_eq(announced, "{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\",\"port\":3240}");
     close_producer();
@@ -446,7 +446,7 @@ START_TEST(a_usbipd_that_cannot_be_started_is_said)
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\",\"usbipd\":true}");
     expect_report(YK_REPORT_ERROR,
-                  "cannot start \"usbipd\": No such file or directory; apt install usbip");
+                  "cannot start \"usbipd\": No such file or directory; run apt install usbip");
     close_producer();
 }
 END_TEST
@@ -484,7 +484,7 @@ START_TEST(a_usbipd_that_ends_is_an_error_that_says_how)
     put("usbipd", "#!/bin/sh\nexit 3\n", 0700);
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\",\"usbipd\":true}");
-    wait_report(YK_REPORT_ERROR, "is port 3240 taken? see ss -ltnp");
+    wait_report(YK_REPORT_ERROR, "is port 3240 in use? see ss -ltnp");
     close_producer();
 }
 END_TEST
@@ -495,7 +495,7 @@ START_TEST(with_a_journal_that_cannot_be_read_nothing_is_touched)
     put("journal", "rubbish", 0600);
     put("usbip", "#!/bin/sh\nexit 1\n", 0700);
     open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\"}");
-    wait_report(YK_REPORT_ERROR, "is not a journal of bindings");
+    wait_report(YK_REPORT_ERROR, "is not a valid binding journal");
     close_producer();
 }
 END_TEST

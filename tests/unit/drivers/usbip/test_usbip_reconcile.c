@@ -262,7 +262,7 @@ START_TEST(a_port_that_stays_is_an_error_and_asked_again)
     }
     ck_assert_uint_ge(detaches, 4);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert_str_eq(text, "port 3 does not become free; see the kernel's log");
+    ck_assert_str_eq(text, "port 3 was not released; check the kernel log");
 }
 END_TEST
 
@@ -444,7 +444,7 @@ START_TEST(a_device_that_never_appears_is_let_go_and_told)
     clear_sight();
     next(false, T0 + YK_USBIP_APPEAR);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert(strstr(text, "its device did not appear") != NULL);
+    ck_assert(strstr(text, "the device did not appear") != NULL);
 }
 END_TEST
 
@@ -532,7 +532,7 @@ START_TEST(a_dead_import_is_known_by_the_producers_list)
     ck_assert_int_eq(next(true, T0 + YK_SECOND + YK_USBIP_LIST_EVERY).what, YK_USBIP_LIST);
     yk_usbip_listed(&reconciler, yk_slice_of("        1-1: it\n"));
     expect(YK_USBIP_DETACH, true, T0 + YK_SECOND + YK_USBIP_LIST_EVERY);
-    ck_assert(strstr(log_text, "dead import") != NULL);
+    ck_assert(strstr(log_text, "stale import") != NULL);
 }
 END_TEST
 

@@ -330,7 +330,7 @@ START_TEST(what_cannot_be_written_is_told_with_the_step)
     save(files_path("no-folder/journal"), strdup("{}"));
     ck_assert_msg(strstr(cause, "opening its directory: No such file") != NULL, "%s", cause);
     save(files_path("journal"), NULL);
-    ck_assert_str_eq(cause, "making its text: Cannot allocate memory");
+    ck_assert_str_eq(cause, "serializing the data: Cannot allocate memory");
 }
 END_TEST
 
