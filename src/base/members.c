@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/nearest.h"
+#include "base/redact.h"
 
 #define SHOWN_DIGITS 15    /* digits of a number with a fraction, so that 29.97 is shown as 29.97 */
 #define KNOWN_TEXT_MAX 256 /* bytes of the list of known names in a refusal */
@@ -35,6 +36,8 @@ const char *yk_shown(char out[YK_SHOWN_MAX], const json_t *value)
 
     if (text == NULL) {
         snprintf(out, YK_SHOWN_MAX, "value");
+    } else if (yk_may_hold_password(text)) {
+        snprintf(out, YK_SHOWN_MAX, "%.*s", YK_SHOWN_MAX - 1, YK_REDACTED(text));
     } else if (strlen(text) < YK_SHOWN_MAX) {
         memcpy(out, text, strlen(text) + 1);
     } else {

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/nearest.h"
+#include "base/redact.h"
 #include "command/print.h"
 
 #define DEFAULTS                                                                                   \
@@ -165,7 +166,8 @@ static bool parse_word_argument(struct yk_options *options, const struct yk_verb
         return yk_refuse(why, YK_EXIT_USAGE,
                          "\"%s\": unexpected argument; usage: yoke %s%s%s [options] (quote names "
                          "that contain spaces)",
-                         word, verb->name, verb->words[0] != '\0' ? " " : "", verb->words);
+                         YK_REDACTED(word), verb->name, verb->words[0] != '\0' ? " " : "",
+                         verb->words);
     }
     if (yk_options_expect(options, verb) == YK_VALUE_FILE && word[0] == '\0') {
         return refuse_empty(verb->words, why);

@@ -100,6 +100,7 @@ struct yk_options {
 
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host;
+    const char *size, *frame_rate, *seconds, *audio, *program, *language;
     bool no_service;
 
     /* control, and the verbs that call it; NULL and 0: not given */

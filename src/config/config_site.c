@@ -36,6 +36,19 @@ bool yk_config_refuse_from(const char *from, struct yk_refusal *why)
     return from != NULL && yk_config_refuse_in(from, why);
 }
 
+/* jansson quotes the text at a syntax error, which may be part of a URL's password. */
+static const char *describe_syntax_error(json_error_t *error, struct yk_slice text)
+{
+    char *quotation = strstr(error->text, " near '");
+
+    if (quotation != NULL && json_error_code(error) != json_error_duplicate_key &&
+        (memmem(text.data, text.size, "://", 3) != NULL ||
+         memchr(text.data, '@', text.size) != NULL)) {
+        *quotation = 0;
+    }
+    return error->text;
+}
+
 static json_t *parse(const char *path, struct yk_slice text, struct yk_refusal *why)
 {
     /* The byte order mark, which Notepad writes at the start of a file. */
@@ -53,7 +66,7 @@ static json_t *parse(const char *path, struct yk_slice text, struct yk_refusal *
         yk_config_refuse_in(path, why);
     } else if (root == NULL && (overflow || !yk_config_refuse_slip(path, text, why))) {
         yk_refuse(why, YK_EXIT_CONFIG, "%s: line %d, column %d: %s; %s", path, error.line,
-                  error.column, error.text,
+                  error.column, describe_syntax_error(&error, text),
                   overflow ? "use a number that fits in 64 bits" : "correct the JSON");
     }
     return root;

@@ -17,38 +17,82 @@ static bool refuse_media(enum yk_media_form form, struct yk_slice json, struct y
     if (!yk_announced_index(&index, json)) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "media: no object; write one like {\"group\": \"239.10.0.5\", \"port\": 5004}");
+            "media: expected an object; for example {\"group\": \"239.10.0.5\", \"port\": 5004}");
     }
     yk_announced_show(group, &index, yk_json_member(&index, 0, "group"));
     yk_announced_show(port, &index, yk_json_member(&index, 0, "port"));
     switch (form) {
     case YK_MEDIA_NO_GROUP:
-        return yk_member_missing("media", "group", "a multicast address, like \"239.10.0.5\"", why);
+        return yk_member_missing("media", "group", "a multicast address, such as \"239.10.0.5\"",
+                                 why);
     case YK_MEDIA_NOT_IPV4:
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is not an IPv4 address; write one like \"239.10.0.5\"",
+                         "media.group: %s is not an IPv4 address; use one such as \"239.10.0.5\"",
                          group);
     case YK_MEDIA_NOT_MULTICAST:
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is not a multicast address; give the encoder one from "
+                         "media.group: %s is not a multicast address; use an address in "
                          "239.0.0.0/8",
                          group);
     case YK_MEDIA_LINK_LOCAL:
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is in 224.0.0.0/24, which is for routing protocols; give "
-                         "the encoder one from 239.0.0.0/8",
+                         "media.group: %s is in 224.0.0.0/24, which is reserved for routing "
+                         "protocols; use an address in 239.0.0.0/8",
                          group);
     case YK_MEDIA_CONTROL_GROUP:
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.group: %s is the control group; give the encoder another one from "
+                         "media.group: %s is the control group; use another address in "
                          "239.0.0.0/8",
                          group);
     case YK_MEDIA_BAD_PORT:
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.port: %s is not a port; write an integer from 1 to 65535", port);
+                         "media.port: %s is not a port; use an integer from 1 to 65535", port);
     default:
         assert(form == YK_MEDIA_NO_PORT || form == YK_MEDIA_CHANNEL);
-        return yk_member_missing("media", "port", "a UDP port, like 5004", why);
+        return yk_member_missing("media", "port", "a UDP port, such as 5004", why);
+    }
+}
+
+bool yk_igmp_sender_parse(struct in_addr *sender, const char *text)
+{
+    uint8_t bytes[4];
+
+    if (inet_pton(AF_INET, text, bytes) != 1 || bytes[0] == 0 || bytes[0] >= 224) {
+        return false;
+    }
+    memcpy(sender, bytes, sizeof bytes);
+    return true;
+}
+
+static void warn_if_present(struct yk_igmp_media *media, const struct yk_json *index,
+                            const char *name, const char *expected)
+{
+    size_t token = yk_json_member(index, 0, name);
+
+    if (token != 0) {
+        snprintf(media->warning, sizeof media->warning,
+                 "media.%s: ignoring invalid value %s; use %s", name, YK_ANNOUNCED(index, token),
+                 expected);
+    }
+}
+
+static void read_selection(struct yk_igmp_media *media, const struct yk_json *index)
+{
+    char text[INET_ADDRSTRLEN];
+
+    if (!yk_announced_string(text, sizeof text, index, yk_json_member(index, 0, "language")) ||
+        !yk_language_parse(media->language, text)) {
+        media->language[0] = 0;
+        warn_if_present(media, index, "language", "an ISO 639 code, such as \"eng\"");
+    }
+    if (!yk_announced_port(&media->program, index, yk_json_member(index, 0, "program"))) {
+        warn_if_present(media, index, "program", "an integer from 1 to 65535");
+    }
+    if (yk_announced_string(text, sizeof text, index, yk_json_member(index, 0, "sender")) &&
+        yk_igmp_sender_parse(&media->sender, text)) {
+        snprintf(media->text, sizeof media->text, "%s", text);
+    } else {
+        warn_if_present(media, index, "sender", "a unicast IPv4 address");
     }
 }
 
@@ -58,19 +102,23 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
     struct yk_stream_address address;
     enum yk_media_form form = yk_stream_address_read(&address, json, control);
     char group[INET_ADDRSTRLEN];
+    struct yk_json index;
 
     memset(media, 0, sizeof *media);
-    if (form != YK_MEDIA_STREAM || json.size > YK_FRAME_MAX) {
+    if (form != YK_MEDIA_STREAM || !yk_announced_index(&index, json)) {
         return refuse_media(form, json, why);
     }
     memcpy(&media->group, address.group, sizeof address.group);
     media->port = address.port;
     inet_ntop(AF_INET, &media->group, group, sizeof group);
-    snprintf(media->text, sizeof media->text, "%s:%u", group, media->port);
+    read_selection(media, &index);
+    yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
     return true;
 }
 
 bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_media *b)
 {
-    return a->group.s_addr == b->group.s_addr && a->port == b->port;
+    return a->group.s_addr == b->group.s_addr && a->port == b->port &&
+           a->sender.s_addr == b->sender.s_addr && a->program == b->program &&
+           strcmp(a->language, b->language) == 0;
 }

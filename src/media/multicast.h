@@ -1,17 +1,24 @@
-/* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004}. */
+/* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004},
+ * optionally with "sender", "program" and "language". */
 #pragma once
 
 #include <netinet/in.h>
 
 #include "base/refusal.h"
 #include "core/wire/types.h"
+#include "media/language.h"
 
-#define YK_IGMP_MEDIA_TEXT_MAX 24 /* "255.255.255.255:65535", terminated */
+#define YK_IGMP_MEDIA_TEXT_MAX 40 /* "255.255.255.255@255.255.255.255:65535", terminated */
 
 struct yk_igmp_media {
     struct in_addr group;
     uint16_t port;
-    char text[YK_IGMP_MEDIA_TEXT_MAX]; /* "239.10.0.5:5004" */
+    char text[YK_IGMP_MEDIA_TEXT_MAX]; /* "239.10.0.5:5004", or SENDER@ before it */
+    struct in_addr sender;             /* for source-specific multicast; 0: any */
+    uint16_t program;                  /* 0: the first one with video */
+    char language[YK_LANGUAGE_MAX];    /* "": the main audio track */
+    /* About an invalid optional member. It is ignored, since older files may use its name freely. */
+    char warning[192];
 };
 
 /* Reads announced media (canonical JSON object; size 0 is null), which may be hostile. Ignores
@@ -19,5 +26,8 @@ struct yk_igmp_media {
  * is missing, or when the group is not multicast, is link-local or is `control`. */
 bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
                         struct yk_refusal *why);
+
+/* False unless the text is a unicast IPv4 address; `sender` is then unchanged. */
+bool yk_igmp_sender_parse(struct in_addr *sender, const char *text);
 
 bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_media *b);

@@ -26,17 +26,17 @@ bool yk_screen_settings_check(const json_t *driver, bool has_screen, struct yk_r
 
     for (size_t i = 0; i < sizeof names / sizeof *names && !has_screen; i++) {
         if (json_object_get(driver, names[i]) != NULL) {
-            return yk_refuse(why, YK_EXIT_CONFIG,
-                             JSON_PATH
-                             ".%s: only yoke-screen knows it; add \"player\": \"screen\", "
-                             "or leave it out",
-                             names[i]);
+            return yk_refuse(
+                why, YK_EXIT_CONFIG,
+                JSON_PATH
+                ".%s: only applies to the built-in player; add \"player\": \"screen\" or remove it",
+                names[i]);
         }
     }
     if (words != NULL && !json_is_boolean(words)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".words: %s is neither true nor false; write false for a screen "
-                                   "without words",
+                         JSON_PATH
+                         ".words: %s is not a boolean; use false to disable on-screen messages",
                          YK_SHOWN(words));
     }
     if (!yk_member_string(driver, JSON_PATH, "logo", LOGO_PATH_MAX, &logo, why)) {
@@ -44,8 +44,7 @@ bool yk_screen_settings_check(const json_t *driver, bool has_screen, struct yk_r
     }
     if (logo != NULL && logo[0] != '/') {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".logo: %s does not begin with \"/\"; write the whole path, for "
-                                   "the player does not see this folder",
+                         JSON_PATH ".logo: %s is a relative path; use an absolute path",
                          YK_SHOWN(json_object_get(driver, "logo")));
     }
     return yk_member_integer(driver, JSON_PATH, "blank_after", 1, BLANK_AFTER_MAX, &minutes, why);

@@ -9,7 +9,6 @@ static const struct yk_source_kind kinds[] = {
     {"capture:", YK_SOURCE_CAPTURE, .is_live = true, .has_path = true},
     {"file:", YK_SOURCE_FILE, .is_live = false, .has_path = true},
     {"rtsp://", YK_SOURCE_NETWORK, .is_live = true},
-    {"rtsps://", YK_SOURCE_NETWORK, .is_live = true},
     {"srt://", YK_SOURCE_NETWORK, .is_live = true},
     {"http://", YK_SOURCE_NETWORK, .is_live = false},
     {"https://", YK_SOURCE_NETWORK, .is_live = false},

@@ -1,14 +1,31 @@
 /* yoke-add: the program that `yoke add` runs. */
 #include <signal.h>
+#include <string.h>
 
 #include "base/descriptors.h"
+#include "base/redact.h"
 #include "command/verbs.h"
 #include "setup/setup.h"
+
+/* Moves URLs to the heap and erases the originals, which ps shows. */
+static void hide_urls(int argc, char **argv)
+{
+    for (int i = 1; i < argc; i++) {
+        bool is_url = strstr(argv[i], "://") != NULL || yk_may_hold_password(argv[i]);
+        char *copy = is_url ? strdup(argv[i]) : NULL;
+
+        if (copy != NULL) {
+            explicit_bzero(argv[i], strlen(copy));
+            argv[i] = copy;
+        }
+    }
+}
 
 int main(int argc, char **argv)
 {
     struct yk_verb verb = yk_verb_add;
 
+    hide_urls(argc, argv);
     verb.run = yk_add;
     yk_descriptors_fill();
     yk_signals_unblock();

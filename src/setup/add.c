@@ -5,11 +5,13 @@
 
 #include "base/owner.h"
 #include "base/path_owner.h"
+#include "base/redact.h"
 #include "cli/local.h"
 #include "command/print.h"
 #include "config/guard.h"
 #include "config/key.h"
 #include "diagnosis/trouble.h"
+#include "media/url.h"
 #include "setup/setup.h"
 #include "setup/survey.h"
 
@@ -36,8 +38,7 @@ static bool check_host(const struct yk_options *options, struct yk_refusal *why)
     return yk_site_file_check(YK_SITE_FOLDER, why) &&
            (options->no_service || yk_has_systemd() ||
             yk_refuse(why, YK_EXIT_CONFIG,
-                      "add: systemd does not run here; --no-service makes the files alone, and "
-                      "says what to start"));
+                      "add: systemd is not running; use --no-service to create only the files"));
 }
 
 static void ignore(const char *line)
@@ -56,11 +57,24 @@ static bool check_draft(struct adding *adding, struct yk_refusal *why)
     if (yk_file_is_there(config->state_file)) {
         return yk_refuse(
             why, YK_EXIT_CANNOT_MAKE,
-            "%s: is the state of an earlier node; give another id, or move the file away",
+            "%s: state file of an earlier node exists; choose another id or remove the file",
             config->state_file);
     }
     return config->driver->inspect == NULL ||
            config->driver->inspect(config->driver_self, ignore, yk_access_warn, why);
+}
+
+/* The output of a dry run ends up in logs and bug reports. */
+static void redact_url(json_t *driver)
+{
+    json_t *source = json_object_get(driver, "source");
+
+    if (yk_may_hold_password(json_string_value(source))) {
+        json_string_set(source, YK_URL_REDACTED(json_string_value(source)));
+        yk_print(
+            stdout,
+            "# The URL may contain a password and is shortened. Put the full URL in \"source\".");
+    }
 }
 
 static bool make_plan(struct adding *adding, struct yk_refusal *why)
@@ -69,13 +83,18 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     char text[sizeof adding->plan.steps[0].with];
     /* What a device calls itself must not control the terminal. */
     size_t flags = JSON_INDENT(2) | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
-    size_t size = json_dumpb(draft->document, text, sizeof text, flags);
+    bool has_url = draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK;
+    size_t size;
 
+    if (has_url && adding->options->dry_run) {
+        redact_url(draft->driver);
+    }
+    size = json_dumpb(draft->document, text, sizeof text, flags);
     if (size == 0 || size + sizeof "\n" > sizeof text) {
-        return yk_refuse(why, YK_EXIT_USAGE, "add: the values are too long; give shorter ones");
+        return yk_refuse(why, YK_EXIT_USAGE, "add: the values are too long; shorten them");
     }
     strcpy(text + size, "\n");
-    yk_plan_add(&adding->plan, YK_STEP_FILE, text, "%s", draft->file);
+    yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
     yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file);
     if (!adding->options->no_service) {
         yk_service_add(&adding->plan, draft->id, &draft->service);
@@ -124,7 +143,7 @@ static bool is_starting(const struct yk_peer *peer)
 static bool refuse_unheard(struct adding *adding, struct yk_refusal *why)
 {
     static struct yk_local local;
-    const char *cause = "look at this host's firewall";
+    const char *cause = "check this host's firewall";
     struct yk_findings findings;
 
     yk_local_learn(&local, adding->context);
@@ -135,8 +154,7 @@ static bool refuse_unheard(struct adding *adding, struct yk_refusal *why)
             cause = findings.list[i].text;
         }
     }
-    return yk_refuse(why, YK_EXIT_UNANSWERED,
-                     "%s: was started and is not heard, so it is removed again; %s",
+    return yk_refuse(why, YK_EXIT_UNANSWERED, "%s: did not come online and was removed; %s",
                      adding->draft.id, cause);
 }
 
@@ -197,8 +215,9 @@ static int report_started(const struct adding *adding)
     const struct yk_peer *peer = adding->peer;
     char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
 
-    yk_print(stdout, "added: %s is heard, and %s", yk_label(label, &site->peers, &peer->entry.id),
-             peer->state == YK_STATE_ERROR ? "does not work yet" : yk_state_name(peer->state));
+    yk_print(stdout, "added: %s is online %s%s", yk_label(label, &site->peers, &peer->entry.id),
+             peer->state == YK_STATE_ERROR ? "but " : "and ",
+             peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
     if (yk_trouble_of(trouble, site, peer, yk_now())) {
         yk_print(stdout, "    %s", trouble);
     }
@@ -214,7 +233,7 @@ static int report_written(const struct yk_draft *draft)
     if (service->display != NULL) {
         snprintf(display, sizeof display, "DISPLAY=%s ", service->display);
     }
-    yk_print(stdout, "added: %s, which is not started", draft->id);
+    yk_print(stdout, "added: %s (not started)", draft->id);
     if (service->module != NULL) {
         yk_print(stdout, "next, at each boot: modprobe %s", service->module);
     }

@@ -7,8 +7,7 @@
 
 #include "command/print.h"
 
-#define TRIES_MAX 5
-#define QUESTIONS_MAX (8 * TRIES_MAX)
+#define QUESTIONS_MAX (8 * YK_ASK_TRIES_MAX)
 #define ANSWER_MAX 4098 /* a terminal's longest line */
 
 bool yk_can_ask(void)
@@ -40,23 +39,24 @@ bool yk_ask(const char **value, const char *question, const char *usual, const c
             struct yk_refusal *why)
 {
     if (*value == NULL && yk_can_ask()) {
-        fprintf(stderr, "%s ", question);
+        fputs(question, stderr);
         if (usual != NULL) {
-            fprintf(stderr, "[%s] ", usual);
+            fprintf(stderr, " [%s]", usual);
         }
+        fputs(": ", stderr);
         *value = read_answer();
         *value = *value != NULL && **value == 0 ? usual : *value;
     }
     return *value != NULL ||
-           yk_refuse(why, YK_EXIT_USAGE, "add: something is missing; give %s", missing);
+           yk_refuse(why, YK_EXIT_USAGE, "add: missing argument; specify %s", missing);
 }
 
 bool yk_ask_checked(const char **value, const char *question, const char *usual,
                     const char *missing, bool (*check)(const char *value, struct yk_refusal *why),
                     struct yk_refusal *why)
 {
-    for (int left = *value == NULL ? TRIES_MAX : 1; yk_ask(value, question, usual, missing, why);
-         *value = NULL) {
+    for (int left = *value == NULL ? YK_ASK_TRIES_MAX : 1;
+         yk_ask(value, question, usual, missing, why); *value = NULL) {
         bool good = check(*value, why);
 
         if (good || --left == 0) {

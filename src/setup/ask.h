@@ -5,6 +5,8 @@
 
 #include "base/refusal.h"
 
+#define YK_ASK_TRIES_MAX 5
+
 /* True when standard input and standard error are a terminal. */
 bool yk_can_ask(void);
 

@@ -1,35 +1,33 @@
 #include "setup/draft.h"
 
-#include <errno.h>
 #include <glob.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/file.h"
 #include "base/module.h"
-#include "media/source_kind.h"
+#include "base/redact.h"
 #include "setup/ask.h"
+#include "setup/source.h"
 #include "setup/usb.h"
 
 #define KINDS "screen, source, usb-port, usb-device or appliance"
-#define SOURCES "test, desktop, capture:/dev/video0 or file:/PATH"
 #define X_SOCKETS "/tmp/.X11-unix/X"
 #define DISPLAY_MAX 16
 #define JAP_GROUPS "239.92" /* how they come from the factory */
 
-static bool set_text(json_t *object, const char *member, const char *text, struct yk_refusal *why)
+bool yk_draft_set_text(json_t *object, const char *member, const char *text, struct yk_refusal *why)
 {
     return json_object_set_new(object, member, json_string(text)) == 0 ||
-           yk_refuse(why, YK_EXIT_USAGE,
-                     "\"%.80s\" is not UTF-8; set the terminal to that encoding", text);
+           yk_refuse(why, YK_EXIT_USAGE, "\"%.80s\" is not UTF-8; use a UTF-8 locale",
+                     YK_REDACTED(text));
 }
 
 static bool need_package(bool is_there, const char *package, struct yk_refusal *why)
 {
     return is_there ||
-           yk_refuse(why, YK_EXIT_CONFIG, "add: such a node needs the package %s; install it first",
-                     package);
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "add: this node requires the package %s; install it first", package);
 }
 
 static bool need_own_package(const char *file, const char *package, struct yk_refusal *why)
@@ -69,15 +67,14 @@ static bool choose_display(struct yk_draft *draft, const char *given, struct yk_
     draft->service.display = given != NULL ? given : find_display();
     return given == NULL || is_local_display(given) ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "--display: \"%.64s\" is not an X server of this host; give one like :0",
-                     given);
+                     "--display: \"%.64s\" is not a local X display; use a name such as :0", given);
 }
 
 static bool refuse_no_display(const char *missing, struct yk_refusal *why)
 {
     return yk_refuse(
         why, YK_EXIT_CONFIG,
-        "add: this host has %s; start its desktop, or name the one that will run with --display :0",
+        "add: this host has %s; start the desktop, or specify its display with --display :0",
         missing);
 }
 
@@ -89,76 +86,23 @@ static bool make_screen(struct yk_draft *draft, const struct yk_options *options
            choose_display(draft, options->display, why) &&
            (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
             refuse_no_display("no X server and no graphics card", why)) &&
-           set_text(draft->driver, "player", "screen", why);
-}
-
-/* The driver checks both values. */
-static bool set_stream(struct yk_draft *draft, const char *text, struct yk_refusal *why)
-{
-    char group[INET_ADDRSTRLEN], port[6];
-    int used = 0;
-
-    if (sscanf(text, "%15[0-9.]:%5[0-9]%n", group, port, &used) != 2 || text[used] != 0) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "--stream: \"%.64s\" is not a group and a port; give them like 239.10.0.5:5004", text);
-    }
-    json_object_set_new(draft->document, "media",
-                        json_pack("{s:s, s:i}", "group", group, "port", atoi(port)));
-    return true;
-}
-
-/* The agent's unit hides these folders. */
-static bool check_source_path(const char *path, struct yk_refusal *why)
-{
-    static const char *const closed[] = {"/home/",    "/root/",           "/tmp/",
-                                         "/var/tmp/", YK_SITE_FOLDER "/", YK_STATE_DIRECTORY "/"};
-
-    if (access(path, F_OK) != 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "--from: %s: %s; plug it in, or name another one",
-                         path, strerror(errno));
-    }
-    for (size_t i = 0; i < sizeof closed / sizeof *closed; i++) {
-        if (strncmp(path, closed[i], strlen(closed[i])) == 0) {
-            return yk_refuse(
-                why, YK_EXIT_CONFIG,
-                "--from: %s is closed to the encoder; put the file into a folder like /srv/films",
-                closed[i]);
-        }
-    }
-    return true;
-}
-
-static bool check_source(const char *from, struct yk_refusal *why)
-{
-    const struct yk_source_kind *kind = yk_source_kind_of(from);
-
-    if (kind == NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--from: \"%.64s\" is unknown; give " SOURCES, from);
-    }
-    return !kind->has_path || check_source_path(yk_source_kind_path(kind, from), why);
+           yk_draft_set_text(draft->driver, "player", "screen", why);
 }
 
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
                         struct yk_refusal *why)
 {
-    const char *from = options->from;
-
-    draft->needs_group = options->stream == NULL;
-    if (options->stream != NULL && !set_stream(draft, options->stream, why)) {
+    if (!yk_source_draft(draft, options, why)) {
         return false;
     }
-    if (options->stream != NULL && from == NULL) {
+    if (draft->source == NULL) {
         return true; /* its encoder sends by itself */
     }
-    if (!yk_ask_checked(&from, "What does it send: " SOURCES "?", "test", "--from " SOURCES,
-                        check_source, why) ||
-        !need_own_package("yoke-encoder", "yoke-encoder", why) ||
-        !set_text(draft->driver, "source", from, why)) {
+    if (!need_own_package("yoke-encoder", "yoke-encoder", why)) {
         return false;
     }
     draft->service.drop_in = "stream";
-    if (yk_source_kind_of(from)->needs_display) {
+    if (draft->source->needs_display) {
         return choose_display(draft, options->display, why) &&
                (draft->service.display != NULL || refuse_no_display("no X server", why));
     }
@@ -201,8 +145,8 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
     bool good;
 
     if (driver == NULL ||
-        !yk_ask(&host, "Its IPv4 address?", NULL, "its address, like --host 10.0.5.20", why) ||
-        !set_text(draft->driver, "host", host, why) ||
+        !yk_ask(&host, "IPv4 address", NULL, "the address, such as --host 10.0.5.20", why) ||
+        !yk_draft_set_text(draft->driver, "host", host, why) ||
         (self = driver->parse(draft->driver, &facts, why)) == NULL) {
         return false;
     }
@@ -214,7 +158,7 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
                                       json_sprintf(JAP_GROUPS ".%d.%d", device.channel / 100,
                                                    device.channel % 100)));
     }
-    return good && set_text(draft->node, "role", yk_role_name(device.role), why);
+    return good && yk_draft_set_text(draft->node, "role", yk_role_name(device.role), why);
 }
 
 /* ---- all kinds */
@@ -225,7 +169,10 @@ static const struct recipe {
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
     [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display", make_screen},
-    [YK_ADD_SOURCE] = {"producer", "hdmi", "igmp", "--from --stream --display", make_source},
+    [YK_ADD_SOURCE] =
+        {"producer", "hdmi", "igmp",
+         "--from --stream --display --size --frame-rate --seconds --audio --program --language",
+         make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
     [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host", make_appliance},
@@ -234,11 +181,13 @@ static const struct recipe {
 static bool check_options(const struct recipe *recipe, const char *kind,
                           const struct yk_options *options, struct yk_refusal *why)
 {
-    const char *const given[][2] = {{"--from", options->from},
-                                    {"--stream", options->stream},
-                                    {"--display", options->display},
-                                    {"--device", options->devices},
-                                    {"--host", options->host}};
+    const char *const given[][2] = {
+        {"--from", options->from},       {"--stream", options->stream},
+        {"--size", options->size},       {"--frame-rate", options->frame_rate},
+        {"--seconds", options->seconds}, {"--audio", options->audio},
+        {"--program", options->program}, {"--language", options->language},
+        {"--display", options->display}, {"--device", options->devices},
+        {"--host", options->host}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL && strstr(recipe->options, given[i][0]) == NULL) {
@@ -263,7 +212,8 @@ static const struct yk_choice *find_kind(const char *word)
 static bool check_kind(const char *word, struct yk_refusal *why)
 {
     return find_kind(word)->word != NULL ||
-           yk_refuse(why, YK_EXIT_USAGE, "add: \"%.64s\" is unknown; give " KINDS, word);
+           yk_refuse(why, YK_EXIT_USAGE, "add: \"%.64s\" is unknown; use " KINDS,
+                     YK_REDACTED(word));
 }
 
 static const struct recipe *choose_recipe(const struct yk_options *options, struct yk_refusal *why)
@@ -271,8 +221,7 @@ static const struct recipe *choose_recipe(const struct yk_options *options, stru
     const char *word = options->words[0];
     const struct recipe *recipe;
 
-    if (!yk_ask_checked(&word, "What is it: " KINDS "?", "screen", "its kind: " KINDS, check_kind,
-                        why)) {
+    if (!yk_ask_checked(&word, "Kind (" KINDS ")", "screen", "the kind: " KINDS, check_kind, why)) {
         return NULL;
     }
     recipe = &recipes[find_kind(word)->value];
@@ -283,16 +232,17 @@ static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
                       struct yk_refusal *why)
 {
     draft->id = options->words[1];
-    if (!yk_ask_checked(&draft->id, "Its id, like lobby-1?", NULL,
-                        "its id after its kind, like lobby-1", yk_service_check_id, why)) {
+    if (!yk_ask_checked(&draft->id, "Node id (such as lobby-1)", NULL,
+                        "the id after the kind, such as lobby-1", yk_service_check_id, why)) {
         return false;
     }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     return !yk_file_is_there(draft->file) ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: this host has that node already; give another id, or run \"yoke remove "
-                     "%s\" first",
-                     draft->id, draft->id);
+           yk_refuse(
+               why, YK_EXIT_CANNOT_MAKE,
+               "%s: node already exists on this host; choose another id, or run \"yoke remove "
+               "%s\" first",
+               draft->id, draft->id);
 }
 
 bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why)
@@ -302,14 +252,13 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
 
     /* A person who typed the id knows the command, and did not want a name. */
     if (recipe == NULL || !choose_id(draft, options, why) ||
-        (options->words[1] == NULL &&
-         !yk_ask(&name, "Its name for people?", draft->id, "--name", why))) {
+        (options->words[1] == NULL && !yk_ask(&name, "Display name", draft->id, "--name", why))) {
         return false;
     }
     draft->document = json_pack("{s:{s:s, s:s}, s:{s:s}}", "node", "role", recipe->role, "kind",
                                 recipe->kind, "driver", "type", recipe->driver);
     draft->node = json_object_get(draft->document, "node");
     draft->driver = json_object_get(draft->document, "driver");
-    return (name == NULL || set_text(draft->node, "name", name, why)) &&
+    return (name == NULL || yk_draft_set_text(draft->node, "name", name, why)) &&
            recipe->make(draft, options, why);
 }

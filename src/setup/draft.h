@@ -2,6 +2,7 @@
 #pragma once
 
 #include "command/options.h"
+#include "media/source_kind.h"
 #include "setup/service.h"
 
 struct yk_draft {
@@ -10,8 +11,13 @@ struct yk_draft {
     json_t *document;      /* of the file; the caller releases it, also after a failure */
     json_t *node, *driver; /* its members */
     struct yk_service service;
-    bool needs_group; /* it sends a stream, and nobody said where to */
+    const struct yk_source_kind *source; /* NULL: it does not run yoke-encoder */
+    bool needs_group;                    /* it sends a stream, and nobody said where to */
 };
+
+/* Sets a string member. False and `why` when the text is not UTF-8. */
+bool yk_draft_set_text(json_t *object, const char *member, const char *text,
+                       struct yk_refusal *why);
 
 /* Makes the draft from the command line, from answers at the terminal, and from the devices
  * themselves. Changes nothing. False and `why` when this host cannot have such a node. */

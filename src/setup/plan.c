@@ -2,6 +2,8 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <string.h>
@@ -41,6 +43,10 @@ void yk_plan_print(const struct yk_plan *plan)
             break;
         case YK_STEP_FILE:
             printf("cat >%s <<'END'\n%sEND\n", step->what, step->with);
+            break;
+        case YK_STEP_SECRET:
+            printf("(umask 077; cat >%s) <<'END'\n%sEND\n", step->what, step->with);
+            yk_print(stdout, "chown -h --reference=" YK_STATE_DIRECTORY " %s", step->what);
             break;
         case YK_STEP_STATE:
             yk_print(stdout, "yoke agent --config %s --commission", step->with);
@@ -84,7 +90,7 @@ static void on_command(void *owner, enum yk_process_event event, const char *tex
 
         command->has_worked =
             (end->way == YK_PROCESS_EXITED && end->number == 0) ||
-            yk_refuse(command->why, YK_EXIT_CONFIG, "\"%s\" did not work; %s", command->line,
+            yk_refuse(command->why, YK_EXIT_CONFIG, "\"%s\" failed; %s", command->line,
                       end->last_line[0] != 0 ? end->last_line : text);
     }
 }
@@ -102,7 +108,8 @@ static bool run_one(const char *line, struct yk_refusal *why)
         argv[i] = strsep(&rest, " ");
     }
     if (uv_loop_init(&loop) != 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "event loop: cannot be made; free memory");
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "event loop: initialization failed; check memory and the open file limit");
     }
     command.process = yk_process_start(&loop, argv, &how, &command, on_command, why);
     uv_run(&loop, UV_RUN_DEFAULT);
@@ -129,18 +136,35 @@ static bool run_command(const char *line, struct yk_refusal *why)
 
 static bool was_made(const char *path, int error, struct yk_refusal *why)
 {
-    return error == 0 ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: cannot be made: %s; its directory must exist, be writable and have room",
-                     path, strerror(error));
+    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                                   "%s: cannot create: %s; check that the directory exists, is "
+                                   "writable and has free space",
+                                   path, strerror(error));
 }
 
 /* A folder stays while somebody's own files are in it. */
 static bool remove_path(const char *path, struct yk_refusal *why)
 {
     return remove(path) == 0 || errno == ENOENT || errno == ENOTEMPTY ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot be removed: %s; remove it by hand", path,
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot remove: %s; remove it manually", path,
                      strerror(errno));
+}
+
+/* The file belongs to the owner of its folder. Where that is root, the agent needs the group. */
+static bool write_secret(const char *path, const char *text, struct yk_refusal *why)
+{
+    const struct group *agents = getgrnam("yoke");
+    const char *part;
+    struct stat folder;
+    int error = yk_atomic_write(path, text, strlen(text), YK_ATOMIC_CREATE, &part);
+
+    if (error == 0 && agents != NULL && stat(YK_SITE_FOLDER, &folder) == 0 && folder.st_uid == 0 &&
+        (lchown(path, 0, agents->gr_gid) != 0 ||
+         fchmodat(AT_FDCWD, path, 0640, AT_SYMLINK_NOFOLLOW) != 0)) {
+        error = errno;
+        unlink(path);
+    }
+    return was_made(path, error, why);
 }
 
 /* With the lock and the journal that its agent has made beside it. */
@@ -183,6 +207,8 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
                         yk_atomic_write(step->what, step->with, strlen(step->with),
                                         YK_ATOMIC_CREATE_PUBLIC, &part),
                         why);
+    case YK_STEP_SECRET:
+        return write_secret(step->what, step->with, why);
     case YK_STEP_STATE:
         return yk_statefile_commission(step->what, why);
     case YK_STEP_FOLDER:
@@ -210,6 +236,7 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
     case YK_STEP_STATE:
         return remove_state(step->what, why);
     case YK_STEP_FILE:
+    case YK_STEP_SECRET:
     case YK_STEP_FOLDER:
     case YK_STEP_LINK:
         return remove_path(step->what, why);
@@ -241,8 +268,7 @@ static void on_signal(int number)
 
 bool yk_plan_may_go_on(struct yk_refusal *why)
 {
-    return !is_interrupted ||
-           yk_refuse(why, YK_EXIT_NOT_YET, "interrupted before the end; run it again");
+    return !is_interrupted || yk_refuse(why, YK_EXIT_NOT_YET, "interrupted; run the command again");
 }
 
 bool yk_plan_run(struct yk_plan *plan, struct yk_refusal *why)

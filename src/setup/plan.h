@@ -9,6 +9,7 @@
 enum yk_step_kind {
     YK_STEP_SITE = 1, /* begins `site` of the plan: its key and its file */
     YK_STEP_FILE,     /* makes the file `what` with the content `with` */
+    YK_STEP_SECRET,   /* the same, but only the agent may read it */
     YK_STEP_STATE,    /* commissions the configuration `with`: makes its state file `what` */
     YK_STEP_FOLDER,   /* makes the folder `what` */
     YK_STEP_LINK,     /* makes `what` a link to `with` */

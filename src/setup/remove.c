@@ -33,10 +33,10 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
     }
     snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
     if (!yk_file_is_there(file) && !yk_service_is_enabled(id)) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: this host has no such node; run this on its own host, whose address "
-                         "\"yoke list\" shows",
-                         id);
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "%s: no such node on this host; run the command on the node's host (see \"yoke list\")",
+            id);
     }
     find_state(state, file, id);
     yk_service_remove(plan, id);
@@ -60,7 +60,7 @@ static int run_remove(const struct yk_options *options)
     if (options->dry_run) {
         yk_plan_print(&plan);
     } else {
-        yk_print(stdout, "removed: %s; this host stays in its site", options->words[0]);
+        yk_print(stdout, "removed: %s; this host remains in the site", options->words[0]);
     }
     return YK_EXIT_OK;
 }
@@ -70,17 +70,16 @@ const struct yk_verb yk_verb_remove = {
     .words = "ID",
     .word_values = {YK_VALUE_OWN_NODE},
     .takes = YK_TAKES_DRY_RUN,
-    .summary = "stop a node of this host, and remove its files",
-    .about =
-        "Undoes \"yoke add\": stops and disables the node's services, and removes its\n"
-        "configuration and its state. The site's key stays, and so do drop-ins that somebody\n"
-        "else wrote. For a day the other hosts list the node as gone, and give its pairing to\n"
-        "a new node of the same id.\n",
-    .exit_statuses = "  0   done\n"
-                     "  64  the command line is wrong, or this host has no such node\n"
-                     "  70  internal fault, or standard output cannot be written\n"
+    .summary = "stop a local node and remove its files",
+    .about = "Reverts \"yoke add\": stops and disables the node's services, and removes its\n"
+             "configuration and state. The site key and your own drop-ins are kept.\n"
+             "For one day, other hosts list the node as offline and restore its pairing to\n"
+             "a new node with the same id.\n",
+    .exit_statuses = "  0   success\n"
+                     "  64  invalid command line, or no such node on this host\n"
+                     "  70  internal error, or cannot write to standard output\n"
                      "  73  a file cannot be removed\n"
-                     "  75  its agent was started by hand and still runs, or this was interrupted\n"
-                     "  78  systemd did not stop it\n",
+                     "  75  a manually started agent is still running, or interrupted\n"
+                     "  78  systemd failed to stop the node\n",
     .run = run_remove,
 };

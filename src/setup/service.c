@@ -1,4 +1,5 @@
 #include "setup/service.h"
+#include "base/redact.h"
 
 #include <string.h>
 
@@ -33,15 +34,14 @@ bool yk_service_check_id(const char *id, struct yk_refusal *why)
 
     if (yk_site_file_reserves(id)) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: " YK_SITE_FOLDER "/%s.json is not for a node; give another id", id,
-                         id);
+                         "%s: " YK_SITE_FOLDER "/%s.json is reserved; choose another id", id, id);
     }
     return yk_id_parse(&parsed, yk_slice_of(id)) ||
            yk_refuse(
                why, YK_EXIT_USAGE,
-               "\"%.80s\" is not a node id; write 1 to %d ASCII letters, digits, \".\", \"_\" or "
-               "\"-\", like lobby-1",
-               id, YK_ID_MAX);
+               "\"%.80s\" is not a node id; use 1 to %d ASCII letters, digits, \".\", \"_\" or "
+               "\"-\", such as lobby-1",
+               YK_REDACTED(id), YK_ID_MAX);
 }
 
 static bool has_unit_file(const char *unit)

@@ -29,12 +29,12 @@ static bool choose_interface(struct yk_network *network, struct yk_refusal *why)
     const char *name = count == 1 ? names : NULL;
 
     if (count == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "add: this host is in no network; plug it in and give it an IPv4 address");
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "add: no network interface is available; connect one and assign an IPv4 address");
     }
-    snprintf(question, sizeof question, "Which interface leads to the other hosts: %s?", names);
-    snprintf(missing, sizeof missing, "--interface and the one that leads to the other hosts: %s",
-             names);
+    snprintf(question, sizeof question, "Network interface for the site (%s)", names);
+    snprintf(missing, sizeof missing, "the site's network with --interface: %s", names);
     return yk_ask(&name, question, NULL, missing, why) &&
            yk_network_set_interface(network, name, "interface", why);
 }
@@ -120,17 +120,18 @@ static bool check_silence(struct yk_context *context, struct yk_refusal *why)
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "interface \"%s\": no carrier; check cable and switch", interface);
     }
-    yk_progress("listening on %s whether a site is here", interface);
+    yk_progress("looking for an existing site on %s", interface);
     while (yk_now() < until) {
         if (yk_context_listen(context, until, NULL, NULL) > 0 &&
             frames[YK_DROP_NONE] + frames[YK_DROP_AUTH] + frames[YK_DROP_VERSION] +
                     frames[YK_DROP_STALE] >
                 0) {
             inet_ntop(AF_INET, context->socket.batch[0].from.ip, host, sizeof host);
-            return yk_refuse(why, YK_EXIT_CONFIG,
-                             "add: a site is here, and this host does not have its key; run \"yoke "
-                             "invite\" on %s and \"yoke join\" here",
-                             host);
+            return yk_refuse(
+                why, YK_EXIT_CONFIG,
+                "add: found an existing site, but this host does not have its key; run \"yoke "
+                "invite\" on %s and \"yoke join\" here",
+                host);
         }
     }
     return true;
@@ -188,7 +189,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
         if (is_called(peer, draft->id) || is_called(peer, name)) {
             inet_ntop(AF_INET, peer->source.address.ip, host, sizeof host);
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                             "%s: the site has that node already, at %s; give another %s",
+                             "%s: node already exists at %s; choose another %s",
                              yk_label(label, peers, &peer->entry.id), host,
                              is_called(peer, draft->id) ? "id" : "--name");
         }
@@ -205,10 +206,10 @@ static bool check_media(const struct yk_peers *peers, const struct yk_draft *dra
         media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), NULL);
 
     free(media);
-    return peer == NULL || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                                     "%s: announces the same stream already; give each encoder a "
-                                     "group or channel of its own",
-                                     peer->entry.id.text);
+    return peer == NULL ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: already uses the same stream; choose another group, channel or --program",
+                     peer->entry.id.text);
 }
 
 static bool is_announced(const struct yk_peers *peers, const uint8_t group[4])

@@ -34,7 +34,7 @@ static void print_device(void *owner, const char *busid, const struct yk_usbip_d
 
     (void)owner;
     yk_usbip_device_name(name, sizeof name, busid, yk_usbip_paths->devices);
-    yk_print(stderr, "  %s%s%s  %s, in socket %s", id_of(id, device),
+    yk_print(stderr, "  %s%s%s  %s, bus id %s", id_of(id, device),
              device->serial[0] != 0 ? ":" : "", device->serial, name, busid);
 }
 
@@ -65,17 +65,17 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     if (search.count == 0) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "--device: \"%.160s\" is not plugged in here; \"usbip list -l\" shows what is", word);
+            "--device: \"%.160s\" is not plugged in; list devices with \"usbip list -l\"", word);
     }
     if (search.count > 1) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--device: %s fits several devices (%s); give the serial number too, or "
-                         "the socket alone",
-                         word, search.all);
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "--device: %s matches several devices (%s); add the serial number or use the bus id",
+            word, search.all);
     }
     if (strcmp(search.device.driver, YK_USBIP_HOST_DRIVER) == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "--device: %s is exported already; remove the node that has it, or run "
+                         "--device: %s is already exported; remove the node that uses it, or run "
                          "\"usbip unbind -b %s\"",
                          word, search.busid);
     }
@@ -143,8 +143,8 @@ bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
     if (given == NULL && yk_can_ask()) {
         yk_usbip_devices_each(yk_usbip_paths->devices, NULL, print_device);
     }
-    if (!yk_ask(&given, "Which device? Put commas between several:", NULL,
-                "the device as \"lsusb\" names it, like --device 046d:c31c", why)) {
+    if (!yk_ask(&given, "Devices (comma-separated)", NULL,
+                "the device id from \"lsusb\", such as --device 046d:c31c", why)) {
         return false;
     }
     snprintf(list, sizeof list, "%s", given);

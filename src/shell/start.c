@@ -9,9 +9,11 @@
 #include "base/escape.h"
 #include "base/file.h"
 #include "base/owner.h"
+#include "base/redact.h"
 #include "config/config_site.h"
 #include "config/guard.h"
 #include "config/store.h"
+#include "media/source_kind.h"
 #include "service/log.h"
 #include "shell/agent.h"
 #include "shell/status_describe.h"
@@ -288,6 +290,24 @@ static int start_configured(const struct yk_config *config, const struct yk_star
     return status;
 }
 
+static void warn_of_exposed_password(const struct yk_config *config, const char *path)
+{
+    const json_t *driver = json_object_get(config->document, "driver");
+    const char *source = json_string_value(json_object_get(driver, "source"));
+    const struct yk_source_kind *kind = source != NULL ? yk_source_kind_of(source) : NULL;
+    char line[YK_REFUSAL_MAX];
+    struct stat facts;
+
+    if (kind != NULL && kind->type == YK_SOURCE_NETWORK && yk_may_hold_password(source) &&
+        stat(path, &facts) == 0 && (facts.st_mode & S_IROTH) != 0) {
+        snprintf(line, sizeof line,
+                 "%.800s: world-readable, but driver.source may contain a password; chown it to "
+                 "the agent's user and chmod it to 600",
+                 path);
+        yk_start_print_error(line);
+    }
+}
+
 int yk_start(const struct yk_start_options *options)
 {
     static struct yk_config config; /* too large for the stack; this function runs once */
@@ -298,6 +318,7 @@ int yk_start(const struct yk_start_options *options)
         return refuse(&why);
     }
     log_open(&config);
+    warn_of_exposed_password(&config, options->config);
     yk_legacy_warn_others(&config.legacy, yk_start_print_error);
     status = options->commission ? commission(&config) : start_configured(&config, options);
     yk_config_fini(&config);

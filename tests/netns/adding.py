@@ -65,7 +65,7 @@ def test_the_first_node_begins_a_site_and_remove_leaves_only_that(lab):
     refused(box.yoke("remove", "camera-1"), 64, "no such node")
     box.write("odd.json", {"state_file": "site.psk"})
     exits(box.yoke("remove", "odd"), 0, "one whose state is none")
-    refused(box.yoke("remove", "site"), 64, "not for a node")
+    refused(box.yoke("remove", "site"), 64, "is reserved")
     equal(files(box), ["etc/site.json", "etc/site.psk"], "what is left")
 
 
@@ -80,7 +80,7 @@ def test_a_dry_run_changes_nothing_and_prints_commands_that_do_the_same(lab):
 
 def test_no_key_is_made_where_frames_arrive(lab):
     enc, box = case.encoder(lab), Box(lab, "two")
-    refused_when_heard(box, CAMERA, 78, "a site is here", f'"yoke invite" on {enc.host.address}', '"yoke join" here')
+    refused_when_heard(box, CAMERA, 78, "an existing site", f'"yoke invite" on {enc.host.address}', '"yoke join" here')
     box.host.unplug()
     wait_for("no carrier", lambda: "NO-CARRIER" in box.host.run(["ip", "link", "show", "eth0"]))
     refused(add(box, *CAMERA), 78, "no carrier")
@@ -114,8 +114,8 @@ def test_what_is_wrong_gets_one_sentence_and_leaves_nothing(lab):
     (box.state / "old.json").touch()
     refused(box.yoke("add", *CAMERA), 78, "systemd", "--no-service")
     for words, status, said in (
-            ((), 64, "its kind"), (("tv", "a"), 64, '"tv"'), (("source",), 64, "its id"), (("source", "a"), 64, "--from"),
-            *((("screen", name), 64, "not for a node") for name in ("site", "snoop", "control")),
+            ((), 64, "the kind"), (("tv", "a"), 64, '"tv"'), (("source",), 64, "the id"), (("source", "a"), 64, "--from"),
+            *((("screen", name), 64, "is reserved") for name in ("site", "snoop", "control")),
             (("screen", "../a"), 64, "not a node id"), (("screen", "a", "--from", "test"), 64, "--from"),
             (("source", "a", "--stream", "239.1.1.1"), 64, "--stream"), (("source", "a", "--stream", "10.0.0.1:5004"), 78, "10.0.0.1"),
             ((*CAMERA, "--interface", "eth7"), 78, '"eth7"'), (("source", "old", *CAMERA[2:]), 73, "earlier node"),
@@ -175,8 +175,8 @@ def test_a_terminal_is_asked_for_what_is_missing(lab):
                           env={**os.environ, **env}) as process:
         os.close(theirs)
         said = b""
-        for question, answer in ((b"What is it", b"keyboard"), (b"is unknown", b"usb-device"),
-                                 (b"Its id", b" kvm-1 "), (b"Its name", b""), (b"Which device", b"046d:c31c")):
+        for question, answer in ((b"Kind (", b"keyboard"), (b"is unknown", b"usb-device"),
+                                 (b"Node id", b" kvm-1 "), (b"Display name", b""), (b"Devices (", b"046d:c31c")):
             while question not in said:
                 said += os.read(ours, 4096)
             os.write(ours, answer + b"\n")

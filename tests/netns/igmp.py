@@ -244,7 +244,7 @@ def test_a_player_that_talks_all_day_does_not_fill_the_log(lab):
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
     wait_for("it has said it all", done.exists)
-    true("sh says: error while decoding" in dec.process.log(), "the log has the first ones")
+    true("sh output: error while decoding" in dec.process.log(), "the log has the first ones")
     true(len(dec.process.log()) < 20000, f"the log has {len(dec.process.log())} bytes")
 
 

@@ -106,15 +106,15 @@ def test_a_stream_that_does_not_come_is_the_broken_link(lab):
     for dec in decoders:
         case.wait_both(enc, dec)
         case.pair(dec, dec.id, "enc", wait="applied")
-        dec.wait_status("says why", lambda s: "nothing of the stream comes in" in (s["self"]["err"] or ""))
+        dec.wait_status("says why", lambda s: "no stream received;" in (s["self"]["err"] or ""))
         true(" media-up " not in dec.process.log(), "it was never active")
         equal(dec.status()["self"]["stream"], {"arrives": False}, "the stream of the status")
         enc.wait_status("hears why", lambda s, dec=dec: any(
-            n["id"] == dec.id and "nothing of the stream comes in" in (n["err"] or "") for n in s["nodes"]))
+            n["id"] == dec.id and "no stream received;" in (n["err"] or "") for n in s["nodes"]))
         broken(dec, dec.id, "stream", "no packets received", "yoke snoop --media enc")
         for at in (dec, enc):
             true(re.search(rf"^{dec.id} .*pending", exits(at.yoke("list"), 0, "list").out, re.MULTILINE), f"list on {at.id}")
-        broken(enc, dec.id, "driver", "nothing of the stream comes in")
+        broken(enc, dec.id, "driver", "no stream received;")
     enc.stream = case.send_stream(enc)
     for dec in decoders:
         dec.wait_state("active")

@@ -78,7 +78,7 @@ def test_a_decoder_without_a_picture_is_pending_and_says_why(lab):
 
     case.pair(decoder, ID, "red")
     source.process.kill()
-    wait_pending("nothing of the stream comes in")
+    wait_pending("no stream received;")
     source.start()
     decoder.wait_state("active")
     case.pair(decoder, ID, "blue", wait="applied")  # nobody sends to its group
@@ -104,5 +104,5 @@ def test_a_player_that_starts_late_shows_nothing_old(lab):
     source.process.kill()
     before = decoder.process.log().count("media-up")
     screen.start()
-    decoder.wait_status("nothing comes", lambda s: "nothing of the stream comes in" in told(s))
+    decoder.wait_status("nothing comes", lambda s: "no stream received;" in told(s))
     case.equal(decoder.process.log().count("media-up"), before, "pictures that were shown")

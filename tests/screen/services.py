@@ -26,7 +26,7 @@ def an_interruption(box):
 
 def a_firewall(box):
     box.host.ignore(box.host.address)
-    refused(box.type("yoke add source deaf --from test"), 69, "is not heard", "firewall")
+    refused(box.type("yoke add source deaf --from test"), 69, "did not come online", "firewall")
     box.host.ignore(None)
 
 
@@ -58,7 +58,7 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     exits(box.type("yoke pair wall desk --wait active"), 75, "before the desktop lets the player in")
     box.run("DISPLAY=:2 XAUTHORITY=/root/x xhost +si:localuser:yoke-screen")
     box.run("yoke pair wall desk --wait active --timeout 60")
-    true("does not work yet" in exits(box.type("yoke add source film --from file:/srv/film.mp4"), 75, "no film").out, "it says so")
+    true("not working yet" in exits(box.type("yoke add source film --from file:/srv/film.mp4"), 75, "no film").out, "it says so")
     equal(box.run("systemctl is-enabled yoke-agent@desk yoke-agent@wall yoke-screen@wall").split(), ["enabled"] * 3, "at the next boot")
     box.run("rm /etc/yoke/desk.json && yoke remove desk && yoke remove wall && yoke remove film")
     equal(box.run(TRACES), before, "what is left after yoke remove")

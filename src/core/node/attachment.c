@@ -218,7 +218,7 @@ static void report_while_held(struct yk_attachment *attachment, enum yk_report s
         attached(attachment, detail);
         break;
     case YK_REPORT_ERROR:
-        if (attachment->phase != YK_ATTACHMENT_FAILED) {
+        if (attachment->phase != YK_ATTACHMENT_FAILED || attachment->faults != detail.faults) {
             failed(attachment, YK_ATTACHMENT_FAILED, detail, outbox);
         }
         break;

@@ -348,7 +348,8 @@ const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct y
     while ((peer = next_in_bucket(peers, YK_BY_MEDIA, bucket, peer)) != NULL) {
         if (peer != except && peer->presence == YK_PRESENCE_LIVE &&
             peer->role == YK_ROLE_PRODUCER &&
-            (address.is_usable ? yk_stream_address_equal(&peer->stream, &address)
+            (address.is_usable ? yk_stream_address_equal(&peer->stream, &address) &&
+                                     !yk_stream_selections_differ(yk_peer_text(peer).media, media)
                                : yk_slice_equal(yk_peer_text(peer).media, media))) {
             return peer;
         }

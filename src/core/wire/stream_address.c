@@ -90,3 +90,36 @@ bool yk_stream_address_equal(const struct yk_stream_address *a, const struct yk_
     return memcmp(a->group, b->group, sizeof a->group) == 0 && a->port == b->port &&
            a->is_usable == b->is_usable;
 }
+
+/* Encoded members of media; empty when absent. */
+struct selection {
+    struct yk_slice sender, program, language;
+};
+
+static struct yk_slice encoded_member(const struct yk_json *json, const char *name)
+{
+    size_t token = yk_json_member(json, 0, name);
+
+    return token != 0 ? yk_json_encoded(json, token) : (struct yk_slice){NULL, 0};
+}
+
+static struct selection read_selection(struct yk_slice media)
+{
+    struct yk_json json;
+
+    if (yk_json_index_object(&json, media, YK_DEPTH_MAX).size == 0) {
+        return (struct selection){0};
+    }
+    return (struct selection){encoded_member(&json, "sender"), encoded_member(&json, "program"),
+                              encoded_member(&json, "language")};
+}
+
+bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b)
+{
+    struct selection one = read_selection(a), other = read_selection(b);
+
+    return (one.sender.size > 0 && other.sender.size > 0 &&
+            !yk_slice_equal(one.sender, other.sender)) ||
+           !yk_slice_equal(one.program, other.program) ||
+           !yk_slice_equal(one.language, other.language);
+}

@@ -29,3 +29,6 @@ enum yk_media_form {
 enum yk_media_form yk_stream_address_read(struct yk_stream_address *address, struct yk_slice media,
                                           const uint8_t *control);
 bool yk_stream_address_equal(const struct yk_stream_address *a, const struct yk_stream_address *b);
+/* True when two media can use one address without conflict: they name different senders, or select
+ * different programs or languages of one stream. */
+bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b);

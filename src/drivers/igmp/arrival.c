@@ -15,8 +15,7 @@
 #define MIXED_MS 20000
 
 const char yk_igmp_nothing_arrives[] =
-    "nothing of the stream comes in; look whether the encoder sends, whether a firewall drops it, "
-    "and whether the switches have an IGMP querier";
+    "no stream received; check that the source is sending, then the firewall and the IGMP querier";
 
 enum state {
     EXPECTED = 1, /* nothing has arrived yet, and it is not late yet */
@@ -222,20 +221,19 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *fa
     *faults = 0;
     if (arrival->state == ARRIVES && arrival->is_mixed) {
         *faults = YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
-        snprintf(
-            text, YK_REFUSAL_MAX,
-            "two encoders send to this group, %s and %s, which spoils the picture; give one of "
-            "them another group",
-            sender_text(one, &arrival->sender), sender_text(other, &arrival->former));
+        snprintf(text, YK_REFUSAL_MAX,
+                 "two encoders send to this group, %s and %s, which corrupts the video; move one "
+                 "to another group",
+                 sender_text(one, &arrival->sender), sender_text(other, &arrival->former));
         return false;
     }
     switch (arrival->state) {
     case EXPECTED:
         *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
-        snprintf(text, YK_REFUSAL_MAX, "no datagram of the stream has come yet");
+        snprintf(text, YK_REFUSAL_MAX, "no stream received yet");
         return false;
     case ARRIVES:
-        snprintf(text, YK_REFUSAL_MAX, "stream comes in");
+        snprintf(text, YK_REFUSAL_MAX, "receiving the stream");
         return true;
     case MISSING:
         *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
@@ -244,7 +242,7 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *fa
     case UNKNOWN:
         break;
     }
-    snprintf(text, YK_REFUSAL_MAX, "cannot check whether its stream comes in (port %u: %s)",
+    snprintf(text, YK_REFUSAL_MAX, "cannot check stream reception (port %u: %s)",
              ntohs(arrival->address.sin_port), strerror(arrival->error));
     *faults = arrival->error == EADDRINUSE ? 0 : YK_FAULT_BIT(YK_FAULT_NO_NETWORK);
     return arrival->error == EADDRINUSE;

@@ -6,12 +6,12 @@
 #include "base/members.h"
 
 static const char *const names[YK_PLACEHOLDER_END] = {
-    [YK_PLACEHOLDER_GROUP] = "group",
-    [YK_PLACEHOLDER_PORT] = "port",
-    [YK_PLACEHOLDER_ADDRESS] = "address",
-    [YK_PLACEHOLDER_ID] = "id",
+    [YK_PLACEHOLDER_GROUP] = "group",       [YK_PLACEHOLDER_PORT] = "port",
+    [YK_PLACEHOLDER_ADDRESS] = "address",   [YK_PLACEHOLDER_ID] = "id",
+    [YK_PLACEHOLDER_SENDER] = "sender",     [YK_PLACEHOLDER_PROGRAM] = "program",
+    [YK_PLACEHOLDER_LANGUAGE] = "language",
 };
-#define KNOWN_TEXT "{group}, {port}, {address} and {id}"
+#define KNOWN_TEXT "{group}, {port}, {address}, {id}, {sender}, {program} and {language}"
 
 /* Returns the size of the "{letters}" at the start of `text`, or 0. */
 static size_t braced_size(const char *text)
@@ -49,9 +49,10 @@ static bool check_placeholders(struct yk_command *command, const char *arg, cons
         }
         found = which(at, size);
         if (found == YK_PLACEHOLDER_END) {
-            return yk_refuse(
-                why, YK_EXIT_CONFIG, "%s[%zu]: %.*s is not a placeholder; known here: " KNOWN_TEXT,
-                json_path, number, (int)(size < YK_SHOWN_MAX ? size : YK_SHOWN_MAX), at);
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             "%s[%zu]: %.*s is not a placeholder; valid placeholders: " KNOWN_TEXT,
+                             json_path, number, (int)(size < YK_SHOWN_MAX ? size : YK_SHOWN_MAX),
+                             at);
         }
         command->uses_address |= found == YK_PLACEHOLDER_ADDRESS;
     }
@@ -67,17 +68,15 @@ static bool parse_argument(struct yk_command *command, const json_t *value, cons
 
     yk_shown(published, value);
     if (arg == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s[%zu]: %s is not a string; write every argument as a "
-                         "string",
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s[%zu]: %s is not a string; quote every argument",
                          json_path, number, published);
     }
     if (number == 0 && arg[0] == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s[0]: \"\" is not a program; write its name or path", json_path);
+                         "%s[0]: \"\" is not a program; specify a name or path", json_path);
     }
     if (json_string_length(value) > YK_COMMAND_ARG_BYTES_MAX) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "%s[%zu]: %s has %zu bytes; at most %d are possible",
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s[%zu]: %s has %zu bytes; the limit is %d",
                          json_path, number, published, json_string_length(value),
                          YK_COMMAND_ARG_BYTES_MAX);
     }
@@ -86,7 +85,7 @@ static bool parse_argument(struct yk_command *command, const json_t *value, cons
     }
     command->args[number] = strdup(arg);
     if (command->args[number] == NULL) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "%s: out of memory; free some", json_path);
+        return yk_refuse(why, YK_EXIT_INTERNAL, "%s: out of memory", json_path);
     }
     command->count++;
     return true;
@@ -100,15 +99,13 @@ bool yk_command_parse(struct yk_command *command, const json_t *config, const ch
     memset(command, 0, sizeof *command);
     if (!json_is_array(config) || json_array_size(config) == 0) {
         yk_shown(published, config);
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s is not a command; write an array of strings, "
-                         "the program first, or leave it out",
-                         json_path, published);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "%s: %s is not a command; use an array of strings, starting with the program",
+            json_path, published);
     }
     if (json_array_size(config) > YK_COMMAND_ARGS_MAX) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %zu arguments; at most %d are possible, so put "
-                         "them in a script",
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: %zu arguments; the limit is %d, so use a script",
                          json_path, json_array_size(config), YK_COMMAND_ARGS_MAX);
     }
     for (size_t i = 0; i < json_array_size(config); i++) {

@@ -14,8 +14,11 @@
 enum yk_placeholder {
     YK_PLACEHOLDER_GROUP,
     YK_PLACEHOLDER_PORT,
-    YK_PLACEHOLDER_ADDRESS, /* IPv4 address of the media interface */
-    YK_PLACEHOLDER_ID,      /* this node's id */
+    YK_PLACEHOLDER_ADDRESS,  /* IPv4 address of the media interface */
+    YK_PLACEHOLDER_ID,       /* this node's id */
+    YK_PLACEHOLDER_SENDER,   /* for source-specific multicast; empty: any */
+    YK_PLACEHOLDER_PROGRAM,  /* 0: none is selected */
+    YK_PLACEHOLDER_LANGUAGE, /* empty: none is selected */
     YK_PLACEHOLDER_END
 };
 

@@ -1,6 +1,7 @@
 #include "drivers/igmp/encoder.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 /* The log names what was heard within a second. */
 #define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
 #define SILENT_MS 3000 /* the encoder reports each second */
+#define RESTART_MS 1000
+#define REPORTS_MAX 64 /* read at a time */
 
 struct yk_igmp_encoder {
     void *owner;
@@ -23,7 +26,8 @@ struct yk_igmp_encoder {
     uv_poll_t *connection; /* NULL: there is no encoder */
     int fd;                /* the connection's socket */
     bool may_start;
-    bool sends;
+    bool wants_restart;
+    struct yk_encoder_status status;
 };
 
 static void free_handle(uv_handle_t *handle)
@@ -43,7 +47,7 @@ static void disconnect(struct yk_igmp_encoder *encoder)
         uv_close((uv_handle_t *)encoder->connection, free_handle);
         close(encoder->fd);
         encoder->connection = NULL;
-        encoder->sends = false;
+        encoder->status.is_sending = false;
     }
 }
 
@@ -52,27 +56,53 @@ static void on_timer(uv_timer_t *timer)
     struct yk_igmp_encoder *encoder = timer->data;
 
     encoder->may_start = true;
-    encoder->sends = false;
+    encoder->status.is_sending = false;
     encoder->changed(encoder->owner);
+}
+
+static void on_restart(uv_timer_t *timer)
+{
+    struct yk_igmp_encoder *encoder = timer->data;
+
+    encoder->wants_restart = true;
+    encoder->changed(encoder->owner);
+}
+
+/* An encoder that exits with unread requests causes one ECONNRESET before its last reports. */
+static void read_reports(struct yk_igmp_encoder *encoder)
+{
+    for (int i = 0; i < REPORTS_MAX && encoder->connection != NULL; i++) {
+        uint8_t packet[YK_ENCODER_STATUS_MAX];
+        ssize_t size = recv(encoder->fd, packet, sizeof packet, MSG_DONTWAIT);
+        struct yk_encoder_status status;
+
+        if (size < 0 && errno == EAGAIN) {
+            return;
+        }
+        if (size == 0 || (size < 0 && errno != ECONNRESET)) {
+            disconnect(encoder);
+        } else if (size > 0 &&
+                   yk_encoder_status_read(&status, (struct yk_slice){packet, (size_t)size})) {
+            encoder->status = status;
+            uv_timer_start(&encoder->timer, on_timer, SILENT_MS, 0);
+        }
+    }
 }
 
 /* The end of the process is reported by process.h. */
 static void on_report(uv_poll_t *connection, int status, int events)
 {
     struct yk_igmp_encoder *encoder = connection->data;
-    char reports[16];
-    ssize_t size = recv(encoder->fd, reports, sizeof reports, MSG_DONTWAIT);
+    struct yk_encoder_status before = encoder->status;
 
     (void)status;
     (void)events;
-    if (size > 0) {
-        uv_timer_start(&encoder->timer, on_timer, SILENT_MS, 0);
-        if (!encoder->sends) {
-            encoder->sends = true;
-            encoder->changed(encoder->owner);
-        }
-    } else if (size == 0 || errno != EAGAIN) {
-        disconnect(encoder);
+    read_reports(encoder);
+    if (encoder->connection != NULL &&
+        (before.is_sending != encoder->status.is_sending ||
+         !yk_encoder_problem_equal(&before.fault, &encoder->status.fault) ||
+         !yk_encoder_problem_equal(&before.warning, &encoder->status.warning))) {
+        encoder->changed(encoder->owner);
     }
 }
 
@@ -102,22 +132,48 @@ bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder)
     return encoder->may_start;
 }
 
-bool yk_igmp_encoder_sends(const struct yk_igmp_encoder *encoder)
+bool yk_igmp_encoder_take_restart(struct yk_igmp_encoder *encoder)
 {
-    return encoder->sends;
+    bool wants_restart = encoder->wants_restart;
+
+    encoder->wants_restart = false;
+    return wants_restart;
 }
 
-int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder)
+const struct yk_encoder_status *yk_igmp_encoder_status(const struct yk_igmp_encoder *encoder)
+{
+    return &encoder->status;
+}
+
+const struct yk_encoder_problem *yk_igmp_encoder_failure(const struct yk_igmp_encoder *encoder)
+{
+    const struct yk_encoder_problem *fault = &encoder->status.fault;
+
+    return yk_fault_info(fault->code)->impact > YK_IMPACT_DEGRADED ? fault : NULL;
+}
+
+bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder)
+{
+    read_reports(encoder);
+    disconnect(encoder);
+    return yk_igmp_encoder_failure(encoder) != NULL &&
+           uv_timer_start(&encoder->timer, on_restart, RESTART_MS, 0) == 0;
+}
+
+int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url)
 {
     uv_poll_t *connection = malloc(sizeof *connection);
     int ends[2], error;
 
     disconnect(encoder);
-    if (connection == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+    encoder->status = (struct yk_encoder_status){.is_sending = false};
+    if (connection == NULL || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         free(connection);
         return -1;
     }
-    error = yk_poll_open(encoder->timer.loop, connection, ends[0], encoder, on_report);
+    error = url != NULL && send(ends[0], url, strlen(url), MSG_DONTWAIT) < 0
+                ? -errno
+                : yk_poll_open(encoder->timer.loop, connection, ends[0], encoder, on_report);
     if (error != 0) {
         free(connection);
         close(ends[0]);
@@ -137,10 +193,10 @@ void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder)
     }
 }
 
-void yk_igmp_encoder_survey(const struct yk_command *command, void (*note)(const char *line))
+void yk_igmp_encoder_survey(const struct yk_igmp_settings *settings, void (*note)(const char *line))
 {
-    const char *program = command->args[0], *source = command->args[1];
-    const struct yk_source_kind *kind = yk_source_kind_of(source);
+    const char *program = settings->command.args[0], *source = settings->encoder.source;
+    const struct yk_source_kind *kind = settings->encoder.kind;
     const char *path = yk_source_kind_path(kind, source);
     char line[YK_REFUSAL_MAX];
 
@@ -148,15 +204,21 @@ void yk_igmp_encoder_survey(const struct yk_command *command, void (*note)(const
     if (access(program, X_OK) != 0) {
         snprintf(line, sizeof line, "driver.source: %s: %s; install the package yoke-encoder",
                  program, strerror(errno));
+    } else if (kind->type == YK_SOURCE_NETWORK) {
+        snprintf(line, sizeof line, "driver.source: \"%s\" is a valid URL (connection not tested)",
+                 YK_URL_REDACTED(source));
+    } else if (kind->type == YK_SOURCE_FILE && faccessat(AT_FDCWD, path, R_OK, AT_EACCESS) != 0) {
+        snprintf(line, sizeof line, "driver.source: %.800s: %s; check the path and its permissions",
+                 path, strerror(errno));
     } else if (path != NULL && access(path, R_OK) != 0) {
-        snprintf(line, sizeof line, "driver.source: %s: %s; plug it in, or name another one", path,
+        snprintf(line, sizeof line,
+                 "driver.source: %.800s: %s; connect the device or check the path", path,
                  strerror(errno));
     } else if (kind->needs_display && getenv("DISPLAY") == NULL) {
         snprintf(line, sizeof line,
-                 "driver.source: no DISPLAY is set here; set it for the agent, or there is no "
-                 "desktop to send");
+                 "driver.source: DISPLAY is not set; set it in the agent's environment");
     } else {
-        snprintf(line, sizeof line, "driver.source: \"%s\" is there", source);
+        snprintf(line, sizeof line, "driver.source: \"%.800s\" is available", source);
     }
     yk_owner_end();
     note(line);

@@ -5,11 +5,12 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#include "drivers/igmp/command.h"
+#include "drivers/igmp/settings.h"
+#include "media/encoder_status.h"
 
 struct yk_igmp_encoder;
 
-/* `changed` is called from the loop when the answer of one of the next two functions has changed.
+/* `changed` is called from the loop when the answer of one of the next three functions has changed.
  * NULL when there is no memory. */
 struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
                                              void (*changed)(void *owner));
@@ -19,14 +20,22 @@ void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder);
 /* False until all other producers have had the time to announce themselves. So the log says which
  * of them has the same group before two encoders send to it. */
 bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder);
-/* True while the encoder says that it sends. */
-bool yk_igmp_encoder_sends(const struct yk_igmp_encoder *encoder);
+/* True once, a second after yk_igmp_encoder_restart_soon. */
+bool yk_igmp_encoder_take_restart(struct yk_igmp_encoder *encoder);
+/* The latest status of the encoder that was started last. */
+const struct yk_encoder_status *yk_igmp_encoder_status(const struct yk_igmp_encoder *encoder);
+/* The reported fault if it means that there is no video; otherwise NULL. */
+const struct yk_encoder_problem *yk_igmp_encoder_failure(const struct yk_igmp_encoder *encoder);
+/* For an encoder that has exited to get a new sandbox. If it reported a failure, schedules a restart
+ * and returns true: the node's own retries are up to 30 s apart. */
+bool yk_igmp_encoder_restart_soon(struct yk_igmp_encoder *encoder);
 
 /* Makes a connection for an encoder that is about to be started. Returns its standard input, to be
- * closed when it has started; -1 and errno on an error. */
-int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder);
+ * closed when it has started; -1 and errno on an error. `url`, unless NULL, is its first packet. */
+int yk_igmp_encoder_connect(struct yk_igmp_encoder *encoder, const char *url);
 /* Asks for a key frame. */
 void yk_igmp_encoder_refresh(struct yk_igmp_encoder *encoder);
 
-/* Calls `note` with a line about what this host lacks for this command of yoke-encoder. */
-void yk_igmp_encoder_survey(const struct yk_command *command, void (*note)(const char *line));
+/* Calls `note` with a line about what this host lacks for yoke-encoder. */
+void yk_igmp_encoder_survey(const struct yk_igmp_settings *settings,
+                            void (*note)(const char *line));

@@ -37,7 +37,7 @@ static bool is_attached(struct yk_igmp *self, struct yk_refusal *why)
         return true;
     }
     if (!has_interface(self)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "interface: not found yet; it is tried again");
+        return yk_refuse(why, YK_EXIT_CONFIG, "interface: not found yet; retrying");
     }
     if (!yk_igmp_interface_holds(&self->at, why)) {
         return false;
@@ -75,27 +75,25 @@ static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_
         return true;
     }
     if (self->encoder != NULL && !yk_igmp_encoder_may_start(self->encoder)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "listens whether another producer has this group, before it sends");
+        return yk_refuse(why, YK_EXIT_CONFIG, "checking that no other source uses this group");
     }
     if (self->process == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "no stream process; it is started again");
+        return yk_refuse(why, YK_EXIT_CONFIG, "no stream process; restarting it");
     }
     switch (yk_process_state(self->process)) {
     case YK_PROCESS_STARTS:
-        return yk_igmp_refuse_process(self, "started; watched for a moment", why);
+        return yk_igmp_refuse_process(self, "is starting", why);
     case YK_PROCESS_STOPPED:
         *faults = YK_FAULT_BIT(YK_FAULT_PROCESS_PAUSED);
-        return yk_igmp_refuse_process(self, "is stopped by a signal; continue it with kill -CONT",
+        return yk_igmp_refuse_process(self, "is stopped by a signal; resume it with kill -CONT",
                                       why);
     case YK_PROCESS_RUNS:
     case YK_PROCESS_ENDS:
         break;
     }
-    if (self->encoder != NULL && !yk_igmp_encoder_sends(self->encoder)) {
+    if (self->encoder != NULL && !yk_igmp_encoder_status(self->encoder)->is_sending) {
         *faults = YK_FAULT_BIT(YK_FAULT_ENCODER_SILENT);
-        return yk_igmp_refuse_process(
-            self, "sends nothing; look whether its source has a picture, and at the network", why);
+        return yk_igmp_refuse_process(self, "is not sending; check its input and the network", why);
     }
     return true;
 }
@@ -104,6 +102,26 @@ static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_
 static bool has_display(void)
 {
     return getenv("DISPLAY") != NULL || getenv("WAYLAND_DISPLAY") != NULL;
+}
+
+/* Adds the problems of an encoder that is sending. They replace the usual evidence, which would
+ * leave them too little room in a report. */
+static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
+                                 char text[YK_REFUSAL_MAX])
+{
+    const struct yk_encoder_status *status = yk_igmp_encoder_status(self->encoder);
+    const struct yk_encoder_problem *problems[] = {&status->fault, &status->warning};
+
+    for (size_t i = 0; i < 2; i++) {
+        if (problems[i]->code == YK_FAULT_NONE) {
+            continue;
+        }
+        if (*faults == 0) {
+            snprintf(text, YK_REFUSAL_MAX, "%s announced", self->media.text);
+        }
+        *faults |= YK_FAULT_BIT(problems[i]->code);
+        yk_append(text, YK_REFUSAL_MAX, ", ", "%s", problems[i]->detail);
+    }
 }
 
 static void report_evidence(struct yk_igmp *self)
@@ -132,11 +150,16 @@ static void report_evidence(struct yk_igmp *self)
     } else if (self->role == YK_ROLE_PRODUCER) {
         snprintf(text + used, sizeof text - used, ", no stream process configured");
     }
+    if (self->encoder != NULL) {
+        add_encoder_problems(self, &faults, text);
+    }
     yk_igmp_report(self, YK_REPORT_ACTIVE, faults, text);
 }
 
 void yk_igmp_report_state(struct yk_igmp *self)
 {
+    const struct yk_encoder_problem *input =
+        self->encoder != NULL ? yk_igmp_encoder_failure(self->encoder) : NULL;
     struct yk_refusal why;
     yk_faults faults = 0;
 
@@ -145,6 +168,8 @@ void yk_igmp_report_state(struct yk_igmp *self)
     } else if (self->wanted && !yk_igmp_is_ending(self)) {
         if (!is_attached(self, &why)) {
             yk_igmp_report(self, YK_REPORT_PENDING, YK_FAULT_BIT(YK_FAULT_NO_NETWORK), why.text);
+        } else if (input != NULL) {
+            yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(input->code), input->detail);
         } else if (is_running(self, &faults, &why) &&
                    (self->role != YK_ROLE_CONSUMER || has_stream(self, &faults, why.text))) {
             report_evidence(self);
@@ -152,8 +177,7 @@ void yk_igmp_report_state(struct yk_igmp *self)
             yk_igmp_report(self, YK_REPORT_PENDING, faults, why.text);
         }
     } else if (self->process != NULL) {
-        yk_igmp_refuse_process(
-            self, self->wanted ? "is being ended, to be started again" : "is being ended", &why);
+        yk_igmp_refuse_process(self, self->wanted ? "is restarting" : "is stopping", &why);
         yk_igmp_report(self, YK_REPORT_PENDING, 0, why.text);
     } else {
         yk_igmp_report(self, YK_REPORT_IDLE, 0, "");

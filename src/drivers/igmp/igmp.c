@@ -20,7 +20,7 @@ static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk
     struct yk_igmp *self = calloc(1, sizeof *self);
 
     if (self == NULL) {
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
     self->role = site->role;
@@ -34,8 +34,8 @@ static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk
         (self->settings.has_encoder && self->role != YK_ROLE_PRODUCER)) {
         yk_refuse(why, YK_EXIT_CONFIG,
                   self->settings.has_screen
-                      ? "driver.player: only a consumer has one; leave it out for this producer"
-                      : "driver.source: only a producer has one; leave it out for this consumer");
+                      ? "driver.player: applies only to a consumer; remove it"
+                      : "driver.source: applies only to a producer; remove it");
         yk_igmp_settings_fini(&self->settings);
         free(self);
         return NULL;
@@ -60,9 +60,8 @@ static void free_driver(void *context)
 static bool check_media(void *context, struct yk_slice media, struct yk_refusal *why)
 {
     struct yk_igmp *self = context;
-    struct yk_igmp_media read;
 
-    return yk_igmp_media_read(&read, media, self->control_group, why);
+    return yk_igmp_media_read(&self->media, media, self->control_group, why);
 }
 
 static void stream_changed(void *self)
@@ -133,6 +132,7 @@ static bool was_unplugged(const struct yk_igmp *self)
 
 static bool ensure_membership(struct yk_igmp *self)
 {
+    struct yk_screen_selection selection = {.program = self->media.program};
     struct yk_carrier carrier;
 
     if (yk_igmp_is_joined(&self->membership, &self->failure)) {
@@ -142,17 +142,19 @@ static bool ensure_membership(struct yk_igmp *self)
     yk_carrier_read(&carrier, self->at.index);
     self->carrier_changes = carrier.changes;
     leave(self);
-    if (!yk_igmp_join(&self->membership, self->media.group,
+    if (!yk_igmp_join(&self->membership, self->media.group, self->media.sender,
                       self->screen != NULL ? self->media.port : 0, &self->at, &self->failure)) {
         return false;
     }
+    memcpy(selection.language, self->media.language, sizeof self->media.language);
+    yk_igmp_screen_select(self->screen, selection);
     yk_igmp_screen_play(self->screen, self->membership.fd);
     if (self->screen == NULL) {
         self->arrival =
             yk_igmp_arrival_start(self->env.loop, &self->media, &self->at, self, stream_changed);
         if (self->arrival == NULL) {
             leave(self);
-            return yk_refuse(&self->failure, YK_EXIT_INTERNAL, "stream: out of memory; free some");
+            return yk_refuse(&self->failure, YK_EXIT_INTERNAL, "stream: out of memory");
         }
     }
     self->env.log(self->env.host, YK_LOG_INFO, "joined %s on %s", self->media.text, self->at.name);
@@ -161,15 +163,23 @@ static bool ensure_membership(struct yk_igmp *self)
 
 static void on_process(void *context, enum yk_process_event event, const char *text);
 
+/* A restart each second must not flood the log. The node logs the fault itself. */
+static enum yk_log_level process_log_level(const struct yk_igmp *self, enum yk_log_level usual)
+{
+    return self->is_retrying ? YK_LOG_DEBUG : usual;
+}
+
 static bool start_process(struct yk_igmp *self, const char *const argv[])
 {
     struct yk_spawn_how how = YK_SPAWN_STREAM;
 
     if (self->encoder != NULL) {
-        how.input = yk_igmp_encoder_connect(self->encoder);
+        how.input = yk_igmp_encoder_connect(self->encoder, yk_igmp_settings_url(&self->settings));
         if (how.input < 0) {
-            return yk_refuse(&self->failure, YK_EXIT_INTERNAL,
-                             "yoke-encoder: cannot be connected: %s; free memory", strerror(errno));
+            return yk_refuse(
+                &self->failure, YK_EXIT_INTERNAL,
+                "yoke-encoder: cannot create its socket: %s; check memory and the open file limit",
+                strerror(errno));
         }
     }
     self->process = yk_process_start(self->env.loop, argv, &how, self, on_process, &self->failure);
@@ -183,11 +193,18 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
 static bool ensure_process(struct yk_igmp *self)
 {
     char group[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN], port[8];
+    char sender[INET_ADDRSTRLEN], program[8];
     const char *values[YK_PLACEHOLDER_END] = {
         [YK_PLACEHOLDER_GROUP] = inet_ntop(AF_INET, &self->media.group, group, sizeof group),
         [YK_PLACEHOLDER_PORT] = port,
         [YK_PLACEHOLDER_ADDRESS] = inet_ntop(AF_INET, &self->at.address, address, sizeof address),
         [YK_PLACEHOLDER_ID] = self->env.site.node_id,
+        [YK_PLACEHOLDER_SENDER] =
+            self->media.sender.s_addr == 0
+                ? ""
+                : inet_ntop(AF_INET, &self->media.sender, sender, sizeof sender),
+        [YK_PLACEHOLDER_PROGRAM] = program,
+        [YK_PLACEHOLDER_LANGUAGE] = self->media.language,
     };
     const char **argv;
     bool ok;
@@ -196,19 +213,19 @@ static bool ensure_process(struct yk_igmp *self)
         (self->encoder != NULL && !yk_igmp_encoder_may_start(self->encoder))) {
         return true; /* when a process is ending, its end starts a new one */
     }
+    snprintf(program, sizeof program, "%u", self->media.program);
     snprintf(port, sizeof port, "%u", self->media.port);
-    argv = yk_command_expand(&self->settings.command, values);
+    argv = yk_igmp_settings_argv(&self->settings, values);
     if (argv == NULL) {
-        return yk_refuse(&self->failure, YK_EXIT_INTERNAL,
-                         "stream process: out of memory; free some");
+        return yk_refuse(&self->failure, YK_EXIT_INTERNAL, "stream process: out of memory");
     }
     ok = start_process(self, argv);
     free(argv);
     if (!ok) {
         return false;
     }
-    self->env.log(self->env.host, YK_LOG_INFO, "started %s pid %d", yk_process_name(self->process),
-                  (int)yk_process_id(self->process));
+    self->env.log(self->env.host, process_log_level(self, YK_LOG_INFO), "started %s pid %d",
+                  yk_process_name(self->process), (int)yk_process_id(self->process));
     return true;
 }
 
@@ -239,8 +256,12 @@ static void converge(struct yk_igmp *self)
 static void encoder_changed(void *context)
 {
     struct yk_igmp *self = context;
+    bool may_start = yk_igmp_encoder_take_restart(self->encoder) || self->failure.text[0] == 0;
 
-    if (self->wanted && self->process == NULL && self->failure.text[0] == 0) {
+    if (yk_igmp_encoder_status(self->encoder)->is_sending) {
+        self->is_retrying = false;
+    }
+    if (self->wanted && self->process == NULL && may_start) {
         converge(self); /* it may start now */
     } else {
         yk_igmp_report_state(self);
@@ -276,6 +297,9 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
     if (self->wanted && !yk_igmp_media_equal(&media, &self->media)) {
         release_route(self);
     }
+    if (!self->wanted && media.warning[0] != 0) {
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s", media.warning);
+    }
     self->wanted = true;
     self->media = media;
     converge(self);
@@ -307,16 +331,20 @@ static void process_overdue(struct yk_igmp *self)
         yk_process_abandon(self->process);
         return;
     }
-    yk_igmp_refuse_process(self, "does not end even when killed; ask \"ps\" what it waits for",
-                           &why);
+    yk_igmp_refuse_process(self, "is still running after SIGKILL; check its state with ps", &why);
     yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(YK_FAULT_PROCESS_FAILED), why.text);
 }
 
 static void process_ended(struct yk_igmp *self, const char *how)
 {
-    bool started = yk_process_end(self->process)->way != YK_PROCESS_UNSTARTED;
+    const struct yk_process_end *end = yk_process_end(self->process);
+    bool started = end->way != YK_PROCESS_UNSTARTED;
 
-    self->env.log(self->env.host, self->ending ? YK_LOG_INFO : YK_LOG_WARNING, "%s", how);
+    self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
+                        end->number == YK_EXIT_NOT_YET &&
+                        yk_igmp_encoder_restart_soon(self->encoder);
+    self->env.log(self->env.host,
+                  process_log_level(self, self->ending ? YK_LOG_INFO : YK_LOG_WARNING), "%s", how);
     self->process = NULL;
     if (self->closed != NULL) {
         self->closed(self->env.host);
@@ -324,6 +352,12 @@ static void process_ended(struct yk_igmp *self, const char *how)
         yk_igmp_report_state(self);
     } else if (self->ending) {
         converge(self);
+    } else if (self->is_retrying) {
+        const struct yk_encoder_problem *failure = yk_igmp_encoder_failure(self->encoder);
+
+        self->fault = failure->code;
+        yk_refuse(&self->failure, YK_EXIT_NOT_YET, "%s", failure->detail);
+        yk_igmp_report_state(self);
     } else {
         self->fault = YK_FAULT_PROCESS_FAILED;
         yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s%s", how,
@@ -340,8 +374,8 @@ static void on_process(void *context, enum yk_process_event event, const char *t
 
     switch (event) {
     case YK_PROCESS_OUTPUT:
-        self->env.log(self->env.host, YK_LOG_INFO, "%s says: %s", yk_process_name(self->process),
-                      text);
+        self->env.log(self->env.host, process_log_level(self, YK_LOG_INFO), "%s output: %s",
+                      yk_process_name(self->process), text);
         break;
     case YK_PROCESS_SETTLED:
         yk_igmp_report_state(self);
@@ -368,7 +402,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     }
     return (self->settings.has_screen == (self->screen != NULL) &&
             self->settings.has_encoder == (self->encoder != NULL)) ||
-           yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory; free some");
+           yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
 }
 
 static void see_stream(void *context, struct yk_stream_seen *stream)
@@ -423,7 +457,10 @@ static void survey(void *context, void (*note)(const char *line))
     struct yk_igmp *self = context;
 
     if (self->settings.has_encoder) {
-        yk_igmp_encoder_survey(&self->settings.command, note);
+        yk_igmp_encoder_survey(&self->settings, note);
+    }
+    if (self->media.warning[0] != 0) {
+        note(self->media.warning);
     }
 }
 

@@ -28,6 +28,7 @@ struct yk_igmp {
     struct yk_igmp_arrival *arrival; /* set while a group is joined for another player */
     struct yk_igmp_encoder *encoder; /* NULL: the process is not yoke-encoder */
     struct yk_process *process;      /* NULL: no process, not even one that is ending */
+    bool is_retrying;                /* the encoder is restarted until its input returns */
     bool ending;                     /* the process has been asked to stop */
     struct yk_refusal failure;       /* why the last attempt failed; text "": it did not */
     enum yk_fault fault;             /* the code of `failure` */

@@ -8,9 +8,10 @@
 
 static bool refuse_no_route(struct in_addr group, struct yk_refusal *why)
 {
-    return yk_refuse(why, YK_EXIT_CONFIG,
-                     "interface: no route to %s (%s); set driver.interface to one of \"ip link\"",
-                     inet_ntoa(group), strerror(errno));
+    return yk_refuse(
+        why, YK_EXIT_CONFIG,
+        "interface: no route to %s (%s); set driver.interface to a name from \"ip link\"",
+        inet_ntoa(group), strerror(errno));
 }
 
 bool yk_igmp_interface_find(struct yk_igmp_interface *found, const char *wanted,
@@ -27,8 +28,7 @@ bool yk_igmp_interface_find(struct yk_igmp_interface *found, const char *wanted,
         return false;
     }
     if (if_indextoname((unsigned)index, found->name) == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": went away; it is tried again",
-                         wanted);
+        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": disappeared; retrying", wanted);
     }
     found->index = (unsigned)index;
     return true;
@@ -42,19 +42,18 @@ bool yk_igmp_interface_holds(const struct yk_igmp_interface *interface, struct y
     int owner;
 
     if (index == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": is gone; it is waited for",
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "interface \"%s\": disappeared; waiting for it to return",
                          interface->name);
     }
     if (index != interface->index) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "interface \"%s\": was created again; it is joined again",
+        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": was recreated; rejoining",
                          interface->name);
     }
     inet_ntop(AF_INET, &interface->address, text, sizeof text);
     return yk_interface_find(text, &owner, &address, why) &&
            ((unsigned)owner == index ||
             yk_refuse(why, YK_EXIT_CONFIG,
-                      "interface \"%s\": %s is another one's now; it is joined "
-                      "again",
-                      interface->name, text));
+                      "interface \"%s\": %s moved to another interface; rejoining", interface->name,
+                      text));
 }

@@ -52,6 +52,21 @@ static unsigned version_on(unsigned index)
     return version;
 }
 
+static bool add_membership(int fd, struct in_addr group, struct in_addr sender, unsigned index)
+{
+    struct ip_mreqn any = {.imr_multiaddr = group, .imr_ifindex = (int)index};
+    struct group_source_req specific = {.gsr_interface = index};
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = group};
+
+    if (sender.s_addr == 0) {
+        return setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &any, sizeof any) == 0;
+    }
+    memcpy(&specific.gsr_group, &address, sizeof address);
+    address.sin_addr = sender;
+    memcpy(&specific.gsr_source, &address, sizeof address);
+    return setsockopt(fd, IPPROTO_IP, MCAST_JOIN_SOURCE_GROUP, &specific, sizeof specific) == 0;
+}
+
 bool yk_igmp_renew(struct yk_igmp_membership *membership)
 {
     struct ip_mreqn request = {.imr_multiaddr = membership->group,
@@ -68,7 +83,7 @@ bool yk_igmp_renew(struct yk_igmp_membership *membership)
     }
     membership->reported = now;
     setsockopt(membership->fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
-    return setsockopt(membership->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof request) == 0;
+    return add_membership(membership->fd, membership->group, membership->sender, membership->index);
 }
 
 static bool receive(int fd, struct in_addr group, uint16_t port)
@@ -82,10 +97,10 @@ static bool receive(int fd, struct in_addr group, uint16_t port)
            bind(fd, (const struct sockaddr *)&address, sizeof address) == 0;
 }
 
-bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group, uint16_t port,
-                  const struct yk_igmp_interface *interface, struct yk_refusal *why)
+bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group,
+                  struct in_addr sender, uint16_t port, const struct yk_igmp_interface *interface,
+                  struct yk_refusal *why)
 {
-    struct ip_mreqn request = {.imr_multiaddr = group, .imr_ifindex = (int)interface->index};
     int off = 0;
     int fd;
 
@@ -93,12 +108,13 @@ bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group, u
     fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0 || setsockopt(fd, IPPROTO_IP, IP_MULTICAST_ALL, &off, sizeof off) != 0 ||
         (port != 0 && !receive(fd, group, port)) ||
-        setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof request) != 0) {
-        yk_refuse(why, YK_EXIT_CONFIG, "group %s: cannot be joined on %s: %s; it is tried again%s",
-                  inet_ntoa(group), interface->name, strerror(errno),
-                  errno == EADDRINUSE
-                      ? "; end the program that holds the stream's port alone (\"ss -ulnp\")"
-                      : "");
+        !add_membership(fd, group, sender, interface->index)) {
+        yk_refuse(
+            why, YK_EXIT_CONFIG, "group %s: cannot join on %s: %s; retrying%s", inet_ntoa(group),
+            interface->name, strerror(errno),
+            errno == EADDRINUSE
+                ? "; stop the program that has bound the stream's port exclusively (\"ss -ulnp\")"
+                : "");
         if (fd >= 0) {
             close(fd);
         }
@@ -106,6 +122,7 @@ bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group, u
     }
     membership->fd = fd;
     membership->group = group;
+    membership->sender = sender;
     membership->index = interface->index;
     membership->reported = yk_now();
     return true;
@@ -142,7 +159,7 @@ bool yk_igmp_is_joined(struct yk_igmp_membership *membership, struct yk_refusal 
     bool found, is_reported = false;
 
     if (membership->fd < 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "group: not joined; it is tried again");
+        return yk_refuse(why, YK_EXIT_CONFIG, "group: not joined; retrying");
     }
     list = fopen(KERNEL_LIST, "re");
     if (list == NULL) {
@@ -154,7 +171,6 @@ bool yk_igmp_is_joined(struct yk_igmp_membership *membership, struct yk_refusal 
     if (is_reported) {
         membership->reported = yk_now();
     }
-    return found || yk_refuse(why, YK_EXIT_CONFIG,
-                              "group %s: the kernel does not list it as joined; it is joined again",
+    return found || yk_refuse(why, YK_EXIT_CONFIG, "group %s: membership lost; rejoining",
                               inet_ntoa(membership->group));
 }

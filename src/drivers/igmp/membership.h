@@ -11,7 +11,8 @@
 struct yk_igmp_membership {
     int fd; /* -1: no membership */
     struct in_addr group;
-    unsigned index;   /* of the interface */
+    struct in_addr sender; /* of a source-specific membership; 0: any */
+    unsigned index;        /* of the interface */
     yk_time reported; /* when the kernel last reported it to the switches, as far as is known */
 };
 
@@ -20,8 +21,9 @@ void yk_igmp_membership_init(struct yk_igmp_membership *membership);
 /* Joins `group` on that interface, after leaving any previous group. With a `port`, the socket
  * receives the stream and can be given to a player; with 0 it receives nothing. False and `why`
  * when the kernel refuses. */
-bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group, uint16_t port,
-                  const struct yk_igmp_interface *interface, struct yk_refusal *why);
+bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group,
+                  struct in_addr sender, uint16_t port, const struct yk_igmp_interface *interface,
+                  struct yk_refusal *why);
 void yk_igmp_leave(struct yk_igmp_membership *membership);
 /* Every YK_IGMP_RENEWAL, leaves the group and joins it again at once, so that the kernel reports it
  * again. That has an effect only where no other program is a member. False when the group could not

@@ -6,19 +6,10 @@
 
 #include "base/members.h"
 #include "base/module.h"
+#include "media/encoder_config.h"
 #include "media/screen_settings.h"
-#include "media/source_kind.h"
 
 #define JSON_PATH "driver"
-
-/* What is asked of yoke-encoder. */
-#define WIDTH_MIN 160
-#define WIDTH_MAX 3840
-#define HEIGHT_MIN 90
-#define HEIGHT_MAX 2160
-#define FRAME_RATE_MAX 60
-#define KBITS_MIN 200 /* a second */
-#define KBITS_MAX 50000
 
 /* Accepts printable ASCII only, although the kernel allows more. */
 static bool is_interface_name(const char *name)
@@ -44,7 +35,7 @@ static bool parse_interface(struct yk_igmp_settings *settings, const json_t *con
         yk_shown(published, json_object_get(config, "interface"));
         return yk_refuse(why, YK_EXIT_CONFIG,
                          JSON_PATH
-                         ".interface: %s is not an interface; write a name from \"ip link\" or an "
+                         ".interface: %s is not an interface; use a name from \"ip link\" or an "
                          "IPv4 address of this host",
                          published);
     }
@@ -66,15 +57,17 @@ static bool parse_player(struct yk_igmp_settings *settings, const json_t *config
     }
     if (name == NULL || strcmp(name, "screen") != 0) {
         yk_shown(published, player);
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".player: %s is unknown; write \"screen\", or name another "
-                                   "player in " JSON_PATH ".command",
-                         published);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            JSON_PATH
+            ".player: %s is unknown; use \"screen\", or specify another player in " JSON_PATH
+            ".command",
+            published);
     }
     if (json_object_get(config, "command") != NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".player: it cannot stand beside " JSON_PATH
-                                   ".command; leave out one of them");
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "driver.player: cannot be combined with driver.command; remove one of them");
     }
     settings->has_screen = true;
     return true;
@@ -82,61 +75,44 @@ static bool parse_player(struct yk_igmp_settings *settings, const json_t *config
 
 /* ---- the encoder */
 
-struct picture {
-    unsigned width, height;
-    json_int_t frame_rate;
-    json_int_t kbits_per_s;
-};
-
-static bool parse_size(struct picture *picture, const json_t *config, struct yk_refusal *why)
+static json_t *number_or_auto(bool is_given, int number)
 {
-    const json_t *size = json_object_get(config, "size");
-    const char *text = json_string_value(size);
-    int used = 0;
-
-    if (size == NULL ||
-        (text != NULL && sscanf(text, "%4ux%4u%n", &picture->width, &picture->height, &used) == 2 &&
-         text[used] == 0 && picture->width >= WIDTH_MIN && picture->width <= WIDTH_MAX &&
-         picture->height >= HEIGHT_MIN && picture->height <= HEIGHT_MAX &&
-         picture->width % 2 == 0 && picture->height % 2 == 0)) {
-        return true;
-    }
-    return yk_refuse(why, YK_EXIT_CONFIG,
-                     JSON_PATH ".size: %s is not a picture's size; write one like \"1280x720\", "
-                               "even numbers from %dx%d to %dx%d",
-                     YK_SHOWN(size), WIDTH_MIN, HEIGHT_MIN, WIDTH_MAX, HEIGHT_MAX);
+    return is_given ? json_sprintf("%d", number) : json_string(YK_ENCODER_AUTO);
 }
 
-static bool parse_picture(struct picture *picture, const json_t *config, struct yk_refusal *why)
+static void append_options(json_t *command, const struct yk_encoder_settings *encoder)
 {
-    *picture = (struct picture){.width = 1280, .height = 720, .frame_rate = 30};
-    if (!parse_size(picture, config, why) ||
-        !yk_member_integer(config, JSON_PATH, "frame_rate", 1, FRAME_RATE_MAX, &picture->frame_rate,
-                           why)) {
-        return false;
+    if (encoder->seconds != 0) {
+        json_array_append_new(command, json_sprintf("seconds=%d", encoder->seconds));
     }
-    /* 4 Mbit/s for 1280x720 at 30 pictures a second */
-    picture->kbits_per_s =
-        KBITS_MIN + picture->width * picture->height * picture->frame_rate / 7300;
-    return yk_member_integer(config, JSON_PATH, "kbits_per_s", KBITS_MIN, KBITS_MAX,
-                             &picture->kbits_per_s, why);
+    if (encoder->audio[0] != 0) {
+        json_array_append_new(command, json_sprintf("audio=%s", encoder->audio));
+    }
+    if (encoder->program != 0) {
+        json_array_append_new(command, json_sprintf("program=%d", encoder->program));
+    }
+    if (encoder->language[0] != 0) {
+        json_array_append_new(command, json_sprintf("language=%s", encoder->language));
+    }
 }
 
 /* The command is yoke-encoder, which is installed beside this program. */
-static bool make_command(struct yk_igmp_settings *settings, const char *source,
-                         const struct picture *picture, struct yk_refusal *why)
+static bool make_command(struct yk_igmp_settings *settings, struct yk_refusal *why)
 {
-    char program[PATH_MAX], size[32], frame_rate[32], kbits_per_s[32];
+    const struct yk_encoder_settings *encoder = &settings->encoder;
+    char program[PATH_MAX];
     json_t *command;
 
     if (!yk_module_path(program, sizeof program, "yoke-encoder", why)) {
         return false;
     }
-    snprintf(size, sizeof size, "%ux%u", picture->width, picture->height);
-    snprintf(frame_rate, sizeof frame_rate, "%" JSON_INTEGER_FORMAT, picture->frame_rate);
-    snprintf(kbits_per_s, sizeof kbits_per_s, "%" JSON_INTEGER_FORMAT, picture->kbits_per_s);
-    command = json_pack("[ssssssss]", program, source, "{group}", "{port}", "{address}", size,
-                        frame_rate, kbits_per_s);
+    command = json_pack("[sssssooo]", program, YK_ENCODER_SOURCE_ON_INPUT, "{group}", "{port}",
+                        "{address}",
+                        encoder->has_size ? json_sprintf("%dx%d", encoder->width, encoder->height)
+                                          : json_string(YK_ENCODER_AUTO),
+                        number_or_auto(encoder->has_frame_rate, encoder->frame_rate),
+                        number_or_auto(encoder->has_kbits_per_s, encoder->kbits_per_s));
+    append_options(command, encoder);
     settings->has_encoder = yk_command_parse(&settings->command, command, JSON_PATH ".source", why);
     json_decref(command);
     return settings->has_encoder;
@@ -145,42 +121,41 @@ static bool make_command(struct yk_igmp_settings *settings, const char *source,
 static bool parse_source(struct yk_igmp_settings *settings, const json_t *config,
                          struct yk_refusal *why)
 {
-    static const char *const details[] = {"size", "frame_rate", "kbits_per_s"};
-    const json_t *source = json_object_get(config, "source");
-    const char *name = json_string_value(source);
-    struct picture picture;
+    if (!yk_encoder_config_read(&settings->encoder, config, why)) {
+        return false;
+    }
+    if (settings->encoder.kind != NULL && json_object_get(config, "command") != NULL) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "driver.source: cannot be combined with driver.command; remove one of them");
+    }
+    return settings->encoder.kind == NULL || make_command(settings, why);
+}
 
-    for (size_t i = 0; source == NULL && i < sizeof details / sizeof details[0]; i++) {
-        if (json_object_get(config, details[i]) != NULL) {
-            return yk_refuse(why, YK_EXIT_CONFIG,
-                             JSON_PATH ".%s: it describes " JSON_PATH
-                                       ".source, which is missing; add that, or leave this out",
-                             details[i]);
-        }
+const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings)
+{
+    return settings->has_encoder && settings->encoder.kind->type == YK_SOURCE_NETWORK
+               ? settings->encoder.source
+               : NULL;
+}
+
+const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
+                                   const char *const values[YK_PLACEHOLDER_END])
+{
+    const char **argv = yk_command_expand(&settings->command, values);
+
+    if (argv != NULL && settings->has_encoder && yk_igmp_settings_url(settings) == NULL) {
+        argv[1] = settings->encoder.source; /* braces in a file name are not placeholders */
     }
-    if (source == NULL) {
-        return true;
-    }
-    if (name == NULL || yk_source_kind_of(name) == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".source: %s is unknown; write \"test\", \"desktop\", "
-                                   "\"capture:/dev/video0\" or \"file:/PATH/FILM\"",
-                         YK_SHOWN(source));
-    }
-    if (json_object_get(config, "command") != NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".source: it cannot stand beside " JSON_PATH
-                                   ".command; leave out one of them");
-    }
-    return parse_picture(&picture, config, why) && make_command(settings, name, &picture, why);
+    return argv;
 }
 
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
-    static const char *const known[] = {"type",  "interface",  "command",     "player",
-                                        "words", "logo",       "blank_after", "source",
-                                        "size",  "frame_rate", "kbits_per_s"};
+    static const char *const known[] = {
+        "type", "interface",  "command",     "player",  "words", "logo",    "blank_after", "source",
+        "size", "frame_rate", "kbits_per_s", "seconds", "audio", "program", "language"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

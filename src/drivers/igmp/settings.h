@@ -5,15 +5,22 @@
 #include <net/if.h>
 
 #include "drivers/igmp/command.h"
+#include "media/encoder_settings.h"
 
 struct yk_igmp_settings {
-    char interface[IF_NAMESIZE]; /* a name or an IPv4 address; "": the kernel chooses */
-    struct yk_command command;   /* count 0: no command */
-    bool has_screen;             /* yoke-screen is the player */
-    bool has_encoder;            /* `command` is yoke-encoder */
+    char interface[IF_NAMESIZE];        /* a name or an IPv4 address; "": the kernel chooses */
+    struct yk_command command;          /* count 0: no command */
+    bool has_screen;                    /* yoke-screen is the player */
+    bool has_encoder;                   /* `command` is yoke-encoder */
+    struct yk_encoder_settings encoder; /* as configured: no addresses, no defaults */
 };
 
 /* Reads the object "driver". False and `why` when it is invalid; nothing is kept then. */
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why);
+/* The source if it is a URL, which must not be shown; otherwise NULL. */
+const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings);
+/* The stream process's arguments, as yk_command_expand returns them. They never include that URL. */
+const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
+                                   const char *const values[YK_PLACEHOLDER_END]);
 void yk_igmp_settings_fini(struct yk_igmp_settings *settings);

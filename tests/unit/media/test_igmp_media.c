@@ -115,7 +115,7 @@ START_TEST(what_is_missing_is_named)
     ck_assert_ptr_nonnull(strstr(refusal("{\"port\":5004}"), "media.group: missing"));
     ck_assert_ptr_nonnull(strstr(refusal("{\"group\":\"239.1.1.1\"}"), "media.port: missing"));
     ck_assert_ptr_nonnull(strstr(refusal("{}"), "media.group: missing"));
-    ck_assert_ptr_nonnull(strstr(refusal("[]"), "media: no object"));
+    ck_assert_ptr_nonnull(strstr(refusal("[]"), "media: expected an object"));
 }
 END_TEST
 

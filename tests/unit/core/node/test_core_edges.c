@@ -480,6 +480,8 @@ START_TEST(media_conflict_by_address_or_else_by_bytes)
         {"{\"a\":1}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},
         {"{\"group\":\"239.1.1.1\"}", "{\"channel\":1,\"group\":\"239.1.1.1\"}", false},
         {"{\"a\":1}", "{\"a\":1}", true},
+        {"{\"group\":\"239.1.1.1\",\"port\":1,\"program\":1}",
+         "{\"group\":\"239.1.1.1\",\"port\":1,\"program\":2}", false},
         {"{\"a\":1}", "{\"a\":2}", false},
         {"{\"group\":\"239.1.1.1\",\"port\":2}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},
         {"{\"group\":\"239.1.1.2\",\"port\":1}", "{\"group\":\"239.1.1.1\",\"port\":1}", false},

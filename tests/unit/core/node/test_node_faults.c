@@ -37,6 +37,19 @@ START_TEST(codes_are_announced_while_they_last)
 }
 END_TEST
 
+START_TEST(a_new_cause_of_a_failure_does_not_wait_for_the_retry)
+{
+    rig_start_paired(&rig);
+    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE);
+    rig_report(&rig, YK_REPORT_ERROR, "offline");
+    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED);
+    rig_report(&rig, YK_REPORT_ERROR, "refused");
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.announced, rig.faults);
+    rig_fini(&rig);
+}
+END_TEST
+
 /* Returns the codes of a failed producer whose media leave `room` bytes in a frame. */
 static yk_faults announced_with_room(int room)
 {
@@ -71,6 +84,7 @@ int main(void)
 {
     const TTest *const tests[] = {every_row_has_its_own_code_and_all_texts,
                                   codes_are_announced_while_they_last,
+                                  a_new_cause_of_a_failure_does_not_wait_for_the_retry,
                                   a_full_frame_loses_text_first_and_codes_last, NULL};
 
     return suite_main("node_faults", tests);

@@ -79,12 +79,35 @@ START_TEST(addresses_differ_by_port_and_by_usability)
 }
 END_TEST
 
+START_TEST(senders_programs_and_languages_can_share_an_address)
+{
+    static const struct {
+        const char *a, *b;
+        bool differ;
+    } cases[] = {
+        {"{\"sender\":\"a\"}", "{\"sender\":\"b\"}", true},
+        {"{\"sender\":\"a\"}", "{\"sender\":\"a\"}", false},
+        {"{\"sender\":\"a\"}", "{}", false},
+        {"", "{\"sender\":\"a\"}", false},
+        {"{\"program\":1}", "{}", true},
+        {"{\"language\":\"eng\",\"program\":1}", "{\"language\":\"deu\",\"program\":1}", true},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        ck_assert_msg(yk_stream_selections_differ(yk_slice_of(cases[i].a),
+                                                  yk_slice_of(cases[i].b)) == cases[i].differ,
+                      "case %zu", i);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         only_streams_and_channels_have_an_address,
         groups_are_parsed_like_inet_pton,
         addresses_differ_by_port_and_by_usability,
+        senders_programs_and_languages_can_share_an_address,
         NULL,
     };
 

@@ -24,7 +24,7 @@ START_TEST(a_consumer_is_active_when_its_stream_arrives)
     ck_assert_uint_eq(rig.reports, 2);
     ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
     rig_wait(&rig, YK_REPORT_ACTIVE);
-    ck_assert_str_eq(rig.detail, "239.10.0.5:5004 joined on eth1 (10.0.0.2), stream comes in");
+    ck_assert_str_eq(rig.detail, "239.10.0.5:5004 joined on eth1 (10.0.0.2), receiving the stream");
     ck_assert(igmp_kernel_lists("eth1", IGMP_GROUP_5));
     rig_close(&rig);
     ck_assert(!igmp_kernel_lists("eth1", IGMP_GROUP_5));
@@ -42,7 +42,7 @@ START_TEST(a_stream_that_does_not_arrive_is_pending_with_and_without_a_process)
         igmp_send_streams(false);
         rig_open(&rig, &yk_driver_igmp, configs[i], &rig_consumer);
         rig_attach(&rig, IGMP_MEDIA);
-        while (strstr(rig.detail, "nothing of the stream comes in; look whether") == NULL) {
+        while (strstr(rig.detail, "nothing of the receiving the stream; look whether") == NULL) {
             ck_assert_msg(rig_wait_report(&rig, RIG_WAIT_MS), "%s", rig.detail);
         }
         ck_assert(!rig.was_active);
@@ -50,7 +50,7 @@ START_TEST(a_stream_that_does_not_arrive_is_pending_with_and_without_a_process)
         rig_wait(&rig, YK_REPORT_ACTIVE);
         igmp_send_streams(false);
         rig_wait(&rig, YK_REPORT_PENDING);
-        igmp_expect_detail(&rig, "nothing of the stream comes in");
+        igmp_expect_detail(&rig, "nothing of the receiving the stream");
         rig_close(&rig);
     }
 }
@@ -89,7 +89,7 @@ START_TEST(a_player_that_does_not_share_its_port_is_trusted)
     rig_open(&rig, &yk_driver_igmp, IGMP_ON_ETH1, &rig_consumer);
     rig_attach(&rig, IGMP_MEDIA);
     rig_wait(&rig, YK_REPORT_ACTIVE);
-    igmp_expect_detail(&rig, "cannot check whether its stream comes in (port 5004: ");
+    igmp_expect_detail(&rig, "cannot check stream reception (port 5004: ");
     close(player);
     rig_close(&rig);
 }
@@ -186,7 +186,7 @@ START_TEST(a_process_is_part_of_the_evidence_once_it_outlived_its_start)
     ck_assert_int_eq(rig_poll(&rig), YK_REPORT_PENDING);
     rig_wait(&rig, YK_REPORT_ACTIVE);
     snprintf(wanted, sizeof wanted,
-             "239.10.0.5:5004 joined on eth1 (10.0.0.2), stream comes in, sleep pid %d "
+             "239.10.0.5:5004 joined on eth1 (10.0.0.2), receiving the stream, sleep pid %d "
              "running",
              igmp_evident_pid(&rig));
     ck_assert_str_eq(rig.detail, wanted);

@@ -38,10 +38,10 @@ START_TEST(an_interface_made_anew_is_pending_and_joined_by_the_next_attach)
     pid = igmp_evident_pid(&rig);
     igmp_run("ip link del eth1");
     ck_assert_int_eq(rig_poll(&rig), YK_REPORT_PENDING);
-    igmp_expect_detail(&rig, "interface \"eth1\": is gone; ");
+    igmp_expect_detail(&rig, "interface \"eth1\": disappeared; ");
     igmp_add_eth1();
     ck_assert_int_eq(rig_poll(&rig), YK_REPORT_PENDING);
-    igmp_expect_detail(&rig, "interface \"eth1\": was created again");
+    igmp_expect_detail(&rig, "interface \"eth1\": was recreated");
     ck_assert(!igmp_kernel_lists("eth1", IGMP_GROUP_5));
     rig_attach(&rig, IGMP_MEDIA);
     ck_assert_int_eq(rig.status, YK_REPORT_PENDING);

@@ -61,15 +61,57 @@ START_TEST(it_sends_while_it_reports_that)
     int process;
 
     open_encoder();
-    process = yk_igmp_encoder_connect(encoder);
+    process = yk_igmp_encoder_connect(encoder, NULL);
     ck_assert_int_ge(process, 0);
-    ck_assert(!yk_igmp_encoder_sends(encoder));
+    ck_assert(!yk_igmp_encoder_status(encoder)->is_sending);
     ck_assert_int_eq(send(process, "", 1, 0), 1);
     wait_for_change();
-    ck_assert(yk_igmp_encoder_sends(encoder));
+    ck_assert(yk_igmp_encoder_status(encoder)->is_sending);
     wait_for_change(); /* nothing more was reported */
-    ck_assert(!yk_igmp_encoder_sends(encoder));
+    ck_assert(!yk_igmp_encoder_status(encoder)->is_sending);
     close(process);
+    close_encoder();
+}
+END_TEST
+
+START_TEST(a_fault_is_reported_and_cleared_by_a_running_encoder)
+{
+    const struct yk_encoder_status failed = {
+        .fault = {YK_FAULT_FILE_UNREADABLE, "T\xc3\xbcr\n\xff.mp4"}};
+    const struct yk_encoder_status sending = {true, .warning = {YK_FAULT_FILE_SKIPPED, "b.mp4"}};
+    struct yk_encoder_link link;
+
+    open_encoder();
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL));
+    yk_encoder_link_report(&link, &failed);
+    wait_for_change();
+    ck_assert_str_eq(yk_igmp_encoder_failure(encoder)->detail, "T\xc3\xbcr??.mp4");
+    yk_encoder_link_report(&link, &sending);
+    wait_for_change();
+    ck_assert_ptr_null(yk_igmp_encoder_failure(encoder));
+    ck_assert(
+        yk_encoder_problem_equal(&yk_igmp_encoder_status(encoder)->warning, &sending.warning));
+    ck_assert(!yk_igmp_encoder_restart_soon(encoder));
+    close(link.socket);
+    close_encoder();
+}
+END_TEST
+
+START_TEST(the_last_fault_survives_an_exit_with_unread_requests)
+{
+    const struct yk_encoder_status failed = {.fault = {YK_FAULT_INPUT_FAILED, "unplugged"}};
+    struct yk_encoder_link link;
+
+    open_encoder();
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL));
+    yk_igmp_encoder_refresh(encoder);
+    yk_encoder_link_report(&link, &failed);
+    close(link.socket);
+    ck_assert(yk_igmp_encoder_restart_soon(encoder));
+    ck_assert_int_eq(yk_igmp_encoder_failure(encoder)->code, YK_FAULT_INPUT_FAILED);
+    wait_for_change();
+    ck_assert(yk_igmp_encoder_take_restart(encoder));
+    ck_assert(!yk_igmp_encoder_take_restart(encoder));
     close_encoder();
 }
 END_TEST
@@ -81,8 +123,8 @@ START_TEST(a_request_reaches_the_process_that_was_started_last)
 
     open_encoder();
     yk_igmp_encoder_refresh(encoder); /* nobody is there */
-    former = yk_igmp_encoder_connect(encoder);
-    process = yk_igmp_encoder_connect(encoder);
+    former = yk_igmp_encoder_connect(encoder, NULL);
+    process = yk_igmp_encoder_connect(encoder, NULL);
     yk_igmp_encoder_refresh(encoder);
     ck_assert_int_eq(recv(process, &request, 1, 0), 1);
     ck_assert_int_eq(recv(former, &request, 1, 0), 0);
@@ -98,7 +140,7 @@ START_TEST(a_process_that_reads_nothing_holds_nobody_up)
     int process;
 
     open_encoder();
-    process = yk_igmp_encoder_connect(encoder);
+    process = yk_igmp_encoder_connect(encoder, NULL);
     for (int i = 0; i < 1000000; i++) {
         yk_igmp_encoder_refresh(encoder);
     }
@@ -116,7 +158,7 @@ START_TEST(a_host_without_the_encoder_says_which_package_is_missing)
              "{\"type\": \"igmp\", \"interface\": \"eth1\", \"source\": \"test\"}", &rig_producer);
     rig_attach(&rig, IGMP_MEDIA);
     ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
-    igmp_expect_detail(&rig, "listens whether another producer has this group");
+    igmp_expect_detail(&rig, "checking that no other source uses this group");
     yk_driver_igmp.refresh(rig.self); /* nobody is there */
     rig_wait(&rig, YK_REPORT_ERROR);
     igmp_expect_detail(&rig, "cannot start \"yoke-encoder\": No such file or directory; install "
@@ -130,6 +172,8 @@ int main(void)
     const TTest *const tests[] = {
         it_may_start_when_all_others_had_the_time_to_announce_themselves,
         it_sends_while_it_reports_that,
+        a_fault_is_reported_and_cleared_by_a_running_encoder,
+        the_last_fault_survives_an_exit_with_unread_requests,
         a_request_reaches_the_process_that_was_started_last,
         a_process_that_reads_nothing_holds_nobody_up,
         a_host_without_the_encoder_says_which_package_is_missing,

@@ -23,8 +23,9 @@ static void join_on_loopback(struct yk_igmp_membership *membership)
 
     ck_assert(yk_igmp_interface_find(&loopback, "127.0.0.1", *group("239.10.0.5"), &why));
     yk_igmp_membership_init(membership);
-    ck_assert_msg(yk_igmp_join(membership, *group("239.10.0.5"), 0, &loopback, &why), "%s",
-                  why.text);
+    ck_assert_msg(
+        yk_igmp_join(membership, *group("239.10.0.5"), (struct in_addr){0}, 0, &loopback, &why),
+        "%s", why.text);
 }
 
 START_TEST(what_was_joined_is_read_back)
@@ -71,8 +72,9 @@ START_TEST(a_join_that_the_kernel_refuses_says_why)
     struct yk_refusal why;
 
     yk_igmp_membership_init(&membership);
-    ck_assert(!yk_igmp_join(&membership, *group("239.10.0.5"), 0, &nowhere, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "group 239.10.0.5: cannot be joined on none9: "));
+    ck_assert(
+        !yk_igmp_join(&membership, *group("239.10.0.5"), (struct in_addr){0}, 0, &nowhere, &why));
+    ck_assert_ptr_nonnull(strstr(why.text, "group 239.10.0.5: cannot join on none9: "));
     ck_assert_int_eq(membership.fd, -1);
 }
 END_TEST
@@ -90,9 +92,10 @@ START_TEST(a_port_that_another_program_holds_alone_is_named_as_the_cause)
     ck_assert_int_eq(getsockname(other, (struct sockaddr *)&address, &size), 0);
     ck_assert(yk_igmp_interface_find(&loopback, "127.0.0.1", *group("239.10.0.5"), &why));
     yk_igmp_membership_init(&membership);
-    ck_assert(
-        !yk_igmp_join(&membership, *group("239.10.0.5"), ntohs(address.sin_port), &loopback, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "end the program that holds the stream's port alone"));
+    ck_assert(!yk_igmp_join(&membership, *group("239.10.0.5"), (struct in_addr){0},
+                            ntohs(address.sin_port), &loopback, &why));
+    ck_assert_ptr_nonnull(
+        strstr(why.text, "stop the program that has bound the stream's port exclusively"));
     close(other);
 }
 END_TEST
@@ -140,7 +143,7 @@ START_TEST(the_kernels_answer_to_a_query_of_version_2_is_seen)
              "echo 1000000 >/proc/sys/net/ipv4/conf/eth1/igmpv2_unsolicited_report_interval");
     ck_assert(yk_igmp_interface_find(&eth1, "eth1", *group("239.10.0.5"), &why));
     yk_igmp_membership_init(&membership);
-    ck_assert(yk_igmp_join(&membership, *group("239.10.0.5"), 0, &eth1, &why));
+    ck_assert(yk_igmp_join(&membership, *group("239.10.0.5"), (struct in_addr){0}, 0, &eth1, &why));
     joined = membership.reported;
     membership.reported = joined - YK_IGMP_RENEWAL;
     ck_assert(yk_igmp_is_joined(&membership, &why));

@@ -97,8 +97,8 @@ START_TEST(the_only_player_by_name_is_the_screen_and_it_replaces_a_command)
     ck_assert(settings.has_screen);
     ck_assert_ptr_nonnull(strstr(refusal("{\"player\": \"vlc\"}"), "driver.player: \"vlc\""));
     ck_assert_ptr_nonnull(strstr(refusal("{\"player\": [\"vlc\"]}"), "driver.player: [\"vlc\"]"));
-    ck_assert_ptr_nonnull(strstr(refusal("{\"player\": \"screen\", \"command\": [\"vlc\"]}"),
-                                 "leave out one of them"));
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"player\": \"screen\", \"command\": [\"vlc\"]}"), "remove one of them"));
 }
 END_TEST
 
@@ -106,24 +106,33 @@ END_TEST
 static void expect_encoder(const char *config, const char *wanted)
 {
     struct yk_igmp_settings settings;
-    char found[256];
+    char found[256] = "";
+    const char **argv;
 
     parse(&settings, config);
     ck_assert(settings.has_encoder);
     ck_assert(settings.command.uses_address);
-    ck_assert_uint_eq(settings.command.count, 8);
     ck_assert_ptr_nonnull(strstr(settings.command.args[0], "/yoke-encoder"));
-    snprintf(found, sizeof found, "%s %s %s %s", settings.command.args[1], settings.command.args[5],
-             settings.command.args[6], settings.command.args[7]);
+    argv = yk_igmp_settings_argv(&settings, values);
+    for (size_t i = 1; argv[i] != NULL; i = i == 1 ? 5 : i + 1) {
+        yk_append(found, sizeof found, " ", "%s", argv[i]);
+    }
+    free(argv);
     ck_assert_str_eq(found, wanted);
     yk_igmp_settings_fini(&settings);
 }
 
 START_TEST(a_source_becomes_a_command_of_the_encoder)
 {
-    expect_encoder("{\"source\": \"test\"}", "test 1280x720 30 3987");
+    expect_encoder("{\"source\": \"test\"}", "test auto auto auto");
+    expect_encoder("{\"source\": \"file:/srv/{new}\", \"seconds\": 5}",
+                   "file:/srv/{new} auto auto auto seconds=5");
+    expect_encoder("{\"source\": \"desktop\", \"audio\": \"hw:1,0\"}",
+                   "desktop auto auto auto audio=hw:1,0");
+    expect_encoder("{\"source\": \"rtsp://u:p@cam\", \"program\": 2, \"language\": \"de\"}",
+                   "- auto auto auto program=2 language=deu");
     expect_encoder("{\"source\": \"capture:/dev/video0\", \"size\": \"1920x1080\"}",
-                   "capture:/dev/video0 1920x1080 30 8721");
+                   "capture:/dev/video0 1920x1080 auto auto");
     expect_encoder("{\"source\": \"file:/srv/a film.mp4\", \"size\": \"160x90\", "
                    "\"frame_rate\": 60, \"kbits_per_s\": 50000}",
                    "file:/srv/a film.mp4 160x90 60 50000");
@@ -141,8 +150,8 @@ START_TEST(a_source_that_cannot_be_is_refused_with_place_and_value)
         snprintf(wanted, sizeof wanted, "driver.source: %s is unknown; ", sources[i]);
         ck_assert_ptr_eq(strstr(refusal(config), wanted), refusal(config));
     }
-    ck_assert_ptr_nonnull(strstr(refusal("{\"source\": \"test\", \"command\": [\"ffmpeg\"]}"),
-                                 "leave out one of them"));
+    ck_assert_ptr_nonnull(
+        strstr(refusal("{\"source\": \"test\", \"command\": [\"ffmpeg\"]}"), "remove one of them"));
 }
 END_TEST
 
@@ -171,7 +180,7 @@ START_TEST(only_a_producer_has_a_source)
 {
     /* The refusals are those of a consumer's configuration. */
     ck_assert_str_eq(refusal("{\"source\": \"test\"}"),
-                     "driver.source: only a producer has one; leave it out for this consumer");
+                     "driver.source: applies only to a producer; remove it");
 }
 END_TEST
 
@@ -214,8 +223,8 @@ START_TEST(an_unknown_placeholder_is_refused_with_the_known_ones)
 {
     ck_assert_str_eq(
         refusal("{\"command\": [\"play\", \"-x\", \"{port}{grop}\"]}"),
-        "driver.command[2]: {grop} is not a placeholder; valid settings: {group}, {port}, "
-        "{address} and {id}");
+        "driver.command[2]: {grop} is not a placeholder; valid placeholders: {group}, {port}, "
+        "{address}, {id}, {sender}, {program} and {language}");
 }
 END_TEST
 

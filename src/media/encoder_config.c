@@ -1,0 +1,204 @@
+#include "media/encoder_config.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <stdint.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/members.h"
+#include "base/redact.h"
+#include "media/language.h"
+
+#define WIDTH_MIN 160
+#define WIDTH_MAX 3840
+#define HEIGHT_MIN 90
+#define HEIGHT_MAX 2160
+#define TYPE(name) (1U << YK_SOURCE_##name)
+#define ALL_TYPES (~0U)
+
+/* A value to validate. */
+struct input {
+    const json_t *value;
+    const char *text; /* "": the value is not a string */
+    const char *place;
+    struct yk_refusal *why;
+};
+
+static bool read_integer(int *out, int least, int most, const struct input *input)
+{
+    json_int_t number = json_integer_value(input->value);
+
+    if (!json_is_integer(input->value) || number < least || number > most) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: invalid value %s; use an integer from %d to %d", input->place,
+                         YK_SHOWN(input->value), least, most);
+    }
+    *out = (int)number;
+    return true;
+}
+
+static bool read_size(struct yk_encoder_settings *settings, const struct input *input)
+{
+    char extra;
+
+    settings->has_size =
+        sscanf(input->text, "%4dx%4d%c", &settings->width, &settings->height, &extra) == 2 &&
+        settings->width >= WIDTH_MIN && settings->width <= WIDTH_MAX && settings->width % 2 == 0 &&
+        settings->height >= HEIGHT_MIN && settings->height <= HEIGHT_MAX &&
+        settings->height % 2 == 0;
+    return settings->has_size ||
+           yk_refuse(
+               input->why, YK_EXIT_CONFIG,
+               "%s: invalid size %s; use even numbers from %dx%d to %dx%d, such as \"1280x720\"",
+               input->place, YK_SHOWN(input->value), WIDTH_MIN, HEIGHT_MIN, WIDTH_MAX, HEIGHT_MAX);
+}
+
+static bool read_frame_rate(struct yk_encoder_settings *settings, const struct input *input)
+{
+    settings->has_frame_rate = read_integer(&settings->frame_rate, 1, 60, input);
+    return settings->has_frame_rate;
+}
+
+static bool read_bit_rate(struct yk_encoder_settings *settings, const struct input *input)
+{
+    settings->has_kbits_per_s = read_integer(&settings->kbits_per_s, 200, 50000, input);
+    return settings->has_kbits_per_s;
+}
+
+static bool read_seconds(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_integer(&settings->seconds, 1, 24 * 60 * 60, input);
+}
+
+static bool read_program(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_integer(&settings->program, 1, UINT16_MAX, input);
+}
+
+static bool read_audio(struct yk_encoder_settings *settings, const struct input *input)
+{
+    size_t size = strlen(input->text);
+    bool is_valid = isalnum((unsigned char)input->text[0]) && size < sizeof settings->audio;
+
+    for (size_t i = 0; i < size && is_valid; i++) {
+        is_valid = isgraph((unsigned char)input->text[i]) && strchr("{}|", input->text[i]) == NULL;
+    }
+    if (!is_valid) {
+        return yk_refuse(
+            input->why, YK_EXIT_CONFIG,
+            "%s: invalid ALSA device %s; use a name from \"arecord -L\", such as \"hw:1,0\"",
+            input->place, YK_SHOWN(input->value));
+    }
+    memcpy(settings->audio, input->text, size + 1);
+    return true;
+}
+
+static bool read_language(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return yk_language_parse(settings->language, input->text) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: invalid language %s; use an ISO 639 code, such as \"en\" or \"eng\"",
+                     input->place, YK_SHOWN(input->value));
+}
+
+static const struct member {
+    const char *name;
+    bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
+    unsigned types;    /* of the sources that it applies to */
+    const char *scope; /* the same in words */
+} members[] = {
+    {"size", read_size, ALL_TYPES, ""},
+    {"frame_rate", read_frame_rate, ALL_TYPES, ""},
+    {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
+    {"seconds", read_seconds, TYPE(FILE), "a folder (file:/PATH)"},
+    {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
+    {"program", read_program, TYPE(NETWORK), "a network stream"},
+    {"language", read_language, TYPE(NETWORK), "a network stream"},
+    {NULL},
+};
+
+static bool refuse_unknown(const char *place, const char *shown, struct yk_refusal *why)
+{
+    return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s is unknown; use " YK_SOURCE_FORMS, place, shown);
+}
+
+bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *source,
+                              const char *place, struct yk_refusal *why)
+{
+    char quoted[YK_REDACTED_MAX + 2];
+
+    *settings = (struct yk_encoder_settings){.kind = yk_source_kind_of(source)};
+    if (strncasecmp(source, "rtsps:", strlen("rtsps:")) == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: rtsps:// is not supported, because FFmpeg cannot verify its "
+                         "certificate; use rtsp://",
+                         place);
+    }
+    if (settings->kind == NULL) {
+        snprintf(quoted, sizeof quoted, "\"%s\"", YK_REDACTED(source));
+        return refuse_unknown(place, quoted, why);
+    }
+    if (strlen(source) >= sizeof settings->source) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: too long (%zu bytes); the limit is %zu", place,
+                         strlen(source), sizeof settings->source - 1);
+    }
+    if (settings->kind->type != YK_SOURCE_NETWORK) {
+        strcpy(settings->source, source);
+        return true;
+    }
+    return yk_url_normalize(settings->source, source) ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: invalid URL \"%s\"; check its host and its port (1 to 65535), and "
+                     "percent-encode special characters",
+                     place, YK_URL_REDACTED(source));
+}
+
+bool yk_encoder_config_member(struct yk_encoder_settings *settings, const char *name,
+                              const json_t *value, const char *place, struct yk_refusal *why)
+{
+    const struct input input = {value, json_is_string(value) ? json_string_value(value) : "", place,
+                                why};
+    const struct member *member = members;
+
+    while (strcmp(member->name, name) != 0) {
+        member++;
+        assert(member->name != NULL);
+    }
+    if (settings->kind != NULL && (member->types & (1U << settings->kind->type)) == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: applies only to %s; remove it", place,
+                         member->scope);
+    }
+    return member->read(settings, &input);
+}
+
+bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *driver,
+                            struct yk_refusal *why)
+{
+    const json_t *source = json_object_get(driver, "source");
+
+    *settings = (struct yk_encoder_settings){.kind = NULL};
+    if (source != NULL && !json_is_string(source)) {
+        return refuse_unknown("driver.source", YK_SHOWN(source), why);
+    }
+    if (source != NULL &&
+        !yk_encoder_config_source(settings, json_string_value(source), "driver.source", why)) {
+        return false;
+    }
+    for (const struct member *member = members; member->name != NULL; member++) {
+        const json_t *value = json_object_get(driver, member->name);
+        char place[YK_JSON_PATH_MAX];
+
+        yk_json_path(place, "driver", member->name);
+        if (value != NULL && source == NULL) {
+            return yk_refuse(
+                why, YK_EXIT_CONFIG, "%s: requires driver.source, which is missing; %s", place,
+                member->types == TYPE(NETWORK) ? "for an external stream, move it to \"media\""
+                                               : "add a source or remove this member");
+        }
+        if (value != NULL && !yk_encoder_config_member(settings, member->name, value, place, why)) {
+            return false;
+        }
+    }
+    return true;
+}

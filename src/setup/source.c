@@ -1,0 +1,256 @@
+#include "setup/source.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/owner.h"
+#include "base/redact.h"
+#include "cli/secret.h"
+#include "command/print.h"
+#include "media/encoder_config.h"
+#include "media/stream_url.h"
+#include "setup/ask.h"
+
+#define NUMBER_DIGITS_MAX 9
+
+/* An option that becomes a member of the configuration. */
+struct setting {
+    const char *option, *member;
+    const char *value;      /* NULL: not given */
+    const char *prompt;     /* NULL: it is not prompted for */
+    const char *fallback;   /* the answer that leaves the member out */
+    bool selects_in_stream; /* also applies to an external stream */
+};
+
+static bool as_usage_error(struct yk_refusal *why)
+{
+    why->exit = YK_EXIT_USAGE;
+    return false;
+}
+
+static bool set_stream(struct yk_draft *draft, const struct yk_options *options,
+                       struct yk_refusal *why)
+{
+    struct yk_stream_url url;
+    const char *problem = yk_stream_url_parse(&url, options->stream);
+
+    if (problem == NULL && url.is_rtp && options->from != NULL) {
+        problem = "--from sends plain UDP, not RTP";
+    }
+    if (problem != NULL) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--stream: \"%.80s\": %s; use GROUP:PORT or udp://[SENDER]@GROUP:PORT, "
+                         "such as 239.10.0.5:5004",
+                         url.is_rtp || strncmp(options->stream, "udp:", 4) == 0
+                             ? options->stream
+                             : YK_REDACTED(options->stream),
+                         problem);
+    }
+    json_object_set_new(draft->document, "media",
+                        json_pack("{s:s, s:i, s:s*}", "group", url.group, "port", url.port,
+                                  "sender", url.sender[0] != '\0' ? url.sender : NULL));
+    return true;
+}
+
+/* ---- the input */
+
+/* Returns the folder of this path that the agent's unit or its fence hides; NULL: none. */
+static const char *hidden_folder(const char *path)
+{
+    static const char *const hidden[] = {"/home",    "/root",        "/tmp",
+                                         "/var/tmp", YK_SITE_FOLDER, YK_STATE_DIRECTORY};
+
+    for (size_t i = 0; i < sizeof hidden / sizeof *hidden; i++) {
+        size_t size = strlen(hidden[i]);
+
+        if (strncmp(path, hidden[i], size) == 0 && (path[size] == '/' || path[size] == '\0')) {
+            return hidden[i];
+        }
+    }
+    return NULL;
+}
+
+static bool is_folder(const char *path)
+{
+    struct stat facts;
+
+    return path != NULL && stat(path, &facts) == 0 && S_ISDIR(facts.st_mode);
+}
+
+static void warn_if_unreadable(const char *path)
+{
+    char target[PATH_MAX];
+    int mode = is_folder(path) ? R_OK | X_OK : R_OK;
+
+    if (realpath(path, target) != NULL && hidden_folder(target) != NULL) {
+        yk_print_error("warning: %s leads to %s, which the service cannot access; move the files "
+                       "to a folder such as /srv/media",
+                       path, hidden_folder(target));
+        return;
+    }
+    yk_owner_begin();
+    if (faccessat(AT_FDCWD, path, mode, AT_EACCESS) != 0) {
+        yk_print_error("warning: the agent's user cannot read %s: %s; check its permissions and "
+                       "those of its parent folders",
+                       path, strerror(errno));
+    }
+    yk_owner_end();
+}
+
+static bool check_path(const struct yk_source_kind *kind, const char *path, struct yk_refusal *why)
+{
+    if (access(path, F_OK) != 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "--from: %s: %s; %s", path, strerror(errno),
+                         kind->type == YK_SOURCE_FILE ? "check the path"
+                                                      : "connect the device or check the path");
+    }
+    if (hidden_folder(path) != NULL) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "--from: the encoder cannot access %s; move the files to a folder such as /srv/media",
+            hidden_folder(path));
+    }
+    if (kind->type == YK_SOURCE_FILE) { /* the unit grants access to devices */
+        warn_if_unreadable(path);
+    }
+    return true;
+}
+
+static bool check_input(const char *from, struct yk_refusal *why)
+{
+    struct yk_encoder_settings settings;
+    struct yk_stream_url stream;
+
+    if (yk_stream_url_parse(&stream, from) == NULL) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--from: %s:%d is a stream address; pass it with --stream instead",
+                         stream.group, stream.port);
+    }
+    if (!yk_encoder_config_source(&settings, from, "--from", why)) {
+        return as_usage_error(why);
+    }
+    return !settings.kind->has_path ||
+           check_path(settings.kind, yk_source_kind_path(settings.kind, from), why);
+}
+
+static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settings,
+                      const char *from, struct yk_refusal *why)
+{
+    char secret[YK_URL_MAX + 1]; /* so that a URL that is too long is refused, not cut */
+
+    if (from != NULL && strcmp(from, "-") == 0) {
+        if (!yk_secret_read(secret, sizeof secret, "URL (hidden): ", why)) {
+            return false;
+        }
+        secret[strcspn(secret, "\r\n")] = '\0';
+        from = secret;
+    }
+    if (!yk_ask_checked(&from, "Input (" YK_SOURCE_FORMS ")", "test",
+                        "--stream, or --from with " YK_SOURCE_FORMS, check_input, why) ||
+        !yk_encoder_config_source(settings, from, "--from", why)) {
+        return false;
+    }
+    draft->source = settings->kind;
+    return yk_draft_set_text(draft->driver, "source", settings->source, why);
+}
+
+/* ---- its settings */
+
+/* Returns an integer for digits, otherwise a string; NULL when the text is not UTF-8. */
+static json_t *value_of(const char *text)
+{
+    size_t digits = strspn(text, "0123456789");
+
+    return digits > 0 && digits <= NUMBER_DIGITS_MAX && text[digits] == '\0'
+               ? json_integer(atoi(text))
+               : json_string(text);
+}
+
+static bool apply(json_t *object, struct yk_encoder_settings *settings,
+                  const struct setting *setting, struct yk_refusal *why)
+{
+    json_t *value;
+
+    if (settings->kind == NULL && !setting->selects_in_stream) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "%s: requires --from; an external stream is played as it is sent",
+                         setting->option);
+    }
+    value = value_of(setting->value);
+    if (!yk_encoder_config_member(settings, setting->member, value, setting->option, why)) {
+        json_decref(value);
+        return as_usage_error(why);
+    }
+    json_object_set_new(object, setting->member, value);
+    return true;
+}
+
+static bool prompt_for(json_t *object, struct yk_encoder_settings *settings, struct setting setting,
+                       struct yk_refusal *why)
+{
+    for (int left = YK_ASK_TRIES_MAX;
+         yk_ask(&setting.value, setting.prompt, setting.fallback, setting.option, why);
+         setting.value = NULL) {
+        bool is_valid =
+            strcmp(setting.value, setting.fallback) == 0 || apply(object, settings, &setting, why);
+
+        if (is_valid || --left == 0) {
+            return is_valid;
+        }
+        yk_print_error("%s", why->text);
+    }
+    return false;
+}
+
+static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
+                      const struct yk_options *options, struct yk_refusal *why)
+{
+    const struct yk_source_kind *kind = settings->kind;
+    bool prompts = options->from == NULL && kind != NULL && kind->type != YK_SOURCE_TEST;
+    bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
+    bool records = prompts && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
+    bool copies = prompts && kind->type == YK_SOURCE_NETWORK;
+    const struct setting all[] = {
+        {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL, "10",
+         false},
+        {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
+         "none", false},
+        {"--size", "size", options->size, "Video size", copies ? "original" : "1280x720", false},
+        {"--frame-rate", "frame_rate", options->frame_rate, "Frame rate",
+         copies ? "original" : "30", false},
+        {"--program", "program", options->program, .selects_in_stream = true},
+        {"--language", "language", options->language, .selects_in_stream = true},
+    };
+    bool is_valid = true;
+
+    for (size_t i = 0; i < sizeof all / sizeof *all && is_valid; i++) {
+        if (all[i].value != NULL) {
+            is_valid = apply(object, settings, &all[i], why);
+        } else if (prompts && all[i].prompt != NULL) {
+            is_valid = prompt_for(object, settings, all[i], why);
+        }
+    }
+    /* One spelling per language, so that duplicate sources are recognized. */
+    return is_valid && (options->language == NULL ||
+                        yk_draft_set_text(object, "language", settings->language, why));
+}
+
+bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
+                     struct yk_refusal *why)
+{
+    struct yk_encoder_settings settings = {.kind = NULL};
+
+    draft->needs_group = options->stream == NULL;
+    if (options->stream != NULL && !set_stream(draft, options, why)) {
+        return false;
+    }
+    if (options->stream != NULL && options->from == NULL) {
+        return apply_all(json_object_get(draft->document, "media"), &settings, options, why);
+    }
+    return set_input(draft, &settings, options->from, why) &&
+           apply_all(draft->driver, &settings, options, why);
+}
