@@ -198,13 +198,15 @@ check-layers: programs ## fail when a folder includes a higher one, or files nee
 	$(Q)tests/check-layers
 	$(Q)tests/check-cycles $(BUILD)
 
-gen: ## write what is derived from src/core/wire/protocol.def, and a table of powers of ten
+gen: ## regenerate the dissector, the table of powers of ten and the troubleshooting page
 	$(Q)tools/gen-protocol
 	$(Q)tools/gen-powers
+	$(Q)tools/gen-troubleshooting
 
 check-gen: ## fail when that differs from what is there
 	$(Q)tools/gen-protocol --check
 	$(Q)tools/gen-powers --check
+	$(Q)tools/gen-troubleshooting --check
 
 # CORE_CFLAGS is for tests/cover, which instruments only the core.
 $(call objects,core): ALL_CFLAGS += $(CORE_OPT) $(CORE_CFLAGS)

@@ -9,6 +9,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TMPFILES_CONF = $(if $(filter $(addsuffix /tmpfiles.d,/etc /lib /usr/lib /usr/local/lib),$(TMPFILESDIR)),,$(TMPFILESDIR)/)yoke.conf
 
 ZSHDIR ?= $(PREFIX)/share/zsh/site-functions
+DOCDIR ?= $(PREFIX)/share/doc/yoke
 MANDIR ?= $(PREFIX)/share/man
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
@@ -17,10 +18,10 @@ MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL),$(wildcard docs/man/*
 UNITS := systemd/yoke-agent@.service systemd/yoke-snoop.service
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
-.PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-completions
+.PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen and encoder go where they were built.
-install: install-control install-programs install-units install-manuals install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
+install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
@@ -67,6 +68,12 @@ install-manuals:
 	$(Q)ln -sf yoke-pair.1 '$(DESTDIR)$(MANDIR)/man1/yoke-unpair.1'
 	$(Q)for verb in undo preset salvo lock log account; do ln -sf yoke-switch.1 '$(DESTDIR)$(MANDIR)'/man1/yoke-$$verb.1 || exit; done
 
+# The layout is that of the source tree, so that relative links work.
+install-docs:
+	$(Q)for file in *.md docs/*.md docs/*/*.md docs/pictures/*.png docs/pictures/*.svg; do \
+	    install -D -m 644 "$$file" '$(DESTDIR)$(DOCDIR)'/"$$file" || exit; \
+	done
+
 # Where each shell looks by itself.
 install-completions:
 	$(Q)install -D -m 644 completions/yoke.bash '$(DESTDIR)$(PREFIX)/share/bash-completion/completions/yoke'
@@ -98,6 +105,7 @@ deb: ## Debian packages of what is here, in build/deb; with WERROR=1 a lintian w
 .PHONY: package-test
 
 package-test: deb ## install, upgrade, remove and purge the packages in a root of their own
+	$(Q)tools/deps docs
 	$(Q)tests/package/run
 
 .PHONY: booted-test

@@ -1,5 +1,5 @@
 /* certificate.h - the page's certificate, and an authority for it alone
- * (docs/control-api.md#beyond-this-host). */
+ * (docs/control/tls-and-proxies.md). */
 #pragma once
 
 #include <time.h>

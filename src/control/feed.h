@@ -1,4 +1,4 @@
-/* feed.h - the recent events of one account, as server-sent events (docs/control-api.md#events).
+/* feed.h - the recent events of one account, as server-sent events (docs/reference/control-api.md#events).
  * All its streams read the same texts, each at its own speed. Every account has numbers of its own,
  * so they tell nothing about other rooms. */
 #pragma once

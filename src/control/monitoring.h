@@ -1,4 +1,4 @@
-/* monitoring.h - the snooper's state and metrics (docs/http-api.md), made from control's observer.
+/* monitoring.h - the snooper's state and metrics (docs/reference/monitoring-api.md), made from control's observer.
  * They show all rooms: the caller checks the rights. */
 #pragma once
 

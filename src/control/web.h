@@ -1,4 +1,4 @@
-/* web.h - the page and the API on the network (docs/control-api.md). */
+/* web.h - the page and the API on the network (docs/reference/control-api.md). */
 #pragma once
 
 #include "control/configuration.h"

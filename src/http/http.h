@@ -11,7 +11,7 @@
 
 #define YK_HTTP_MODULE "http"
 #define YK_HTTP_STREAM_TYPE "text/event-stream; charset=utf-8"
-/* Limits, documented in docs/http-api.md. */
+/* Limits, documented in docs/reference/limits.md. */
 #define YK_HTTP_CONNECTIONS_MAX 128
 #define YK_HTTP_STREAMS_MAX 32
 #define YK_HTTP_MESSAGE_MAX (32 * 1024) /* bytes of one message of a stream */

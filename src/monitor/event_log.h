@@ -1,7 +1,7 @@
 /* event_log.h - the last changes with their numbers, for clients that follow them over HTTP.
  * Each client reads at its own speed and is told how many it missed. All clients share one ring,
  * so that a client costs no memory. Messages have the form of server-sent events
- * (docs/http-api.md). */
+ * (docs/reference/monitoring-api.md). */
 #pragma once
 
 #include "core/wire/types.h"

@@ -1,5 +1,5 @@
 /* http_view.h - writes the documents that snooper and control serve over HTTP
- * (docs/http-api.md). No I/O. */
+ * (docs/reference/monitoring-api.md). No I/O. */
 #pragma once
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* telemetry.h - serves an agent's state and metrics over HTTP, read-only (docs/http-api.md). The
+/* telemetry.h - serves an agent's state and metrics over HTTP, read-only (docs/reference/monitoring-api.md). The
  * server itself is the module yoke-http.so. */
 #pragma once
 

@@ -1,4 +1,4 @@
-"""The calls of the web API, its events, and the lines of docs/control-api.md."""
+"""The calls of the web API, its events, and the lines of docs/reference/control-api.md."""
 
 import json
 import re
@@ -129,7 +129,7 @@ def test_no_state_is_older_than_what_256_streams_were_told(lab):
 
 def test_the_lines_of_the_guide_do_what_it_says(lab):
     control = api.bar(lab)
-    guide = (api.OPENAPI.parents[2] / "docs/control-api.md").read_text()
+    guide = (api.OPENAPI.parents[2] / "docs/reference/control-api.md").read_text()
     start = re.search(r"^    (API=.*)", guide, re.M)[1]
     lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
     env = {"TOKEN": re.search(r"now: (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}

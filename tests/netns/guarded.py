@@ -55,7 +55,7 @@ def test_programs_are_hardened(lab):
 
 def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
     case.need_plain_build("a list of libraries")
-    known = (ROOT / "docs/third-party.md").read_text(encoding="utf-8")
+    known = (ROOT / "docs/reference/third-party.md").read_text(encoding="utf-8")
     names = {"libc": "GNU C library", "libm": "GNU C library", "libncursesw": "ncurses", "libtinfo": "ncurses",
              "libjansson": "jansson", "libsqlite3": "SQLite", "libcrypt": "libxcrypt", "libavahi-client": "Avahi", "libavahi-common": "Avahi",
              "ld-linux-x86-64": "GNU C library", "libdl": "GNU C library", "libxcb": "XCB", "libxcb-dpms": "XCB",
@@ -64,7 +64,7 @@ def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
         for needed in re.findall(r"NEEDED.*\[([^]]+)\]", command(["readelf", "-d", str(BUILD / name)])):
             library = needed.split(".so")[0]
             case.true(f"| {names.get(library, library)} " in known or f" {library} " in known,
-                      f"{name} needs {needed}, which docs/third-party.md does not have")
+                      f"{name} needs {needed}, which docs/reference/third-party.md does not have")
 
 
 def test_the_key_is_locked_into_memory(lab):

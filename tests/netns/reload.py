@@ -138,7 +138,7 @@ def test_no_log_has_a_key(lab):
 
 
 def test_an_open_site_becomes_a_keyed_one(lab):
-    """As DEPLOYMENT.md has it: everybody gets the key, then everybody is told."""
+    """As docs/install/site-key.md has it: everybody gets the key, then everybody is told."""
     enc, dec = case.encoder(lab, psk=False), case.decoder(lab, psk=False)
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
@@ -154,7 +154,7 @@ def test_an_open_site_becomes_a_keyed_one(lab):
 
 
 def test_a_dead_box_is_replaced_under_the_same_id(lab):
-    """As DEPLOYMENT.md has it: a new state, and the others tell what it is to show."""
+    """As docs/operate/backup-and-recovery.md has it: a new state, and the others tell what it is to show."""
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")

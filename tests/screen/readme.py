@@ -11,20 +11,17 @@ import time
 
 import case
 import machine
+import manual
 from debian import HOST_RELEASE
 from lab import ROOT, wait_for
 from screen import Desktop, need_everything
 
-CHAPTER = "## Set up a screen and a player\n"
+CHAPTER = "Set up a source and a screen"
 DESKTOP_USER = 1000  # Debian's first one
 COMMANDS_MAX = 8
 SECONDS_MAX = 60
 COLOURS_MIN = 16  # a test picture has more, words on black have fewer that are far apart
 PICTURES = 10
-
-
-def chapter():
-    return (ROOT / "README.md").read_text(encoding="utf-8").split(CHAPTER)[1].split("\n## ")[0]
 
 
 def packages_for(release):
@@ -39,7 +36,7 @@ def packages_for(release):
 
 def commands():
     """(machine, prompt, command, what it prints)"""
-    return re.findall(r"^(\w+)([#$]) (.*)\n((?:(?!\w+[#$] |```).*\n)*)", chapter(), re.MULTILINE)
+    return manual.session("README.md", CHAPTER)
 
 
 def without_figures(text):
@@ -54,7 +51,7 @@ def follow_first_room(lab, release):
     case.equal((debian / "etc/debian_version").read_text().split(".")[0], str(release), "the release")
     screen = Desktop(lab)
     machines = {"screen": machine.Machine(screen.host, debian, has_display=True),
-                "player": machine.Machine(lab.host("player"), debian)}
+                "source": machine.Machine(lab.host("source"), debian)}
     # With these drivers and no GPU, mpv's Vulkan output fails and it must fall back to another one.
     case.equal(machines["screen"].run("dpkg-query -W -f '${db:Status-Status}' mesa-vulkan-drivers"), "installed", "mesa-vulkan-drivers")
     case.true(len(commands()) <= COMMANDS_MAX, f"{len(commands())} commands")
@@ -80,6 +77,8 @@ def follow_first_room(lab, release):
     case.true("by signal" not in log, f"the player crashed: {log}")
     if os.environ.get("PICTURES"):  # for a person to look at
         screen.eye.save(f"{os.environ['PICTURES']}/first-room-debian-{release}.png")
+    for name, _, line, _ in manual.session("README.md")[len(commands()):]:
+        machines[name].run(line)
     for one in machines.values():
         one.cut_power()
 

@@ -4,8 +4,9 @@ import re
 import subprocess
 
 import machine
+import manual
 from case import equal, exits, refused, true
-from lab import BUILD, ROOT, wait_for
+from lab import BUILD, wait_for
 from screen import need_everything
 
 TRACES = "find /etc/yoke /var/lib/yoke /etc/systemd/system | sort; pgrep -l yoke; systemctl --failed | grep yoke; true"
@@ -49,10 +50,10 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
             "systemd-run Xvfb :2 -auth /root/x -noreset && echo text >/srv/film.mp4")
     wait_for("both X servers", lambda: len(list((box.root / "tmp/.X11-unix").iterdir())) == 2)
     before = box.run(TRACES)
-    shown = (ROOT / "DEPLOYMENT.md").read_text(encoding="utf-8")
+    shown = manual.text("docs/install/nodes.md")
     for line in ("yoke add source player-2 --from test --dry-run", "yoke add source player-2 --from test", "yoke remove player-2"):
         said = box.run(line)
-        true(f"# {line}\n{said}" in shown, f"DEPLOYMENT.md shows what {line} prints: {said}")
+        true(f"# {line}\n{said}" in shown, f"the manual shows what {line} prints: {said}")
     true("desktop :1" in box.run("yoke add source desk --from desktop"), "the desktop is found")
     true("next: yoke pair wall desk" in box.run("yoke add screen wall --display :2"), "the next command")
     exits(box.type("yoke pair wall desk --wait active"), 75, "before the desktop lets the player in")
@@ -68,13 +69,13 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     box.cut_power()
 
 
-def test_control_serves_its_group_as_deployment_shows(lab):
+def test_control_serves_its_group_as_the_manual_shows(lab):
     need_everything()
     box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "curl"))
     box.run("apt install ./yoke*.deb && useradd anna && useradd -G yoke-control bert && useradd carl && "
             "yoke add source sat-3 --stream 239.10.0.5:5004 && yoke add screen bar-1 --display :5 && yoke add screen bar-2 --display :5")
-    chapter = (ROOT / "DEPLOYMENT.md").read_text(encoding="utf-8").split("## Control\n")[1].split("\n## ")[0]
-    for prompt, line, shown in re.findall(r"^([#$]) (.*)\n((?:[^#$`].*\n)*)", chapter, re.MULTILINE):
+    setup, backup = "docs/control/setup.md", "docs/operate/backup-and-recovery.md"
+    for _, prompt, line, shown in manual.session(setup):
         equal(box.run(line if prompt == "#" else f"runuser -u anna -- {line}"), shown, line)
     equal(re.findall(r"anna: (\w+)$", box.run("yoke log --screen bar-1"), re.MULTILINE), ["switch", "lock"], "under her name")
     box.run("yoke account carl --role admin")
@@ -83,12 +84,12 @@ def test_control_serves_its_group_as_deployment_shows(lab):
             refused(box.type(f"runuser -u {user} -- yoke {line}"), 1, said)
     for user, path in (("anna", "/var/lib/yoke-control/control.db"), ("yoke-control", "/var/lib/yoke/bar-1.json")):
         true("Permission denied" in box.type(f"runuser -u {user} -- cat {path}").err, f"{path} is closed to {user}")
-    box.run("\n".join(re.findall(r"^    (put.*)", chapter, re.MULTILINE)[:2]) + "\nyoke account anna --rooms Bar")
-    box.run("yoke control --backup FILE && rm -r /var/lib/yoke-control")
-    box.run(" && ".join(re.findall(r"^    (.*)", chapter.split("**Backup.**")[1], re.MULTILINE)))
+    box.run("set -e\n" + manual.blocks(setup, "Set up rooms and devices")[0])
+    box.run("set -e\n" + manual.blocks(backup, "Back up the control server")[0] + "rm -r /var/lib/yoke-control")
+    box.run("set -e\n" + manual.blocks(backup, "Restore the control server")[0])
     refused(box.type("yoke switch room:Bar --off"), 75, "locked by anna")
-    web = re.findall(r"^    ([^#\n]*)", chapter.split("and the web API**")[1].split("**")[0], re.MULTILINE)
-    said = box.run(" && ".join(web).replace("10.0.9.5", box.host.address).replace("yoke account anna", "echo secret | yoke account anna"))
+    web = "set -e\n" + manual.blocks(setup, "Open the web UI")[0]
+    said = box.run(web.replace("10.0.9.5", box.host.address).replace("yoke account anna", "echo secret | yoke account anna"))
     origin = re.search(r"(https://.*)/#token=", said)[1]
     box.run(f"""curl -f --cacert /etc/yoke-control/authority.crt {origin}/api/v1/session --json '{{"name": "anna", "password": "secret"}}'""")
     true("Permission denied" in box.type("runuser -u yoke-control -- cat /etc/yoke-control/authority.key").err, "the authority is root's")

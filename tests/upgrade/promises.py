@@ -24,7 +24,7 @@ def lost_items(lab, release, probe):
 def make_test(find_losses, release, observer):
     def test(lab):
         lost = find_losses(lab, release, observer)
-        case.true(not lost, "\n".join([f"lost since {release.name} (see docs/compatibility.md):", *lost]))
+        case.true(not lost, "\n".join([f"lost since {release.name} (see docs/testing.md#upgrade-tests):", *lost]))
     return test
 
 

@@ -1,4 +1,4 @@
-/* client.h - calls the control of this host, for the verbs in this folder (docs/control.md). */
+/* client.h - calls the control of this host, for the verbs in this folder (docs/reference/control-api.md). */
 #pragma once
 
 #include <stdio.h>

@@ -120,9 +120,9 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
         }
     }
     if (!input->as.call.is_too_large) {
-        yk_call_refuse(
-            call, YK_ERROR_UNKNOWN,
-            "there is no such call, or its name is empty or too long; control.md lists the calls");
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "there is no such call, or its name is empty or too long; "
+                       "docs/reference/control-api.md lists the calls");
     } else if (!call->is_anonymous || yk_text_is(input->as.call.path, "/session") ||
                yk_session_check(call, false)) {
         yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_CONTROL_TOO_LARGE);

@@ -1,4 +1,4 @@
-/* control.h - the control core: who may switch what, and what became of it (docs/control.md).
+/* control.h - the control core: who may switch what, and what became of it (docs/control/switching.md).
  * Inputs in, effects out; no I/O and no clock, so the same inputs give the same effects. It uses
  * the heap, and aborts when that is used up (ADR 35). */
 #pragma once

@@ -1,4 +1,4 @@
-/* handlers.h - what the calls of the API do (docs/control.md#the-socket). api.c has checked the
+/* handlers.h - what the calls of the API do (docs/reference/control-api.md#calls). api.c has checked the
  * role, and the types in the body. A handler answers, makes a switch of the call, or sets its
  * `then`. */
 #pragma once

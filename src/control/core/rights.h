@@ -1,4 +1,4 @@
-/* rights.h - what an account may see and touch (docs/control.md#accounts-and-rooms). */
+/* rights.h - what an account may see and touch (docs/control/accounts-and-rooms.md). */
 #pragma once
 
 #include "control/core/devices.h"

@@ -1,5 +1,5 @@
 /* sessions.h - who calls over the network: tokens, links and sessions
- * (docs/control-api.md#who-calls). Of each secret only a digest is kept. */
+ * (docs/control/accounts-and-rooms.md#signing-in). Of each secret only a digest is kept. */
 #pragma once
 
 #include "control/core/call.h"

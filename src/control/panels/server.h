@@ -1,5 +1,5 @@
 /* server.h - a surface for panels: it listens while its account exists, and admits the addresses
- * that the configuration allows (docs/panels.md). */
+ * that the configuration allows (docs/control/panels.md). */
 #pragma once
 
 #include "control/panels/panel.h"

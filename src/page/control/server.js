@@ -1,4 +1,4 @@
-// server.js - calls of the API, and the stream that keeps the model current (docs/control.md).
+// server.js - calls of the API, and the stream that keeps the model current (docs/reference/control-api.md).
 
 const CALL_LIMIT_MS = 15000; // a switch waits 5 s for a screen, and as long for its follower
 const SILENCE_LIMIT_MS = 7000; // the server sends a heartbeat every 2 s

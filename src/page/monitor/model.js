@@ -1,4 +1,4 @@
-// model.js - what Monitoring makes of a state (docs/http-api.md). No document in here.
+// model.js - what Monitoring makes of a state (docs/reference/monitoring-api.md). No document in here.
 //
 // On this page a stream and a frame are video. The frames of the protocol are called control messages.
 

@@ -1,4 +1,4 @@
-/* What control keeps: locks, salvos, rooms, numbers and accounts (docs/control.md). */
+/* What control keeps: locks, salvos, rooms, numbers and accounts (docs/control/switching.md). */
 #include "unit/control_trace.h"
 
 /* What one account was told since the last look: "what id", with "-" before what is gone. */

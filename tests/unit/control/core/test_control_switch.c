@@ -1,4 +1,4 @@
-/* What happens to a switch (docs/control.md), rule by rule. */
+/* What happens to a switch (docs/control/switching.md), rule by rule. */
 #include "unit/control_trace.h"
 
 static void open_desk(void)

@@ -1,5 +1,5 @@
 /* Errors that the simulator found. Each test is named after the rule that was broken
- * (docs/sim-findings.md has the seeds). */
+ * (docs/simulator.md). */
 #include <stdlib.h>
 
 #include "unit/rig.h"

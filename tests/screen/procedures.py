@@ -1,0 +1,82 @@
+"""Runs the manual's key rotation, backup and recovery as written, on two machines with systemd."""
+
+import json
+
+import machine
+import manual
+from case import equal, true
+from lab import BUILD, wait_for
+
+ROTATION = "docs/operate/key-rotation.md"
+BACKUP = "docs/operate/backup-and-recovery.md"
+SCREEN = '{"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}'
+INSTALL = "apt install ./yoke_*.deb ./yoke-control_*.deb"
+
+
+def run(script, *boxes):
+    for box in boxes:
+        box.run(f"set -e\n{script}")
+
+
+def copy(path, origin, target):
+    target.run(f"umask 077 && base64 -d >{path}", pasted=origin.run(f"base64 {path}"))
+
+
+def check_switching(server, screen):
+    """The commands, both agents, the control server and the monitor all accept each other's key."""
+    screen.run("yoke unpair screen-1 --timeout 30")
+    wait_for("a switch", lambda: server.type("yoke switch screen-1 --to sat").exit == 0)
+    screen.run("yoke pair screen-1 sat --wait active --timeout 30")
+    wait_for("the monitor", lambda: 'yoke_node_up{id="screen-1"} 1' in server.type("curl 127.0.0.1:9754/metrics").out)
+
+
+def rotate_key(server, screen):
+    create, prepare_control, accept = manual.blocks(ROTATION, "1. Accept the new key")
+    rounds = [accept, *manual.blocks(ROTATION, "2. Sign with the new key"), *manual.blocks(ROTATION, "3. Remove the old key")]
+    site = screen.run("cat /etc/yoke/site.json")
+    fingerprint = server.run(create).strip()
+    copy("/etc/yoke/next.psk", server, screen)
+    run(prepare_control, server)
+    for script in rounds:
+        for box in (server, screen):
+            run(script, box)
+            check_switching(server, screen)
+    nodes = [json.loads(line) for line in screen.run("yoke list --json --for 5").splitlines()]
+    equal({node["id"]: node["key"] for node in nodes if "id" in node}, dict.fromkeys(("sat", "screen-1"), fingerprint), "keys")
+    equal(screen.run("cat /etc/yoke/site.json"), site, "site.json after the rotation")
+
+    fingerprint = server.run(create).strip()
+    copy("/etc/yoke/next.psk", server, screen)
+    run(*manual.blocks(ROTATION, "If the key was stolen"), server, screen)
+    true(fingerprint in screen.run("yoke list 2>&1"), "the replacement key is in use")
+    check_switching(server, screen)
+
+
+def restore(old, new):
+    run(*manual.blocks(BACKUP, "Back up a host"), old)
+    copy("/root/yoke-backup.tar.gz", old, new)
+    old.cut_power()
+    new.run(f"useradd --system other && {INSTALL}")  # yoke gets a different user ID here
+    script, = manual.blocks(BACKUP, "Restore a host")
+    # These machines lose their disk in a reboot, so start what the boot would start.
+    run(script.replace("reboot", "systemctl daemon-reload && systemctl start multi-user.target"), new)
+    wait_for("the restored screen", lambda: new.type("yoke why screen-1").exit == 0)
+
+
+def test_key_rotation_backup_and_recovery(lab):
+    debian = machine.prepare(lab.dir / "debian", BUILD / "deb", "curl", pattern="yoke[_-][0-9c]*.deb")
+    server, screen, spare = (machine.Machine(lab.host(name), debian) for name in ("server", "screen", "spare"))
+    run(INSTALL, server, screen)
+    server.run("yoke add source sat --stream 239.10.0.5:5004 && systemctl enable --now yoke-control")
+    run(*manual.blocks("docs/operate/monitoring.md", "Run it as a service"), server)
+    screen.run("yoke join", pasted=server.run("yoke invite"))
+    screen.run("cat >/etc/yoke/screen-1.json && yoke agent --config /etc/yoke/screen-1.json --commission && "
+               "systemctl enable --now yoke-agent@screen-1", pasted=SCREEN)
+    rotate_key(server, screen)
+    restore(screen, spare)
+    run(*manual.blocks(BACKUP, "Recover without a backup"), spare)
+    wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
+    check_switching(server, spare)
+
+
+test_key_rotation_backup_and_recovery.limit_s = machine.INSTALL_LIMIT_S
