@@ -55,7 +55,7 @@ $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o: FOLDER_PKGS = libcurl
-$(BUILD)/encoder/%.o: FOLDER_PKGS = libavdevice libavfilter
+$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes libavdevice libavfilter
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
@@ -156,7 +156,7 @@ control-test: ## control's web API and panels, with other people's clients
 demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are; STAY=1: a site for your browser
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms libavdevice libavfilter || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes libavdevice libavfilter || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
 lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to cut
@@ -261,7 +261,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libavdevice libavfilter libavformat libavcodec libswresample libavutil libcrypto libseccomp) -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes libavdevice libavfilter libavformat libavcodec libswresample libavutil libcrypto libseccomp) -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))

@@ -47,6 +47,7 @@ static const struct file_rule common_files[] = {
 static const struct file_rule audio_files[] = {
     /* ALSA. dmix looks up the group that shares its segments. */
     {"/dev/snd", WRITE},
+    {"/dev/full", READ}, /* the null plugin polls it */
     {"/etc/{alsa,asound.conf,group,nsswitch.conf}", READ},
     {"~/{.asoundrc,.config/alsa}", READ},
     {NULL, 0},

@@ -1,0 +1,185 @@
+#include "encoder/desktop_grab.h"
+
+#include <errno.h>
+#include <libavutil/imgutils.h>
+#include <libavutil/pixdesc.h>
+#include <stdlib.h>
+#include <xcb/xfixes.h>
+
+#include "encoder/decoder.h"
+
+#define ATTEMPTS 5 /* a read fails if the screen shrinks after its size was queried */
+
+static const struct {
+    uint8_t depth, bits_per_pixel;
+    enum AVPixelFormat lsb_first, msb_first;
+} formats[] = {
+    {32, 32, AV_PIX_FMT_BGR0, AV_PIX_FMT_0RGB},
+    {30, 32, AV_PIX_FMT_X2RGB10LE, AV_PIX_FMT_NONE},
+    {24, 32, AV_PIX_FMT_BGR0, AV_PIX_FMT_0RGB},
+    {24, 24, AV_PIX_FMT_BGR24, AV_PIX_FMT_RGB24},
+    {16, 16, AV_PIX_FMT_RGB565LE, AV_PIX_FMT_RGB565BE},
+    {15, 16, AV_PIX_FMT_RGB555LE, AV_PIX_FMT_RGB555BE},
+};
+
+static enum AVPixelFormat format_of(const xcb_setup_t *setup, uint8_t depth)
+{
+    for (xcb_format_iterator_t listed = xcb_setup_pixmap_formats_iterator(setup); listed.rem > 0;
+         xcb_format_next(&listed)) {
+        for (size_t i = 0; i < FF_ARRAY_ELEMS(formats) && listed.data->depth == depth; i++) {
+            if (formats[i].depth == depth &&
+                formats[i].bits_per_pixel == listed.data->bits_per_pixel) {
+                return setup->image_byte_order == XCB_IMAGE_ORDER_LSB_FIRST ? formats[i].lsb_first
+                                                                            : formats[i].msb_first;
+            }
+        }
+    }
+    return AV_PIX_FMT_NONE;
+}
+
+static bool enable_xfixes(xcb_connection_t *connection)
+{
+    const xcb_query_extension_reply_t *extension =
+        xcb_get_extension_data(connection, &xcb_xfixes_id);
+
+    if (extension == NULL || !extension->present) {
+        return false;
+    }
+    free(xcb_xfixes_query_version_reply(connection, xcb_xfixes_query_version(connection, 1, 0),
+                                        NULL));
+    return true;
+}
+
+int yk_grabber_open(struct yk_grabber *grabber)
+{
+    xcb_screen_iterator_t screens;
+    const xcb_setup_t *setup;
+    int number = 0;
+
+    *grabber = (struct yk_grabber){.connection = xcb_connect(NULL, &number)};
+    if (xcb_connection_has_error(grabber->connection)) { /* also if that screen does not exist */
+        return AVERROR(ECONNREFUSED);
+    }
+    setup = xcb_get_setup(grabber->connection);
+    for (screens = xcb_setup_roots_iterator(setup); number > 0; number--) {
+        xcb_screen_next(&screens);
+    }
+    grabber->screen = screens.data;
+    grabber->format = format_of(setup, screens.data->root_depth);
+    if (grabber->format == AV_PIX_FMT_NONE) {
+        return AVERROR(ENOTSUP);
+    }
+    grabber->draws_pointer = av_pix_fmt_desc_get(grabber->format)->comp[0].depth == 8 &&
+                             enable_xfixes(grabber->connection);
+    return 0;
+}
+
+void yk_grabber_close(struct yk_grabber *grabber)
+{
+    xcb_disconnect(grabber->connection);
+    grabber->connection = NULL;
+}
+
+/* ---- the pointer */
+
+/* The cursor's pixels are premultiplied ARGB. */
+static void blend(AVFrame *frame, const xcb_xfixes_get_cursor_image_reply_t *cursor)
+{
+    const AVComponentDescriptor *rgb = av_pix_fmt_desc_get(frame->format)->comp;
+    const uint32_t *pixels = xcb_xfixes_get_cursor_image_cursor_image(cursor);
+    int left = cursor->x - cursor->xhot, top = cursor->y - cursor->yhot;
+
+    for (ptrdiff_t y = FFMAX(top, 0); y < FFMIN(top + cursor->height, frame->height); y++) {
+        for (ptrdiff_t x = FFMAX(left, 0); x < FFMIN(left + cursor->width, frame->width); x++) {
+            uint32_t pixel = pixels[(y - top) * cursor->width + x - left];
+            int transparency = 255 - (int)(pixel >> 24);
+
+            for (int i = 0; i < 3; i++) {
+                uint8_t *level =
+                    frame->data[0] + y * frame->linesize[0] + x * rgb[i].step + rgb[i].offset;
+
+                *level =
+                    av_clip_uint8((uint8_t)(pixel >> (16 - 8 * i)) + *level * transparency / 255);
+            }
+        }
+    }
+}
+
+static void draw_pointer(const struct yk_grabber *grabber, AVFrame *frame)
+{
+    xcb_connection_t *connection = grabber->connection;
+    xcb_query_pointer_cookie_t query = xcb_query_pointer(connection, grabber->screen->root);
+    xcb_xfixes_get_cursor_image_reply_t *cursor = xcb_xfixes_get_cursor_image_reply(
+        connection, xcb_xfixes_get_cursor_image(connection), NULL);
+    xcb_query_pointer_reply_t *pointer = xcb_query_pointer_reply(connection, query, NULL);
+
+    if (pointer != NULL && pointer->same_screen && cursor != NULL &&
+        cursor->length >= (uint32_t)cursor->width * cursor->height) {
+        blend(frame, cursor);
+    }
+    free(pointer);
+    free(cursor);
+}
+
+/* ---- the screen */
+
+static int read_size(const struct yk_grabber *grabber, AVFrame *frame)
+{
+    xcb_connection_t *connection = grabber->connection;
+    xcb_get_geometry_reply_t *size = xcb_get_geometry_reply(
+        connection, xcb_get_geometry(connection, grabber->screen->root), NULL);
+
+    if (size == NULL) {
+        return AVERROR(EACCES);
+    }
+    frame->width = size->width;
+    frame->height = size->height;
+    free(size);
+    return (int64_t)frame->width * frame->height > YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000)
+               ? AVERROR(EFBIG)
+               : 0;
+}
+
+static int read_pixels(const struct yk_grabber *grabber, AVFrame *frame)
+{
+    xcb_get_image_cookie_t request =
+        xcb_get_image(grabber->connection, XCB_IMAGE_FORMAT_Z_PIXMAP, grabber->screen->root, 0, 0,
+                      (uint16_t)frame->width, (uint16_t)frame->height, UINT32_MAX);
+    xcb_get_image_reply_t *image = xcb_get_image_reply(grabber->connection, request, NULL);
+    int row_size = av_image_get_linesize(frame->format, frame->width, 0);
+    int error = AVERROR(EACCES);
+
+    if (image != NULL && frame->height > 0) {
+        int stride = xcb_get_image_data_length(image) / frame->height;
+
+        if (stride >= row_size && (error = av_frame_get_buffer(frame, 0)) == 0) {
+            av_image_copy_plane(frame->data[0], frame->linesize[0], xcb_get_image_data(image),
+                                stride, row_size, frame->height);
+        }
+    }
+    free(image);
+    return error;
+}
+
+int yk_grabber_read(const struct yk_grabber *grabber, AVFrame *frame)
+{
+    xcb_generic_event_t *event;
+    int error = AVERROR(EACCES);
+
+    frame->format = grabber->format;
+    frame->sample_aspect_ratio = av_make_q(1, 1);
+    frame->colorspace = AVCOL_SPC_RGB;
+    frame->color_range = AVCOL_RANGE_JPEG;
+    for (int i = 0; i < ATTEMPTS && error == AVERROR(EACCES); i++) {
+        error = read_size(grabber, frame);
+        error = error < 0 ? error : read_pixels(grabber, frame);
+    }
+    if (error == 0 && grabber->draws_pointer) {
+        draw_pointer(grabber, frame);
+    }
+    /* Every client receives some events, such as keyboard changes. */
+    while ((event = xcb_poll_for_queued_event(grabber->connection)) != NULL) {
+        free(event);
+    }
+    return xcb_connection_has_error(grabber->connection) ? AVERROR(ECONNRESET) : error;
+}
