@@ -42,7 +42,7 @@ START_TEST(a_stream_that_does_not_arrive_is_pending_with_and_without_a_process)
         igmp_send_streams(false);
         rig_open(&rig, &yk_driver_igmp, configs[i], &rig_consumer);
         rig_attach(&rig, IGMP_MEDIA);
-        while (strstr(rig.detail, "nothing of the receiving the stream; look whether") == NULL) {
+        while (strstr(rig.detail, "no stream received; check") == NULL) {
             ck_assert_msg(rig_wait_report(&rig, RIG_WAIT_MS), "%s", rig.detail);
         }
         ck_assert(!rig.was_active);
@@ -50,7 +50,7 @@ START_TEST(a_stream_that_does_not_arrive_is_pending_with_and_without_a_process)
         rig_wait(&rig, YK_REPORT_ACTIVE);
         igmp_send_streams(false);
         rig_wait(&rig, YK_REPORT_PENDING);
-        igmp_expect_detail(&rig, "nothing of the receiving the stream");
+        igmp_expect_detail(&rig, "no stream received; check");
         rig_close(&rig);
     }
 }

@@ -48,7 +48,7 @@ START_TEST(a_group_the_kernel_does_not_list_is_no_evidence)
     join_on_loopback(&membership);
     membership.group = *group("239.10.0.6");
     ck_assert(!yk_igmp_is_joined(&membership, &why));
-    ck_assert_ptr_nonnull(strstr(why.text, "group 239.10.0.6: the kernel does not list it"));
+    ck_assert_ptr_nonnull(strstr(why.text, "group 239.10.0.6: membership lost"));
     yk_igmp_leave(&membership);
 }
 END_TEST
