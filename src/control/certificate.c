@@ -62,7 +62,7 @@ static bool read_pem(char out[YK_PEM_MAX], const char *path, struct yk_refusal *
 
     if (!yk_file_read(path, true, (uint8_t *)out, YK_PEM_MAX - 1, &size, &facts, cause)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s; " RENEW ", or put your own into " YK_CERTIFICATE_FOLDER
+                         "%s: %s; " RENEW ", or install your own in " YK_CERTIFICATE_FOLDER
                          ", readable by the group " YK_CONTROL_GROUP,
                          path, cause);
     }
@@ -100,10 +100,10 @@ static bool read_pair(struct pair *pair, struct yk_certificate *texts, const cha
     BIO_free(key);
     if (!is_whole || pair->certificate == NULL || pair->key == NULL ||
         X509_check_private_key(pair->certificate, pair->key) != 1) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s, %s: are not a certificate and its key, in PEM and without a "
-                         "passphrase; " RENEW,
-                         path, key_path);
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "%s, %s: expected a PEM certificate and its unencrypted private key; " RENEW, path,
+            key_path);
     }
     texts->begins = time_of(X509_get0_notBefore(pair->certificate));
     texts->ends = time_of(X509_get0_notAfter(pair->certificate));
@@ -135,11 +135,11 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
     strftime(day, sizeof day, "%F",
              gmtime_r(is_early ? &served->begins : &served->ends, &(struct tm){0}));
     return (is_early || served->ends - now < WARNING_DAYS * DAY_S) &&
-           yk_refuse(why, YK_EXIT_CONFIG, "the page's certificate %s on %s; %s",
-                     is_early             ? "begins"
-                     : served->ends < now ? "ended"
-                                          : "ends",
-                     day, is_early ? "set this host's clock" : RENEW);
+           yk_refuse(why, YK_EXIT_CONFIG, "the TLS certificate %s on %s; %s",
+                     is_early             ? "only becomes valid"
+                     : served->ends < now ? "expired"
+                                          : "expires",
+                     day, is_early ? "check this host's clock" : RENEW);
 }
 
 /* ---- making */
@@ -200,7 +200,8 @@ static bool make_pair(struct pair *pair, const struct pair *issuer, int days,
         X509_EXTENSION_free(extension);
     }
     return (good && X509_sign(made, issuer->key, EVP_sha256()) > 0) ||
-           yk_refuse(why, YK_EXIT_INTERNAL, "OpenSSL makes no certificate; look at http.names");
+           yk_refuse(why, YK_EXIT_INTERNAL,
+                     "OpenSSL failed to create the certificate; check http.names");
 }
 
 /* Writes the certificate if everybody may read the file, else the key. The file stays ours, whoever
@@ -223,8 +224,8 @@ static bool write_pem(const char *path, mode_t mode, const struct pair *pair,
                          : PEM_write_PrivateKey(out, pair->key, NULL, NULL, 0, NULL, NULL)) &&
            fflush(out) == 0 && fsync(fd) == 0 && rename(temporary, path) == 0;
     if (!good) {
-        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot be written for the certificate: %s; %s",
-                  path, strerror(errno), yk_file_remedy(errno, "make its folder first"));
+        yk_refuse(why, YK_EXIT_CANNOT_MAKE, "%s: cannot write certificate file: %s; %s", path,
+                  strerror(errno), yk_file_remedy(errno, "create the directory first"));
         unlink(temporary);
     }
     if (out != NULL) {
@@ -277,7 +278,8 @@ static bool get_authority(struct pair *pair, const struct yk_web_config *config,
     snprintf(key_path, sizeof key_path, "%s/authority.key", folder);
     list_names(constraints, config, true);
     if (read_authority(pair, path, key_path, constraints)) {
-        yk_print(stdout, "%s: the authority stays; tablets that trust it need nothing new.", path);
+        yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
+                 path);
         return true;
     }
     had_one = yk_file_is_there(path);
@@ -285,10 +287,12 @@ static bool get_authority(struct pair *pair, const struct yk_web_config *config,
         !write_pem(key_path, 0600, pair, why) || !write_pem(path, 0644, pair, why)) {
         return false;
     }
-    yk_print(stdout, "%s: a new authority, for this page alone, good for 10 years.", path);
+    yk_print(stdout,
+             "%s: created a CA certificate, restricted to this server and valid for 10 years.",
+             path);
     if (had_one) {
-        puts("Names or addresses have changed, or the one before cannot be used any more:\n"
-             "the tablets have to learn it again.");
+        puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
+             "new CA certificate on every tablet.");
     }
     puts("To make a tablet trust it, copy that file to the tablet, then:\n"
          "  iPad:    open it and install the profile in Settings; then turn it on in\n"
@@ -317,8 +321,8 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
 
     if (!config->has_tls && yk_endpoint_is_loopback(&config->listen)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "http.listen: is on loopback, which needs no certificate; first set it to "
-                         "an address of this host, like \"10.0.9.5:9755\"");
+                         "http.listen: a loopback address needs no certificate; first set it to a "
+                         "network address of this host, such as \"10.0.9.5:9755\"");
     }
     yk_file_directory(config->certificate, folder, sizeof folder);
     umask(0022);
@@ -329,9 +333,10 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
            write_pem(config->key, 0640, &page, why) &&
            write_pem(config->certificate, 0644, &page, why);
     if (good) {
-        yk_print(stdout, "%s: for %s, good for %d days; this command renews it.",
+        yk_print(stdout,
+                 "%s: issued for %s, valid for %d days; run this command again to renew it.",
                  config->certificate, names, PAGE_DAYS);
-        puts("If the configuration has changed: systemctl restart yoke-control");
+        puts("If you changed the configuration, run: systemctl restart yoke-control");
     }
     free_pair(&authority);
     free_pair(&page);

@@ -68,8 +68,7 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
         return false;
     }
     if ((certificate == NULL) != (key == NULL)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "http: has only one of certificate and key; give both");
+        return yk_refuse(why, YK_EXIT_CONFIG, "http: certificate and key must be set together");
     }
     adopt_listener(web);
     is_bare = certificate == NULL && proxy == NULL && !yk_endpoint_is_loopback(&web->listen);
@@ -80,7 +79,8 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
     strcpy(web->key, key != NULL ? key : YK_CERTIFICATE_FOLDER "/page.key");
     return proxy == NULL || inet_pton(AF_INET, proxy, web->proxy) == 1 ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "http.proxy: \"%s\" is not an IPv4 address; give the one it connects from",
+                     "http.proxy: \"%s\" is not an IPv4 address; use the address that the proxy "
+                     "connects from",
                      proxy);
 }
 
@@ -92,8 +92,8 @@ bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why
            yk_file_is_there(YK_CERTIFICATE_FOLDER) ||
            yk_refuse(
                why, YK_EXIT_CONFIG,
-               "http.listen: %s is beyond loopback, and needs TLS; run \"yoke control "
-               "--make-certificate\", or give http.certificate, http.proxy or \"plain\": true",
+               "http.listen: %s is not a loopback address and requires TLS; run \"yoke control "
+               "--make-certificate\", or set http.certificate, http.proxy or \"plain\": true",
                yk_endpoint_text(listen, &web->listen));
 }
 
@@ -109,7 +109,8 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
     const char *text;
 
     if (json_object_get(root, "mqtt") != NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "mqtt: this version has none; leave it out");
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "mqtt: not supported in this version; remove the setting");
     }
     return yk_members_check(root, "", top, COUNT(top), why) &&
            (site == NULL || yk_members_check(site, "site", of_site, COUNT(of_site), why)) &&

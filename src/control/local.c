@@ -26,8 +26,8 @@ struct local {
 static int refuse(const char *path, struct yk_refusal *why)
 {
     yk_refuse(why, yk_file_exit(errno, YK_EXIT_CANNOT_MAKE),
-              "%s: cannot be made: %s; start it with \"systemctl start yoke-control\", or as root",
-              path, strerror(errno));
+              "cannot create %s: %s; use \"systemctl start yoke-control\", or run as root", path,
+              strerror(errno));
     return -1;
 }
 
@@ -52,7 +52,8 @@ static int listen_alone(struct yk_refusal *why)
         return refuse(LOCK, why);
     }
     if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET, "control: runs on this host already; stop that one first");
+        yk_refuse(why, YK_EXIT_NOT_YET,
+                  "a control server is already running on this host; stop it first");
         return -1;
     }
     unlink(YK_CONTROL_SOCKET);

@@ -107,7 +107,7 @@ static void send_frame(struct service *service, const json_t *bytes)
 
     service->eager_until = yk_now() + EAGER_TIME;
     if (error != 0 && error != EAGAIN) { /* intents are repeated */
-        yk_log(YK_LOG_WARNING, "a switch cannot be sent: %s; look at interface and firewall",
+        yk_log(YK_LOG_WARNING, "cannot send switch request: %s; check the interface and firewall",
                strerror(error));
     }
 }
@@ -248,7 +248,8 @@ static bool open_handles(struct service *service, const struct yk_control_config
     error = error != 0 ? error : watch_signal(service, &service->interrupt, SIGINT);
     error = error != 0 ? error : yk_wall_open(&service->wall, loop, service, on_wall);
     if (error != 0) {
-        return yk_refuse(why, YK_EXIT_NOT_YET, "event loop: %s; free descriptors and try again",
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "cannot create event loop: %s; check the open file limit",
                          uv_strerror(error));
     }
     service->surfaces = (struct yk_surfaces){.loop = loop, .owner = service, .step = step};

@@ -109,7 +109,7 @@ static void send_monitoring(struct yk_exchange *exchange, json_t *state)
         send_text(exchange, 200, state != NULL ? "application/json" : YK_METRICS_TYPE, text, NULL);
     } else {
         free(text);
-        yk_exchange_refuse(exchange, 429, "wait", "no memory for this; ask again in a moment");
+        yk_exchange_refuse(exchange, 429, "wait", "out of memory; try again later");
     }
 }
 
@@ -145,7 +145,8 @@ static void begin_stream(struct yk_exchange *exchange, struct yk_feed *feed, jso
     struct yk_server *server = exchange->server;
 
     if (!yk_share_has_stream(server, feed)) {
-        yk_exchange_refuse(exchange, 429, "wait", "too many event streams are open; close one");
+        yk_exchange_refuse(exchange, 429, "wait",
+                           "too many open event streams; close one and try again");
         return;
     }
     exchange->feed = feed;
@@ -287,8 +288,9 @@ static bool check_length(struct yk_exchange *exchange)
     exchange->bytes = coding != NULL || size > most ? most : (size_t)size;
     if (yk_text_is(length, "") ||
         (coding != NULL && (length != NULL || !yk_text_is(coding, "chunked")))) {
-        return yk_exchange_refuse(exchange, 400, "syntax",
-                                  "the body's length is not clear; give one Content-Length");
+        return yk_exchange_refuse(
+            exchange, 400, "syntax",
+            "ambiguous request body length; send exactly one Content-Length header");
     }
     return size <= DROPPED_MAX ||
            yk_exchange_refuse(exchange, 413, "too-large", YK_CONTROL_TOO_LARGE);
@@ -297,9 +299,8 @@ static bool check_length(struct yk_exchange *exchange)
 static bool check_share(struct yk_exchange *exchange)
 {
     return yk_share_has_room(exchange) ||
-           yk_exchange_refuse(
-               exchange, 429, "wait",
-               "too many calls are under way; wait for their answers, and read them");
+           yk_exchange_refuse(exchange, 429, "wait",
+                              "too many requests in progress; read the pending responses first");
 }
 
 static void begin_request(void *owner, struct yk_http_request *request)
@@ -361,13 +362,14 @@ static void make_call(void *owner, struct yk_http_request *request)
     /* Logs keep queries, so what may have a password takes none. */
     if (json_object_size(exchange->query) > 0 &&
         (has_body || yk_text_is(request->method, "POST") || yk_text_is(request->method, "PUT"))) {
-        yk_exchange_refuse(exchange, 400, "syntax", "this takes no query; put it into the body");
+        yk_exchange_refuse(exchange, 400, "syntax",
+                           "query parameters are not accepted here; use the request body");
         return;
     }
     exchange->bytes = has_body ? yk_share_parsed_bytes(request) : 0;
     if (exchange->bytes > PARSED_MAX) {
         yk_exchange_refuse(exchange, 400, "syntax",
-                           "the body has too many values; give a list of at most 1000");
+                           "too many values in the request body; lists are limited to 1000 items");
         return;
     }
     if (!check_share(exchange)) {
@@ -448,7 +450,7 @@ bool yk_server_listen(struct yk_server *server, struct yk_http_content content, 
     if (yk_poll_open(server->surface.all->loop, server->poll = yk_allocate(sizeof *server->poll),
                      server->table->descriptor(server->http), server, on_readable) != 0) {
         stop_listening(server);
-        yk_refuse(why, YK_EXIT_NOT_YET, "HTTP: the server cannot start; free memory");
+        yk_refuse(why, YK_EXIT_NOT_YET, "cannot start HTTP server: out of memory");
     }
     return server->http != NULL;
 }

@@ -10,13 +10,13 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "command/place.h"
+#include "control/core/messages.h"
 #include "control/core/values.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
 #define BUSY_MS 2000              /* waiting for somebody else's lock */
 #define QUERY_TIME (500 * YK_MS)  /* saves wait meanwhile */
 #define QUERY_BYTES (1024 * 1024)
-#define RESTORE "stop yoke-control, put a backup in its place or move it away, and start again"
 
 /* Each brings the database to the next version. Append only. */
 static const char *const upgrades[] = {
@@ -60,15 +60,13 @@ static bool check(struct session *session, int code)
 {
     if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
         code == SQLITE_ERROR) { /* the last: a table is missing */
-        leave_alone(session, "is damaged, and is left as it is", RESTORE);
+        leave_alone(session, YK_MESSAGE_DB_DAMAGED, YK_MESSAGE_DB_RESTORE);
     } else if (code == SQLITE_BUSY) {
-        refuse(session, "is locked by another program", "end that one");
+        refuse(session, YK_MESSAGE_DB_BUSY, YK_MESSAGE_DB_BUSY_REMEDY);
     } else if (code == SQLITE_CANTOPEN) {
-        refuse(session, strerror(sqlite3_system_errno(session->db)),
-               "it is tried again, so put the file or its folder back");
+        refuse(session, strerror(sqlite3_system_errno(session->db)), YK_MESSAGE_DB_MISSING);
     } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
-        refuse(session, sqlite3_errstr(code),
-               "it is tried again, so make room or let it be written");
+        refuse(session, sqlite3_errstr(code), YK_MESSAGE_DB_UNWRITABLE);
     }
     return session->is_good;
 }
@@ -127,8 +125,7 @@ static struct session open_session(struct yk_store *store, int flags, struct yk_
         sqlite3_busy_timeout(session.db, BUSY_MS);
     }
     if (ask(&session, "PRAGMA user_version", NULL) > VERSION) {
-        leave_alone(&session, "is of a newer yoke, and is left as it is",
-                    "install that version again");
+        leave_alone(&session, YK_MESSAGE_DB_NEWER, "install that version again");
     }
     run(&session, "PRAGMA synchronous = EXTRA"); /* a commit is the removal of the journal */
     return session;
@@ -152,7 +149,7 @@ static bool write_copy(const char *path, unsigned char *bytes, sqlite3_int64 siz
     sqlite3_free(bytes);
     return error == 0 ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: cannot be made: %s: %s; it has to be a new file, in a folder with room",
+                     "cannot create %s: %s: %s; use a new file name in a directory with free space",
                      path, step, strerror(error));
 }
 
@@ -164,7 +161,7 @@ static void upgrade(struct session *session)
     sqlite3_int64 size = 0;
 
     if (!is_new && (version < 0 || ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID)) {
-        leave_alone(session, "is another program's, and is left as it is", RESTORE);
+        leave_alone(session, "not a yoke database (left unmodified)", YK_MESSAGE_DB_RESTORE);
     }
     if (!session->is_good || version == VERSION) {
         return;
@@ -214,7 +211,7 @@ static void check_stamp(struct session *session)
     int64_t stamp = ask(session, "SELECT value FROM stamp", NULL);
 
     if (stamp != store->stamp && stamp != store->tried_stamp) {
-        refuse(session, "was replaced while control runs",
+        refuse(session, YK_MESSAGE_DB_REPLACED,
                "put the file back, or restart yoke-control to use this one");
     } else if (session->is_good) {
         store->stamp = stamp;

@@ -67,7 +67,7 @@ void yk_surface_report(struct yk_surface *surface, const char *problem)
                   "open", is_open, "why", yk_text_value(problem));
 
     if (is_open && !surface->is_open) {
-        yk_log_kind(YK_LOG_INFO, "surface", "%s: listens at %s", surface->name, listen);
+        yk_log_kind(YK_LOG_INFO, "surface", "%s: listening on %s", surface->name, listen);
     }
     surface->is_open = is_open;
     yk_surface_step(surface,

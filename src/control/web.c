@@ -79,8 +79,7 @@ static bool check_host(const struct web *web, struct yk_exchange *exchange, cons
         return true;
     }
     snprintf(text, sizeof text,
-             "this server does not answer to the name \"%s\"; use an IP address, or add the name "
-             "to http.names",
+             "host name \"%s\" is not allowed; use an IP address, or add the name to http.names",
              name);
     return yk_exchange_refuse(exchange, 421, "host", text);
 }
@@ -123,10 +122,10 @@ static bool check_page(struct yk_exchange *exchange)
 
     if ((origin != NULL && strcasecmp(origin, exchange->origin) != 0) ||
         (site != NULL && strstr(site, "-site") != NULL && !yk_text_is(request->path, "/"))) {
-        return yk_exchange_refuse(exchange, 403, "forbidden",
-                                  "this comes from another site's page; use control's own. A proxy "
-                                  "has to be named in http.proxy, and to send X-Forwarded-Host and "
-                                  "X-Forwarded-Proto");
+        return yk_exchange_refuse(
+            exchange, 403, "forbidden",
+            "cross-origin request rejected; a reverse proxy must be set in http.proxy and must "
+            "send X-Forwarded-Host and X-Forwarded-Proto");
     }
     if (reads || exchange->caller.token != NULL) {
         return true;
@@ -137,12 +136,12 @@ static bool check_page(struct yk_exchange *exchange)
     } else if (origin == NULL && exchange->caller.session != NULL) {
         return yk_exchange_refuse(
             exchange, 403, "forbidden",
-            "a change by cookie needs the page's Origin; give it, or a token");
+            "changes authenticated by cookie require an Origin header; send one, or use a token");
     } else if (exchange->caller.session == NULL) {
         return true;
     }
     return type == NULL || strncasecmp(type, JSON, strlen(JSON)) == 0 ||
-           yk_exchange_refuse(exchange, 400, "syntax", "Content-Type: is wrong; give " JSON);
+           yk_exchange_refuse(exchange, 400, "syntax", "unsupported Content-Type; expected " JSON);
 }
 
 static bool identify(struct yk_exchange *exchange)
@@ -169,8 +168,8 @@ bool yk_web_tunnel(char out[YK_REFUSAL_MAX], const char *link)
     bool is_local = sscanf(link, "%*[a-z]://127.0.0.1:%5[0-9]", port) == 1;
 
     gethostname(host, sizeof host);
-    snprintf(out, YK_REFUSAL_MAX, "on a laptop, first run: ssh -L %s:127.0.0.1:%s %s", port, port,
-             host);
+    snprintf(out, YK_REFUSAL_MAX, "from another computer, first run: ssh -L %s:127.0.0.1:%s %s",
+             port, port, host);
     return is_local;
 }
 
@@ -225,10 +224,10 @@ static void perform(struct yk_surface *surface, const struct yk_control_effect *
     } else if (effect->status != 200) {
         web->link_ticket = 0; /* again with the next heartbeat */
     } else if (token != NULL) {
-        yk_log(
-            YK_LOG_INFO,
-            "there is no admin yet; this signs in as admin, once, within an hour: " YK_CONTROL_LINK,
-            web->origin, token);
+        yk_log(YK_LOG_INFO,
+               "no admin account yet; single-use admin sign-in link, valid for one "
+               "hour: " YK_CONTROL_LINK,
+               web->origin, token);
         if (yk_web_tunnel(tunnel, web->origin)) {
             yk_log(YK_LOG_INFO, "%s", tunnel);
         }
@@ -251,7 +250,8 @@ static void open_web(struct yk_surface *surface)
     int copy = good ? fcntl(web->listener, F_DUPFD_CLOEXEC, 0) : -1;
 
     good = good &&
-           (copy >= 0 || yk_refuse(&why, YK_EXIT_NOT_YET, "http: no descriptor; free some")) &&
+           (copy >= 0 || yk_refuse(&why, YK_EXIT_NOT_YET,
+                                   "http: out of file descriptors; raise the open file limit")) &&
            yk_server_listen(&web->server, content, copy, &why);
     set_origin(web);
     yk_surface_report(surface, good ? "" : why.text);
@@ -275,8 +275,8 @@ static void check_web(struct yk_server *server)
     warn(web, "certificate", why.text);
     warn(web, "plain",
          web->config->is_plain
-             ? "the page is not encrypted, so anybody on this network can read passwords and "
-               "tokens; run \"yoke control --make-certificate\" and take out http.plain"
+             ? "the web interface is not encrypted, so anyone on this network can read passwords "
+               "and tokens; run \"yoke control --make-certificate\" and remove http.plain"
              : "");
     if (web->link_ticket == 0) {
         ask_for_link(web);

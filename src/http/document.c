@@ -5,7 +5,7 @@
 #define FRESH (100 * MS)
 #define FRESH_COST 10
 #define MAKE (2 * MS) /* for making a document in one turn */
-#define NO_MEMORY "no memory for this, or others read too much; ask again in a moment"
+#define NO_MEMORY "server busy or out of memory; try again later"
 
 /* A document's text, until its last reader has it. */
 struct held {

@@ -66,9 +66,8 @@ static bool check_host(struct connection *connection, const char *asked)
         return true;
     }
     snprintf(text, sizeof text,
-             "this server does not answer to the name \"%s\"; use an IP address, or allow the "
-             "name with %s",
-             host, content->names_option);
+             "host name \"%s\" is not allowed; use an IP address, or allow the name with %s", host,
+             content->names_option);
     response_refuse(connection, MHD_HTTP_MISDIRECTED_REQUEST, text);
     return false;
 }
@@ -82,13 +81,13 @@ static void begin_reading(struct connection *connection)
 
     if (!is_reading(request)) {
         response_refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-                        "this is only to be read; use GET or HEAD");
+                        "method not allowed; use GET or HEAD");
     } else if (request_header(request, "Transfer-Encoding", NULL) != NULL ||
                (length != NULL && strcmp(length, "0") != 0)) {
-        response_refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE,
-                        "nothing is taken here; send no body");
+        response_refuse(connection, MHD_HTTP_CONTENT_TOO_LARGE, "request body not allowed");
     } else if (hosts > 1) {
-        response_refuse(connection, MHD_HTTP_BAD_REQUEST, "more than one Host header; send one");
+        response_refuse(connection, MHD_HTTP_BAD_REQUEST,
+                        "multiple Host headers; send exactly one");
     } else if (check_host(connection, host) &&
                strncasecmp(request->path, SCHEME, strlen(SCHEME)) == 0) {
         host = request->path + strlen(SCHEME);
@@ -104,7 +103,7 @@ static void begin_stream(struct connection *connection)
 
     if (http->counts.streams >= YK_HTTP_STREAMS_MAX && !connections_cut_gone(http)) {
         response_refuse(connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                        "others have all event streams open; close one");
+                        "too many open event streams; close one and try again");
         return;
     }
     if (after == NULL) {
@@ -147,7 +146,7 @@ static struct MHD_Response *route(struct connection *connection)
     } else if (content->stream_path != NULL && strcmp(request->path, content->stream_path) == 0) {
         begin_stream(connection);
     } else {
-        response_refuse(connection, MHD_HTTP_NOT_FOUND, "there is nothing of that name");
+        response_refuse(connection, MHD_HTTP_NOT_FOUND, "not found");
     }
     return NULL;
 }

@@ -38,7 +38,7 @@ static bool serve(const struct yk_control_config *config, struct yk_refusal *why
     bool good;
 
     if (auth == NULL) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "no memory for the key; free some");
+        return yk_refuse(why, YK_EXIT_INTERNAL, "cannot load the site key: out of memory");
     }
     if (!yk_web_config_check(&config->web, why) ||
         !yk_config_load_keys(&config->shared, auth, yk_access_warn, why)) {
@@ -67,7 +67,7 @@ static int print_link(const struct yk_options *options)
 
     if (link != NULL) {
         yk_print(stdout, "%s", link);
-        yk_print(stdout, "this signs in as admin, once, within an hour");
+        yk_print(stdout, "single-use admin sign-in link, valid for one hour");
         if (yk_web_tunnel(tunnel, link)) {
             yk_print(stdout, "%s", tunnel);
         }

@@ -45,6 +45,32 @@ def test_each_verb_and_each_error(lab):
              ("UNLOCK 2 fire", "OK UNLOCK 2 fire"))
 
 
+def test_error_texts_are_those_of_the_first_release(lab):
+    site = Site(lab)
+    case.decoder(lab, "seat", site.wall, kind="usb")
+    site.control.wait_heard("seat")
+    site.call("PUT", "/salvos/evening", {"lines": [{"screen": "tv-1", "previous": True}]})
+    site.call("PUT", "/locks", {"screens": ["tv-2"]})
+    line = site.line()
+    converse(line, ("SALVO evenin", 'ERR unknown "evenin: is none of the salvos; did you mean evening?"'),
+             ("SALVO %s:", 'ERR unknown "%s:: is none of the salvos; look at their list"'),
+             ("SALVO evening", 'ERR no-previous "what it showed before is not known"'),
+             ("ROUTE 1 newz", 'ERR unknown "newz: there is no such source; did you mean news?"'),
+             ("ROUTE cellar 1", 'ERR unknown "cellar: there is no such screen; give its id or its name"'),
+             ("ROUTE x* 1", 'ERR unknown "x*: stands for no screen of panels; give another pattern or room"'),
+             (f"ROUTE {'*' * 65} 1", f'ERR too-large "{"*" * 65}: has more than 64 bytes; give a shorter word"'),
+             ("ROUTE seat sat", 'ERR kind-mismatch "it is usb, and sat is hdmi"'),
+             ("LOCK 1 x", r'ERR syntax "minutes: \"x\" is wrong; give an integer"'),
+             ("LOCK 1 0", 'ERR syntax "minutes: 0 is out of range; write an integer from 1 to 1440"'),
+             ("UNLOCK 1", 'ERR unknown "tv-1: is not locked; there is nothing to end"'))
+    site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
+    site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
+    converse(line, ("ROUTE 1 1", 'ERR forbidden "panels may not switch it"'),
+             ("UNLOCK 2", 'ERR reason-missing "tv-2: is locked by root; give a reason, which root is told"'))
+    site.call("PUT", "/accounts/panels", {"role": "viewer"})
+    converse(line, ("ROUTE 2 1", 'ERR forbidden "panels may not do that; an admin can run: yoke account panels --role operator"'))
+
+
 def test_answers_come_in_the_order_asked_and_followers_follow(lab):
     site = Site(lab)
     site.call("PUT", "/screens/tv-3", {"follows": "tv-2"})

@@ -25,7 +25,7 @@ def test_a_surface_says_why_it_is_closed_and_opens_when_it_can(lab):
     events = control.send("GET", "/events").getresponse()
     control.call("PUT", "/accounts/panels", {"role": "viewer"})
     wait_surface(control, "line", "not a local address")
-    why = wait_surface(control, "videohub", "Companion listens on 9990")["why"]
+    why = wait_surface(control, "videohub", "Companion also listens on port 9990")["why"]
     true({"what": "videohub", "text": why} in control.call("GET", "/state")["notes"], "no note")
     wait_for("the event", lambda: b'"what":"surface"' in events.readline())
     companion.close()
@@ -38,10 +38,10 @@ def test_a_surface_says_why_it_is_closed_and_opens_when_it_can(lab):
     equal((hub.device["Model name"], hub.device["Video outputs"]), ("Smart Videohub", "0"), "an empty site")
     control.call("DELETE", "/accounts/panels")
     equal(hub.rest(), "", "it ends with the account")
-    wait_surface(control, "videohub", "without the account")
+    wait_surface(control, "videohub", "does not exist")
     equal(control.process.end(), 0, "the stop")
     control.database.write_text("damaged" * 1000)
-    wait_surface(control.start(), "videohub", "without the database")
+    wait_surface(control.start(), "videohub", "the database is unavailable")
     equal(office.run(["ss", "-Hltn", "sport 9990 or sport 9756"]), "", "what listens")
     for wrong, word in (({"allow": ["10.0.9.0/24"]}, "line.allow"), ({"allow": []}, "line.allow"), ({"allow": "10.0.9.1"}, "line.allow"),
                         ({"read_only": "yes"}, "line.read_only"), ({"listen": "desk:1"}, "line.listen"), ({"model": "x"}, "model")):
@@ -65,10 +65,10 @@ def test_wrong_addresses_browsers_and_a_thousand_connections_are_refused(lab):
         for start in ("POST / HTTP/1.1", "GET /" + "a" * 2000, "\x16\x03\x01", "x" * 1024):
             answer = kind(site.desks[0], address).send(f"{start}\r\n\r\nROUTE 1 1\n\n{ROUTING}\n0 1\n\n").rest()
             equal(answer.split("END PRELUDE:\n\n")[-1], "", start[:9])
-    site.control.process.wait_log(f"{site.wall.address} may not connect")
+    site.control.process.wait_log(f"rejected connection from {site.wall.address}")
     with contextlib.suppress(ConnectionError):
         site.hub().request(ROUTING, *["0 1"] * 30000).rest()
-    site.control.process.wait_log("a block without an end")
+    site.control.process.wait_log("block too long")
     equal(site.call("GET", "/log?account=panels")["rows"], [], "what they did")
     kept = [site.hub(1) for _ in range(64)] + [site.line(number % 2) for number in range(128)]
     equal({line.ask("PING") for line in kept[64:]}, {"PONG"}, "within the limits")
@@ -99,7 +99,7 @@ def test_floods_and_clients_that_never_read_hold_up_nobody(lab):
     equal(len(knob.until("PONG")), 2002, "answers")
     hub.wait_routes([1, 0, 3])
     site.line(1).send("1*2!" * 3000).socket.close()
-    site.control.process.wait_log("has hung up")
+    site.control.process.wait_log("with requests pending")
     parts = [*(word.encode() for word in (f"\n\n{ROUTING}\n", f"\n\n{LOCKS}\n", "\nROUTE ", "\nLOCK ", "\nUNLOCK ", "\nSALVO ", "\nSTATUS ", "9" * 30, "%s",
                                           *'012   \n\r"\\*!:OUF#/\0ü')), b"\xc3"]
     for _ in range(40):
@@ -107,7 +107,7 @@ def test_floods_and_clients_that_never_read_hold_up_nobody(lab):
         line.send(noise + b"\nPING\n").until("PONG")
         hub.send(noise + b"\n\nLAST:\n\n").until("LAST:")
     wait_for("those that do not read are closed", lambda: not any(thread.is_alive() for thread in threads))
-    site.control.process.wait_log("does not read")
+    site.control.process.wait_log("stopped reading")
 
 
 def start_avahi(host):

@@ -131,7 +131,7 @@ def test_an_older_database_is_copied_and_the_log_keeps_its_size(lab):
 
 def test_a_wrong_configuration_is_named(lab):
     host = lab.host("office")
-    for more, said in (({"mqtt": {}}, "this version has none"), ({"log": {"days": 0}}, "log.days"), ({"databse": "x"}, "database"),
+    for more, said in (({"mqtt": {}}, "not supported in this version"), ({"log": {"days": 0}}, "log.days"), ({"databse": "x"}, "database"),
                        ({"network": {"group": "10.0.0.1"}}, "network.group"), ({"network": {"port": 0}}, "network.port")):
         control = Control(host, **more)
         refused(control.yoke("control", "--config", control.config_file), 78, said)

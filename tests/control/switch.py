@@ -93,7 +93,7 @@ def test_group_account_rooms_and_locks_decide_who_may(lab):
     case.pair(agents["pc"], "tv-1", "pc")
     wait_for("it is logged", lambda: re.search(r"cli-\S+ at 10.77.0.1: switch, LOCK BYPASSED", as_anna(control, "log").out))
     true("superseded: tv-1" in exits(as_anna(control, "undo"), 1, "undo").out, "it stays")
-    refused(control.yoke("lock", "tv-1", "--end"), 1, "give a reason")
+    refused(control.yoke("lock", "tv-1", "--end"), 1, "requires a reason")
     exits(control.yoke("lock", "tv-1", "--end", "--reason", "50% + more"), 0, "end")
     done = as_anna(control, "log")
     true("50% + more" in done.err and "tv-2" not in done.out, repr(done))

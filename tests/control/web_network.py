@@ -87,7 +87,7 @@ def test_a_stop_in_the_middle_of_everything_is_orderly(lab):
 
 def test_beyond_loopback_it_is_plain_only_when_told_and_says_so(lab):
     host = lab.host("office")
-    for wrong, said in (({"listen": "0.0.0.0:9755"}, "needs TLS"), ({"key": "/k"}, "give both"), ({"proxy": "gate"}, "http.proxy"),
+    for wrong, said in (({"listen": "0.0.0.0:9755"}, "requires TLS"), ({"key": "/k"}, "must be set together"), ({"proxy": "gate"}, "http.proxy"),
                         ({"plain": "yes"}, "http.plain"), ({"names": ["a b"]}, "http.names"), ([], "http")):
         control = Control(host, http=wrong)
         refused(control.yoke("control", "--config", control.config_file), 78, said)
@@ -146,21 +146,21 @@ def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
         before = cpu_s(control.process)
         time.sleep(1)  # what is measured is what it does meanwhile
         true(cpu_s(control.process) - before < 0.2, "half a handshake keeps it busy")
-    true("stays" in make_certificate(control), "the authority")
+    true("unchanged" in make_certificate(control), "the authority")
     list(stream)
     true(tablet.connect().getpeercert() != first, "the new one is served")
     clock.set(801 * 86400)
     wait_for("a note", lambda: "ended on" in notes(control).get("certificate", ""))
     whole = (lab.dir / "page.crt").read_text()
     (lab.dir / "page.crt").write_text(whole + whole[:200])  # a chain that is cut short
-    wait_for("a note", lambda: "are not a certificate" in notes(control)["certificate"])
+    wait_for("a note", lambda: "expected a PEM certificate" in notes(control)["certificate"])
     tablet.call(*EDIT)
 
 
 def test_the_authority_is_good_for_this_page_alone(lab):
     host, authority, key = lab.host("office"), lab.dir / "authority.crt", lab.dir / "authority.key"
     for names in ((), ("control.example",)):
-        equal("learn it again" in make_certificate(with_tls(lab, host, *names)), bool(names), "the names have changed")
+        equal("Install the new CA certificate" in make_certificate(with_tls(lab, host, *names)), bool(names), "the names have changed")
         for name, is_ours in ((f"IP:{host.address}", True), ("DNS:control.example", bool(names)), ("DNS:bank.example", False), ("IP:10.9.9.9", False), ("IP:::2", False)):
             command(["openssl", "req", "-x509", "-key", lab.dir / "page.key", "-CA", authority, "-CAkey", key, "-subj", "/O=thief",
                      "-addext", f"subjectAltName={name}", "-out", lab.dir / "forged"])

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "control/core/author.h"
+#include "control/core/messages.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -178,9 +179,8 @@ static void on_ack(struct yk_control *control, struct yk_device *screen, const s
         screen->asked.version.n = 0;
         yk_device_changed(control, screen);
         if (screen->sent != NULL) {
-            yk_switch_decide(
-                screen->sent, YK_RESULT_REFUSED, yk_reason_name(ack->reason),
-                json_sprintf("the screen has refused it: %s", yk_reason_name(ack->reason)));
+            yk_switch_decide(screen->sent, YK_RESULT_REFUSED, yk_reason_name(ack->reason),
+                             json_sprintf(YK_MESSAGE_REJECTED, yk_reason_name(ack->reason)));
             yk_switch_remember(screen->sent, NULL);
             yk_switch_hold(&screen->sent, NULL);
         }
@@ -318,8 +318,8 @@ static void note_other_control(struct yk_control *control, const struct yk_frame
         !yk_id_equal(&frame->origin, &control->observer.site.self) &&
         !yk_author_is_ours(control, screen, &frame->as.intent.version)) {
         snprintf(text, sizeof text,
-                 "another control has switched here: %s at %u.%u.%u.%u; it does not know our "
-                 "locks, so stop one of the two",
+                 "another control server is switching screens: %s at %u.%u.%u.%u; locks are not "
+                 "shared, so stop one of them",
                  frame->origin.text, from.ip[0], from.ip[1], from.ip[2], from.ip[3]);
         yk_control_note(control, "other-control", text);
     }

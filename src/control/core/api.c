@@ -4,6 +4,7 @@
 
 #include "control/core/events.h"
 #include "control/core/handlers.h"
+#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/record_types.h"
 #include "control/core/sessions.h"
@@ -120,9 +121,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
         }
     }
     if (!input->as.call.is_too_large) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "there is no such call, or its name is empty or too long; "
-                       "docs/reference/control-api.md lists the calls");
+        yk_call_refuse(call, YK_ERROR_UNKNOWN, YK_MESSAGE_NO_ENDPOINT);
     } else if (!call->is_anonymous || yk_text_is(input->as.call.path, "/session") ||
                yk_session_check(call, false)) {
         yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_CONTROL_TOO_LARGE);
@@ -141,8 +140,7 @@ static bool check_surface(struct yk_call *call)
 {
     return !call->is_read_only || yk_text_is(call->api->method, "GET") ||
            yk_text_is(call->api->path, "/session") ||
-           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                          "%s: is read-only; an admin can take read_only out of the configuration",
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN, YK_MESSAGE_READ_ONLY,
                           yk_text_of(call->who, "surface"));
 }
 

@@ -5,6 +5,8 @@
 
 #include "base/members.h"
 #include "base/utf8.h"
+#include "control/core/edit_summary.h"
+#include "control/core/messages.h"
 
 #define STRING_MAX 1024 /* bytes */
 #define RECORDS_MAX 256 /* rooms, salvos or accounts */
@@ -103,7 +105,7 @@ bool yk_call_refuse_database(struct yk_call *call)
         call, YK_ERROR_DATABASE, "%s",
         yk_text_of(call->who, "account") != NULL
             ? yk_text_of(call->control->notes, "database")
-            : "the database does not work, so nobody can sign in; root finds why in control's log");
+            : "cannot sign in: the database is unavailable; see \"journalctl -u yoke-control\"");
 }
 
 /* ---- what is given */
@@ -119,10 +121,10 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
     if (!call->control->is_loaded) {
         return yk_call_refuse_database(call);
     }
-    return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                          "%s %s; an admin can run: yoke account %s --role %s", account,
-                          call->rights.rank == YK_RANK_NONE ? "has no account" : "may not do that",
-                          account, rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
+    return yk_call_refuse(
+        call, YK_ERROR_FORBIDDEN, "%s %s; an admin can run: yoke account %s --role %s", account,
+        call->rights.rank == YK_RANK_NONE ? "has no account" : YK_MESSAGE_NO_PERMISSION, account,
+        rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
 }
 
 static bool has_type(const json_t *value, char type)
@@ -159,12 +161,12 @@ static bool check_member(struct yk_call *call, const char *member, const json_t 
 
         if (size == strlen(member) && strncmp(at, member, size) == 0) {
             return has_type(value, types[0]) || (types[1] == 'n' && has_type(value, 'n')) ||
-                   yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: %s is wrong; give %s", member,
+                   yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_WRONG_TYPE, member,
                                   YK_SHOWN(value), type_name(types[0]));
         }
         yk_append(known, sizeof known, ", ", "%.*s", (int)size, at);
     }
-    return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: there is no such member here; give %s",
+    return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: unknown field; valid fields: %s",
                           strlen(member) < STRING_MAX ? member : "...",
                           known[0] != 0 ? known : "none");
 }
@@ -182,17 +184,21 @@ bool yk_call_check(struct yk_call *call, json_t *object, const char *form)
     return json_is_object(object) ||
            yk_call_refuse(
                call, YK_ERROR_SYNTAX,
-               "the body, and each of its lines, has to be a JSON object in UTF-8; give one");
+               "the request body and each item of \"lines\" must be a valid JSON object in UTF-8");
 }
 
 bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least, json_int_t most,
                      json_int_t *value)
 {
-    struct yk_refusal why;
+    const json_t *given = json_object_get(call->body, member);
 
-    return json_object_get(call->body, member) == json_null() ||
-           yk_member_integer(call->body, "", member, least, most, value, &why) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s", why.text);
+    if (!json_is_integer(given)) { /* absent or null: yk_call_check has rejected other types */
+        return true;
+    }
+    *value = json_integer_value(given);
+    return (*value >= least && *value <= most) ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_OUT_OF_RANGE, member, *value, least,
+                          most);
 }
 
 bool yk_call_check_text(struct yk_call *call, const char *what, const char *text, size_t most)
@@ -207,10 +213,7 @@ bool yk_call_check_text(struct yk_call *call, const char *what, const char *text
                point != 0x2028 && point != 0x2029;
     }
     return text == NULL || good ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "%s: \"%s\" cannot be used; give 1 to %zu characters on one line, "
-                          "without blanks at the ends",
-                          what, text, most);
+           yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_INVALID_TEXT, what, text, most);
 }
 
 bool yk_call_check_key(struct yk_call *call, const char *table)
@@ -218,8 +221,8 @@ bool yk_call_check_key(struct yk_call *call, const char *table)
     return yk_record(call->control, table, call->name) != NULL ||
            (yk_call_check_text(call, "name", call->name, YK_NAME_MAX) &&
             (json_object_size(yk_records(call->control, table)) < RECORDS_MAX ||
-             yk_call_refuse(call, YK_ERROR_TOO_LARGE, "there are %d %s already; remove one",
-                            RECORDS_MAX, table)));
+             yk_call_refuse(call, YK_ERROR_TOO_LARGE, "limit of %d %ss reached; delete one first",
+                            RECORDS_MAX, yk_record_noun(table))));
 }
 
 /* ---- what is changed */

@@ -10,9 +10,9 @@
 #define YK_CONTROL_ROOT "root"     /* the account that is always an admin */
 #define YK_CONTROL_NUMBER_MAX 9999 /* of a screen or a source */
 #define YK_CONTROL_OPEN \
-    "OPEN: no site key, so anybody on this network can switch; run \"yoke join\""
+    "OPEN: no site key, so anyone on this network can switch screens; run \"yoke join\""
 
-#define YK_CONTROL_TOO_LARGE "the body has more than 1 MiB, or 4 KiB before signing in; give less"
+#define YK_CONTROL_TOO_LARGE "request body too large; the limit is 1 MiB, or 4 KiB before sign-in"
 #define YK_SECRET_TEXT 33 /* 128 bits in hex digits */
 
 struct yk_control;

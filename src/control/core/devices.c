@@ -20,10 +20,11 @@ struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *
         device->serial = ++control->last_serial;
     }
     control->is_ordered = false;
-    yk_control_note(control, "full",
-                    device != NULL ? ""
-                                   : "new nodes are ignored, for too many are known; free the "
-                                     "numbers of those that are gone");
+    yk_control_note(
+        control, "full",
+        device != NULL
+            ? ""
+            : "node limit reached, ignoring new nodes; remove unused offline devices in Setup");
     return device;
 }
 

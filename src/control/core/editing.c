@@ -17,8 +17,8 @@ static json_t *keep_screens(struct yk_call *call, const char *word)
         room = yk_name_key(call->control, "rooms", room);
         return yk_has_room(&call->rights, room) ||
                        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                                      "%s: is not a room of %s; ask an admin", yk_room_in(word),
-                                      call->rights.account)
+                                      "room %s is not accessible to %s; ask an admin",
+                                      yk_room_in(word), call->rights.account)
                    ? json_sprintf(YK_ROOM_PREFIX "%s", room)
                    : NULL;
     }
@@ -73,10 +73,10 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
 static bool check_keeper(struct yk_call *call, const json_t *salvo)
 {
     return yk_keeps_salvo(&call->rights, salvo) ||
-           yk_call_refuse(
-               call, YK_ERROR_FORBIDDEN,
-               "%s: reaches beyond the rooms of %s; an account with all rooms keeps such a salvo",
-               call->name, call->rights.account);
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "preset %s is not limited to the rooms of %s; editing it requires access "
+                          "to all rooms",
+                          call->name, call->rights.account);
 }
 
 void yk_put_salvo(struct yk_call *call)
@@ -211,8 +211,8 @@ static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words
             yk_name_key(call->control, "rooms", json_string_value(json_array_get(words, i)));
 
         if (yk_record(call->control, "rooms", room) == NULL) {
-            return yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                                  "%s: there is no such room; make it first", room);
+            return yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s: no such room; create it first",
+                                  room);
         }
         if (!yk_list_has(rooms, room)) {
             json_array_append_new(rooms, json_string(room));
@@ -257,12 +257,10 @@ static void edit_account(struct yk_call *call)
 
     json_object_set(account, "role", json_object_get(call->body, "role"));
     if (strchr(call->name, '@') != NULL || yk_text_is(call->name, YK_CONTROL_ROOT)) {
-        yk_call_refuse(
-            call, YK_ERROR_SYNTAX,
-            "%s: an account's name has no @, and root is always an admin; give another name",
-            call->name);
+        yk_call_refuse(call, YK_ERROR_SYNTAX,
+                       "%s: invalid account name; it must not be root or contain @", call->name);
     } else if (yk_rank_from(yk_text_of(account, "role")) == YK_RANK_NONE) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: needs a role; give viewer, operator or admin",
+        yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: role must be viewer, operator or admin",
                        call->name);
     } else if (yk_call_check_key(call, "accounts") &&
                (rooms == NULL || set_rooms(call, account, rooms))) {

@@ -1,5 +1,6 @@
 /* The calls that begin and end locks. */
 #include "control/core/handlers.h"
+#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/switch.h"
 
@@ -39,7 +40,7 @@ static bool check_free(struct yk_call *call, json_t *screens)
     }
     json_object_del(more, "outcome");
     json_object_set_new(more, "text",
-                        json_sprintf("%s: %s; its owner or an admin can end that",
+                        json_sprintf("%s: %s; only the lock's owner or an admin can unlock it",
                                      yk_text_of(more, "screen"), yk_text_of(more, "text")));
     return yk_call_refuse_with(call, YK_ERROR_LOCKED, more);
 }
@@ -91,13 +92,12 @@ static bool end_lock(struct yk_call *call, const char *id, const json_t *lock, c
     json_t *text;
 
     if (yk_text_is(owner, account)) {
-        text = json_string("the lock is ended");
+        text = json_string("lock removed");
     } else if (reason == NULL) {
-        return yk_call_refuse(call, YK_ERROR_REASON_MISSING,
-                              "%s: is locked by %s; give a reason, which %s is told", id, owner,
+        return yk_call_refuse(call, YK_ERROR_REASON_MISSING, YK_MESSAGE_REASON_REQUIRED, id, owner,
                               owner);
     } else {
-        text = json_sprintf("%s has ended the lock of %s: %s", account, owner, reason);
+        text = json_sprintf("%s removed %s's lock: %s", account, owner, reason);
         yk_call_put(call, "notices", id,
                     yk_record_limit(call->control,
                                     json_pack("{s:s%, s:O}", "account", owner, strcspn(owner, "@"),
@@ -127,8 +127,7 @@ void yk_delete_lock(struct yk_call *call)
         good = good && (lock == NULL || end_lock(call, id, lock, reason));
     }
     if (good && (call->changes != NULL ||
-                 yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                                "%s: is not locked; there is nothing to end", call->name))) {
+                 yk_call_refuse(call, YK_ERROR_UNKNOWN, YK_MESSAGE_NOT_LOCKED, call->name))) {
         call->then = answer_lines;
     }
     json_decref(screens);

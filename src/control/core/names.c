@@ -6,6 +6,7 @@
 #include "base/nearest.h"
 #include "base/pattern.h"
 #include "base/utf8.h"
+#include "control/core/messages.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
 #define PATTERN_BYTES_MAX 64
@@ -86,10 +87,9 @@ static json_t *describe_unknown(const struct yk_rights *rights, const char *word
     near = yk_nearest(word, known, count);
     free(known);
     return json_pack("{s:o, s:[s*]}", "text",
-                     near != NULL ? json_sprintf("%s: there is no such %s; did you mean %s?", word,
-                                                 yk_role_word(role), near)
-                                  : json_sprintf("%s: there is no such %s; give its id or its name",
-                                                 word, yk_role_word(role)),
+                     near != NULL
+                         ? json_sprintf(YK_MESSAGE_DEVICE_TYPO, word, yk_role_word(role), near)
+                         : json_sprintf(YK_MESSAGE_NO_DEVICE, word, yk_role_word(role)),
                      "near", near);
 }
 
@@ -103,7 +103,7 @@ struct yk_device *yk_name_device(const struct yk_rights *rights, const char *wor
         *problem = describe_unknown(rights, word, role);
     } else if (json_array_size(equal) > 1) {
         *problem = json_pack("{s:o, s:O}", "text",
-                             json_sprintf("%s: is the name of %s and of %s; give the id", word,
+                             json_sprintf(YK_MESSAGE_AMBIGUOUS, word,
                                           json_string_value(json_array_get(equal, 0)),
                                           json_string_value(json_array_get(equal, 1))),
                              "near", equal);
@@ -121,8 +121,7 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
     if (device == NULL) {
         yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
     } else if (!yk_sees_device(&call->rights, device)) {
-        yk_call_refuse(call, YK_ERROR_FORBIDDEN, "%s: is not in a room of %s; ask an admin", word,
-                       call->rights.account);
+        yk_call_refuse(call, YK_ERROR_FORBIDDEN, YK_MESSAGE_OTHER_ROOM, word, call->rights.account);
         return NULL;
     }
     return device;
@@ -162,12 +161,11 @@ bool yk_call_check_word(struct yk_call *call, const char *word)
     call->patterns += is_pattern;
     if (call->patterns > PATTERNS_MAX) {
         return yk_call_refuse(call, YK_ERROR_TOO_LARGE,
-                              "there are more than %d patterns; name screens or rooms",
+                              "too many patterns (limit: %d); use screen or room names",
                               PATTERNS_MAX);
     }
     return strlen(word) <= most ||
-           yk_call_refuse(call, YK_ERROR_TOO_LARGE,
-                          "%s: has more than %zu bytes; give a shorter word", word, most);
+           yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_MESSAGE_TOO_LONG, word, most);
 }
 
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
@@ -184,11 +182,10 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
     if (json_array_size(ids) > 0) {
         return ids;
     }
-    *problem =
-        json_pack("{s:o, s:o}", "text",
-                  json_sprintf("%s: stands for no %s of %s; give another pattern or room", word,
-                               kind == YK_KIND_USB ? "USB port" : "screen", rights->account),
-                  "near", ids);
+    *problem = json_pack("{s:o, s:o}", "text",
+                         json_sprintf(YK_MESSAGE_NO_MATCH, word,
+                                      kind == YK_KIND_USB ? "USB port" : "screen", rights->account),
+                         "near", ids);
     return NULL;
 }
 
@@ -196,7 +193,7 @@ json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind 
 {
     json_t *screens = json_object(), *problem = NULL;
     bool good = json_array_size(words) > 0 ||
-                yk_call_refuse(call, YK_ERROR_SYNTAX, "no screen is named; give at least one");
+                yk_call_refuse(call, YK_ERROR_SYNTAX, "at least one screen is required");
 
     for (size_t i = 0; good && i < json_array_size(words); i++) {
         good = yk_call_check_word(call, json_string_value(json_array_get(words, i)));

@@ -45,8 +45,8 @@ static bool count_try(struct yk_call *call, const char *address, const char *nam
         return yk_call_refuse_with(
             call, YK_ERROR_WAIT,
             json_pack("{s:o, s:I}", "text",
-                      json_sprintf("too many tries; wait %d seconds", (int)left_s), "retry_after",
-                      left_s));
+                      json_sprintf("too many attempts; try again in %d seconds", (int)left_s),
+                      "retry_after", left_s));
     }
     for (json_int_t i = FREE_TRIES; i <= count && pause_s < PAUSE_MAX_S; i++) {
         pause_s = pause_s > 0 ? 2 * pause_s : FIRST_PAUSE_S;
@@ -64,10 +64,12 @@ static bool get_hash(struct yk_call *call, const char *address, const char *name
 
     if (call->hash != NULL) {
         return json_string_length(call->hash) > 0 ||
-               yk_call_refuse(call, YK_ERROR_WAIT, "no memory for a password; try again");
+               yk_call_refuse(call, YK_ERROR_WAIT,
+                              "cannot hash the password: out of memory; try again");
     }
     if (password[0] == 0 || strlen(password) > PASSWORD_MAX) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX, "password: give 1 to %d bytes", PASSWORD_MAX);
+        return yk_call_refuse(call, YK_ERROR_SYNTAX, "password must be 1 to %d bytes long",
+                              PASSWORD_MAX);
     }
     if (call->control->hashing == 0) {
         if (address != NULL && !count_try(call, address, name)) {
@@ -93,7 +95,7 @@ bool yk_password_check(struct yk_call *call, const char *account)
     }
     if (kept == NULL || strlen(kept) != json_string_length(call->hash) ||
         !yk_hash_equal(kept, json_string_value(call->hash), strlen(kept))) {
-        return yk_call_refuse(call, YK_ERROR_SIGN_IN, "name or password is wrong");
+        return yk_call_refuse(call, YK_ERROR_SIGN_IN, "incorrect username or password");
     }
     json_object_del(tries_from(call->control, address), KEY_OF(account));
     return true;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "base/nearest.h"
+#include "control/core/edit_summary.h"
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
@@ -47,8 +48,7 @@ static void answer_state(struct yk_call *call)
 static bool check_all_rooms(struct yk_call *call)
 {
     return call->rights.rooms == NULL ||
-           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                          "this shows the whole site; use an account with all rooms");
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN, "this request requires access to all rooms");
 }
 
 void yk_get_state(struct yk_call *call)
@@ -105,10 +105,10 @@ bool yk_check_record(struct yk_call *call)
     return yk_call_refuse_with(
         call, YK_ERROR_UNKNOWN,
         json_pack("{s:o, s:o}", "text",
-                  key != NULL ? json_sprintf("%s: is none of the %s; did you mean %s?", call->name,
-                                             call->table, key)
-                              : json_sprintf("%s: is none of the %s; look at their list",
-                                             call->name, call->table),
+                  key != NULL ? json_sprintf("%s: unknown %s; did you mean %s?", call->name,
+                                             yk_record_noun(call->table), key)
+                              : json_sprintf("%s: unknown %s; check the name", call->name,
+                                             yk_record_noun(call->table)),
                   "near", near));
 }
 
@@ -129,6 +129,25 @@ void yk_get_record(struct yk_call *call)
     }
 }
 
+/* `record` is the edited record, or NULL for a device, whose settings are in another table. */
+static const char *edit_action(const struct yk_call *call, const json_t *record)
+{
+    const char *key;
+    json_t *changed;
+
+    if (json_is_null(record)) {
+        return "deleted";
+    }
+    /* A renamed record is new under its key, but the call also deletes the old key. */
+    json_object_foreach (json_object_get(call->changes, call->table), key, changed) {
+        if (json_is_null(changed)) {
+            return "updated";
+        }
+    }
+    return record != NULL && yk_record(call->control, call->table, call->name) == NULL ? "created"
+                                                                                       : "updated";
+}
+
 void yk_keep_edit(struct yk_call *call)
 {
     const json_t *record = json_object_get(json_object_get(call->changes, call->table), call->name);
@@ -143,6 +162,7 @@ void yk_keep_edit(struct yk_call *call)
     json_object_set_new(call->row, "text",
                         json_sprintf("%.*s %s: %s", (int)strlen(call->table) - 1, call->table,
                                      call->name, json_is_null(record) ? "removed" : members));
+    json_object_set_new(call->row, "action", json_string(edit_action(call, record)));
     call->then = answer_record;
 }
 
@@ -176,8 +196,8 @@ static bool read_number(struct yk_call *call, const char *member, double least, 
     json_object_set_new(call->query, member, json_real(number));
     return (end != text && *end == 0 && number >= least && number <= most) ||
            yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "%s: \"%s\" is wrong; give a number from %.0f to %.0f", member, text,
-                          least, most);
+                          "%s: invalid value \"%s\"; expected a number from %.0f to %.0f", member,
+                          text, least, most);
 }
 
 /* An account with rooms gets the rows of its screens only. */

@@ -42,8 +42,7 @@ bool yk_rename(struct yk_call *call)
     }
     holder = yk_name_key(call->control, call->table, name);
     if (!yk_text_is(holder, call->name) && yk_record(call->control, call->table, holder) != NULL) {
-        return yk_call_refuse(call, YK_ERROR_TWICE, "%s: that name is taken; give another one",
-                              name);
+        return yk_call_refuse(call, YK_ERROR_TWICE, "the name %s is already in use", name);
     }
     if (yk_text_is(call->table, "rooms")) {
         follow_room(call, name);

@@ -1,6 +1,7 @@
 #include "control/core/route.h"
 
 #include "control/core/author.h"
+#include "control/core/messages.h"
 #include "core/site/resend.h"
 
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
@@ -108,7 +109,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     n = n > screen->foreign.version.n ? n : screen->foreign.version.n;
     if (n >= YK_INT_MAX) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "superseded",
-                         json_string("its versions are used up; commission it again"));
+                         json_string(YK_MESSAGE_COUNTER_EXHAUSTED));
         yk_switch_remember(line, NULL);
         yk_switch_hold(&screen->sent, NULL);
         return;
@@ -135,9 +136,8 @@ void yk_route_supersede(struct yk_switch_line **place, const char *by)
 
     if (line != NULL && (line->result == YK_RESULT_OPEN || line->result == YK_RESULT_WAITING ||
                          line->result == YK_RESULT_UNANSWERED)) {
-        yk_switch_decide(
-            line, YK_RESULT_SUPERSEDED, NULL,
-            json_sprintf("%s has switched it meanwhile", by != NULL ? by : "somebody"));
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_sprintf(YK_MESSAGE_SUPERSEDED, by != NULL ? by : "somebody"));
     }
     yk_switch_hold(place, NULL);
 }
@@ -156,9 +156,8 @@ static void end_superseded(struct yk_control *control, struct yk_device *screen)
     screen->asked.version.n = 0;
     yk_device_changed(control, screen);
     if (screen->sent != NULL) {
-        yk_switch_decide(
-            screen->sent, YK_RESULT_SUPERSEDED, yk_reason_name(YK_REASON_SUPERSEDED),
-            json_sprintf("%s has switched it meanwhile", is_known ? sender.text : "somebody"));
+        yk_switch_decide(screen->sent, YK_RESULT_SUPERSEDED, yk_reason_name(YK_REASON_SUPERSEDED),
+                         json_sprintf(YK_MESSAGE_SUPERSEDED, is_known ? sender.text : "somebody"));
         yk_switch_hold(&screen->sent, NULL);
     }
 }
@@ -194,7 +193,7 @@ static bool may_leave(struct yk_switch_line *line, const struct yk_device *scree
     if (yk_switch_admit(line, &rights) && line->of->undoes != 0 &&
         is_switched_since(line->of, screen)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
-                         json_string("somebody else has switched it since"));
+                         json_string("overridden by a later switch"));
     }
     return line->result == YK_RESULT_OPEN;
 }
@@ -225,10 +224,10 @@ static bool decide_absent(struct yk_control *control, struct yk_switch_line *lin
     }
     if (peers->live_count > 0) { /* they remember the intent */
         yk_switch_decide(line, YK_RESULT_WAITING, NULL,
-                         json_string("not reached: follows when it is back within 24 h"));
+                         json_string("offline; will switch if it reconnects within 24 h"));
     } else {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL,
-                         json_string("not reached: switch again when it is back"));
+                         json_string("offline; try again when it reconnects"));
     }
     return true;
 }
@@ -260,7 +259,7 @@ static void advance_sent(struct yk_control *control, struct yk_device *screen,
         screen->asked.is_promised = line->result == YK_RESULT_WAITING;
         yk_device_changed(control, screen);
     } else if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {
-        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no answer yet"));
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
         line->send_at = YK_TIME_NEVER;
         yk_device_changed(control, screen);
     }

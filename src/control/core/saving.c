@@ -3,6 +3,7 @@
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/handlers.h"
+#include "control/core/messages.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
 
@@ -204,7 +205,7 @@ void yk_saving_queue(struct yk_call *call)
     if (call->is_anonymous && call->control->is_loaded &&
         strangers >= (own > 0 ? STRANGERS_MAX / 2 : STRANGERS_MAX)) {
         yk_call_refuse(call, YK_ERROR_WAIT,
-                       "too many calls are under way; sign in again in a moment");
+                       "too many requests in progress; try signing in again shortly");
         yk_call_free(call);
         return;
     }
@@ -221,7 +222,7 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
     bool needs_store = yk_api_needs_store(call);
 
     if (control->is_stopping) {
-        yk_call_refuse(call, YK_ERROR_WAIT, "control stops; try again when it runs");
+        yk_call_refuse(call, YK_ERROR_WAIT, YK_MESSAGE_STOPPING);
     } else if (!yk_control_is_due(control, control->open_at) || call->waits_for_hash ||
                (needs_store && control->job != NULL && !has_hung)) {
         return false;
@@ -259,8 +260,7 @@ void yk_saving_advance(struct yk_control *control)
     bool has_hung = control->job != NULL && yk_control_is_due(control, control->job_at + SLOW);
 
     if (has_hung) {
-        yk_control_note(control, "database",
-                        "database: the disk does not answer; switching goes on, look at \"dmesg\"");
+        yk_control_note(control, "database", YK_MESSAGE_DISK_HUNG);
         open_up(control);
     }
     for (struct yk_call **at = &control->calls, *call; (call = *at) != NULL;) {

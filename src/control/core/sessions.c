@@ -69,7 +69,7 @@ bool yk_session_check(struct yk_call *call, bool is_use)
         return !call->control->is_loaded
                    ? yk_call_refuse_database(call)
                    : yk_call_refuse(call, YK_ERROR_SIGN_IN,
-                                    "nobody is signed in; sign in, or give a valid token as "
+                                    "authentication required; sign in, or send a valid token as "
                                     "\"Authorization: Bearer TOKEN\"");
     }
     json_object_set_new(call->who, "account", json_string(account));
@@ -122,8 +122,9 @@ void yk_post_link(struct yk_call *call)
     const char *name;
 
     if (!yk_text_is(call->rights.account, YK_CONTROL_ROOT)) {
-        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                       "a link is for root only; run \"yoke control --link\" as root");
+        yk_call_refuse(
+            call, YK_ERROR_FORBIDDEN,
+            "only root can create an admin sign-in link; run \"yoke control --link\" as root");
         return;
     }
     json_object_foreach (yk_records(call->control, "accounts"), name, account) {
@@ -143,7 +144,7 @@ static const char *admit_by_link(struct yk_call *call, const char *digest)
 {
     if ((yk_time)yk_integer_of(yk_records(call->control, "links"), digest) <= call->control->now) {
         yk_call_refuse(call, YK_ERROR_SIGN_IN,
-                       "this link or token is not valid any more; ask an admin for a new one");
+                       "this link or token is no longer valid; ask an admin for a new one");
         return NULL;
     }
     yk_call_put(call, "links", digest, NULL);
@@ -200,7 +201,7 @@ void yk_post_session(struct yk_call *call)
     json_t *session;
 
     if ((token == NULL) != has_password || (name != NULL) != has_password) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX, "give name and password, or token");
+        yk_call_refuse(call, YK_ERROR_SYNTAX, "either name and password, or token, is required");
     } else if (!yk_call_check_text(call, "panel", panel, YK_NAME_MAX)) {
         return;
     } else if (has_password) {

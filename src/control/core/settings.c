@@ -88,7 +88,7 @@ static bool hand_over(struct yk_call *call, const struct yk_device *gone, const 
     if (yk_device_is_live(call->control, gone) || call->control->now < call->control->heard_at) {
         return yk_call_refuse(
             call, YK_ERROR_SYNTAX,
-            "%s: is not known to be gone; switch it off, and wait until it is not reached", id);
+            "%s may still be online; turn it off and wait until it is shown as offline", id);
     }
     hand_over_lists(call, gone, successor);
     for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
@@ -119,10 +119,10 @@ static bool replace(struct yk_call *call, const struct yk_device *device, const 
     return gone != NULL && yk_call_check(call, call->body, "replaces:s name:sn note:sn place:in") &&
            (gone != device ||
             yk_call_refuse(call, YK_ERROR_SYNTAX,
-                           "%s: cannot replace itself; name the one that is gone", word)) &&
+                           "%s cannot replace itself; specify the offline device", word)) &&
            (gone->kind == device->kind ||
             yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
-                           "%s: is of another kind; name one like this", word)) &&
+                           "%s: the replacement must be of the same kind (HDMI or USB)", word)) &&
            hand_over(call, gone, yk_device_id(device));
 }
 
@@ -137,9 +137,10 @@ static bool set_number(struct yk_call *call, const struct yk_device *device, jso
         return yk_call_check(call, call->body, "number:in") && hand_over(call, device, NULL);
     }
     if (device->kind != YK_KIND_HDMI) {
-        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
-                              "%s: only hdmi has numbers; let a USB port follow a screen",
-                              yk_device_id(device));
+        return yk_call_refuse(
+            call, YK_ERROR_KIND_MISMATCH,
+            "%s: only HDMI devices have numbers; set the USB port to follow a screen instead",
+            yk_device_id(device));
     }
     if (holder != NULL) {
         set(call, holder, "number", json_incref(json_object_get(device->settings, "number")));
@@ -186,14 +187,16 @@ static bool check_follows(struct yk_call *call, const struct yk_device *device,
 
     json_decref(id);
     if (leads || leader == device || yk_text_of(leader->settings, "follows") != NULL) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "%s: that would be a chain; let all follow the same screen",
-                              yk_device_id(device));
+        return yk_call_refuse(
+            call, YK_ERROR_SYNTAX,
+            "%s: followers cannot be chained; set them all to follow the same screen",
+            yk_device_id(device));
     }
     return device->kind == YK_KIND_USB || leader->kind == YK_KIND_HDMI ||
-           yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
-                          "%s: a picture does not follow USB; let the USB port follow it",
-                          yk_device_id(device));
+           yk_call_refuse(
+               call, YK_ERROR_KIND_MISMATCH,
+               "%s: a screen cannot follow a USB port; set the port to follow the screen instead",
+               yk_device_id(device));
 }
 
 static bool set_link(struct yk_call *call, const struct yk_device *device, const char *member)
@@ -214,9 +217,10 @@ static bool set_link(struct yk_call *call, const struct yk_device *device, const
         set(call, holder, member, NULL);
     }
     return (device->kind == YK_KIND_USB && other->kind == YK_KIND_HDMI) ||
-           yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
-                          "%s: a USB source belongs to an hdmi source; say it of the USB source",
-                          yk_device_id(device));
+           yk_call_refuse(
+               call, YK_ERROR_KIND_MISMATCH,
+               "%s: \"belongs\" must be set on a USB source and must name an HDMI source",
+               yk_device_id(device));
 }
 
 /* ---- the calls */

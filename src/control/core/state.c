@@ -170,7 +170,7 @@ void yk_control_log(struct yk_control *control, json_t *row)
     while (json_object_size(control->rows) > UNSAVED_ROWS_MAX) {
         json_object_del(control->rows, json_object_iter_key(json_object_iter(control->rows)));
         yk_control_note(control, "log",
-                        "the log has a gap: rows were lost while the database did not work");
+                        "some log entries were lost while the database was unavailable");
     }
     save_soon(control);
 }

@@ -1,4 +1,5 @@
 #include "control/core/switch.h"
+#include "control/core/messages.h"
 
 #include <stdlib.h>
 
@@ -150,7 +151,7 @@ json_t *yk_lock_text(const struct yk_control *control, const json_t *lock)
     json_int_t left_ms = yk_integer_of(lock, "until_ms") - yk_control_wall_ms(control);
     const char *reason = yk_text_of(lock, "reason");
 
-    return json_sprintf("locked by %s for %d min more%s%s", yk_text_of(lock, "by"),
+    return json_sprintf("locked by %s for another %d min%s%s", yk_text_of(lock, "by"),
                         (int)((left_ms + YK_MINUTE_MS - 1) / YK_MINUTE_MS),
                         reason != NULL ? ": " : "", reason != NULL ? reason : "");
 }
@@ -166,20 +167,20 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
         line->before = line->wanted.source =
             yk_id_from(NULL); /* nor may the account learn what it showed */
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_sprintf("%s may not switch it", rights->account));
+                         json_sprintf(YK_MESSAGE_SWITCH_DENIED, rights->account));
     } else if (!yk_is_offered(rights, screen, source)) {
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_sprintf("%s is not offered in its room", yk_device_id(source)));
+                         json_sprintf(YK_MESSAGE_NOT_AVAILABLE, yk_device_id(source)));
     } else if (lock != NULL) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
     } else if (line->wanted.source.size > 0 &&
                (source == NULL || source->role != YK_ROLE_PRODUCER)) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "unknown",
-                         json_sprintf("there is no source %s", line->wanted.source.text));
+                         json_sprintf(YK_MESSAGE_NO_SOURCE, line->wanted.source.text));
     } else if (source != NULL && source->kind != screen->kind) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "kind-mismatch",
-                         json_sprintf("it is %s, and %s is %s", yk_kind_name(screen->kind),
+                         json_sprintf(YK_MESSAGE_KIND_MISMATCH, yk_kind_name(screen->kind),
                                       yk_device_id(source), yk_kind_name(source->kind)));
     } else {
         return true;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "control/core/handlers.h"
+#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
 #include "control/core/views.h"
@@ -40,8 +41,7 @@ static struct yk_switch *begin(struct yk_call *call, const char *what)
         return NULL;
     }
     if (yk_switches_are_many(call->control)) {
-        yk_call_refuse(call, YK_ERROR_WAIT,
-                       "too many switches are under way; try again in a second");
+        yk_call_refuse(call, YK_ERROR_WAIT, YK_MESSAGE_BUSY);
         return NULL;
     }
     request = yk_switch_new(call->control, call->who, what);
@@ -77,16 +77,16 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
         }
         if (json_object_get(line, "screen") == NULL ||
             (json_object_get(line, "source") != NULL) == yk_flag_of(line, "previous")) {
-            return yk_call_refuse(
-                call, YK_ERROR_SYNTAX,
-                "line %zu: give a screen, and either \"source\" (null: none) or \"previous\": true",
-                i + 1);
+            return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                  "line %zu: requires \"screen\" and either \"source\" (null for "
+                                  "none) or \"previous\": true",
+                                  i + 1);
         }
         if (!yk_call_check_word(call, yk_text_of(line, "screen"))) {
             return false;
         }
     }
-    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "no screen is named; give at least one");
+    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "at least one screen is required");
 }
 
 static void add_unknown(struct yk_switch *request, const struct yk_device *screen, const char *word,
@@ -107,21 +107,19 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     struct yk_switch_line *line = yk_switch_find(making->request, screen);
 
     if (++making->matches > MATCHES_MAX) {
-        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
-                              "the patterns name the same screens too often; give fewer");
+        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE, YK_MESSAGE_MANY_MATCHES);
     }
     if (line != NULL) {
         return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
                yk_id_equal(&line->wanted.source, &wanted) ||
-               yk_call_refuse(making->call, YK_ERROR_TWICE,
-                              "%s: is given two sources; name it once, by itself",
+               yk_call_refuse(making->call, YK_ERROR_TWICE, YK_MESSAGE_TWO_SOURCES,
                               yk_device_id(screen));
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
     if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous",
-                         json_string("what it showed before is not known"));
+                         json_string(YK_MESSAGE_NO_PREVIOUS));
     }
     return true;
 }
@@ -261,8 +259,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     struct yk_switch_line *line;
 
     if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
-        add_unknown(undo, NULL, id, before.text,
-                    json_string("this screen does not exist any more"));
+        add_unknown(undo, NULL, id, before.text, json_string("this screen no longer exists"));
         return NULL;
     }
     line = yk_switch_add(undo, screen, before);
@@ -271,7 +268,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
         !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
-                         json_string("somebody else has switched it since"));
+                         json_string("overridden by a later switch"));
     }
     return line->result == YK_RESULT_OPEN ? line : NULL;
 }
@@ -285,7 +282,7 @@ static void undo_last(struct yk_call *call)
     if (last == NULL) {
         yk_call_refuse(
             call, YK_ERROR_NOTHING_TO_UNDO,
-            "no switch of the last 12 h is left to undo here; older ones are in the log");
+            "no switches from the last 12 h left to undo; revert older ones from the log");
     } else if ((undo = begin(call, "undo")) != NULL) {
         undo->undoes = strtoll(last, NULL, 10);
         undo->is_undoable = false;
@@ -329,7 +326,7 @@ static void undo_logged(struct yk_call *call, json_t *result)
 
     if (row == NULL) {
         yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "the log has no such request; give the number of one of its rows");
+                       "no such request in the log; check the request number");
     } else if ((undo = begin(call, "undo")) != NULL) {
         undo->undoes = yk_integer_of(row, "request");
         json_array_foreach (json_object_get(row, "lines"), i, line) {
@@ -342,7 +339,7 @@ static void undo_logged(struct yk_call *call, json_t *result)
             release(call, undo);
         } else {
             yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
-                           "that request has changed no screen; give another one");
+                           "that request did not change any screen");
             yk_switch_free(undo);
         }
     }

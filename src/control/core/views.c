@@ -1,6 +1,7 @@
 #include "control/core/views.h"
 
 #include "base/natural.h"
+#include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
@@ -74,12 +75,12 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     struct yk_node_verdict verdict;
 
     if (peer == NULL) {
-        strcpy(why, "not heard");
+        strcpy(why, "offline");
         return yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
     }
     if (peer->presence == YK_PRESENCE_LIVE && device->role == YK_ROLE_CONSUMER &&
         yk_version_compare(&peer->pairing.version, &device->version) < 0) {
-        strcpy(why, "its driver has not confirmed the picture yet");
+        strcpy(why, "waiting for the screen to confirm the picture");
         return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
     }
     verdict = yk_verdict_of(&site->peers, peer);
@@ -253,8 +254,8 @@ static json_t *view_line(const struct yk_rights *rights, json_t *line)
         return json_incref(line);
     }
     line = json_copy(line);
-    json_object_update_new(
-        line, json_pack("{s:n, s:s}", "source", "text", "the source is not offered in its room"));
+    json_object_update_new(line, json_pack("{s:n, s:s}", "source", "text",
+                                           "the source is not available in this room"));
     return line;
 }
 
@@ -264,7 +265,14 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     size_t i;
 
     if (rights->rooms == NULL) {
-        return json_incref(row);
+        json_t *summary = yk_edit_summary(rights->control, row);
+
+        if (summary == NULL) {
+            return json_incref(row);
+        }
+        view = json_copy(row);
+        json_object_set_new(view, "summary", summary);
+        return view;
     }
     lines = json_array();
     json_array_foreach (json_object_get(row, "lines"), i, line) {

@@ -112,7 +112,8 @@ struct yk_mdns *yk_mdns_start(const char *site, struct yk_endpoint endpoint)
     mdns->endpoint = endpoint;
     yk_label_clean(mdns->site, sizeof mdns->site, site, "yoke");
     if ((error = pthread_create(&thread, NULL, run, mdns)) != 0) {
-        yk_log(YK_LOG_WARNING, "videohub: is not announced by mDNS: %s; give panels its address",
+        yk_log(YK_LOG_WARNING,
+               "videohub: mDNS announcement failed: %s; enter the address on each panel manually",
                strerror(error));
         free(mdns);
         return NULL;

@@ -19,8 +19,7 @@ static uint64_t now_ms(const struct yk_panel *panel)
 
 void yk_panel_end(struct yk_panel *panel, const char *why)
 {
-    yk_log(YK_LOG_WARNING, "%s: %s is disconnected: %s", panel->caller.surface, panel->address,
-           why);
+    yk_log(YK_LOG_WARNING, "%s: disconnected %s: %s", panel->caller.surface, panel->address, why);
     panel->input[0] = 0;
     panel->has_ended = true;
 }
@@ -51,7 +50,7 @@ static void receive(struct yk_panel *panel)
     }
     *at = 0;
     if (!panel->has_begun && is_from_browser(panel->input)) {
-        yk_panel_end(panel, "it speaks HTTP or TLS; the page has a port of its own");
+        yk_panel_end(panel, "received HTTP or TLS; the web interface uses a different port");
     }
 }
 
@@ -62,7 +61,7 @@ bool yk_panel_line(struct yk_panel *panel, const char *ends, char line[YK_PANEL_
 
     if (*end == 0) {
         if (size == YK_PANEL_LINE_MAX) {
-            yk_panel_end(panel, "it sends a line without an end; end each one with LF");
+            yk_panel_end(panel, "line too long; terminate each line with LF");
         }
         return false;
     }
@@ -204,15 +203,16 @@ uint64_t yk_panel_serve(struct yk_panel *panel, bool may_read)
             is_finished = may_read && panel->has_ended && json_array_size(panel->requests) == 0;
             wait_ms = UINT64_MAX;
         } else if (panel->has_hung_up && ++panel->leftovers == YK_PANEL_BURST) {
-            yk_panel_end(panel,
-                         "it has hung up before its requests were done; wait for the answers");
+            yk_panel_end(
+                panel,
+                "client closed the connection with requests pending; it must wait for the replies");
         }
     }
     if (!flush(panel)) {
         wait_ms = UNREAD_MS / 10;
         is_finished = now_ms(panel) > panel->sent_at_ms + UNREAD_MS;
         if (is_finished) {
-            yk_panel_end(panel, "it does not read what it is sent; let it connect again");
+            yk_panel_end(panel, "client stopped reading replies; it must reconnect");
         }
     }
     if (is_finished) {

@@ -83,11 +83,12 @@ static void admit(struct yk_panels *panels, int fd, struct in_addr peer)
         from_there += yk_text_is(panel->address, address);
     }
     if (!is_allowed(panels->settings, peer)) {
-        yk_log(YK_LOG_WARNING, "%s: %s may not connect; if it is a panel, add it to %s.allow", name,
+        yk_log(YK_LOG_WARNING,
+               "%s: rejected connection from %s; if it is a panel, add it to %s.allow", name,
                address, name);
     } else if (count >= PANELS_MAX || from_there >= AN_ADDRESS_MAX) {
-        yk_log(YK_LOG_WARNING, "%s: too many connections, %u of %u from %s; close some", name,
-               from_there, count, address);
+        yk_log(YK_LOG_WARNING, "%s: too many connections (%u of %u are from %s); close unused ones",
+               name, from_there, count, address);
         send(fd, too_many, strlen(too_many), MSG_NOSIGNAL);
     } else {
         yk_panel_open(panels, fd, address);
@@ -100,7 +101,8 @@ static void report_shortage(struct server *server, int error)
 {
     struct yk_refusal why;
 
-    yk_refuse(&why, YK_EXIT_NOT_YET, "%s: accepts no more panels: %s; free memory and descriptors",
+    yk_refuse(&why, YK_EXIT_NOT_YET,
+              "%s: cannot accept connections: %s; check memory and the open file limit",
               server->panels.surface.name, strerror(error));
     stop_listening(server);
     yk_surface_report(&server->panels.surface, why.text);
@@ -170,13 +172,15 @@ static void open_server(struct yk_surface *surface)
         start_listening(server);
         return;
     case YK_MATRIX_NO_DATABASE:
-        yk_refuse(&why, YK_EXIT_NOT_YET, "%s: stays closed without the database; repair that first",
+        yk_refuse(&why, YK_EXIT_NOT_YET,
+                  "%s: disabled while the database is unavailable; repair the database",
                   surface->name);
         break;
     case YK_MATRIX_NO_ACCOUNT:
-        yk_refuse(&why, YK_EXIT_NOT_YET,
-                  "%s: stays closed without the account %s; run: yoke account %s --role operator",
-                  surface->name, account, account);
+        yk_refuse(
+            &why, YK_EXIT_NOT_YET,
+            "%s: disabled because account %s does not exist; run: yoke account %s --role operator",
+            surface->name, account, account);
         break;
     }
     disconnect_all(server);

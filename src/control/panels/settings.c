@@ -21,11 +21,10 @@ static bool read_allow(struct yk_panel_settings *settings, const json_t *list,
         }
     }
     settings->allow_count = count;
-    return wrong == NULL ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s.allow: %s does not name the panels; list 1 to %d addresses, like "
-                     "[\"10.0.9.21\"], or leave it out for this host only",
-                     settings->name, YK_SHOWN(wrong), YK_ALLOW_MAX);
+    return wrong == NULL || yk_refuse(why, YK_EXIT_CONFIG,
+                                      "%s.allow: invalid value %s; list 1 to %d addresses, such as "
+                                      "[\"10.0.9.21\"], or omit it to allow this host only",
+                                      settings->name, YK_SHOWN(wrong), YK_ALLOW_MAX);
 }
 
 bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *root,

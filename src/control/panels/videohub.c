@@ -147,8 +147,8 @@ static void write_due(struct yk_panel *panel)
     }
     if (is_new && (inputs < matrix->inputs || outputs < matrix->outputs)) {
         yk_log(YK_LOG_WARNING,
-               "videohub: has no place for screens above %d and sources above %d; give them lower "
-               "numbers, or use the line protocol",
+               "videohub: screen numbers above %d and source numbers above %d are not supported; "
+               "renumber them, or use the line protocol",
                YK_LABELS_MAX, YK_LABELS_MAX - 1);
     }
 }
@@ -333,7 +333,7 @@ static bool read_block(struct yk_panel *panel)
             read_header(hub, line);
         }
         if ((hub->size += strlen(line)) > BLOCK_BYTES_MAX) {
-            yk_panel_end(panel, "it sends a block without an end; end each one with an empty line");
+            yk_panel_end(panel, "block too long; terminate each block with an empty line");
         }
     }
     return false;
@@ -343,7 +343,7 @@ const struct yk_dialect yk_dialect_videohub = {
     .size = sizeof(struct videohub),
     .too_many =
         PREAMBLE "VIDEOHUB DEVICE:\nDevice present: false\nReason: too many connections\n\n",
-    .if_held = "Companion listens on 9990 itself while its Videohub panel surface is on",
+    .if_held = "Companion also listens on port 9990 when its Videohub panel surface is enabled",
     .is_announced = true,
     .read = read_block,
     .answered = answered,

@@ -238,7 +238,7 @@ START_TEST(a_document_serves_again_for_a_moment)
     }
     ck_assert_uint_ge(now_ms() - begun, 300); /* each served for 100 ms */
     ck_assert_str_eq(get("/", 200), "a page");
-    ck_assert_str_eq(get("/short/", 404), "404: there is nothing of that name\n");
+    ck_assert_str_eq(get("/short/", 404), "404: not found\n");
     table->close(http);
 }
 END_TEST

@@ -57,7 +57,7 @@ START_TEST(an_admin_ends_a_lock_with_a_reason_and_the_owner_is_told)
     CALL("root DELETE /locks/tv-1 {'reason':'fire drill'}", "ok");
     ck_assert_str_eq(events_of("anna"), "screen tv-1, -lock tv-1, switch unlock");
     bar_control(true);
-    STATE("anna", "notes", "text", YK_CONTROL_OPEN " root has ended the lock of anna: fire drill");
+    STATE("anna", "notes", "text", YK_CONTROL_OPEN " root removed anna's lock: fire drill");
     STATE("marc", "notes", "what", "open");
     CALL("anna DELETE /locks/tv-1", "404 unknown");
 }
