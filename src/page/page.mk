@@ -1,6 +1,6 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js $(addprefix control/,model.js words.js server.js frame.js switching.js)
+CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js server.js frame.js problems.js switching.js)
 CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens
@@ -14,8 +14,8 @@ CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Monitoring
-MONITOR_SCRIPTS := $(addprefix monitor/,model.js nodes.js panels.js view.js)
-CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/tab.js
+MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js view.js)
+CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/authors.js monitor/tab.js
 CONTROL_STYLES += monitor/monitor.css
 
 CONTROL_SCRIPTS += control/main.js
@@ -33,7 +33,7 @@ $(BUILD)/control/page.o: $(CONTROL_PAGE)
 # `yoke snoop --http` serves Monitoring alone.
 SNOOPER_PAGE := $(addprefix $(BUILD)/page/snooper/,index.html page.css page.js icon.svg)
 
-$(BUILD)/page/snooper/page.js: $(addprefix src/page/,common/dom.js $(MONITOR_SCRIPTS) monitor/snooper.js)
+$(BUILD)/page/snooper/page.js: $(addprefix src/page/,common/dom.js common/labels.js $(MONITOR_SCRIPTS) monitor/snooper.js)
 $(BUILD)/page/snooper/page.css: $(addprefix src/page/,common/base.css common/frame.css monitor/monitor.css)
 $(BUILD)/page/snooper/index.html: src/page/monitor/index.html
 $(BUILD)/page/snooper/icon.svg: src/page/common/icon.svg

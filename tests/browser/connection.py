@@ -8,7 +8,7 @@ from case import equal, true
 from lab import OUTSIDE, ROOT
 from venue import Person, Venue
 
-LOST = "No connection to the server since HH:MM. Screens keep their pictures; you see how it was then. Trying again by itself."
+LOST = "Connection lost at HH:MM. Screens keep playing. Showing the last known state. Reconnecting automatically."
 PASSWORD = "a long password"
 
 
@@ -31,7 +31,7 @@ def test_the_page_outlasts_its_server_and_a_night(lab):
         anna.press("Grill")
         venue.control.process.signal(signal.SIGSTOP)
         anna.wait_text("#bars", LOST)
-        anna.wait_answer("To look at only Switching comes back with the server")
+        anna.wait_answer("View only Reconnecting to the server")
         equal(anna.texts("#actions button:not([aria-disabled]), #sources button:not([aria-disabled]), .selected"), [], "usable")
         venue.control.process.signal(signal.SIGCONT)
         anna.wait_status("live")
@@ -75,11 +75,11 @@ def test_people_sign_in_and_are_signed_out(lab):
         manifest = anna.devtools("Page.getAppManifest")
         equal((manifest["errors"], json.loads(manifest["data"])["display"]), ([], "fullscreen"), "for a home screen")
         venue.put("accounts", "Anna", password=PASSWORD)
-        anna.wait_text("#bars", "You are signed out. You see how it was then.")
-        anna.wait_answer("To look at only Sign in to switch")
+        anna.wait_text("#bars", "Signed out. Showing the last known state.")
+        anna.wait_answer("View only Sign in to switch")
         anna.press("Sign in")
-        equal(sign_in(anna, "Anna", "wrong"), "Name or password is wrong.", "a wrong password")
-        anna.press("Stay signed in: this is a panel")
+        equal(sign_in(anna, "Anna", "wrong"), "Incorrect username or password.", "a wrong password")
+        anna.press("Stay signed in (shared panel)")
         anna.keys("Tab", "Till")
         anna.audit("the sign-in")
         sign_in(anna, "Anna", PASSWORD)
@@ -91,11 +91,11 @@ def test_people_sign_in_and_are_signed_out(lab):
         anna.wait_text("#sign-in", "Sign in to yoke")
         true("Grill" not in anna.run("return document.body.textContent"), "nothing of the site is left")
         anna.open(anna.home + "#token=" + "0" * 32)
-        anna.wait_text("#sign-in", "This link does not work any more.")
-        anna.wait("that it is too often", lambda: sign_in(anna, "Anna", "wrong").startswith("Too many tries. Wait "))
+        anna.wait_text("#sign-in", "This link is no longer valid.")
+        anna.wait("that it is too often", lambda: sign_in(anna, "Anna", "wrong").startswith("Too many attempts. Try again in "))
         anna.devtools("Page.addScriptToEvaluateOnNewDocument", source="delete window.HTMLDialogElement")
         anna.open(anna.home + "?old")
-        anna.wait_text("body", "It needs JavaScript, and Chrome or Edge")
+        anna.wait_text("body", "requires JavaScript and at least Chrome")
 
 
 def test_the_demo_stays_and_its_address_is_signed_in(lab):
@@ -104,7 +104,7 @@ def test_the_demo_stays_and_its_address_is_signed_in(lab):
     demo.wait_log("Ctrl+C")
     with Person(lab, host) as guest:
         guest.open(re.search(r"http://\S+", demo.log())[0])
-        guest.wait_text(".troubles", "1 in trouble")
+        guest.wait_text(".troubles", "1 problem")
         guest.does("[data-screen='*'] [data-source=music]", answer="Done All screens: Music")
     demo.signal(signal.SIGINT)
     equal(demo.wait(), 0, "its end")

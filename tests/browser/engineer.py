@@ -73,14 +73,14 @@ def test_the_grid_switches_at_once_or_on_take(lab):
     with venue.page() as anna:
         anna.tab("grid")
         press(anna, ("Bar (3)", "Satellite"))
-        anna.wait_answer("2 of 3 switched Bar TV 1: locked by root until HH:MM.")
+        anna.wait_answer("2 of 3 switched Bar TV 1: locked by root until HH:MM")
         anna.wait_text(at(anna, "Bar (3)", "Satellite"), "2")
         anna.click(at(anna, "TV 2", "Keyboard") + "[aria-disabled]")
-        anna.wait_answer("Bar TV 2: USB, not a picture.")
+        anna.wait_answer("Bar TV 2: requires a video source")
 
-        press(anna, "Hold, then take", ("TV 2", "No source"), ("Terrace (2)", "News"), ("Right", "News"))
+        press(anna, "Queue changes", ("TV 2", "No source"), ("Terrace (2)", "News"), ("Right", "News"))
         anna.wait_text(at(anna, "Terrace (2)", "News"), "+1")
-        anna.wait_answer("2 screens held: now press Take Bar TV 2: No source. Terrace Left: News")
+        anna.wait_answer("2 screens queued: press Take Bar TV 2: No source Terrace Left: News")
         equal(len(switches(venue)), 1, "requests before Take")
         anna.tap("Take")
         anna.wait_answer("Done")
@@ -91,7 +91,7 @@ def test_the_grid_switches_at_once_or_on_take(lab):
         wait_shows(venue, "satellite", "bar-tv-2")
         wait_shows(venue, None, "terrace-left")
 
-        anna.press("Hold, then take")
+        anna.press("Queue changes")
         anna.keys("Tab", "Tab", "Tab", "PageUp", "End", "l")
         anna.wait_answer("Terrace Left \u2190 No source")
         anna.keys("Down", "Home", "Right", "Enter")
@@ -115,12 +115,12 @@ def test_a_salvo_is_edited_tried_run_and_recorded(lab):
 
     with venue.page(rooms=list(ROOMS)) as anna:
         anna.tab("salvos")
-        anna.wait_answer("5 screens This account may not change it.")
-        with dialog(anna, "New salvo"):
+        anna.wait_answer("5 screens This account cannot edit this preset.")
+        with dialog(anna, "New preset"):
             anna.keys("close")
             choose(anna, "Satellite")
             press(anna, "All screens", "Save")
-            anna.wait_text("dialog", "Close: that name is taken")
+            anna.wait_text("dialog", "The name Close is already in use")
             write(anna, "Name", "a/b?")
         anna.wait_text(".listing", "All of Terrace Satellite")
         write(anna, "Name", "Match")
@@ -128,35 +128,35 @@ def test_a_salvo_is_edited_tried_run_and_recorded(lab):
             anna.press("TV 10")
             choose(anna, "News")
         anna.wait_text(".listing", "The rest of Bar Satellite")
-        with dialog(anna, ("All of Terrace", "Change")):
+        with dialog(anna, ("All of Terrace", "Edit")):
             choose(anna, "News")
         equal(lines(), {"room:Bar": "satellite", "room:Terrace": "news", "bar-tv-10": "news"}, "the lines")
 
-        press(anna, "Ask before it runs", "Dry run")
-        anna.wait_answer("Dry run: nothing was switched 1 locked, 1 not reached, 2 would switch, 1 there already.")
-        anna.wait_text(".listing", "Bar TV 1 Satellite Locked by root until HH:MM: will stay Terrace Right News Not reached: follows "
-                       "when it is back Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite Is there already")
+        press(anna, "Confirm before running", "Dry run")
+        anna.wait_answer("Dry run: nothing was switched 1 locked, 1 offline, 2 would switch, 1 unchanged.")
+        anna.wait_text(".listing", "Bar TV 1 Satellite Locked by root until HH:MM, will not switch Terrace Right News Offline, will switch "
+                       "when it reconnects Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite No change")
         equal(len(switches(venue)), 1, "requests before Run")
-        anna.wait_text(".chooser", "asks first")
+        anna.wait_text(".chooser", "with confirmation")
         # Both presses in one script: a stalled machine would let the question end between them.
         equal(anna.run("const run = document.querySelector('.salvo-run'); run.click(); renderFrame();"
-                       "const question = run.innerText; run.click(); return question"), "Sure?", "after one press")
+                       "const question = run.innerText; run.click(); return question"), "Confirm", "after one press")
         anna.wait_answer("3 of 5 switched")
-        anna.wait_text(".listing", "Bar TV 10; Terrace Left News Switched Bar TV 2 Satellite Was there already")
+        anna.wait_text(".listing", "Bar TV 10; Terrace Left News Switched Bar TV 2 Satellite No change")
         wait_shows(venue, "news", "bar-tv-10", "terrace-left")
         equal(len(switches(venue)), 2, "requests after Run")
 
-        anna.press("Back to the lines")
+        anna.press("Back to preset")
         # A screen that was forgotten does not stand in the way of the next edit.
         venue.put("salvos", "Match", lines=[{"screen": key, "source": value} for key, value in {**lines(), "terrace-right": None}.items()])
         venue.put("screens", "terrace-right", number=None)
-        anna.wait_text(".listing", "There is no such screen")
+        anna.wait_text(".listing", "Screen not found")
         press(anna, ("All of Terrace", "Remove"))
         anna.wait_text(".chooser", "Match 3 screens")
         with dialog(anna, "Record", "Record"):
             anna.press("TV 1")
         equal(lines(), {"bar-tv-2": "satellite", "bar-tv-10": "news"}, "what was recorded")
-        press(anna, "Delete this salvo", "Delete")
+        press(anna, "Delete preset", "Delete")
         anna.wait("no Match", lambda: "Match" not in anna.text(".chooser"))
 
 
@@ -170,23 +170,23 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
         venue.put("sources", "news", note=str(number))
     with venue.page() as anna:
         anna.tab("log")
-        anna.wait_answer("The newest 100 entries")
-        anna.press("Older")
+        anna.wait_answer("Latest 100 entries")
+        anna.press("Load more")
         anna.wait_text(".listing", "Bar TV 10 News Done")
         write(anna, "[type=search]", "root tv 1")
         anna.wait("two rows", lambda: len(anna.texts("#tab-log tbody tr")) == 2)
-        press(anna, ("Satellite", "Put back"))
+        press(anna, ("Satellite", "Revert"))
         anna.wait_answer("Undone Bar TV 1: News")
         wait_shows(venue, "news", "bar-tv-1")
 
         write(anna, "[type=search]", " ")
-        anna.press("Only what failed")
-        anna.wait_answer("Nothing found")
+        anna.press("Failures only")
+        anna.wait_answer("No matching entries")
         venue.control.call("PUT", "/locks", {"screens": ["terrace-left"]})
         case.pair(venue.agents["terrace-left"], "terrace-left", "news")
-        anna.wait_text(".listing", 'Terrace =1+1,"<b> News Went past a lock')
+        anna.wait_text(".listing", 'Terrace =1+1,"<b> News Lock bypassed')
         anna.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(lab.dir))
-        anna.press("Save as CSV")
+        anna.press("Export CSV")
         file = lab.dir / "yoke-log.csv"
         text = wait_for("the file", lambda: file.exists() and file.read_text("utf-8-sig"))
         equal([(row["screen_name"], row["source"], row["past_lock"]) for row in csv.DictReader(text.splitlines())],
@@ -195,7 +195,7 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
 
 def name_the_site(admin):
     write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
-    admin.wait("a name for each", lambda: "without" not in admin.text(".chooser > *"))
+    admin.wait("a name for each", lambda: "unnamed" not in admin.text(".chooser > *"))
     admin.press("2. Rooms")
     for room in ("Bar", "Terace"):
         with dialog(admin, "New room"):
@@ -210,7 +210,7 @@ def name_the_site(admin):
     with dialog(admin, ("enc-5", "All rooms")):
         admin.press("Bar")
     admin.press("2. Rooms")
-    with dialog(admin, ("Terace", "Change")):
+    with dialog(admin, ("Terace", "Edit")):
         write(admin, "Name", "Terrace")
     admin.wait_text(".listing", "Terrace TV 9-12")
 
@@ -223,17 +223,17 @@ def test_an_installers_afternoon(lab):
                                for stem, role, many in (("dec", "consumer", 12), ("enc", "producer", 5)) for number in range(many)])
     with venue.page("admin", "admin", size=(1280, 800)) as admin:
         admin.tab("setup")
-        admin.wait_text(".chooser", "12 screens, 12 without a name")
+        admin.wait_text(".chooser", "12 screens, 12 unnamed")
         name_the_site(admin)
-        admin.press("Salvos")
+        admin.press("Presets")
         for name, source in (("Open", "Sport"), ("Close", "No source")):
-            with dialog(admin, "New salvo"):
+            with dialog(admin, "New preset"):
                 admin.keys(name)
                 choose(admin, source)
                 admin.press("All screens")
             admin.wait_text(".chooser", name)
-        admin.wait_text(".chooser", "Close 12 screens, asks first Open 12 screens New")
-        press(admin, "Set up", "4. Accounts", "New tablet or panel")
+        admin.wait_text(".chooser", "Close 12 screens, with confirmation Open 12 screens New")
+        press(admin, "Setup", "4. Accounts", "New tablet or panel")
         admin.keys("Terrace tablet")
         press(admin, "Terrace", "Save")
         admin.media(prefers_color_scheme="dark")
@@ -247,7 +247,7 @@ def test_an_installers_afternoon(lab):
         tablet.devtools("Network.clearBrowserCookies")
         tablet.open(link)
         tablet.wait_text("#tabs", "Rovers v United")
-        true("Laptop" not in tablet.text("#tabs") and "Set up" not in tablet.texts("#pages a"), "it has only what is its own")
+        true("Laptop" not in tablet.text("#tabs") and "Setup" not in tablet.texts("#pages a"), "it has only what is its own")
         tablet.tap("Open")
         wait_shows(venue, "enc-1", "dec-9", "dec-10", "dec-11", "dec-12")
         wait_shows(venue, None, "dec-8")
@@ -261,25 +261,25 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
     venue.put("screens", "bar-tv-2", number=2)
     with venue.page("admin", "admin") as admin:
         admin.tab("setup/rooms")
-        with dialog(admin, "Order of rooms"):
-            admin.press("Terrace up")
+        with dialog(admin, "Reorder rooms"):
+            admin.press("Move Terrace up")
         admin.wait_text(".listing tr:first-child", "Terrace")
-        with dialog(admin, ("Bar", "Order of screens")):
-            admin.press("TV 10 up")
+        with dialog(admin, ("Bar", "Reorder screens")):
+            admin.press("Move TV 10 up")
             admin.keys("Enter")
         admin.wait_text(".listing", "Bar TV 10, 1-2")
         admin.press("3. Sources")
-        with dialog(admin, ("keys", "Belongs to nothing")):
+        with dialog(admin, ("keys", "Not linked")):
             choose(admin, "News")
         admin.press("1. Screens")
-        with dialog(admin, ("port", "Nothing")):
+        with dialog(admin, ("port", "None")):
             choose(admin, "Bar TV 2")
 
         write(admin, "[aria-label='Number of bar-tv-2']", "x", "Enter")
-        admin.wait_answer("Not saved bar-tv-2: give a number from 1 to 9999.")
+        admin.wait_answer("Not saved bar-tv-2: enter a number from 1 to 9999.")
         write(admin, "[aria-label='Name of bar-tv-2']", "dropped", "Escape", "Tab", "7")
         venue.agents["bar-tv-2"].stop()
-        admin.wait_text(".listing", "Not reached")  # which has not disturbed the typing
+        admin.wait_text(".listing", "Offline")  # which has not disturbed the typing
         admin.keys("7", "Enter")
         wait_device(venue, "bar-tv-2", number=77)
         with dialog(admin, ("bar-tv-2", "Replace"), "Replace"):
@@ -287,7 +287,7 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
         wait_device(venue, "spare", number=77, name="TV 2", room="Bar")
         venue.control.switch(["spare"], "news")
         wait_shows(venue, "keys", "port")
-        admin.wait("that names are asked for", lambda: admin.press("Show names on the screens") or
+        admin.wait("that names are asked for", lambda: admin.press("Identify all screens") or
                    heard.select("evt", where=lambda body: body["event"] == "identify"))
 
 
@@ -298,7 +298,7 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         person.open("about:blank")
         person.devtools("Network.clearBrowserCookies")
         person.open(person.home + "#grid")
-        write(person, "Name", "Lee", "Tab", password, "Enter")
+        write(person, "Username", "Lee", "Tab", password, "Enter")
         person.wait_status("live")
 
     venue.put("accounts", "Old", role="viewer", password="a thief's")
@@ -307,30 +307,30 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         person.press("4. Accounts")
         person.wait_answer("You have no password yet")
         press(person, ("Old", "New link"))
-        person.press("Make the link")
-        person.wait_text("dialog", "Link of Old")
+        person.press("Create link")
+        person.wait_text("dialog", "Sign-in link for Old")
         person.keys("Escape")
         person.wait_text(".listing", "Old Viewer All Link")
         with dialog(person, ("Old", "Delete"), "Delete"):
             person.wait_text("dialog", "Delete Old?")
         venue.control.call("GET", "/accounts/Old", status=404)
-        with dialog(person, "New person"):
+        with dialog(person, "New user"):
             person.keys("Lee", "Tab", "first secret", "Tab", "first secret")
-        with dialog(person, ("Lee", "Change")):
-            choose(person, "Viewer: only looks")
+        with dialog(person, ("Lee", "Edit")):
+            choose(person, "Viewer: view only")
             person.press("Bar")
         person.wait_text(".listing", "Lee Viewer Bar Password")
 
         sign_in_again("first secret")
         person.press("#person > summary")
-        with dialog(person, "Change my password"):
+        with dialog(person, "Change password"):
             person.keys("second secret", "Tab", "second secre", "Enter")
-            person.wait_text("dialog", "The two passwords differ")
+            person.wait_text("dialog", "The passwords do not match")
             person.keys("t")
-        person.wait_answer("Saved Lee has a new password.")
+        person.wait_answer("Saved Changed the password for Lee.")
         person.wait_status("live")
         sign_in_again("second secret")
         press(person, ("TV 1", "News"))
-        person.wait_answer("This account may only look.")
+        person.wait_answer("This account cannot switch screens.")
         person.open(person.home + "#token=" + "0" * 32)
-        person.wait_text("#bars", "That link did not work. You are still signed in as Lee.")
+        person.wait_text("#bars", "That sign-in link is no longer valid. You are still signed in as Lee.")

@@ -7,20 +7,30 @@ from venue import SIZES, Venue
 # The name of a state: its address, what is pressed, and what is then in the answer box.
 STATES = {
     "grid": ("grid", [], ""),
-    "grid-held": ("grid", ["Hold, then take", ("TV 3", "Satellite 2"), ("TV 4", "Satellite 3")], "2 screens held"),
-    "salvo-editor": ("salvos", ["Match day"], "saved at once"),
-    "salvo-line": ("salvos", ["Change"], ""),
+    "grid-held": ("grid", ["Queue changes", ("TV 3", "Satellite 2"), ("TV 4", "Satellite 3")], "2 screens queued"),
+    "salvo-editor": ("salvos", ["Match day"], "saved automatically"),
+    "salvo-line": ("salvos", ["Edit"], ""),
     "salvo-dry-run": ("salvos", ["Dry run"], "nothing was switched"),
     "salvo-report": ("salvos", ["Run"], "Run at"),
     "log": ("log", [], "entries"),
-    "setup-rooms": ("setup/rooms", [], "Rooms group"),
-    "setup-order": ("setup/rooms", ["Order of rooms"], ""),
+    "setup-rooms": ("setup/rooms", [], "Group screens"),
+    "setup-order": ("setup/rooms", ["Reorder rooms"], ""),
     "setup-screens": ("setup/screens", [], "each screen"),
     "setup-successor": ("setup/screens", ["Replace"], ""),
     "setup-sources": ("setup/sources", [], "each source"),
     "setup-accounts": ("setup/accounts", [], "no password"),
-    "setup-person": ("setup/accounts", ["New person"], ""),
-    "setup-link": ("setup/accounts", ["New link", "Make the link", ".link-text"], ""),
+    "setup-person": ("setup/accounts", ["New user"], ""),
+    "setup-link": ("setup/accounts", ["New link", "Create link", ".link-text"], ""),
+    "setup-new-link": ("setup/accounts", ["New link"], ""),
+    "setup-password": ("setup/accounts", ["Password"], ""),
+    "setup-room": ("setup/rooms", ["New room"], ""),
+    "setup-delete": ("setup/rooms", ["Delete"], ""),
+    "setup-follows": ("setup/screens", ["None"], ""),
+    "setup-available": ("setup/sources", ["All rooms"], ""),
+    "setup-linked": ("setup/sources", ["Not linked"], ""),
+    "salvo-record": ("salvos", ["Record"], ""),
+    "monitoring": ("monitoring", [".monitor-sums"], None),
+    "monitoring-details": ("monitoring", ["#monitor-attention button"], None),
 }
 
 
@@ -39,7 +49,8 @@ def states(admin, names=STATES):
         admin.resize(SIZES[1])
         admin.tab(address)
         press(admin, *presses)
-        admin.wait_answer(answer)
+        if answer is not None:
+            admin.wait_answer(answer)
         yield name
         admin.keys("Escape")
 
@@ -57,7 +68,7 @@ def test_nothing_is_too_pale_too_small_or_cut(lab):
     with venue.page("admin", "admin") as admin:
         for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "setup-sources"]):
             admin.media(prefers_color_scheme="light")
-            admin.audit(name)
+            admin.audit(name, long_names=["W" * 64])
             admin.resize(SIZES[2])
             admin.media(prefers_color_scheme="dark")
-            admin.audit(f"{name} on a phone", axe=False)
+            admin.audit(f"{name} on a phone", axe=False, long_names=["W" * 64])

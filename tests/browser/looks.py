@@ -44,8 +44,8 @@ def test_names_are_text_and_break_no_layout(lab):
             anna.wait_text("[data-screen=consumer-4]", NAMES[4])
             for size in SIZES:
                 anna.resize(size)
-                anna.audit(f"{address} at {size}", axe=False)
-        anna.does("[data-screen=consumer-3]", answer=f"Shows \u2068{NAMES[3]}\u2069.")
+                anna.audit(f"{address} at {size}", axe=False, long_names=["W" * 32, *NAMES[1:]])
+        anna.does("[data-screen=consumer-3]", answer=f"Showing \u2068{NAMES[3]}\u2069.")
         anna.does("[data-source=producer-4]", answer=f"Done \u2068{NAMES[3]}\u2069: {NAMES[4]}")
         anna.does("#salvo-buttons [title^='<img']", answer=f"{NAMES[4]}: done")
         equal(anna.texts("img[src=x]"), [], "markup")

@@ -14,9 +14,9 @@ def test_it_shows_82_nodes_by_their_names_to_those_with_all_rooms(lab):
         venue.control.switch(["*"], "satellite-3")
         venue.crowd.fail("bar-tv-7", "error", "no display")
         venue.crowd.fail("bar-tv-15", "pending", "no datagram of the stream has come yet")
-        anna.wait_text(card("restaurant-tv-10"), "Restaurant TV 10 Shows Stage camera")
-        anna.wait_text("#monitor-attention", "Bar TV 7 Error: no display")
-        anna.wait_text("#monitor-switches", "\u2192 Stage camera active")
+        anna.wait_text(card("restaurant-tv-10"), "Restaurant TV 10 Showing Stage camera")
+        anna.wait_text("#monitor-attention", "Bar TV 7 Failed: no display")
+        anna.wait_text("#monitor-switches", "\u2192 Stage camera Switched")
         anna.wait("all in view", lambda: len(cards(anna)) == 82 and all_in_view(anna))
         for size in SIZES:
             anna.size(*size)
@@ -24,7 +24,7 @@ def test_it_shows_82_nodes_by_their_names_to_those_with_all_rooms(lab):
         anna.size(*SIZES[0])
 
         venue.control.host.unplug()
-        anna.wait_text(".alert.grave", "The monitoring host itself is cut off")
+        anna.wait_text(".alert.grave", "The monitoring host is offline")
         equal(cards(anna, "look"), ["unknown"] * 82, "with the cable out")
         anna.wait("the cause, once", lambda: sum("has no carrier" in text for text in anna.texts(".alert")) == 1)
         venue.control.host.plug()
@@ -35,7 +35,7 @@ def test_it_shows_82_nodes_by_their_names_to_those_with_all_rooms(lab):
         equal(painted(anna, "good"), [], "green without the server")
         venue.crowd.stop("bar-tv-2")
         venue.control.start()
-        anna.wait_text("#monitor-attention", "Bar TV 2 Not heard")
+        anna.wait_text("#monitor-attention", "Bar TV 2 Offline")
 
         venue.put("accounts", "Anna", rooms=["Bar"])
         anna.wait("no such tab", lambda: anna.text("#tab-monitoring") is None and not anna.texts("a[href='#monitoring']"))

@@ -25,14 +25,14 @@ def test_a_card_says_what_its_screen_shows_and_what_became_of_its_node(lab):
         for _ in range(3):
             exits(dec.yoke("unpair", "dec", "--timeout", "60"), 0, "unpair")
             case.pair(dec, "dec", "enc")
-        seen.wait_text(card("dec"), "Shows Lobby player")
-        seen.wait_text(card("enc"), "For 1 screen")
+        seen.wait_text(card("dec"), "Showing Lobby player")
+        seen.wait_text(card("enc"), "On 1 screen")
         seen.wait("the link", lambda: links(seen) == ["active"])
-        seen.wait("no alarm after six switches", lambda: "All is well" in seen.text(".monitor-sums") and not seen.texts(".alert"))
+        seen.wait("no alarm after six switches", lambda: "No problems" in seen.text(".monitor-sums") and not seen.texts(".alert"))
         enc.kill()
-        seen.wait_text("#monitor-attention", "Lobby player Lost: last seen")
-        seen.wait_text(card("dec"), "Waits for Lobby player")
-        seen.wait("what is read out", lambda: "Lobby player: Lost" in seen.text(".monitor-announcement"))
+        seen.wait_text("#monitor-attention", "Lobby player Offline: last seen")
+        seen.wait_text(card("dec"), "Source offline Waiting for Lobby player")
+        seen.wait("what is read out", lambda: "Lobby player: Offline" in seen.text(".monitor-announcement"))
         enc.start()
         wait_look(seen, "dec", "active")
 
@@ -49,23 +49,23 @@ def test_a_screen_that_still_connects_is_neither_green_nor_an_alarm(lab):
         seen.wait("the switch", lambda: switch("tv-1", "sat-1") and look(seen, "tv-1") == "switching" and
                   not seen.texts("#monitor-attention button") and set(painted(seen, "good")) == {"sat-1"})
         seen.wait("another", lambda: switch("nobody", "sat-1") and "nobody" in seen.text("#monitor-switches"))
-        seen.wait_text("#monitor-attention", "TV 1 Waiting: connecting")
-        seen.wait_text("#monitor-switches", "nobody \u2192 Satellite 1 unanswered")
+        seen.wait_text("#monitor-attention", "TV 1 No picture: connecting")
+        seen.wait_text("#monitor-switches", "nobody \u2192 Satellite 1 No response")
         crowd.refusals["tv-1"] = "kind-mismatch"
-        seen.wait("a refusal", lambda: switch("tv-1", "kvm") and "refused (kind-mismatch)" in seen.text("#monitor-switches"))
+        seen.wait("a refusal", lambda: switch("tv-1", "kvm") and "Rejected (video and USB cannot be mixed)" in seen.text("#monitor-switches"))
         crowd.fail("tv-1", "active", "18 % of its packets are lost")
-        seen.wait_text(card("tv-1"), "Disturbed: Satellite 1 18 %")
+        seen.wait_text(card("tv-1"), "Packet loss Set to Satellite 1")
 
 
 def test_without_a_state_nothing_is_green_and_it_comes_back(lab):
     watch = Monitor(lab)
     with page(watch) as seen:
-        seen.wait_text(".monitor-left-out", "No node was heard yet")
+        seen.wait_text(".monitor-left-out", "No nodes found yet")
         equal(painted(seen, "good"), [], "green before a node is heard")
         crowd_of(lab, 1, 1)
         seen.wait("green", lambda: "tv-1" in painted(seen, "good"))
         watch.process.signal(signal.SIGSTOP)
-        seen.wait_text(".alert", "No connection to the server since HH:MM. You see how it was then")
+        seen.wait_text(".alert", "Connection lost at HH:MM. Showing the last known state")
         equal((painted(seen, "good"), seen.run("return document.title")), ([], "Not connected - yoke"), "what is old")
         watch.process.kill()
         watch.start()
@@ -82,10 +82,10 @@ def test_its_own_cable_out_is_said_and_blames_no_screen(lab):
     with page(watch, width=1920, height=1080) as seen:
         seen.wait("all", lambda: cards(seen, "look") == ["active"] * 42)
         watch.host.unplug()
-        seen.wait_text(".alert.grave", "The monitoring host itself is cut off")
+        seen.wait_text(".alert.grave", "The monitoring host is offline")
         seen.wait_text(".alert", "has no carrier; check the cable")
         seen.wait("that all are silent", lambda: seen.run("return monitor.state.nodes.every((node) => !node.live)"))
-        seen.wait_text("#monitor-events [data-severity=neutral]", "not heard: the monitoring host is cut off")
+        seen.wait_text("#monitor-events [data-severity=neutral]", "State unknown: the monitoring host is offline")
         equal((cards(seen, "look"), seen.texts("#monitor-attention button")), (["unknown"] * 42, []), "what is blamed")
         equal(set(painted(seen, "good", "bad", "lost")) & set(cards(seen)), set(), "cards in colour")
         seen.audit()
@@ -102,7 +102,7 @@ def test_82_nodes_fit_in_natural_order_and_of_many_more_it_says_what_it_leaves_o
         for number in range(61, 500):
             crowd.add(f"tv-{number}", "consumer", f"TV {number}")
         crowd.fail("tv-499", "error", "no display")
-        seen.wait_text(".monitor-left-out", "500 of 521 nodes are shown")
+        seen.wait_text(".monitor-left-out", "Showing 500 of 521 nodes")
         wait_look(seen, "tv-499", "error")
         left_out = next(iter(set(crowd.nodes) - set(cards(seen))))
         seen.run("document.getElementById('monitor-find').focus()")
@@ -162,11 +162,12 @@ def test_hostile_names_and_media_are_only_text(lab):
         crowd.fail(f"tv-{number}", "error", name[:32])
     with page(Monitor(lab)) as seen:
         for number in range(1, 6):
-            seen.wait_text(card(f"sat-{number}"), '{"toString":1,"valueOf":1}')
+            seen.press(card(f"sat-{number}"))
+            seen.wait_text("#monitor-details", "toString: 1, valueOf: 1")
         seen.wait("all", lambda: cards(seen, "look") == ["active"] * 6 + ["error"] * 6)
         for event in ("constructor", "operation"):
             seen.wait(event, lambda word=event: rogue.send("evt", {"event": word, "detail": {"outcome": HOSTILE[1]}}) and
-                      word + " {" in seen.text("#monitor-events"))
+                      f"Other event ({word})" in seen.text("#monitor-events"))
         seen.size(360, 700)
         for node_id in crowd.nodes:
             true(seen.run("document.querySelector(arguments[0]).click(); const body = document.querySelector('.monitor-body');"
@@ -186,10 +187,10 @@ def test_what_is_wrong_with_the_key_is_said_without_the_words_of_video(lab):
     before = case.join(lab, lab.host("py"), "sat-1", None, key=key)  # the same id, with the snooper's key
     with page(watch) as seen:
         seen.wait_text(".alert", "the site uses another key, not")
-        seen.wait_text("#monitor-messages", "Signed with another key")
+        seen.wait_text("#monitor-messages", "Wrong key")
         seen.wait("the node", lambda: before.send("ann", crowd.nodes["sat-1"]) and before.send("bye", {}) and look(seen, "sat-1"))
-        seen.wait_text(card("sat-1"), "control messages from sat-1 at")
-        seen.run("document.querySelector('.monitor-node').click()")
+        seen.press(card("sat-1"))
+        seen.wait_text("#monitor-details", "control messages from sat-1 at")
         equal(re.findall("(?i)frame|stream", seen.text("body")), [], "words of video, where none is")
         watch.process.end()
         watch.key = None
@@ -203,7 +204,7 @@ def test_it_answers_under_a_flood_from_10000_origins(lab):
         host = lab.host("py")
         flood = host.spawn("flood", [lab_module.BUILD / "tests/flood", "--address", host.address,
                                      "--rate", "50000", "--psk-file", agent.key_file(lab.dir), "changes", "junk"])
-        seen.wait_text("#monitor-messages", "Nodes and switches not kept")
+        seen.wait_text("#monitor-messages", "Untracked nodes and switches")
         # In one step: the flood may push the node out at any moment, and its details close with it.
         seen.wait("the details", lambda: seen.run("document.querySelector('.monitor-node')?.click();"
                                                   "return document.getElementById('monitor-details').checkVisibility()"))

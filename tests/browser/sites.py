@@ -45,9 +45,9 @@ def sixty(venue):
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-1", "bar-tv-2"], "minutes": 120})
     venue.crowd.stop("satellite-6")
     venue.crowd.stop("restaurant-tv-4")
-    venue.crowd.fail("bar-tv-7", "pending", "producer satellite-6 is not heard")
-    venue.crowd.fail("bar-tv-20", "active", "picture seen, up to 20 % of its packets are lost")
-    venue.crowd.fail("games-room-pool-3", "pending", "screen: no display")
+    venue.crowd.fail("bar-tv-7", "pending", "source satellite-6 is offline")
+    venue.crowd.fail("bar-tv-20", "active", "up to 20 % of the stream is lost", ["packet-loss"])
+    venue.crowd.fail("games-room-pool-3", "pending", "no display", ["player-failed"])
     venue.control.wait_heard("satellite-6", "restaurant-tv-4", heard=False)
 
 

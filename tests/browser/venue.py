@@ -14,6 +14,7 @@ import re
 import urllib.parse
 
 import agent
+import text_audit
 from browser import KEYS, Browser, BrowserError
 from case import equal
 from control import Control
@@ -174,14 +175,14 @@ class Person(Browser):
         self.run("const real = setTimeout; window.held = []; window.setTimeout = (act, ms, ...more) =>"
                  "ms === arguments[0] ? -held.push(() => act(...more)) : real(act, ms, ...more)", ms)
 
-    def audit(self, what="the page", axe=True):
-        """The design's check of contrast, targets, cut text and scrolling finds nothing, nor does axe-core."""
+    def audit(self, what="the page", axe=True, long_names=()):
+        """The design's check of contrast, targets, cut text and scrolling finds nothing, nor do text_audit and axe-core."""
         self.settle()
-        found = {}
+        found = text_audit.findings(self, long_names)
         check = shared_dir() and shared_dir() / "control/check.js"
         if check and check.exists():
             result, labelled = self.run(f"return [{check.read_text()}, JSON.stringify((() => {{{LABELLED}}})())]")
-            found = json.loads(result)
+            found |= json.loads(result)
             found["cut"] = [text for text in found["cut"] if text not in json.loads(labelled)]
         elif not hasattr(self, "lacks_check"):
             self.lacks_check = True

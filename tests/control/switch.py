@@ -66,7 +66,7 @@ def test_the_verbs_switch_record_undo_and_show_the_log(lab):
     equal(shows(agents, "tv-1", "tv-2"), ["sat", "sat"], "what was saved")
     equal(re.findall(r"root: (.*)", control.yoke("log", "--screen", "tv-2", "--since", "2h").out), ["switch", "preset open"], "the log")
     follower = control.host.spawn("follow", [agent.YOKE, "log", "--follow"])
-    follower.wait_log("edit salvo open: removed")
+    follower.wait_log("deleted preset open")
     equal(outcomes(*control.yoke("switch", "tv-2", "--to", "pc", "--json").json()), {"tv-2": "saved"}, "one line of JSON")
     follower.wait_log("tv-2 to pc")
     exits(control.yoke("lock", "tv-*"), 0, "lock")

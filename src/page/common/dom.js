@@ -34,7 +34,7 @@ function nameText(name) {
   return RIGHT_TO_LEFT.test(name) ? "\u2068" + plain(name) + "\u2069" : plain(name);
 }
 
-const sentence = (text) => plain(text).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, ".");
+const sentence = (text) => plain(text).replace(/^[a-z](?=[a-z]*( |$))/, (first) => first.toUpperCase()).replace(/([^.?])$/, "$1.");
 
 function byId(id) {
   return document.getElementById(id);
@@ -168,7 +168,6 @@ const GLYPHS = {
   right: "M7.5 5l5 5-5 5",
   waiting: "M10 3a7 7 0 1 0 .01 0M10 6.5V10l2.5 2",
   idle: "M7.5 6v8M12.5 6v8",
-  stopped: "M5.5 5.5h9v9h-9z",
   unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
   menu: "M3 5h14M3 10h14M3 15h14",
 };

@@ -118,8 +118,8 @@ function unsay() {
 
 // Shows these words, unless the server is away or something was said.
 function showAnswer(box, bold, text, severity) {
-  const away = model.status === "signed-out" ? "Sign in to switch" : "Switching comes back with the server";
-  const shown = model.status === "live" ? frame.said || { bold, text, severity } : { bold: "To look at only", text: away };
+  const away = model.status === "signed-out" ? "Sign in to switch" : "Reconnecting to the server";
+  const shown = model.status === "live" ? frame.said || { bold, text, severity } : { bold: "View only", text: away };
   setText(box.firstChild, shown.bold);
   setText(box.lastChild, shown.text || "");
   setAttribute(box, "data-severity", shown.severity || null);
@@ -130,18 +130,18 @@ function showAnswer(box, bold, text, severity) {
 function statusBars() {
   if (model.status === "lost") {
     const since = timeText(server.heardAt / 1000 + model.clockOffset, true);
-    const then = model.me ? "; you see how it was then" : "";
-    return [{ isGrave: true, text: `No connection to the server since ${since}. Screens keep their pictures${then}. Trying again by itself.` }];
+    const then = model.me ? " Showing the last known state." : "";
+    return [{ isGrave: true, text: `Connection lost at ${since}. Screens keep playing.${then} Reconnecting automatically.` }];
   }
   if (!model.me && performance.now() > SLOW_START_MS) {
-    return [{ text: "Waiting for the server." }];
+    return [{ text: "Connecting to the server." }];
   }
   if (model.status === "live" && frame.hasDeadLink) {
     const Close = () => { frame.hasDeadLink = false; };
-    return [{ text: `That link did not work. You are still signed in as ${nameText(model.me.account)}.`, actions: { Close } }];
+    return [{ text: `That sign-in link is no longer valid. You are still signed in as ${nameText(model.me.account)}.`, actions: { Close } }];
   }
   const actions = { "Sign in": () => { frame.wantsSignIn = true; } };
-  return model.status === "signed-out" ? [{ isGrave: true, text: "You are signed out. You see how it was then.", actions }] : [];
+  return model.status === "signed-out" ? [{ isGrave: true, text: "Signed out. Showing the last known state.", actions }] : [];
 }
 
 function noteBar(note) {
@@ -158,8 +158,8 @@ function passedLockBar(row) {
   const Close = () => frame.read.add(row.request);
   const putBack = () => { Close(); undo(row.request); };
   return frame.read.has(row.request) ? [] : {
-    text: `${screensText(row.lines.map((line) => line.screen))}: switched past a lock at ${timeText(row.time, true)}, by ${plain(row.sender)}.`,
-    actions: maySwitch() ? { "Put back": putBack, Close } : { Close },
+    text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row.sender)}).`,
+    actions: maySwitch() ? { Revert: putBack, Close } : { Close },
   };
 }
 
@@ -229,6 +229,7 @@ function renderFrame() {
     renderHead(tabs);
     const start = performance.now();
     wanted.render();
+    renderProblems();
     frame.costMs = (frame.costMs + performance.now() - start) / 2;
   }
 }

@@ -5,7 +5,7 @@ async function signIn(body, wrong) {
   setText(byId("sign-in-problem"), "");
   const answer = await api("POST", "/session", body);
   if (answer.error) {
-    const wait = `Too many tries. Wait ${count(Number(answer.retryAfter), "second")}.`;
+    const wait = `Too many attempts. Try again in ${count(Number(answer.retryAfter), "second")}.`;
     setText(byId("sign-in-problem"), { "sign-in": wrong, wait }[answer.error] || sentence(answer.text));
   } else if (model.me) {
     location.reload(); // nothing of the account before stays in the page
@@ -19,7 +19,7 @@ async function signIn(body, wrong) {
 async function signOut() {
   const answer = await api("DELETE", "/session");
   if (answer.error && answer.error !== "sign-in") {
-    say("Still signed in", sentence(answer.text), "bad");
+    say("Sign-out failed", sentence(answer.text), "bad");
   } else {
     location.reload();
   }
@@ -28,7 +28,7 @@ async function signOut() {
 // A link that is used up does no harm where its session is still there.
 async function useToken(token) {
   disconnect(model.status);
-  const { error } = await signIn({ token }, "This link does not work any more. Ask for a new one.");
+  const { error } = await signIn({ token }, "This link is no longer valid. Ask an admin for a new one.");
   if (error === "no-answer") {
     disconnect("lost");
     server.timer = setTimeout(useToken, Math.max(...RECONNECT_MS), token);
@@ -57,7 +57,7 @@ function listenToForm(form) {
   });
   form.addEventListener("submit", (event) => {
     event.preventDefault();
-    signIn({ name: account.value.trim(), password: password.value, ...(stay.checked && { panel: panel.value }) }, "Name or password is wrong.");
+    signIn({ name: account.value.trim(), password: password.value, ...(stay.checked && { panel: panel.value }) }, "Incorrect username or password.");
     password.value = "";
     password.focus();
   });

@@ -27,7 +27,7 @@ async function api(method, path, body) {
     const answer = await response.json();
     return response.ok ? answer : { error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer };
   } catch {
-    return { error: "no-answer", text: "the server does not answer" };
+    return { error: "no-answer", text: "the server is not responding" };
   } finally {
     clearTimeout(timer);
   }

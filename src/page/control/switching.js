@@ -5,9 +5,9 @@ let lastSwitch = {};
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
 
-// "All of Bar: Satellite 3. Terrace TV 1: News"
-function linesText(lines, textOf = (line) => line.previous ? "the source before" : sourceName(line.source)) {
-  return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join(". ");
+// A line for each source: "All of Bar: Satellite 3\nTerrace TV 1: News"
+function linesText(lines, textOf = (line) => line.previous ? "previous source" : sourceName(line.source)) {
+  return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
 }
 
 function reportOutcome({ title, lines }) {
@@ -17,16 +17,16 @@ function reportOutcome({ title, lines }) {
     if (!dark) {
       return say(title, linesText(lines), "good");
     }
-    const state = dark.verdict.code === "source-offline" ? "is lost" : "has failed";
-    return say(dark.verdict.label, `${linesText(lines)}. ${sourceName(dark.source)} ${state}: no picture until it is back.`, "bad");
+    const state = dark.verdict.code === "source-offline" ? "is offline" : "has a fault";
+    return say(dark.verdict.label, `${linesText(lines)}\nSwitched, but ${sourceName(dark.source)} ${state}.`, "bad");
   }
   const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
-  return say(bold, linesText(failed, refusalText) + ".", "bad");
+  return say(bold, linesText(failed, refusalText), "bad");
 }
 
 function reportError(bold, answer) {
   return answer.error === "no-answer"
-    ? say("No answer from the server", "It may still happen. Look at the screens before you press again.", "bad")
+    ? say("No response from the server", "Check the screens before trying again.", "bad")
     : say(bold, sentence(answer.text), "bad");
 }
 
@@ -85,7 +85,7 @@ async function switchLines(lines) {
 }
 
 const CONFIRM_MS = 4000;
-const question = { salvo: null, timer: 0 }; // "Close: sure?"
+const question = { salvo: null, timer: 0 }; // "Close: confirm"
 
 // Returns whether this press runs the salvo. One that asks first needs a second press, and a double click is one.
 function confirmSalvo(id, event) {

@@ -1,6 +1,7 @@
 // words.js - names, times, colours and sentences. All that these functions return is fit to be shown.
 
 const DAY_S = 86400;
+const OFFLINE_ADVICE = "Check its power and network cable.";
 const NAMES_MAX = 8; // of one room in one sentence
 
 // Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
@@ -117,6 +118,18 @@ function noteOf(screen) {
   return screen.lock ? { glyph: "locked", text: lockText(screen.lock) } : null;
 }
 
+const identifyText = (screens) => `${screens === 1 ? "The" : "Each"} screen shows its ID for one minute (yoke players only).`;
+
+function offlineText(sourceId) {
+  const since = sinceText(model.sources.get(sourceId));
+  return `${sourceName(sourceId)} ${since ? "has been" : "is"} offline${since}.`;
+}
+
+function sourceFaultText(source) {
+  const { label, detail } = source.verdict;
+  return `${label}${sinceText(source)}. ${source.look === "unreached" ? OFFLINE_ADVICE : sentence(source.why ?? detail)}`;
+}
+
 // The server's verdict as a sentence, with this site's names and times.
 function faultText(screen) {
   if (!faultOf(screen)) {
@@ -127,13 +140,13 @@ function faultText(screen) {
   switch (code) {
   case "offline": case "host-down":
     return `${label}${sinceText(screen)}.` +
-      (screen.asked ? ` It follows when it is back, until ${timeText(screen.asked.at + DAY_S)}.` : " Press again when it is back.");
+      (screen.asked ? ` It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : " " + OFFLINE_ADVICE);
   case "source-offline":
-    return `${sourceName(screen.shows)} is not heard${sinceText(source)}: its box or its network is down.`;
+    return offlineText(screen.shows);
   case "source-failed":
     return `${sourceName(screen.shows)} has failed. ${sentence(source?.why ?? detail)}`;
   case "no-stream":
-    return `${sourceName(screen.shows)} sends, nothing arrives here${sinceText(screen)}.`;
+    return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
   default:
     return `${label}${sinceText(screen)}. ${sentence(screen.why ?? detail)}`;
   }
@@ -145,7 +158,7 @@ function sentencesOf(screen) {
   const { lock, shows } = screen;
   return [
     asked && `Switching to ${sourceName(asked.source)}.`,
-    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : "Shows"} ${sourceName(shows)}.`),
+    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : "Showing"} ${sourceName(shows)}.`),
     faultText(screen),
     lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
   ].filter(Boolean).join(" ");
@@ -162,23 +175,23 @@ function refusalText(line) {
   case "locked":
     return "locked by " + lockText(line);
   case "kind-mismatch":
-    return screen?.kind === "usb" ? "a picture, not USB" : "USB, not a picture";
+    return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
   case "superseded":
     if (line.outcome === "refused") {
       return given; // the version counter is exhausted
     }
     // With a reason, the screen has not announced its new source.
-    return "somebody switched it a moment later" + (screen && !line.reason ? ": it shows " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
+    return REJECTION_TEXTS.get("superseded") + (screen && !line.reason ? " to " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
   case "unknown": case "unknown-producer":
-    return screen ? "this source does not exist any more" : given;
+    return screen ? REJECTION_TEXTS.get("unknown-producer") : given;
   case "waiting":
-    return "not reached: follows when it is back";
+    return "offline, will switch when it reconnects";
   case "unanswered":
-    return screen?.look === "unreached" ? "not reached: press again when it is back" : "no answer yet";
+    return screen?.look === "unreached" ? "offline, try again when it reconnects" : "no response yet";
   case "forbidden":
-    return line.source ? sourceName(line.source) + " is not offered in this room"
-      : room ? `${nameText(model.me.account)} may not switch the ${nameText(room)}` : given;
+    return line.source ? sourceName(line.source) + " is not available in this room"
+      : room ? `${nameText(model.me.account)} has no access to ${nameText(room)}` : given;
   default:
-    return given;
+    return REJECTION_TEXTS.get(line.reason) ?? given;
   }
 }

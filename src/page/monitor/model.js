@@ -18,15 +18,15 @@ const monitor = {
   const DEAF_NOTES = ["network", "receiving"];
   const SILENCE_NOTES = ["silence", "wrong-key", "clock-behind"]; // why no node at all is heard
   const LOOKS = { // the first need attention, in this order
-    error: { word: "Error", glyph: "failed", severity: "bad", isTrouble: true },
+    error: { word: "Failed", glyph: "failed", severity: "bad", isTrouble: true },
     nosource: { word: "Source failed", glyph: "nosource", severity: "bad", isTrouble: true },
-    disturbed: { word: "Disturbed", glyph: "broken", severity: "bad", isTrouble: true },
-    lost: { word: "Lost", glyph: "unreached", severity: "lost", isTrouble: true },
-    unheard: { word: "Not heard", glyph: "unknown", severity: "lost", isTrouble: true },
+    disturbed: { word: "Duplicate ID", glyph: "broken", severity: "bad", isTrouble: true },
+    lost: { word: "Offline", glyph: "unreached", severity: "lost", isTrouble: true },
+    unheard: { word: "Offline", glyph: "unknown", severity: "lost", isTrouble: true },
     pending: { word: "Waiting", glyph: "waiting", severity: "waiting", isTrouble: true },
-    gone: { word: "Stopped", glyph: "stopped", severity: "neutral", isTrouble: true },
+    gone: { word: "Offline", glyph: "unreached", severity: "lost", isTrouble: true },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
-    unknown: { word: "Not known", glyph: "unknown", severity: "neutral" },
+    unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
     idle: { word: "Idle", glyph: "idle", severity: "neutral" },
     active: { word: "Active", glyph: "done", severity: "good" },
   };
@@ -41,21 +41,21 @@ const monitor = {
   monitor.notes = () => (monitor.state?.notes || []).filter((note) => !monitor.host.showsNote(note))
     .map((note) => ({ ...note, isGrave: SILENCE_NOTES.includes(note.what) }));
 
-  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? plain(id);
+  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? senderText(id);
 
   monitor.troubled = () => [...monitor.nodes.values()].filter((node) => node.isTrouble).sort((a, b) => a.rank - b.rank);
 
-  // "All is well" only where that was seen.
+  // "No problems" only where that was seen.
   monitor.verdict = () => {
-    const troubled = monitor.troubled().length;
+    const troubled = groupProblems(monitor.troubled()).length;
     if (troubled > 0) {
-      return { text: count(troubled, "needs attention", "need attention"), severity: "bad" };
+      return { text: count(troubled, "problem"), severity: "bad" };
     }
     if (monitor.isUnsure || monitor.nodes.size === 0) {
-      return { text: monitor.state.up_ms < SILENCE_MS ? "Still listening" : "Not known", severity: "neutral" };
+      return { text: monitor.state.up_ms < SILENCE_MS ? "Discovering" : "Unknown", severity: "neutral" };
     }
     return [...monitor.nodes.values()].some((node) => node.look === "switching")
-      ? { text: "Switching", severity: "neutral" } : { text: "All is well", severity: "good" };
+      ? { text: "Switching", severity: "neutral" } : { text: "No problems", severity: "good" };
   };
 
   function lookOf(node, isSwitched) {
@@ -76,18 +76,19 @@ const monitor = {
 
   function reasonOf(node) {
     if (node.presence === "unheard") {
-      return "it is off, or not on this network";
+      return "not seen on this network; check its power and network cable";
     }
     if (node.trouble || node.also_at) {
-      return plain(node.trouble || `two senders use this id: ${node.address} and ${node.also_at}`);
+      return plain(node.trouble || `two hosts use this ID: ${node.address} and ${node.also_at}`);
     }
-    return node.role === "consumer" ? plain(node.driver_status?.detail || "") : plain(node.media_brief ?? "no media");
+    return node.role === "consumer" ? plain(node.driver_status?.detail || "") : "";
   }
 
   function describe(node, isSwitched) {
     const look = lookOf(node, isSwitched);
     return {
       ...node, ...LOOKS[look], look,
+      word: (LOOKS[look].isTrouble && node.verdict?.label) || LOOKS[look].word,
       rank: Object.keys(LOOKS).indexOf(look),
       title: monitor.host.titleOf(node.id) || nameText(node.name || node.id),
       reason: reasonOf(node),

@@ -17,21 +17,22 @@
 
   // ---- cards
 
-  // "Shows" is said only of what the screen has confirmed.
+  // "Showing" is said only of what the screen has confirmed.
   function statusOf(node) {
     const isUsb = node.kind === "usb";
     if (!node.isScreen) {
       const users = count(node.screens.length, isUsb ? "USB port" : "screen");
-      return node.look !== "active" ? node.word : node.screens.length > 0 ? "For " + users : "Not in use";
+      return node.look !== "active" ? node.word : node.screens.length > 0 ? "On " + users : "Not in use";
     }
     if (!node.source) {
       return node.look === "idle" ? "No source" : node.word;
     }
-    const verbs = {
-      active: isUsb ? "Uses" : "Shows", pending: "Waits for", switching: "Switching to", error: "Error with", nosource: "Source failed:",
-      disturbed: "Disturbed:", lost: "Lost, had", gone: "Stopped, had", idle: "Idle, set to", unknown: "Last had",
-    };
-    return verbs[node.look] + " " + monitor.titleOf(node.source);
+    const source = monitor.titleOf(node.source);
+    if (node.isTrouble) {
+      return `${node.word}\n${node.look === "pending" && node.verdict?.node === node.source ? "Waiting for" : "Set to"} ${source}`;
+    }
+    const verbs = { active: isUsb ? "Using" : "Showing", switching: "Switching to", idle: "Idle. Set to", unknown: "Last set to" };
+    return verbs[node.look] + " " + source;
   }
 
   function createCard(node) {
@@ -51,7 +52,7 @@
     card.classList.toggle("monitor-paired", node.source === selected?.id || node.id === selected?.source);
     setText(name, node.title);
     setParts(status, node.look + statusOf(node), () => [glyph(node.glyph), statusOf(node)]);
-    setText(why, node.reason);
+    setText(why, node.look === "active" && /^[^{"]+$/.test(node.media_brief ?? "") ? plain(node.media_brief) : ""); // unknown media stay JSON
   }
 
   // One unit is one row of cards.
@@ -78,9 +79,9 @@
 
   function leftOutText(wanted, all) {
     if (wanted > CARDS_MAX) {
-      return `${CARDS_MAX} of ${wanted} nodes are shown, those that need attention first. Find the others by name.`;
+      return `Showing ${CARDS_MAX} of ${wanted} nodes, problems first. Search to find the others.`;
     }
-    return all === 0 ? "No node was heard yet. Nodes announce themselves every 2 s."
+    return all === 0 ? "No nodes found yet. Nodes announce themselves every 2 s."
       : (wanted < all ? wanted + " of " : "") + count(all, "node");
   }
 
@@ -108,8 +109,8 @@
   }
 
   monitor.buildNodes = () => {
-    const tools = nest(make("div", "monitor-head"), leftOut, find, nest(make("label", "check"), only, "Only what needs attention"));
-    find.setAttribute("aria-label", "Find a node by name, id, address or source");
+    const tools = nest(make("div", "monitor-head"), leftOut, find, nest(make("label", "check"), only, "Problems only"));
+    find.setAttribute("aria-label", "Find a node by name, ID, address or source");
     tools.addEventListener("input", monitor.renderNodes);
     board.addEventListener("keydown", handleKey);
     board.addEventListener("focusin", ({ target }) => {

@@ -4,12 +4,12 @@
   const SWITCHES_MAX = 4;
   const FAILED = ["unanswered", "refused", "ambiguous"];
   const DROP_WORDS = {
-    malformed: "Not of this protocol",
-    version: "Of another version",
-    auth: "Signed with another key",
-    stale: "Out of date",
-    oversize: "Too long",
-    dup: "Heard twice (normal)",
+    malformed: "Malformed",
+    version: "Unsupported version",
+    auth: "Wrong key",
+    stale: "Stale",
+    oversize: "Oversized",
+    dup: "Duplicates (normal)",
   };
   const EVENT_SEVERITIES = new Map(Object.entries({
     "media-up": "good", "driver-error": "bad", "peer-lost": "bad", "rx-drop": "waiting", "media-pending": "waiting",
@@ -25,9 +25,9 @@
   }
 
   const details = panel("details", "", "dl");
-  const attention = panel("attention", "Needs attention", "div");
-  const switches = panel("switches", "Switches", "ul");
-  const events = panel("events", "Last events", "ol");
+  const attention = panel("attention", "Problems", "div");
+  const switches = panel("switches", "Recent switches", "ul");
+  const events = panel("events", "Recent events", "ol");
   const messages = panel("messages", "Control messages", "dl");
 
   const sourceTitle = (id) => (id ? monitor.titleOf(id) : "No source");
@@ -53,29 +53,31 @@
   function renderDetails(node) {
     setText(details.title, node.title);
     renderFacts(details.list, {
-      State: node.word + (node.isTrouble ? ": " + node.reason : ""),
-      Fault: node.isTrouble && node.verdict ? `${node.verdict.label} (${node.verdict.code})` : "",
-      Remedy: node.isTrouble ? node.verdict?.remedy : "",
-      Id: node.id,
-      Kind: node.kind.toUpperCase() + " " + node.role,
+      State: node.word,
+      Cause: (node.isTrouble || node.trouble) && node.reason,
+      Remedy: node.isTrouble ? node.verdict?.remedy.replaceAll("@ID", "@" + node.verdict.node) : "",
+      ID: node.id,
+      Type: node.kind.toUpperCase() + (!node.isScreen ? " source" : node.kind === "usb" ? " port" : " screen"),
       Source: node.pairing && sourceTitle(node.source),
-      For: node.screens.map((screen) => screen.title).join(", "),
-      Evidence: plain(node.driver_status?.detail ?? ""),
-      Media: node.media && plain(JSON.stringify(node.media)),
-      Version: node.pairing?.version.join(" / "),
+      Screens: node.screens.map((screen) => screen.title).join(", "),
+      Driver: node.driver_status?.detail !== node.trouble && plain(node.driver_status?.detail ?? ""),
+      Media: node.media && plain(mediaText(node.media)),
+      Revision: node.pairing?.version[0],
       Address: node.also_at ? node.address + " and " + node.also_at : node.address,
       Key: node.key,
-      "Last heard": node.address && monitor.duration(node.age_ms) + " ago",
-      Messages: node.address && node.frames_per_s.toFixed(1) + " a second",
+      "Last seen": node.address && monitor.duration(node.age_ms) + " ago",
+      Messages: node.address && node.frames_per_s.toFixed(1) + " per second",
     });
   }
 
   function renderAttention() {
-    const all = monitor.troubled();
+    const all = groupProblems(monitor.troubled());
     setText(attention.aside, all.length > 0 ? shareText(ATTENTION_MAX, all.length) : monitor.verdict().text);
-    setRows(attention.list, all.slice(0, ATTENTION_MAX), (node) => node.id, () => make("button", "monitor-row"), (row, node) => {
+    setRows(attention.list, all.slice(0, ATTENTION_MAX), ({ id }) => id, () => make("button", "monitor-row"), (row, { id, own, affected }) => {
+      const node = own ?? affected[0];
+      const impact = affected.length === 0 ? "" : "\nAffected: " + (affected.length === 1 ? affected[0].title : count(affected.length, "screen"));
       setAttribute(row, "data-id", node.id);
-      renderRow(row, node.severity, node.glyph, node.title, node.word + ": " + node.reason);
+      renderRow(row, node.severity, node.glyph, monitor.titleOf(id), `${node.word}: ${node.reason}${impact}`);
     });
   }
 
@@ -84,13 +86,14 @@
     return outcome === "active" ? "good" : FAILED.includes(outcome) ? "bad" : "neutral";
   }
 
-  function renderSwitch(row, { op, consumer, producer, outcome, reason, sender, settled_ms: settled }) {
+  function renderSwitch(row, operation) {
+    const { op, consumer, producer, outcome, sender, settled_ms: settled } = operation;
     const severity = severityOfOutcome(outcome);
     const source = !op ? "" : " \u2192 " + sourceTitle(producer);
-    const why = outcome === "refused" ? ` (${reason})` : "";
-    const who = sender ? ", by " + plain(sender.replace(/-[0-9a-f]{16}$/, "")) : "";
+    const account = sender && monitor.host.authorOf?.(operation);
+    const who = account ? ", requested by " + nameText(account) : sender ? ` (${senderText(sender)})` : "";
     renderRow(row, severity, SEVERITY_GLYPHS[severity], monitor.titleOf(consumer) + source,
-      `${outcome}${why} ${monitor.duration(settled)} ago${who}`);
+      `${outcomeText(operation)} ${monitor.duration(settled)} ago${who}`);
   }
 
   // A failure comes first until its screen is switched again.
@@ -103,12 +106,12 @@
   }
 
   // [severity, text]. A node may say any word, also "operation".
-  function describeEvent({ what, said, detail, text, no_network: isOurs }) {
+  function describeEvent({ what, said, detail, no_network: isOurs }) {
     if (what === "operation" && !said) {
-      return [severityOfOutcome(detail.outcome), `switch to ${sourceTitle(detail.producer)}: ${detail.outcome}`];
+      return [severityOfOutcome(detail.outcome), outcomeText(detail) + (detail.op ? ": " + sourceTitle(detail.producer) : "")];
     }
-    const words = plain(typeof detail.detail === "string" ? what + ": " + detail.detail : text);
-    return isOurs ? ["neutral", "not heard: the monitoring host is cut off"] : [EVENT_SEVERITIES.get(what) || "neutral", words];
+    const words = eventText({ what, said, detail });
+    return isOurs ? ["neutral", "State unknown: the monitoring host is offline"] : [EVENT_SEVERITIES.get(what) || "neutral", words];
   }
 
   function renderEvents(all) {
@@ -124,11 +127,11 @@
     setText(messages.aside, `${frames.heard} in ${monitor.duration(up)}`);
     renderFacts(messages.list, {
       Group: `${network.group}:${network.port} on ${plain(network.interface)}`,
-      Key: key || "OPEN: no key",
-      "Heard by": `${build.program} ${build.version}`,
+      Key: key || "None (open mode)",
+      "Received by": `${build.program} ${build.version}`,
       ...Object.fromEntries(Object.entries(frames.drops).map(([word, number]) => [DROP_WORDS[word] || word, number])),
-      "Lost on this host": frames.lost_before_reading,
-      "Nodes and switches not kept": frames.not_kept,
+      "Dropped by this host": frames.lost_before_reading,
+      "Untracked nodes and switches": frames.not_kept,
     });
   }
 
@@ -148,7 +151,7 @@
     const link = (text, href) => Object.assign(make("a", "button", text), { href });
     details.aside.replaceWith(make("button", "button monitor-close", "Close"));
     events.list.tabIndex = 0; // it scrolls
-    events.list.setAttribute("aria-label", "Last events, the newest first");
+    events.list.setAttribute("aria-label", "Recent events, newest first");
     messages.box.append(link("State as JSON", monitor.host.statePath), " ", link("Metrics", "metrics"));
     return nest(make("div", "monitor-panels"), ...[details, attention, switches, events, messages].map((one) => one.box));
   };

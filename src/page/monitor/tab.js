@@ -9,7 +9,9 @@ addTab({
     titleOf: (id) => (model.screens.has(id) ? screenName(id) : model.sources.has(id) && sourceName(id)),
     timeText: (unix) => timeText(unix, true),
     showsNote: (note) => model.notes.some((own) => own.what === note.what),
+    authorOf,
   }),
+  show: loadAuthors,
   render: () => monitor.setRunning(model.status === "live"),
   hide: () => monitor.setRunning(false),
 });

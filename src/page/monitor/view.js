@@ -5,6 +5,7 @@
 //   titleOf(id)       the name that a node has there, if it has one
 //   timeText(unix)    a time of day
 //   showsNote(note)   does that page show this note itself?
+//   authorOf(op)      optional: the account that made a switch
 //   onRender()        optional
 {
   const FETCH_LIMIT_MS = 10000;
@@ -12,8 +13,7 @@
   const SOON_MS = 250; // after a change
   const REST_FACTOR = 10; // server and page rest so many times as long as a state took ...
   const REST_MAX_MS = 5000; // ... but no longer than this
-  const DEAF_TEXT = "The monitoring host itself is cut off from the network. Screens and sources may well be working: " +
-    "it cannot hear them.";
+  const DEAF_TEXT = "The monitoring host is offline. Screens and sources may still be working, but their state is unknown.";
 
   const bars = make("div", "monitor-bars");
   const sums = make("dl", "monitor-sums");
@@ -24,8 +24,8 @@
 
   function statusBars() {
     if (run?.hasFailed) {
-      const since = monitor.state ? ` since ${monitor.host.timeText(monitor.state.time)}. You see how it was then` : "";
-      return [{ text: `No connection to the server${since}. Trying again by itself.`, isGrave: true }];
+      const since = monitor.state ? ` at ${monitor.host.timeText(monitor.state.time)}. Showing the last known state` : "";
+      return [{ text: `Connection lost${since}. Reconnecting automatically.`, isGrave: true }];
     }
     return !monitor.state ? [{ text: "Connecting" }] : monitor.isDeaf ? [{ text: DEAF_TEXT, isGrave: true }] : [];
   }
@@ -42,10 +42,10 @@
     const share = (list, test) => (list.some((node) => node.look === "unknown") ? "?" : list.filter(test).length) + " of " + list.length;
     const { text, severity } = monitor.verdict();
     const all = {
-      "The site": text,
-      "Nodes heard": share(nodes, (node) => node.presence === "live"),
-      "Screens that have their source": share(nodes.filter((node) => node.source), (node) => node.look === "active"),
-      "Control messages a second": monitor.state.frames.heard_per_s.toFixed(1),
+      Status: text,
+      "Nodes online": share(nodes, (node) => node.presence === "live"),
+      "Screens active": share(nodes.filter((node) => node.source), (node) => node.look === "active"),
+      "Control messages/s": monitor.state.frames.heard_per_s.toFixed(1),
     };
     setRows(sums, Object.keys(all), (name) => name, (name) => nest(make("div", "card"), make("dt", "quiet", name), make("dd")),
       (tile, name) => setText(tile.lastChild, all[name]));

@@ -9,7 +9,7 @@
 
   function summaryOf(table, word, ...more) {
     const all = [...table.values()];
-    const tasks = [[(device) => device.name === device.id, "without a name"], ...more, [isGone, "not reached"]];
+    const tasks = [[(device) => device.name === device.id, "unnamed"], ...more, [isGone, "offline"]];
     return [count(all.length, word), ...tasks.filter(([test]) => all.some(test)).map(([test, text]) => `${all.filter(test).length} ${text}`)].join(", ");
   }
 
@@ -17,8 +17,8 @@
 
   function hintOf(table, bold, text) {
     const gone = idsOf(byIds(model[table]).filter(isGone));
-    return model[table].size === 0 ? [`No ${table} yet`, "They appear here when they are heard."]
-      : [bold, gone.length > 0 ? `Not reached: ${fewText(gone)}. Press Replace if one is dead.` : text];
+    return model[table].size === 0 ? [`No ${table} yet`, "They appear here automatically once they are online."]
+      : [bold, gone.length > 0 ? `Offline: ${fewText(gone)}. Use Replace to swap or remove a device.` : text];
   }
 
   function fieldOf(id, label, field, save) {
@@ -31,22 +31,22 @@
     const number = Number(text);
     const holder = [...model[table].values()].find((other) => other.number === number && other.id !== id);
     return Number.isInteger(number) && number >= 1 && number <= NUMBER_MAX
-      ? put(table, id, { number }, `${id} is number ${number} on panels.` + (holder ? ` It has changed numbers with ${nameText(holder.name)}.` : ""))
-      : say("Not saved", `${id}: give a number from 1 to ${NUMBER_MAX}.`, "bad");
+      ? put(table, id, { number }, `${id} is now number ${number}.` + (holder ? ` It swapped numbers with ${nameText(holder.name)}.` : ""))
+      : say("Not saved", `${id}: enter a number from 1 to ${NUMBER_MAX}.`, "bad");
   }
 
   function firstCells(table, id) {
     return [
       nest(make("span"), make("b", "", id), make("small", "verdict")),
-      fieldOf(id, "Name", nameInput({ placeholder: "No name yet" }),
-        (name) => put(table, id, { name }, name ? `${id} is called ${nameText(name)}.` : `${id} has the name from its own configuration.`)),
+      fieldOf(id, "Name", nameInput({ placeholder: "Unnamed" }),
+        (name) => put(table, id, { name }, name ? `Renamed ${id} to ${nameText(name)}.` : `Reset ${id} to its default name.`)),
       fieldOf(id, "Number", inputOf({ inputMode: "numeric", maxLength: 4 }), (text) => saveNumber(table, id, text)),
     ];
   }
 
   function updateFirstCells([{ lastChild: state }, name, number], device) {
-    setText(state, isGone(device) ? "Not reached" : isPicture(device) ? "" : "USB");
-    setAttribute(state, "data-severity", isGone(device) ? "bad" : null);
+    setText(state, faultOf(device) ? device.verdict.label : isPicture(device) ? "" : "USB");
+    setAttribute(state, "data-severity", faultOf(device) ? "bad" : null);
     setField(name, device.name === device.id ? "" : device.name);
     setField(number, String(device.number ?? ""));
     setHidden(number, !isPicture(device));
@@ -58,13 +58,13 @@
     const gone = model[table].get(id);
     const name = table === "screens" ? screenName(id) : sourceName(id);
     const candidates = byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other)).sort((a, b) => (b.name === b.id) - (a.name === a.id));
-    const select = selectOf([["", "Choose one"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)]),
-      [FORGET, "None: forget it and free its number"]]);
+    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)]),
+      [FORGET, "None (remove the device)"]]);
     select.required = true;
-    const hint = make("p", "", `Connect the new device first. It gets the name, number, room, salvos and followers of ${id}, and loses its own. Nothing is switched.`);
-    openDialog("Replace " + name, [hint, labelled("Successor", select)], "Replace", () => select.value === FORGET
-      ? put(table, id, { number: null }, name + " is forgotten.")
-      : put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `${select.value} has taken the place of ${name}.`), "danger");
+    const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets and followers of ${id}, replacing its own. No screens are switched.`);
+    openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () => select.value === FORGET
+      ? put(table, id, { number: null }, `Removed ${name}.`)
+      : put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.`), "danger");
   }
 
   // ---- screens
@@ -72,14 +72,14 @@
   async function identify(id) {
     const answer = await api("POST", "/identify", id ? { screens: [id] } : {});
     if (answer.error) {
-      reportError("Not asked", answer);
+      reportError("Identify failed", answer);
     } else {
-      say(`Look at the ${id ? "screen" : "screens"}`, `${id ?? "Each"} was asked to show, for a minute, what is in the column Device.`, "busy");
+      say("Identify request sent", identifyText(answer.asked.length), "busy");
     }
   }
 
   function moveScreen(id, room) {
-    return saveEdit(`${nameText(model.screens.get(id).name)} is in ${room ? nameText(room) : "no room"}.`, () => {
+    return saveEdit(`Moved ${nameText(model.screens.get(id).name)} ${room ? "to " + nameText(room) : "out of its room"}.`, () => {
       const changed = room || model.screens.get(id).room;
       return changed ? changeRecord(pathOf("rooms", changed), ({ screens }) => ({ screens: screens.filter((other) => other !== id).concat(room ? id : []) })) : {};
     });
@@ -88,22 +88,22 @@
   function askForLeader(id) {
     const screen = model.screens.get(id);
     const leaders = screenList().filter((other) => other.id !== id && !other.follows && (isPicture(other) || !isPicture(screen)));
-    const select = selectOf([["", "Nothing"], ...leaders.map((other) => [other.id, screenName(other.id)])], screen.follows ?? "");
-    const hint = isPicture(screen) ? "Whenever that screen is switched, this one gets the same source."
-      : "Whenever that screen is switched, this port gets the USB source that belongs to the picture. Say which one that is under Sources.";
+    const select = selectOf([["", "None"], ...leaders.map((other) => [other.id, screenName(other.id)])], screen.follows ?? "");
+    const hint = isPicture(screen) ? "This screen switches to the same source as the screen it follows."
+      : "This port switches to the USB source that is linked to the screen's video source. Link them under Sources.";
     openDialog(screenName(id), [labelled("Follows", select), make("p", "", hint)], "Save",
-      () => put("screens", id, { follows: select.value || null }, `${screenName(id)} follows ${select.value ? screenName(select.value) : "nothing"}.`));
+      () => put("screens", id, { follows: select.value || null }, `${screenName(id)} ${select.value ? "now follows " + screenName(select.value) : "no longer follows a screen"}.`));
   }
 
   setupParts.push({
     step: 1,
     id: "screens",
     title: "Screens",
-    summary: () => summaryOf(model.screens, "screen", [(screen) => model.rooms.size > 0 && !screen.room, "in no room"]),
-    hint: () => hintOf("screens", "Give each screen a name", "Enter saves and goes to the next. Numbers are for button panels."),
-    columns: ["Device", "Name", "Number", "Room", "Follows", ""],
+    summary: () => summaryOf(model.screens, "screen", [(screen) => model.rooms.size > 0 && !screen.room, "without a room"]),
+    hint: () => hintOf("screens", "Name each screen", "Enter saves and moves to the next row. Numbers are used by button panels."),
+    columns: ["ID", "Name", "Number", "Room", "Follows", ""],
     items: () => byIds(model.screens),
-    tools: { "Show names on the screens": identify },
+    tools: { "Identify all screens": identify },
     cells: (id) => [...firstCells("screens", id), fieldOf(id, "Room", make("select"), (room) => moveScreen(id, room)),
       button("", () => askForLeader(id), "setup-value"),
       button("", () => isGone(model.screens.get(id)) ? askForSuccessor("screens", id) : identify(id))],
@@ -115,8 +115,8 @@
         setOptions(room, [["", "No room"], ...inOrder(model.rooms).map(({ name }) => [name, nameText(name)])]);
       }
       setField(room, screen.room ?? "");
-      setText(follows, screen.follows ? screenName(screen.follows) : "Nothing");
-      setText(action, isGone(screen) ? "Replace" : "Show name");
+      setText(follows, screen.follows ? screenName(screen.follows) : "None");
+      setText(action, isGone(screen) ? "Replace" : "Identify");
       setUsable(action, isGone(screen) || isPicture(screen));
     },
   });
@@ -140,17 +140,17 @@
   const offeredText = (rooms) => rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms";
 
   function askForRooms(id) {
-    const picker = roomPicker("Offered in", model.sources.get(id).everywhere ? null : roomsOffering(id));
-    const hint = make("p", "", "Only screens of these rooms can be switched to it. With nothing ticked, only accounts with all rooms can use it.");
+    const picker = roomPicker("Available in", model.sources.get(id).everywhere ? null : roomsOffering(id));
+    const hint = make("p", "", "Only screens in these rooms can show this source. If no room is selected, only accounts with access to all rooms can use it.");
     openDialog(sourceName(id), [picker.root, hint], "Save",
-      () => saveEdit(`${sourceName(id)} is offered in: ${offeredText(picker.picked())}.`, () => offer(id, picker.picked())));
+      () => saveEdit(`${sourceName(id)} is available in: ${offeredText(picker.picked())}.`, () => offer(id, picker.picked())));
   }
 
   function askForPicture(id) {
-    const select = selectOf([["", "Nothing"], ...idsOf(sourceList().filter(isPicture)).map((other) => [other, sourceName(other)])], model.sources.get(id).belongs ?? "");
-    const hint = make("p", "", "When a screen is switched to that picture, the USB port that follows the screen gets this source.");
-    openDialog(sourceName(id), [labelled("Belongs to", select), hint], "Save",
-      () => put("sources", id, { belongs: select.value || null }, `${sourceName(id)} belongs to ${select.value ? sourceName(select.value) : "nothing"}.`));
+    const select = selectOf([["", "None"], ...idsOf(sourceList().filter(isPicture)).map((other) => [other, sourceName(other)])], model.sources.get(id).belongs ?? "");
+    const hint = make("p", "", "When a screen switches to the linked video source, the USB port that follows the screen switches to this source.");
+    openDialog(sourceName(id), [labelled("Linked to", select), hint], "Save",
+      () => put("sources", id, { belongs: select.value || null }, `${sourceName(id)} is ${select.value ? "linked to " + sourceName(select.value) : "no longer linked"}.`));
   }
 
   setupParts.push({
@@ -158,12 +158,12 @@
     id: "sources",
     title: "Sources",
     summary: () => summaryOf(model.sources, "source"),
-    hint: () => hintOf("sources", "Give each source a name", "Which is which? Switch a screen to it. A note is shown below the name."),
-    columns: ["Device", "Name", "Number", "Note", "Offered in", ""],
+    hint: () => hintOf("sources", "Name each source", "To identify a source, switch a screen to it. Notes appear below the name."),
+    columns: ["ID", "Name", "Number", "Note", "Available in", ""],
     items: () => byIds(model.sources),
-    tools: { "Order of sources": () => askForOrder("Order of sources", "sources", sourceList()) },
+    tools: { "Reorder sources": () => askForOrder("Reorder sources", "sources", sourceList()) },
     cells: (id) => [...firstCells("sources", id),
-      fieldOf(id, "Note", nameInput({ maxLength: NOTE_LENGTH_MAX }), (note) => put("sources", id, { note }, `${sourceName(id)}: ${nameText(note) || "no note"}.`)),
+      fieldOf(id, "Note", nameInput({ maxLength: NOTE_LENGTH_MAX }), (note) => put("sources", id, { note }, `${sourceName(id)}: ${nameText(note) || "note removed"}.`)),
       button("", () => askForRooms(id), "setup-value"),
       toolbar(button("", () => askForPicture(id), "setup-value"), button("Replace", () => askForSuccessor("sources", id)))],
     update(cells, source) {
@@ -171,7 +171,7 @@
       updateFirstCells(cells, source);
       setField(note, source.note ?? "");
       setText(rooms, offeredText(source.everywhere ? null : roomsOffering(source.id)));
-      setText(belongs, "Belongs to " + (source.belongs ? sourceName(source.belongs) : "nothing"));
+      setText(belongs, source.belongs ? "Linked to " + sourceName(source.belongs) : "Not linked");
       setHidden(belongs, isPicture(source));
       setHidden(replace, !isGone(source));
     },

@@ -54,7 +54,7 @@ let lastEdit = Promise.resolve();
 function saveEdit(text, send) {
   const edit = lastEdit.then(send).then((answer) => {
     if (answer.error) {
-      say(answer.error === "no-answer" ? "Perhaps not saved" : "Not saved", sentence(answer.text), "bad");
+      say(answer.error === "no-answer" ? "Save not confirmed" : "Not saved", sentence(answer.text), "bad");
     } else {
       say("Saved", text, "good");
     }
@@ -76,7 +76,7 @@ const pageError = (text) => ({ error: "page", text });
 // A PUT would change the record that has this name already.
 function checkNewName(table, name) {
   const holder = [...table.keys()].find((key) => key.toLowerCase() === name.toLowerCase());
-  return holder && pageError(`${holder}: that name is taken; give another one`);
+  return holder && pageError(`the name ${holder} is already in use`);
 }
 
 // ---- fields
@@ -202,5 +202,5 @@ function openDialog(title, parts, action, submit, className = "primary") {
 
 function confirmDelete(table, name, consequence) {
   openDialog(`Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete",
-    () => saveEdit(`${nameText(name)} is deleted.`, () => api("DELETE", pathOf(table, name))), "danger");
+    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf(table, name))), "danger");
 }

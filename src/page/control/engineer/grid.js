@@ -25,9 +25,9 @@
     const source = sourceAt(cell);
     const ids = idsOf(targetsOf(row, source));
     if (!maySwitch()) {
-      say("Not switched", model.me.role === "viewer" ? "This account may only look." : "The server was away. Press again.", "bad");
+      say("Not switched", model.me.role === "viewer" ? "This account cannot switch screens." : "Connection lost. Try again.", "bad");
     } else if (ids.length === 0) {
-      say("Not switched", `${row.name}: ${misfitText(row.screens[0], source) ?? "press its USB ports one by one"}.`, "bad");
+      say("Not switched", `${row.name}: ${misfitText(row.screens[0], source) ?? "switch its USB ports individually"}.`, "bad");
     } else if (view.hold.checked) {
       const isHeld = ids.every((id) => held.get(id) === source);
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
@@ -106,14 +106,15 @@
 
   function renderCell(cell, row, source) {
     const showing = row.screens.filter((screen) => screen.shows === source);
-    const fault = showing.map(faultOf).find(Boolean);
+    const faults = showing.map(faultOf).filter(Boolean);
+    const [fault] = faults;
     const coming = row.screens.filter((screen) => held.get(screen.id) === source || askedOf(screen)?.source === source);
     const added = coming.filter((screen) => screen.shows !== source).length;
     const isShown = showing.length > 0;
     const mark = coming.length > 0 ? "asked" : isShown && (fault || "done");
     const sums = row.screen ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
-    const label = [sums, isShown && "shown", showing.find(faultOf)?.verdict.label, mark === "asked" && "to be switched"].filter(Boolean).join(", ");
-    setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : ""));
+    const label = [sums, isShown && "current source", showing.find(faultOf)?.verdict.label, mark === "asked" && "switch pending"].filter(Boolean).join(", ");
+    setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : "") + (fault && faults.length < showing.length ? " grid-mixed" : ""));
     setAttribute(cell, "data-fault", fault ?? null);
     setAttribute(cell, "aria-label", label || null);
     setUsable(cell, targetsOf(row, source).length > 0);
@@ -123,7 +124,7 @@
 
   function renderRowHead(head, { room, screen, title }) {
     const fault = screen && faultOf(screen);
-    const name = make("span", "cut");
+    const name = make("span", "cut wraps");
     const note = make("span", "cut");
     setCutText(name, screen ? title : `${title} (${room.screens.length})`);
     setCutText(note, fault ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : "");
@@ -164,7 +165,7 @@
   function renderColumnHead(head, id) {
     const source = model.sources.get(id);
     setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
-    setText(head.lastChild, source?.look === "unreached" ? "Lost" : source?.verdict?.label ?? "");
+    setText(head.lastChild, source?.verdict?.label ?? "");
   }
 
   function renderCursor() {
@@ -184,18 +185,18 @@
 
   function idleWords() {
     if (held.size > 0) {
-      return [count(held.size, "screen") + " held: now press Take", linesText(heldLines()), "busy"];
+      return [count(held.size, "screen") + " queued: press Take", linesText(heldLines()), "busy"];
     }
     if (pointed) {
       const { screen, screens, name } = pointed.parentNode.row;
       return [name + (pointed.cellIndex > 0 ? " \u2190 " + sourceName(sourceAt(pointed)) : ""),
-        screen ? sentencesOf(screen) : "Now: " + fewText(screens.map((one) => sourceName(one.shows)))];
+        screen ? sentencesOf(screen) : "Current sources: " + fewText(screens.map((one) => sourceName(one.shows)))];
     }
     if (model.screens.size === 0) {
-      return ["No screens yet", "They appear here when they are heard"];
+      return ["No screens yet", "They appear here automatically once they are online"];
     }
-    return maySwitch() ? ["Press where a screen meets a source", view.hold.checked ? "Nothing switches before Take" : "It switches at once"]
-      : ["To look at only", "This account may not switch"];
+    return maySwitch() ? ["Select a cell to switch a screen", view.hold.checked ? "Changes apply when you press Take" : "Changes apply immediately"]
+      : ["View only", "This account cannot switch screens"];
   }
 
   function render() {
@@ -217,9 +218,9 @@
     view.table.setAttribute("role", "grid");
     view.table.setAttribute("aria-label", "Screens and sources");
     view.hold.addEventListener("change", dropHeld);
-    nest(root, toolbar(view.box, labelled("Hold, then take", view.hold), view.send, view.undo),
+    nest(root, toolbar(view.box, labelled("Queue changes", view.hold), view.send, view.undo),
       nest(make("div", "grid-frame"), view.table),
-      make("p", "quiet grid-keys", "Keys: arrows move, Enter switches, Space folds a room, t7 finds TV 7, Escape drops what is held."));
+      make("p", "quiet grid-keys", "Keyboard: arrows move, Enter switches, Space collapses a room, typing t7 finds TV 7, Escape clears the queue."));
   }
 
   addTab({ id: "grid", title: "Grid", build, render, key, hide: dropHeld });

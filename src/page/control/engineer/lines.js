@@ -34,7 +34,7 @@ function rowsOfSalvo(salvo) {
     }
     const ids = all.filter((id) => !named.has(id));
     const whole = word === "*" ? "the screens" : isPattern(word) ? nameText(word) : nameText(word.slice(ROOM_PREFIX.length));
-    return { key, lines, ids, title: (ids.length < all.length ? "The rest of " : "All of ") + whole };
+    return { key, lines, ids, title: ids.length < all.length ? "The rest of " + whole : word === "*" ? "All screens" : "All of " + whole };
   });
 }
 
@@ -61,19 +61,22 @@ function verdictOf(line, isDry) {
   const refusal = refusalText(line);
   const verdict = (rank, severity, glyph, text, short) => ({ rank, severity, glyph, text: capitalised(text), short });
   if (line.outcome === "locked") {
-    return verdict(0, "bad", "locked", refusal + (isDry ? ": will stay" : ": not switched"), "locked");
+    return verdict(0, "bad", "locked", refusal + (isDry ? ", will not switch" : ", not switched"), "locked");
   }
   if (line.outcome === "waiting" || line.outcome === "unanswered") {
-    return verdict(1, "waiting", "unreached", refusal, "not reached");
+    return verdict(1, "waiting", "unreached", refusal, line.outcome === "waiting" ? "offline" : "not responding");
   }
   if (refusal) {
-    return verdict(0, "bad", "failed", refusal, line.outcome === "error" ? "failed" : "refused");
+    return verdict(0, "bad", "failed", refusal, line.outcome === "error" ? "failed" : "rejected");
+  }
+  if (line.verdict) {
+    return verdict(2, "waiting", "nosource", line.verdict.label, "with a source fault");
   }
   if (line.outcome === "pending") {
     return verdict(2, "waiting", "nostream", "switched, no picture yet", "without a picture");
   }
   if (isDry ? line.outcome === "active" : line.source === line.before) {
-    return verdict(4, null, "done", isDry ? "is there already" : "was there already", isDry && "there already");
+    return verdict(4, null, "done", "no change", isDry && "unchanged");
   }
   return isDry ? verdict(3, null, "asked", "will switch", "would switch") : verdict(3, "good", "done", "switched");
 }

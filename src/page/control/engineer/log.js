@@ -1,12 +1,12 @@
 // log.js - the tab Log. A search reads the server's log page by page, and keeps only what it finds.
 {
-  const ROWS_STEP = 100; // that are shown at first, and added by "Older"
+  const ROWS_STEP = 100; // that are shown at first, and added by "Load more"
   const ROWS_MAX = 2000;
   const READ_ROWS = 500; // in one call of a search
   const CSV_LINES_MAX = 200000;
   const TYPING_MS = 250;
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
-  const SURFACES = { socket: "shell", videohub: "Videohub", line: "line protocol", network: "past control" };
+  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct" };
 
   const view = {};
   // {matches, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
@@ -19,13 +19,16 @@
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower && line.source !== line.before);
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? [SURFACES[row.surface], row.address].filter(Boolean).join(", ");
+  const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
+  const titleOf = (row) => row.what === "edit" ? capitalised(plain(row.summary))
+    : { salvo: row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset", switch: "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
 
   // ---- searching
 
   function wordsOf(row) {
     const ofLine = (line) => [line.screen, screenName(line.screen), line.source, isSwitch(row) ? sourceName(line.source) : line.text];
-    return [whoOf(row), whereOf(row), row.address, row.what, row.salvo, row.text, ...row.lines.flatMap(ofLine)].join("\n");
+    return [whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine)].join("\n");
   }
 
   // All words have to be in a row. A number belongs to the word before it, and "TV 1" does not find TV 10.
@@ -91,28 +94,28 @@
   async function saveCsv() {
     const matches = matcher();
     const lines = [];
-    say("Reading the log", "", "busy");
+    say("Loading the log", "", "busy");
     const answer = await readLog((rows) => {
       rows.filter(matches).forEach((row) => lines.push(...csvLinesOf(row)));
       return lines.length < CSV_LINES_MAX;
     });
     if (answer.error) {
-      say("Not saved", sentence(answer.text), "bad");
+      say("Export failed", sentence(answer.text), "bad");
       return;
     }
     const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock\r\n";
     URL.revokeObjectURL(view.file);
     view.file = URL.createObjectURL(new Blob([head, lines.join("")], { type: "text/csv" }));
     Object.assign(make("a"), { href: view.file, download: "yoke-log.csv" }).click();
-    say("yoke-log.csv", count(lines.length, "line") + (answer.before ? ", the newest only: search for less to get older ones" : ""), "good");
+    say("Exported yoke-log.csv", count(lines.length, "line") + (answer.before ? " (newest only). Narrow the search to export older entries." : ""), "good");
   }
 
   // ---- drawing
 
   // In the past tense, and not from what the screen does today.
   function failureText(line) {
-    return { superseded: "somebody else switched it", waiting: "not reached, was left to follow", unanswered: "no answer",
-      pending: "no picture at that time" }[line.outcome] ?? refusalText(line);
+    return { superseded: REJECTION_TEXTS.get("superseded"), waiting: "offline, switch queued", unanswered: "no response",
+      pending: "no picture at the time" }[line.outcome] ?? refusalText(line);
   }
 
   // [bold, small, severity]
@@ -132,7 +135,7 @@
       return ["Switched", `${dark.verdict.label}: ${sourceName(dark.source)}`, "bad"];
     }
     if (row.past_lock || failed.length === 0) {
-      return row.past_lock ? ["Went past a lock", details, "bad"] : ["Done", "", "good"];
+      return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", "", "good"];
     }
     return [went === lines.length ? "Switched" : went === 0 ? "Not switched" : `${went} of ${lines.length} switched`, details,
       failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
@@ -147,11 +150,10 @@
     }
     Object.assign(element, { row, names: ordered() });
     const screens = screensText(row.lines.map((line) => line.screen));
-    const title = { salvo: "Salvo " + nameText(row.salvo ?? ""), undo: "Undo", edit: capitalised(plain(row.text)) }[row.what];
     const sources = isSwitch(row) ? [...new Set(row.lines.map((line) => line.source))] : [];
     const [bold, small, severity] = answerOf(row);
-    who.replaceChildren(make("b", "", nameText(whoOf(row))), make("small", "", nameText(whereOf(row))));
-    what.replaceChildren(title ?? screens, make("small", "", title ? screens : ""));
+    who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
+    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 ? linesText(row.lines) : screens));
     show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map(sourceChip)));
     answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);
@@ -160,13 +162,13 @@
 
   function idleWords() {
     if (search.isReading || search.problem) {
-      return search.isReading ? ["Reading the log", "", "busy"] : ["The log cannot be read", sentence(search.problem), "bad"];
+      return search.isReading ? ["Loading the log", "", "busy"] : ["Cannot load the log", sentence(search.problem), "bad"];
     }
     if (shown.length === 0) {
-      return ["Nothing found", "The whole log was read"];
+      return ["No matching entries", "Searched the entire log"];
     }
-    return [(search.hasMore ? "The newest " : "") + count(shown.length, "entry", "entries"),
-      search.limit < ROWS_MAX ? "Put back returns screens to what they showed before" : "For older ones, search or save as CSV"];
+    return [(search.hasMore ? "Latest " : "") + count(shown.length, "entry", "entries"),
+      search.limit < ROWS_MAX ? "Revert restores the previous sources" : "Search or export to see older entries"];
   }
 
   function render() {
@@ -177,7 +179,7 @@
       search.isFresh = false;
     }
     setRows(view.list.body, shown, (row) => row.request,
-      (row) => view.list.row("", "", "", "", "", button("Put back", () => undo(row.request))), renderRow);
+      (row) => view.list.row("", "", "", "", "", button("Revert", () => undo(row.request))), renderRow);
     setHidden(view.older, !search.isReading && !(search.hasMore && search.limit < ROWS_MAX));
     setUsable(view.older, !search.isReading);
     showAnswer(view.box, ...idleWords());
@@ -185,15 +187,15 @@
 
   function build(root) {
     Object.assign(view, {
-      words: inputOf({ type: "search", placeholder: "Screen, source or person", maxLength: 200 }),
+      words: inputOf({ type: "search", placeholder: "Screen, source or user", maxLength: 200 }),
       failed: checkbox(),
       box: answerBox(),
-      list: listTable("Entries", ["When", "Who, from where", "What", "Show", "Answer", ""]),
-      older: button("Older", () => find(search.limit + ROWS_STEP)),
+      list: listTable("Entries", ["Time", "User", "Action", "Source", "Result", ""]),
+      older: button("Load more", () => find(search.limit + ROWS_STEP)),
     });
     view.words.setAttribute("aria-label", "Search");
     view.list.root.append(view.older);
-    nest(root, toolbar(view.words, labelled("Only what failed", view.failed), button("Save as CSV", saveCsv), view.box),
+    nest(root, toolbar(view.words, labelled("Failures only", view.failed), button("Export CSV", saveCsv), view.box),
       nest(make("div", "card desk"), view.list.root));
     root.addEventListener("input", () => {
       unsay();

@@ -6,8 +6,8 @@
   function editRoom(old) {
     const field = newNameInput("Terrace", old);
     const picker = screenPicker(idsOf(screensIn(old)));
-    const hint = make("p", "quiet", "Tick its screens. One that is in another room moves here.");
-    openDialog(old ? "Change " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save", () => {
+    const hint = make("p", "quiet", "Select the screens in this room. Screens selected from another room are moved.");
+    openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save", () => {
       const [name, screens] = [field.value.trim(), picker.picked()];
       return (!old && checkNewName(model.rooms, name)) || saveEdit(`${nameText(name)} has ${count(screens.length, "screen")}.`,
         () => api("PUT", pathOf("rooms", old ?? name), { screens, ...(old && old !== name && { name }) }));
@@ -19,14 +19,14 @@
     id: "rooms",
     title: "Rooms",
     summary: () => count(model.rooms.size, "room"),
-    hint: () => [model.rooms.size > 0 ? "Rooms group the screens" : "No rooms yet", "One press switches a room, and a tablet can be limited to one."],
+    hint: () => [model.rooms.size > 0 ? "Group screens into rooms" : "No rooms yet", "Switch a whole room at once, or restrict a tablet to one room."],
     columns: ["Room", "Screens", "Sources", ""],
     items: () => inOrder(model.rooms),
-    tools: { "New room": editRoom, "Order of rooms": () => askForOrder("Order of rooms", "rooms", inOrder(model.rooms)) },
+    tools: { "New room": editRoom, "Reorder rooms": () => askForOrder("Reorder rooms", "rooms", inOrder(model.rooms)) },
     cells: (name) => [make("b", "", nameText(name)), make("span"), make("span"), toolbar(
-      button("Change", () => editRoom(name)),
-      button("Order of screens", () => askForOrder("Order of screens in " + nameText(name), "screens", screensIn(name))),
-      button("Delete", () => confirmDelete("rooms", name, "Its screens stay, in no room. Accounts and salvos that name the room lose them.")))],
+      button("Edit", () => editRoom(name)),
+      button("Reorder screens", () => askForOrder("Reorder screens in " + nameText(name), "screens", screensIn(name))),
+      button("Delete", () => confirmDelete("rooms", name, "Its screens are kept, without a room. Accounts and presets that use this room will no longer include them.")))],
     update([, screens, sources], room) {
       const offered = sourceList().filter((source) => source.everywhere || room.sources.includes(source.id));
       setText(screens, joinNames(screensIn(room.name).map(shortName)) || "None yet");

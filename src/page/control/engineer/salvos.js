@@ -10,7 +10,7 @@
   const current = () => model.salvos.get(chosen.name) ?? model.salvos.get(chosen.otherName);
   const hasPattern = (salvo) => salvo.lines.some(({ screen }) => isPattern(screen) && screen !== "*");
   const screensOf = (salvo) => [...new Set(salvo.lines.flatMap(screensOfLine))].filter((id) => model.screens.has(id));
-  const sizeText = (salvo) => hasPattern(salvo) ? "Screens by a pattern" : count(screensOf(salvo).length, "screen");
+  const sizeText = (salvo) => hasPattern(salvo) ? "Screens matching a pattern" : count(screensOf(salvo).length, "screen");
   const mayEdit = (salvo) => maySwitch() && (hasAllRooms() || !salvo.lines.some(({ screen }) => isPattern(screen)));
   const isInRow = (line, row) => row?.lines.some(({ screen, source }) => screen === line.screen && source === line.source);
 
@@ -36,7 +36,7 @@
 
   function rename(name) {
     const salvo = Object.assign(chosen, { otherName: name });
-    return saveEdit(`It is called ${nameText(name)} now.`, async () => {
+    return saveEdit(`Renamed to ${nameText(name)}.`, async () => {
       const answer = await api("PUT", pathOf("salvos", salvo.name), { name });
       Object.assign(salvo, { otherName: salvo.name }, !answer.error && { name });
       return answer;
@@ -47,28 +47,28 @@
   function askForLine(title, fields, row, save) {
     const line = row?.lines[0];
     const picker = screenPicker(row?.ids ?? []);
-    const targets = [[null, "What each shows now"], ...[...idsOf(sourceList()), null].map((source) => [{ source }, sourceName(source)]),
-      [{ previous: true }, "The source before"]];
+    const targets = [[null, "Each screen's current source"], ...[...idsOf(sourceList()), null].map((source) => [{ source }, sourceName(source)]),
+      [{ previous: true }, "Previous source"]];
     const show = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]),
       line && JSON.stringify(line.previous ? { previous: true } : { source: line.source }));
     show.required = true;
-    openDialog(title, [...fields, labelled("Show", show), picker.root], "Save", () => {
+    openDialog(title, [...fields, labelled("Source", show), picker.root], "Save", () => {
       const [ids, target] = [picker.picked(), JSON.parse(show.value)];
       const misfitOf = ({ screen }) => model.screens.has(screen) && misfitText(model.screens.get(screen), target?.source);
       const misfits = ids.map((screen) => ({ screen })).filter(misfitOf);
       if (ids.length === 0 && !(target && row?.ids.length === 0)) {
-        return pageError("tick at least one screen");
+        return pageError("select at least one screen");
       }
-      return misfits.length > 0 ? pageError(linesText(misfits, misfitOf)) : save(ids, target);
+      return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, target);
     });
   }
 
   function create() {
     const field = newNameInput("Match day");
-    askForLine("New salvo", [labelled("Name", field)], null, async (ids, target) => {
+    askForLine("New preset", [labelled("Name", field)], null, async (ids, target) => {
       const name = field.value.trim();
       const lines = linesWith([], ids, target);
-      const answer = checkNewName(model.salvos, name) ?? await saveEdit(`${nameText(name)} has a button under Screens now.`,
+      const answer = checkNewName(model.salvos, name) ?? await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
         () => api("PUT", pathOf("salvos", name), { lines, ask: lines.some((line) => line.source === null) }));
       if (!answer.error) {
         [chosen, report] = [{ name }, null];
@@ -79,7 +79,7 @@
 
   // Without a row it adds one. A row whose screens stay keeps its words and its place.
   function changeRow(row) {
-    askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editLines("Nothing switches before Run.", (lines) =>
+    askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editLines("The change takes effect when you run the preset.", (lines) =>
       target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
         ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
         : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target)));
@@ -92,7 +92,7 @@
 
   function record() {
     const picker = screenPicker(screensOf(current()));
-    openDialog("Record " + nameText(chosen.name), [make("p", "", "What these screens show now replaces all lines of the salvo."), picker.root],
+    openDialog("Record " + nameText(chosen.name), [make("p", "", "Overwrite this preset with the current sources of the selected screens."), picker.root],
       "Record", () => edit(`Recorded: ${screensText(picker.picked())}.`, () => ({ record: picker.picked() })));
   }
 
@@ -104,7 +104,7 @@
     const time = serverNow();
     const answer = await (isDry ? api("POST", pathOf("salvos", salvo.name) + "/run", { dry: true, partial: true }) : runSalvo(salvo.name));
     if (answer.error && isDry) {
-      say("No dry run", sentence(answer.text), "bad");
+      say("Dry run failed", sentence(answer.text), "bad");
     } else if (!answer.error && salvo === chosen) {
       report = { isDry, time, request: answer.request, lines: recentRows.find((row) => row.request === answer.request)?.lines ?? answer.results };
       unsay();
@@ -145,7 +145,7 @@
     const rows = rowsOfSalvo(salvo);
     const others = screenList().filter(isPicture).length - screensOf(salvo).filter((id) => isPicture(model.screens.get(id))).length;
     const createRow = () => {
-      const element = view.lines.row(make("b"), "", "", toolbar(button("Change", () => changeRow(element.row)),
+      const element = view.lines.row(make("b"), "", "", toolbar(button("Edit", () => changeRow(element.row)),
         button("Remove", ({ detail }) => detail > 1 || removeRow(element.row)))); // a double click would remove the next row too
       return element;
     };
@@ -154,26 +154,26 @@
       const { screen, source, previous } = row.lines[0];
       const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
       setText(screens.firstChild, row.title);
-      setParts(show, ordered(), () => [previous ? "The source before" : sourceChip(source)]);
-      setText(now, fewText(shown) || (isPattern(screen) ? "A dry run lists them" : "There is no such screen"));
+      setParts(show, ordered(), () => [previous ? "Previous source" : sourceChip(source)]);
+      setText(now, fewText(shown) || (isPattern(screen) ? "Use Dry run to list the screens" : "Screen not found"));
       setUsable(actions.firstChild.firstChild, mayEdit(salvo));
       setUsable(actions.firstChild.lastChild, mayEdit(salvo) && rows.length > 1);
     });
-    showAnswer(view.box, sizeText(salvo), (others > 0 && !hasPattern(salvo) ? count(others, "other stays as it is. ", "others stay as they are. ") : "") +
-      (mayEdit(salvo) ? "Changes are saved at once." : "This account may not change it."));
+    showAnswer(view.box, sizeText(salvo), (others > 0 && !hasPattern(salvo) ? count(others, "other screen is not affected. ", "other screens are not affected. ") : "") +
+      (mayEdit(salvo) ? "Changes are saved automatically." : "This account cannot edit this preset."));
   }
 
   function render() {
     chosen.name ??= salvoList()[0]?.name;
     const salvo = current();
-    const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", asks first" : "") }));
+    const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", with confirmation" : "") }));
     renderChooser(view.list, items, salvo?.name, choose);
     setUsable(view.create, maySwitch());
     [view.top, view.bottom].forEach((bar) => setHidden(bar, !salvo));
     [view.lines.root, view.add, view.remove].forEach((part) => setHidden(part, !salvo || report !== null));
     [view.report.root, view.back, view.undo].forEach((part) => setHidden(part, !salvo || report === null));
     if (!salvo) {
-      showAnswer(view.box, items.length > 0 ? "Choose a salvo" : "No salvos yet", "A salvo switches many screens with one press.");
+      showAnswer(view.box, items.length > 0 ? "Select a preset" : "No presets yet", "A preset switches several screens at once.");
       return;
     }
     setField(view.name, salvo.name);
@@ -182,7 +182,7 @@
     [view.record, view.add, view.remove].forEach((one) => setUsable(one, mayEdit(salvo)));
     [view.dry, view.run].forEach((one) => setUsable(one, maySwitch()));
     setUsable(view.undo, maySwitch() && report?.isDry === false);
-    setText(view.run, question.salvo === salvo.id ? "Sure?" : "Run");
+    setText(view.run, question.salvo === salvo.id ? "Confirm" : "Run");
     if (report) {
       renderReport(report);
     } else {
@@ -194,26 +194,26 @@
     const closeReport = () => { report = null; view.dry.focus(); };
     Object.assign(view, {
       list: make("div"),
-      create: button("New salvo", create),
+      create: button("New preset", create),
       name: savingField(nameInput(), rename),
-      ask: savingField(checkbox(), (ask) => edit(ask ? "It needs a second press." : "One press runs it.", () => ({ ask }))),
+      ask: savingField(checkbox(), (ask) => edit(ask ? "Confirmation turned on." : "Confirmation turned off.", () => ({ ask }))),
       record: button("Record", record),
       dry: button("Dry run", () => run(true)),
       run: button("Run", (event) => confirmSalvo(current().id, event) && run(false), "primary salvo-run"),
       box: answerBox(),
-      lines: listTable("Lines", ["Screens", "Show", "Now", ""]),
-      report: listTable("Answers", ["Screens", "Show", "Answer"]),
+      lines: listTable("Preset contents", ["Screens", "Source", "Current", ""]),
+      report: listTable("Results", ["Screens", "Source", "Result"]),
       add: button("Add screens", () => changeRow(null)),
-      remove: button("Delete this salvo", () => confirmDelete("salvos", chosen.name, "Panels and timers cannot run it any more. No screen switches.")),
-      back: button("Back to the lines", closeReport),
-      undo: button("Put back", () => { undo(report.request); closeReport(); }),
+      remove: button("Delete preset", () => confirmDelete("salvos", chosen.name, "Panels and timers will no longer be able to run this preset. No screens are switched.")),
+      back: button("Back to preset", closeReport),
+      undo: button("Revert", () => { undo(report.request); closeReport(); }),
     });
     view.run.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
-    view.top = toolbar(labelled("Name", view.name), labelled("Ask before it runs", view.ask), toolbar(view.record, view.dry, view.run));
+    view.top = toolbar(labelled("Name", view.name), labelled("Confirm before running", view.ask), toolbar(view.record, view.dry, view.run));
     view.bottom = toolbar(view.add, view.remove, view.back, view.undo);
     nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create),
       nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom)));
   }
 
-  addTab({ id: "salvos", title: "Salvos", build, render });
+  addTab({ id: "salvos", title: "Presets", build, render });
 }

@@ -18,7 +18,7 @@ async function savePlaces(table, ids, placeAt) {
 
 function askForOrder(title, table, given) {
   if (given.length < 2) {
-    say("Nothing to order", `That needs two ${table} or more.`);
+    say("Nothing to reorder", `At least two ${table} are required.`);
     return;
   }
   const list = make("ol", "order");
@@ -31,14 +31,14 @@ function askForOrder(title, table, given) {
       show(others);
       element.scrollIntoView({ block: "nearest" });
     }), glyph(way));
-    element.setAttribute("aria-label", `${shortName(item)} ${way}`);
+    element.setAttribute("aria-label", `Move ${shortName(item)} ${way}`);
     return element;
   };
   const show = (next) => setRows(list, items = next, (item) => item.id,
     (item) => nest(make("li"), make("span", "", shortName(item)), arrow(item, "up", -1), arrow(item, "down", 1)), () => {});
   show(given);
   // What is in the order of its names needs no places: what comes later then falls into line.
-  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(title + ".",
+  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${table}.`,
     () => savePlaces(table, idsOf(items), (index) => items.every((item, at) => item === byName[at]) ? null : index + 1)));
 }
 
@@ -79,6 +79,6 @@ function askForOrder(title, table, given) {
     nest(root, nest(make("div", "split"), view.chooser, view.desk));
   }
 
-  addTab({ id: "setup", title: "Set up", may: () => isAdmin() && hasAllRooms(), build, render, key,
+  addTab({ id: "setup", title: "Setup", may: () => isAdmin() && hasAllRooms(), build, render, key,
     show: () => setupParts.forEach((part) => part.load?.()) });
 }

@@ -7,7 +7,7 @@ const desk = {}; // its elements
 
 function sourceNote(source) {
   if (source.look === "unreached") {
-    return { glyph: "nosource", text: source.since ? "Lost " + timeText(source.since) : "Lost" };
+    return { glyph: "nosource", text: source.verdict.label };
   }
   if (source.look !== "ok") {
     return { glyph: source.look, text: source.verdict.label };
@@ -18,7 +18,7 @@ function sourceNote(source) {
 function createSourceButton({ id }) {
   const element = regionButton("button", (event) => pressSource(id, event));
   element.dataset.source = id ?? "";
-  return nest(element, make("span", "swatch"), nest(make("span", "source-words"), make("b", "cut"), make("span", "remark")));
+  return nest(element, make("span", "swatch"), nest(make("span", "source-words"), make("b", "cut"), make("span", "remark"), make("small")));
 }
 
 function updateSourceButton(element, source, showing) {
@@ -27,10 +27,10 @@ function updateSourceButton(element, source, showing) {
   element.findBy = sourceName(source.id);
   element.classList.toggle("troubled", source.look !== "ok");
   paintSource(swatch, source.id, source.look !== "ok" && "failed");
-  setText(swatch, String(showing || ""));
+  setText(words.lastChild, showing > 0 ? "on " + count(showing, source.kind === "usb" ? "port" : "screen") : "");
   setText(words.firstChild, element.findBy);
   words.firstChild.classList.toggle("wraps", !note);
-  setRemark(words.lastChild, note);
+  setRemark(words.children[1], note);
   setAttribute(element, "title", `${element.findBy}${note ? ", " + note.text : ""}: on ${count(showing, "screen")}`);
 }
 
@@ -58,8 +58,8 @@ function buildLocking() {
   desk.times = LOCK_MINUTES.map((minutes) =>
     twoLineButton(minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour"), () => lockScreens(minutes)));
   desk.reason = Object.assign(make("input"), { maxLength: 200, oninput: wantRender });
-  desk.release = twoLineButton("Release", () => releaseScreens(desk.reason.value.trim()));
-  return nest(makeRegion("locking", "Until when"), ...desk.times, nest(make("label", "field", "Why release it? Its owner is told"), desk.reason),
+  desk.release = twoLineButton("Unlock", () => releaseScreens(desk.reason.value.trim()));
+  return nest(makeRegion("locking", "Lock duration"), ...desk.times, nest(make("label", "field", "Reason for unlocking (shown to the lock's owner)"), desk.reason),
     desk.release, twoLineButton("Cancel", toggleLocking));
 }
 
@@ -87,17 +87,17 @@ function renderActions() {
   setUsable(desk.previous, maySwitch() && befores.length > 0);
   setCutText(desk.previous.lastChild, befores.length === 1 && befores[0] !== null ? sourceName(befores[0]) : "");
   setUsable(desk.lock, maySwitch() && lockableScreens().length + releasableScreens().length > 0);
-  setText(desk.lock.lastChild, releasableScreens().length > 0 ? "or release" : "");
+  setText(desk.lock.lastChild, releasableScreens().length > 0 ? "or unlock" : "");
   setAttribute(desk.lock, "aria-pressed", selection.isLocking);
   setUsable(desk.clear, hasSelection());
 }
 
 function idleWords(hasRows) {
   if (!maySwitch()) {
-    return ["To look at only", `${nameText(model.me.account)} may not switch here`];
+    return ["View only", "This account cannot switch screens"];
   }
-  return hasRows ? ["Press what a screen should show", "The filled button is what it shows now"]
-    : ["Press screens, then a source", "Or a source, then screens"];
+  return hasRows ? ["Select a source for a screen", "The current source is highlighted"]
+    : ["Select screens, then a source", "Or a source, then one screen or room"];
 }
 
 function renderDesk(screens, sources, hasRows) {

@@ -38,6 +38,6 @@ function fitCards(sizes, wallWidth, wallHeight) {
         shareOf(Math.max(height, CARD.leastHeight) - CARD.text, Math.ceil(largest / across), CARD.dotGap) * CARD.dotShape),
     }));
     const score = height < CARD.leastHeight ? height - CARD.leastHeight : dots.score * Math.sqrt(Math.min(width, height * TILE.shape));
-    return { columns, dot: Math.max(6, Math.floor(dots.score)), score };
+    return { columns, width, dot: Math.max(6, Math.floor(dots.score)), score };
   });
 }

@@ -93,7 +93,7 @@ const releasableScreens = () => selectedScreens().filter((screen) => screen.lock
 
 function lockScreens(minutes) {
   const screens = idsOf(lockableScreens());
-  actOnScreens(["Locking", "Locked", "Not locked"], () => api("PUT", "/locks", { screens, minutes }),
+  actOnScreens(["Locking", "Locked", "Lock failed"], () => api("PUT", "/locks", { screens, minutes }),
     ({ locks }) => `${screensText(screens)}: until ${timeText(locks[0].until)}`);
 }
 
@@ -101,13 +101,13 @@ function releaseScreens(reason) {
   const screens = idsOf(releasableScreens());
   const release = (id) => api("DELETE", `/locks/${encodeURIComponent(id)}?reason=${encodeURIComponent(reason)}`);
   const releaseAll = async () => (await Promise.all(screens.map(release))).find((answer) => answer.error) || {};
-  actOnScreens(["Releasing", "Released", "Not released"], releaseAll, () => screensText(screens));
+  actOnScreens(["Unlocking", "Unlocked", "Unlock failed"], releaseAll, () => screensText(screens));
 }
 
 function identifyScreens() {
   const body = selection.screens.size > 0 ? { screens: [...selection.screens] } : {};
-  actOnScreens(["Asking for names", "Look at the screens", "No names are shown"], () => api("POST", "/identify", body),
-    ({ asked }) => `${screensText(asked)}: asked to show the name for a minute`);
+  actOnScreens(["Identifying", "Identify request sent", "Identify failed"], () => api("POST", "/identify", body),
+    ({ asked }) => `${screensText(asked)}\n${identifyText(asked.length)}`);
 }
 
 // ---- in words
@@ -115,19 +115,19 @@ function identifyScreens() {
 // [bold, plain] for the answer box, while something is selected.
 function selectionWords() {
   const screens = selectedScreens();
-  const next = (what) => maySwitch() ? ": now press " + what : "";
+  const next = (what) => maySwitch() ? ": select " + what : "";
   if (selection.source !== undefined) {
     const showing = screenList().filter((screen) => screen.shows === selection.source && isOnWall(screen));
-    return [sourceName(selection.source) + next("a screen or a room"), "On " + (screensText(idsOf(showing)).replace(/All (?=of|screens)/g, "all ") || "no screen")];
+    return [sourceName(selection.source) + next("a screen or room"), "On " + (screensText(idsOf(showing)).replace(/All (?=of|screens)/g, "all ") || "no screens")];
   }
   const free = lockableScreens().length;
   if (selection.isLocking) {
-    return free > 0 ? ["Lock " + count(free, "screen"), `Until when? Nobody else can switch ${free === 1 ? "it" : "them"}.`]
-      : ["Release " + count(screens.length, "screen"), "Somebody else has locked this. Say why you release it."];
+    return free > 0 ? ["Lock " + count(free, "screen"), `Select a duration. Only you will be able to switch ${free === 1 ? "it" : "them"}.`]
+      : ["Unlock " + count(screens.length, "screen"), "Locked by another user. Enter a reason to unlock."];
   }
   if (screens.length === 1) {
     return [screenName(screens[0].id), [sentencesOf(screens[0]), plain(screens[0].note ?? "")].join(" ")];
   }
   const locked = screens.length - free;
-  return [count(screens.length, "screen") + next("a source"), screensText(idsOf(screens)) + (locked ? `. ${locked} locked, will stay` : "")];
+  return [count(screens.length, "screen") + next("a source"), screensText(idsOf(screens)) + (locked ? `\n${count(locked, "locked screen")} will not switch` : "")];
 }

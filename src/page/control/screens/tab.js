@@ -1,10 +1,9 @@
-// tab.js - the Screens tab: salvos, the list of troubles, and which part goes where at which width.
+// tab.js - the Screens tab: salvos, and which part goes where at which width.
 
 const PHONE = matchMedia("(max-width: 700px)");
 
 {
   const WIDE = matchMedia("(min-width: 1501px)");
-  const TROUBLES_MAX = 100;
 
   const parts = {};
   let wantsTiles = new URLSearchParams(location.search).has("tiles");
@@ -24,33 +23,9 @@ const PHONE = matchMedia("(max-width: 700px)");
     setRows(parts.salvos, salvoList(), (salvo) => salvo.id, create, (element, salvo) => {
       element.findBy = nameText(salvo.name);
       element.classList.toggle("danger", question.salvo === salvo.id);
-      setAttribute(element, "data-question", salvo.ask ? element.findBy + ": sure?" : null); // its width is kept free
+      setAttribute(element, "data-question", salvo.ask ? element.findBy + ": confirm" : null); // its width is kept free
       setCutText(element.firstChild, (question.salvo === salvo.id && element.dataset.question) || element.findBy);
       setUsable(element, maySwitch());
-    });
-  }
-
-  // ---- troubles
-
-  function goToScreen(id) {
-    const screen = model.screens.get(id);
-    if (screen && !wall.element.hidden) {
-      changeSelection({ screens: new Set([id]), source: undefined, anchor: id });
-      openRoom(screen.room);
-      wallTiles().find((tile) => tile.rowKey === id)?.focus();
-    }
-  }
-
-  function renderTroubles() {
-    const troubled = screenList().filter(faultOf);
-    const [summary, list] = parts.troubles.children;
-    const create = ({ id }) => nest(onPressOf(make("button"), () => goToScreen(id)), make("b"), make("span"));
-    setHidden(parts.troubles, troubled.length === 0);
-    parts.troubles.open &&= troubled.length > 0;
-    setText(summary.lastChild, troubled.length + " in trouble");
-    setRows(list, parts.troubles.open ? troubled.slice(0, TROUBLES_MAX) : [], (screen) => screen.id, create, (element, screen) => {
-      setText(element.firstChild, screenName(screen.id));
-      setText(element.lastChild, faultText(screen));
     });
   }
 
@@ -66,15 +41,13 @@ const PHONE = matchMedia("(max-width: 700px)");
     wantsTiles ||= localStorage.tiles === "true";
     Object.assign(parts, {
       root,
-      salvos: makeRegion("salvo-buttons", "Salvos"),
+      salvos: makeRegion("salvo-buttons", "Presets"),
       rows: makeRegion("small-room", "Screens"),
       empty: nest(make("p", "no-screens"), make("b", "", "No screens yet"), make("span")),
-      troubles: nest(make("details", "popup"), nest(make("summary", "button danger"), glyph("failed"), make("span")), make("div", "card")),
       identify: button("", identifyScreens),
       toggle: button("", toggleTiles),
     });
-    parts.troubles.addEventListener("toggle", wantRender);
-    parts.head = nest(make("div", "screens-head"), nest(make("div", "troubles"), parts.troubles));
+    parts.head = make("div", "screens-head");
     parts.menu = nest(make("div"), parts.identify, parts.toggle);
     root.append(parts.salvos, buildWall(), parts.rows, parts.empty, buildDesk());
   }
@@ -90,7 +63,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     root.classList.toggle("has-rows", hasRows);
     setParent(desk.element, ...(isInHead ? [head, head.lastChild] : [root, null]));
     if (hasNewInputs(head, innerWidth, isInHead, wasInHead, model.me.role, ...salvoList())) {
-      parts.troubles.hidden = false; // its place is kept
+      problemPopup.hidden = false; // its place is kept
       setParent(salvos, isInHead || WIDE.matches ? head : root);
       if (salvos.scrollWidth > salvos.clientWidth) {
         setParent(salvos, root);
@@ -110,18 +83,17 @@ const PHONE = matchMedia("(max-width: 700px)");
     renderSalvos();
     renderDesk(screens, sources, hasRows);
     arrange(hasRows);
-    renderTroubles();
     setHidden(parts.salvos, PHONE.matches && hasSelection());
     setHidden(parts.rows, !hasRows);
     setHidden(wall.element, hasRows || screens.length === 0);
     setHidden(parts.empty, screens.length > 0);
-    setText(parts.empty.lastChild, hasAllRooms() ? 'A screen appears here as soon as it is heard. Add one on its own machine, with "yoke add screen".'
-      : "This account has no room with screens. An admin can give it one.");
+    setText(parts.empty.lastChild, hasAllRooms() ? 'Screens appear here automatically. To add one, run "yoke add screen" on its host.'
+      : "This account has no access to any screens. Ask an admin to assign a room.");
     renderRoomRows(parts.rows, hasRows ? screens : [], sources);
     renderWall(hasRows || wall.size.width === 0 ? [] : rooms);
-    setText(parts.identify, "Show names on " + (selection.screens.size > 0 ? count(selection.screens.size, "screen") : "all screens"));
+    setText(parts.identify, "Identify " + (selection.screens.size > 0 ? count(selection.screens.size, "screen") : "all screens"));
     setUsable(parts.identify, maySwitch() && screens.length > 0);
-    setText(parts.toggle, wantsTiles ? "Show rows of buttons" : "Show tiles, with locks");
+    setText(parts.toggle, wantsTiles ? "Button view" : "Tile view");
     setHidden(parts.toggle, !isSmall);
     keepTabStops();
   }
@@ -141,11 +113,11 @@ const PHONE = matchMedia("(max-width: 700px)");
       }
     },
     show() {
-      byId("head-tools").append(parts.head);
+      byId("head-tools").append(nest(parts.head, problemSlot));
       byId("menu-tools").prepend(parts.menu);
     },
     hide() {
-      parts.head.remove();
+      parts.head.replaceWith(problemSlot);
       parts.menu.remove();
       clearSelection();
     },

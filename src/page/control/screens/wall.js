@@ -2,6 +2,7 @@
 
 const PHONE_TILES_MAX = 24;
 const CARD_SOURCES = 3;
+const NARROW_CARD_PX = 260; // below this, a card has two lines of totals in one column
 const NUMBERED_DOT_PX = 30;
 
 const wall = {
@@ -30,7 +31,7 @@ function paintSource(element, sourceId, look) {
 }
 
 function setRemark(element, note) {
-  setParts(element, JSON.stringify(note), () => note ? [note.glyph ? glyph(note.glyph) : "", make("span", "cut", note.text)] : []);
+  setParts(element, JSON.stringify(note), () => note ? [note.glyph ? glyph(note.glyph) : "", note.text] : []);
 }
 
 // Whether an element has to be drawn again: a large site changes in every frame, but few of its screens do.
@@ -83,6 +84,7 @@ function updateTile(tile, screen) {
     setText(name, tile.findBy);
     setText(source, sourceName(screen.shows));
     setRemark(remark, note);
+    tile.classList.toggle("noted", Boolean(note));
     setAttribute(tile, "aria-pressed", selection.screens.has(screen.id));
     setAttribute(tile, "aria-label", `${screenName(screen.id)}: ${sourceName(screen.shows)}${note ? ", " + note.text : ""}. ${sentencesOf(screen)}`);
     setAttribute(tile, "title", `${screenName(screen.id)}: ${sentencesOf(screen)}`);
@@ -133,19 +135,20 @@ function updateDot(dot, screen) {
 function updateRoomMap(map, room) {
   const [dots, sums] = map.children;
   const faults = room.screens.filter(faultOf).length;
+  const shown = !wall.element.classList.contains("narrow") ? CARD_SOURCES : faults ? 1 : 2;
   setRows(dots, room.screens, (screen) => screen.id, () => make("i"), updateDot);
-  if (!hasNewInputs(map, ordered(), faults, ...room.screens)) {
+  if (!hasNewInputs(map, ordered(), faults, shown, ...room.screens)) {
     return;
   }
-  const parts = [...groupBy(room.screens, (screen) => screen.shows)].sort((a, b) => b[1].length - a[1].length).slice(0, CARD_SOURCES)
-    .map(([source, screens]) => ({ source, number: screens.length, text: sourceName(source) }))
-    .concat(faults ? { number: faults, text: "in trouble", look: "failed" } : []);
+  const parts = [...groupBy(room.screens, (screen) => screen.shows)].sort((a, b) => b[1].length - a[1].length).slice(0, shown)
+    .map(([source, screens]) => ({ source, number: screens.length, text: sourceName(source), look: screens.every(faultOf) && "failed" }))
+    .concat(faults ? { number: faults, text: "Fault", look: "failed" } : []);
   setRows(sums, parts, (part) => parts.indexOf(part), () => nest(make("span"), make("b", "swatch"), " ", make("span", "cut"), " "), (element, part) => {
     paintSource(element.firstChild, part.source, part.look);
-    setText(element.firstChild, String(part.number));
+    setText(element.firstChild, part.number + "\u00d7");
     setText(element.lastElementChild, part.text);
   });
-  setAttribute(map, "aria-label", `Open ${room.title}: ${parts.map((part) => `${part.number} ${part.text}`).join(", ")}`);
+  setAttribute(map, "aria-label", `Open ${room.title}: ${parts.map((part) => `${part.text} on ${count(part.number, "screen")}`).join(", ")}`);
 }
 
 function updateRoom(section, room) {
@@ -155,7 +158,7 @@ function updateRoom(section, room) {
   heading.findBy = room.title;
   setAttribute(section, "aria-label", room.title);
   setCutText(heading.firstChild, room.title);
-  setText(heading.lastChild, "all " + all.length);
+  setText(heading.lastChild, "All " + all.length);
   setAttribute(heading, "aria-pressed", all.every((screen) => selection.screens.has(screen.id)));
   if (wall.isFolded) {
     updateRoomMap(section.lastChild, room);
@@ -178,6 +181,7 @@ function fitWall(rooms) {
   const fit = wall.isFolded ? fitCards(sizes, width, height) : fitTiles(opened ? [opened.screens.length] : sizes, width, height);
   element.classList.toggle("folded", wall.isFolded);
   element.classList.toggle("numbered", fit.dot >= NUMBERED_DOT_PX && !PHONE.matches);
+  element.classList.toggle("narrow", fit.width < NARROW_CARD_PX && !PHONE.matches);
   setStyle(element, "--columns", fit.columns);
   ["width", "height", "dot"].forEach((name) => setStyle(element, "--" + name, (fit[name] ?? 0) + "px"));
 }

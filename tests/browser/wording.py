@@ -1,0 +1,155 @@
+"""Every fault label, event and log action is shown whole and in plain words, and both pages agree."""
+
+import contextlib
+import json
+import sqlite3
+
+import case
+import sites
+import text_audit
+from case import equal, true
+from monitor import Monitor, card, crowd_of, page
+from text_audit import EVENTS, FAULT_LABELS, REASONS
+from venue import SIZES, Venue
+
+ALL_SIZES = (*SIZES, (1180, 820), (1024, 768), (768, 1024))
+OBSERVED = ("host-down", "offline", "source-offline", "source-failed")  # no node reports these itself
+REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())
+
+
+def audit_sizes(person, what):
+    found = {}
+    for size in ALL_SIZES:
+        person.resize(size)
+        person.settle()
+        found |= {f"{kind} at {size}": texts for kind, texts in text_audit.findings(person, ()).items() if texts}
+    equal(found, {}, what)
+    person.resize(SIZES[0])
+
+
+def test_the_audit_finds_each_kind_of_defect(lab):
+    with page(Monitor(lab)) as seen:
+        seen.run("""for (const [text, style] of arguments[0]) document.body.appendChild(make("p", "", text)).style.cssText = style""",
+                 [['{"of":"football"}', ""], ["media-up", ""], ["New salvo", ""], ["Too wide", "width: 20px; overflow: clip"],
+                  ["Too tall", "height: 8px; overflow: hidden"]])
+        equal(text_audit.findings(seen, ()), {"cut off": ["Too wide", "Too tall"], "jargon": ["New salvo", "media-up", '{"of":"football"}']}, "findings")
+
+
+def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
+    last = len(REPORTED) + 3
+    venue = Venue(lab, {"Bar": sites.numbered("TV", max(42, last))}, sites.numbered("Sky", last), real=False)
+    venue.control.switch(["*"], f"sky-{last}")
+    labels = {}
+    for number, code in enumerate(REPORTED, 1):
+        for node in (f"bar-tv-{number}", f"sky-{number}"):
+            venue.crowd.fail(node, "pending", "details", [code])
+            labels[node] = FAULT_LABELS[code]
+    for number, code in ((last - 2, "source-failed"), (last - 1, "source-offline")):
+        venue.control.switch([f"bar-tv-{number}"], f"sky-{number}")
+        labels[f"bar-tv-{number}"] = FAULT_LABELS[code]
+    venue.crowd.fail(f"sky-{last - 2}", "error", "details", ["device-offline"])
+    for node in (f"sky-{last - 1}", f"bar-tv-{last}"):
+        venue.crowd.stop(node)
+        labels[node] = FAULT_LABELS["offline"]
+    with venue.page("admin", "admin") as admin:
+        for node, label in labels.items():
+            admin.wait_text(f"[data-screen={node}], [data-source={node}]", label)
+        admin.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
+        equal(text_audit.findings(admin, ())["cut off"], [], "on the smallest tiles")
+        problems = admin.text(".troubles summary").strip()
+        for tab in ("screens", "grid", "salvos", "log", "setup/screens", "setup/sources", "monitoring"):
+            admin.tab(tab)
+            admin.wait_text(".troubles", problems)
+            for node, label in labels.items() if tab == "monitoring" else ():
+                admin.wait_text(card(node), label)
+            audit_sizes(admin, tab)
+        admin.wait_text(".monitor-sums", problems)
+        admin.press(problems)
+        audit_sizes(admin, "the list of problems")
+
+
+def test_every_fault_label_is_whole_in_a_small_room(lab):
+    venue = Venue(lab, {"Bar": sites.numbered("TV", 6)}, sites.numbered("Sky", 7), real=False)
+    with venue.page() as anna:
+        venue.put("salvos", "Mix", lines=[{"screen": f"bar-tv-{number}", "source": f"sky-{number}"} for number in (1, 2, 3)])
+        anna.hold_timers(30000)  # the result stays
+        anna.does("Mix", answer="Mix: done")
+        equal(anna.text(".answer span").splitlines(), [f"Bar TV {number}: Sky {number}" for number in (1, 2, 3)], "a line for each source")
+        venue.control.switch(["*"], "sky-7")
+        for start in range(0, len(REPORTED), 6):
+            for number, code in enumerate(REPORTED[start:start + 6], 1):
+                for node, selector in ((f"bar-tv-{number}", ".row-name"), (f"sky-{number}", ".row-buttons")):
+                    venue.crowd.fail(node, "pending", "details", [code])
+                    anna.wait_text(selector, FAULT_LABELS[code])
+            audit_sizes(anna, "buttons")
+
+
+def test_an_offline_source_is_one_problem_and_monitoring_names_who_switched(lab):
+    venue = Venue(lab, {"Bar": sites.numbered("TV", 10)}, ["Racing", "Music"], real=False)
+    venue.control.switch(["*"], "music")
+    venue.call_as("Marc", "POST", "/switch", {"screens": ["bar-tv-1", "bar-tv-2"], "source": "racing"})
+    venue.crowd.stop("racing")
+    venue.crowd.fail("bar-tv-3", "error", "no display")
+    with venue.page() as anna:
+        anna.tab("monitoring")
+        anna.wait_text(".monitor-sums", "2 problems")
+        anna.wait_text("#monitor-switches", "requested by Marc")
+        venue.call_as("Lee", "POST", "/switch", {"screens": ["bar-tv-4"], "source": "racing"})
+        anna.wait_text("#monitor-switches li:first-child", "requested by Lee")
+        anna.tab("grid")
+        colours = anna.run("return [...document.querySelectorAll('.grid-room .grid-set, .troubles summary')].map((e) => getComputedStyle(e).backgroundColor)")
+        equal([colour == colours[0] for colour in colours[1:]], [True, False], "which of the room's cells are red")
+        anna.does("2 problems", "Affected: Bar TV 1-2, 4", answer="3 screens: select a source")
+        anna.wait_text("[data-source=music]", "Music on 7 screens")
+
+
+def test_every_event_and_rejection_has_a_label(lab):
+    crowd_of(lab, 1, 1)
+    node = case.join(lab, lab.host("py"), "lobby", None)
+    with page(Monitor(lab)) as seen:
+        for event in EVENTS:
+            seen.wait(event, lambda event=event: node.send("evt", {"event": event, "detail": {"count": 1}}) and
+                      seen.run("return monitor.state.events.some((e) => e.said && e.what === arguments[0])", event))
+            true("Other event" not in seen.text("#monitor-events"), f"{event} has a label")
+            equal(text_audit.findings(seen, ())["jargon"], [], event)
+        equal(seen.run("return arguments[0].filter((reason) => !REJECTION_TEXTS.has(reason))", REASONS), ["applied"], "reasons without a text")
+        for node_id in ("sat-1", "tv-1"):
+            seen.press(card(node_id))
+            audit_sizes(seen, f"the details of {node_id}")
+
+
+def store_as_first_release(control, texts):
+    """Appends edit rows as 0.1.0 wrote them."""
+    control.process.end()
+    with contextlib.closing(sqlite3.connect(control.database)) as database, database:
+        request, time = database.execute("SELECT max(request), max(time) FROM log").fetchone()
+        for number, text in enumerate(texts, request + 1):
+            row = {"time": time, "account": "root", "panel": None, "surface": "socket", "address": None, "what": "edit",
+                   "request": number, "lines": [], "past_lock": False, "sender": None, "text": text}
+            database.execute("INSERT INTO log (request, time, account, value) VALUES (?, ?, 'root', ?)", (number, time, json.dumps(row)))
+    control.start()
+
+
+def test_every_log_action_reads_as_a_sentence(lab):
+    venue = Venue(lab, {"Bar": sites.numbered("TV", 3)}, ["News", "Music"], real=False)
+    call = venue.control.call
+    sites.salvo(venue, "Close", "news")
+    call("POST", "/salvos/Close/run", {})
+    call("POST", "/undo", {})
+    venue.put("salvos", "Close", name="Late: quiet", ask=True)
+    call("DELETE", "/salvos/Late:%20quiet")
+    venue.put("screens", "bar-tv-2", name="Window", follows="bar-tv-1")
+    venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-1"]})
+    call("DELETE", "/locks/bar-tv-1?reason=closing")
+    for reason in set(REASONS) - {"applied", "superseded"}:
+        venue.crowd.refusals["bar-tv-3"] = reason
+        venue.control.switch(["bar-tv-3"], "music")
+    store_as_first_release(venue.control, ["salvo Match: lines, ask", "room Patio: removed", "device old-tv: place"])
+    with venue.page() as anna:
+        anna.tab("log")
+        for text in ("Created room Bar", "Updated source News: order", "Created preset Close", "Ran preset Close", "Undo All of Bar",
+                     "Updated preset Late: quiet: name, confirmation", "Deleted preset Late: quiet", "Updated screen Window: name, followed screen",
+                     "Created account Marc", "Lock Bar TV 1", "root removed Marc's lock: closing", "A screen cannot be its own source",
+                     "Saved preset Match: screens and sources, confirmation", "Deleted room Patio", "Saved device old-tv: order"):
+            anna.wait_text(".listing", text)
+        audit_sizes(anna, "the log")
