@@ -68,7 +68,8 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
         return false;
     }
     if ((certificate == NULL) != (key == NULL)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "http: certificate and key must be set together");
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "http: certificate and key must be set together; add the missing one");
     }
     adopt_listener(web);
     is_bare = certificate == NULL && proxy == NULL && !yk_endpoint_is_loopback(&web->listen);

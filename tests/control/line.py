@@ -4,6 +4,8 @@ import socket
 
 import case
 from case import equal, true
+from control import Control
+from lab import wait_for
 from panel import Site
 
 
@@ -69,6 +71,25 @@ def test_error_texts_are_those_of_the_first_release(lab):
              ("UNLOCK 2", 'ERR reason-missing "tv-2: is locked by root; give a reason, which root is told"'))
     site.call("PUT", "/accounts/panels", {"role": "viewer"})
     converse(line, ("ROUTE 2 1", 'ERR forbidden "panels may not do that; an admin can run: yoke account panels --role operator"'))
+
+
+def test_network_error_texts_are_those_of_the_first_release(lab):
+    control = Control(lab.host("office"), line={"listen": "127.0.0.1:9756", "account": "panels"}).start()
+    control.call("PUT", "/accounts/panels", {"role": "operator"})
+    control.process.wait_log("line: listening")
+    with control.host.entered():
+        line = socket.create_connection(("127.0.0.1", 9756)).makefile("rwb", buffering=0)
+
+    def wait_error(text):
+        wanted = f'ERR network "interface \\"eth0\\": {text}"\r\n'.encode()
+        wait_for(text, lambda: line.write(b"ROUTE tv 0\n") and line.readline() == wanted)
+
+    control.host.unplug()
+    wait_error("has no carrier; plug in its cable or switch on the other end")
+    control.host.call(["ip", "link", "set", "eth0", "down"])
+    wait_error(r'is down; \"ip link set eth0 up\" takes it up')
+    control.host.call(["ip", "link", "delete", "eth0"])
+    wait_error(r'does not exist; \"ip -br link\" lists those there are')
 
 
 def test_answers_come_in_the_order_asked_and_followers_follow(lab):

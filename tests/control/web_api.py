@@ -77,7 +77,7 @@ def test_every_call_gives_every_status_of_the_openapi_document(lab):
             connection.close()
     control.process.kill()
     control.database.write_bytes(b"damaged" * 1000)
-    control.start().process.wait_log("http: listens")
+    control.start().process.wait_log("http: listening")
     for method, path in each_call():
         true("control.db" not in boss.call(method, path, None, 503)["text"], "a stranger learns no path")
     equal({(*key, int(status)) for key, operation in api.OPERATIONS.items() for status in operation["responses"]} - Client.seen, set(), "not seen")
@@ -91,7 +91,7 @@ def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
     for call, operation in zip(each_call(), api.OPERATIONS.values()):
         names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
                  else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])
-        equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("give ")[1].split(", ")), set(names), call)
+        equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("valid fields: ")[1].split(", ")), set(names), call)
 
 
 def test_a_stream_continues_from_a_state_or_says_what_it_missed(lab):

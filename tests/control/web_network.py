@@ -80,7 +80,7 @@ def test_a_stop_in_the_middle_of_everything_is_orderly(lab):
     unfinished.close()
     with control.host.entered(), socket.create_server(("127.0.0.1", PORT)):
         true("another program is using the port" in notes(control.start())["http"], "the port is held")
-    control.process.wait_log("http: listens")
+    control.process.wait_log("http: listening")
     equal({account["name"] for account in page.call("GET", "/accounts")["accounts"]}, {"boss", *made}, "accounts")
     until(page.call("GET", f"/events?after={after}"), type="missed")
 
@@ -133,7 +133,7 @@ def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
     control = with_tls(lab, lab.host("office")).start(clock.env)
     true("--make-certificate" in notes(control)["http"], "there is none yet")
     make_certificate(control)
-    control.process.wait_log("http: listens")
+    control.process.wait_log("http: listening")
     trust = ssl.create_default_context(cafile=lab.dir / "authority.crt")
     trust.verify_flags |= ssl.VERIFY_X509_STRICT
     tablet = Client(lab.host("tablet"), None, control.host.address, trust).sign_in(token=api.token(control))

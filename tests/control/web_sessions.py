@@ -85,7 +85,7 @@ def test_a_session_ends_after_twelve_idle_hours_and_a_panels_lasts(lab):
     idle.call("GET", "/state", None, 401)
     list(stream)
     control.process.kill()
-    control.start(clock.env).process.wait_log("http: listens")
+    control.start(clock.env).process.wait_log("http: listening")
     busy.call("GET", "/state")
     clock.leap(1000 * HOUR_S)
     busy.call("GET", "/state", None, 401)

@@ -57,6 +57,20 @@ static const struct {
     {YK_MESSAGE_MANY_MATCHES, "the patterns name the same screens too often; give fewer"},
     {YK_MESSAGE_TWO_SOURCES, "%s: is given two sources; name it once, by itself"},
     {YK_MESSAGE_NO_PREVIOUS, "what it showed before is not known"},
+    /* From base/interface.c and net/join.c. */
+    {"%s: has no carrier; check the cable and the switch",
+     "%s: has no carrier; plug in its cable or switch on the other end"},
+    {"%s: is down; run \"ip link set %s up\"", "%s: is down; \"ip link set %s up\" takes it up"},
+    {"%s: does not exist; see \"ip -br link\"",
+     "%s: does not exist; \"ip -br link\" lists those there are"},
+    {"%s: has no IPv4 address; assign one with \"ip address add\"",
+     "%s: has no IPv4 address; give it one (\"ip address add\")"},
+    {"%s: no local interface has this address; see \"ip -br address\"",
+     "%s: no interface of this host has that address; \"ip -br address\" lists those there are"},
+    {"%s: lookup failed: %s; try again later", "%s: cannot be looked up: %s; wait"},
+    {"%s: cannot join the group: %s; check \"ip -4 route get GROUP\" and \"ip -br address\"",
+     "%s: the group cannot be joined: %s; look at \"ip -4 route get\" for the group and at \"ip "
+     "-br address\""},
 };
 
 /* Returns what follows the %s, %lld or %zu at the start of `format`. */
