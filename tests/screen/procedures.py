@@ -77,6 +77,8 @@ def test_key_rotation_backup_and_recovery(lab):
     run(*manual.blocks(BACKUP, "Recover without a backup"), spare)
     wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
     check_switching(server, spare)
+    for box in (server, spare):
+        box.cut_power()
 
 
 test_key_rotation_backup_and_recovery.limit_s = machine.INSTALL_LIMIT_S
