@@ -1,0 +1,59 @@
+/* network_cause.h - finds out why a network source fails, and words it.
+ *
+ * libavformat returns EIO for an unknown host, a bad certificate and a wrong passphrase alike, and
+ * only logs the cause. So the logs of libav and libsrt are matched here. They hold URLs with
+ * passwords, and are never shown. */
+#pragma once
+
+#include "encoder/status.h"
+
+enum yk_cause {
+    YK_CAUSE_NONE,
+    YK_CAUSE_UNKNOWN_HOST,
+    YK_CAUSE_NO_ANSWER,
+    YK_CAUSE_REFUSED,
+    YK_CAUSE_NO_ROUTE,
+    YK_CAUSE_PORT_IN_USE,
+    YK_CAUSE_NO_CALLER,
+    YK_CAUSE_CLOSED,
+    YK_CAUSE_STALLED,
+    YK_CAUSE_NOT_STARTED,
+    YK_CAUSE_STATUS, /* an HTTP or RTSP error response */
+    YK_CAUSE_UNTRUSTED,
+    YK_CAUSE_WRONG_NAME,
+    YK_CAUSE_TLS,
+    YK_CAUSE_PASSPHRASE,
+    YK_CAUSE_PASSPHRASE_LENGTH,
+    YK_CAUSE_ENCRYPTION,
+    YK_CAUSE_REJECTED,
+    YK_CAUSE_FORBIDDEN_URL,
+    YK_CAUSE_FORMAT,
+    YK_CAUSE_BAD_SEGMENT,
+    YK_CAUSE_OVERSIZED,
+    YK_CAUSE_EMPTY,
+    YK_CAUSE_NO_VIDEO,
+    YK_CAUSE_SILENT_VIDEO,
+    YK_CAUSE_NO_KEYFRAME,
+    YK_CAUSE_UNDECODABLE,
+    YK_CAUSE_TOO_LARGE,
+    YK_CAUSE_TOO_SLOW,
+    YK_CAUSE_BAD_AUDIO
+};
+
+/* What the libraries have logged. */
+struct yk_clues {
+    _Atomic enum yk_cause cause;
+    _Atomic int status;                /* for YK_CAUSE_STATUS */
+    _Atomic bool is_connecting;        /* a TCP handshake is under way */
+    _Atomic bool needs_fallback;       /* to UDP for RTSP, or to HLS for an unrecognized playlist */
+    _Atomic bool has_oversized_frames; /* a decoder has rejected them */
+};
+
+extern struct yk_clues yk_clues;
+
+/* Installs the log handlers that fill yk_clues. */
+void yk_clues_collect(void);
+/* These fill `failure`, with the URL redacted, and return false. */
+bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause);
+bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int status, bool is_segment);
+bool yk_cause_fail_error(struct yk_failure *failure, const char *url, int libav_error);
