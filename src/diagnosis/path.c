@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/duration.h"
-#include "base/refusal.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
 #include "diagnosis/path_walk.h"
@@ -302,6 +301,7 @@ static bool check_driver(struct yk_walk *walk)
     char text[YK_TROUBLE_MAX] = "", retry[64] = "", next[YK_CHECK_NEXT_MAX], in[32];
     char journal[YK_CHECK_NEXT_MAX / 2];
     const struct yk_path_facts *facts = walk->facts;
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
     struct yk_peer_text own;
 
     own = yk_peer_text(walk->consumer);
@@ -318,7 +318,9 @@ static bool check_driver(struct yk_walk *walk)
     snprintf(journal, sizeof journal, "journalctl -n 20 -u 'yoke-*@%s.service'",
              walk->consumer->entry.id.text);
     yk_walk_at_node(walk, walk->consumer, next, journal);
-    walk->checks->reason_offset = strlen(yk_state_name(walk->consumer->state)) + strlen(": ");
+    if (verdict->owner == YK_BLAME_SOURCE) { /* the screen's log would not help */
+        snprintf(next, sizeof next, "%s", yk_fault_info(verdict->fault)->remedy);
+    }
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
                           text, retry);
 }
@@ -495,7 +497,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     if (consumer != NULL) {
         walk.producer = yk_peers_find(peers, &consumer->pairing.producer);
     }
-    checks->count = checks->reason_offset = 0;
+    checks->count = 0;
     checks->is_host_at_fault = false;
     checks->verdict = consumer != NULL
                           ? yk_verdict_of(peers, consumer)
@@ -510,28 +512,25 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
            check_playback(&walk, "decoding", YK_PLAYBACK_DECODING) && check_querier(&walk);
 }
 
-const char *yk_path_reason(const struct yk_path_checks *checks)
-{
-    const struct yk_check *last = &checks->checks[checks->count - 1];
-
-    return last->verdict == YK_CHECK_BROKEN ? last->text + checks->reason_offset : "";
-}
-
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
                     const char *source)
 {
-    /* A host that receives nobody cannot tell whether its source is offline. */
-    enum yk_fault fault = checks->is_host_at_fault ? YK_FAULT_NO_PICTURE : checks->verdict.fault;
+    enum yk_fault fault = checks->verdict.fault;
+    const struct yk_fault_info *info =
+        yk_fault_info(fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE);
 
-    if (fault == YK_FAULT_SOURCE_OFFLINE) {
+    /* A host that receives nobody cannot tell whether its source is offline. */
+    if (checks->is_host_at_fault) {
+        snprintf(out, YK_NOTICE_MAX, "%s: No signal" YK_SCREEN_SMALL_PRINT "%s", source,
+                 "this screen has a network or system problem");
+    } else if (fault == YK_FAULT_SOURCE_OFFLINE) {
         snprintf(out, YK_NOTICE_MAX, "%s is offline", source);
     } else if (fault == YK_FAULT_SOURCE_FAILED) {
         snprintf(out, YK_NOTICE_MAX, "%s has failed", source);
     } else {
-        snprintf(out, YK_NOTICE_MAX, "%s: %s", source,
-                 yk_fault_info(fault != YK_FAULT_NONE ? fault : YK_FAULT_NO_PICTURE)->label);
+        snprintf(out, YK_NOTICE_MAX, "%s: %s" YK_SCREEN_SMALL_PRINT "%s", source, info->label,
+                 info->detail);
     }
-    yk_append(out, YK_NOTICE_MAX, YK_SCREEN_SMALL_PRINT, "%s", yk_path_reason(checks));
 }
 
 const char *yk_verdict_name(enum yk_verdict verdict)

@@ -54,17 +54,15 @@ struct yk_path_facts {
 struct yk_path_checks {
     struct yk_node_verdict verdict;
     bool is_host_at_fault; /* the broken check is a finding about this host */
-    size_t reason_offset;  /* where the broken check's text continues after the node's state */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];
 };
 
 /* Does the checks in order. True when none failed. */
 bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *facts);
-/* What is broken, for the person in front of the screen; "" when nothing is. */
-const char *yk_path_reason(const struct yk_path_checks *checks);
-#define YK_NOTICE_MAX (YK_TROUBLE_MAX + YK_NAME_BYTES_MAX + 32)
-/* Writes what a screen without a picture shows: the verdict with the source's name, then the reason in small type. */
+#define YK_NOTICE_MAX (YK_NAME_BYTES_MAX + 128)
+/* Writes what a screen without a picture shows: one line with the source's name, and at most the
+ * fault's detail in small type. The public reads it, so it has no addresses, paths or remedies. */
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
                     const char *source);
 /* The name of a verdict: "ok", "broken", "unchecked". */

@@ -310,11 +310,12 @@ START_TEST(a_screen_says_that_its_source_is_offline)
     cli_hear(&rig, cli_bye("enc"));
     ck_assert(!check());
     yk_path_notice(text, &checks, "Lobby player");
-    ck_assert_ptr_eq(strstr(text, "Lobby player is offline\n\nenc "), text);
+    ck_assert_str_eq(text, "Lobby player is offline");
     host.list[host.count++] = (struct yk_finding){.cause = YK_CAUSE_NETWORK, .text = "no carrier"};
     ck_assert(!check());
     yk_path_notice(text, &checks, "Lobby player");
-    ck_assert_str_eq(text, "Lobby player: No picture\n\nno carrier");
+    ck_assert_str_eq(text,
+                     "Lobby player: No signal\n\nthis screen has a network or system problem");
     cli_rig_fini(&rig);
 }
 END_TEST
@@ -331,7 +332,7 @@ START_TEST(a_reported_fault_is_never_whole)
 }
 END_TEST
 
-START_TEST(a_screen_names_the_reason_without_its_own_state)
+START_TEST(a_fault_of_the_source_suggests_its_remedy)
 {
     struct yk_peer self;
 
@@ -341,13 +342,31 @@ START_TEST(a_screen_names_the_reason_without_its_own_state)
     facts.self = &self;
     ck_assert(!check());
     ck_assert_str_eq(last()->text, "pending: its driver has not confirmed playback yet");
-    ck_assert_str_eq(yk_path_reason(&checks), "its driver has not confirmed playback yet");
-    self.pairing.producer = cli_id("gone");
+    ck_assert_ptr_nonnull(strstr(last()->next, "journalctl"));
+    self.has_faults = true;
+    self.faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
     ck_assert(!check());
-    ck_assert_str_eq(yk_path_reason(&checks), last()->text);
-    self = *peer("dec");
-    ck_assert(check());
-    ck_assert_str_eq(yk_path_reason(&checks), "");
+    ck_assert_str_eq(last()->next, yk_fault_info(YK_FAULT_PICTURE_FROZEN)->remedy);
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(every_notice_is_brief)
+{
+    char text[YK_NOTICE_MAX];
+
+    begin();
+    facts.arrival = YK_ARRIVAL_NONE;
+    ck_assert(!check());
+    ck_assert_ptr_nonnull(strstr(last()->text, "IGMP"));
+    checks.verdict.fault = YK_FAULT_NO_STREAM;
+    yk_path_notice(text, &checks, "Lobby player");
+    ck_assert_str_eq(text, "Lobby player: No signal\n\nthe screen is not receiving the stream");
+    for (enum yk_fault fault = YK_FAULT_NONE; fault < YK_FAULT_END; fault++) {
+        checks.verdict.fault = fault;
+        yk_path_notice(text, &checks, "");
+        ck_assert_msg(strlen(text) < YK_NOTICE_MAX - YK_NAME_BYTES_MAX, "too long: %s", text);
+    }
     cli_rig_fini(&rig);
 }
 END_TEST
@@ -492,7 +511,8 @@ int main(void)
         the_querier_is_told_by_the_agent_where_it_may_listen,
         a_player_that_hangs_is_named,
         a_stream_that_does_not_come_and_no_query_are_said_together,
-        a_screen_names_the_reason_without_its_own_state,
+        a_fault_of_the_source_suggests_its_remedy,
+        every_notice_is_brief,
         a_screen_says_that_its_source_is_offline,
         a_reported_fault_is_never_whole,
         a_newer_version_than_its_own_was_not_saved,
