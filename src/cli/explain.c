@@ -325,3 +325,38 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         break;
     }
 }
+
+void yk_explain_progress(const struct yk_request *operation)
+{
+    char consumer[YK_LABEL_MAX], elapsed[32];
+
+    yk_label(consumer, &operation->observer->site.peers, &operation->consumer.id);
+    yk_duration(elapsed, yk_now() - operation->started);
+    switch (operation->reported) {
+    case YK_PROGRESS_CONSUMER_THERE:
+        yk_progress("%s: online, %s (%s)", consumer, yk_state_name(operation->state), elapsed);
+        break;
+    case YK_PROGRESS_CONSUMER_ABSENT:
+        yk_progress("%s: offline; sending anyway (%s)", consumer, elapsed);
+        break;
+    case YK_PROGRESS_PRODUCER_ABSENT:
+        yk_explain_absent_producer(operation);
+        break;
+    case YK_PROGRESS_SENT:
+        yk_progress("%s: sent, version %llu (%s)", consumer,
+                    (unsigned long long)operation->intent.version.n, elapsed);
+        break;
+    case YK_PROGRESS_REWRITTEN:
+        yk_progress("%s: now online with a newer version; resending (%s)", consumer, elapsed);
+        break;
+    case YK_PROGRESS_SAVED:
+        yk_progress("%s: saved (%s)", consumer, elapsed);
+        break;
+    case YK_PROGRESS_REACHED:
+        yk_progress("%s: %s (%s)", consumer, yk_state_name(operation->state), elapsed);
+        break;
+    case YK_PROGRESS_NONE:
+    case YK_PROGRESS_END:
+        break;
+    }
+}

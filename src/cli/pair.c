@@ -53,46 +53,11 @@ static void send_intent(struct run *run, const struct yk_request *operation)
     yk_transmitter_send(&run->transmitter, &frame);
 }
 
-static void print_progress(const struct run *run, const struct yk_request *operation)
-{
-    char consumer[YK_LABEL_MAX], elapsed[32];
-
-    yk_label(consumer, &run->context->observer->site.peers, &operation->consumer.id);
-    yk_duration(elapsed, yk_now() - operation->started);
-    switch (operation->reported) {
-    case YK_PROGRESS_CONSUMER_THERE:
-        yk_progress("%s: online, %s (%s)", consumer, yk_state_name(operation->state), elapsed);
-        break;
-    case YK_PROGRESS_CONSUMER_ABSENT:
-        yk_progress("%s: offline; sending anyway (%s)", consumer, elapsed);
-        break;
-    case YK_PROGRESS_PRODUCER_ABSENT:
-        yk_explain_absent_producer(operation);
-        break;
-    case YK_PROGRESS_SENT:
-        yk_progress("%s: sent, version %llu (%s)", consumer,
-                    (unsigned long long)operation->intent.version.n, elapsed);
-        break;
-    case YK_PROGRESS_REWRITTEN:
-        yk_progress("%s: now online with a newer version; resending (%s)", consumer, elapsed);
-        break;
-    case YK_PROGRESS_SAVED:
-        yk_progress("%s: saved (%s)", consumer, elapsed);
-        break;
-    case YK_PROGRESS_REACHED:
-        yk_progress("%s: %s (%s)", consumer, yk_state_name(operation->state), elapsed);
-        break;
-    case YK_PROGRESS_NONE:
-    case YK_PROGRESS_END:
-        break;
-    }
-}
-
 /* Many consumers would hide their results behind their progress. All have the same producer. */
 static void report_progress(struct run *run, const struct yk_request *operation)
 {
     if (run->screens.count == 1) {
-        print_progress(run, operation);
+        yk_explain_progress(operation);
     } else if (operation->reported == YK_PROGRESS_PRODUCER_ABSENT && !run->warned) {
         run->warned = true;
         yk_explain_absent_producer(operation);

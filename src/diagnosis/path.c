@@ -7,6 +7,7 @@
 #include "base/duration.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
+#include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
 #include "media/protocol.h"
 
@@ -296,189 +297,6 @@ static bool check_media(struct yk_walk *walk)
         walk->producer->entry.id.text);
 }
 
-static bool check_driver(struct yk_walk *walk)
-{
-    char text[YK_TROUBLE_MAX] = "", retry[64] = "", next[YK_CHECK_NEXT_MAX], in[32];
-    char journal[YK_CHECK_NEXT_MAX / 2];
-    const struct yk_path_facts *facts = walk->facts;
-    const struct yk_node_verdict *verdict = &walk->checks->verdict;
-    struct yk_peer_text own;
-
-    own = yk_peer_text(walk->consumer);
-    if (walk->consumer->state == YK_STATE_ACTIVE) {
-        yk_plain(text, sizeof text, own.evidence);
-        return yk_walk_ok(walk, "driver", "active%s%s", text[0] != '\0' ? ": " : "", text);
-    }
-    yk_trouble_of(text, facts->site, walk->consumer, facts->now);
-    if (facts->retry_ms >= 0) {
-        snprintf(retry, sizeof retry, "; retrying in %s",
-                 yk_duration(in, yk_time_of_ms((uint64_t)facts->retry_ms)));
-    }
-    /* yoke-screen, if it is the player, has a log of its own. */
-    snprintf(journal, sizeof journal, "journalctl -n 20 -u 'yoke-*@%s.service'",
-             walk->consumer->entry.id.text);
-    yk_walk_at_node(walk, walk->consumer, next, journal);
-    if (verdict->owner == YK_BLAME_SOURCE) { /* the screen's log would not help */
-        snprintf(next, sizeof next, "%s", yk_fault_info(verdict->fault)->remedy);
-    }
-    return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
-                          text, retry);
-}
-
-/* How long no query was received, as a text; "" when that is not known, or too
- * short to mean anything. */
-static const char *unqueried(char out[YK_DURATION_MAX], const struct yk_querier_seen *seen)
-{
-    yk_time silent = yk_querier_silent(seen);
-
-    out[0] = '\0';
-    return silent != 0 ? yk_duration(out, silent) : out;
-}
-
-/* Suggests to run the same command on the consumer's host, where more can be checked. */
-static void ask_there(const struct yk_walk *walk, char *next)
-{
-    char command[YK_CHECK_NEXT_MAX / 2];
-
-    snprintf(command, sizeof command, "yoke why %s", walk->consumer->entry.id.text);
-    yk_walk_at_node(walk, walk->consumer, next, command);
-}
-
-/* A driver that waits for nothing but the stream is not the cause. */
-static bool waits_for_stream(const struct yk_walk *walk)
-{
-    return walk->consumer->state == YK_STATE_PENDING && walk->facts->stream.is_known &&
-           !walk->facts->stream.arrives && walk->facts->arrival == YK_ARRIVAL_NONE;
-}
-
-/* Reports what spoils a stream that arrives. */
-static bool check_quality(struct yk_walk *walk)
-{
-    char text[YK_FINDING_MAX], next[YK_CHECK_NEXT_MAX];
-
-    if (!yk_stream_problem(text, &walk->facts->stream)) {
-        return true;
-    }
-    snprintf(next, sizeof next, "yoke snoop --media %s --for 5 -q%s", walk->producer->entry.id.text,
-             walk->facts->options);
-    return yk_walk_broken(walk, "stream", next, "%s", text);
-}
-
-/* Only multicast streams can be checked here. For other media only the driver
- * knows whether it works. */
-static bool check_stream(struct yk_walk *walk)
-{
-    const struct yk_path_facts *facts = walk->facts;
-    struct yk_peer_text text;
-    uint8_t group[4];
-    uint16_t port;
-    char next[YK_CHECK_NEXT_MAX], time[32], silent[YK_DURATION_MAX];
-
-    unqueried(silent, &facts->querier);
-    text = yk_peer_text(walk->producer);
-    if (!yk_media_group(text.media, group, &port)) {
-        return yk_walk_unchecked(walk, "stream", "",
-                                 "not checked: only the driver can verify this type of media");
-    }
-    yk_duration(time, facts->arrival_time);
-    switch (facts->arrival) {
-    case YK_ARRIVAL_SOME:
-        if (facts->unread > facts->arrived / 2) {
-            yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id,
-                                 "systemctl restart", next);
-            return yk_walk_broken(
-                walk, "stream", next,
-                "the stream is received, but the player is not reading it: it is hung or too slow");
-        }
-        return check_quality(walk) &&
-               yk_walk_ok(walk, "stream", "%u datagrams received in %s", facts->arrived, time);
-    case YK_ARRIVAL_NONE:
-        snprintf(next, sizeof next, "yoke snoop --media %s --for 5 -q%s",
-                 walk->producer->entry.id.text, facts->options);
-        return yk_walk_broken(
-            walk, "stream", next,
-            "no packets received in %s: the source is not sending, a switch with IGMP snooping is "
-            "not forwarding the stream, or this host's firewall drops it%s%s",
-            time, silent[0] != '\0' ? "; no IGMP query received for " : "", silent);
-    case YK_ARRIVAL_UNKNOWN:
-        return yk_walk_unchecked(walk, "stream", "", "not checked: %s", facts->arrival_why);
-    case YK_ARRIVAL_ELSEWHERE:
-        break;
-    }
-    ask_there(walk, next);
-    return yk_walk_unchecked(walk, "stream", next,
-                             "not checked: only possible on the screen's host");
-}
-
-/* An active screen can report a damaged picture that no check on this host has seen. */
-static bool check_picture(struct yk_walk *walk)
-{
-    const struct yk_node_verdict *verdict = &walk->checks->verdict;
-    char text[YK_TROUBLE_MAX];
-
-    return !yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now) ||
-           yk_walk_broken(walk, "picture", yk_fault_info(verdict->fault)->remedy, "%s", text);
-}
-
-/* A screen without sound or hardware decoding still has a picture, so this only warns. */
-static bool check_playback(struct yk_walk *walk, const char *name, enum yk_playback_feature feature)
-{
-    char text[YK_PLAYBACK_TEXT_MAX];
-
-    return !yk_playback_warning(text, walk->consumer, feature) ||
-           yk_walk_unchecked(walk, name, "", "%s", text);
-}
-
-/* Switches with IGMP snooping stop a stream after some minutes if there is no querier. */
-static bool check_querier(struct yk_walk *walk)
-{
-    const struct yk_querier_seen *seen = &walk->facts->querier;
-    char next[YK_CHECK_NEXT_MAX], command[YK_CHECK_NEXT_MAX / 2], time[YK_DURATION_MAX];
-    struct yk_peer_text text;
-    uint8_t group[4];
-    uint16_t port;
-
-    text = yk_peer_text(walk->producer);
-    if (!yk_media_group(text.media, group, &port)) {
-        return true;
-    }
-    if (seen->received && seen->age <= YK_QUERIER_GONE) {
-        return yk_walk_ok(walk, "querier", "%s sent a query %s ago on %s (IGMPv%d)", seen->address,
-                          yk_duration(time, seen->age), seen->interface, seen->version);
-    }
-    if (!seen->known && walk->facts->is_here) {
-        yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "systemctl status",
-                             next);
-        return yk_walk_unchecked(walk, "querier", next,
-                                 "not checked: the local agent did not respond; try again");
-    }
-    if (!seen->known) {
-        ask_there(walk, next);
-        return yk_walk_unchecked(
-            walk, "querier", next,
-            "not checked: only possible on the screen's host; without a query every 125 s, "
-            "switches with IGMP snooping stop the stream after a few minutes");
-    }
-    snprintf(command, sizeof command, "tcpdump -ni %s igmp", seen->interface);
-    yk_walk_at_node(walk, walk->consumer, next, command);
-    if (seen->unheard[0] != '\0') {
-        return yk_walk_unchecked(walk, "querier", next,
-                                 "not checked: the agent cannot listen for queries (%s); install "
-                                 "the drop-in querier.conf",
-                                 seen->unheard);
-    }
-    if (unqueried(time, seen)[0] == '\0') {
-        return yk_walk_unchecked(walk, "querier", next,
-                                 "no query on %s yet after %s; one is expected every 125 s",
-                                 seen->interface, yk_duration(time, seen->listened));
-    }
-    return yk_walk_unchecked(walk, "querier", next,
-                             "no query on %s for %s: switches with IGMP snooping stop streams "
-                             "after a few minutes; enable an IGMP querier",
-                             seen->interface,
-                             yk_duration(time, seen->received ? seen->age : seen->listened));
-}
-
 /* Problems that prevent this host's node from sending or receiving, whatever other nodes do. */
 static bool is_own_fault(enum yk_cause cause)
 {
@@ -506,10 +324,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
            check_received(&walk, consumer, &facts->consumer, "heard") && check_key(&walk) &&
            check_one_sender(&walk, consumer) && check_clock(&walk) && check_role(&walk) &&
            check_version(&walk) && check_paired(&walk) && check_producer(&walk) &&
-           check_source(&walk) && check_media(&walk) &&
-           (waits_for_stream(&walk) || check_driver(&walk)) && check_stream(&walk) &&
-           check_picture(&walk) && check_playback(&walk, "sound", YK_PLAYBACK_SOUND) &&
-           check_playback(&walk, "decoding", YK_PLAYBACK_DECODING) && check_querier(&walk);
+           check_source(&walk) && check_media(&walk) && yk_walk_playback(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,
