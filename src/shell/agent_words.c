@@ -7,7 +7,6 @@
 #include "shell/agent_internal.h"
 
 #define LOOK_MS 500
-#define TROUBLE_TIME (10 * YK_SECOND)
 
 /* Checks the way from the pairing to the picture, as `yoke why` does. */
 static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks)
@@ -44,24 +43,14 @@ static void check_path(struct yk_agent_node *node, struct yk_path_checks *checks
     yk_path_check(checks, &path);
 }
 
-/* Says what is broken. Ages in the text grow: the same trouble is written again after a while
- * only. */
+/* Says what is broken. The driver ignores a text that it already shows. */
 static void write_trouble(struct yk_agent_node *node, const struct yk_node_view *view)
 {
     static struct yk_path_checks checks; /* too large for the stack */
     const struct yk_peer *producer = yk_peers_find(view->peers, &view->pairing->producer);
     char name[YK_NAME_BYTES_MAX + 1] = "", text[YK_NOTICE_MAX];
-    const char *last;
 
     check_path(node, &checks);
-    last = checks.checks[checks.count - 1].name;
-    if (node->words.trouble == last && node->words.fault == checks.verdict.fault &&
-        uv_hrtime() < node->words.trouble_until) {
-        return;
-    }
-    node->words.trouble = last;
-    node->words.fault = checks.verdict.fault;
-    node->words.trouble_until = uv_hrtime() + TROUBLE_TIME;
     if (producer != NULL) {
         yk_plain(name, sizeof name, yk_peer_text(producer).name);
     }
@@ -96,7 +85,6 @@ static void write_words(struct yk_agent_node *node)
         return; /* the driver has it */
     }
     node->words.topic = topic;
-    node->words.trouble = topic == YK_TOPIC_TROUBLE ? node->words.trouble : NULL;
     switch (topic) {
     case YK_TOPIC_NOTHING:
         yk_driver_host_say(&node->host, "", false);

@@ -22,9 +22,6 @@ struct yk_words {
     yk_time identify_until;    /* 0: nobody looks for this node */
     bool is_identified;        /* the screen shows the name, and the core was told */
     enum yk_topic topic;       /* of the last text */
-    const char *trouble;       /* the broken check that the screen names; NULL: none */
-    enum yk_fault fault;       /* the verdict that it shows */
-    yk_time trouble_until;     /* then it is written again */
     struct yk_version version; /* of the last pairing */
     yk_time missing_since;     /* the picture; 0: it is there */
 };
