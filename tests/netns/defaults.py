@@ -52,7 +52,7 @@ def test_a_check_says_what_comes_from_the_site(lab):
     box = two_hosts(lab)[0]
     made = box.node("screen-1", "consumer").commission()
     checked = exits(case.run_agent(made, "--check"), 0, "check")
-    true(", as in /etc/yoke/site.json" in checked.out, checked.out)
+    true(", from /etc/yoke/site.json" in checked.out, checked.out)
     box.write("site.json", {**SITE, "network": {"interface": "eth9"}})
     true('/etc/yoke/site.json: interface "eth9"' in case.run_agent(made, "--check").err, "the place is named")
     case.refused(box.yoke("list", "--for", "0.1"), 78, '/etc/yoke/site.json: interface "eth9"')

@@ -106,7 +106,7 @@ def test_progress_is_said_on_a_terminal_and_only_there(lab):
     case.wait_both(enc, dec)
     said = on_terminal(dec.host, ["pair", "dec", "enc", "--wait", "active", "--timeout", "40",
                                   "--config", dec.config_file])
-    for word in ("heard", "sent", "saved", "active"):
+    for word in ("online", "sent", "saved", "active"):
         true(word in said, f"{word!r} is not said: {said!r}")
     equal(exits(dec.yoke("unpair", "dec"), 0, "unpair").err, "", "standard error, no terminal")
 

@@ -39,7 +39,7 @@ def test_the_typo_guard_needs_two_terminals_or_known(lab):
         done = pair_with_terminals(dec, terminals, producer, options)
         what = f"{terminals} {options}: {done.stderr}"
         equal(done.returncode, status, what)
-        true(f"{producer}: {WARNING if status == 0 else 'nobody knows'}" in done.stderr, what)
+        true(f"{producer}: {WARNING if status == 0 else 'unknown source'}" in done.stderr, what)
         paired = producer if status == 0 else paired
         equal(dec.saved()["pairing"]["producer"], paired, what)
 

@@ -73,7 +73,7 @@ def test_an_igmp_query_is_heard_by_the_agent_and_told_by_why(lab):
     dec.wait_status("heard the query", lambda s: s["querier"]["heard"])
     link = querier(dec)
     equal(link["verdict"], "ok", link)
-    true(f"{enc.host.address} asked" in link["text"] and "on eth0 (IGMPv3)" in link["text"], link)
+    true(f"{enc.host.address} sent a query" in link["text"] and "on eth0 (IGMPv3)" in link["text"], link)
     equal(querier(enc)["verdict"], "unchecked", "from another host")
 
 

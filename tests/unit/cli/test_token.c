@@ -120,7 +120,7 @@ START_TEST(each_wrong_character_is_found)
     }
     strcpy(text, good);
     text[20] = '0';
-    refused("character 21 ");
+    refused("at position 21 ");
 }
 END_TEST
 

@@ -75,8 +75,8 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"address\":\"10.0.0.1\",\"also_at\":null,\"key\":null,\"clock_ahead_ms\":null,"
            "\"stream\":null,\"verdict\":{\"code\":\"driver-failed\",\"owner\":\"screen\","
            "\"node\":\"dec-1\",\"label\":\"Failed\","
-           "\"detail\":\"the driver failed without a more specific code\","
-           "\"remedy\":\"read the log of yoke-agent@ID\"}}\n");
+           "\"detail\":\"the driver reported an error\","
+           "\"remedy\":\"check the log of yoke-agent@ID\"}}\n");
 }
 END_TEST
 

@@ -241,10 +241,10 @@ START_TEST(a_choice_is_one_of_its_words)
 {
     ck_assert(PARSE(agent, "--log-level", "debug"));
     ck_assert_int_eq(options.log_level, YK_LOG_DEBUG);
-    REFUSES("give error, warning, info or debug", agent, "--log-level", "loud");
+    REFUSES("expected error, warning, info or debug", agent, "--log-level", "loud");
     ck_assert(PARSE(snoop, "--topology", "svg"));
     ck_assert_int_eq(options.topology, YK_TOPOLOGY_SVG);
-    REFUSES("give text, dot, svg or json", snoop, "--topology", "");
+    REFUSES("expected text, dot, svg or json", snoop, "--topology", "");
 }
 END_TEST
 

@@ -94,7 +94,7 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     begin();
     evidence.state_file = "/var/lib/yoke/dec.json";
     evidence.saving_for = 9 * YK_SECOND;
-    expect(YK_CAUSE_DISK_SLOW, "saving /var/lib/yoke/dec.json for 9.0 s: ");
+    expect(YK_CAUSE_DISK_SLOW, "saving /var/lib/yoke/dec.json has taken 9.0 s: ");
     begin();
     evidence.wall_ns = 0;
     expect(YK_CAUSE_CLOCK_UNSET, "clock reads 1970-01-01");

@@ -263,7 +263,7 @@ START_TEST(the_querier_is_told_by_the_agent_where_it_may_listen)
     expect_querier(YK_CHECK_UNCHECKED, "only possible on the screen's host");
     begin();
     facts.querier = received;
-    expect_querier(YK_CHECK_OK, "10.0.0.1 asked 4 min ago on eth1 (IGMPv2)");
+    expect_querier(YK_CHECK_OK, "10.0.0.1 sent a query 4 min ago on eth1 (IGMPv2)");
     begin();
     facts.querier = received;
     facts.querier.age += YK_SECOND;

@@ -181,7 +181,7 @@ START_TEST(media_turning_null_is_pending_and_its_return_attaches_the_same)
     rig_start_paired(&rig);
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, NULL);
     rig_expect(&rig, "evt media-pending\n"
-                     "ann pending enc-1 7/op-a err=\"producer enc-1 announces no media\"\n");
+                     "ann pending enc-1 7/op-a err=\"source enc-1 announces no media\"\n");
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
     rig_expect(&rig, "attach " MEDIA_5 "\n");
 }

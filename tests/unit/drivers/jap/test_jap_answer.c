@@ -97,8 +97,8 @@ START_TEST(what_is_not_the_api_is_no_answer)
     fails(YK_JAP_ASK_CHANNEL, 200, "{\"data\":1,\"data\":7}", YK_JAP_INVALID, "not JSON");
     fails(YK_JAP_ASK_CHANNEL, 200, "[{\"data\":7}]", YK_JAP_INVALID, "without \"data\"");
     fails(YK_JAP_ASK_CHANNEL, 200, "{}", YK_JAP_INVALID, "without \"data\"");
-    fails(YK_JAP_ASK_SET, 200, "{\"data\":\"ok\"}", YK_JAP_INVALID, "answers \"ok\" instead");
-    fails(YK_JAP_ASK_SET, 200, "{\"data\":true}", YK_JAP_INVALID, "answers true instead");
+    fails(YK_JAP_ASK_SET, 200, "{\"data\":\"ok\"}", YK_JAP_INVALID, "returned \"ok\" instead");
+    fails(YK_JAP_ASK_SET, 200, "{\"data\":true}", YK_JAP_INVALID, "returned true instead");
     fails(YK_JAP_ASK_DEVICE, 200, "{\"data\":\"3G\"}", YK_JAP_INVALID, "invalid device details");
 }
 END_TEST

@@ -294,8 +294,8 @@ END_TEST
 START_TEST(a_channel_that_others_change_is_set_again_when_asked_for_and_later_each_time)
 {
     static const struct row again[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-                                       {CHANNEL, 5, NOTHING, 0, PENDING, "left channel 7"},
-                                       {TUNE, 7, ASKS_CHANNEL, 0, PENDING, "left channel 7"}};
+                                       {CHANNEL, 5, NOTHING, 0, PENDING, "changed from channel 7"},
+                                       {TUNE, 7, ASKS_CHANNEL, 0, PENDING, "changed from channel 7"}};
     static const struct row held[] = {{CHANNEL, 5, NOTHING, 0, 0, NULL},
                                       {WAIT, 0, SETS, 7, 0, NULL},
                                       {OK, 0, ASKS_CHANNEL, 0, 0, NULL},
@@ -322,7 +322,7 @@ END_TEST
 START_TEST(another_channel_is_not_held_back_by_a_fight_over_the_last)
 {
     CONSUMER(TUNED, {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 5, NOTHING, 0, PENDING, "left channel 7"},
+             {CHANNEL, 5, NOTHING, 0, PENDING, "changed from channel 7"},
              {TUNE, 8, ASKS_CHANNEL, 0, PENDING, NULL}, {CHANNEL, 5, SETS, 8, 0, NULL},
              {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
@@ -521,7 +521,7 @@ START_TEST(a_producer_sets_nothing)
 {
     PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 9, NOTHING, 0, ERROR,
-              "sends on channel 9, and channel 7 (239.92.0.7) is announced"},
+              "sends on channel 9, but channel 7 (239.92.0.7) is announced"},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 7, NOTHING, 0, ACTIVE, "encoder \"3G\", channel 7 (239.92.0.7), says"},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 9, NOTHING, 0, ERROR, "sends on"});
@@ -531,7 +531,7 @@ END_TEST
 START_TEST(a_producer_asks_for_channel_and_health_by_turns)
 {
     PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 7, NOTHING, 0, ACTIVE, "says \"Fine\""},
+             {CHANNEL, 7, NOTHING, 0, ACTIVE, "status \"Fine\""},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL},
              {WAIT, 3750, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, NOTHING, 0, ACTIVE, NULL},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL});
