@@ -104,6 +104,9 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     if (yk_verdict_text(reason, site, peer, &verdict, roster->now)) {
         yk_print(out, "    %s [%s]", reason, yk_fault_info(verdict.fault)->code);
     }
+    if (yk_source_warning(reason, peer)) {
+        yk_print(out, "    %s", reason);
+    }
     for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
         if (yk_playback_warning(reason, peer, feature)) {
             yk_print(out, "    %s", reason);

@@ -169,7 +169,8 @@ bool yk_stream_problem(char out[YK_FINDING_MAX], const struct yk_stream_seen *st
                  stream->second_sender);
     } else if (stream->lost_percent > LOST_PERCENT_MAX) {
         snprintf(out, YK_FINDING_MAX,
-                 "%" PRIu64 " %% of the stream's packets are being lost; check the error counters "
+                 "%" PRIu64
+                 " %% of the stream's packets are lost in transit; check the error counters "
                  "on the switch ports",
                  stream->lost_percent);
     }

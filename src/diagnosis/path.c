@@ -266,7 +266,8 @@ static bool check_source(struct yk_walk *walk)
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
     if (!verdict->is_inherited) {
-        return true;
+        return !yk_source_warning(text, walk->producer) ||
+               yk_walk_unchecked(walk, "source", "", "%s", text);
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
     yk_walk_unit_command(walk, walk->producer, &verdict->node, "journalctl -n 20 -u", next);

@@ -189,7 +189,9 @@ static void describe_source(char *out, const struct yk_site *site, const struct 
         yk_plain(reason, sizeof reason, yk_peer_text(source).evidence);
     }
     snprintf(out, YK_TROUBLE_MAX, "source %s %s", yk_label(label, &site->peers, &source->entry.id),
-             source->state == YK_STATE_PENDING ? "is not ready" : "has failed");
+             source->state == YK_STATE_PENDING  ? "is not ready"
+             : source->state == YK_STATE_ACTIVE ? "is degraded"
+                                                : "has failed");
     if (reason[0] != '\0') {
         yk_append(out, YK_TROUBLE_MAX, ": ", "%s", reason);
     }
@@ -233,4 +235,23 @@ bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *p
 
     return yk_playback_describe(out, feature,
                                 yk_playback_find(feature, plays ? yk_faults_of(peer) : 0));
+}
+
+bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
+{
+    bool sends = peer->role == YK_ROLE_PRODUCER && peer->presence == YK_PRESENCE_LIVE &&
+                 peer->state == YK_STATE_ACTIVE;
+    yk_faults faults = sends ? yk_faults_of(peer) : 0;
+    enum yk_fault fault = yk_faults_next(&faults);
+    const struct yk_fault_info *info = yk_fault_info(fault);
+
+    /* Warnings sort last. With a worse fault, the verdict's text already has the evidence. */
+    if (fault == YK_FAULT_NONE || info->impact != YK_IMPACT_NONE) {
+        return false;
+    }
+    if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+    }
+    yk_append(out, YK_TROUBLE_MAX, " ", "[%s]", info->code);
+    return true;
 }

@@ -122,7 +122,7 @@ START_TEST(each_fault_of_the_host_is_named_with_what_helps)
     expect(YK_CAUSE_LOSSES, "3 datagrams");
     begin();
     evidence.stream = &(const struct yk_stream_seen){.lost_percent = 7};
-    expect(YK_CAUSE_STREAM, "7 % of the stream's packets are being lost");
+    expect(YK_CAUSE_STREAM, "7 % of the stream's packets are lost in transit");
     begin();
     evidence.stream = &(const struct yk_stream_seen){.second_sender = "10.0.0.8:5004"};
     expect(YK_CAUSE_STREAM, "a second encoder, 10.0.0.8:5004, is sending to this stream's group");

@@ -351,6 +351,29 @@ START_TEST(a_fault_of_the_source_suggests_its_remedy)
 }
 END_TEST
 
+START_TEST(a_source_warning_is_shown_and_breaks_nothing)
+{
+    struct yk_frame frame = cli_producer("enc", "Player", YK_KIND_HDMI, MEDIA);
+    const char *warning = "";
+
+    begin();
+    frame.as.ann.has_faults = frame.as.ann.has_evidence = true;
+    frame.as.ann.faults = YK_FAULT_BIT(YK_FAULT_FILE_SKIPPED);
+    frame.as.ann.evidence = yk_slice_of("skipped bad.mp4");
+    cli_hear(&rig, frame);
+    ck_assert(check());
+    for (size_t i = 0; i < checks.count; i++) {
+        if (strcmp(checks.checks[i].name, "source") == 0) {
+            warning = checks.checks[i].text;
+        }
+    }
+    ck_assert_str_eq(warning, "skipped bad.mp4 [file-skipped]");
+    frame.as.ann.faults |= YK_FAULT_BIT(YK_FAULT_SOURCE_TOO_SLOW);
+    cli_hear(&rig, frame);
+    expect_broken("source", "is degraded: skipped bad.mp4");
+}
+END_TEST
+
 START_TEST(every_notice_is_brief)
 {
     char text[YK_NOTICE_MAX];
@@ -477,7 +500,7 @@ START_TEST(what_spoils_a_stream_that_comes_in_breaks_it)
     expect_whole();
     begin();
     facts.stream = (struct yk_stream_seen){.is_known = true, .arrives = true, .lost_percent = 2};
-    expect_broken("stream", "2 % of the stream's packets are being lost");
+    expect_broken("stream", "2 % of the stream's packets are lost in transit");
 }
 END_TEST
 
@@ -513,6 +536,7 @@ int main(void)
         a_stream_that_does_not_come_and_no_query_are_said_together,
         a_fault_of_the_source_suggests_its_remedy,
         every_notice_is_brief,
+        a_source_warning_is_shown_and_breaks_nothing,
         a_screen_says_that_its_source_is_offline,
         a_reported_fault_is_never_whole,
         a_newer_version_than_its_own_was_not_saved,

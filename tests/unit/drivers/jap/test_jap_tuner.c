@@ -293,9 +293,10 @@ END_TEST
 
 START_TEST(a_channel_that_others_change_is_set_again_when_asked_for_and_later_each_time)
 {
-    static const struct row again[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-                                       {CHANNEL, 5, NOTHING, 0, PENDING, "changed from channel 7"},
-                                       {TUNE, 7, ASKS_CHANNEL, 0, PENDING, "changed from channel 7"}};
+    static const struct row again[] = {
+        {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
+        {CHANNEL, 5, NOTHING, 0, PENDING, "changed from channel 7"},
+        {TUNE, 7, ASKS_CHANNEL, 0, PENDING, "changed from channel 7"}};
     static const struct row held[] = {{CHANNEL, 5, NOTHING, 0, 0, NULL},
                                       {WAIT, 0, SETS, 7, 0, NULL},
                                       {OK, 0, ASKS_CHANNEL, 0, 0, NULL},

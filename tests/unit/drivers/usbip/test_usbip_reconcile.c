@@ -322,7 +322,9 @@ START_TEST(an_old_record_with_our_mark_is_no_fruit)
         }
     }
     ck_assert_int_eq(reconciler.journal.entries[0].stage, YK_USBIP_SUSPECT);
-    ck_assert(strstr(log_text, "manual recovery required: port 2 may hold this node's import of 1-1") != NULL);
+    ck_assert(
+        strstr(log_text, "manual recovery required: port 2 may hold this node's import of 1-1") !=
+        NULL);
     ck_assert_int_eq(verdict(), YK_REPORT_IDLE);
 }
 END_TEST
