@@ -150,7 +150,7 @@ def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
     list(stream)
     true(tablet.connect().getpeercert() != first, "the new one is served")
     clock.set(801 * 86400)
-    wait_for("a note", lambda: "ended on" in notes(control).get("certificate", ""))
+    wait_for("a note", lambda: "expired on" in notes(control).get("certificate", ""))
     whole = (lab.dir / "page.crt").read_text()
     (lab.dir / "page.crt").write_text(whole + whole[:200])  # a chain that is cut short
     wait_for("a note", lambda: "expected a PEM certificate" in notes(control)["certificate"])

@@ -18,7 +18,6 @@ function rememberAuthor(row) {
 
 async function loadAuthors() {
   (await api("GET", `/log?limit=${AUTHOR_ROWS_MAX}`)).rows?.forEach(rememberAuthor);
-  monitor.handleChange();
 }
 
 /**

@@ -148,7 +148,7 @@ function updateRoomMap(map, room) {
     setText(element.firstChild, part.number + "\u00d7");
     setText(element.lastElementChild, part.text);
   });
-  setAttribute(map, "aria-label", `Open ${room.title}: ${parts.map((part) => `${part.text} on ${count(part.number, "screen")}`).join(", ")}`);
+  setAttribute(map, "aria-label", `Open ${room.title}: ${parts.map((part) => `${part.number}\u00d7 ${part.text}`).join(", ")}`);
 }
 
 function updateRoom(section, room) {
