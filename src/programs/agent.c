@@ -19,11 +19,11 @@ static int run(const struct yk_options *options)
         return YK_EXIT_USAGE;
     }
     if (options->check && options->commission) {
-        yk_print_error("--check cannot be combined with --commission");
+        yk_print_error("--check cannot be combined with --commission; use one of them");
         return YK_EXIT_USAGE;
     }
     if (options->device && !options->check) {
-        yk_print_error("--device requires --check");
+        yk_print_error("--device requires --check; specify both");
         return YK_EXIT_USAGE;
     }
     return yk_start(&start);

@@ -29,22 +29,26 @@ static bool check_outputs(const struct yk_options *options, struct yk_refusal *w
     const char *output = output_of(options, &count);
 
     if (count > 1) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: --top, --topology, --check and --media are mutually exclusive",
-                         output);
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "%s: --top, --topology, --check and --media are mutually exclusive; use one of them",
+            output);
     }
     if (count > 0 && !options->media && options->quiet) {
-        return yk_refuse(why, YK_EXIT_USAGE, "-q cannot be combined with %s", output);
+        return yk_refuse(why, YK_EXIT_USAGE, "-q cannot be combined with %s; use one of them",
+                         output);
     }
     if (options->topology != YK_TOPOLOGY_NONE && options->json) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "--json cannot be combined with --topology; use --topology json");
     }
     if (options->top && options->json) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--json cannot be combined with --top");
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--json cannot be combined with --top; use one of them");
     }
     if (options->media && options->read != NULL) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--read cannot be combined with --media");
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--read cannot be combined with --media; use one of them");
     }
     return true;
 }
@@ -52,13 +56,14 @@ static bool check_outputs(const struct yk_options *options, struct yk_refusal *w
 bool yk_snoop_options_check(const struct yk_options *options, struct yk_refusal *why)
 {
     if (options->rules && !options->check) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--rules requires --check");
+        return yk_refuse(why, YK_EXIT_USAGE, "--rules requires --check; specify both");
     }
     if (options->http_names.count > 0 && !options->http) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--http-name requires --http");
+        return yk_refuse(why, YK_EXIT_USAGE, "--http-name requires --http; specify both");
     }
     if (options->read != NULL && options->http) {
-        return yk_refuse(why, YK_EXIT_USAGE, "--http cannot be combined with --read");
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--http cannot be combined with --read; use one of them");
     }
     return check_outputs(options, why);
 }

@@ -28,8 +28,8 @@ NOTICED_S = 90 * PATIENCE
 READ_TROUBLES = {
     "silent": "did not respond within 8 s", "trickle": "did not complete its response within 8 s",
     "reset": "reset the connection", "dropped": "reset the connection",
-    "closed": "without a response", "reset-midway": "broke", "cut": "truncated response",
-    "garbage": "not HTTP", "empty": "nothing", "huge": "larger than 16 KiB",
+    "closed": "without a response", "reset-midway": "restart it if this persists", "cut": "truncated response",
+    "garbage": "not HTTP", "empty": "empty response", "huge": "larger than 16 KiB",
     "huge-header": "larger than 16 KiB", "huge-line": "larger than 16 KiB", "bad-chunk": "malformed response",
     "bad-length": "not HTTP",
     "late": None, "chunked": None, "no-length": None, "bare-lf": None, "http10": None, "continue": None,
@@ -334,7 +334,7 @@ def test_a_channel_that_others_change_is_set_again_and_not_fought_over(lab):
     mark = observer.mark()
     box.turn(5)
     observer.wait("it says so", "ann", "dec", lambda b: b["state"] == "pending" and b["err"] ==
-                  f"{box.address}: changing from channel 7 (239.92.0.7) to channel 5; switching it back", mark)
+                  f"{box.address}: changed from channel 7 (239.92.0.7) to channel 5; switching it back", mark)
     wait_active(dec)
     equal(box.commands(), [CHANNEL, CHANNEL], "commands")
     turned = time.monotonic()
@@ -367,7 +367,7 @@ def test_a_producer_checks_its_encoder_and_sets_nothing(lab):
     observer = case.observe(lab)
     box = appliance.Appliance(lab.host("box"), role="encoder", channel=9, status="Streaming Video")
     enc = producer(lab, box)
-    wait_error(enc, "sends on channel 9, and channel 7 (239.92.0.7) is announced")
+    wait_error(enc, "sends on channel 9, but channel 7 (239.92.0.7) is announced")
     box.turn(CHANNEL)
     enc.wait_state("active", NOTICED_S)
     equal(enc.status()["self"]["driver_status"]["detail"],

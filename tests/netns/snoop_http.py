@@ -342,7 +342,7 @@ def test_a_screen_loses_no_frame_and_answers_its_keys_under_siege(lab):
     screen.keys("q")
     text = screen.left()
     case.within(time.monotonic() - asked, 20, "q ends it")
-    true("0lostbeforewecouldreadthem" in "".join(text.split()), text)
+    true("0losttobufferoverflow" in "".join(text.split()), text)
     siege.end()
 
 

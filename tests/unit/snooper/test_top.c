@@ -114,7 +114,7 @@ START_TEST(a_state_comes_with_its_reason_and_its_age)
     lay(24, 80, 0);
     expect_line("-> dec-1", "offline");
     ck_assert_int_eq(page.lines[line_with("-> dec-1")].severity, YK_SEVERITY_FAINT);
-    expect_line("frames", "1 nodes, 0 live");
+    expect_line("frames", "1 nodes, 0 online");
     stop();
 }
 END_TEST

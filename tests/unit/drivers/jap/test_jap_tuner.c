@@ -524,7 +524,7 @@ START_TEST(a_producer_sets_nothing)
              {CHANNEL, 9, NOTHING, 0, ERROR,
               "sends on channel 9, but channel 7 (239.92.0.7) is announced"},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 7, NOTHING, 0, ACTIVE, "encoder \"3G\", channel 7 (239.92.0.7), says"},
+             {CHANNEL, 7, NOTHING, 0, ACTIVE, "encoder \"3G\", channel 7 (239.92.0.7), status"},
              {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 9, NOTHING, 0, ERROR, "sends on"});
 }
 END_TEST
