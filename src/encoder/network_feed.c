@@ -42,6 +42,18 @@ static int64_t schedule(struct yk_feed *feed, enum yk_track track, int64_t dts)
     return dts + feed->delay;
 }
 
+/* MPEG-TS timestamps wrap every 26.5 hours, and libavformat corrects only the first wrap. */
+static struct yk_times times_of(const struct yk_feed *feed, const struct yk_feed_track *track,
+                                const AVPacket *packet)
+{
+    struct yk_times times = {packet->pts, packet->dts, packet->duration};
+
+    if (track->stream->pts_wrap_bits == 33) {
+        yk_timeline_unwrap(&feed->timeline, &times);
+    }
+    return times;
+}
+
 static bool enqueue(struct yk_feed *feed, enum yk_track track, AVPacket *packet,
                     const struct yk_times *times)
 {
@@ -135,8 +147,9 @@ bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVP
 void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
 {
     if (yk_feed_probe_audio(feed, stream, packet) && feed->video.is_started) {
-        struct yk_times times = {packet->pts, packet->dts, feed->audio_duration};
+        struct yk_times times = times_of(feed, &feed->audio, packet);
 
+        times.duration = feed->audio_duration;
         if (yk_timeline_audio(&feed->timeline, &times)) {
             (void)enqueue(feed, YK_TRACK_AUDIO, packet, &times);
         }
@@ -207,16 +220,27 @@ static bool is_leading(struct yk_feed *feed, int64_t pts)
     return pts < feed->first_pts;
 }
 
+static int64_t derive_dts(struct yk_feed *feed, const AVPacket *packet, bool is_b_frame)
+{
+    /* libavformat loses the time of the first RTP frame, which is usually 0. */
+    if (!feed->reorder.is_started && (packet->flags & AV_PKT_FLAG_KEY) == 0) {
+        bool is_near_zero = packet->pts > 0 && packet->pts < SECOND / 2;
+
+        (void)yk_reorder_dts(&feed->reorder, is_near_zero ? 0 : packet->pts - SECOND / 5, false);
+    }
+    return yk_reorder_dts(&feed->reorder, packet->pts, is_b_frame);
+}
+
 static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_frame)
 {
     const struct yk_upstream *input = feed->input;
-    struct yk_times times = {packet->pts, packet->dts, packet->duration};
+    struct yk_times times = times_of(feed, &feed->video, packet);
 
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         feed->history[feed->history_count++ % YK_FEED_HISTORY] = fingerprint(packet);
     }
     if (input->lacks_dts && times.pts != YK_NO_TIME) {
-        times.dts = yk_reorder_dts(&feed->reorder, times.pts, is_b_frame);
+        times.dts = derive_dts(feed, packet, is_b_frame);
     }
     yk_timeline_video(&feed->timeline, &times,
                       input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - feed->frame_at

@@ -13,8 +13,9 @@
 #define FIRST_REPORT_US (4 * SECOND)
 #define STALL_US (5 * SECOND / 2)
 #define KEYFRAME_US (20 * SECOND)
-#define PACKETS_WITHOUT_VIDEO 40 /* show that a connection is alive */
-#define NO_VIDEO_PACKETS 5000    /* in which every program has sent its table */
+#define PACKETS_WITHOUT_VIDEO 40   /* show that a connection is alive */
+#define BYTES_WITHOUT_VIDEO 500000 /* likewise */
+#define NO_VIDEO_PACKETS 5000      /* in which every program has sent its table */
 /* The MP4 demuxer indexes every packet, so a live connection is replaced after this many. */
 #define INDEXED_PACKETS_MAX 1000000
 
@@ -234,8 +235,13 @@ static enum yk_cause find_cause(const struct connection *connection)
     if (yk_select_announced(&connection->selection, YK_TRACK_VIDEO) == NULL) {
         return YK_CAUSE_NO_VIDEO;
     }
-    return is_finished || connection->packets > PACKETS_WITHOUT_VIDEO ? YK_CAUSE_SILENT_VIDEO
-                                                                      : YK_CAUSE_NONE;
+    /* A scrambled stream yields bytes but no packets. */
+    return is_finished ||
+                   (!connection->input.is_hls &&
+                    avio_tell(connection->input.format->pb) > BYTES_WITHOUT_VIDEO) ||
+                   connection->packets > PACKETS_WITHOUT_VIDEO
+               ? YK_CAUSE_SILENT_VIDEO
+               : YK_CAUSE_NONE;
 }
 
 /* True if the connection has ended normally. */

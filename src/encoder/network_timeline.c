@@ -21,8 +21,7 @@ int64_t yk_reorder_dts(struct yk_reorder *reorder, int64_t pts, bool is_b_frame)
         pts > reorder->last - TOLERANCE && reorder->depth < YK_REORDER_MAX) {
         /* The stream reorders more frames than it declared. */
         memmove(pending + 1, pending, (size_t)reorder->depth++ * sizeof *pending);
-        reorder->last += TICK;
-        pending[0] = reorder->last + TICK;
+        pending[0] = reorder->last;
         return reorder->last;
     }
     if (!reorder->is_started || pts <= reorder->last || pts > reorder->last + INTERLEAVE_MAX) {
@@ -53,6 +52,22 @@ void yk_timeline_restart(struct yk_timeline *timeline)
         timeline->video.pts = timeline->audio.last; /* the audio track was longer */
     }
     timeline->video.has_offset = timeline->audio.has_offset = false;
+}
+
+static int64_t unwrap(int64_t time, int64_t near)
+{
+    const int64_t period = (SECOND << 33) / 90000;
+
+    if (time == YK_NO_TIME) {
+        return time;
+    }
+    return time + (near - time + (near > time ? period : -period) / 2) / period * period;
+}
+
+void yk_timeline_unwrap(const struct yk_timeline *timeline, struct yk_times *times)
+{
+    times->dts = unwrap(times->dts, timeline->video.input);
+    times->pts = unwrap(times->pts, times->dts != YK_NO_TIME ? times->dts : timeline->video.input);
 }
 
 /* A gap is real if the frame rate, the time of arrival or the audio accounts for it. */

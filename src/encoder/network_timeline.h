@@ -45,6 +45,8 @@ struct yk_timeline {
 void yk_timeline_init(struct yk_timeline *timeline, int64_t start);
 /* The following timestamps are unrelated to the previous ones. */
 void yk_timeline_restart(struct yk_timeline *timeline);
+/* Undoes the wrap of 33-bit timestamps at 90 kHz. Call this before the next two. */
+void yk_timeline_unwrap(const struct yk_timeline *timeline, struct yk_times *times);
 /* Rewrites pts and dts. `elapsed` is the time since the previous frame arrived, or 0 if frames do
  * not arrive in real time. */
 void yk_timeline_video(struct yk_timeline *timeline, struct yk_times *times, int64_t elapsed);

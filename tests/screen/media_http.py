@@ -85,7 +85,7 @@ def test_discontinuities_leave_the_timestamps_continuous(lab):
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 2 {B_FRAMES} {AAC}", lab.dir / "clip.ts")
     for name, options in {"near": "-output_ts_offset 6", "wrap": "-output_ts_offset 95441.5", "pids": "-mpegts_start_pid 0x200 -tables_version 1"}.items():
         ffmpeg(f"-stream_loop {3 if name == 'pids' else 0} -i {clip} -c copy {options}", lab.dir / f"{name}.ts")
-    for name, parts in {"times": ("clip", "near", "wrap", "clip"), "pids": ("clip", "pids")}.items():
+    for name, parts in {"times": ("clip", "wrap", "near", "clip"), "pids": ("clip", "pids")}.items():
         (lab.dir / f"{name}.m3u8").write_text(playlist([line for part in parts for line in ("#EXT-X-DISCONTINUITY", f"{part}.ts")]))
     times, pids = Relay(host, f"{web.url}/times.m3u8"), Relay(host, f"{web.url}/pids.m3u8")
     times.wait_frames(8 * RATE)
