@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-frames bench-processes bench-page bench-compare
+.PHONY: bench bench-network bench-frames bench-processes bench-page bench-compare
 
 bench: bench-frames bench-processes ## measure, beside limits and neighbours [ROUNDS=15 QUICK=1]
 
@@ -22,6 +22,10 @@ bench-page: ## measure control's page with 400 screens in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/page
+
+bench-network: encoder ## measure the CPU time of copied RTSP, SRT and HLS sources beside ffmpeg
+	$(Q)tools/deps screen-test
+	$(Q)BUILD=$(BUILD) bench/network
 
 bench-compare: $(BENCH_CORE) ## measure this tree and another commit in turns: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))

@@ -46,7 +46,7 @@ def test_a_camera_is_shown_again_after_an_outage_and_a_change_of_codec(lab):
 def test_rtsp_video_is_copied_over_tcp_and_udp(lab):
     need_encoder()
     h264 = ffmpeg(f"{VIDEO} -t 2 {B_FRAMES}", lab.dir / "h264.mp4")
-    hevc = ffmpeg(f"{VIDEO} -t 2 {HEVC}", lab.dir / "hevc.ts")
+    hevc = ffmpeg(f"{VIDEO} -t 2 {HEVC}", lab.dir / "hevc.mp4")
     # MP4 keeps the parameter sets out of the frames, so the server has them for the SDP only.
     bare = ffmpeg(f"-stream_loop 30 -i {h264} -c copy", lab.dir / "bare.mp4")
     host, tcp, udp = lab.host("enc"), lab.host("tcp"), lab.host("udp")
