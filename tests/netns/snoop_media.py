@@ -247,5 +247,5 @@ def test_what_cannot_stand_beside_it_is_refused(lab):
     for args in (["--check"], ["--topology", "text"], ["--read", "x.pcap"]):
         case.refused(snoop(host, key_of(lab), "--media", *args), 64, "--media")
     help_text = exits(snoop(host, None, "--help"), 0, "help").out
-    for words in ("any UDP to the group", "CAP_NET_RAW", "--media [PRODUCER]", "64 groups", "0.5 s"):
+    for words in ("all UDP traffic to the group", "CAP_NET_RAW", "--media [SOURCE]", "64 groups", "0.5 s"):
         true(words in help_text, f"{words!r} in the help")
