@@ -104,7 +104,7 @@ def test_an_offline_source_is_one_problem_and_monitoring_names_who_switched(lab)
 
 
 def test_every_event_and_rejection_has_a_label(lab):
-    crowd_of(lab, 1, 1)
+    crowd_of(lab, 1, 1).fail("tv-1", "active", "no audio (device busy)", ["sound-busy"])
     node = case.join(lab, lab.host("py"), "lobby", None)
     with page(Monitor(lab)) as seen:
         for event in EVENTS:
@@ -116,6 +116,8 @@ def test_every_event_and_rejection_has_a_label(lab):
         for node_id in ("sat-1", "tv-1"):
             seen.press(card(node_id))
             audit_sizes(seen, f"the details of {node_id}")
+        seen.wait_text(card("tv-1"), "1 warning")
+        seen.wait_text("#monitor-details", "no audio (device busy)")
 
 
 def store_as_first_release(control, texts):

@@ -35,6 +35,11 @@
     return verbs[node.look] + " " + source;
   }
 
+  // The faults of an active node are warnings. The brief of unknown media is JSON.
+  function remarkOf({ faults, media_brief: brief }) {
+    return faults?.length > 0 ? count(faults.length, "warning") + ": see details" : /^[^{"]+$/.test(brief ?? "") ? plain(brief) : "";
+  }
+
   function createCard(node) {
     const card = nest(make("button", "monitor-node"), make("bdi", "monitor-name"), make("span"), make("bdi", "monitor-why"));
     card.dataset.id = node.id;
@@ -52,7 +57,7 @@
     card.classList.toggle("monitor-paired", node.source === selected?.id || node.id === selected?.source);
     setText(name, node.title);
     setParts(status, node.look + statusOf(node), () => [glyph(node.glyph), statusOf(node)]);
-    setText(why, node.look === "active" && /^[^{"]+$/.test(node.media_brief ?? "") ? plain(node.media_brief) : ""); // unknown media stay JSON
+    setText(why, node.look === "active" ? remarkOf(node) : "");
   }
 
   // One unit is one row of cards.
