@@ -2,6 +2,7 @@
  * so each one refers to its format through opaque_ref. */
 #pragma once
 
+#include <assert.h>
 #include <libavformat/avformat.h>
 #include <stdbool.h>
 
@@ -18,5 +19,6 @@ AVBufferRef *yk_track_format_new(const AVStream *stream);
 
 static inline struct yk_track_format *yk_track_format_of(const AVBufferRef *reference)
 {
+    assert(reference != NULL);
     return (struct yk_track_format *)reference->data;
 }

@@ -1,5 +1,6 @@
 """HTTP sources: HLS, plain transport streams and MJPEG."""
 
+import base64
 import itertools
 import pathlib
 import re
@@ -174,6 +175,19 @@ def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
         f"https://localhost:{plain.server_port}/good.m3u8": ("server-error", "TLS connection failed"),
         **{f"{good.url}/{name}": ("server-error", "untrusted") for name in ("segment.m3u8", "key.m3u8", "encrypted.m3u8", "moved.ts")}})
     case.equal(untrusted.paths + misnamed.paths, [], "requests to servers with a bad certificate")
+
+
+def test_the_login_is_used_for_the_playlist_and_its_segments(lab):
+    def serve(request):
+        if request.headers["Authorization"] == f"Basic {base64.b64encode(login.encode()).decode()}":
+            request.stream([(lab.dir / request.path[1:]).read_bytes()])
+        else:
+            request.stream([], 401, WWW_Authenticate='Basic realm="x"')
+
+    login = "user:p@ss/w#rd?%+ &"
+    host, web = start(lab, dict.fromkeys(("/list.m3u8", "/list0.ts", "/list1.ts"), serve))
+    clip = ffmpeg(f"{VIDEO} -t 2 {H264} {HLS}", lab.dir / "list.m3u8")
+    Relay(host, f"http://{login}@127.0.0.1:{web.server_port}/list.m3u8").expect_copy_of(clip)
 
 
 def test_a_playlist_cannot_open_local_files(lab):
