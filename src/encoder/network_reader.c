@@ -51,21 +51,21 @@ struct reader {
 static void extend_deadline(struct reader *reader, int64_t now)
 {
     struct connection *connection = &reader->connection;
-    int64_t patience = STALL_US;
+    int64_t timeout = STALL_US;
 
     if (connection->input.delivery == YK_DELIVERY_REAL_TIME ||
         connection->input.delivery == YK_DELIVERY_STREAM) {
         int64_t gap = connection->frames > 1 ? now - connection->frame_at : 0;
 
         connection->frame_gap = FFMAX(gap, connection->frame_gap * 9 / 10);
-        patience = connection->frames < 3
-                       ? YK_UPSTREAM_START_US
-                       : av_clip64(3 * connection->frame_gap, STALL_US, YK_UPSTREAM_START_US);
+        timeout = connection->frames < 3
+                      ? YK_UPSTREAM_START_US
+                      : av_clip64(3 * connection->frame_gap, STALL_US, YK_UPSTREAM_START_US);
     } else if (connection->input.delivery == YK_DELIVERY_FILE) {
-        patience = 2 * STALL_US; /* reconnecting would return to the start */
+        timeout = 2 * STALL_US; /* reconnecting would return to the start */
     }
     connection->frame_at = now;
-    connection->input.deadline = FFMAX(now, reader->feed.ends_at) + patience;
+    connection->input.deadline = FFMAX(now, reader->feed.ends_at) + timeout;
 }
 
 static void feed_frame(struct reader *reader, const AVStream *stream, AVPacket *packet)
@@ -218,6 +218,7 @@ static bool read_packets(struct reader *reader)
 /* What the packets say about a connection that has stalled or ended. */
 static enum yk_cause find_cause(const struct connection *connection)
 {
+    const AVIOContext *io = connection->input.format->pb;
     bool is_finished = yk_upstream_is_finished(&connection->input);
 
     if (connection->frames > 0) {
@@ -237,8 +238,7 @@ static enum yk_cause find_cause(const struct connection *connection)
     }
     /* A scrambled stream yields bytes but no packets. */
     return is_finished ||
-                   (!connection->input.is_hls &&
-                    avio_tell(connection->input.format->pb) > BYTES_WITHOUT_VIDEO) ||
+                   (!connection->input.is_hls && io != NULL && io->pos > BYTES_WITHOUT_VIDEO) ||
                    connection->packets > PACKETS_WITHOUT_VIDEO
                ? YK_CAUSE_SILENT_VIDEO
                : YK_CAUSE_NONE;

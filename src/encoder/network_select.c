@@ -11,7 +11,7 @@
 
 /* A track is replaced when another one has delivered this many packets in a row, as after a change
  * of PIDs. */
-static const int rival_packets_max[YK_TRACK_COUNT] = {
+static const int other_packets_max[YK_TRACK_COUNT] = {
     [YK_TRACK_VIDEO] = 15, [YK_TRACK_AUDIO] = 100};
 
 static const char *tag(const AVDictionary *metadata, const char *name)
@@ -165,20 +165,20 @@ void yk_select_note(struct yk_selection *selection, const AVStream *stream)
     enum yk_track track =
         stream->codecpar->codec_type == AVMEDIA_TYPE_VIDEO ? YK_TRACK_VIDEO : YK_TRACK_AUDIO;
     /* Only MPEG-TS drops tracks midway. MP4 has long runs of one track. */
-    bool may_take_over = stream->pts_wrap_bits == 33;
+    bool may_replace = stream->pts_wrap_bits == 33;
 
     assert(stream->index < YK_STREAMS_MAX);
     selection->has_delivered[stream->index] = true;
     if (stream == selection->tracks[track]) {
-        selection->rival_packets[track] = 0;
+        selection->other_packets[track] = 0;
     } else if (!selection->is_settled || !is_candidate(selection, stream, track)) {
         return;
     } else if (selection->tracks[YK_TRACK_VIDEO] == NULL) {
         yk_select_settle(selection);
     } else if (is_better(selection, stream, selection->tracks[track]) ||
-               (may_take_over && ++selection->rival_packets[track] > rival_packets_max[track])) {
+               (may_replace && ++selection->other_packets[track] > other_packets_max[track])) {
         selection->tracks[track] = stream;
-        selection->rival_packets[track] = 0;
+        selection->other_packets[track] = 0;
     }
 }
 

@@ -14,7 +14,7 @@ struct yk_selection {
     const char *language;
     const AVStream *tracks[YK_TRACK_COUNT]; /* NULL: none yet */
     bool is_settled, has_variants;
-    int rival_packets[YK_TRACK_COUNT]; /* of other tracks, since the chosen one's last packet */
+    int other_packets[YK_TRACK_COUNT]; /* of other tracks, since the chosen one's last packet */
     bool has_delivered[YK_STREAMS_MAX];
 };
 
