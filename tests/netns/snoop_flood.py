@@ -53,7 +53,7 @@ def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(la
     case.within(time.monotonic() - start, 10, "quitting")
     flood.end()
     heard, missed, not_kept = map(int, re.search(  # without the blanks that the terminal's edge eats
-        r"(\d+)frames:.*;(\d+)lostbeforewecouldreadthem;(\d+)nodesandoperationsnotkept",
+        r"(\d+)frames:.*;(\d+)losttobufferoverflow;(\d+)nodesandoperationsevicted",
         "".join(text.split())).groups())
     sent = int(flood.log().split()[0])
     print(f"{flood.log().strip()}, {more:.1f} MiB more, {heard} heard, {missed} lost, {not_kept} not kept")
