@@ -114,7 +114,7 @@ static const struct matrix *matrix_of(const AVFrame *frame)
     return frame->width >= 1280 || frame->height > 576 ? bt709 : bt601; /* mpv's guess */
 }
 
-static bool is_hdr(const AVFrame *frame)
+bool yk_is_hdr(const AVFrame *frame)
 {
     return frame->color_trc == AVCOL_TRC_SMPTE2084 || frame->color_trc == AVCOL_TRC_ARIB_STD_B67;
 }
@@ -140,14 +140,14 @@ static const char *wide_primaries_of(const AVFrame *frame)
 static void add_colour_mapping(char *chain, const AVFrame *frame, const struct matrix *matrix)
 {
     const char *primaries = wide_primaries_of(frame);
-    bool has_gamma = !is_hdr(frame) && frame->color_trc != AVCOL_TRC_LINEAR;
+    bool has_gamma = !yk_is_hdr(frame) && frame->color_trc != AVCOL_TRC_LINEAR;
 
     ADD(chain,
         "format=yuv420p10,zscale=rin=tv:min=%s:pin=%s:tin=%s:npl=%d:p=709:t=linear:m=gbr:r=pc",
         matrix->zscale_name, primaries == NULL ? "709" : primaries,
         has_gamma ? "709" : av_color_transfer_name(frame->color_trc), WHITE_NITS);
     ADD(chain, "format=gbrpf32");
-    if (is_hdr(frame)) {
+    if (yk_is_hdr(frame)) {
         ADD(chain, "tonemap=mobius:param=0.5:desat=0:peak=%d/%d",
             frame->color_trc == AVCOL_TRC_SMPTE2084 ? PQ_PEAK_NITS : HLG_PEAK_NITS, WHITE_NITS);
     }
@@ -176,8 +176,8 @@ static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct siz
                 frame->color_range == AVCOL_RANGE_JPEG
             ? ":in_range=pc"
             : "");
-    if (is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR || wide_primaries_of(frame) != NULL ||
-        matrix->name == NULL) {
+    if (yk_is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR ||
+        wide_primaries_of(frame) != NULL || matrix->name == NULL) {
         add_colour_mapping(chain, frame, matrix);
     } else if (matrix != bt709) {
         ADD(chain, "format=yuv420p,colormatrix=%s:bt709", matrix->name);
@@ -213,11 +213,7 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height)
     add_orientation(chain, orientation);
     ADD(chain, "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setfield=prog,format=yuv420p", width, height);
     frame->colorspace = AVCOL_SPC_UNSPECIFIED; /* the scaler rejects some, and the chain has it */
-    result = yk_filter_send(filter, chain, frame);
-    av_frame_unref(frame);
-    if (result >= 0) {
-        result = yk_filter_receive(filter, frame);
-    }
+    result = yk_filter_apply(filter, chain, frame);
     if (result >= 0) {
         mark_converted(frame);
     }

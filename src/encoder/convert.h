@@ -9,6 +9,7 @@
 /* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
  * limited-range BT.709 yuv420p. */
 int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height);
+bool yk_is_hdr(const AVFrame *frame);
 
 /* True from the first interlaced frame on, because the deinterlacer holds one frame back. */
 bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame);

@@ -37,18 +37,44 @@ static int rank(const AVStream *stream)
            is_default;
 }
 
-AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type)
+static bool is_in_program(const AVProgram *program, const AVStream *stream)
+{
+    for (unsigned i = 0; i < program->nb_stream_indexes; i++) {
+        if (program->stream_index[i] == (unsigned)stream->index) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `program` may be NULL. */
+static AVStream *best_track(const AVFormatContext *input, const AVProgram *program,
+                            enum AVMediaType type)
 {
     AVStream *best = NULL;
 
     for (unsigned i = 0; i < input->nb_streams; i++) {
         AVStream *stream = input->streams[i];
 
-        if (stream->codecpar->codec_type == type && (best == NULL || rank(stream) > rank(best))) {
+        if (stream->codecpar->codec_type == type &&
+            (program == NULL || is_in_program(program, stream)) &&
+            (best == NULL || rank(stream) > rank(best))) {
             best = stream;
         }
     }
     return best;
+}
+
+AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type)
+{
+    const AVStream *video = best_track(input, NULL, AVMEDIA_TYPE_VIDEO);
+
+    for (unsigned i = 0; video != NULL && i < input->nb_programs; i++) {
+        if (is_in_program(input->programs[i], video)) {
+            return best_track(input, input->programs[i], type);
+        }
+    }
+    return best_track(input, NULL, type);
 }
 
 /* ---- opening */
@@ -91,7 +117,9 @@ static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_deco
     context->pkt_timebase = stream->time_base;
     context->max_pixels = INT64_C(1000000) * (mode == YK_DECODE_IMAGE ? YK_IMAGE_MEGAPIXELS_MAX
                                                                       : YK_VIDEO_MEGAPIXELS_MAX);
-    if (codec->type == AVMEDIA_TYPE_VIDEO && mode != YK_DECODE_IMAGE) {
+    if (mode == YK_DECODE_IMAGE) {
+        context->err_recognition = AV_EF_EXPLODE; /* or half a JPEG file yields half an image */
+    } else if (codec->type == AVMEDIA_TYPE_VIDEO) {
         context->thread_count = FFMIN(av_cpu_count(), THREADS_MAX);
         context->thread_type = FF_THREAD_SLICE | (mode == YK_DECODE_FILE ? FF_THREAD_FRAME : 0);
     }
@@ -127,7 +155,7 @@ int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet)
     return packet != NULL && packet->size == 0 ? 0 : avcodec_send_packet(decoder->context, packet);
 }
 
-static int64_t microseconds(int64_t count, AVRational unit)
+int64_t yk_microseconds(int64_t count, AVRational unit)
 {
     return av_clip64(av_rescale_q(count, unit, AV_TIME_BASE_Q), -TIME_MAX, TIME_MAX);
 }
@@ -137,12 +165,12 @@ static int64_t duration_of(const struct yk_decoder *decoder, const AVFrame *fram
     AVRational rate = decoder->stream->avg_frame_rate;
 
     if (frame->sample_rate > 0) {
-        return microseconds(frame->nb_samples, (AVRational){1, frame->sample_rate});
+        return yk_microseconds(frame->nb_samples, (AVRational){1, frame->sample_rate});
     }
     if (yk_frame_duration(frame) > 0) {
-        return microseconds(yk_frame_duration(frame), decoder->stream->time_base);
+        return yk_microseconds(yk_frame_duration(frame), decoder->stream->time_base);
     }
-    return rate.num > 0 && rate.den > 0 ? microseconds(1, av_inv_q(rate)) : DEFAULT_DURATION_US;
+    return rate.num > 0 && rate.den > 0 ? yk_microseconds(1, av_inv_q(rate)) : DEFAULT_DURATION_US;
 }
 
 static void apply_container_crop(const AVStream *stream, AVFrame *frame)
@@ -194,7 +222,7 @@ int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
     }
     frame->pts = frame->best_effort_timestamp == AV_NOPTS_VALUE
                      ? decoder->end
-                     : microseconds(frame->best_effort_timestamp, decoder->stream->time_base);
+                     : yk_microseconds(frame->best_effort_timestamp, decoder->stream->time_base);
     decoder->end = FFMIN(frame->pts + duration_of(decoder, frame), TIME_MAX);
     return decoder->context->codec_type == AVMEDIA_TYPE_VIDEO ? set_geometry(decoder, frame) : 0;
 }

@@ -17,8 +17,11 @@ enum yk_decoding {
 };
 
 /* The main video or audio track; NULL if there is none. Cover art, audio description and commentary
- * are chosen only if there is nothing else. */
+ * are chosen only if there is nothing else. Audio comes from the program of the main video. */
 AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type);
+
+/* Converts a timestamp, and limits it so that a few of them can be added without overflow. */
+int64_t yk_microseconds(int64_t count, AVRational unit);
 
 struct yk_decoder;
 

@@ -74,3 +74,11 @@ int yk_filter_receive(struct yk_filter *filter, AVFrame *frame)
     }
     return result;
 }
+
+int yk_filter_apply(struct yk_filter *filter, const char *chain, AVFrame *frame)
+{
+    int result = yk_filter_send(filter, chain, frame);
+
+    av_frame_unref(frame);
+    return result < 0 ? result : yk_filter_receive(filter, frame);
+}

@@ -21,3 +21,5 @@ int yk_filter_send(struct yk_filter *filter, const char *chain, const AVFrame *f
 int yk_filter_flush(struct yk_filter *filter);
 /* AVERROR(EAGAIN) or AVERROR_EOF if no frame is ready. */
 int yk_filter_receive(struct yk_filter *filter, AVFrame *frame);
+/* Replaces `frame` with the output of a chain that has no delay. */
+int yk_filter_apply(struct yk_filter *filter, const char *chain, AVFrame *frame);

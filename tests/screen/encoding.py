@@ -120,7 +120,7 @@ def test_a_missing_film_is_named_and_sent_when_it_is_there(lab):
     film = lab.dir / "late.ts"
     encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}"))
     found = str(encoder.wait_state("error")["self"])
-    case.true(f'source "file:{film}": No such file' in found and "; name a film" in found, found)
+    case.true(f"{film}: No such file" in found and "; copy a video" in found, found)
     checked = encoder.yoke("agent", "--check")
     case.true(f"driver.source: {film}: No such file" in checked.out, repr(checked))
     make_picture(film, "red")

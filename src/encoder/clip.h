@@ -1,0 +1,33 @@
+/* clip.h - one playback of a video or image file. Times are microseconds from its start. */
+#pragma once
+
+#include <libavutil/frame.h>
+
+#include "encoder/status.h"
+#include "media/encoder_settings.h"
+
+struct yk_clip;
+
+/* Takes over `fd`, and decodes and converts the first frame. NULL and `failure` on an error. */
+struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
+                             struct yk_failure *failure);
+/* Accepts NULL. */
+void yk_clip_close(struct yk_clip *clip);
+
+const char *yk_clip_path(const struct yk_clip *clip);
+/* True for a single frame without audio. */
+bool yk_clip_is_still(const struct yk_clip *clip);
+bool yk_clip_has_audio(const struct yk_clip *clip);
+/* The end of the longer track; INT64_MAX until both have been read. */
+int64_t yk_clip_end(const struct yk_clip *clip);
+/* True and `failure` if an error ended the video. */
+bool yk_clip_failed(const struct yk_clip *clip, struct yk_failure *failure);
+/* True and `warning` if it has an audio track that cannot be decoded. */
+bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning);
+
+/* Decodes video up to `time`, for at most `budget_us`. Returns the time that it reached. */
+int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us);
+/* Moves the converted frame for that time to `frame`. False if it is still the previous one. */
+bool yk_clip_take_video(struct yk_clip *clip, AVFrame *frame);
+/* Moves the next audio frame to `frame`. False unless it starts before `time`. */
+bool yk_clip_take_audio(struct yk_clip *clip, int64_t time, AVFrame *frame);
