@@ -14,6 +14,3 @@ struct yk_decoders {
 /* Finds the V4L2 memory-to-memory devices and the media controllers of decoders that this user can
  * open. Cameras and capture cards are left out. */
 void yk_devices_find_decoders(struct yk_decoders *decoders);
-/* Sets the environment so that ALSA needs no user or group lookup. Call this before starting
- * threads. */
-void yk_devices_prepare_alsa(void);

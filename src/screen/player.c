@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/module.h"
+#include "media/alsa.h"
 #include "media/sandbox.h"
 #include "screen/check.h"
 #include "screen/devices.h"
@@ -267,7 +268,7 @@ static bool restrict_files(struct yk_refusal *why)
 {
     struct yk_decoders decoders;
 
-    yk_devices_prepare_alsa();
+    yk_alsa_prepare();
     yk_devices_find_decoders(&decoders);
     return yk_sandbox_files(YK_SANDBOX_PLAYER, decoders.paths, why);
 }
