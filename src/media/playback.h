@@ -17,6 +17,7 @@ enum yk_playback_state {
     YK_PLAYBACK_DENIED,
     YK_PLAYBACK_BUSY,
     YK_PLAYBACK_FAILED,
+    YK_PLAYBACK_BAD_TRACK, /* the stream has audio that cannot be played */
     YK_PLAYBACK_STATE_END
 };
 

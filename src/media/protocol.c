@@ -51,7 +51,7 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
     return finish(&writer);
 }
 
-size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
+static size_t write_facts(const struct yk_screen_facts *facts, uint8_t *out)
 {
     struct yk_json_writer writer;
 
@@ -63,6 +63,17 @@ size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
 #undef NUMBER
 #undef TEXT
     return finish(&writer);
+}
+
+size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
+{
+    struct yk_screen_facts fitted = *facts;
+    size_t size;
+
+    while ((size = write_facts(&fitted, out)) == 0 && fitted.trouble[0] != '\0') {
+        fitted.trouble[strlen(fitted.trouble) / 2] = '\0';
+    }
+    return size;
 }
 
 /* What is absent, or of another type, is 0 or "". */
@@ -148,4 +159,10 @@ void yk_screen_fact_set(char *out, size_t capacity, const char *text)
         out[size] = text[size] >= ' ' && text[size] <= '~' ? text[size] : '?';
     }
     out[size] = '\0';
+}
+
+void yk_screen_cause_set(struct yk_screen_facts *facts, enum yk_fault fault, const char *detail)
+{
+    yk_screen_fact_set(facts->cause, sizeof facts->cause, yk_fault_info(fault)->code);
+    yk_screen_fact_set(facts->cause_detail, sizeof facts->cause_detail, detail);
 }

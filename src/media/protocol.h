@@ -51,6 +51,8 @@ struct yk_screen_request {
  * last ordered stream. An unknown number is 0, an unknown text "". */
 #define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
     NUMBER(bytes)                        /* that came, of this stream */                          \
+    TEXT(cause, 24)                      /* fault code of a missing or bad picture */             \
+    TEXT(cause_detail, 80)               /* adds to the text of that fault */                     \
     TEXT(codec, 16)                      /* of the picture: "h264" */                             \
     NUMBER(datagrams)                    /* that came */                                          \
     TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */               \
@@ -63,7 +65,7 @@ struct yk_screen_request {
     NUMBER(key_frame_ms) /* between the last two key frames */                                    \
     NUMBER(lost)         /* transport stream packets that are missing, of `packets` and these */  \
     TEXT(output, 16)     /* how mpv draws: "gpu", "x11" */                                        \
-    NUMBER(packets)      /* transport stream packets that came */                                 \
+    NUMBER(packets)      /* transport stream packets of the played tracks */                      \
     NUMBER(picture_ms)   /* from the order to the first picture; 0: there was none */             \
     TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
     TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                              \
@@ -84,7 +86,7 @@ struct yk_screen_facts {
 };
 
 /* Both write a message of at most YK_SCREEN_MESSAGE_MAX bytes and return its size; 0 when it is too
- * long. */
+ * long. Facts always fit: `trouble` is shortened if necessary. */
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out);
 size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out);
 /* Return false when the message is not valid. Texts that are too long are cut. */
@@ -93,6 +95,7 @@ bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message
 /* Copies the first line of a text into a fact, with "?" for each byte that is not printable
  * ASCII. */
 void yk_screen_fact_set(char *out, size_t capacity, const char *text);
+void yk_screen_cause_set(struct yk_screen_facts *facts, enum yk_fault fault, const char *detail);
 
 /* The address on which the player of a node listens. */
 void yk_screen_address(struct sockaddr_un *address, const struct yk_id *node);

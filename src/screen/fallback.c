@@ -33,6 +33,7 @@ struct yk_fallback yk_fallback_plan(const char *const *options, size_t count)
         .may_change_device = !is_given(options, count, "audio-device=") &&
                              !is_given(options, count, "ao=") &&
                              access("/etc/asound.conf", F_OK) != 0,
+        .must_detect_interlacing = !is_given(options, count, "deinterlace="),
         .threads = is_given(options, count, "vd-lavc-threads=") ? 0 : useful_threads(),
     };
 }

@@ -7,8 +7,9 @@
 
 struct yk_fallback {
     bool may_change_device;
-    unsigned threads;      /* to decode with when one is too slow; 0: keep the number */
-    unsigned late_streams; /* in a row */
+    bool must_detect_interlacing; /* mpv has no deinterlace=auto before 0.38 */
+    unsigned threads;             /* to decode with when one is too slow; 0: keep the number */
+    unsigned late_streams;        /* in a row */
 };
 
 /* `options` are the user's options for mpv, "NAME=VALUE". */

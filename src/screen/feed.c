@@ -10,26 +10,56 @@ void yk_feed_init(struct yk_feed *feed)
     pthread_mutex_init(&feed->lock, NULL);
     pthread_cond_init(&feed->changed, NULL);
     feed->stream = feed->canceled = 0;
-    yk_receiver_start(&feed->receiver);
+    yk_receiver_start(&feed->receiver, (struct yk_preferences){0});
 }
 
-static void begin(struct yk_feed *feed, void (*empty)(struct yk_receiver *receiver))
+static void wake_and_unlock(struct yk_feed *feed)
 {
-    pthread_mutex_lock(&feed->lock);
-    empty(&feed->receiver);
-    feed->stream++;
     pthread_cond_broadcast(&feed->changed);
     pthread_mutex_unlock(&feed->lock);
 }
 
-void yk_feed_start(struct yk_feed *feed)
+void yk_feed_start(struct yk_feed *feed, struct yk_preferences preferences)
 {
-    begin(feed, yk_receiver_start);
+    pthread_mutex_lock(&feed->lock);
+    yk_receiver_start(&feed->receiver, preferences);
+    feed->stream++;
+    wake_and_unlock(feed);
 }
 
 void yk_feed_cut(struct yk_feed *feed)
 {
-    begin(feed, yk_receiver_cut_sender);
+    pthread_mutex_lock(&feed->lock);
+    yk_receiver_cut_sender(&feed->receiver);
+    feed->stream++;
+    wake_and_unlock(feed);
+}
+
+void yk_feed_tick(struct yk_feed *feed, yk_time now)
+{
+    pthread_mutex_lock(&feed->lock);
+    feed->stream += yk_receiver_tick(&feed->receiver, now);
+    wake_and_unlock(feed);
+}
+
+void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery)
+{
+    pthread_mutex_lock(&feed->lock);
+    feed->receiver.remux.wants_restart = recovery.restart;
+    if (recovery.reject_audio) {
+        yk_selector_reject_audio(&feed->receiver.selector);
+    }
+    pthread_mutex_unlock(&feed->lock);
+}
+
+struct yk_supply yk_feed_supply(struct yk_feed *feed)
+{
+    struct yk_supply supply;
+
+    pthread_mutex_lock(&feed->lock);
+    supply = yk_receiver_supply(&feed->receiver);
+    pthread_mutex_unlock(&feed->lock);
+    return supply;
 }
 
 void yk_feed_receive(struct yk_feed *feed, int socket, yk_time now)
@@ -52,8 +82,7 @@ void yk_feed_receive(struct yk_feed *feed, int socket, yk_time now)
         feed->stream += yk_receiver_handle(&feed->receiver, address,
                                            (struct yk_slice){datagram, (size_t)size}, now);
     }
-    pthread_cond_broadcast(&feed->changed);
-    pthread_mutex_unlock(&feed->lock);
+    wake_and_unlock(feed);
 }
 
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since, yk_time now)
@@ -69,7 +98,7 @@ size_t yk_feed_read(struct yk_feed *feed, uint64_t stream, uint8_t *out, size_t 
 
     pthread_mutex_lock(&feed->lock);
     while (stream == feed->stream && stream > feed->canceled &&
-           (size = yk_receiver_read(&feed->receiver, out, capacity)) == 0) {
+           (size = yk_remux_read(&feed->receiver.remux, out, capacity)) == 0) {
         pthread_cond_wait(&feed->changed, &feed->lock);
     }
     pthread_mutex_unlock(&feed->lock);
@@ -80,6 +109,5 @@ void yk_feed_cancel(struct yk_feed *feed, uint64_t stream)
 {
     pthread_mutex_lock(&feed->lock);
     feed->canceled = feed->canceled > stream ? feed->canceled : stream;
-    pthread_cond_broadcast(&feed->changed);
-    pthread_mutex_unlock(&feed->lock);
+    wake_and_unlock(feed);
 }

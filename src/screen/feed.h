@@ -3,7 +3,7 @@
 
 #include <pthread.h>
 
-#include "screen/receiver.h"
+#include "screen/watchdog.h"
 
 struct yk_feed {
     pthread_mutex_t lock;
@@ -15,12 +15,16 @@ struct yk_feed {
 
 void yk_feed_init(struct yk_feed *feed);
 /* Ends the stream and starts one of another group. */
-void yk_feed_start(struct yk_feed *feed);
+void yk_feed_start(struct yk_feed *feed, struct yk_preferences preferences);
 /* Ends the stream and starts again with the next key frame of the same group, from any sender. */
 void yk_feed_cut(struct yk_feed *feed);
 /* Reads the datagrams in a socket, a limited number at a time. Another stream may begin, as in
  * yk_receiver_handle. */
 void yk_feed_receive(struct yk_feed *feed, int socket, yk_time now);
+/* Call this several times a second. Another stream may begin. */
+void yk_feed_tick(struct yk_feed *feed, yk_time now);
+void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery);
+struct yk_supply yk_feed_supply(struct yk_feed *feed);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,
                     yk_time now);
 

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <malloc.h>
 #include <mpv/client.h>
-#include <mpv/stream_cb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
@@ -11,17 +10,14 @@
 
 #include "screen/hardware.h"
 #include "screen/lettering.h"
+#include "screen/reader.h"
 #include "screen/window.h"
 
-#define URL "yoke://"
 #define SOFTWARE "software"
 #define DEVICES "/dev"
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
-#define LEARNING_TIME (3 * YK_SECOND)
-#define DELAY_SEEN_MAX 3.0 /* seconds */
-#define DELAY_SMOOTHING 8  /* values */
-#define DELAY_STEP 0.05    /* seconds above the usual delay, for each percent of speed */
-#define SPEED_MAX 5        /* percent; real clocks differ by 0.01 */
+#define DELAY_SEEN_MAX 3.0             /* seconds */
+#define DELAY_SMOOTHING 8              /* values */
 
 /* Of commands; load commands have 0. */
 #define REPLY_TEXT 1
@@ -32,7 +28,9 @@ enum question {
     ASK_CODEC,
     ASK_WIDTH,
     ASK_HEIGHT,
-    ASK_FRAME_RATE,
+    ASK_INTERLACED,
+    ASK_AUDIO_TRACK,
+    ASK_AUDIO_POSITION,
     ASK_OUTPUT,
     ASK_DECODER,
     ASK_SOUND,
@@ -49,7 +47,9 @@ static const struct {
     [ASK_CODEC] = {"video-format", MPV_FORMAT_STRING},
     [ASK_WIDTH] = {"video-params/w", MPV_FORMAT_DOUBLE},
     [ASK_HEIGHT] = {"video-params/h", MPV_FORMAT_DOUBLE},
-    [ASK_FRAME_RATE] = {"container-fps", MPV_FORMAT_DOUBLE},
+    [ASK_INTERLACED] = {"video-frame-info/interlaced", MPV_FORMAT_STRING},
+    [ASK_AUDIO_TRACK] = {"current-tracks/audio/id", MPV_FORMAT_STRING},
+    [ASK_AUDIO_POSITION] = {"audio-pts", MPV_FORMAT_DOUBLE},
     [ASK_OUTPUT] = {"current-vo", MPV_FORMAT_STRING},
     [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
     [ASK_SOUND] = {"current-ao", MPV_FORMAT_STRING},
@@ -57,37 +57,6 @@ static const struct {
     [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
     [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
 };
-
-/* ---- the stream, read in mpv's threads, which must not call libmpv */
-
-/* mpv may cancel a stream after closing it. So its cookie is the stream's number, not a pointer to
- * memory that would be free by then. */
-static struct yk_feed *feed_of_all;
-
-static int64_t read_stream(void *stream, char *out, uint64_t capacity)
-{
-    return (int64_t)yk_feed_read(feed_of_all, (uintptr_t)stream, (uint8_t *)out, capacity);
-}
-
-static void cancel_stream(void *stream)
-{
-    yk_feed_cancel(feed_of_all, (uintptr_t)stream);
-}
-
-static void close_stream(void *stream)
-{
-    (void)stream;
-}
-
-static int open_stream(void *context, char *url, mpv_stream_cb_info *info)
-{
-    (void)context;
-    *info = (mpv_stream_cb_info){.cookie = (void *)(uintptr_t)strtoull(url + strlen(URL), NULL, 10),
-                                 .read_fn = read_stream,
-                                 .cancel_fn = cancel_stream,
-                                 .close_fn = close_stream};
-    return 0;
-}
 
 /* ---- the window */
 
@@ -98,33 +67,26 @@ static void wake_loop(void *picture)
     (void)!write(((struct yk_picture *)picture)->wake, &one, sizeof one);
 }
 
-static bool is_hwdec_disabled(mpv_handle *mpv)
-{
-    char *methods = mpv_get_property_string(mpv, "hwdec");
-    bool is_disabled = methods != NULL && strcmp(methods, "no") == 0;
-
-    mpv_free(methods);
-    return is_disabled;
-}
-
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
                      const char *const *options, size_t count, struct yk_refusal *why)
 {
     struct yk_decoder_support decoders = yk_hardware_decoders(DEVICES);
 
     *picture = (struct yk_picture){.feed = feed, .logo = logo, .aspect = ASPECT_ASSUMED};
-    feed_of_all = feed;
     picture->fallback = yk_fallback_plan(options, count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     picture->mpv = yk_window_open(options, count, decoders.has_v4l2, why);
     if (picture->mpv == NULL) {
         return false;
     }
-    if (picture->wake < 0 || mpv_stream_cb_add_ro(picture->mpv, "yoke", NULL, open_stream) < 0) {
-        return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory; free some");
+    if (picture->wake < 0 || !yk_reader_register(picture->mpv, feed)) {
+        return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory");
     }
     picture->software_cause =
-        is_hwdec_disabled(picture->mpv) ? YK_PLAYBACK_OFF : decoders.software_cause;
+        yk_window_is_disabled(picture->mpv, "hwdec") ? YK_PLAYBACK_OFF : decoders.software_cause;
+    picture->is_audio_disabled = yk_window_is_disabled(picture->mpv, "options/aid");
+    picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
+    picture->preferences = yk_window_take_preferences(picture->mpv);
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -159,17 +121,19 @@ static void load(struct yk_picture *picture, const char *url, bool is_stream, yk
         picture->loads++;
     }
     picture->is_seen = picture->plays = false;
+    picture->is_deinterlacing = picture->has_dropped_audio = false;
+    picture->progress = (struct yk_progress){0};
     picture->loaded_at = now;
     picture->facts.trouble[0] = '\0';
     picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
 }
 
-static void add_threads_if_late(struct yk_picture *picture, yk_time now)
+void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, yk_time now)
 {
     int64_t threads = 0;
 
     if (picture->is_seen && strcmp(picture->facts.decoder, SOFTWARE) == 0) {
-        threads = yk_fallback_threads(&picture->fallback, picture->delay, now - picture->loaded_at);
+        threads = yk_fallback_threads(&picture->fallback, backlog, now - picture->loaded_at);
     }
     if (threads > 0) {
         mpv_set_property_async(picture->mpv, 0, "vd-lavc-threads", MPV_FORMAT_INT64, &threads);
@@ -180,9 +144,8 @@ void yk_picture_play(struct yk_picture *picture, yk_time now)
 {
     char url[64];
 
-    add_threads_if_late(picture, now);
     picture->stream = picture->feed->stream;
-    snprintf(url, sizeof url, URL "%" PRIu64, picture->stream);
+    snprintf(url, sizeof url, YK_READER_URL "%" PRIu64, picture->stream);
     load(picture, url, true, now);
 }
 
@@ -194,6 +157,25 @@ void yk_picture_stop(struct yk_picture *picture, yk_time now)
     lseek(picture->logo, 0, SEEK_SET);
     snprintf(url, sizeof url, "fd://%d", picture->logo);
     load(picture, url, false, now);
+}
+
+static bool is_current(const struct yk_picture *picture)
+{
+    return picture->loads == 0 && picture->begun == picture->entry;
+}
+
+/* Does nothing until mpv has started the last loaded entry. */
+static void set_once(struct yk_picture *picture, bool *is_set, const char *name, const char *value)
+{
+    if (!*is_set && is_current(picture)) {
+        *is_set = true;
+        mpv_set_property_async(picture->mpv, 0, name, MPV_FORMAT_STRING, &value);
+    }
+}
+
+void yk_picture_drop_audio(struct yk_picture *picture)
+{
+    set_once(picture, &picture->has_dropped_audio, "file-local-options/aid", "no");
 }
 
 /* A black rectangle, larger than any screen. */
@@ -245,6 +227,7 @@ static void see(struct yk_picture *picture, yk_time now)
 {
     if (!picture->is_seen) {
         picture->is_seen = true;
+        picture->is_oversized = false;
         picture->seen_at = picture->moved_at = now;
         picture->delay = 0;
         /* The last answers described the previous picture. */
@@ -269,6 +252,7 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
     if (starts_with(message->prefix, "ffmpeg/video")) {
         facts->decoder_errors++;
     }
+    picture->is_oversized |= strstr(message->text, "exceeds specified max pixel count") != NULL;
     if (message->log_level > MPV_LOG_LEVEL_ERROR) {
         return;
     }
@@ -333,59 +317,68 @@ static void see_delay(struct yk_picture *picture, double seconds)
     picture->delay += (seconds - picture->delay) / (picture->delay == 0 ? 1 : DELAY_SMOOTHING);
 }
 
-static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk_time now)
+static void handle_text(struct yk_picture *picture, enum question question, const char *text)
 {
     struct yk_screen_facts *facts = &picture->facts;
-    const mpv_event_property *answer = event->data;
-    enum question question = (enum question)event->reply_userdata;
-    bool is_text = questions[question].format == MPV_FORMAT_STRING;
-    /* A property without a value now, like the size without a picture, is an error. */
-    const char *text = event->error >= 0 && is_text ? *(char **)answer->data : "";
-    double number = event->error >= 0 && !is_text ? *(double *)answer->data : 0;
 
-    switch (question) {
-    case ASK_CODEC:
+    if (question == ASK_CODEC) {
         yk_screen_fact_set(facts->codec, sizeof facts->codec, text);
-        break;
-    case ASK_WIDTH:
-        facts->width = (uint64_t)number;
-        if (picture->plays && facts->width > 0) {
+    } else if (question == ASK_OUTPUT) {
+        yk_screen_fact_set(facts->output, sizeof facts->output, text);
+    } else if (question == ASK_DECODER) {
+        update_decoder(picture, text);
+    } else if (question == ASK_SOUND) {
+        update_sound(picture, text);
+    } else if (question == ASK_AUDIO_TRACK) {
+        picture->progress.uses_audio = text[0] != '\0';
+    } else if (question == ASK_INTERLACED && strcmp(text, "yes") == 0 && plays_stream(picture) &&
+               picture->fallback.must_detect_interlacing) {
+        set_once(picture, &picture->is_deinterlacing, "file-local-options/deinterlace", "yes");
+    }
+}
+
+static void handle_number(struct yk_picture *picture, enum question question, double number,
+                          yk_time now)
+{
+    struct yk_progress *progress = &picture->progress;
+
+    if (question == ASK_WIDTH) {
+        picture->facts.width = (uint64_t)number;
+        progress->has_frame = is_current(picture) && number > 0;
+        if (picture->plays && number > 0) {
             see(picture, now);
         }
-        break;
-    case ASK_HEIGHT:
-        facts->height = (uint64_t)number;
-        break;
-    case ASK_FRAME_RATE:
-        facts->frame_rate = (uint64_t)(number + 0.5);
-        break;
-    case ASK_OUTPUT:
-        yk_screen_fact_set(facts->output, sizeof facts->output, text);
-        break;
-    case ASK_DECODER:
-        update_decoder(picture, text);
-        break;
-    case ASK_SOUND:
-        update_sound(picture, text);
-        break;
-    case ASK_ASPECT:
-        if (number > 0 && number != picture->aspect) {
-            picture->aspect = number;
-            draw_text(picture);
-        }
-        break;
-    case ASK_POSITION:
-        if (picture->is_seen && number != picture->position) {
+    } else if (question == ASK_HEIGHT) {
+        picture->facts.height = (uint64_t)number;
+    } else if (question == ASK_ASPECT && number > 0 && number != picture->aspect) {
+        picture->aspect = number;
+        draw_text(picture);
+    } else if (question == ASK_AUDIO_POSITION) {
+        progress->audio = is_current(picture) ? number : 0;
+    } else if (question == ASK_POSITION) {
+        /* Without a video decoder, the position is that of the audio. */
+        progress->is_playing = picture->is_seen && progress->has_frame;
+        if (progress->is_playing && number != progress->video) {
             picture->moved_at = now;
         }
-        picture->position = number;
-        break;
-    case ASK_ARRIVED:
-        see_delay(picture, number - picture->position);
+        progress->video = number;
+    } else if (question == ASK_ARRIVED) {
+        see_delay(picture, number - progress->video);
         picture->asked_at = 0;
-        break;
-    case ASK_END:
-        break;
+        picture->has_new_progress = true;
+    }
+}
+
+/* A property without a value now, like the size without a picture, is an error. */
+static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk_time now)
+{
+    const mpv_event_property *answer = event->data;
+    enum question question = (enum question)event->reply_userdata;
+
+    if (questions[question].format == MPV_FORMAT_STRING) {
+        handle_text(picture, question, event->error >= 0 ? *(char **)answer->data : "");
+    } else {
+        handle_number(picture, question, event->error >= 0 ? *(double *)answer->data : 0, now);
     }
 }
 
@@ -416,9 +409,10 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         picture->sound_error[0] = '\0';
         break;
     case MPV_EVENT_PLAYBACK_RESTART: /* of sound alone, too; a picture has a width */
-        picture->plays = picture->loads == 0 && picture->begun == picture->entry;
+        picture->plays = is_current(picture);
         ask(picture, ASK_DECODER); /* before the width, to be reported with the first picture */
         ask(picture, ASK_SOUND);
+        ask(picture, ASK_INTERLACED);
         ask(picture, ASK_WIDTH);
         break;
     case MPV_EVENT_LOG_MESSAGE:
@@ -446,22 +440,12 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
 
 /* ---- several times a second */
 
-/* With an encoder whose clock is slightly fast, the delay grows for ever: mpv does not correct it.
- * The usual delay depends on the sound card's buffers, so it is measured first. */
-static void keep_delay_small(struct yk_picture *picture, yk_time now)
+void yk_picture_set_speed(struct yk_picture *picture, unsigned percent)
 {
-    double excess, speed;
-    int64_t percent;
+    double speed = 1 + percent / 100.0;
 
-    if (now - picture->seen_at < LEARNING_TIME) {
-        picture->usual_delay = picture->delay;
-    }
-    excess = picture->delay - picture->usual_delay;
-    percent = (int64_t)(excess / DELAY_STEP);
-    percent = percent > SPEED_MAX ? SPEED_MAX : percent;
-    if (percent > picture->speed || excess < (double)(picture->speed - 1) * DELAY_STEP) {
+    if (percent != picture->speed) {
         picture->speed = percent;
-        speed = 1 + (double)percent / 100;
         mpv_set_property_async(picture->mpv, 0, "speed", MPV_FORMAT_DOUBLE, &speed);
     }
 }
@@ -473,9 +457,6 @@ bool yk_picture_tick(struct yk_picture *picture, yk_time now)
     }
     if (picture->asked_at != 0) {
         return now - picture->asked_at < ANSWER_TIMEOUT;
-    }
-    if (picture->is_seen && picture->stream != 0) {
-        keep_delay_small(picture, now);
     }
     picture->asked_at = now;
     for (enum question question = ASK_CODEC; question < ASK_END; question++) {

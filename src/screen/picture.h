@@ -24,23 +24,27 @@ struct yk_picture {
     bool is_seen;    /* its first picture is shown */
     yk_time loaded_at, seen_at, moved_at;
     yk_time asked_at; /* time of the unanswered questions; 0: all are answered */
-    double position;  /* of the picture in the stream, seconds */
-    double delay;     /* seconds from the newest data to the picture, smoothed; 0: not known */
-    double usual_delay;
-    int64_t speed; /* percent above normal */
-    double aspect; /* width of the screen, in its heights */
+    struct yk_progress progress;
+    bool has_new_progress; /* the caller clears this */
+    bool is_deinterlacing, has_dropped_audio;
+    bool is_oversized; /* the decoder refused the frame size */
+    double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
+    unsigned speed;    /* percent above normal */
+    double aspect;     /* width of the screen, in its heights */
     char text[YK_SCREEN_TEXT_MAX + 1];
     bool text_is_large;
     bool is_dark;
     yk_time text_until; /* YK_TIME_NEVER: until the next text */
 
+    struct yk_preferences preferences; /* from the user's options for mpv */
+    bool is_audio_disabled;
     struct yk_fallback fallback;
     enum yk_playback_state software_cause; /* to report when mpv decodes in software */
     /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
     enum yk_playback_state sound_failure;
     char sound_error[100]; /* the first error of mpv's audio output for that entry */
 
-    /* Here only codec, decoder, decoder_errors, decoding, frame_rate, height, output, sound, trouble and width are set. */
+    /* Here only codec, decoder, decoder_errors, decoding, height, output, sound, trouble and width are set. */
     struct yk_screen_facts facts;
 };
 
@@ -50,6 +54,12 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
                      const char *const *options, size_t count, struct yk_refusal *why);
 /* Shows the feed's newest stream as soon as it has a picture. Until then the last picture stays. */
 void yk_picture_play(struct yk_picture *picture, yk_time now);
+/* Call this at the end of a stream, with the seconds that were left to play. */
+void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, yk_time now);
+/* Plays the rest of this stream without its audio. May be called repeatedly. */
+void yk_picture_drop_audio(struct yk_picture *picture);
+/* `percent` above normal. */
+void yk_picture_set_speed(struct yk_picture *picture, unsigned percent);
 /* Shows the logo. */
 void yk_picture_stop(struct yk_picture *picture, yk_time now);
 /* Writes a text over the picture, as the order says. */
@@ -61,6 +71,6 @@ void yk_picture_darken(struct yk_picture *picture, bool is_dark);
 void yk_picture_turn(struct yk_picture *picture, yk_time now);
 /* Handles one log message, for a caller that reads mpv's events itself. */
 void yk_picture_handle_log(struct yk_picture *picture, const struct mpv_event_log_message *message);
-/* Call this several times a second: it asks mpv for its position and keeps the delay small. Returns
+/* Call this several times a second: it asks mpv for its position. Returns
  * false when mpv hangs. */
 bool yk_picture_tick(struct yk_picture *picture, yk_time now);

@@ -17,13 +17,13 @@
 #include "screen/devices.h"
 #include "screen/output.h"
 #include "screen/picture.h"
+#include "screen/window.h"
 
 #define FACTS_PERIOD YK_SECOND
 #define STILL_MS 1000     /* without a new picture: it stands still */
-#define STILL_MAX_MS 4000 /* the same while data arrives: the stream is started again */
-/* A delay of the picture after which the stream is started again: playing faster would take too
- * long. */
-#define DELAY_MAX_MS 1500
+#define STILL_MAX_MS 4000 /* the same while there is a second sender: it gets a chance */
+#define LONG_FRAME_MS 500
+#define LONG_FRAME_MAX_MS 12000
 
 struct player {
     int control; /* the socket to the parent */
@@ -34,22 +34,31 @@ struct player {
     struct yk_screen_facts reported;
     struct yk_feed feed;
     struct yk_picture picture;
+    struct yk_watchdog watchdog;
     struct yk_output output;
 };
 
 /* ---- orders */
 
-static void play(struct player *player, uint64_t generation, int stream)
+static void play(struct player *player, const struct yk_screen_request *request, int stream)
 {
+    struct yk_preferences preferences = player->picture.preferences;
+
+    preferences.selection.program = request->selection.program;
+    if (preferences.selection.language[0] == '\0') { /* the screen's own takes precedence */
+        preferences.selection = request->selection;
+    }
     if (player->stream >= 0) {
         close(player->stream);
     }
     player->stream = stream;
-    player->generation = generation;
+    player->generation = stream >= 0 ? request->generation : 0;
     player->ordered_at = yk_now();
     player->picture_ms = 0;
     player->picture.facts.decoder_errors = 0;
-    yk_feed_start(&player->feed);
+    player->picture.is_oversized = false;
+    player->watchdog = (struct yk_watchdog){0};
+    yk_feed_start(&player->feed, preferences);
     if (stream < 0) {
         yk_picture_stop(&player->picture, player->ordered_at);
     } /* otherwise the loop notices the new stream */
@@ -70,11 +79,11 @@ static bool obey(struct player *player)
         request.order = 0;
     }
     if (request.order == YK_SCREEN_PLAY && stream >= 0) {
-        play(player, request.generation, stream);
+        play(player, &request, stream);
         return true;
     }
     if (request.order == YK_SCREEN_STOP) {
-        play(player, 0, -1);
+        play(player, &request, -1);
     } else if (request.order == YK_SCREEN_TEXT) {
         yk_picture_write(&player->picture, &request, yk_now());
     }
@@ -85,6 +94,42 @@ static bool obey(struct player *player)
 }
 
 /* ---- facts */
+
+static uint64_t beyond(uint64_t ms, uint64_t expected)
+{
+    return ms > expected ? ms - expected : 0;
+}
+
+/* Adds what only receiver and player together can tell. */
+static void diagnose(struct player *player, struct yk_screen_facts *facts, yk_time at)
+{
+    struct yk_supply supply = yk_feed_supply(&player->feed);
+    uint64_t frame_ms = (uint64_t)(supply.frame_interval * 1000);
+
+    if (frame_ms >= LONG_FRAME_MS &&
+        frame_ms <= LONG_FRAME_MAX_MS) { /* a slide show is not frozen */
+        facts->still_ms = beyond(facts->still_ms, frame_ms);
+        facts->silent_ms = beyond(facts->silent_ms, frame_ms);
+    }
+    if (supply.has_bad_audio && !player->picture.is_audio_disabled) {
+        yk_screen_fact_set(facts->sound, sizeof facts->sound,
+                           yk_playback_name(YK_PLAYBACK_BAD_TRACK));
+    }
+    if (facts->cause[0] != '\0') {
+        return;
+    }
+    if (player->picture.is_oversized && facts->still_ms >= STILL_MS) {
+        yk_screen_cause_set(facts, YK_FAULT_UNSUPPORTED_PAYLOAD,
+                            "frames larger than " YK_FRAME_SIZE_MAX);
+    } else if (yk_watchdog_is_undecodable(&player->watchdog, facts->decoder_errors > 0)) {
+        yk_screen_cause_set(facts,
+                            facts->lost * 100 > facts->packets ? YK_FAULT_PACKET_LOSS
+                                                               : YK_FAULT_UNSUPPORTED_PAYLOAD,
+                            "the video cannot be decoded");
+    } else if (yk_watchdog_is_slow(&player->watchdog, at)) {
+        yk_screen_cause_set(facts, YK_FAULT_DECODER_TOO_SLOW, "");
+    }
+}
 
 static void gather(struct player *player, struct yk_screen_facts *facts, yk_time at)
 {
@@ -104,6 +149,7 @@ static void gather(struct player *player, struct yk_screen_facts *facts, yk_time
         (at - (picture->moved_at > player->ordered_at ? picture->moved_at : player->ordered_at)) /
         YK_MS;
     yk_feed_report(&player->feed, facts, player->ordered_at, at);
+    diagnose(player, facts, at);
 }
 
 /* Changes that are reported at once. */
@@ -113,7 +159,8 @@ static bool is_urgent(const struct yk_screen_facts *a, const struct yk_screen_fa
            (a->still_ms < STILL_MS) != (b->still_ms < STILL_MS) ||
            (a->silent_ms < STILL_MS) != (b->silent_ms < STILL_MS) ||
            (a->waiting_ms == 0) != (b->waiting_ms == 0) || a->width != b->width ||
-           strcmp(a->second_sender, b->second_sender) != 0 || strcmp(a->trouble, b->trouble) != 0;
+           strcmp(a->cause, b->cause) != 0 || strcmp(a->second_sender, b->second_sender) != 0 ||
+           strcmp(a->trouble, b->trouble) != 0;
 }
 
 static void report(struct player *player, const struct yk_screen_facts *facts, yk_time at)
@@ -129,16 +176,27 @@ static void report(struct player *player, const struct yk_screen_facts *facts, y
     (void)yk_screen_send(player->control, (struct yk_slice){message, size}, -1);
 }
 
-/* Starts the stream again after changes that mpv does not handle: another format, or a clock that
- * jumped; and when nothing can be shown of the first sender, but there is a second one. */
-static void mend(struct player *player, const struct yk_screen_facts *facts, yk_time at)
+static void try_other_sender(struct player *player, const struct yk_screen_facts *facts, yk_time at)
 {
-    bool comes = player->stream >= 0 && facts->silent_ms < STILL_MS &&
-                 (facts->waiting_ms == 0 || facts->second_sender[0] != '\0');
-    bool is_stuck = facts->still_ms > STILL_MAX_MS || facts->delay_ms > DELAY_MAX_MS;
-
-    if (comes && is_stuck && at - player->picture.loaded_at > STILL_MAX_MS * YK_MS) {
+    if (facts->second_sender[0] != '\0' && facts->silent_ms < STILL_MS &&
+        facts->still_ms > STILL_MAX_MS &&
+        (facts->waiting_ms > STILL_MAX_MS || player->watchdog.stream.is_stuck) &&
+        at - player->picture.loaded_at > STILL_MAX_MS * YK_MS) {
         yk_feed_cut(&player->feed);
+    }
+}
+
+/* Runs when mpv has just reported its position in the current stream. */
+static void recover(struct player *player, yk_time at)
+{
+    struct yk_supply supply = yk_feed_supply(&player->feed);
+    struct yk_recovery recovery =
+        yk_watchdog_check(&player->watchdog, &supply, &player->picture.progress, at);
+
+    yk_feed_recover(&player->feed, recovery);
+    yk_picture_set_speed(&player->picture, recovery.speed);
+    if (supply.has_audio_ended || recovery.reject_audio) {
+        yk_picture_drop_audio(&player->picture);
     }
 }
 
@@ -179,8 +237,14 @@ static bool turn(struct player *player, int wait_ms)
     }
     if (player->stream >= 0 && player->picture.stream != player->feed.stream &&
         may_load(player, yk_now())) {
+        yk_picture_add_threads_if_late(&player->picture, player->watchdog.stream.backlog, yk_now());
+        yk_watchdog_next_stream(&player->watchdog);
         yk_picture_play(&player->picture, yk_now());
     }
+    if (player->picture.has_new_progress && player->picture.stream == player->feed.stream) {
+        recover(player, yk_now());
+    }
+    player->picture.has_new_progress = false;
     return true;
 }
 
@@ -197,9 +261,10 @@ static int go_on(struct player *player)
             continue; /* a first picture is reported at once */
         }
         due = at + YK_PLAYER_HEARTBEAT;
+        yk_feed_tick(&player->feed, at);
         gather(player, &facts, at);
         report(player, &facts, at);
-        mend(player, &facts, at);
+        try_other_sender(player, &facts, at);
         save_output(player, &facts, at);
         if (!yk_picture_tick(&player->picture, at)) {
             return EXIT_FAILURE;

@@ -1,222 +1,119 @@
 #include "screen/receiver.h"
 
+#include <bitstream/mpeg/ts.h>
 #include <stdio.h>
 
-#define SYNC 0x47 /* first byte of each packet */
-#define RTP_HEADER 12
-#define RTP_MPEG_TS 33
-#define PID_NULL 0x1fff /* padding */
 #define OTHER_MEMORY (10 * YK_SECOND)
-
-void yk_receiver_cut(struct yk_receiver *receiver)
-{
-    receiver->read = receiver->ready = receiver->written;
-    receiver->open = false;
-    receiver->closed_at = 0;
-    receiver->held = 0;
-    memset(receiver->counters, -1, sizeof receiver->counters);
-    receiver->tables = (struct yk_tables){0};
-}
-
-void yk_receiver_cut_sender(struct yk_receiver *receiver)
-{
-    yk_receiver_cut(receiver);
-    receiver->sender.port = 0;
-}
-
-void yk_receiver_start(struct yk_receiver *receiver)
-{
-    memset(receiver, 0, offsetof(struct yk_receiver, ring));
-    yk_receiver_cut(receiver);
-}
-
-/* ---- the ring */
-
-static void put(struct yk_receiver *receiver, const uint8_t *packet)
-{
-    size_t at = receiver->written % YK_RING_SIZE;
-    size_t first = YK_RING_SIZE - at < YK_TS_SIZE ? YK_RING_SIZE - at : YK_TS_SIZE;
-
-    memcpy(receiver->ring + at, packet, first);
-    memcpy(receiver->ring, packet + first, YK_TS_SIZE - first);
-    receiver->written += YK_TS_SIZE;
-}
-
-size_t yk_receiver_read(struct yk_receiver *receiver, uint8_t *out, size_t capacity)
-{
-    size_t at = receiver->read % YK_RING_SIZE;
-    size_t size = receiver->ready - receiver->read;
-    size_t first;
-
-    size = size < capacity ? size : capacity;
-    first = YK_RING_SIZE - at < size ? YK_RING_SIZE - at : size;
-    memcpy(out, receiver->ring + at, first);
-    memcpy(out + first, receiver->ring, size - first);
-    receiver->read += size;
-    return size;
-}
+#define CAUSE_DELAY_PLAYING (300 * YK_MS)
+#define FOREIGN_MAX 8
 
 /* ---- packets */
 
-/* Returns the payload; empty if there is none or if the header is invalid. */
-static struct yk_slice payload_of(const uint8_t *packet)
+static void select_tracks(struct yk_receiver *receiver)
 {
-    size_t start = 4 + ((packet[3] & 0x20) != 0 ? 1u + packet[4] : 0);
-
-    if ((packet[3] & 0x10) == 0 || start >= YK_TS_SIZE) {
-        return (struct yk_slice){0};
-    }
-    return (struct yk_slice){packet + start, YK_TS_SIZE - start};
+    yk_selector_update(&receiver->selector, receiver->remux.is_open);
+    yk_remux_follow(&receiver->remux);
 }
 
-/* Tests a flag of the adaptation field. */
-static bool has_flag(const uint8_t *packet, uint8_t flag)
+static void handle_packet(void *context, struct yk_slice bytes)
 {
-    return (packet[3] & 0x20) != 0 && packet[4] > 0 && (packet[5] & flag) != 0;
-}
+    struct yk_receiver *receiver = context;
+    const struct yk_track *chosen = receiver->selector.tracks;
+    const uint8_t *packet = bytes.data;
+    uint16_t pid = ts_get_pid(packet), video;
+    bool is_clear = ts_get_scrambling(packet) == 0, is_table;
+    struct yk_packet_report report;
 
-/* Counts the packets that are missing before this one. The continuity counter counts packets with
- * payload only. */
-static void count(struct yk_receiver *receiver, const uint8_t *packet, size_t pid)
-{
-    const uint8_t discontinuity = 0x80;
-    int counter = packet[3] & 0x0f, last = receiver->counters[pid];
-
-    receiver->packets++;
-    if ((packet[3] & 0x10) == 0) {
+    if (pid == YK_TS_NULL_PID || ts_get_transporterror(packet)) {
         return;
     }
-    if (last >= 0 && counter != last &&
-        !has_flag(packet, discontinuity)) { /* a packet may be sent twice */
-        receiver->lost += (uint64_t)((counter - last - 1) & 0x0f);
+    report = yk_pids_handle(&receiver->pids, packet);
+    is_table = is_clear && yk_tables_handle(&receiver->tables, &receiver->pids, packet);
+    if (is_table || ts_get_unitstart(packet)) {
+        select_tracks(receiver);
     }
-    receiver->counters[pid] = (int8_t)counter;
-}
-
-/* Looks for a key frame or for the parameters before it: of H.264, of HEVC, or a sequence header of
- * MPEG-2. None of these bytes has a meaning in the other two codecs. */
-static bool has_parameters(struct yk_slice unit)
-{
-    for (size_t i = 4; i + 3 < unit.size; i++) {
-        const uint8_t *at = unit.data + i;
-        unsigned h264 = at[3] & 0x1f, hevc = at[3] >> 1;
-
-        if (at[0] != 0 || at[1] != 0 || at[2] != 1) {
-            continue;
-        }
-        if (at[3] == 0xb3 || ((at[3] & 0x81) == 1 && (h264 == 5 || h264 == 7)) ||
-            ((at[3] & 0x81) == 0 && ((hevc >= 16 && hevc <= 21) || (hevc >= 32 && hevc <= 34)))) {
-            return true;
-        }
+    video = chosen[YK_SLOT_VIDEO].pid;
+    /* Gaps in other programs or in tables do not damage the picture. */
+    if (video == 0 || pid == video || (!is_table && pid == chosen[YK_SLOT_AUDIO].pid)) {
+        receiver->packets++;
+        receiver->lost += report.lost;
     }
-    return false;
-}
-
-/* For how long datagrams have come without any key frame. */
-static yk_time waited(const struct yk_receiver *receiver, yk_time now)
-{
-    return !receiver->open && receiver->closed_at != 0 ? now - receiver->closed_at : 0;
-}
-
-static bool is_key_frame(const struct yk_receiver *receiver, const uint8_t *packet,
-                         struct yk_slice unit, yk_time now)
-{
-    const uint8_t random_access = 0x40;
-
-    return has_flag(packet, random_access) ||
-           (waited(receiver, now) >= YK_KEY_FLAG_TIMEOUT && has_parameters(unit));
-}
-
-static void see_key_frame(struct yk_receiver *receiver, yk_time now)
-{
-    receiver->key_interval = receiver->key_at != 0 ? now - receiver->key_at : 0;
-    receiver->key_at = now;
-    receiver->open = true;
-}
-
-/* mpv cannot follow a change of PID or codec, so the stream starts again. */
-static bool handle_table(struct yk_receiver *receiver, size_t pid, struct yk_slice payload,
-                         bool begins)
-{
-    size_t pictures = receiver->tables.pictures_pid;
-    uint8_t codec = receiver->tables.codec;
-
-    if (!yk_tables_handle(&receiver->tables, pid, payload, begins)) {
-        return false;
+    if (video != 0 && pid == video && ts_has_payload(packet)) {
+        receiver->pictures_at = receiver->heard_at;
     }
-    if (pictures != 0 &&
-        (pictures != receiver->tables.pictures_pid || codec != receiver->tables.codec)) {
-        yk_receiver_cut(receiver);
-        receiver->is_other = true;
-    }
-    return true;
-}
-
-static void handle_packet(struct yk_receiver *receiver, const uint8_t *packet, yk_time now)
-{
-    size_t pid = (size_t)(packet[1] & 0x1f) << 8 | packet[2];
-    bool is_damaged = (packet[1] & 0x80) != 0, begins_unit = (packet[1] & 0x40) != 0;
-    struct yk_slice payload = payload_of(packet);
-    bool is_table;
-
-    if (pid == PID_NULL || is_damaged) {
-        return;
-    }
-    count(receiver, packet, pid);
-    is_table = handle_table(receiver, pid, payload, begins_unit);
-    if (!is_table && pid == receiver->tables.pictures_pid) {
-        receiver->pictures_at = now;
-    }
-    if (!is_table && pid == receiver->tables.pictures_pid && begins_unit) {
-        if (is_key_frame(receiver, packet, payload, now)) {
-            see_key_frame(receiver, now);
-        }
-        receiver->open |= waited(receiver, now) >= YK_KEY_TIMEOUT;
-    }
-    /* The demuxer needs the tables before the key frame. */
-    if (receiver->open || is_table) {
-        put(receiver, packet);
-    }
-    if (receiver->open) {
-        receiver->ready = receiver->written;
+    if (is_clear && !report.is_repeated) {
+        yk_remux_handle(&receiver->remux, packet, report.has_jumped, receiver->heard_at);
     }
 }
 
 /* ---- datagrams */
 
-static struct yk_slice without_rtp(struct yk_slice datagram)
+static void see_foreign(struct yk_receiver *receiver, struct yk_slice datagram)
 {
-    const uint8_t *data = datagram.data;
-    size_t header = datagram.size > RTP_HEADER ? RTP_HEADER + 4 * (data[0] & 0x0fu) : 0;
+    struct yk_rtp rtp = {0};
 
-    if (header > 0 && data[0] >> 6 == 2 && (data[1] & 0x7f) == RTP_MPEG_TS &&
-        header < datagram.size && data[header] == SYNC) {
-        return (struct yk_slice){data + header, datagram.size - header};
-    }
-    return datagram;
+    receiver->foreign += receiver->foreign < FOREIGN_MAX;
+    receiver->is_foreign_rtp =
+        yk_rtp_parse(&rtp, datagram) && rtp.source == receiver->foreign_rtp.source;
+    receiver->foreign_rtp = (struct yk_rtp){.source = rtp.source, .type = rtp.type};
 }
 
-/* After a packet there must be the start of another one, or the end of the datagram. */
-static void handle_bytes(struct yk_receiver *receiver, struct yk_slice bytes, yk_time now)
+static void handle_ordered(void *context, struct yk_slice datagram)
 {
-    while (bytes.size > 0) {
-        size_t part = YK_TS_SIZE - receiver->held;
+    struct yk_receiver *receiver = context;
 
-        part = part < bytes.size ? part : bytes.size;
-        if ((receiver->held == 0 && bytes.data[0] != SYNC) ||
-            (part < bytes.size && bytes.data[part] != SYNC)) {
-            /* The rest of the held packet is missing. Another packet may begin here. */
-            part = receiver->held == 0 ? 1 : 0;
-            receiver->held = 0;
-        } else {
-            memcpy(receiver->packet + receiver->held, bytes.data, part);
-            receiver->held = (receiver->held + part) % YK_TS_SIZE;
-            if (receiver->held == 0) {
-                handle_packet(receiver, receiver->packet, now);
-            }
-        }
-        bytes = (struct yk_slice){bytes.data + part, bytes.size - part};
+    if (yk_framing_handle(&receiver->framing, datagram,
+                          (struct yk_ts_sink){handle_packet, receiver})) {
+        receiver->foreign -= receiver->foreign > 0;
+    } else {
+        see_foreign(receiver, datagram);
     }
+}
+
+/* The rest of a split packet, or an M2TS prefix, can look like an RTP header. */
+static void handle_datagram(struct yk_receiver *receiver, struct yk_slice datagram, yk_time now)
+{
+    struct yk_reorder *reorder = &receiver->reorder;
+    struct yk_rtp rtp;
+    bool may_be_rtp = yk_framing_aligned(datagram).stride == 0 && yk_rtp_parse(&rtp, datagram);
+
+    if (may_be_rtp && reorder->is_rtp) {
+        if ((rtp.source == reorder->source && rtp.type == reorder->type) || yk_rtp_has_ts(&rtp)) {
+            yk_reorder_rtp(reorder, &rtp, now);
+        } else {
+            see_foreign(receiver, datagram); /* RTCP or FEC on the same port */
+        }
+    } else if (may_be_rtp && receiver->framing.held == 0 && yk_rtp_has_ts(&rtp)) {
+        yk_reorder_rtp(reorder, &rtp, now);
+    } else {
+        yk_reorder_plain(reorder, datagram, now);
+    }
+}
+
+/* ---- senders */
+
+void yk_receiver_cut_sender(struct yk_receiver *receiver)
+{
+    receiver->sender.port = 0;
+    receiver->closed_at = 0;
+    receiver->foreign = 0;
+    receiver->framing = (struct yk_framing){0};
+    receiver->selector = (struct yk_selector){.tables = &receiver->tables,
+                                              .pids = &receiver->pids,
+                                              .preferences = receiver->selector.preferences,
+                                              .fault = YK_FAULT_EMPTY_STREAM};
+    yk_reorder_init(&receiver->reorder, &receiver->pids,
+                    (struct yk_ts_sink){handle_ordered, receiver});
+    yk_pids_init(&receiver->pids);
+    yk_tables_reset(&receiver->tables);
+    yk_remux_init(&receiver->remux, &receiver->selector);
+}
+
+void yk_receiver_start(struct yk_receiver *receiver, struct yk_preferences preferences)
+{
+    memset(receiver, 0, offsetof(struct yk_receiver, framing));
+    receiver->selector.preferences = preferences;
+    yk_receiver_cut_sender(receiver);
 }
 
 static bool is_same(struct yk_address a, struct yk_address b)
@@ -228,11 +125,12 @@ static bool is_same(struct yk_address a, struct yk_address b)
  * a group with datagrams, and be the first. */
 static bool may_replace(const struct yk_receiver *receiver, struct yk_slice datagram, yk_time now)
 {
-    struct yk_slice stream = without_rtp(datagram);
+    struct yk_rtp rtp;
+    struct yk_slice stream = yk_rtp_parse(&rtp, datagram) ? rtp.payload : datagram;
 
     return receiver->sender.port == 0 || now - receiver->heard_at >= YK_SENDER_TIMEOUT ||
            (now - receiver->pictures_at >= YK_PICTURES_TIMEOUT && stream.size >= YK_TS_SIZE &&
-            stream.data[0] == SYNC);
+            (ts_validate(stream.data) || yk_framing_aligned(datagram).stride != 0));
 }
 
 /* Two mixed streams cannot be decoded, so one sender is used. */
@@ -240,40 +138,120 @@ static bool admit(struct yk_receiver *receiver, struct yk_address from, struct y
                   yk_time now)
 {
     if (!is_same(from, receiver->sender)) {
+        bool was_open = receiver->remux.is_open;
+
         if (!may_replace(receiver, datagram, now)) {
             receiver->other = from;
             receiver->other_at = now;
             return false;
         }
-        receiver->is_other = receiver->sender.port != 0;
+        yk_receiver_cut_sender(receiver);
+        receiver->remux.has_ended = was_open;
         receiver->sender = from;
         receiver->pictures_at = now;
-        yk_receiver_cut(receiver);
     }
     receiver->heard_at = now;
     return true;
 }
 
+static bool is_foreign(const struct yk_receiver *receiver)
+{
+    return receiver->selector.fault == YK_FAULT_EMPTY_STREAM &&
+           receiver->foreign > (receiver->packets > 0 ? FOREIGN_MAX / 2 : 0);
+}
+
+/* Returns true when a stream has ended since the last call. */
+static bool conclude(struct yk_receiver *receiver)
+{
+    enum yk_fault fault =
+        is_foreign(receiver) ? YK_FAULT_UNSUPPORTED_PAYLOAD : receiver->selector.fault;
+    bool has_ended = receiver->remux.has_ended;
+
+    if (receiver->fault == YK_FAULT_NONE) {
+        receiver->fault_at = receiver->heard_at;
+    }
+    receiver->fault = fault;
+    if (receiver->remux.is_open) {
+        receiver->closed_at = 0;
+    } else if (receiver->closed_at == 0) {
+        receiver->closed_at = receiver->heard_at;
+    }
+    receiver->remux.has_ended = false;
+    return has_ended;
+}
+
 bool yk_receiver_handle(struct yk_receiver *receiver, struct yk_address from,
                         struct yk_slice datagram, yk_time now)
 {
-    receiver->is_other = false;
     if (!admit(receiver, from, datagram, now)) {
         return false;
     }
     receiver->datagrams++;
     receiver->bytes += datagram.size;
-    if (receiver->written - receiver->read > YK_RING_SIZE - datagram.size - YK_TS_SIZE) {
-        yk_receiver_cut(receiver); /* the reader is too slow */
+    yk_pids_advance(&receiver->pids, now);
+    handle_datagram(receiver, datagram, now);
+    return conclude(receiver);
+}
+
+bool yk_receiver_tick(struct yk_receiver *receiver, yk_time now)
+{
+    if (receiver->sender.port == 0) {
+        return false;
     }
-    if (receiver->closed_at == 0) {
-        receiver->closed_at = now;
-    }
-    handle_bytes(receiver, without_rtp(datagram), now);
-    return receiver->is_other;
+    yk_reorder_expire(&receiver->reorder, now);
+    select_tracks(receiver);
+    return conclude(receiver);
 }
 
 /* ---- facts */
+
+static const struct yk_pid *pid_of(const struct yk_receiver *receiver, enum yk_slot slot)
+{
+    return yk_pids_find(&receiver->pids, receiver->remux.tracks[slot].pid);
+}
+
+/* Interpolated within the last PES packet, which can hold a third of a second of audio. */
+static double end_of(const struct yk_pid *pid, yk_time flow)
+{
+    double clock = yk_pid_clock(pid, flow), end = pid->timestamp + yk_pid_interval(pid);
+
+    return clock < end ? clock : end;
+}
+
+struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver)
+{
+    const struct yk_remux *remux = &receiver->remux;
+    uint16_t audio = remux->tracks[YK_SLOT_AUDIO].pid;
+    yk_time flow = receiver->pids.flow;
+
+    return (struct yk_supply){.is_open = remux->is_open,
+                              .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
+                              .has_audio_ended = remux->has_audio_ended,
+                              .has_bad_audio = receiver->selector.has_bad_audio,
+                              .flow = flow,
+                              .frames = remux->frames,
+                              .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
+                              .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
+                              .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
+                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO))};
+}
+
+static void report_cause(const struct yk_receiver *receiver, struct yk_screen_facts *facts)
+{
+    yk_time delay = receiver->remux.frames > 0 ? CAUSE_DELAY_PLAYING : YK_CAUSE_DELAY;
+    char detail[sizeof facts->cause_detail] = "not MPEG-TS";
+
+    if (receiver->fault == YK_FAULT_NONE || receiver->heard_at - receiver->fault_at < delay) {
+        return;
+    }
+    if (!is_foreign(receiver)) {
+        yk_selector_explain(&receiver->selector, detail, sizeof detail);
+    } else if (receiver->is_foreign_rtp) {
+        snprintf(detail, sizeof detail, "RTP payload type %u, not MPEG-TS",
+                 receiver->foreign_rtp.type);
+    }
+    yk_screen_cause_set(facts, receiver->fault, detail);
+}
 
 static void write_sender(char *out, size_t capacity, struct yk_address from)
 {
@@ -286,13 +264,17 @@ static void write_sender(char *out, size_t capacity, struct yk_address from)
 void yk_receiver_report(const struct yk_receiver *receiver, struct yk_screen_facts *facts,
                         yk_time since, yk_time now)
 {
+    double interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO));
+
     facts->datagrams = receiver->datagrams;
     facts->bytes = receiver->bytes;
     facts->packets = receiver->packets;
     facts->lost = receiver->lost;
     facts->silent_ms = (now - (receiver->heard_at != 0 ? receiver->heard_at : since)) / YK_MS;
-    facts->key_frame_ms = receiver->key_interval / YK_MS;
-    facts->waiting_ms = waited(receiver, now) / YK_MS;
+    facts->key_frame_ms = receiver->remux.key_interval / YK_MS;
+    facts->waiting_ms = receiver->closed_at != 0 ? (now - receiver->closed_at) / YK_MS : 0;
+    facts->frame_rate = interval > 1 ? 1 : interval > 0 ? (uint64_t)(1 / interval + 0.5) : 0;
+    report_cause(receiver, facts);
     write_sender(facts->sender, sizeof facts->sender, receiver->sender);
     if (receiver->other.port != 0 && now - receiver->other_at < OTHER_MEMORY) {
         write_sender(facts->second_sender, sizeof facts->second_sender, receiver->other);

@@ -1,56 +1,60 @@
-/* receiver.h - turns the datagrams of a multicast group into an MPEG transport stream that starts
- * with a key frame, so that a demuxer can begin with it. Does no I/O, has no clock and allocates
- * nothing. Accepts any bytes. */
+/* receiver.h - turns the datagrams of a multicast group into single-program transport streams that
+ * start with a keyframe. Does no I/O and has no clock. Accepts any bytes. The stages are in ts/:
+ *
+ *   one sender -> rtp -> reorder -> framing -> pids, tables -> selector -> remux */
 #pragma once
 
-#include "media/protocol.h"
-#include "screen/tables.h"
+#include "screen/ts/remux.h"
+#include "screen/ts/reorder.h"
 
-#define YK_TS_SIZE 188                      /* bytes of a transport stream packet */
-#define YK_TS_PIDS 8192                     /* number of possible PIDs */
-#define YK_RING_SIZE ((size_t)1 << 22)      /* bytes; two seconds of 16 Mbit/s */
 #define YK_SENDER_TIMEOUT (500 * YK_MS)     /* after this silence another sender is accepted */
 #define YK_PICTURES_TIMEOUT (2 * YK_SECOND) /* the same after so long without pictures */
-/* After this time a key frame without its flag is accepted. */
-#define YK_KEY_FLAG_TIMEOUT (2 * YK_SECOND)
-/* After this time the stream starts without a key frame. */
-#define YK_KEY_TIMEOUT (3 * YK_SECOND)
+#define YK_CAUSE_DELAY (2 * YK_SECOND)      /* a fault of a new stream is reported after this */
 
+/* Must be zeroed before the first yk_receiver_start. */
 struct yk_receiver {
     struct yk_address sender; /* port 0: none yet */
     struct yk_address other;  /* a second sender in the group; port 0: none */
     yk_time heard_at, other_at;
     yk_time pictures_at; /* when the sender was accepted, or last sent a part of a picture */
+    yk_time closed_at;   /* the first datagram since the last stream ended; 0: none */
     uint64_t datagrams, bytes, packets, lost;
 
-    bool open;         /* a key frame has come; all later packets are passed on */
-    yk_time closed_at; /* time of the first datagram without a key frame; 0: none */
-    yk_time key_at;    /* time of the last key frame; 0: none */
-    yk_time key_interval;
+    unsigned foreign;          /* rises with each datagram that is not MPEG-TS, falls with others */
+    struct yk_rtp foreign_rtp; /* the last of them, without payload */
+    bool is_foreign_rtp;
+    enum yk_fault fault;
+    yk_time fault_at;
 
-    uint8_t packet[YK_TS_SIZE];  /* the start of a packet; some senders split packets */
-    size_t held;                 /* bytes in `packet` */
-    int8_t counters[YK_TS_PIDS]; /* continuity counter of the last packet; -1: none */
+    struct yk_framing framing;
+    struct yk_selector selector;
+    struct yk_reorder reorder;
+    struct yk_pids pids;
     struct yk_tables tables;
-    bool is_other; /* the last datagram began another stream */
-
-    size_t written, ready,
-        read; /* bytes since the start; `ready` is behind `written` until the key frame */
-    uint8_t ring[YK_RING_SIZE];
+    struct yk_remux remux;
 };
 
-/* Starts with no data, for a new stream. */
-void yk_receiver_start(struct yk_receiver *receiver);
-/* Discards unread data and starts again with the next key frame. */
-void yk_receiver_cut(struct yk_receiver *receiver);
-/* The same, but with whoever sends next: the present sender may send no pictures. */
+/* What the current stream has supplied to the player. Timestamps and lengths are in seconds. */
+struct yk_supply {
+    bool is_open;
+    bool has_audio, has_audio_ended, has_bad_audio;
+    yk_time flow; /* see ts/pids.h */
+    uint64_t frames;
+    double video_end, audio_end; /* the newest timestamps */
+    double audio_lag;            /* negative when the audio arrives first */
+    double frame_interval;
+};
+
+/* Starts with no data, for a new group. */
+void yk_receiver_start(struct yk_receiver *receiver, struct yk_preferences preferences);
+/* Discards unread data and starts again with whoever sends next. */
 void yk_receiver_cut_sender(struct yk_receiver *receiver);
-/* Handles a datagram. Returns true when another stream has begun: another sender replaced a silent
- * one, or the pictures have another codec. */
+/* Handles a datagram. Returns true when the stream has ended: all later bytes belong to another. */
 bool yk_receiver_handle(struct yk_receiver *receiver, struct yk_address from,
                         struct yk_slice datagram, yk_time now);
-/* Copies the next bytes of the stream, at most `capacity`. Returns how many. */
-size_t yk_receiver_read(struct yk_receiver *receiver, uint8_t *out, size_t capacity);
+/* Call this several times a second, for datagrams that wait for a lost one. Returns the same. */
+bool yk_receiver_tick(struct yk_receiver *receiver, yk_time now);
+struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver);
 /* Fills in the facts about datagrams and packets. `since` is when the stream was ordered. */
 void yk_receiver_report(const struct yk_receiver *receiver, struct yk_screen_facts *facts,
                         yk_time since, yk_time now);

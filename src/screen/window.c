@@ -8,6 +8,8 @@
 #include <unistd.h>
 #include <xcb/xcb.h>
 
+#include "media/language.h"
+
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
@@ -46,6 +48,9 @@ static const char *const our_options[] = {
     "demuxer-lavf-analyzeduration=0.1",
     "demuxer-lavf-probesize=32768",
     "demuxer-readahead-secs=3", /* a delay can be measured only as far as mpv reads ahead */
+    "rebase-start-time=no",     /* positions are compared with the receiver's timestamps */
+    "deinterlace=auto",
+    ("vd-lavc-o=max_pixels=" YK_FRAME_PIXELS_MAX),
     "vo=gpu,x11,drm",
     "gpu-api=opengl,vulkan", /* the order of mpv 0.35, so that both use the same drivers */
     "ao=alsa",
@@ -127,8 +132,7 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
 {
     mpv_handle *mpv = mpv_create();
     struct yk_refusal unknown; /* an option that this build of mpv lacks is not needed */
-    bool is_open =
-        mpv != NULL || yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory; free some");
+    bool is_open = mpv != NULL || yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory");
 
     for (size_t i = 0; is_open && i < sizeof our_options / sizeof *our_options; i++) {
         (void)set_option(mpv, our_options[i], &unknown);
@@ -219,4 +223,31 @@ mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4
         mpv = open_window("drm", options, count, has_v4l2, why);
     }
     return mpv;
+}
+
+bool yk_window_is_disabled(mpv_handle *mpv, const char *property)
+{
+    char *value = mpv_get_property_string(mpv, property);
+    bool is_disabled = value != NULL && strcmp(value, "no") == 0;
+
+    mpv_free(value);
+    return is_disabled;
+}
+
+struct yk_preferences yk_window_take_preferences(mpv_handle *mpv)
+{
+    struct yk_preferences preferences = {0};
+    char *languages = mpv_get_property_string(mpv, "alang");
+    int64_t track;
+
+    if (languages != NULL) {
+        languages[strcspn(languages, ",-")] = '\0';
+        (void)yk_language_parse(preferences.selection.language, languages);
+        mpv_free(languages);
+    }
+    if (mpv_get_property(mpv, "options/aid", MPV_FORMAT_INT64, &track) >= 0 && track > 0) {
+        preferences.audio_track = (unsigned)track;
+        mpv_set_property_string(mpv, "options/aid", "auto");
+    }
+    return preferences;
 }

@@ -6,6 +6,11 @@
 #include <stddef.h>
 
 #include "base/refusal.h"
+#include "screen/ts/selector.h"
+
+/* The largest frame, which bounds the decoder's memory. Any shape of this area is accepted. */
+#define YK_FRAME_SIZE_MAX "8192x4352"
+#define YK_FRAME_PIXELS_MAX "35651584"
 
 struct mpv_handle;
 
@@ -13,3 +18,7 @@ struct mpv_handle;
  * there is no window. `has_v4l2`: the host has a V4L2 decoder (hardware.h). */
 struct mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4l2,
                                   struct yk_refusal *why);
+/* True when a property of mpv is "no". */
+bool yk_window_is_disabled(struct mpv_handle *mpv, const char *property);
+/* mpv is given one audio track only, so the receiver takes over its options "aid" and "alang". */
+struct yk_preferences yk_window_take_preferences(struct mpv_handle *mpv);

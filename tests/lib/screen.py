@@ -327,13 +327,13 @@ class Screen:
             self.stream.close()
             self.stream = None
 
-    def play(self, group):
+    def play(self, group, **selection):
         """Gives the moment of the order."""
         self.leave()
         self.stream, self.group = join(self.host, group), group
         self.generation += 1
         start = time.monotonic()
-        self.send("play", self.stream.fileno(), generation=self.generation)
+        self.send("play", self.stream.fileno(), generation=self.generation, **selection)
         return start
 
     def fact(self):

@@ -188,6 +188,39 @@ static yk_faults append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feat
     return YK_FAULT_BIT(fault);
 }
 
+/* A player may report only faults of the stream. A code from a newer player is ignored. */
+static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
+{
+    const yk_faults allowed =
+        YK_FAULT_BIT(YK_FAULT_UNSUPPORTED_PAYLOAD) | YK_FAULT_BIT(YK_FAULT_EMPTY_STREAM) |
+        YK_FAULT_BIT(YK_FAULT_PROGRAM_MISSING) | YK_FAULT_BIT(YK_FAULT_SCRAMBLED) |
+        YK_FAULT_BIT(YK_FAULT_NO_VIDEO) | YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW) |
+        YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+    enum yk_fault fault = yk_fault_parse(yk_slice_of(facts->cause));
+
+    return (YK_FAULT_BIT(fault) & allowed) != 0 ? fault : YK_FAULT_NONE;
+}
+
+/* Returns false unless the stream arrives and the player knows why there is no picture. */
+static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *faults,
+                           char text[YK_REFUSAL_MAX])
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+    enum yk_fault cause = reported_cause(facts);
+
+    if (cause == YK_FAULT_NONE || facts->generation != screen->generation ||
+        facts->silent_ms >= SILENT_MS ||
+        (cause == YK_FAULT_DECODER_TOO_SLOW && facts->still_ms < STILL_MS)) {
+        return false;
+    }
+    *faults = YK_FAULT_BIT(cause);
+    snprintf(text, YK_REFUSAL_MAX, "%s", yk_fault_info(cause)->detail);
+    if (facts->cause_detail[0] != '\0') {
+        yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", facts->cause_detail);
+    }
+    return true;
+}
+
 static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
@@ -208,6 +241,10 @@ static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text
         snprintf(text + used, YK_REFUSAL_MAX - (size_t)used, ", %s sends to the same group",
                  facts->second_sender);
     }
+    if (reported_cause(facts) == YK_FAULT_DECODER_TOO_SLOW) {
+        faults |= YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW);
+        yk_append(text, YK_REFUSAL_MAX, ", ", "decoder too slow");
+    }
     faults |= append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
     return faults | append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
 }
@@ -224,6 +261,9 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
                  "no player at %s (%s); start yoke screen (under systemd: systemctl restart "
                  "yoke-screen@%s)",
                  screen->address.sun_path, strerror(screen->error), screen->node.text);
+        return false;
+    }
+    if (explain_stream(screen, faults, text)) {
         return false;
     }
     if (facts->picture_ms == 0 && facts->trouble[0] != 0) {

@@ -1,0 +1,224 @@
+#include "screen/ts/remux.h"
+
+#include <assert.h>
+#include <bitstream/mpeg/psi.h>
+#include <bitstream/mpeg/ts.h>
+
+#define MAP_PID 0x20
+#define LEAD_IN 8 /* null packets; libavformat needs several packets to find their size */
+
+_Static_assert(PMT_HEADER_SIZE + DESC05_HEADER_SIZE + PSI_CRC_SIZE +
+                       YK_SLOT_END * (PMT_ES_SIZE + DESC05_HEADER_SIZE + YK_TRACK_SETUP_MAX) <=
+                   PSI_MAX_SIZE,
+               "all tracks fit into one PMT");
+
+void yk_remux_init(struct yk_remux *remux, const struct yk_selector *selector)
+{
+    memset(remux, 0, offsetof(struct yk_remux, staged));
+    remux->selector = selector;
+}
+
+/* ---- the ring */
+
+static void put(struct yk_remux *remux, const uint8_t *packet, uint16_t pid)
+{
+    size_t at = remux->written % YK_RING_SIZE;
+    size_t first = YK_RING_SIZE - at < YK_TS_SIZE ? YK_RING_SIZE - at : YK_TS_SIZE;
+    uint8_t copy[YK_TS_SIZE];
+
+    assert(remux->written - remux->read <= YK_RING_SIZE - YK_TS_SIZE);
+    memcpy(copy, packet, sizeof copy);
+    ts_set_pid(copy, pid);
+    memcpy(remux->ring + at, copy, first);
+    memcpy(remux->ring, copy + first, YK_TS_SIZE - first);
+    remux->written += YK_TS_SIZE;
+}
+
+size_t yk_remux_read(struct yk_remux *remux, uint8_t *out, size_t capacity)
+{
+    size_t at = remux->read % YK_RING_SIZE;
+    size_t size = remux->written - remux->read;
+    size_t first;
+
+    size = size < capacity ? size : capacity;
+    first = YK_RING_SIZE - at < size ? YK_RING_SIZE - at : size;
+    memcpy(out, remux->ring + at, first);
+    memcpy(out + first, remux->ring, size - first);
+    remux->read += size;
+    return size;
+}
+
+/* ---- streams */
+
+static void put_section(struct yk_remux *remux, uint8_t *section, uint16_t pid)
+{
+    uint16_t done = 0;
+
+    for (uint8_t counter = 0; done < PSI_HEADER_SIZE + psi_get_length(section); counter++) {
+        uint8_t packet[YK_TS_SIZE] = {0}, used = 0;
+
+        psi_split_section(packet, &used, section, &done);
+        psi_split_end(packet, &used);
+        ts_set_cc(packet, counter);
+        put(remux, packet, pid);
+    }
+}
+
+static void put_tables(struct yk_remux *remux)
+{
+    uint8_t section[PSI_HEADER_SIZE + PSI_MAX_SIZE] = {0}, *entry = section + PAT_HEADER_SIZE;
+    struct yk_track tracks[YK_SLOT_END];
+
+    pat_init(section);
+    pat_set_length(section, PAT_PROGRAM_SIZE);
+    psi_set_current(section);
+    patn_init(entry);
+    patn_set_program(entry, 1);
+    patn_set_pid(entry, MAP_PID);
+    psi_set_crc(section);
+    put_section(remux, section, PAT_PID);
+    for (enum yk_slot slot = 0; slot < YK_SLOT_END; slot++) {
+        tracks[slot] = remux->tracks[slot];
+        tracks[slot].pid = tracks[slot].pid != 0 ? (uint16_t)(YK_REMUX_FIRST_PID + slot) : 0;
+    }
+    yk_tracks_write(section, tracks, YK_SLOT_END);
+    put_section(remux, section, MAP_PID);
+}
+
+static void end_stream(struct yk_remux *remux)
+{
+    remux->has_ended |= remux->is_open;
+    remux->is_open = remux->wants_restart = remux->has_jumped = false;
+    remux->has_audio_started = remux->has_audio_ended = false;
+    remux->read = remux->written;
+    remux->waiting_since = 0;
+}
+
+/* Starts a stream with the staged frame. */
+static void start_stream(struct yk_remux *remux)
+{
+    uint8_t padding[YK_TS_SIZE];
+
+    end_stream(remux);
+    remux->is_open = true;
+    memcpy(remux->tracks, remux->selector->tracks, sizeof remux->tracks);
+    ts_pad(padding);
+    for (int i = 0; i < LEAD_IN; i++) {
+        put(remux, padding, YK_TS_NULL_PID);
+    }
+    put_tables(remux);
+    for (size_t i = 0; i < remux->staged_count; i++) {
+        put(remux, remux->staged[i], YK_REMUX_FIRST_PID + YK_SLOT_VIDEO);
+    }
+    remux->staged_count = 0;
+}
+
+static bool has_changed(const struct yk_remux *remux, enum yk_slot slot)
+{
+    return !yk_track_is_same(&remux->tracks[slot], &remux->selector->tracks[slot]);
+}
+
+void yk_remux_follow(struct yk_remux *remux)
+{
+    if (has_changed(remux, YK_SLOT_VIDEO)) {
+        end_stream(remux);
+        remux->tracks[YK_SLOT_VIDEO] = remux->selector->tracks[YK_SLOT_VIDEO];
+        remux->staged_count = 0;
+    }
+    if (remux->is_open && remux->tracks[YK_SLOT_AUDIO].pid != 0 &&
+        has_changed(remux, YK_SLOT_AUDIO)) {
+        remux->has_audio_ended = true;
+    }
+}
+
+/* ---- packets */
+
+/* Ended audio counts, too: the restart removes the delay that waiting for it has caused. */
+static bool needs_start(const struct yk_remux *remux)
+{
+    return !remux->is_open || remux->wants_restart || remux->has_jumped || remux->has_audio_ended ||
+           has_changed(remux, YK_SLOT_AUDIO);
+}
+
+/* Keeps and scans the packets of a frame. Returns false when the frame is of no further interest.
+ * Parameter sets may have a PES packet of their own, or follow other frames within one. */
+static bool stage(struct yk_remux *remux, const uint8_t *packet)
+{
+    bool is_decided = remux->scan.entry != YK_ENTRY_UNDECIDED;
+
+    if (remux->staged_count == YK_REMUX_STAGED_MAX || (is_decided && !needs_start(remux))) {
+        remux->staged_count = 0;
+    }
+    if (ts_get_unitstart(packet) &&
+        (is_decided || remux->staged_count == 0 || !remux->scan.has_parameters)) {
+        remux->scan = (struct yk_keyframe_scan){0};
+        remux->staged_count = 0;
+    } else if (remux->staged_count == 0) {
+        return false;
+    }
+    memcpy(remux->staged[remux->staged_count++], packet, YK_TS_SIZE);
+    yk_keyframe_scan(&remux->scan, remux->tracks[YK_SLOT_VIDEO].codec, packet);
+    return true;
+}
+
+static void handle_video(struct yk_remux *remux, const uint8_t *packet, yk_time now)
+{
+    enum yk_entry entry = stage(remux, packet) ? remux->scan.entry : YK_ENTRY_NONE;
+    bool is_overdue;
+
+    if (remux->waiting_since == 0 || !needs_start(remux)) {
+        remux->waiting_since = now;
+    }
+    /* A running stream that has keyframes can wait for one. */
+    is_overdue = now - remux->waiting_since >= YK_KEY_TIMEOUT &&
+                 (!remux->is_open || remux->key_interval == 0);
+    if (needs_start(remux) &&
+        (entry == YK_ENTRY_KEYFRAME || (entry == YK_ENTRY_POSSIBLE && is_overdue))) {
+        start_stream(remux);
+    } else if (remux->is_open) {
+        put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_VIDEO);
+    }
+    remux->frames += remux->is_open && ts_get_unitstart(packet);
+    if (entry == YK_ENTRY_KEYFRAME) {
+        remux->key_interval = remux->key_at != 0 ? now - remux->key_at : 0;
+        remux->key_at = now;
+        remux->staged_count = 0;
+    }
+}
+
+static void handle_audio(struct yk_remux *remux, const uint8_t *packet, bool has_jumped)
+{
+    if (remux->has_audio_started) {
+        remux->has_audio_ended |= has_jumped;
+    } else {
+        remux->has_audio_started =
+            ts_get_unitstart(packet) && yk_selector_is_in_sync(remux->selector, ts_get_pid(packet));
+    }
+    if (remux->has_audio_started && !remux->has_audio_ended) {
+        put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_AUDIO);
+    }
+}
+
+void yk_remux_handle(struct yk_remux *remux, const uint8_t *packet, bool has_jumped, yk_time now)
+{
+    uint16_t pid = ts_get_pid(packet);
+    enum yk_slot slot = 0;
+
+    while (slot < YK_SLOT_END && remux->tracks[slot].pid != pid) {
+        slot++;
+    }
+    if (pid == PAT_PID || slot == YK_SLOT_END) {
+        return;
+    }
+    if (remux->written - remux->read > YK_RING_SIZE - YK_TS_SIZE) {
+        end_stream(remux); /* the reader is too slow */
+    }
+    if (slot == YK_SLOT_VIDEO) {
+        remux->has_jumped |= has_jumped;
+        handle_video(remux, packet, now);
+    } else if (remux->is_open && slot == YK_SLOT_AUDIO) {
+        handle_audio(remux, packet, has_jumped);
+    } else if (remux->is_open) {
+        put(remux, packet, (uint16_t)(YK_REMUX_FIRST_PID + slot));
+    }
+}

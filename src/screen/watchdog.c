@@ -1,0 +1,165 @@
+#include "screen/watchdog.h"
+
+#include <math.h>
+
+#define STEP_MAX_S 0.3 /* of a longer step, the rest was a stall of this host */
+#define STUCK_S 4.0    /* doubles with each failure: intra refresh can take long */
+#define STUCK_FRAMES 8
+#define FAILURES_MAX 3
+#define AUDIO_IDLE_S 0.9
+#define AUDIO_START_S 0.5
+#define PIPELINE_FRAMES 4 /* that demuxer, parser and decoder hold back */
+
+#define BACKLOG_MAX_S 1.5 /* playing faster would take too long */
+#define BACKLOG_SEEN_MAX_S 3.0
+#define SMOOTHING 8 /* values */
+#define LEARNING_S 3.0
+#define SPEED_STEP_S 0.05 /* above the usual backlog, for each percent of speed */
+#define SPEED_MAX 5       /* percent; real clocks differ by 0.01 */
+#define SPEED_INTERVAL_MAX_S 0.15
+
+#define BUSY_S 0.5
+#define SLOW_PERIOD_S 2.5
+#define SLOW_PERIODS 2 /* one may be a stall */
+#define SLOW_RATE 0.95
+#define SLOW_MEMORY (20 * YK_SECOND)
+
+static double clamp(double value, double low, double high)
+{
+    return value < low ? low : value > high ? high : value;
+}
+
+void yk_watchdog_next_stream(struct yk_watchdog *watchdog)
+{
+    watchdog->failures += watchdog->stream.is_stuck && watchdog->failures < FAILURES_MAX;
+    watchdog->stream = (struct yk_watched_stream){0};
+}
+
+static void check_video(struct yk_watchdog *watchdog, const struct yk_supply *supply,
+                        const struct yk_progress *progress, double step)
+{
+    struct yk_watched_stream *stream = &watchdog->stream;
+    bool has_moved = progress->is_playing && progress->video != stream->progress.video;
+
+    if (has_moved) {
+        watchdog->failures = 0;
+    }
+    if (has_moved || stream->frames == 0) {
+        stream->frames = supply->frames;
+        stream->video_idle = 0;
+    } else if (supply->frames - stream->frames >= STUCK_FRAMES) {
+        stream->video_idle += step;
+    }
+    stream->is_stuck = stream->video_idle > STUCK_S * (1u << watchdog->failures);
+}
+
+/* Returns true when audio arrives but does not play. */
+static bool check_audio(struct yk_watched_stream *stream, const struct yk_supply *supply,
+                        const struct yk_progress *progress, double step)
+{
+    bool has_moved = progress->audio != stream->progress.audio;
+    bool is_due = supply->has_audio && progress->uses_audio && progress->has_frame;
+    double start =
+        AUDIO_START_S + fabs(supply->audio_lag) + PIPELINE_FRAMES * supply->frame_interval;
+
+    stream->has_audio_moved |= has_moved;
+    stream->audio_idle = is_due && !has_moved ? stream->audio_idle + step : 0;
+    return stream->audio_idle > AUDIO_IDLE_S + (stream->has_audio_moved ? 0 : start);
+}
+
+/* Video that waits for its audio is not a backlog. */
+static double measure_backlog(const struct yk_supply *supply, const struct yk_progress *progress)
+{
+    double video = yk_timestamp_diff(supply->video_end, progress->video);
+    double audio = yk_timestamp_diff(supply->audio_end, progress->video);
+    double ready = supply->has_audio && progress->uses_audio && audio < video ? audio : video;
+
+    return clamp(ready - PIPELINE_FRAMES * supply->frame_interval, -BACKLOG_SEEN_MAX_S,
+                 BACKLOG_SEEN_MAX_S);
+}
+
+/* A fast sender causes a backlog, too, but then the player keeps real time. */
+static void check_pace(struct yk_watchdog *watchdog, double played, yk_time now)
+{
+    watchdog->busy += (double)(now - watchdog->checked_at) / YK_SECOND;
+    watchdog->played += fabs(played);
+    if (watchdog->busy < SLOW_PERIOD_S) {
+        return;
+    }
+    if (watchdog->played == 0 || watchdog->played >= SLOW_RATE * watchdog->busy) {
+        watchdog->slow_periods = 0;
+    } else if (++watchdog->slow_periods >= SLOW_PERIODS) {
+        watchdog->slow_until = now + SLOW_MEMORY;
+    }
+    watchdog->busy = watchdog->played = 0;
+}
+
+/* With an encoder whose clock is slightly fast, the delay grows for ever: mpv does not correct it.
+ * The usual backlog depends on the sound card's buffers, so it is measured first. */
+static void choose_speed(struct yk_watched_stream *stream, double frame_interval)
+{
+    double steps;
+
+    if (stream->age < LEARNING_S) {
+        stream->usual_backlog = stream->backlog;
+    }
+    /* The position is only as precise as a frame is short. */
+    steps = (stream->backlog - stream->usual_backlog -
+             (frame_interval > SPEED_INTERVAL_MAX_S ? frame_interval : 0)) /
+            SPEED_STEP_S;
+    if (steps >= stream->speed + 1.0 || steps < stream->speed - 1.0) {
+        stream->speed = (unsigned)clamp(steps, 0, SPEED_MAX);
+    }
+}
+
+static void check_backlog(struct yk_watchdog *watchdog, const struct yk_supply *supply,
+                          const struct yk_progress *progress, yk_time now)
+{
+    struct yk_watched_stream *stream = &watchdog->stream;
+    double backlog = measure_backlog(supply, progress);
+
+    if (stream->is_busy && backlog > BUSY_S && stream->audio_idle == 0) {
+        check_pace(watchdog, progress->video - stream->progress.video, now);
+    } else if (stream->age * YK_SECOND > SLOW_MEMORY && backlog < BUSY_S) {
+        watchdog->busy = watchdog->played = 0; /* unrelated stalls must not add up */
+        watchdog->slow_periods = 0;
+    }
+    stream->is_busy = backlog > BUSY_S;
+    stream->backlog += (backlog - stream->backlog) / (stream->progress.is_playing ? SMOOTHING : 1);
+    choose_speed(stream, supply->frame_interval);
+}
+
+struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct yk_supply *supply,
+                                     const struct yk_progress *progress, yk_time now)
+{
+    struct yk_watched_stream *stream = &watchdog->stream;
+    double step = clamp((double)(supply->flow - watchdog->flow) / YK_SECOND, 0, STEP_MAX_S);
+    struct yk_recovery recovery = {0};
+
+    if (supply->is_open) {
+        check_video(watchdog, supply, progress, step);
+        recovery.reject_audio = check_audio(stream, supply, progress, step);
+        if (progress->is_playing && step > 0) {
+            stream->age += step;
+            check_backlog(watchdog, supply, progress, now);
+        }
+        recovery.restart =
+            stream->is_stuck || (stream->age > LEARNING_S && stream->backlog > BACKLOG_MAX_S);
+        recovery.speed = stream->speed;
+        stream->progress = *progress;
+    }
+    watchdog->flow = supply->flow;
+    watchdog->checked_at = now;
+    return recovery;
+}
+
+bool yk_watchdog_is_slow(const struct yk_watchdog *watchdog, yk_time now)
+{
+    return now < watchdog->slow_until;
+}
+
+bool yk_watchdog_is_undecodable(const struct yk_watchdog *watchdog, bool has_errors)
+{
+    return !watchdog->stream.progress.has_frame &&
+           watchdog->failures + watchdog->stream.is_stuck >= (has_errors ? 1 : 2);
+}

@@ -1,0 +1,48 @@
+/* watchdog.h - compares what the player was given with what it plays, and decides on recovery. It
+ * counts only time in which data arrives, so a source that starts late or pauses is left alone.
+ * Does no I/O and has no clock. */
+#pragma once
+
+#include "screen/receiver.h"
+
+/* How far the player is with the current stream. Positions are timestamps in seconds. */
+struct yk_progress {
+    bool has_frame;  /* it has decoded one */
+    bool is_playing; /* `video` is valid */
+    bool uses_audio; /* so the video waits for it */
+    double video, audio;
+};
+
+struct yk_recovery {
+    bool restart; /* at the next keyframe, unless the next advice withdraws it */
+    bool reject_audio;
+    unsigned speed; /* percent above normal */
+};
+
+/* Zero this for each order. */
+struct yk_watchdog {
+    yk_time checked_at, flow;
+    unsigned failures; /* consecutive streams that got stuck */
+    yk_time slow_until;
+    unsigned slow_periods; /* consecutive */
+    double busy, played;   /* seconds with frames waiting, and seconds of video shown in them */
+
+    struct yk_watched_stream {
+        struct yk_progress progress;
+        uint64_t frames;                    /* supplied when the video last moved */
+        double age, video_idle, audio_idle; /* seconds */
+        double backlog, usual_backlog;      /* seconds that are ready to play, smoothed */
+        bool is_busy, is_stuck, has_audio_moved;
+        unsigned speed;
+    } stream;
+};
+
+/* Call this when the player loads another stream of the same order. */
+void yk_watchdog_next_stream(struct yk_watchdog *watchdog);
+/* Call this with each new `progress`, several times a second. */
+struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct yk_supply *supply,
+                                     const struct yk_progress *progress, yk_time now);
+/* True when the player has recently and repeatedly been slower than real time. */
+bool yk_watchdog_is_slow(const struct yk_watchdog *watchdog, yk_time now);
+/* True when frames arrive, but none comes out of the decoder. */
+bool yk_watchdog_is_undecodable(const struct yk_watchdog *watchdog, bool has_errors);
