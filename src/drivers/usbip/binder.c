@@ -376,8 +376,7 @@ bool yk_usbip_item_problem(const struct yk_usbip_binder *binder, const struct yk
                  item->busid, item->busid);
     } else if (!yk_usbip_item_is_bound(item) && table_is_full(binder, item)) {
         snprintf(text, capacity,
-                 "%s: usbip-host is limited to %d busids; release one with usbip unbind, or reload "
-                 "usbip-host, which ends all exports",
+                 "%s: usbip-host is limited to %d busids; release one with usbip unbind, or reboot",
                  item->busid, YK_USBIP_TABLE_MAX);
     } else {
         return false;
