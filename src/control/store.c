@@ -10,12 +10,13 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "command/place.h"
-#include "control/core/messages.h"
 #include "control/core/values.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
-#define BUSY_MS 2000              /* waiting for somebody else's lock */
-#define QUERY_TIME (500 * YK_MS)  /* saves wait meanwhile */
+#define RESTORE_ADVICE \
+    "stop yoke-control, restore a backup or move the file away, then start it again"
+#define BUSY_MS 2000             /* waiting for somebody else's lock */
+#define QUERY_TIME (500 * YK_MS) /* saves wait meanwhile */
 #define QUERY_BYTES (1024 * 1024)
 
 /* Each brings the database to the next version. Append only. */
@@ -60,13 +61,14 @@ static bool check(struct session *session, int code)
 {
     if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
         code == SQLITE_ERROR) { /* the last: a table is missing */
-        leave_alone(session, YK_MESSAGE_DB_DAMAGED, YK_MESSAGE_DB_RESTORE);
+        leave_alone(session, "file is damaged (left unmodified)", RESTORE_ADVICE);
     } else if (code == SQLITE_BUSY) {
-        refuse(session, YK_MESSAGE_DB_BUSY, YK_MESSAGE_DB_BUSY_REMEDY);
+        refuse(session, "locked by another process", "stop that process");
     } else if (code == SQLITE_CANTOPEN) {
-        refuse(session, strerror(sqlite3_system_errno(session->db)), YK_MESSAGE_DB_MISSING);
+        refuse(session, strerror(sqlite3_system_errno(session->db)),
+               "restore the file or its directory (retrying)");
     } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
-        refuse(session, sqlite3_errstr(code), YK_MESSAGE_DB_UNWRITABLE);
+        refuse(session, sqlite3_errstr(code), "check disk space and permissions (retrying)");
     }
     return session->is_good;
 }
@@ -125,7 +127,8 @@ static struct session open_session(struct yk_store *store, int flags, struct yk_
         sqlite3_busy_timeout(session.db, BUSY_MS);
     }
     if (ask(&session, "PRAGMA user_version", NULL) > VERSION) {
-        leave_alone(&session, YK_MESSAGE_DB_NEWER, "install that version again");
+        leave_alone(&session, "created by a newer version of yoke (left unmodified)",
+                    "install that version again");
     }
     run(&session, "PRAGMA synchronous = EXTRA"); /* a commit is the removal of the journal */
     return session;
@@ -161,7 +164,7 @@ static void upgrade(struct session *session)
     sqlite3_int64 size = 0;
 
     if (!is_new && (version < 0 || ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID)) {
-        leave_alone(session, "not a yoke database (left unmodified)", YK_MESSAGE_DB_RESTORE);
+        leave_alone(session, "not a yoke database (left unmodified)", RESTORE_ADVICE);
     }
     if (!session->is_good || version == VERSION) {
         return;
@@ -211,7 +214,7 @@ static void check_stamp(struct session *session)
     int64_t stamp = ask(session, "SELECT value FROM stamp", NULL);
 
     if (stamp != store->stamp && stamp != store->tried_stamp) {
-        refuse(session, YK_MESSAGE_DB_REPLACED,
+        refuse(session, "file was replaced while the control server was running",
                "put the file back, or restart yoke-control to use this one");
     } else if (session->is_good) {
         store->stamp = stamp;

@@ -4,8 +4,6 @@ import socket
 
 import case
 from case import equal, true
-from control import Control
-from lab import wait_for
 from panel import Site
 
 
@@ -47,49 +45,30 @@ def test_each_verb_and_each_error(lab):
              ("UNLOCK 2 fire", "OK UNLOCK 2 fire"))
 
 
-def test_error_texts_are_those_of_the_first_release(lab):
+def test_errors_carry_the_code_and_the_message_of_the_api(lab):
     site = Site(lab)
     case.decoder(lab, "seat", site.wall, kind="usb")
     site.control.wait_heard("seat")
     site.call("PUT", "/salvos/evening", {"lines": [{"screen": "tv-1", "previous": True}]})
     site.call("PUT", "/locks", {"screens": ["tv-2"]})
     line = site.line()
-    converse(line, ("SALVO evenin", 'ERR unknown "evenin: is none of the salvos; did you mean evening?"'),
-             ("SALVO %s:", 'ERR unknown "%s:: is none of the salvos; look at their list"'),
-             ("SALVO evening", 'ERR no-previous "what it showed before is not known"'),
-             ("ROUTE 1 newz", 'ERR unknown "newz: there is no such source; did you mean news?"'),
-             ("ROUTE cellar 1", 'ERR unknown "cellar: there is no such screen; give its id or its name"'),
-             ("ROUTE x* 1", 'ERR unknown "x*: stands for no screen of panels; give another pattern or room"'),
-             (f"ROUTE {'*' * 65} 1", f'ERR too-large "{"*" * 65}: has more than 64 bytes; give a shorter word"'),
-             ("ROUTE seat sat", 'ERR kind-mismatch "it is usb, and sat is hdmi"'),
-             ("LOCK 1 x", r'ERR syntax "minutes: \"x\" is wrong; give an integer"'),
-             ("LOCK 1 0", 'ERR syntax "minutes: 0 is out of range; write an integer from 1 to 1440"'),
-             ("UNLOCK 1", 'ERR unknown "tv-1: is not locked; there is nothing to end"'))
+    converse(line, ("SALVO evenin", 'ERR unknown "evenin: unknown preset; did you mean evening?"'),
+             ("SALVO %s:", 'ERR unknown "%s:: unknown preset; check the name"'),
+             ("SALVO evening", 'ERR no-previous "no previous source"'),
+             ("ROUTE 1 newz", 'ERR unknown "newz: no such source; did you mean news?"'),
+             ("ROUTE cellar 1", 'ERR unknown "cellar: no such screen; check the ID or name"'),
+             ("ROUTE x* 1", 'ERR unknown "x* matches no screen that panels can access; check the pattern or room"'),
+             (f"ROUTE {'*' * 65} 1", f'ERR too-large "{"*" * 65}: name or pattern exceeds 64 bytes"'),
+             ("ROUTE seat sat", 'ERR kind-mismatch "requires a source of kind usb, but sat is hdmi"'),
+             ("LOCK 1 x", r'ERR syntax "minutes: invalid value \"x\"; expected an integer"'),
+             ("LOCK 1 0", 'ERR syntax "minutes: 0 is out of range; expected 1 to 1440"'),
+             ("UNLOCK 1", 'ERR unknown "tv-1 is not locked"'))
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
     site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
-    converse(line, ("ROUTE 1 1", 'ERR forbidden "panels may not switch it"'),
-             ("UNLOCK 2", 'ERR reason-missing "tv-2: is locked by root; give a reason, which root is told"'))
+    converse(line, ("ROUTE 1 1", 'ERR forbidden "panels is not allowed to switch this screen"'),
+             ("UNLOCK 2", 'ERR reason-missing "tv-2 is locked by root; unlocking requires a reason (shown to root)"'))
     site.call("PUT", "/accounts/panels", {"role": "viewer"})
-    converse(line, ("ROUTE 2 1", 'ERR forbidden "panels may not do that; an admin can run: yoke account panels --role operator"'))
-
-
-def test_network_error_texts_are_those_of_the_first_release(lab):
-    control = Control(lab.host("office"), line={"listen": "127.0.0.1:9756", "account": "panels"}).start()
-    control.call("PUT", "/accounts/panels", {"role": "operator"})
-    control.process.wait_log("line: listening")
-    with control.host.entered():
-        line = socket.create_connection(("127.0.0.1", 9756)).makefile("rwb", buffering=0)
-
-    def wait_error(text):
-        wanted = f'ERR network "interface \\"eth0\\": {text}"\r\n'.encode()
-        wait_for(text, lambda: line.write(b"ROUTE tv 0\n") and line.readline() == wanted)
-
-    control.host.unplug()
-    wait_error("has no carrier; plug in its cable or switch on the other end")
-    control.host.call(["ip", "link", "set", "eth0", "down"])
-    wait_error(r'is down; \"ip link set eth0 up\" takes it up')
-    control.host.call(["ip", "link", "delete", "eth0"])
-    wait_error(r'does not exist; \"ip -br link\" lists those there are')
+    converse(line, ("ROUTE 2 1", 'ERR forbidden "panels does not have permission; an admin can run: yoke account panels --role operator"'))
 
 
 def test_answers_come_in_the_order_asked_and_followers_follow(lab):

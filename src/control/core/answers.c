@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "control/core/author.h"
-#include "control/core/messages.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -179,8 +178,9 @@ static void on_ack(struct yk_control *control, struct yk_device *screen, const s
         screen->asked.version.n = 0;
         yk_device_changed(control, screen);
         if (screen->sent != NULL) {
-            yk_switch_decide(screen->sent, YK_RESULT_REFUSED, yk_reason_name(ack->reason),
-                             json_sprintf(YK_MESSAGE_REJECTED, yk_reason_name(ack->reason)));
+            yk_switch_decide(
+                screen->sent, YK_RESULT_REFUSED, yk_reason_name(ack->reason),
+                json_sprintf("rejected by the screen: %s", yk_reason_name(ack->reason)));
             yk_switch_remember(screen->sent, NULL);
             yk_switch_hold(&screen->sent, NULL);
         }

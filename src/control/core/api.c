@@ -4,7 +4,6 @@
 
 #include "control/core/events.h"
 #include "control/core/handlers.h"
-#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/record_types.h"
 #include "control/core/sessions.h"
@@ -121,7 +120,8 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
         }
     }
     if (!input->as.call.is_too_large) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN, YK_MESSAGE_NO_ENDPOINT);
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "unknown endpoint, or empty or overlong name; see /api/v1/openapi.json");
     } else if (!call->is_anonymous || yk_text_is(input->as.call.path, "/session") ||
                yk_session_check(call, false)) {
         yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_CONTROL_TOO_LARGE);
@@ -140,8 +140,10 @@ static bool check_surface(struct yk_call *call)
 {
     return !call->is_read_only || yk_text_is(call->api->method, "GET") ||
            yk_text_is(call->api->path, "/session") ||
-           yk_call_refuse(call, YK_ERROR_FORBIDDEN, YK_MESSAGE_READ_ONLY,
-                          yk_text_of(call->who, "surface"));
+           yk_call_refuse(
+               call, YK_ERROR_FORBIDDEN,
+               "%s is read-only; remove read_only from the configuration to allow changes",
+               yk_text_of(call->who, "surface"));
 }
 
 /* What a page fetches by itself is no use of its session. */

@@ -6,7 +6,6 @@
 #include "base/members.h"
 #include "base/utf8.h"
 #include "control/core/edit_summary.h"
-#include "control/core/messages.h"
 
 #define STRING_MAX 1024 /* bytes */
 #define RECORDS_MAX 256 /* rooms, salvos or accounts */
@@ -123,7 +122,7 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
     }
     return yk_call_refuse(
         call, YK_ERROR_FORBIDDEN, "%s %s; an admin can run: yoke account %s --role %s", account,
-        call->rights.rank == YK_RANK_NONE ? "has no account" : YK_MESSAGE_NO_PERMISSION, account,
+        call->rights.rank == YK_RANK_NONE ? "has no account" : "does not have permission", account,
         rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
 }
 
@@ -161,8 +160,8 @@ static bool check_member(struct yk_call *call, const char *member, const json_t 
 
         if (size == strlen(member) && strncmp(at, member, size) == 0) {
             return has_type(value, types[0]) || (types[1] == 'n' && has_type(value, 'n')) ||
-                   yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_WRONG_TYPE, member,
-                                  YK_SHOWN(value), type_name(types[0]));
+                   yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: invalid value %s; expected %s",
+                                  member, YK_SHOWN(value), type_name(types[0]));
         }
         yk_append(known, sizeof known, ", ", "%.*s", (int)size, at);
     }
@@ -197,8 +196,8 @@ bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least,
     }
     *value = json_integer_value(given);
     return (*value >= least && *value <= most) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_OUT_OF_RANGE, member, *value, least,
-                          most);
+           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: %lld is out of range; expected %lld to %lld",
+                          member, *value, least, most);
 }
 
 bool yk_call_check_text(struct yk_call *call, const char *what, const char *text, size_t most)
@@ -213,7 +212,10 @@ bool yk_call_check_text(struct yk_call *call, const char *what, const char *text
                point != 0x2028 && point != 0x2029;
     }
     return text == NULL || good ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, YK_MESSAGE_INVALID_TEXT, what, text, most);
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "%s: \"%s\" is invalid; use 1 to %zu characters on one line, without "
+                          "leading or trailing spaces",
+                          what, text, most);
 }
 
 bool yk_call_check_key(struct yk_call *call, const char *table)

@@ -1,6 +1,5 @@
 /* The calls that begin and end locks. */
 #include "control/core/handlers.h"
-#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/switch.h"
 
@@ -94,8 +93,9 @@ static bool end_lock(struct yk_call *call, const char *id, const json_t *lock, c
     if (yk_text_is(owner, account)) {
         text = json_string("lock removed");
     } else if (reason == NULL) {
-        return yk_call_refuse(call, YK_ERROR_REASON_MISSING, YK_MESSAGE_REASON_REQUIRED, id, owner,
-                              owner);
+        return yk_call_refuse(call, YK_ERROR_REASON_MISSING,
+                              "%s is locked by %s; unlocking requires a reason (shown to %s)", id,
+                              owner, owner);
     } else {
         text = json_sprintf("%s removed %s's lock: %s", account, owner, reason);
         yk_call_put(call, "notices", id,
@@ -127,7 +127,7 @@ void yk_delete_lock(struct yk_call *call)
         good = good && (lock == NULL || end_lock(call, id, lock, reason));
     }
     if (good && (call->changes != NULL ||
-                 yk_call_refuse(call, YK_ERROR_UNKNOWN, YK_MESSAGE_NOT_LOCKED, call->name))) {
+                 yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s is not locked", call->name))) {
         call->then = answer_lines;
     }
     json_decref(screens);

@@ -6,7 +6,6 @@
 #include "base/nearest.h"
 #include "base/pattern.h"
 #include "base/utf8.h"
-#include "control/core/messages.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
 #define PATTERN_BYTES_MAX 64
@@ -86,11 +85,12 @@ static json_t *describe_unknown(const struct yk_rights *rights, const char *word
     }
     near = yk_nearest(word, known, count);
     free(known);
-    return json_pack("{s:o, s:[s*]}", "text",
-                     near != NULL
-                         ? json_sprintf(YK_MESSAGE_DEVICE_TYPO, word, yk_role_word(role), near)
-                         : json_sprintf(YK_MESSAGE_NO_DEVICE, word, yk_role_word(role)),
-                     "near", near);
+    return json_pack(
+        "{s:o, s:[s*]}", "text",
+        near != NULL
+            ? json_sprintf("%s: no such %s; did you mean %s?", word, yk_role_word(role), near)
+            : json_sprintf("%s: no such %s; check the ID or name", word, yk_role_word(role)),
+        "near", near);
 }
 
 struct yk_device *yk_name_device(const struct yk_rights *rights, const char *word,
@@ -103,7 +103,7 @@ struct yk_device *yk_name_device(const struct yk_rights *rights, const char *wor
         *problem = describe_unknown(rights, word, role);
     } else if (json_array_size(equal) > 1) {
         *problem = json_pack("{s:o, s:O}", "text",
-                             json_sprintf(YK_MESSAGE_AMBIGUOUS, word,
+                             json_sprintf("%s: ambiguous name, matches %s and %s; use the ID", word,
                                           json_string_value(json_array_get(equal, 0)),
                                           json_string_value(json_array_get(equal, 1))),
                              "near", equal);
@@ -121,7 +121,9 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
     if (device == NULL) {
         yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
     } else if (!yk_sees_device(&call->rights, device)) {
-        yk_call_refuse(call, YK_ERROR_FORBIDDEN, YK_MESSAGE_OTHER_ROOM, word, call->rights.account);
+        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                       "%s is not in a room that %s can access; ask an admin", word,
+                       call->rights.account);
         return NULL;
     }
     return device;
@@ -165,7 +167,8 @@ bool yk_call_check_word(struct yk_call *call, const char *word)
                               PATTERNS_MAX);
     }
     return strlen(word) <= most ||
-           yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_MESSAGE_TOO_LONG, word, most);
+           yk_call_refuse(call, YK_ERROR_TOO_LARGE, "%s: name or pattern exceeds %zu bytes", word,
+                          most);
 }
 
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
@@ -182,10 +185,11 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
     if (json_array_size(ids) > 0) {
         return ids;
     }
-    *problem = json_pack("{s:o, s:o}", "text",
-                         json_sprintf(YK_MESSAGE_NO_MATCH, word,
-                                      kind == YK_KIND_USB ? "USB port" : "screen", rights->account),
-                         "near", ids);
+    *problem =
+        json_pack("{s:o, s:o}", "text",
+                  json_sprintf("%s matches no %s that %s can access; check the pattern or room",
+                               word, kind == YK_KIND_USB ? "USB port" : "screen", rights->account),
+                  "near", ids);
     return NULL;
 }
 

@@ -1,7 +1,6 @@
 #include "control/core/route.h"
 
 #include "control/core/author.h"
-#include "control/core/messages.h"
 #include "core/site/resend.h"
 
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
@@ -109,7 +108,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     n = n > screen->foreign.version.n ? n : screen->foreign.version.n;
     if (n >= YK_INT_MAX) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "superseded",
-                         json_string(YK_MESSAGE_COUNTER_EXHAUSTED));
+                         json_string("version counter exhausted; recommission the screen"));
         yk_switch_remember(line, NULL);
         yk_switch_hold(&screen->sent, NULL);
         return;
@@ -136,8 +135,9 @@ void yk_route_supersede(struct yk_switch_line **place, const char *by)
 
     if (line != NULL && (line->result == YK_RESULT_OPEN || line->result == YK_RESULT_WAITING ||
                          line->result == YK_RESULT_UNANSWERED)) {
-        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
-                         json_sprintf(YK_MESSAGE_SUPERSEDED, by != NULL ? by : "somebody"));
+        yk_switch_decide(
+            line, YK_RESULT_SUPERSEDED, NULL,
+            json_sprintf("overridden by a later switch from %s", by != NULL ? by : "somebody"));
     }
     yk_switch_hold(place, NULL);
 }
@@ -157,7 +157,8 @@ static void end_superseded(struct yk_control *control, struct yk_device *screen)
     yk_device_changed(control, screen);
     if (screen->sent != NULL) {
         yk_switch_decide(screen->sent, YK_RESULT_SUPERSEDED, yk_reason_name(YK_REASON_SUPERSEDED),
-                         json_sprintf(YK_MESSAGE_SUPERSEDED, is_known ? sender.text : "somebody"));
+                         json_sprintf("overridden by a later switch from %s",
+                                      is_known ? sender.text : "somebody"));
         yk_switch_hold(&screen->sent, NULL);
     }
 }

@@ -3,7 +3,6 @@
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/handlers.h"
-#include "control/core/messages.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
 
@@ -222,7 +221,7 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
     bool needs_store = yk_api_needs_store(call);
 
     if (control->is_stopping) {
-        yk_call_refuse(call, YK_ERROR_WAIT, YK_MESSAGE_STOPPING);
+        yk_call_refuse(call, YK_ERROR_WAIT, "the control server is shutting down; try again later");
     } else if (!yk_control_is_due(control, control->open_at) || call->waits_for_hash ||
                (needs_store && control->job != NULL && !has_hung)) {
         return false;
@@ -260,7 +259,9 @@ void yk_saving_advance(struct yk_control *control)
     bool has_hung = control->job != NULL && yk_control_is_due(control, control->job_at + SLOW);
 
     if (has_hung) {
-        yk_control_note(control, "database", YK_MESSAGE_DISK_HUNG);
+        yk_control_note(
+            control, "database",
+            "database: the disk is not responding (switching still works); check \"dmesg\"");
         open_up(control);
     }
     for (struct yk_call **at = &control->calls, *call; (call = *at) != NULL;) {

@@ -1,5 +1,4 @@
 #include "control/core/switch.h"
-#include "control/core/messages.h"
 
 #include <stdlib.h>
 
@@ -167,21 +166,22 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
         line->before = line->wanted.source =
             yk_id_from(NULL); /* nor may the account learn what it showed */
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_sprintf(YK_MESSAGE_SWITCH_DENIED, rights->account));
+                         json_sprintf("%s is not allowed to switch this screen", rights->account));
     } else if (!yk_is_offered(rights, screen, source)) {
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_sprintf(YK_MESSAGE_NOT_AVAILABLE, yk_device_id(source)));
+                         json_sprintf("%s is not available in this room", yk_device_id(source)));
     } else if (lock != NULL) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
     } else if (line->wanted.source.size > 0 &&
                (source == NULL || source->role != YK_ROLE_PRODUCER)) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "unknown",
-                         json_sprintf(YK_MESSAGE_NO_SOURCE, line->wanted.source.text));
+                         json_sprintf("source %s does not exist", line->wanted.source.text));
     } else if (source != NULL && source->kind != screen->kind) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "kind-mismatch",
-                         json_sprintf(YK_MESSAGE_KIND_MISMATCH, yk_kind_name(screen->kind),
-                                      yk_device_id(source), yk_kind_name(source->kind)));
+                         json_sprintf("requires a source of kind %s, but %s is %s",
+                                      yk_kind_name(screen->kind), yk_device_id(source),
+                                      yk_kind_name(source->kind)));
     } else {
         return true;
     }

@@ -2,7 +2,6 @@
 #include <stdlib.h>
 
 #include "control/core/handlers.h"
-#include "control/core/messages.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
 #include "control/core/views.h"
@@ -41,7 +40,7 @@ static struct yk_switch *begin(struct yk_call *call, const char *what)
         return NULL;
     }
     if (yk_switches_are_many(call->control)) {
-        yk_call_refuse(call, YK_ERROR_WAIT, YK_MESSAGE_BUSY);
+        yk_call_refuse(call, YK_ERROR_WAIT, "too many switches in progress; try again in a second");
         return NULL;
     }
     request = yk_switch_new(call->control, call->who, what);
@@ -107,19 +106,20 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     struct yk_switch_line *line = yk_switch_find(making->request, screen);
 
     if (++making->matches > MATCHES_MAX) {
-        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE, YK_MESSAGE_MANY_MATCHES);
+        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
+                              "too many overlapping patterns; use fewer");
     }
     if (line != NULL) {
         return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
                yk_id_equal(&line->wanted.source, &wanted) ||
-               yk_call_refuse(making->call, YK_ERROR_TWICE, YK_MESSAGE_TWO_SOURCES,
+               yk_call_refuse(making->call, YK_ERROR_TWICE,
+                              "%s is assigned two different sources; list it once, by name",
                               yk_device_id(screen));
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
     if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
-        yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous",
-                         json_string(YK_MESSAGE_NO_PREVIOUS));
+        yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous", json_string("no previous source"));
     }
     return true;
 }

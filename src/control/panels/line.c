@@ -4,7 +4,6 @@
 
 #include "base/escape.h"
 #include "control/core/values.h"
-#include "control/panels/line_messages.h"
 #include "control/panels/panel.h"
 
 #define DIGITS "0123456789"
@@ -83,7 +82,7 @@ static const json_t *find_worst(const json_t *answer, bool has_followers)
 static json_t *describe(const struct yk_matrix *matrix, const char *word, const json_t *problem)
 {
     const char *reason = yk_text_of(problem, "reason");
-    char minutes[16], text[YK_LINE_MESSAGE_MAX];
+    char minutes[16];
 
     if (yk_text_is(word, "locked")) {
         snprintf(minutes, sizeof minutes, " %d",
@@ -93,8 +92,7 @@ static json_t *describe(const struct yk_matrix *matrix, const char *word, const 
     if (yk_text_is(word, "waiting") || yk_text_is(word, "unanswered")) {
         return error_reply(word, yk_matrix_name(matrix, yk_text_of(problem, "screen")), "");
     }
-    return error_reply(reason != NULL ? reason : word,
-                       yk_line_message(text, yk_text_of(problem, "text")), "");
+    return error_reply(reason != NULL ? reason : word, yk_text_of(problem, "text"), "");
 }
 
 static void answered(struct yk_panel *panel, size_t index, const json_t *answer)
