@@ -218,7 +218,7 @@ static int report_started(const struct adding *adding)
     yk_print(stdout, "added: %s is online %s%s", yk_label(label, &site->peers, &peer->entry.id),
              peer->state == YK_STATE_ERROR ? "but " : "and ",
              peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
-    if (yk_trouble_of(trouble, site, peer, yk_now())) {
+    if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
         yk_print(stdout, "    %s", trouble);
     }
     print_next(adding);

@@ -3,6 +3,7 @@
 import re
 import subprocess
 
+import installed_sources
 import machine
 import manual
 from case import equal, exits, refused, true
@@ -62,6 +63,8 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     true("not working yet" in exits(box.type("yoke add source film --from file:/srv/film.mp4"), 75, "no film").out, "it says so")
     equal(box.run("systemctl is-enabled yoke-agent@desk yoke-agent@wall yoke-screen@wall").split(), ["enabled"] * 3, "at the next boot")
     box.run("rm /etc/yoke/desk.json && yoke remove desk && yoke remove wall && yoke remove film")
+    installed_sources.check_network_source(lab, box)
+    installed_sources.check_folder_source(lab, box)
     equal(box.run(TRACES), before, "what is left after yoke remove")
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
