@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/redact.h"
 #include "command/print.h"
 
 #define QUESTIONS_MAX (8 * YK_ASK_TRIES_MAX)
@@ -65,4 +66,11 @@ bool yk_ask_checked(const char **value, const char *question, const char *usual,
         yk_print_error("%s", why->text);
     }
     return false;
+}
+
+bool yk_answer_store(json_t *object, const char *member, const char *text, struct yk_refusal *why)
+{
+    return json_object_set_new(object, member, json_string(text)) == 0 ||
+           yk_refuse(why, YK_EXIT_USAGE, "\"%.80s\" is not UTF-8; use a UTF-8 locale",
+                     YK_REDACTED(text));
 }

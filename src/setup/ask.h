@@ -1,6 +1,7 @@
 /* ask.h - asks the person at the terminal for what the command line leaves out. */
 #pragma once
 
+#include <jansson.h>
 #include <stdbool.h>
 
 #include "base/refusal.h"
@@ -19,3 +20,6 @@ bool yk_ask(const char **value, const char *question, const char *usual, const c
 bool yk_ask_checked(const char **value, const char *question, const char *usual,
                     const char *missing, bool (*check)(const char *value, struct yk_refusal *why),
                     struct yk_refusal *why);
+
+/* Stores what the user typed as a string member. False and `why` when the text is not UTF-8. */
+bool yk_answer_store(json_t *object, const char *member, const char *text, struct yk_refusal *why);

@@ -16,13 +16,6 @@
 #define DISPLAY_MAX 16
 #define JAP_GROUPS "239.92" /* how they come from the factory */
 
-bool yk_draft_set_text(json_t *object, const char *member, const char *text, struct yk_refusal *why)
-{
-    return json_object_set_new(object, member, json_string(text)) == 0 ||
-           yk_refuse(why, YK_EXIT_USAGE, "\"%.80s\" is not UTF-8; use a UTF-8 locale",
-                     YK_REDACTED(text));
-}
-
 static bool need_package(bool is_there, const char *package, struct yk_refusal *why)
 {
     return is_there ||
@@ -86,7 +79,7 @@ static bool make_screen(struct yk_draft *draft, const struct yk_options *options
            choose_display(draft, options->display, why) &&
            (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
             refuse_no_display("no X server and no graphics card", why)) &&
-           yk_draft_set_text(draft->driver, "player", "screen", why);
+           yk_answer_store(draft->driver, "player", "screen", why);
 }
 
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
@@ -146,7 +139,7 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
 
     if (driver == NULL ||
         !yk_ask(&host, "IPv4 address", NULL, "the address, such as --host 10.0.5.20", why) ||
-        !yk_draft_set_text(draft->driver, "host", host, why) ||
+        !yk_answer_store(draft->driver, "host", host, why) ||
         (self = driver->parse(draft->driver, &facts, why)) == NULL) {
         return false;
     }
@@ -158,7 +151,7 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
                                       json_sprintf(JAP_GROUPS ".%d.%d", device.channel / 100,
                                                    device.channel % 100)));
     }
-    return good && yk_draft_set_text(draft->node, "role", yk_role_name(device.role), why);
+    return good && yk_answer_store(draft->node, "role", yk_role_name(device.role), why);
 }
 
 /* ---- all kinds */
@@ -259,6 +252,6 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
                                 recipe->kind, "driver", "type", recipe->driver);
     draft->node = json_object_get(draft->document, "node");
     draft->driver = json_object_get(draft->document, "driver");
-    return (name == NULL || yk_draft_set_text(draft->node, "name", name, why)) &&
+    return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
            recipe->make(draft, options, why);
 }

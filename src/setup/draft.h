@@ -15,10 +15,6 @@ struct yk_draft {
     bool needs_group;                    /* it sends a stream, and nobody said where to */
 };
 
-/* Sets a string member. False and `why` when the text is not UTF-8. */
-bool yk_draft_set_text(json_t *object, const char *member, const char *text,
-                       struct yk_refusal *why);
-
 /* Makes the draft from the command line, from answers at the terminal, and from the devices
  * themselves. Changes nothing. False and `why` when this host cannot have such a node. */
 bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options,

@@ -155,7 +155,7 @@ static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settin
         return false;
     }
     draft->source = settings->kind;
-    return yk_draft_set_text(draft->driver, "source", settings->source, why);
+    return yk_answer_store(draft->driver, "source", settings->source, why);
 }
 
 /* ---- its settings */
@@ -236,7 +236,7 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
     }
     /* One spelling per language, so that duplicate sources are recognized. */
     return is_valid && (options->language == NULL ||
-                        yk_draft_set_text(object, "language", settings->language, why));
+                        yk_answer_store(object, "language", settings->language, why));
 }
 
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,

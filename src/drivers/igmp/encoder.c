@@ -132,7 +132,7 @@ bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder)
     return encoder->may_start;
 }
 
-bool yk_igmp_encoder_take_restart(struct yk_igmp_encoder *encoder)
+bool yk_igmp_encoder_pop_restart(struct yk_igmp_encoder *encoder)
 {
     bool wants_restart = encoder->wants_restart;
 

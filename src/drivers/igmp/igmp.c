@@ -256,7 +256,7 @@ static void converge(struct yk_igmp *self)
 static void encoder_changed(void *context)
 {
     struct yk_igmp *self = context;
-    bool may_start = yk_igmp_encoder_take_restart(self->encoder) || self->failure.text[0] == 0;
+    bool may_start = yk_igmp_encoder_pop_restart(self->encoder) || self->failure.text[0] == 0;
 
     if (yk_igmp_encoder_status(self->encoder)->is_sending) {
         self->is_retrying = false;

@@ -110,8 +110,8 @@ START_TEST(the_last_fault_survives_an_exit_with_unread_requests)
     ck_assert(yk_igmp_encoder_restart_soon(encoder));
     ck_assert_int_eq(yk_igmp_encoder_failure(encoder)->code, YK_FAULT_INPUT_FAILED);
     wait_for_change();
-    ck_assert(yk_igmp_encoder_take_restart(encoder));
-    ck_assert(!yk_igmp_encoder_take_restart(encoder));
+    ck_assert(yk_igmp_encoder_pop_restart(encoder));
+    ck_assert(!yk_igmp_encoder_pop_restart(encoder));
     close_encoder();
 }
 END_TEST
