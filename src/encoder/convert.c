@@ -154,28 +154,33 @@ static void add_colour_mapping(char *chain, const AVFrame *frame, const struct m
     ADD(chain, "zscale=pin=709:tin=linear:p=709:t=709:m=709:r=tv,format=yuv420p");
 }
 
+/* Leaves RGB. The scaler may convert RGB by way of YUV, where only its default matrix cancels out. */
+static void add_blending_onto_black(char *chain, const AVFrame *frame, const struct matrix *matrix)
+{
+    if (frame->format == AV_PIX_FMT_PAL8) {
+        ADD(chain, "scale,format=rgba");
+    }
+    ADD(chain, "scale=in_color_matrix=%s,format=gbrap,premultiply=inplace=1",
+        is_yuv(frame) && matrix->name != NULL ? matrix->name : bt601->name);
+}
+
 /* Scales early, so that the costly filters work on the output size. */
 static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct size size)
 {
     const AVPixFmtDescriptor *format = av_pix_fmt_desc_get(frame->format);
     const struct matrix *matrix = matrix_of(frame);
+    bool is_full_range_yuv = is_yuv(frame) && frame->color_range == AVCOL_RANGE_JPEG;
 
-    /* Blending onto black comes first, or hidden colours would bleed into the edges. The scaler
-     * treats formats of few bits as palettes, which it converts with BT.601 only. */
+    /* Blending comes first, or hidden colours would bleed into the edges. The scaler treats formats of few bits as palettes, which it converts to YUV with BT.601 only. */
     if ((format->flags & AV_PIX_FMT_FLAG_ALPHA) != 0 || format->comp[0].depth < 4) {
-        ADD(chain, "scale=in_color_matrix=%s,format=%s,premultiply=inplace=1",
-            matrix->name == NULL ? bt709->name : matrix->name,
-            (format->flags & AV_PIX_FMT_FLAG_PAL) != 0 ? "rgba,scale,format=gbrap" : "gbrap");
+        add_blending_onto_black(chain, frame, matrix);
         matrix = bt709;
+        is_full_range_yuv = false;
     }
     /* Equal matrices leave YUV unchanged: the scaler would convert it slowly, through RGB. */
     ADD(chain,
         "scale=%d:%d:flags=bicubic:in_color_matrix=bt709:out_color_matrix=bt709:out_range=tv%s",
-        size.width, size.height,
-        is_yuv(frame) && (format->flags & AV_PIX_FMT_FLAG_ALPHA) == 0 &&
-                frame->color_range == AVCOL_RANGE_JPEG
-            ? ":in_range=pc"
-            : "");
+        size.width, size.height, is_full_range_yuv ? ":in_range=pc" : "");
     if (yk_is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR ||
         wide_primaries_of(frame) != NULL || matrix->name == NULL) {
         add_colour_mapping(chain, frame, matrix);
@@ -228,7 +233,7 @@ bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame 
 int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, int frame_rate)
 {
     return yk_filter_send(deinterlacer,
-                          frame_rate > INTERLACED_RATE_MAX ? "bwdif=send_field:deint=interlaced"
-                                                           : "bwdif=send_frame:deint=interlaced",
+                          frame_rate > INTERLACED_RATE_MAX ? "yadif=send_field:deint=interlaced"
+                                                           : "yadif=send_frame:deint=interlaced",
                           frame);
 }

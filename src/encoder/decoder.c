@@ -118,7 +118,8 @@ static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_deco
     context->max_pixels = INT64_C(1000000) * (mode == YK_DECODE_IMAGE ? YK_IMAGE_MEGAPIXELS_MAX
                                                                       : YK_VIDEO_MEGAPIXELS_MAX);
     if (mode == YK_DECODE_IMAGE) {
-        context->err_recognition = AV_EF_EXPLODE; /* or half a JPEG file yields half an image */
+        /* Half a JPEG file would yield half an image. Other decoders would reject valid files. */
+        context->err_recognition = codec->id == AV_CODEC_ID_MJPEG ? AV_EF_EXPLODE : 0;
     } else if (codec->type == AVMEDIA_TYPE_VIDEO) {
         context->thread_count = FFMIN(av_cpu_count(), THREADS_MAX);
         context->thread_type = FF_THREAD_SLICE | (mode == YK_DECODE_FILE ? FF_THREAD_FRAME : 0);

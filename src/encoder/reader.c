@@ -148,6 +148,7 @@ static int accept_frame(struct yk_reader *reader, AVFrame *frame)
     }
     reader->end = is_cover_art(reader->stream) ? 0 : end;
     reader->errors = 0;
+    reader->has_frames = true;
     return reader->orientation == 0 ? 0 : yk_image_orient(frame, reader->orientation);
 }
 
@@ -164,7 +165,7 @@ int yk_reader_read(struct yk_reader *reader, AVFrame *frame)
         }
         if (result == AVERROR_EOF) {
             reader->end = FFMAX(reader->end, declared_end(reader));
-            return result;
+            return reader->has_frames ? result : AVERROR_INVALIDDATA;
         }
         reader->errors += result != AVERROR(EAGAIN);
         result = feed_decoder(reader);
