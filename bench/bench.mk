@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-frames bench-processes bench-page bench-compare
+.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-compare
 
 bench: bench-frames bench-processes ## measure, beside limits and neighbours [ROUNDS=15 QUICK=1]
 
@@ -22,6 +22,10 @@ bench-page: ## measure control's page with 400 screens in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/page
+
+bench-sources: encoder ## measure the CPU time of a large photo beside a small one
+	$(Q)tools/deps screen-test
+	$(Q)BUILD=$(BUILD) bench/sources
 
 bench-network: encoder ## measure the CPU time of copied RTSP, SRT and HLS sources beside ffmpeg
 	$(Q)tools/deps screen-test
