@@ -9,6 +9,7 @@
 #include "encoder/convert.h"
 
 #define KEYFRAME_PERIOD_S 5 /* unless one is requested */
+#define QUANTIZER_MIN 12    /* below it, x264 keeps refining a still image with no visible gain */
 
 struct yk_output {
     pthread_mutex_t lock;
@@ -95,6 +96,7 @@ static int open_encoder(struct yk_output *output)
     encoder->time_base = AV_TIME_BASE_Q;
     encoder->gop_size = KEYFRAME_PERIOD_S * format->frame_rate;
     encoder->max_b_frames = 0;
+    encoder->qmin = QUANTIZER_MIN;
     /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
     encoder->bit_rate = encoder->rc_max_rate = format->kbits_per_s * INT64_C(1000);
     encoder->rc_buffer_size = format->kbits_per_s * 1000 / 4;
