@@ -265,7 +265,7 @@ int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us)
     return time;
 }
 
-bool yk_clip_take_video(struct yk_clip *clip, AVFrame *frame)
+bool yk_clip_next_video(struct yk_clip *clip, AVFrame *frame)
 {
     int result = clip->is_converted ? 0 : convert(clip);
 
@@ -276,7 +276,7 @@ bool yk_clip_take_video(struct yk_clip *clip, AVFrame *frame)
     return has_data(frame);
 }
 
-bool yk_clip_take_audio(struct yk_clip *clip, int64_t time, AVFrame *frame)
+bool yk_clip_next_audio(struct yk_clip *clip, int64_t time, AVFrame *frame)
 {
     if (!peek(clip, &clip->audio) || clip->audio.next->pts >= time) {
         return false;

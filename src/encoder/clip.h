@@ -28,6 +28,6 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
 /* Decodes video up to `time`, for at most `budget_us`. Returns the time that it reached. */
 int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us);
 /* Moves the converted frame for that time to `frame`. False if it is still the previous one. */
-bool yk_clip_take_video(struct yk_clip *clip, AVFrame *frame);
+bool yk_clip_next_video(struct yk_clip *clip, AVFrame *frame);
 /* Moves the next audio frame to `frame`. False unless it starts before `time`. */
-bool yk_clip_take_audio(struct yk_clip *clip, int64_t time, AVFrame *frame);
+bool yk_clip_next_audio(struct yk_clip *clip, int64_t time, AVFrame *frame);

@@ -119,7 +119,7 @@ static int switch_if_due(struct player *player, int64_t time)
     if (!player->state.is_outdated && (player->is_rejected || time + player->period / 2 < end)) {
         return 0;
     }
-    next = yk_playlist_take(player->playlist);
+    next = yk_playlist_next(player->playlist);
     if (next == NULL) {
         return 0;
     }
@@ -152,7 +152,7 @@ static int send_audio(struct player *player, int64_t until)
     AVFrame *frame = player->frame;
     int result = 0;
 
-    while (result >= 0 && yk_clip_take_audio(player->clip, until - player->audio_start, frame)) {
+    while (result >= 0 && yk_clip_next_audio(player->clip, until - player->audio_start, frame)) {
         frame->pts += player->audio_start;
         result = yk_output_audio(player->source->output, frame);
     }
@@ -173,7 +173,7 @@ static int play_tick(struct player *player)
         (result = send_audio(player, time + player->period / 2)) < 0) {
         return result;
     }
-    is_new = yk_clip_take_video(player->clip, player->frame);
+    is_new = yk_clip_next_video(player->clip, player->frame);
     player->frame->pts = time;
     yk_sleep_until(time);
     return is_new ? yk_output_video(output, player->frame) : yk_output_repeat(output, time);
@@ -214,7 +214,7 @@ static int play(struct player *player)
     int result;
 
     while (has_something_to_play(player) &&
-           (player->clip = yk_playlist_take(player->playlist)) == NULL) {
+           (player->clip = yk_playlist_next(player->playlist)) == NULL) {
         av_usleep(FIRST_CLIP_POLL_US);
     }
     if (player->clip == NULL) {

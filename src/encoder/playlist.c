@@ -317,7 +317,7 @@ void yk_playlist_state(struct yk_playlist *playlist, struct yk_playlist_state *s
     pthread_mutex_unlock(&playlist->lock);
 }
 
-struct yk_clip *yk_playlist_take(struct yk_playlist *playlist)
+struct yk_clip *yk_playlist_next(struct yk_playlist *playlist)
 {
     struct yk_clip *clip;
 

@@ -19,7 +19,7 @@ struct yk_playlist *yk_playlist_start(const struct yk_broker *broker,
                                       const struct yk_encoder_settings *settings);
 void yk_playlist_state(struct yk_playlist *playlist, struct yk_playlist_state *state);
 /* The next clip, which the caller closes. NULL if it is not open yet, or is the same still image. */
-struct yk_clip *yk_playlist_take(struct yk_playlist *playlist);
+struct yk_clip *yk_playlist_next(struct yk_playlist *playlist);
 /* Reports that the clip taken last failed during playback. */
 void yk_playlist_reject(struct yk_playlist *playlist, const struct yk_failure *failure);
 /* Reports that the clip taken last is no longer shown. */

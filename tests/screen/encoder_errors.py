@@ -74,7 +74,8 @@ def test_the_advice_without_landlock_fits_the_cause(lab):
     host = lab.host("enc")
     for error, advice in (("ENOSYS", "CONFIG_SECURITY_LANDLOCK"), ("EOPNOTSUPP", '"lsm="'), ("EPERM", "system calls")):
         encoder = host.spawn(error, [
-            "strace", "-o", "/dev/null", "-e", f"inject=landlock_create_ruleset:error={error}",
+            "strace", "-D", "-o", "/dev/null", "-e", f"inject=landlock_create_ruleset:error={error}",
             BUILD / "yoke-encoder", f"file:{lab.dir}/missing", RED, PORT, host.address, "160x90", 10, 200])
         encoder.wait_log("No such file")
+        encoder.kill()
         case.true(advice in encoder.log(), f"{error}: {encoder.log()}")
