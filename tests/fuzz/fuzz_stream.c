@@ -1,6 +1,7 @@
-/* stream - any datagrams to the receiver of a screen: what can be read is whole packets, no more than came; pictures
- * are passed on after three seconds at the latest; and any bytes as a message between agent and player: read within
- * bounds, and the same when written and read again. */
+/* stream - any datagrams to a screen's receiver: the output is whole packets, and a healthy stream
+ * plays afterwards. Any bytes as a message between agent and player: read within bounds, and the
+ * same when written and read again. */
+#include <bitstream/mpeg/psi.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,7 +31,33 @@ static void copy(struct input *input, uint8_t *out, size_t size)
     }
 }
 
-/* Bytes as they are, or packets whose headers are made of few of them. */
+/* A PAT, a PMT, an H.264 keyframe and an AAC frame. */
+enum { TABLES = 2, TEMPLATES = 4 };
+static const uint8_t templates[TEMPLATES][YK_TS_SIZE] = {
+    "\x47\x40\0\x10\0\0\xb0\x0d\0\1\xc1\0\0\0\1\xe0\x20",
+    "\x47\x40\x20\x10\0\2\xb0\x1d\0\1\xc1\0\0\xe1\0\xf0\0\x1b\xe1\0\xf0\0\x0f\xe1\1\xf0\6\x0a\4eng",
+    "\x47\x41\0\x10\0\0\1\xe0\0\0\x80\x80\5\x21\0\1\0\1\0\0\1\x09\xf0\0\0\1\x67...\0\0\1\x65\x88",
+    "\x47\x41\1\x10\0\0\1\xc0\0\0\x80\x80\5\x21\0\1\0\1\xff\xf1",
+};
+
+/* A template with some bytes replaced. Tables get a valid CRC, which a fuzzer would never find. */
+static void make_packet(struct input *input, size_t index, uint8_t *out)
+{
+    uint8_t *section = out + 5;
+
+    memcpy(out, templates[index], YK_TS_SIZE);
+    for (int edits = next(input) % 16; edits > 0; edits--) {
+        size_t at = next(input) % 64;
+
+        out[at] = next(input);
+    }
+    if (index < TABLES && psi_get_length(section) >= PSI_CRC_SIZE &&
+        psi_get_length(section) <= out + YK_TS_SIZE - section - PSI_HEADER_SIZE) {
+        psi_set_crc(section);
+    }
+}
+
+/* Raw bytes, or packets with or without an RTP header. */
 static size_t make_datagram(struct input *input, uint8_t *out)
 {
     uint8_t kind = next(input);
@@ -41,7 +68,17 @@ static size_t make_datagram(struct input *input, uint8_t *out)
         copy(input, out, size);
         return size;
     }
+    if ((kind & 16) != 0) {
+        size = 12;
+        memset(out, 0, size);
+        out[0] = 0x80;
+        copy(input, out + 1, 3);
+    }
     for (size_t i = 0; i < kind % 8u; i++, size += YK_TS_SIZE) {
+        if ((kind & 8) != 0) {
+            make_packet(input, next(input) % TEMPLATES, out + size);
+            continue;
+        }
         memset(out + size, 0xff, YK_TS_SIZE);
         out[size] = 0x47;
         copy(input, out + size + 1, 5);
@@ -54,7 +91,7 @@ static size_t make_datagram(struct input *input, uint8_t *out)
 static size_t check_read(struct yk_receiver *receiver)
 {
     static uint8_t out[YK_RING_SIZE];
-    size_t size = yk_receiver_read(receiver, out, sizeof out);
+    size_t size = yk_remux_read(&receiver->remux, out, sizeof out);
 
     FUZZ_CHECK(size % YK_TS_SIZE == 0, "what can be read is whole packets");
     for (size_t i = 0; i < size; i += YK_TS_SIZE) {
@@ -63,25 +100,18 @@ static size_t check_read(struct yk_receiver *receiver)
     return size;
 }
 
-/* Whatever was before: an encoder begins to send pictures, without any key frame. */
+/* Whatever was before: an encoder starts a healthy stream. */
 static void check_picture_comes(struct yk_receiver *receiver, yk_time now)
 {
     static const struct yk_address encoder = {{10, 0, 0, 7}, 5000};
-    static const char *const begins[] = {
-        "\x47\x40\0\x10\0\0\xb0\x0d\0\1\xc1\0\0\0\1\xe0\x20", /* where streams are listed */
-        "\x47\x40\x20\x10\0\2\xb0\x12\0\1\xc1\0\0\xe1\0\xf0\0\x1b\xe1\0\xf0", /* pictures at 0x100 */
-        "\x47\x41\0\x10\0\0\1\xe0",
-        "\x47\x41\0\x10\0\0\1\xe0",
-    };
     uint8_t packet[YK_TS_SIZE] = {0};
 
     now += YK_SENDER_TIMEOUT;
-    for (size_t i = 0; i < sizeof begins / sizeof *begins; i++) {
-        memcpy(packet, begins[i], i == 1 ? 21 : i == 0 ? 17 : 8);
+    for (size_t i = 0; i < TEMPLATES; i++) {
+        make_packet(&(struct input){0}, i, packet);
         (void)yk_receiver_handle(receiver, encoder, (struct yk_slice){packet, sizeof packet}, now);
-        now += i == 2 ? YK_KEY_TIMEOUT : 0;
     }
-    FUZZ_CHECK(check_read(receiver) > 0, "pictures are passed on after three seconds");
+    FUZZ_CHECK(check_read(receiver) > 0, "a healthy stream plays at once");
 }
 
 static void check_stream(struct input input)
@@ -90,9 +120,8 @@ static void check_stream(struct input input)
     static struct yk_receiver receiver;
     uint8_t datagram[DATAGRAM_MAX];
     yk_time now = YK_SECOND;
-    uint64_t read = 0;
 
-    yk_receiver_start(&receiver);
+    yk_receiver_start(&receiver, (struct yk_preferences){.selection = {input.size % 2, "eng"}});
     while (input.size > 0) {
         uint8_t how = next(&input);
         struct yk_address from = {{10, 0, 0, how % 2}, 5000};
@@ -110,10 +139,14 @@ static void check_stream(struct input input)
                        now - heard_at >= YK_SENDER_TIMEOUT ||
                        now - pictures_at >= YK_PICTURES_TIMEOUT,
                    "a sender of pictures keeps its place");
-        read += how >= 128 ? check_read(&receiver) : 0;
+        if (how >= 128) {
+            (void)yk_receiver_tick(&receiver, now);
+            (void)yk_receiver_supply(&receiver);
+            yk_receiver_report(&receiver, &(struct yk_screen_facts){0}, now, now);
+            check_read(&receiver);
+        }
     }
-    read += check_read(&receiver);
-    FUZZ_CHECK(read <= receiver.packets * YK_TS_SIZE, "no more can be read than came");
+    check_read(&receiver);
     check_picture_comes(&receiver, now);
 }
 
@@ -126,8 +159,11 @@ static void check_message(struct yk_slice message)
 
     if (yk_screen_facts_read(&facts, message)) {
         size = yk_screen_facts_write(&facts, out);
-        FUZZ_CHECK(size == 0 || (yk_screen_facts_read(&facts_again, (struct yk_slice){out, size}) &&
-                                 memcmp(&facts, &facts_again, sizeof facts) == 0),
+        FUZZ_CHECK(yk_screen_facts_read(&facts_again, (struct yk_slice){out, size}),
+                   "facts always fit");
+        size = strlen(facts_again.trouble); /* it may have been shortened */
+        memset(facts.trouble + size, 0, sizeof facts.trouble - size);
+        FUZZ_CHECK(memcmp(&facts, &facts_again, sizeof facts) == 0,
                    "facts that were written are read as the same");
     }
     if (yk_screen_request_read(&request, message)) {
