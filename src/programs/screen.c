@@ -68,7 +68,7 @@ static bool read_config(struct config *config, const char *path, struct yk_refus
 
     if (!yk_file_read(path, true, text, sizeof text, &size, &facts, cause)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %s; give --config a copy that this user may read, named ID.json; "
+                         "%s: %s; pass --config a copy readable by this user, named ID.json; "
                          "\"{}\" is enough",
                          path, cause);
     }
@@ -78,8 +78,10 @@ static bool read_config(struct config *config, const char *path, struct yk_refus
                        : json_is_object(document) && yk_config_id_of(path, &config->node);
     read_config_of_screen(config, json_object_get(document, "driver"));
     json_decref(document);
-    return ok || yk_refuse(why, YK_EXIT_CONFIG,
-                           "%s: has no node.id; see what yoke agent --check says of it", path);
+    return ok ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: node.id is missing or invalid; check the file with yoke agent --check",
+                     path);
 }
 
 static int run_player(const struct yk_options *options, const struct config *config)
@@ -117,18 +119,19 @@ static int run(const struct yk_options *options)
     static struct config config;
 
     if (options->check && geteuid() == 0) {
-        yk_refuse(&why, YK_EXIT_UNSAFE,
-                  "--check: root may use what the player may not; run: runuser -u yoke-screen -- "
-                  "env DISPLAY=:0 yoke screen --check");
+        yk_refuse(
+            &why, YK_EXIT_UNSAFE,
+            "--check: must run as the player's user, not as root; run: runuser -u yoke-screen -- "
+            "env DISPLAY=:0 yoke screen --check");
     } else if (options->check) {
         return run_player(options, &config);
     } else if (options->config == NULL) {
         yk_refuse(&why, YK_EXIT_USAGE,
-                  "--config: missing; give the agent's configuration file, --config FILE");
+                  "--config: missing; specify the agent's configuration with --config FILE");
     } else if (geteuid() == 0) {
         yk_refuse(&why, YK_EXIT_UNSAFE,
-                  "screen: does not run as root, for it reads what anybody on the network may "
-                  "send; start yoke-screen@NAME.service, or run it as the user of the desktop");
+                  "screen: refusing to run as root because it decodes untrusted network data; "
+                  "start yoke-screen@NAME.service, or run it as the desktop user");
     } else if (read_config(&config, options->config, &why)) {
         return player_socket >= 0 ? run_player(options, &config) : run_parent(&config.node);
     }

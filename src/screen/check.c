@@ -105,9 +105,9 @@ static void print_decoder(struct yk_picture *picture)
     } else if (hardware[0] != '\0' && strcmp(hardware, "no") != 0) {
         printf("decoder: %s\n", hardware);
     } else if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, picture->software_cause)) {
-        printf("decoder: the processor; %s\n", problem);
+        printf("decoder: software; %s\n", problem);
     } else {
-        printf("decoder: the processor; hardware decoding is disabled with --mpv hwdec=no\n");
+        printf("decoder: software; hardware decoding is disabled with --mpv hwdec=no\n");
     }
 }
 
@@ -120,7 +120,7 @@ static void print_output(mpv_handle *mpv)
 
     printf("output: %s, %sx%s, %s%s\n", read_property(mpv, "current-vo", output),
            read_property(mpv, "osd-width", width), read_property(mpv, "osd-height", height),
-           has_server ? "X server " : "the graphics card itself", has_server ? display : "");
+           has_server ? "X server " : "DRM/KMS", has_server ? display : "");
 }
 
 void yk_screen_check(struct yk_picture *picture)

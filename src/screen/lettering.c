@@ -9,6 +9,7 @@
 #define HEIGHT 720
 #define WIDTH_SHARE 0.88
 #define READABLE 32 /* letters of this size can be read from 10 m on a screen of 50 inches */
+#define ONE_LINE_MIN 42
 #define SMALL_PRINT 24
 #define SMALLEST 8
 #define NARROWEST 200 /* percent of the letters' size */
@@ -178,6 +179,12 @@ static void write_headline(char *out, const char *text, double aspect, bool is_l
     const struct limits *most = is_large ? &large : &usual;
     unsigned size = most->size;
 
+    /* A message stays on one line if slightly smaller type allows it. */
+    for (unsigned smaller = size; !is_large && smaller >= ONE_LINE_MIN; smaller -= 2) {
+        if (fits(out, text, aspect, smaller, smaller, false)) {
+            return;
+        }
+    }
     while (size >= READABLE && !fits(out, text, aspect, size, most->height, false)) {
         size -= size / 16;
     }

@@ -68,7 +68,7 @@ static void print_error(const char *text)
     }
     yk_escape(escaped, sizeof escaped, text, strlen(text));
     fprintf(stderr, "yoke screen: %s%s\n", escaped,
-            ++lines < LINES_A_MINUTE ? "" : " (more is left out for up to a minute)");
+            ++lines < LINES_A_MINUTE ? "" : " (further messages suppressed for up to a minute)");
 }
 
 static void close_if_open(int *descriptor)
@@ -178,14 +178,14 @@ static int end_player(struct parent *parent, bool hangs)
     waitpid(parent->pid, &status, 0);
     close_if_open(&parent->player);
     if (hangs) {
-        snprintf(facts.trouble, sizeof facts.trouble, "player: hangs; it is started again");
+        snprintf(facts.trouble, sizeof facts.trouble, "player: not responding; restarting");
     } else if (WIFSIGNALED(status)) {
-        snprintf(facts.trouble, sizeof facts.trouble,
-                 "player: ended by signal %d; it is started again", WTERMSIG(status));
+        snprintf(facts.trouble, sizeof facts.trouble, "player: killed by signal %d; restarting",
+                 WTERMSIG(status));
     } else if (WEXITSTATUS(status) < YK_EXIT_USAGE) {
         /* From a library, when the X server is gone. */
-        snprintf(facts.trouble, sizeof facts.trouble,
-                 "player: ended with status %d; it is started again", WEXITSTATUS(status));
+        snprintf(facts.trouble, sizeof facts.trouble, "player: exited with status %d; restarting",
+                 WEXITSTATUS(status));
     } else {
         /* The player has reported why. */
         memcpy(facts.trouble, parent->trouble, sizeof facts.trouble);
@@ -226,7 +226,7 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
 
     if (!yk_screen_request_read(&request, message) ||
         (request.order == YK_SCREEN_PLAY) != (stream >= 0)) {
-        print_error("agent: sent an invalid order; install yoke and yoke-screen of one version");
+        print_error("agent: invalid request; install matching versions of yoke and yoke-screen");
         close_if_open(&stream);
         return;
     }
@@ -283,10 +283,11 @@ static void greet_agent(struct parent *parent)
     getsockopt(parent->agent, SOL_SOCKET, SO_PEERCRED, &peer, &size);
     agents = getpwnam(AGENT_USER);
     if (peer.uid != 0 && peer.uid != geteuid() && (agents == NULL || peer.uid != agents->pw_uid)) {
-        snprintf(text, sizeof text,
-                 "agent: user %u may not say what is shown; run it as " AGENT_USER
-                 ", or as the user who runs this",
-                 peer.uid);
+        snprintf(
+            text, sizeof text,
+            "agent: user %u is not allowed to control this screen; run the agent as " AGENT_USER
+            " or as the player's user",
+            peer.uid);
         print_error(text);
         close_if_open(&parent->agent);
     }
@@ -351,11 +352,10 @@ static bool listen_for_agent(struct parent *parent, const struct sockaddr_un *ad
     }
     if (is_taken) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "%s: another player serves it; end the other player of this screen",
-                         address->sun_path);
+                         "%s: already in use; stop this screen's other player", address->sun_path);
     }
     return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: %s; make the folder for this user: "
+                     "%s: %s; create the directory for this user: "
                      "sudo install -d -o \"$USER\" " YK_SCREEN_DIRECTORY,
                      address->sun_path, strerror(errno));
 }

@@ -322,8 +322,8 @@ static int open_logo(int control, const char *path)
     if (path != NULL) {
         yk_refuse(&why, YK_EXIT_USAGE, "logo %.100s: %s", path,
                   logo >= 0
-                      ? "is neither a PNG nor a JPEG image; convert it"
-                      : "cannot be read by this user; put it into /usr/local/share, mode 644");
+                      ? "not a PNG or JPEG image; convert it"
+                      : "not readable by this user; copy it to /usr/local/share with mode 644");
         complain(control, &why);
     }
     return make_plain_logo();

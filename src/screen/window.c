@@ -117,13 +117,13 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
     } while (event->event_id != MPV_EVENT_NONE && !has_given_up(event));
     if (has_server()) {
         return yk_refuse(why, YK_EXIT_UNANSWERED,
-                         "X server \"%.40s\": accepts this user, but no video output works; try "
+                         "X server \"%.40s\": connected, but no video output works; try "
                          "--mpv vo=x11; see mpv(1)",
                          getenv("DISPLAY"));
     }
     return yk_refuse(why, YK_EXIT_UNANSWERED,
-                     "no X server is named, and no graphics card has a screen for this user; write "
-                     "DISPLAY=:0 into /etc/default/yoke-screen, and restart the service");
+                     "DISPLAY is not set and no DRM output is available to this user; set "
+                     "DISPLAY=:0 in /etc/default/yoke-screen and restart the service");
 }
 
 /* `output` is for the option "vo"; NULL: as in our options. */
@@ -151,7 +151,7 @@ static mpv_handle *open_window(const char *output, const char *const *options, s
         is_open = mpv_initialize(mpv) >= 0
                       ? wait_for_window(mpv, why)
                       : yk_refuse(why, YK_EXIT_INTERNAL,
-                                  "player: mpv does not start; try \"mpv --idle\"");
+                                  "player: failed to initialize mpv; try \"mpv --idle\"");
     }
     if (!is_open && mpv != NULL) {
         mpv_terminate_destroy(mpv);
@@ -202,8 +202,8 @@ static mpv_handle *open_on_server(const char *const *options, size_t count, bool
         xcb_disconnect(server);
     } else if (mpv == NULL && why->exit == YK_EXIT_UNANSWERED) {
         yk_refuse(why, YK_EXIT_UNANSWERED,
-                  "X server \"%.40s\": does not run, or does not let this user in; in a "
-                  "terminal of that desktop, run: xhost +si:localuser:yoke-screen",
+                  "X server \"%.40s\": not running, or access denied; in a "
+                  "terminal on that desktop, run: xhost +si:localuser:yoke-screen",
                   getenv("DISPLAY"));
     }
     return mpv;

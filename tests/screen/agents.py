@@ -39,7 +39,7 @@ def test_active_means_a_picture_and_no_switch_or_restart_is_black(lab):
         case.pair(decoder, ID, colour)
         active = time.monotonic()  # when mpv has the picture; the server draws it a moment later
         case.within(screen.eye.wait(colour) - active, 0.25, "from active to the picture")
-    decoder.wait_status("says what is seen", lambda s: "h264 picture of 320x180 seen" in told(s))
+    decoder.wait_status("says what is seen", lambda s: "playing h264 video at 320x180" in told(s))
     case.exits(decoder.yoke("why", ID), 0, "a picture that comes is whole")
     decoder.stop()
     decoder.start()
@@ -82,7 +82,7 @@ def test_a_decoder_without_a_picture_is_pending_and_says_why(lab):
     source.start()
     decoder.wait_state("active")
     case.pair(decoder, ID, "blue", wait="applied")  # nobody sends to its group
-    wait_pending("no datagram of the stream has come yet")
+    wait_pending("no stream received yet")
     case.pair(decoder, ID, "red")
     screen.process.kill()
     wait_pending("start yoke screen (under systemd: systemctl restart yoke-screen@screen-1)")

@@ -152,7 +152,7 @@ def test_a_v4l2_decoder_is_tried_and_its_failure_leaves_the_picture(lab):
     add_device(screen, "video10", 0o666)
     case.true("v4l2" not in effective(screen, "hwdec"), "V4L2 is not tried for a video device that is no decoder")
     screen.env = {"LD_PRELOAD": shutil.copy(library, screen.folder)}
-    expect(check(screen, *VERBOSE), "Trying hardware decoding via h264_v4l2m2m", "decoder: the processor")
+    expect(check(screen, *VERBOSE), "Trying hardware decoding via h264_v4l2m2m", "decoder: software")
     Screen.start(screen)
     facts = show_red(screen)
     case.equal((facts["decoder"], facts["decoding"]), ("software", "failed"), "decoding")

@@ -24,7 +24,7 @@ def test_a_player_that_dies_or_hangs_is_back_within_a_second_or_so(lab):
         time.sleep(1)  # one that dies at once is started once a second
         start = time.monotonic()
         os.kill(screen.player(), name)
-        screen.wait_fact("the agent is told", lambda facts: "started again" in facts["trouble"])
+        screen.wait_fact("the agent is told", lambda facts: "restarting" in facts["trouble"])
         wait_for("the window is gone", lambda: screen.eye.now() != "red")
         seen = screen.eye.wait("red")
         case.within(seen - start, 2.5, f"{name.name}: until there is a picture again")
@@ -96,57 +96,22 @@ def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
     case.equal(screen.eye.seen_since(start), ["red"], "what was seen")
 
 
-def checksum(table):
-    """CRC-32 as transport streams have it."""
-    value = 0xffffffff
-    for bit in (byte >> shift & 1 for byte in table for shift in range(7, -1, -1)):
-        value = (value << 1 ^ (0x04c11db7 if value >> 31 != bit else 0)) & 0xffffffff
-    return value.to_bytes(4, "big")
-
-
-def list_sound_as_pictures(film):
-    """Its list has the sound's place twice: as sound, which a demuxer takes, and as pictures."""
-    stream = bytearray(film.read_bytes())
-    for packet in range(0, len(stream), 188):
-        if stream[packet + 1:packet + 3] == b"\x50\x00":
-            table = packet + 5
-            end = table + 3 + stream[table + 2] - 4
-            first = table + 12 + stream[table + 11]
-            second = first + 5 + stream[first + 4]
-            stream[first], stream[second] = stream[second], stream[first]
-            stream[first + 1:first + 3] = stream[second + 1:second + 3]
-            stream[end:end + 4] = checksum(stream[table:end])
-    return bytes(stream)
-
-
-def play_sound(lab, screen):
-    """Orders a stream of sound alone, and sends it."""
-    stream = list_sound_as_pictures(make_picture(lab.dir / "red.ts", "red"))
-    with lab.host(f"source{len(lab.hosts)}").entered():
-        sender = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-    screen.play(RED)
-    screen.wait_fact("it waits for the stream", lambda facts: facts["generation"] == screen.generation and not facts["trouble"])
-    for at in range(0, len(stream), 1316):
-        sender.sendto(stream[at:at + 1316], (RED, PORT))
-        time.sleep(0.01)  # as much at once as a socket holds
-
-
 def test_a_stream_that_cannot_be_played_is_logged_once(lab):
     """It is tried again and again."""
-    need_everything()
-    screen = Screen(lab, options=["audio=no"])
+    screen = Screen(lab, options=["audio=no", "vid=2"])
+    Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
     words = "No video or audio streams selected"
     for generation in (1, 2, 3):
-        play_sound(lab, screen)
+        screen.play(RED)
         wait_for("the trouble is reported", lambda number=generation: any(
             facts["generation"] == number and words in facts["trouble"] for facts in screen.facts))
     case.equal(screen.process.log().count(words), 1, "lines")
 
 
 def test_sound_alone_is_no_picture(lab):
-    need_everything()
-    screen = Screen(lab, options=["ao=null"])  # without an output, mpv would not play it at all
-    play_sound(lab, screen)
+    screen = Screen(lab, options=["ao=null", "vid=2"])  # there is no such video track
+    Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
+    screen.play(RED)
     found = screen.wait_fact("it is played", lambda facts: facts["delay_ms"] > 0 or facts["still_ms"] > 3000)
     case.equal((found["width"], found["picture_ms"]), (0, 0), "width, and time of the first picture")
 
@@ -233,24 +198,24 @@ def test_a_screen_that_comes_back_is_used_again(lab):
     screen.eye.wait("red")
     screen.server.kill()
     screen.server.wait()
-    screen.wait_fact("it is reported", lambda facts: "does not run, or does not let this user in" in facts["trouble"])
+    screen.wait_fact("it is reported", lambda facts: "not running, or access denied" in facts["trouble"])
     screen.start_server(screen.display)
     screen.wait_fact("there is a picture again", lambda facts: facts["picture_ms"] > 0 and facts["still_ms"] < 1000)
 
 
 def test_a_player_without_a_display_says_what_to_set(lab):
     screen = Screen(lab, {"DISPLAY": ""}, has_agent=True)
-    screen.process.wait_log("write DISPLAY=:0 into /etc/default/yoke-screen")
+    screen.process.wait_log("set DISPLAY=:0 in /etc/default/yoke-screen")
 
 
 def test_a_check_says_what_is_used(lab):
     screen = Screen(lab)
     sound, decoder, output = screen.check().stdout.splitlines()
     case.true(sound.startswith('sound: none: "auto" cannot be opened'), sound)
-    case.true(decoder.startswith("decoder: the processor"), decoder)
+    case.true(decoder.startswith("decoder: software"), decoder)
     case.equal(output, f"output: {screen.fact()['output']}, {WIDTH}x{HEIGHT}, X server {screen.display}", "output")
     done = screen.check(display=":4711")
-    case.equal((done.returncode, "does not run, or does not let this user in" in done.stderr), (69, True), done.stderr)
+    case.equal((done.returncode, "not running, or access denied" in done.stderr), (69, True), done.stderr)
 
 
 def test_a_second_player_and_a_missing_folder_are_told_apart(lab):
@@ -262,9 +227,9 @@ def test_a_second_player_and_a_missing_folder_are_told_apart(lab):
         done = screen.host.call(["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", screen.program, "--config", screen.config])
         case.equal((done.returncode, words in done.stderr), (73, True), f"{words}: {done.stderr}")
 
-    expect_refusal("end the other player of this screen")
+    expect_refusal("stop this screen's other player")
     folder.rename(aside)
-    expect_refusal("make the folder for this user")
+    expect_refusal("create the directory for this user")
     aside.rename(folder)
 
 

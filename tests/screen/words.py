@@ -43,7 +43,7 @@ def test_a_screen_without_a_source_shows_its_logo(lab):
     screen.process.kill()
     logo.write_text("a list of logos")
     screen.start()
-    screen.process.wait_log("is neither a PNG nor a JPEG image")
+    screen.process.wait_log("not a PNG or JPEG image")
     screen.eye.wait("plain")
 
 

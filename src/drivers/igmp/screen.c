@@ -221,13 +221,15 @@ static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *fault
     return true;
 }
 
+/* COMPATIBILITY: control servers up to 9424c83 match "of its packets are lost" here, and the
+ * prefixes "no player at " and "screen: " below. */
 static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
     yk_faults faults = 0;
     int used = facts->width == 0
-                   ? snprintf(text, YK_REFUSAL_MAX, "picture seen")
-                   : snprintf(text, YK_REFUSAL_MAX, "%s picture of %ux%u seen", facts->codec,
+                   ? snprintf(text, YK_REFUSAL_MAX, "playing video")
+                   : snprintf(text, YK_REFUSAL_MAX, "playing %s video at %ux%u", facts->codec,
                               (unsigned)facts->width, (unsigned)facts->height);
 
     if (screen->lost_percent > 0) {
@@ -273,18 +275,18 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
     }
     *faults = YK_FAULT_BIT(YK_FAULT_NO_PICTURE);
     if (facts->generation != screen->generation) {
-        why = "the player is about to take the stream";
+        why = "waiting for the player to open the stream";
     } else if (facts->silent_ms >= SILENT_MS) {
         *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
         why = yk_igmp_nothing_arrives;
     } else if (facts->picture_ms == 0) {
         *faults = YK_FAULT_BIT(facts->datagrams == 0 ? YK_FAULT_NO_STREAM : YK_FAULT_NO_PICTURE);
-        why = facts->datagrams == 0   ? "no datagram of the stream has come yet"
-              : facts->waiting_ms > 0 ? "the stream comes, but no key frame yet"
-                                      : "the stream comes, but no picture yet";
+        why = facts->datagrams == 0   ? "no stream received yet"
+              : facts->waiting_ms > 0 ? "receiving the stream, waiting for a keyframe"
+                                      : "receiving the stream, no frame decoded yet";
     } else if (facts->still_ms >= STILL_MS) {
         *faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
-        why = "the stream comes, but the picture stands still; restart the encoder";
+        why = "receiving the stream, but the video is frozen; restart the source";
     }
     if (why != NULL) {
         snprintf(text, YK_REFUSAL_MAX, "%s", why);

@@ -39,6 +39,15 @@ START_TEST(a_short_text_has_letters_of_a_twelfth_of_the_height)
 }
 END_TEST
 
+START_TEST(a_message_shrinks_to_stay_on_one_line)
+{
+    const char *text = "Main entrance signage player: Empty stream";
+
+    ck_assert_str_eq(lines_of(text, WIDE, false), text);
+    ck_assert_uint_lt(size_of(), 60);
+}
+END_TEST
+
 START_TEST(a_long_text_is_broken_between_words)
 {
     const char *lines =
@@ -102,6 +111,7 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
+                                  a_message_shrinks_to_stay_on_one_line,
                                   a_long_text_is_broken_between_words,
                                   the_widest_and_longest_name_is_readable,
                                   chinese_may_be_broken_anywhere,
