@@ -105,7 +105,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
  * format; a logo has another. Unless the demuxer is named, mpv 0.40 waits for 8 KiB to probe. */
 static void load(struct yk_picture *picture, const char *url, bool is_stream, yk_time now)
 {
-    mpv_node values[] = {TEXT_NODE("lavf"), TEXT_NODE("mpegts"), TEXT_NODE("no")};
+    mpv_node values[] = {TEXT_NODE("lavf"), TEXT_NODE("mpegts"), TEXT_NODE("nostreams")};
     mpv_node_list options = {.num = is_stream ? 3 : 0,
                              .values = values,
                              .keys = (char *[]){GIVEN("demuxer"), GIVEN("demuxer-lavf-format"),

@@ -46,9 +46,9 @@ static const char *const our_options[] = {
     "profile=low-latency",
     "profile=fast", /* the default scalers of mpv 0.40 are too slow for small graphics chips */
     "demuxer-lavf-analyzeduration=0.1",
-    "demuxer-lavf-probesize=32768",
-    "demuxer-readahead-secs=3", /* a delay can be measured only as far as mpv reads ahead */
-    "rebase-start-time=no",     /* positions are compared with the receiver's timestamps */
+    "demuxer-lavf-probesize=32768", /* YK_REMUX_PROBE_SIZE */
+    "demuxer-readahead-secs=3",     /* a delay can be measured only as far as mpv reads ahead */
+    "rebase-start-time=no",         /* positions are compared with the receiver's timestamps */
     "deinterlace=auto",
     ("vd-lavc-o=max_pixels=" YK_FRAME_PIXELS_MAX),
     "vo=gpu,x11,drm",

@@ -1,11 +1,14 @@
 #include "screen/ts/remux.h"
 
 #include <assert.h>
+#include <bitstream/mpeg/pes.h>
 #include <bitstream/mpeg/psi.h>
 #include <bitstream/mpeg/ts.h>
 
 #define MAP_PID 0x20
-#define LEAD_IN 8 /* null packets; libavformat needs several packets to find their size */
+#define LEAD_IN 8       /* null packets; libavformat needs several packets to find their size */
+#define PRIMER_FRAME 32 /* bytes */
+#define PRIMER_PAYLOAD (4 * PRIMER_FRAME)
 
 _Static_assert(PMT_HEADER_SIZE + DESC05_HEADER_SIZE + PSI_CRC_SIZE +
                        YK_SLOT_END * (PMT_ES_SIZE + DESC05_HEADER_SIZE + YK_TRACK_SETUP_MAX) <=
@@ -85,6 +88,48 @@ static void put_tables(struct yk_remux *remux)
     put_section(remux, section, MAP_PID);
 }
 
+/* LOAS frames that have no configuration, and so decode to nothing. */
+static void put_latm_primer(struct yk_remux *remux)
+{
+    static const uint8_t header[] = {0x56, 0xe0, PRIMER_FRAME - 3};
+    uint8_t packet[YK_TS_SIZE], *pes = packet + TS_HEADER_SIZE;
+
+    memset(packet, 0x80, sizeof packet); /* useSameStreamMux */
+    ts_init(packet);
+    ts_set_unitstart(packet);
+    ts_set_payload(packet);
+    pes_init(pes);
+    pes_set_streamid(pes, PES_STREAM_ID_AUDIO_MPEG);
+    pes_set_length(pes, YK_TS_SIZE - TS_HEADER_SIZE - PES_HEADER_SIZE);
+    pes_set_headerlength(pes, YK_TS_SIZE - TS_HEADER_SIZE - PES_HEADER_SIZE_NOPTS - PRIMER_PAYLOAD);
+    for (size_t at = YK_TS_SIZE - PRIMER_PAYLOAD; at < YK_TS_SIZE; at += PRIMER_FRAME) {
+        memcpy(packet + at, header, sizeof header);
+    }
+    for (unsigned i = 0; i < YK_REMUX_PROBE_SIZE / PRIMER_PAYLOAD; i++) {
+        ts_set_cc(packet, i & 0xf);
+        put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_AUDIO);
+    }
+}
+
+/* libavformat ignores LATM's stream type and recognises it only by probing, which would wait for
+ * real audio and discard the keyframe. mpv probes only if the first YK_REMUX_PROBE_SIZE bytes have
+ * no tables. So for LATM a longer lead-in triggers the probe, and a primer completes it at once. */
+static void put_preamble(struct yk_remux *remux)
+{
+    bool is_latm = remux->tracks[YK_SLOT_AUDIO].codec == YK_CODEC_LATM;
+    unsigned lead_in = is_latm ? YK_REMUX_PROBE_SIZE / YK_TS_SIZE + 1 : LEAD_IN;
+    uint8_t padding[YK_TS_SIZE];
+
+    ts_pad(padding);
+    for (unsigned i = 0; i < lead_in; i++) {
+        put(remux, padding, YK_TS_NULL_PID);
+    }
+    put_tables(remux);
+    if (is_latm) {
+        put_latm_primer(remux);
+    }
+}
+
 static void end_stream(struct yk_remux *remux)
 {
     remux->has_ended |= remux->is_open;
@@ -97,16 +142,10 @@ static void end_stream(struct yk_remux *remux)
 /* Starts a stream with the staged frame. */
 static void start_stream(struct yk_remux *remux)
 {
-    uint8_t padding[YK_TS_SIZE];
-
     end_stream(remux);
     remux->is_open = true;
     memcpy(remux->tracks, remux->selector->tracks, sizeof remux->tracks);
-    ts_pad(padding);
-    for (int i = 0; i < LEAD_IN; i++) {
-        put(remux, padding, YK_TS_NULL_PID);
-    }
-    put_tables(remux);
+    put_preamble(remux);
     for (size_t i = 0; i < remux->staged_count; i++) {
         put(remux, remux->staged[i], YK_REMUX_FIRST_PID + YK_SLOT_VIDEO);
     }

@@ -8,6 +8,7 @@
 
 #define YK_RING_SIZE ((size_t)1 << 22) /* bytes; two seconds of 16 Mbit/s */
 #define YK_KEY_TIMEOUT (3 * YK_SECOND) /* after this, any frame with parameter sets will do */
+#define YK_REMUX_PROBE_SIZE 32768      /* mpv's demuxer-lavf-probesize */
 #define YK_REMUX_FIRST_PID 0x100       /* plus the track's slot */
 #define YK_REMUX_STAGED_MAX 1024       /* packets of a frame before its type is known */
 
