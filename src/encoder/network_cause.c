@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <libavutil/avstring.h>
+#include <libavutil/crc.h>
 #include <srt/srt.h>
 #include <string.h>
 
@@ -53,10 +54,32 @@ static void set_status(int status)
     yk_clues.cause = YK_CAUSE_STATUS;
 }
 
+/* The MP4 demuxer ignores all but the first EXT-X-MAP. Each reload of a live playlist fetches the
+ * map again, possibly with a new token in the query. */
+static void watch_maps(const char *format, va_list arguments)
+{
+    static uint32_t location;
+    static unsigned playlist;
+
+    if (av_strstart(format, "HLS request for url '%s', offset %" PRId64 ", playlist %d", NULL)) {
+        const char *url = va_arg(arguments, const char *);
+        uint32_t offset = (uint32_t)va_arg(arguments, int64_t);
+
+        location = av_crc(av_crc_get_table(AV_CRC_32_IEEE), offset, (const uint8_t *)url,
+                          strcspn(url, "?"));
+        playlist = (unsigned)va_arg(arguments, int);
+    } else if (av_strstart(format, "Downloading an initialization section", NULL) &&
+               playlist < FF_ARRAY_ELEMS(yk_clues.maps)) {
+        yk_clues.has_new_map |= yk_clues.maps[playlist] != 0 && yk_clues.maps[playlist] != location;
+        yk_clues.maps[playlist] = location;
+    }
+}
+
 /* Matches format strings, which a server cannot influence. */
 static void read_libav_log(void *context, int level, const char *format, va_list arguments)
 {
     (void)context;
+    watch_maps(format, arguments);
     if (level > AV_LOG_VERBOSE) {
         return;
     }
@@ -158,6 +181,11 @@ static const struct {
     [YK_CAUSE_SILENT_VIDEO] = {YK_FAULT_NO_VIDEO,
                                "no video arrives on the video track; check the server's input, and "
                                "that the channel is not scrambled"},
+    [YK_CAUSE_SCRAMBLED] = {YK_FAULT_SCRAMBLED,
+                            "the video is scrambled; descramble it at the sender"},
+    [YK_CAUSE_NEW_MAP] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                          "the playlist changes its initialization segment (EXT-X-MAP); use a "
+                          "stream with a single one, or with TS segments"},
     [YK_CAUSE_NO_KEYFRAME] =
         {YK_FAULT_UNSUPPORTED_PAYLOAD,
          "the video has no usable keyframe; set the sender's keyframe interval to 1 or 2 s"},

@@ -33,6 +33,8 @@ enum yk_cause {
     YK_CAUSE_EMPTY,
     YK_CAUSE_NO_VIDEO,
     YK_CAUSE_SILENT_VIDEO,
+    YK_CAUSE_SCRAMBLED,
+    YK_CAUSE_NEW_MAP,
     YK_CAUSE_NO_KEYFRAME,
     YK_CAUSE_UNDECODABLE,
     YK_CAUSE_TOO_LARGE,
@@ -47,6 +49,9 @@ struct yk_clues {
     _Atomic bool is_connecting;        /* a TCP handshake is under way */
     _Atomic bool needs_fallback;       /* to UDP for RTSP, or to HLS for an unrecognized playlist */
     _Atomic bool has_oversized_frames; /* a decoder has rejected them */
+    /* For the reading thread only: */
+    bool has_new_map;   /* an HLS playlist has changed its initialization segment */
+    uint32_t maps[256]; /* a hash of that segment's location, by playlist; 0: none yet */
 };
 
 extern struct yk_clues yk_clues;

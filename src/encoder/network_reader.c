@@ -215,12 +215,23 @@ static bool read_packets(struct reader *reader)
     return connection->queued_frames > 0 && yk_upstream_is_finished(&connection->input);
 }
 
+static bool is_scrambled(const struct connection *connection)
+{
+    const AVStream *video = connection->selection.tracks[YK_TRACK_VIDEO];
+
+    video = video != NULL ? video : yk_select_announced(&connection->selection, YK_TRACK_VIDEO);
+    return video != NULL && connection->input.is_scrambled[(unsigned)video->id % YK_UPSTREAM_PIDS];
+}
+
 /* What the packets say about a connection that has stalled or ended. */
 static enum yk_cause find_cause(const struct connection *connection)
 {
     const AVIOContext *io = connection->input.format->pb;
     bool is_finished = yk_upstream_is_finished(&connection->input);
 
+    if (is_scrambled(connection)) {
+        return YK_CAUSE_SCRAMBLED;
+    }
     if (connection->frames > 0) {
         if (connection->queued_frames == 0 && is_finished) {
             return YK_CAUSE_NO_KEYFRAME;
@@ -236,7 +247,7 @@ static enum yk_cause find_cause(const struct connection *connection)
     if (yk_select_announced(&connection->selection, YK_TRACK_VIDEO) == NULL) {
         return YK_CAUSE_NO_VIDEO;
     }
-    /* A scrambled stream yields bytes but no packets. */
+    /* A damaged stream yields bytes but no packets. */
     return is_finished ||
                    (!connection->input.is_hls && io != NULL && io->pos > BYTES_WITHOUT_VIDEO) ||
                    connection->packets > PACKETS_WITHOUT_VIDEO
@@ -301,6 +312,9 @@ static void *read_forever(void *context)
 
         yk_feed_disconnect(&reader->feed);
         yk_upstream_close(&reader->connection.input);
+        if (yk_clues.has_new_map && reader->connection.input.delivery == YK_DELIVERY_FILE) {
+            start = FFMAX(start, reader->feed.ends_at); /* or looping would hide the fault */
+        }
         pause = start + retry_period(reader, fault) - av_gettime_relative();
         if (fault != YK_FAULT_NONE) {
             yk_queue_fail(reader->feed.queue, &failure, 0);

@@ -81,6 +81,22 @@ static bool is_growing(struct yk_upstream *input, int64_t now)
     return pages - input->resident_pages > GROWTH_MAX / sysconf(_SC_PAGESIZE);
 }
 
+/* The demuxer ignores the scrambling bits, so they are sampled from its input buffer. */
+static void sample_scrambling(struct yk_upstream *input)
+{
+    enum { SIZE = 188, TWO = 2 * SIZE, SYNC = 0x47, HAS_PAYLOAD = 0x10, SCRAMBLED = 0x80 };
+    const AVIOContext *io = input->format->pb;
+
+    for (const uint8_t *at = io->buffer; io->buf_end - at > TWO;) {
+        bool is_packet = at[0] == SYNC && at[SIZE] == SYNC && at[TWO] == SYNC;
+
+        if (is_packet && (at[3] & HAS_PAYLOAD) != 0) {
+            input->is_scrambled[(at[1] << 8 | at[2]) % YK_UPSTREAM_PIDS] = (at[3] & SCRAMBLED) != 0;
+        }
+        at += is_packet ? SIZE : 1;
+    }
+}
+
 static int should_abort(void *context)
 {
     struct yk_upstream *input = context;
@@ -89,6 +105,9 @@ static int should_abort(void *context)
     if (input->aborted != YK_CAUSE_NONE) {
         return true;
     }
+    if (input->is_ts) {
+        sample_scrambling(input);
+    }
     if (!yk_clues.is_connecting) {
         input->connect_by = INT64_MAX;
     } else if (input->connect_by == INT64_MAX) {
@@ -96,6 +115,8 @@ static int should_abort(void *context)
     }
     if (!input->is_connected && yk_upstream_is_listener(input->url)) {
         input->aborted = yk_clues.cause; /* to report a rejected caller */
+    } else if (yk_clues.has_new_map) {
+        input->aborted = YK_CAUSE_NEW_MAP;
     } else if (now > input->connect_by) {
         input->aborted = YK_CAUSE_NO_ANSWER;
     } else if (now > input->deadline) {
@@ -205,6 +226,8 @@ static bool try_open(struct yk_upstream *input, const char *url, bool is_fallbac
     yk_clues.cause = YK_CAUSE_NONE;
     yk_clues.is_connecting = false;
     yk_clues.needs_fallback = false;
+    yk_clues.has_new_map = false;
+    memset(yk_clues.maps, 0, sizeof yk_clues.maps);
     if (input->format != NULL) {
         input->open_url = input->format->io_open;
         input->format->io_open = open_url;
@@ -244,6 +267,7 @@ bool yk_upstream_open(struct yk_upstream *input, const char *url)
     }
     input->is_connected = true;
     input->is_hls = is_format(input, "hls");
+    input->is_ts = is_format(input, "mpegts");
     input->is_untimed = is_format(input, UNTIMED_FORMATS);
     input->lacks_dts = is_format(input, "rtsp,matroska");
     input->delivery = find_delivery(input);
@@ -256,6 +280,7 @@ bool yk_upstream_open(struct yk_upstream *input, const char *url)
 
 void yk_upstream_close(struct yk_upstream *input)
 {
+    input->is_ts = false;
     avformat_close_input(&input->format);
 }
 
@@ -275,6 +300,9 @@ bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
     do {
         input->error = should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
     } while (input->error == AVERROR(EAGAIN));
+    if (yk_clues.has_new_map) {
+        input->aborted = YK_CAUSE_NEW_MAP;
+    }
     if (input->error < 0 || input->aborted != YK_CAUSE_NONE) {
         av_packet_unref(packet);
         return false;

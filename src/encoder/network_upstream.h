@@ -7,6 +7,7 @@
 #include "encoder/network_cause.h"
 
 #define YK_UPSTREAM_START_US 12000000 /* some servers send nothing until their next keyframe */
+#define YK_UPSTREAM_PIDS 8192
 
 enum yk_delivery {
     YK_DELIVERY_REAL_TIME, /* RTSP, SRT and MJPEG: each frame arrives when it is due */
@@ -21,12 +22,13 @@ struct yk_upstream {
     enum yk_delivery delivery;
     bool is_hls;
     bool lacks_dts;
-    int64_t deadline; /* when waiting is aborted; the caller extends it */
-    int64_t read_at;  /* when the last packet was read */
+    int64_t deadline;                    /* when waiting is aborted; the caller extends it */
+    int64_t read_at;                     /* when the last packet was read */
+    bool is_scrambled[YK_UPSTREAM_PIDS]; /* by PID, for plain MPEG-TS */
     /* private */
     enum yk_cause aborted;
     int error, open_error, open_count;
-    bool is_connected, is_untimed;
+    bool is_connected, is_untimed, is_ts;
     int64_t connect_by, measured_at, frame_count;
     long resident_pages; /* shortly after the last packet */
     int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);

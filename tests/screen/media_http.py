@@ -97,6 +97,40 @@ def test_discontinuities_leave_the_timestamps_continuous(lab):
     pids.expect_continuous(0.2)
 
 
+def test_a_new_initialization_segment_is_followed_live_and_reported_on_demand(lab):
+    def entries(first, end):
+        return [line for i in range(first, end) for name in ["ab"[i >= 4]] for line in (f'#EXT-X-MAP:URI="{name}.mp4"', f"{name}{i}.m4s")]
+
+    def serve(request):
+        began.append(time.monotonic())
+        first = min(int(began[-1] - began[0]), 7)
+        request.stream([playlist(entries(first, first + 3), first, is_live=True).encode()])
+
+    began = []
+    host, web = start(lab, {"/live.m3u8": serve})
+    for name, size in {"a": "160x90", "b": "64x36"}.items():
+        ffmpeg(f"{VIDEO} -t 10 {H264} -s {size} {HLS} -hls_segment_type fmp4 -hls_fmp4_init_filename {name}.mp4", lab.dir / f"{name}.m3u8")
+    (lab.dir / "vod.m3u8").write_text(playlist(entries(0, 6)))
+    live, vod = Relay(host, f"{web.url}/live.m3u8"), Relay(host, f"{web.url}/vod.m3u8")
+    case.equal(live.tracks(4 * RATE), ["h264 64"], "tracks after the change")
+    vod.wait_fault("unsupported-payload", "EXT-X-MAP")
+    case.true(len(vod.video) > 3 * RATE, "repeating the same map is not a change")
+
+
+def test_scrambled_video_is_named_over_http_and_srt(lab):
+    def scramble(packet):
+        start = 5 + packet[4] if packet[3] & 0x20 else 4
+        return packet[:3] + bytes([packet[3] | 0x80]) + packet[4:start] + bytes(byte ^ 0x5A for byte in packet[start:])
+
+    host, web = start(lab)
+    clip = ffmpeg(f"{VIDEO} {AUDIO} -t 3 {H264} {AAC}", lab.dir / "clip.ts")
+    clip.write_bytes(b"".join(scramble(packet) if pid_of(packet) == VIDEO_PID else packet for packet in ts_packets(clip.read_bytes())))
+    srt = Relay(host, "srt://127.0.0.1:9000")
+    host.spawn("sender", ["sh", "-c", f"while cat {clip}; do sleep 0.5; done | ffmpeg -v error -f data -i - -map 0 -c copy -f data 'srt://127.0.0.1:9000?mode=listener'"])
+    srt.wait_fault("scrambled")
+    expect_faults(host, {f"{web.url}/clip.ts": ("scrambled",)})
+
+
 def test_one_variant_of_a_master_playlist_is_played_with_its_audio(lab):
     host, web = start(lab)
     for name, options in {"low": f"{VIDEO} {H264} -s 64x36", "high": f"{VIDEO} {H264}", "described": f"{AUDIO} {AAC} -ar 16000",
