@@ -85,7 +85,10 @@ START_TEST(the_longest_facts_fit)
     YK_SCREEN_FACTS(NUMBER, TEXT)
 #undef NUMBER
 #undef TEXT
-    ck_assert_uint_gt(yk_screen_facts_write(&facts, message), 0);
+    ck_assert(yk_screen_facts_read(
+        &facts, (struct yk_slice){message, yk_screen_facts_write(&facts, message)}));
+    ck_assert_uint_eq(strlen(facts.cause_detail), sizeof facts.cause_detail - 1);
+    ck_assert_str_ne(facts.trouble, "");
 }
 END_TEST
 

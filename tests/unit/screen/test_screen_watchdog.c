@@ -1,0 +1,104 @@
+/* The watchdog against a simulated sender and player. */
+#include "lib/suite.h"
+#include "screen/watchdog.h"
+
+static struct yk_watchdog watchdog;
+static struct yk_supply supply = {.is_open = true, .has_audio = true, .frame_interval = 0.02};
+static struct yk_progress progress = {.has_frame = true, .is_playing = true, .uses_audio = true};
+static struct yk_recovery advice; /* the flags accumulate */
+static yk_time now = 100 * YK_SECOND;
+
+/* The rates are relative to real time. */
+static void run(int seconds, double sender, double video, double audio)
+{
+    for (int i = 0; i < 10 * seconds; i++) {
+        double step = 0.1 + 0.001 * advice.speed;
+        struct yk_recovery recovery;
+
+        now += 100 * YK_MS;
+        supply.flow += sender > 0 ? 100 * YK_MS : 0;
+        supply.frames += sender > 0 ? 5 : 0;
+        supply.audio_end = supply.video_end += 0.1 * sender;
+        progress.video += step * video;
+        progress.audio += step * audio;
+        recovery = yk_watchdog_check(&watchdog, &supply, &progress, now);
+        advice.restart |= recovery.restart;
+        advice.reject_audio |= recovery.reject_audio;
+        advice.speed = recovery.speed;
+    }
+}
+
+START_TEST(a_stream_that_starts_late_and_pauses_is_left_alone)
+{
+    for (int i = 0; i < 3; i++) {
+        run(60, 0, 0, 0);
+        run(10, 1, 1, 1);
+    }
+    ck_assert(!advice.restart && !advice.reject_audio && !yk_watchdog_is_slow(&watchdog, now));
+    ck_assert_uint_eq(advice.speed, 0);
+}
+END_TEST
+
+START_TEST(undecodable_video_is_restarted_with_backoff)
+{
+    progress = (struct yk_progress){0};
+    for (int limit = 4; limit <= 32; limit *= 2) {
+        run(limit - 1, 1, 0, 0);
+        ck_assert(!advice.restart);
+        run(2, 1, 0, 0);
+        ck_assert(advice.restart && yk_watchdog_is_undecodable(&watchdog, true));
+        ck_assert(yk_watchdog_is_undecodable(&watchdog, false) == (limit > 4));
+        yk_watchdog_next_stream(&watchdog);
+        advice.restart = false;
+    }
+}
+END_TEST
+
+START_TEST(stalled_audio_is_rejected_before_a_restart)
+{
+    run(5, 1, 1, 1);
+    run(1, 1, 0, 0);
+    ck_assert(advice.reject_audio && !advice.restart);
+}
+END_TEST
+
+START_TEST(a_fast_sender_is_followed_by_playing_faster)
+{
+    run(600, 1.02, 1, 1);
+    ck_assert(!advice.restart && !yk_watchdog_is_slow(&watchdog, now));
+    ck_assert_double_lt(supply.video_end - progress.video, 0.3);
+}
+END_TEST
+
+START_TEST(a_slow_decoder_is_reported_until_it_keeps_up)
+{
+    run(8, 1, 0.6, 1);
+    ck_assert(advice.restart && yk_watchdog_is_slow(&watchdog, now));
+    yk_watchdog_next_stream(&watchdog);
+    progress.video = supply.video_end;
+    run(21, 1, 1, 1);
+    ck_assert(!yk_watchdog_is_slow(&watchdog, now));
+}
+END_TEST
+
+START_TEST(one_stall_is_not_a_slow_decoder)
+{
+    run(5, 1, 1, 1);
+    run(1, 1, 0, 1);
+    run(10, 1, 1, 1);
+    ck_assert(!advice.restart && !yk_watchdog_is_slow(&watchdog, now));
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_stream_that_starts_late_and_pauses_is_left_alone,
+                                  undecodable_video_is_restarted_with_backoff,
+                                  stalled_audio_is_rejected_before_a_restart,
+                                  a_fast_sender_is_followed_by_playing_faster,
+                                  a_slow_decoder_is_reported_until_it_keeps_up,
+                                  one_stall_is_not_a_slow_decoder,
+                                  NULL};
+
+    return suite_main("screen watchdog", tests);
+}
