@@ -30,6 +30,7 @@ enum question {
     ASK_HEIGHT,
     ASK_INTERLACED,
     ASK_AUDIO_TRACK,
+    ASK_SAMPLE_RATE,
     ASK_AUDIO_POSITION,
     ASK_OUTPUT,
     ASK_DECODER,
@@ -49,6 +50,7 @@ static const struct {
     [ASK_HEIGHT] = {"video-params/h", MPV_FORMAT_DOUBLE},
     [ASK_INTERLACED] = {"video-frame-info/interlaced", MPV_FORMAT_STRING},
     [ASK_AUDIO_TRACK] = {"current-tracks/audio/id", MPV_FORMAT_STRING},
+    [ASK_SAMPLE_RATE] = {"audio-params/samplerate", MPV_FORMAT_DOUBLE},
     [ASK_AUDIO_POSITION] = {"audio-pts", MPV_FORMAT_DOUBLE},
     [ASK_OUTPUT] = {"current-vo", MPV_FORMAT_STRING},
     [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
@@ -353,6 +355,8 @@ static void handle_number(struct yk_picture *picture, enum question question, do
     } else if (question == ASK_ASPECT && number > 0 && number != picture->aspect) {
         picture->aspect = number;
         draw_text(picture);
+    } else if (question == ASK_SAMPLE_RATE) {
+        progress->has_samples = number > 0;
     } else if (question == ASK_AUDIO_POSITION) {
         progress->audio = is_current(picture) ? number : 0;
     } else if (question == ASK_POSITION) {

@@ -8,7 +8,8 @@
 #define FAILURES_MAX 3
 #define AUDIO_IDLE_S 0.9
 #define AUDIO_START_S 0.5
-#define PIPELINE_FRAMES 4 /* that demuxer, parser and decoder hold back */
+#define AUDIO_START_DECODED_S 2.5 /* the track is good, so the host or its sound card is slow */
+#define PIPELINE_FRAMES 4         /* that demuxer, parser and decoder hold back */
 
 #define BACKLOG_MAX_S 1.5 /* playing faster would take too long */
 #define BACKLOG_SEEN_MAX_S 3.0
@@ -59,8 +60,8 @@ static bool check_audio(struct yk_watched_stream *stream, const struct yk_supply
 {
     bool has_moved = progress->audio != stream->progress.audio;
     bool is_due = supply->has_audio && progress->uses_audio && progress->has_frame;
-    double start =
-        AUDIO_START_S + fabs(supply->audio_lag) + PIPELINE_FRAMES * supply->frame_interval;
+    double start = (progress->has_samples ? AUDIO_START_DECODED_S : AUDIO_START_S) +
+                   fabs(supply->audio_lag) + PIPELINE_FRAMES * supply->frame_interval;
 
     stream->has_audio_moved |= has_moved;
     stream->audio_idle = is_due && !has_moved ? stream->audio_idle + step : 0;

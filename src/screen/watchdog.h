@@ -7,9 +7,10 @@
 
 /* How far the player is with the current stream. Positions are timestamps in seconds. */
 struct yk_progress {
-    bool has_frame;  /* it has decoded one */
-    bool is_playing; /* `video` is valid */
-    bool uses_audio; /* so the video waits for it */
+    bool has_frame;   /* it has decoded one */
+    bool is_playing;  /* `video` is valid */
+    bool uses_audio;  /* so the video waits for it */
+    bool has_samples; /* it has decoded audio */
     double video, audio;
 };
 

@@ -98,7 +98,7 @@ def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
 
 def test_a_stream_that_cannot_be_played_is_logged_once(lab):
     """It is tried again and again."""
-    screen = Screen(lab, options=["audio=no", "vid=2"])
+    screen = Screen(lab, options=["audio=no", "vid=no"])
     Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
     words = "No video or audio streams selected"
     for generation in (1, 2, 3):
@@ -109,7 +109,7 @@ def test_a_stream_that_cannot_be_played_is_logged_once(lab):
 
 
 def test_sound_alone_is_no_picture(lab):
-    screen = Screen(lab, options=["ao=null", "vid=2"])  # there is no such video track
+    screen = Screen(lab, options=["ao=null", "vid=no"])
     Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
     screen.play(RED)
     found = screen.wait_fact("it is played", lambda facts: facts["delay_ms"] > 0 or facts["still_ms"] > 3000)
@@ -175,7 +175,7 @@ def test_a_kernel_without_landlock_shows_the_picture_and_says_so(lab):
     screen.play(RED)
     screen.eye.wait("red")
     screen.eye.wait_moving()
-    case.equal(screen.process.log().count("Landlock: Function not implemented: this process may read all"), 1, "lines")
+    case.equal(screen.process.log().count("Landlock: Function not implemented: file access is not restricted"), 1, "lines")
 
 
 def test_a_stream_in_rtp_is_one_too(lab):

@@ -191,6 +191,11 @@ struct yk_packet_report yk_pids_handle(struct yk_pids *pids, const uint8_t *pack
     } else if (ts_get_unitstart(packet) && !report.is_repeated) {
         report.has_jumped = see_unit_start(pids, pid, packet);
     }
+    if (pid->is_video && !pid->has_start_code) {
+        struct yk_slice content = yk_ts_content(packet);
+
+        pid->has_start_code = memmem(content.data, content.size, "\0\0\1", 3) != NULL;
+    }
     pid->seen_at = pids->flow;
     return report;
 }

@@ -20,6 +20,7 @@ struct yk_pid {
     unsigned scrambled; /* recent packets */
 
     bool is_pes, is_video;  /* by the PES header */
+    bool has_start_code;    /* in its content */
     enum yk_codec detected; /* in two consecutive PES packets */
     enum yk_codec latest;   /* in the last one */
 

@@ -40,6 +40,13 @@ static struct yk_track resolve(const struct yk_selector *selector, struct yk_tra
     return track;
 }
 
+static bool looks_like(const struct yk_pid *pid, enum yk_codec codec)
+{
+    bool needs_start_code = pid->is_video && codec != YK_CODEC_DIRAC && codec != YK_CODEC_JPEG2000;
+
+    return needs_start_code ? pid->has_start_code : pid->is_pes;
+}
+
 static enum content track_content(const struct yk_selector *selector, const struct yk_track *track)
 {
     const struct yk_pid *pid = yk_pids_find(selector->pids, track->pid);
@@ -56,7 +63,9 @@ static enum content track_content(const struct yk_selector *selector, const stru
     if (yk_pid_is_scrambled(pid, selector->pids->flow)) {
         return SCRAMBLED_VIDEO;
     }
-    return pid->is_pes || age(selector, pid->since) < TABLES_GRACE ? VIDEO : UNKNOWN_VIDEO;
+    return looks_like(pid, track->codec) || age(selector, pid->since) < TABLES_GRACE
+               ? VIDEO
+               : UNKNOWN_VIDEO;
 }
 
 static enum content program_content(const struct yk_selector *selector,

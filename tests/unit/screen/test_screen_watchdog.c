@@ -62,6 +62,17 @@ START_TEST(stalled_audio_is_rejected_before_a_restart)
 }
 END_TEST
 
+START_TEST(audio_that_decodes_gets_longer_to_start)
+{
+    progress.has_samples = true;
+    progress.is_playing = false;
+    run(3, 1, 0, 0);
+    ck_assert(!advice.reject_audio);
+    run(1, 1, 0, 0);
+    ck_assert(advice.reject_audio && !advice.restart);
+}
+END_TEST
+
 START_TEST(a_fast_sender_is_followed_by_playing_faster)
 {
     run(600, 1.02, 1, 1);
@@ -95,6 +106,7 @@ int main(void)
     const TTest *const tests[] = {a_stream_that_starts_late_and_pauses_is_left_alone,
                                   undecodable_video_is_restarted_with_backoff,
                                   stalled_audio_is_rejected_before_a_restart,
+                                  audio_that_decodes_gets_longer_to_start,
                                   a_fast_sender_is_followed_by_playing_faster,
                                   a_slow_decoder_is_reported_until_it_keeps_up,
                                   one_stall_is_not_a_slow_decoder,
