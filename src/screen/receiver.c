@@ -70,21 +70,28 @@ static void handle_ordered(void *context, struct yk_slice datagram)
     }
 }
 
+/* Keepalives and short RTCP reports must not flush the datagrams that wait for reordering. */
+static bool is_stray(const struct yk_receiver *receiver, struct yk_slice datagram)
+{
+    return datagram.size == 0 || (datagram.size < YK_TS_SIZE && !ts_validate(datagram.data) &&
+                                  !yk_framing_continues(&receiver->framing, datagram));
+}
+
 /* The rest of a split packet, or an M2TS prefix, can look like an RTP header. */
 static void handle_datagram(struct yk_receiver *receiver, struct yk_slice datagram, yk_time now)
 {
     struct yk_reorder *reorder = &receiver->reorder;
     struct yk_rtp rtp;
-    bool may_be_rtp = yk_framing_aligned(datagram).stride == 0 && yk_rtp_parse(&rtp, datagram);
+    bool has_header = yk_rtp_parse(&rtp, datagram);
+    bool is_known =
+        has_header && reorder->is_rtp && rtp.source == reorder->source && rtp.type == reorder->type;
+    bool may_be_rtp = has_header && yk_framing_aligned(datagram).stride == 0;
 
-    if (may_be_rtp && reorder->is_rtp) {
-        if ((rtp.source == reorder->source && rtp.type == reorder->type) || yk_rtp_has_ts(&rtp)) {
-            yk_reorder_rtp(reorder, &rtp, now);
-        } else {
-            see_foreign(receiver, datagram); /* RTCP or FEC on the same port */
-        }
-    } else if (may_be_rtp && receiver->framing.held == 0 && yk_rtp_has_ts(&rtp)) {
+    if (is_known ||
+        (may_be_rtp && (reorder->is_rtp || receiver->framing.held == 0) && yk_rtp_has_ts(&rtp))) {
         yk_reorder_rtp(reorder, &rtp, now);
+    } else if ((may_be_rtp && reorder->is_rtp) || is_stray(receiver, datagram)) {
+        see_foreign(receiver, datagram); /* such as RTCP or FEC on the same port */
     } else {
         yk_reorder_plain(reorder, datagram, now);
     }
@@ -102,7 +109,7 @@ void yk_receiver_cut_sender(struct yk_receiver *receiver)
                                               .pids = &receiver->pids,
                                               .preferences = receiver->selector.preferences,
                                               .fault = YK_FAULT_EMPTY_STREAM};
-    yk_reorder_init(&receiver->reorder, &receiver->pids,
+    yk_reorder_init(&receiver->reorder, &receiver->pids, &receiver->framing,
                     (struct yk_ts_sink){handle_ordered, receiver});
     yk_pids_init(&receiver->pids);
     yk_tables_reset(&receiver->tables);

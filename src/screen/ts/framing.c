@@ -36,7 +36,12 @@ struct yk_ts_grid yk_framing_aligned(struct yk_slice datagram)
     return (struct yk_ts_grid){0};
 }
 
-static struct yk_ts_grid find_grid(struct yk_slice datagram)
+bool yk_framing_continues(const struct yk_framing *framing, struct yk_slice datagram)
+{
+    return covers(datagram, framing->next);
+}
+
+struct yk_ts_grid yk_framing_find(struct yk_slice datagram)
 {
     struct yk_ts_grid grid = yk_framing_aligned(datagram);
 
@@ -75,7 +80,7 @@ bool yk_framing_handle(struct yk_framing *framing, struct yk_slice datagram, str
 
     if (!covers(datagram, grid)) {
         framing->held = 0;
-        grid = find_grid(datagram);
+        grid = yk_framing_find(datagram);
     } else if (framing->held > 0) {
         collect(framing, datagram, sink);
     }

@@ -27,6 +27,10 @@ struct yk_framing {
 
 /* Returns the grid of a datagram that consists of whole packets, otherwise stride 0. */
 struct yk_ts_grid yk_framing_aligned(struct yk_slice datagram);
+/* The same for a datagram that may start or end within a packet. */
+struct yk_ts_grid yk_framing_find(struct yk_slice datagram);
+/* True when the datagram has its sync bytes where the previous one predicts them. */
+bool yk_framing_continues(const struct yk_framing *framing, struct yk_slice datagram);
 /* Passes each complete packet to the sink. Returns false when the datagram is not MPEG-TS. */
 bool yk_framing_handle(struct yk_framing *framing, struct yk_slice datagram,
                        struct yk_ts_sink sink);

@@ -7,13 +7,16 @@
 #define LOSS_EVIDENCE 4  /* later datagrams that suggest loss rather than reordering */
 #define PLAIN_SLOTS 8    /* four-bit counters are ambiguous over longer distances */
 #define PLAIN_HISTORY 256
-#define FAILURES_MAX 3
+#define SEARCH_STEPS 128 /* datagrams without a common PID fit in any order */
+#define FAILURES_MAX 8
 #define FAILURE_PAUSE (5 * YK_SECOND)
 
-void yk_reorder_init(struct yk_reorder *reorder, const struct yk_pids *pids, struct yk_ts_sink sink)
+void yk_reorder_init(struct yk_reorder *reorder, const struct yk_pids *pids,
+                     const struct yk_framing *framing, struct yk_ts_sink sink)
 {
     memset(reorder, 0, offsetof(struct yk_reorder, held));
     reorder->pids = pids;
+    reorder->framing = framing;
     reorder->sink = sink;
 }
 
@@ -38,14 +41,41 @@ static int last_counter(const uint8_t *data, struct yk_ts_grid grid, size_t end,
     return counter;
 }
 
-/* How the first packets of each PID in a datagram relate to what came before. */
-struct continuity {
-    unsigned following, repeating, skipping;
+static struct yk_slice bytes_of(const struct yk_held_datagram *held)
+{
+    return (struct yk_slice){held->bytes, held->size};
+}
+
+/* A possible order of held datagrams. */
+struct chain {
+    bool is_detached; /* it need not continue what was passed on */
+    size_t length;
+    uint8_t indexes[PLAIN_SLOTS];
 };
 
-/* Compares with the datagram `before`, or, if that is NULL, with all that was passed on. */
+static const struct chain empty_chain;
+
+static int counter_after(const struct yk_reorder *reorder, const struct chain *chain, uint16_t pid)
+{
+    for (size_t i = chain->length; i-- > 0;) {
+        struct yk_slice bytes = bytes_of(reorder->held + chain->indexes[i]);
+        int counter = last_counter(bytes.data, yk_framing_aligned(bytes), bytes.size, pid);
+
+        if (counter >= 0) {
+            return counter;
+        }
+    }
+    return chain->is_detached ? -1 : yk_pids_find(reorder->pids, pid)->counter;
+}
+
+/* How the first packets of each PID in a datagram relate to what came before. */
+struct continuity {
+    unsigned repeating, skipping;
+};
+
+/* Only video, audio and subtitles count: inserted tables often have arbitrary counters. */
 static struct continuity compare(const struct yk_reorder *reorder, struct yk_slice datagram,
-                                 const struct yk_slice *before)
+                                 const struct chain *before)
 {
     struct yk_ts_grid grid = yk_framing_aligned(datagram);
     struct continuity found = {0};
@@ -54,27 +84,76 @@ static struct continuity compare(const struct yk_reorder *reorder, struct yk_sli
          at += grid.stride) {
         const uint8_t *packet = datagram.data + at;
         uint16_t pid = ts_get_pid(packet);
-        int last = before == NULL
-                       ? yk_pids_find(reorder->pids, pid)->counter
-                       : last_counter(before->data, yk_framing_aligned(*before), before->size, pid);
-        int step = (ts_get_cc(packet) - last) & 0xf;
 
-        if (last >= 0 && is_counted(packet) && last_counter(datagram.data, grid, at, pid) < 0 &&
+        if (is_counted(packet) && yk_pids_find(reorder->pids, pid)->is_pes &&
+            last_counter(datagram.data, grid, at, pid) < 0 &&
             !(yk_ts_has_flags(packet) && tsaf_has_discontinuity(packet))) {
+            int last = counter_after(reorder, before, pid);
+            int step = last < 0 ? 1 : (ts_get_cc(packet) - last) & 0xf;
+
             found.repeating += step == 0;
-            found.following += step == 1;
             found.skipping += step > 1;
         }
     }
     return found;
 }
 
-/* ---- the queue, in the order in which it is passed on when waiting fails */
-
-static struct yk_slice bytes_of(const struct yk_held_datagram *held)
+/* Appends a held datagram if it continues the chain. */
+static bool extend(const struct yk_reorder *reorder, struct chain *chain, size_t index)
 {
-    return (struct yk_slice){held->bytes, held->size};
+    struct continuity found = compare(reorder, bytes_of(reorder->held + index), chain);
+
+    if (found.repeating + found.skipping > 0) {
+        return false;
+    }
+    assert(chain->length < PLAIN_SLOTS);
+    chain->indexes[chain->length++] = (uint8_t)index;
+    return true;
 }
+
+/* After a loss the counters wrap, and a later datagram can look like the missing one. Only a
+ * second discontinuity shows that a datagram is out of place. */
+static bool arrived_in_order(const struct yk_reorder *reorder)
+{
+    struct chain chain = {.is_detached = true};
+
+    for (size_t i = 0; i < reorder->count; i++) {
+        if (!extend(reorder, &chain, i)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Searches depth-first for a gapless chain that includes the first `oldest` held datagrams.
+ * Several may exist. The likeliest starts with one of the two latest arrivals. */
+static bool find_chain(const struct yk_reorder *reorder, struct chain *chain, size_t oldest)
+{
+    unsigned used = 0, required = (1u << oldest) - 1, steps = 0;
+    size_t count = reorder->count, rank = 0, index;
+
+    assert(count >= 2 && count <= PLAIN_SLOTS);
+    while ((used & required) != required) {
+        if (rank < count) {
+            index = chain->length == 0 ? (rank + count - 2) % count : rank;
+            rank++;
+            if ((used & 1u << index) == 0 && steps++ < SEARCH_STEPS &&
+                extend(reorder, chain, index)) {
+                used |= 1u << index;
+                rank = 0;
+            }
+        } else if (chain->length > 0) {
+            index = chain->indexes[--chain->length];
+            used &= ~(1u << index);
+            rank = (chain->length == 0 ? (index + 2) % count : index) + 1;
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- the queue, in the order in which it is passed on when waiting fails */
 
 static void deliver(struct yk_reorder *reorder, struct yk_slice bytes, uint16_t sequence)
 {
@@ -105,31 +184,34 @@ static void release(struct yk_reorder *reorder, size_t index)
     memmove(held, held + 1, (--reorder->count - index) * sizeof *held);
 }
 
-static bool is_due(const struct yk_reorder *reorder, const struct yk_held_datagram *held)
+static void release_due(struct yk_reorder *reorder)
 {
-    struct continuity found;
-
-    if (reorder->is_rtp) {
-        return held->sequence == reorder->next;
+    while (reorder->count > 0 &&
+           (reorder->is_rtp
+                ? reorder->held[0].sequence == reorder->next
+                : compare(reorder, bytes_of(reorder->held), &empty_chain).skipping == 0)) {
+        release(reorder, 0);
     }
-    found = compare(reorder, bytes_of(held), NULL);
-    return found.skipping == 0 && (found.following > 0 || found.repeating == 0);
 }
 
-/* Returns true when it released any. */
-static bool release_due(struct yk_reorder *reorder)
+/* Plain UDP: passes on at least the `oldest` first datagrams, if some order leaves no gap. */
+static bool repair(struct yk_reorder *reorder, size_t oldest)
 {
-    size_t before = reorder->count, index = 0;
+    struct chain chain = {0};
 
-    while (index < reorder->count) {
-        if (is_due(reorder, reorder->held + index)) {
-            release(reorder, index);
-            index = 0;
-        } else {
-            index++;
-        }
+    if (arrived_in_order(reorder) || !find_chain(reorder, &chain, oldest)) {
+        return false;
     }
-    return reorder->count < before;
+    for (size_t i = 0; i < chain.length; i++) {
+        size_t index = chain.indexes[i];
+
+        for (size_t earlier = 0; earlier < i; earlier++) {
+            index -= chain.indexes[earlier] < chain.indexes[i];
+        }
+        release(reorder, index);
+    }
+    reorder->failures = 0;
+    return true;
 }
 
 static void flush(struct yk_reorder *reorder)
@@ -149,9 +231,14 @@ void yk_reorder_expire(struct yk_reorder *reorder, yk_time now)
             now - reorder->held[0].at < (seems_lost ? YK_REORDER_WAIT : YK_REORDER_WAIT_MAX)) {
             return;
         }
-        reorder->failures++;
-        reorder->failed_at = now;
-        release(reorder, 0);
+        if (reorder->is_rtp) {
+            release(reorder, 0);
+        } else if (reorder->failures > 0 || !repair(reorder, 1)) {
+            reorder->failures =
+                now - reorder->failed_at < 2 * FAILURE_PAUSE ? reorder->failures + 1 : 1;
+            reorder->failed_at = now;
+            release(reorder, 0);
+        }
         release_due(reorder);
     }
 }
@@ -213,11 +300,14 @@ static bool was_seen(const struct yk_reorder *reorder, uint64_t hash, yk_time no
 }
 
 /* True when the first and the last packet have the same payload, as filler data has. */
-static bool is_uniform(struct yk_slice datagram, struct yk_ts_grid grid)
+static bool is_uniform(struct yk_slice datagram)
 {
+    struct yk_ts_grid grid = yk_framing_find(datagram);
     const uint8_t *first = datagram.data + grid.offset;
+    size_t count = grid.stride != 0 ? (datagram.size - grid.offset) / grid.stride : 0;
 
-    return yk_slice_equal(yk_ts_payload(first), yk_ts_payload(first + datagram.size - grid.stride));
+    return count == 0 ||
+           yk_slice_equal(yk_ts_payload(first), yk_ts_payload(first + (count - 1) * grid.stride));
 }
 
 /* Padding, tables and filler data repeat byte for byte, but then their counters are in sequence.
@@ -227,34 +317,26 @@ static bool is_duplicate(struct yk_reorder *reorder, struct yk_slice datagram,
 {
     uint64_t hash = yk_ts_hash(datagram);
 
+    for (size_t i = 0; i < reorder->count; i++) {
+        if (yk_slice_equal(datagram, bytes_of(reorder->held + i))) {
+            return true;
+        }
+    }
     if (was_seen(reorder, hash, now)) {
         struct yk_ts_grid grid = yk_framing_aligned(datagram);
 
-        if (grid.stride == 0 || found.repeating + found.skipping > 0) {
-            reorder->duplicate_at = now;
+        if (grid.stride == 0 ? !yk_framing_continues(reorder->framing, datagram)
+                             : found.repeating + found.skipping > 0) {
+            reorder->duplicate_at = is_uniform(datagram) ? reorder->duplicate_at : now;
             return true;
         }
-        if (now - reorder->duplicate_at < MEMORY && !is_uniform(datagram, grid)) {
+        if (now - reorder->duplicate_at < MEMORY && !is_uniform(datagram)) {
             return true;
         }
     }
     reorder->seen[reorder->arrivals++ % PLAIN_HISTORY] =
         (struct yk_seen_datagram){.hash = hash, .at = now};
     return false;
-}
-
-/* After a loss the counters wrap, and a later datagram can look like the missing one. */
-static bool follows_held(const struct yk_reorder *reorder, struct yk_slice datagram)
-{
-    struct yk_slice newest;
-    struct continuity found;
-
-    if (reorder->count == 0) {
-        return false;
-    }
-    newest = bytes_of(reorder->held + reorder->count - 1);
-    found = compare(reorder, datagram, &newest);
-    return found.following > 0 && found.skipping == 0;
 }
 
 void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_time now)
@@ -267,20 +349,18 @@ void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_t
         flush(reorder);
         reorder->is_rtp = false;
     }
-    found = compare(reorder, datagram, NULL);
+    found = compare(reorder, datagram, &empty_chain);
     if (is_duplicate(reorder, datagram, found, now)) {
         return;
     }
     if (is_futile || datagram.size > YK_REORDER_SIZE || yk_framing_aligned(datagram).stride == 0) {
         flush(reorder);
         deliver(reorder, datagram, 0);
-    } else if (found.skipping > 0 || follows_held(reorder, datagram)) {
+    } else if (found.skipping > 0 || reorder->count > 0) {
         hold(reorder, datagram, 0, now);
+        repair(reorder, reorder->count);
     } else {
         deliver(reorder, datagram, 0);
-        if (release_due(reorder)) {
-            reorder->failures = 0;
-        }
     }
     yk_reorder_expire(reorder, now);
 }

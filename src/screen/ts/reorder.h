@@ -25,7 +25,8 @@ struct yk_seen_datagram {
 
 struct yk_reorder {
     struct yk_ts_sink sink;
-    const struct yk_pids *pids; /* updated by the sink */
+    const struct yk_pids *pids;       /* updated by the sink */
+    const struct yk_framing *framing; /* likewise */
 
     bool is_rtp;
     uint32_t source;
@@ -46,7 +47,7 @@ struct yk_reorder {
 };
 
 void yk_reorder_init(struct yk_reorder *reorder, const struct yk_pids *pids,
-                     struct yk_ts_sink sink);
+                     const struct yk_framing *framing, struct yk_ts_sink sink);
 void yk_reorder_rtp(struct yk_reorder *reorder, const struct yk_rtp *rtp, yk_time now);
 void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_time now);
 /* Passes on datagrams that have waited long enough. */

@@ -1,7 +1,6 @@
 #include "screen/ts/rtp.h"
 
 #include <bitstream/ietf/rtp.h>
-#include <bitstream/mpeg/ts.h>
 
 #include "screen/ts/framing.h"
 
@@ -36,5 +35,5 @@ bool yk_rtp_parse(struct yk_rtp *rtp, struct yk_slice datagram)
 bool yk_rtp_has_ts(const struct yk_rtp *rtp)
 {
     return yk_framing_aligned(rtp->payload).stride != 0 ||
-           (rtp->type == YK_RTP_MPEG_TS && rtp->payload.size > 0 && ts_validate(rtp->payload.data));
+           (rtp->type == YK_RTP_MPEG_TS && yk_framing_find(rtp->payload).stride != 0);
 }

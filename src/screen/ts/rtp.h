@@ -14,5 +14,5 @@ struct yk_rtp {
 
 /* Returns false when the datagram cannot be RTP. Other data may pass by chance. */
 bool yk_rtp_parse(struct yk_rtp *rtp, struct yk_slice datagram);
-/* True when the payload starts with a transport stream packet. */
+/* True when the payload consists of transport stream packets. */
 bool yk_rtp_has_ts(const struct yk_rtp *rtp);
