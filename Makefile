@@ -105,41 +105,41 @@ all: ## build the programs (installs missing packages first)
 programs: $(PROGRAMS) $(MODULES)
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
-screen: ## build yoke-player.so, which shows the picture of yoke screen (installs libmpv first)
+screen: ## build the player (installs libmpv first)
 	$(Q)tools/deps screen
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so
 
-encoder: ## build yoke-encoder, which sends a test picture, a desktop, a capture card or a film (installs FFmpeg's libraries first)
+encoder: ## build the encoder (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
-screen-test: screen encoder deb ## what a viewer sees: real pictures on a screen that is looked at
+screen-test: screen encoder deb ## test playback with real video on an X server
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
 
-check: ## unit tests, vectors, network tests in namespaces; ends with the totals
+check: ## run the unit, vector and network tests, and print the totals
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
 
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## everything there is: virtual machines, other processors, wrong versions of the core, Debian 12 and 13; over an hour
+check-all: ## run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (over an hour)
 	$(Q)tests/all --long
 
-soak: screen ## random histories, fuzzers, an encoder whose clock is fast, no IGMP querier, twenty panels; [MINUTES=60], eleven at least
+soak: screen ## run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
-browser: ## the pages in a real browser
+browser: ## test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
-pictures: ## a picture of each state of control's page, audited, in build/pictures
+pictures: ## take and check screenshots of the web UI, in build/pictures
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) tests/browser/pictures
@@ -148,18 +148,18 @@ $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-
 	@mkdir -p $(@D)
 	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 
-control-test: ## control's web API and panels, with other people's clients
+control-test: ## test the control server's API and panel protocols with third-party clients
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
-demo: ## hosts in private namespaces: pair, unplug, plug in again, switch; real pictures where libmpv, FFmpeg and Xvfb are; STAY=1: a site for your browser
+demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes libavdevice libavfilter || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
-lab: ## tests in virtual machines: a real kernel's USB/IP, cables and power to cut
+lab: ## test USB/IP, link loss and power cuts in virtual machines
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run
@@ -180,21 +180,21 @@ model: ## check the model of pairing with spin (docs/model)
 	$(Q)tools/deps model
 	$(Q)docs/model/run
 
-format: ## write the sources as the formatter wants them
+format: ## format the sources with clang-format
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format -i
 
-check-format: ## fail when the formatter would change a file
+check-format: ## check the formatting
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
 
-check-pure: $(BUILD)/core.o $(call objects,control/core) ## fail when a core calls anything but what its list allows
+check-pure: $(BUILD)/core.o $(call objects,control/core) ## check that the cores call only allowed functions
 	$(Q)tests/check-pure tests/core-symbols.allow $<
 	$(Q)$(LD) -r -o $(BUILD)/control-core.o $^
 	$(Q)tests/check-pure tests/control-symbols.allow $(BUILD)/control-core.o
 
-check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## fail when an object of the snooper could transmit
+check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## check that yoke snoop links no code that can transmit
 	$(Q)tests/check-silent $^
 
-check-layers: programs ## fail when a folder includes a higher one, or files need each other in a circle
+check-layers: programs ## check for layering violations and dependency cycles
 	$(Q)tests/check-layers
 	$(Q)tests/check-cycles $(BUILD)
 
@@ -203,7 +203,7 @@ gen: ## regenerate the dissector, the table of powers of ten and the troubleshoo
 	$(Q)tools/gen-powers
 	$(Q)tools/gen-troubleshooting
 
-check-gen: ## fail when that differs from what is there
+check-gen: ## check that the generated files are up to date
 	$(Q)tools/gen-protocol --check
 	$(Q)tools/gen-powers --check
 	$(Q)tools/gen-troubleshooting --check
@@ -297,7 +297,7 @@ $(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
 clean: ## remove everything that was built
 	rm -rf build
 
-help: ## list the commands
+help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 20
 
 -include $(shell find $(BUILD) $(foreach other,deb debian cross devices lint releases,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)

@@ -21,7 +21,7 @@ DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 .PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen and encoder go where they were built.
-install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (/usr/local), below DESTDIR when it is given
+install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
@@ -81,7 +81,7 @@ install-completions:
 	$(Q)install -D -m 644 completions/yoke.fish '$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/yoke.fish'
 
 .PHONY: gen-man
-gen-man: programs ## write into the manual pages what the programs say of themselves
+gen-man: programs ## regenerate the man pages from --help and the configuration reference
 	$(Q)BUILD=$(BUILD) tools/gen-man
 
 DEB := $(BUILD)/deb
@@ -93,7 +93,7 @@ NO_MAIL := bogus-mail-host,bogus-mail-host-in-debian-changelog
 .PHONY: deb
 
 # dpkg-buildpackage runs one job per core; DEB_BUILD_OPTIONS=parallel=N overrides that.
-deb: ## Debian packages of what is here, in build/deb; with WERROR=1 a lintian warning is fatal
+deb: ## build Debian packages in build/deb; with WERROR=1, lintian warnings are errors
 	$(Q)tools/deps deb
 	$(Q)rm -rf $(DEB) && mkdir -p $(DEB)/yoke-$(VERSION)
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
@@ -104,13 +104,13 @@ deb: ## Debian packages of what is here, in build/deb; with WERROR=1 a lintian w
 
 .PHONY: package-test
 
-package-test: deb ## install, upgrade, remove and purge the packages in a root of their own
+package-test: deb ## install, upgrade, remove and purge the packages in a temporary root
 	$(Q)tools/deps docs
 	$(Q)tests/package/run
 
 .PHONY: booted-test
 
-booted-test: deb ## the package in a booted Debian: crash, watchdog, upgrade, reload, reboot, troubles that pass
+booted-test: deb ## test crashes, the watchdog, upgrades, reloads and reboots on a booted Debian system
 	$(Q)tools/deps lab
 	$(Q)tests/booted/run
 

@@ -60,8 +60,7 @@ static bool set_id(struct yk_config *config, const json_t *node, struct yk_refus
     if (id == NULL) {
         return yk_member_missing(
             "node", "id",
-            "this node's id, such as \"dec-room-03\", or name the file after it: dec-room-03.json",
-            why);
+            "this node's id, such as \"screen-1\", or name the file after it: screen-1.json", why);
     }
     if (!yk_id_parse(&config->id, yk_slice_of(id))) {
         return yk_refuse(why, YK_EXIT_CONFIG,

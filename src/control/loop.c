@@ -305,7 +305,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
     yk_notify_open(&service.notify, &service.loop);
     yk_notify_ready(&service.notify);
-    yk_log(YK_LOG_INFO, "control has started: key %s, database %s",
+    yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     on_network(&service);
     yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);

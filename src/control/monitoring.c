@@ -123,7 +123,7 @@ static void write_switches(json_t *outcomes, FILE *out)
     json_t *counts, *count;
 
     yk_metric(out, "yoke_switches_total", "counter",
-              "Switches of one screen, by surface and by the outcome that was answered.");
+              "Screen switches, by surface and reported outcome.");
     json_object_foreach (outcomes, surface, counts) {
         json_object_foreach (counts, outcome, count) {
             const struct yk_label labels[] = {{"surface", yk_slice_of(surface)},

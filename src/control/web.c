@@ -275,7 +275,7 @@ static void check_web(struct yk_server *server)
     warn(web, "certificate", why.text);
     warn(web, "plain",
          web->config->is_plain
-             ? "the web interface is not encrypted, so anyone on this network can read passwords "
+             ? "the web UI is not encrypted, so anyone on this network can read passwords "
                "and tokens; run \"yoke control --make-certificate\" and remove http.plain"
              : "");
     if (web->link_ticket == 0) {

@@ -104,7 +104,7 @@ def test_a_lock_belongs_to_an_address_and_holds_against_all_others(lab):
     site.call("PUT", "/accounts/panels", {"role": "admin"})
     equal((other.ask(LOCKS, "0 U"), other.ask(LOCKS, "2 U")), (["0 L"], ["2 U"]), "an admin without force")
     other.send(f"{LOCKS}\n0 F\n\n{ROUTING}\n0 2\n\n").wait_routes([2, 0, 3])
-    true(f"{owner}'s lock: by force at {other.host.address}" in site.call("GET", "/log")["rows"][1]["lines"][0]["text"], "the reason")
+    true(f"{owner}'s lock: forced unlock from {other.host.address}" in site.call("GET", "/log")["rows"][1]["lines"][0]["text"], "the reason")
 
 
 def test_the_router_follows_names_numbers_and_rooms(lab):

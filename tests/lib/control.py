@@ -35,7 +35,7 @@ class Control:
         self.lives += 1
         self.process = self.host.spawn(f"{self.id}.{self.lives}", [*through, agent.YOKE, "control", "--config", self.config_file],
                                        {**agent.SANITIZER_ENV, **(env or {})}, listener)
-        self.process.wait_log("control has started")
+        self.process.wait_log("has started: key")
         return self
 
     def send(self, method, path, body=None):

@@ -5,7 +5,7 @@ SCALE_OBJECTS := $(patsubst tests/%.c,$(BUILD)/tests/scale-objects/%.o,$(wildcar
 
 .PHONY: scale
 
-scale: $(SCALE) ## thousands of hosts start, return and rest: what is on the air [SEED=n]
+scale: $(SCALE) ## simulate the control traffic of thousands of hosts [SEED=n]
 	$(Q)$(SCALE) --long $(if $(SEED),--seed $(SEED))
 
 $(BUILD)/tests/scale-objects/%.o: tests/%.c

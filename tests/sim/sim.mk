@@ -12,7 +12,7 @@ SIM_OPTIONS = $(if $(SEED),--seed $(SEED)) $(if $(RUNS),--runs $(RUNS)) $(if $(N
 sim: $(SIM) ## simulate [SEED=n] [RUNS=n] [NODES=n] [HOURS=n | MINUTES=n] [EVERY_SAVE=1]
 	$(Q)$(SIM) $(SIM_OPTIONS)
 
-sim-shrink: $(SIM) ## the shortest history that still breaks the rule: SEED=n [NODES=n] [HOURS=n]
+sim-shrink: $(SIM) ## minimize a failing simulation: SEED=n [NODES=n] [HOURS=n]
 	$(Q)$(SIM) $(SIM_OPTIONS) --shrink
 
 # Core and simulator are optimized together, so that a simulated hour takes little time. Instrumented
@@ -38,7 +38,7 @@ $(SIM): $(SIM_OBJECTS) $(SIM_CORE)
 SIM_CONTROL = $(BUILD)/tests/sim/sim-control
 .PHONY: sim-control
 
-sim-control: $(SIM_CONTROL) ## simulate control and hold it to its laws [SEED=1] [RUNS=1]
+sim-control: $(SIM_CONTROL) ## simulate the control server and check its invariants [SEED=1] [RUNS=1]
 	$(Q)$(SIM_CONTROL) $(or $(SEED),1) $(or $(RUNS),1)
 
 $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a $(LIBS)
@@ -46,17 +46,17 @@ $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $
 
 .PHONY: mutants
 
-mutants: ## small wrong changes to the core, and which check catches each
+mutants: ## run mutation tests on the core
 	$(Q)tools/deps check
 	$(Q)tests/mutants/run
 
 .PHONY: sim-same cover
 
-sim-same: ## the same seeds give the same traces however core and simulator are built
+sim-same: ## check that simulations are deterministic across builds
 	$(Q)tools/deps check
 	$(Q)tools/deps fuzz
 	$(Q)tests/sim/same-hash
 
-cover: ## what the unit tests and the simulator run of src/core, and what they do not
+cover: ## measure the coverage of src/core by the unit tests and the simulator
 	$(Q)tools/deps check
 	$(Q)tests/cover

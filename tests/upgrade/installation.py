@@ -60,7 +60,7 @@ class Installation(Box):
             self.agents[node].wait_started()
 
     def start_control(self):
-        self.control = self.spawn("control", "control has started")
+        self.control = self.spawn("control", "has started: key")
 
     def stop_control(self):
         case.equal(self.control.end(), 0, "exit status of control")

@@ -14,7 +14,7 @@ static const char *term_for(const char *word)
     } terms[] = {
         {"salvo", "preset"},
         {"lines", "screens and sources"},
-        {"record", "recorded from the screens"},
+        {"record", "current routing recorded"},
         {"ask", "confirmation"},
         {"place", "order"},
         {"token", "sign-in link"},

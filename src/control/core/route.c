@@ -108,7 +108,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     n = n > screen->foreign.version.n ? n : screen->foreign.version.n;
     if (n >= YK_INT_MAX) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "superseded",
-                         json_string("version counter exhausted; recommission the screen"));
+                         json_string("version counter exhausted; add the screen with a new ID"));
         yk_switch_remember(line, NULL);
         yk_switch_hold(&screen->sent, NULL);
         return;

@@ -54,7 +54,7 @@ static void reply_unknown(struct yk_panel *panel, const char *word, enum yk_role
 {
     char text[TEXT_MAX] = "";
 
-    yk_append(text, sizeof text, "", "%s: panels have no such %s; see Set up on the page", word,
+    yk_append(text, sizeof text, "", "%s: no such %s; see the Setup tab of the web UI", word,
               role == YK_ROLE_CONSUMER ? "screen" : "source");
     reply(panel, error_reply("unknown", text, ""));
 }
@@ -306,9 +306,9 @@ static void run_command(struct yk_panel *panel, const char *text)
         }
     }
     reply(panel, error_reply("syntax",
-                             "not a command; send ROUTE screen source, SALVO name, LOCK screen "
-                             "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and quote a "
-                             "name with blanks",
+                             "invalid command; use ROUTE screen source, SALVO name, LOCK screen "
+                             "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and quote "
+                             "names that contain spaces",
                              ""));
 }
 

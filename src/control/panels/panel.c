@@ -50,7 +50,7 @@ static void receive(struct yk_panel *panel)
     }
     *at = 0;
     if (!panel->has_begun && is_from_browser(panel->input)) {
-        yk_panel_end(panel, "received HTTP or TLS; the web interface uses a different port");
+        yk_panel_end(panel, "received HTTP or TLS; the web UI uses a different port");
     }
 }
 

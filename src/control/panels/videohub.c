@@ -217,8 +217,9 @@ static void request_lock(struct yk_panel *panel, unsigned output, int letter)
                       json_pack("{s:[s], s:i}", "screens", screen, "minutes", LOCK_MINUTES));
     } else {
         yk_panel_call(panel, request, "DELETE", "/locks/#", screen,
-                      letter == 'F' ? json_pack("{s:s+}", "reason", "by force at ", panel->address)
-                                    : json_object());
+                      letter == 'F'
+                          ? json_pack("{s:s+}", "reason", "forced unlock from ", panel->address)
+                          : json_object());
     }
 }
 
