@@ -44,6 +44,11 @@ int yk_filter_send(struct yk_filter *filter, const char *chain, const AVFrame *f
 #if YK_FFMPEG_7
     yk_append(text, sizeof text, ":", "colorspace=%d:range=%d", frame->colorspace,
               frame->color_range);
+    /* Filters overwrite each frame's aspect ratio with the one declared here. */
+    if (frame->sample_aspect_ratio.num > 0 && frame->sample_aspect_ratio.den > 0) {
+        yk_append(text, sizeof text, ":", "pixel_aspect=%d/%d", frame->sample_aspect_ratio.num,
+                  frame->sample_aspect_ratio.den);
+    }
 #endif
     yk_append(text, sizeof text, ",", "%s,buffersink", chain);
     if (strcmp(text, filter->description) != 0) {

@@ -40,6 +40,8 @@ def mismatch(frame, aspect=16 / 9, colors=BARS):
     wanted = {int(left + (number + 0.5) * width / len(colors)): color for number, color in enumerate(colors)}
     if left > 0:
         wanted[int(left) - 4] = (0, 0, 0)
+        if max(pixel(frame, int(left) + 2, HEIGHT // 4)) < max(colors[0]) / 2:
+            return "the image is too narrow"
     for (x, color), y in itertools.product(wanted.items(), (3, HEIGHT // 4, HEIGHT - 4)):
         if any(abs(a - b) > TOLERANCE for a, b in zip(pixel(frame, x, y), color, strict=True)):
             return f"pixel {x},{y} is {pixel(frame, x, y)}, not {color}"

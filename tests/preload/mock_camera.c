@@ -4,7 +4,7 @@
  *
  * MOCK_CAMERA="FOURCC WIDTH HEIGHT BYTES-PER-LINE FIELD QUANTIZATION BUFFERS", all decimal. The last
  * four bytes of each MiB hold the size of its buffer. An empty file stalls the device. */
-#define _DEFAULT_SOURCE
+#define _GNU_SOURCE
 #include <errno.h>
 #include <linux/videodev2.h>
 #include <stdarg.h>

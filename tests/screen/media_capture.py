@@ -162,6 +162,14 @@ def test_fields_are_not_mixed(lab):
     check(TOP, half, lambda first, _: [first * half])
 
 
+def test_deinterlacing_keeps_the_aspect_ratio(lab):
+    camera = Camera(lab)
+    for height in (480, 576):
+        data = convert("-vf", f"scale=720:{height}", "-pix_fmt", "yuyv422")
+        with camera.start("YUYV", [data], size=(720, height), field=INTERLACED) as encoder:
+            encoder.wait_bars(f"{height} lines", aspect=4 / 3)
+
+
 def test_device_failures_are_named_and_recovered_from(lab):
     camera = Camera(lab)
     with Encoder(camera.host, "capture:/dev/null", {}) as encoder:
