@@ -36,11 +36,13 @@ class Guest:
     def __init__(self, folder):
         kernel, initramfs = image.amd64(folder)
         self.recording = folder / "sound.wav"
+        self.shared = folder / "shared"  # /shared in the guest
         self.process = subprocess.Popen([
             "setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", *QEMU_OPTIONS, *(KVM if has_kvm(kernel) else EMULATION),
             "-m", "1536", "-kernel", kernel, "-initrd", initramfs, "-append",
             "console=ttyS0 loglevel=1 panic=-1 mitigations=off cryptomgr.notests init_on_alloc=0 systemd.show_status=false",
             "-virtfs", "local,path=/usr,mount_tag=usr,security_model=none,readonly=on,multidevs=remap",
+            "-virtfs", f"local,path={self.shared},mount_tag=shared,security_model=none",
             "-device", "virtio-rng-pci", "-device", "bochs-display,xres=320,yres=240,romfile=",
             "-audiodev", f"wav,id=sound,path={self.recording},out.frequency={RATE},out.channels=1",
             "-device", "intel-hda", "-device", "hda-output,audiodev=sound"],
@@ -62,6 +64,14 @@ class Guest:
         """Runs a shell command that must succeed, and returns its output."""
         self.process.stdin.write(line.encode() + b"\n")
         return self.answer(line)
+
+    def wait_for(self, what, check, explain=str):
+        deadline = time.monotonic() + LIMIT_S
+        while not (result := check()):
+            if time.monotonic() > deadline:
+                raise case.Failure(f"timed out waiting for {what}: {explain()}\n{self.run('tail -n 30 /run/*.log || true')}")
+            time.sleep(1)
+        return result
 
     def samples(self):
         data = self.recording.read_bytes()[WAV_HEADER_SIZE:]

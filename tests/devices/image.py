@@ -6,6 +6,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import zlib
 
 import case
 from lab import BUILD, ROOT
@@ -15,17 +16,21 @@ from debian import HOST_RELEASE, mmdebstrap
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = BUILD / "devices" / f"debian{HOST_RELEASE}"
 PROGRAMS = ("yoke", "yoke-agent", "yoke-screen", "yoke-player.so", "yoke-encoder")
-MODULES = ("virtio_pci", "virtio-rng", "9pnet_virtio", "9p", "bochs", "snd-hda-codec-generic", "snd-hda-intel", "vivid")
+MODULES = ("virtio_pci", "virtio-rng", "9pnet_virtio", "9p", "bochs", "snd-hda-codec-generic", "snd-hda-intel", "vivid",
+           "snd-aloop")
 HOST_FILES = ("etc/alsa", "etc/alternatives", "etc/fonts", "etc/ld.so.cache", "etc/nsswitch.conf", "var/cache/fontconfig")
 UNITS = {
     "sysinit.target": "[Unit]\nDefaultDependencies=no\n",
     "shell.service": "[Service]\nExecStart=/usr/local/bin/guest-shell\nStandardOutput=null\n",
     "yoke-screen@.service.d/log.conf": "[Service]\nStandardOutput=append:/run/%i.log\n",
+    "yoke-agent@.service.d/log.conf": "[Service]\nStandardOutput=append:/run/%i.log\n",
+    "yoke-agent@.service.d/stream.conf": (ROOT / "systemd/drop-ins/stream.conf").read_text(),
     "yoke-screen@probe.service.d/probe.conf":
         "[Service]\nType=oneshot\nRestart=no\nEnvironmentFile=/run/paths\nExecStart=\nExecStart=/usr/local/bin/probe $PATHS\n",
 }
 NODES = {
     "source": ("producer", {"source": "test", "size": "160x90", "frame_rate": 10, "kbits_per_s": 200}),
+    "card": ("producer", {"source": "capture:/dev/video0"}),
     "screen": ("consumer", {"player": "screen"}),
 }
 
@@ -100,8 +105,24 @@ def fetch_armhf(folder):
 
 
 def compile_probe(target, *compiler):
-    sources = ("media/sandbox.c", "screen/devices.c", "base/fence.c", "base/fence_remedy.c", "base/refusal.c", "base/utf8.c")
-    run(*compiler, "-std=c17", "-D_GNU_SOURCE", "-I.", "-o", target, HERE / "probe.c", *sources, "-lseccomp", cwd=ROOT / "src")
+    """Compiles the probe, then adds the file that defines each function the linker misses."""
+    sources = {HERE / "probe.c"}
+    files = {name: path for path in (ROOT / "src").rglob("*.c")
+             for name in re.findall(r"^(?:\w.*?)?\b(yk_\w+)\(", path.read_text(), re.MULTILINE)}
+    while True:
+        try:
+            return run("env", "LC_ALL=C", *compiler, "-std=c17", "-D_GNU_SOURCE", f"-I{ROOT}/src", "-o", target, *sources, "-lseccomp")
+        except case.Failure as error:
+            missing = {files[name] for name in re.findall(r"undefined reference to .(\w+)", str(error)) if name in files}
+            if missing <= sources:
+                raise
+            sources |= missing
+
+
+def node(name, role, driver):
+    return {"node": {"id": name, "role": role, "kind": "hdmi"}, "network": {"interface": "127.0.0.1"},
+            "psk_file": "/etc/yoke/site.psk", "state_file": f"/var/lib/yoke/{name}.json",
+            "driver": {"type": "igmp", "interface": "lo", **driver}, "media": case.MEDIA if role == "producer" else None}
 
 
 def pack(folder):
@@ -111,7 +132,7 @@ def pack(folder):
 
 def make_root(root):
     """Everything but /usr, which is the host's."""
-    for name in ("dev", "etc", "proc", "run", "sys", "tmp", "usr", "var/cache", "var/lib/yoke", "local/bin"):
+    for name in ("dev", "etc", "proc", "run", "shared", "sys", "tmp", "usr", "var/cache", "var/tmp", "var/lib/yoke", "local/bin"):
         (root / name).mkdir(parents=True)
     for name in ("bin", "sbin", "lib", "lib64"):
         (root / name).symlink_to(f"usr/{name}")
@@ -121,29 +142,31 @@ def make_root(root):
     for path in root.glob("etc/alsa/conf.d/99-*"):  # these make a sound server the default device
         path.unlink()
     shutil.copytree(cached("pipewire", fetch_pipewire_plugin) / "usr", root / "local/pipewire", symlinks=True)
-    for path in (*(BUILD / name for name in PROGRAMS), HERE / "guest-shell"):
+    for path in (*(BUILD / name for name in PROGRAMS), *HERE.glob("guest-*")):
         shutil.copy(path, root / "local/bin")
     compile_probe(root / "local/bin/probe", "cc", HERE / "mock_decoder.c")
     write(root / "etc/machine-id", "1" * 32 + "\n")
     write(root / "etc/passwd", "root:x:0:0::/:/bin/sh\n")
-    write(root / "etc/group", "root:x:0:\naudio:x:29:\nvideo:x:44:\n")
-    shutil.copy(ROOT / "systemd/sysusers-screen.conf", root / "local")
-    unit = (ROOT / "systemd/yoke-screen@.service").read_text().replace("/usr/bin/yoke", "/usr/local/bin/yoke")
-    for name, text in {**UNITS, "yoke-screen@.service": unit}.items():
+    write(root / "etc/group", "root:x:0:\naudio:x:29:\nvideo:x:44:\nrender:x:45:\n")
+    for name in ("sysusers.conf", "sysusers-screen.conf"):
+        shutil.copy(ROOT / "systemd" / name, root / "local")
+    services = {name: (ROOT / "systemd" / name).read_text().replace("/usr/bin/yoke", "/usr/local/bin/yoke")
+                for name in ("yoke-agent@.service", "yoke-screen@.service")}
+    for name, text in {**UNITS, **services}.items():
         write(root / "etc/systemd/system" / name, text)
     write(root / "etc/yoke/probe.json", "{}")
-    for node, (role, driver) in NODES.items():
-        write(root / f"etc/yoke/{node}.json", json.dumps({
-            "node": {"id": node, "role": role, "kind": "hdmi"}, "network": {"interface": "127.0.0.1"},
-            "psk_file": "/etc/yoke/site.psk", "state_file": f"/var/lib/yoke/{node}.json",
-            "driver": {"type": "igmp", "interface": "lo", **driver}, "media": case.MEDIA if role == "producer" else None}))
+    for name, (role, driver) in NODES.items():
+        write(root / f"etc/yoke/{name}.json", json.dumps(node(name, role, driver)))
 
 
 def amd64(folder):
     """Kernel and initramfs of a guest that runs this system's userland and our build."""
-    cache, files = cached("amd64", fetch_amd64), folder / "files"
+    cache, files = cached(f"amd64-{zlib.crc32(repr(MODULES).encode()):x}", fetch_amd64), folder / "files"
     make_root(files / "tree")
-    shutil.copytree(cache / "modules", files / "modules")
+    shutil.copytree(cache / "modules", files / "modules", ignore=shutil.ignore_patterns("*aloop*"))
+    (folder / "shared").mkdir()
+    for name in ("vivid", "snd-aloop"):  # tests plug these in
+        shutil.copy(next(cache.glob(f"modules/*-{name}.ko")), folder / f"shared/{name}.ko")
     shutil.copy(shutil.which("busybox"), files)
     shutil.copy(HERE / "guest-init", files / "init")
     return cache / "vmlinuz", pack(files)

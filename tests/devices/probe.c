@@ -28,6 +28,10 @@
 #define KEY 0x796b
 #define PAGE 4096
 
+static const char *const role_names[] = {[YK_SANDBOX_ENCODER] = "encoder",
+                                         [YK_SANDBOX_RECORDER] = "recorder",
+                                         [YK_SANDBOX_NETWORK] = "network",
+                                         [YK_SANDBOX_PLAYER] = "player"};
 static const char *role_name;
 
 static void report(const char *name, bool worked)
@@ -93,6 +97,14 @@ static void try_driver_calls(void)
     report("nvidia-uvm", may_request(0x30000001) && may_request(75));
 }
 
+static void try_network_calls(void)
+{
+    report("tcp", socket(AF_INET, SOCK_STREAM, 0) >= 0);
+    report("udp", socket(AF_INET, SOCK_DGRAM, 0) >= 0);
+    report("connect", connect(-1, NULL, 0) < 0 && errno == EBADF);
+    report("listen", listen(-1, 0) < 0 && errno == EBADF);
+}
+
 static void try_forbidden_calls(void)
 {
     pid_t child = fork();
@@ -131,19 +143,21 @@ static int try_all(enum yk_sandbox_role role, char **paths)
     struct yk_refusal why = {.text = "socketpair failed"};
     int sockets[2];
 
-    role_name = role == YK_SANDBOX_PLAYER ? "player" : "encoder";
+    role_name = role_names[role];
     if (role == YK_SANDBOX_PLAYER) {
         yk_devices_find_decoders(&decoders);
     }
     if (socketpair(AF_UNIX, SOCK_DGRAM, 0, sockets) != 0 ||
         !yk_sandbox_files(role, decoders.paths, &why) || !yk_sandbox_memory(&why) ||
-        (role == YK_SANDBOX_ENCODER && !yk_sandbox_addresses(&why)) ||
+        ((role == YK_SANDBOX_ENCODER || role == YK_SANDBOX_RECORDER) &&
+         !yk_sandbox_addresses(&why)) ||
         !yk_sandbox_calls(role, &why)) {
         puts(why.text);
         return EXIT_FAILURE;
     }
     try_basics(sockets);
     try_driver_calls();
+    try_network_calls();
     try_forbidden_calls();
     try_udev();
     for (; *paths != NULL; paths++) {
@@ -157,12 +171,10 @@ static int try_all(enum yk_sandbox_role role, char **paths)
 
 int main(int argc, char **argv)
 {
-    const enum yk_sandbox_role roles[] = {YK_SANDBOX_ENCODER, YK_SANDBOX_PLAYER};
-
     (void)argc;
-    for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
+    for (size_t i = 0; i < sizeof role_names / sizeof *role_names; i++) {
         if (fork() == 0) {
-            return try_all(roles[i], argv + 1);
+            return try_all((enum yk_sandbox_role)i, argv + 1);
         }
         wait(NULL);
     }
