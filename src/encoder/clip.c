@@ -8,6 +8,7 @@
 #include "encoder/file_error.h"
 #include "encoder/image.h"
 #include "encoder/reader.h"
+#include "encoder/signature.h"
 
 #define FIRST_FRAME_READS_MAX 200
 #define SLIDE_MIN_US 1000000 /* a video of one frame that is no longer than this is an image */
@@ -157,6 +158,12 @@ static int load(struct yk_clip *clip)
     return convert(clip);
 }
 
+static bool may_be_unsupported(int error)
+{
+    return error != YK_ERROR_INCOMPLETE && error != YK_ERROR_CHANGED && error != YK_ERROR_TILED &&
+           error != AVERROR(ENOMEM);
+}
+
 struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
                              struct yk_failure *failure)
 {
@@ -176,7 +183,8 @@ struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_s
     if (result >= 0) {
         return clip;
     }
-    if (!yk_oversize_found(failure, path)) {
+    if (!yk_oversize_found(failure, path) &&
+        !(may_be_unsupported(result) && yk_signature_explain(fd, path, failure))) {
         yk_fail_file(failure, path, result);
     }
     yk_clip_close(clip);
@@ -245,7 +253,9 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
         return false;
     }
     yk_fail_at(warning, YK_FAULT_AUDIO_INPUT_FAILED, clip->path,
-               "the audio track is damaged or unsupported; convert it to AAC");
+               clip->audio.result == AVERROR_STREAM_NOT_FOUND
+                   ? "the audio track is empty or scrambled; remove or replace it"
+                   : "the audio track is damaged or unsupported; convert it to AAC");
     return true;
 }
 

@@ -114,6 +114,8 @@ static int open_input(struct yk_container *container, const uint8_t *head, const
     /* Probing can mistake a photo with embedded previews for a video. */
     if (AV_RB24(head) == 0xffd8ff) {
         format = av_find_input_format(av_match_ext(name, "mjpg,mjpeg") ? "mjpeg" : "jpeg_pipe");
+    } else if (memcmp(head, "<svg", 4) == 0) { /* FFmpeg 5 requires an XML declaration */
+        format = av_find_input_format("svg_pipe");
     }
     av_dict_set(&options, "protocol_whitelist", "none", 0); /* a playlist may open nothing */
     result = avformat_open_input(&container->input, av_match_ext(name, "tga") ? "image.tga" : "",

@@ -69,8 +69,11 @@ AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type)
 {
     const AVStream *video = best_track(input, NULL, AVMEDIA_TYPE_VIDEO);
 
+    /* Programs are in the order a screen uses; tracks, in the order their tables arrived. */
     for (unsigned i = 0; video != NULL && i < input->nb_programs; i++) {
-        if (is_in_program(input->programs[i], video)) {
+        const AVStream *own = best_track(input, input->programs[i], AVMEDIA_TYPE_VIDEO);
+
+        if (own != NULL && rank(own) == rank(video)) {
             return best_track(input, input->programs[i], type);
         }
     }

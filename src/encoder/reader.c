@@ -98,6 +98,7 @@ static void decode_packet(struct yk_reader *reader, AVPacket *packet)
     if (reader->container.is_image) {
         reader->orientation = yk_image_orientation(stream->codecpar->codec_id, packet);
     }
+    reader->has_packets = true;
     reader->errors += yk_decoder_send(reader->decoder, packet) < 0;
     reader->is_draining = is_cover_art(stream);
 }
@@ -152,6 +153,14 @@ static int accept_frame(struct yk_reader *reader, AVFrame *frame)
     return reader->orientation == 0 ? 0 : yk_image_orient(frame, reader->orientation);
 }
 
+/* The tables of a broadcast recording also list tracks that were not recorded. */
+static int empty_track_error(const struct yk_reader *reader)
+{
+    return !reader->has_packets && yk_container_is(&reader->container, "mpegts")
+               ? AVERROR_STREAM_NOT_FOUND
+               : AVERROR_INVALIDDATA;
+}
+
 int yk_reader_read(struct yk_reader *reader, AVFrame *frame)
 {
     for (int i = 0; i < PACKETS_PER_READ; i++) {
@@ -165,7 +174,7 @@ int yk_reader_read(struct yk_reader *reader, AVFrame *frame)
         }
         if (result == AVERROR_EOF) {
             reader->end = FFMAX(reader->end, declared_end(reader));
-            return reader->has_frames ? result : AVERROR_INVALIDDATA;
+            return reader->has_frames ? result : empty_track_error(reader);
         }
         reader->errors += result != AVERROR(EAGAIN);
         result = feed_decoder(reader);

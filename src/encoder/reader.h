@@ -18,7 +18,7 @@ struct yk_reader {
     int64_t start;        /* the file's first timestamp */
     unsigned orientation; /* EXIF */
     int errors;           /* since the last frame */
-    bool has_frames, is_draining;
+    bool has_packets, has_frames, is_draining;
     struct {
         int64_t shift;     /* added to timestamps to remove the jumps so far */
         int64_t video_dts; /* of the last video packet */

@@ -191,6 +191,42 @@ def test_bad_input_is_named_until_it_is_replaced(lab):
         source.wait_healthy()
 
 
+def test_unsupported_formats_are_named(lab):
+    path = lab.dir / "input"
+    with FileSource(path) as source:
+        for name, data in {"HEIC": b"\0\0\0\x18ftypheic\0\0\0\0mif1heic", "AVIF": b"\0\0\0\x18ftypavif\0\0\0\0mif1avif",
+                           "animated WebP": ffmpeg("-f lavfi -i testsrc2=s=64x36:d=0.2", lab.dir / "a.webp").read_bytes(),
+                           "PDF": b"%PDF-1.7\n", "office document": b"PK\3\4" + bytes(26), "text": b"Opening hours\n"}.items():
+            path.write_bytes(data)
+            source.wait_status("waiting", "file-unreadable", name)
+
+
+def packets_of(arguments):
+    """Each packet of a transport stream, with its PID."""
+    data = ffmpeg(f"{arguments} {X264} -f mpegts")
+    return [((data[at + 1] & 0x1f) << 8 | data[at + 2], data[at:at + 188]) for at in range(0, len(data), 188)]
+
+
+def test_scrambled_and_missing_tracks_of_a_recording_are_named(lab):
+    path, packets = lab.dir / "a.ts", packets_of(f"{solid('red', 2)} {tone(2)}")
+    scrambled = b"".join(packet[:3] + b"\x90" + bytes(range(184)) if pid == 0x100 else packet for pid, packet in packets)
+    with FileSource(path) as source:
+        path.write_bytes(scrambled[50:])
+        source.wait_status("waiting scrambled", "the recording is scrambled")
+        for missing, *words in ((0x100, "waiting no-video"), (0x101, "sending", "the audio track is empty")):
+            path.write_bytes(b"".join(packet for pid, packet in packets if pid != missing))
+            source.wait_status(*words)
+
+
+def test_a_recording_plays_its_first_program(lab):
+    packets = packets_of(f"{solid('red')} {solid('blue')} -map 0 -map 1 -program st=0 -program st=1")
+    case.equal([pid for pid, _ in packets[2:4]], [0x1000, 0x1001], "PIDs of the PMTs")
+    packets[2], packets[3] = packets[3], packets[2]
+    (lab.dir / "a.ts").write_bytes(b"".join(packet for _, packet in packets))
+    with FileSource(lab.dir / "a.ts") as source:
+        case.equal(source.colours()[0][0], "red", "the picture")
+
+
 def test_a_video_that_is_too_slow_to_decode_is_reported(lab):
     """No host decodes 720p at 90000 frames per second."""
     part = ffmpeg(f"-f lavfi -i color=red:s=1280x720:r=90000 -frames:v 50 {X264}", lab.dir / "part.mp4")
