@@ -97,8 +97,9 @@ size_t yk_feed_read(struct yk_feed *feed, uint64_t stream, uint8_t *out, size_t 
     size_t size = 0;
 
     pthread_mutex_lock(&feed->lock);
-    while (stream == feed->stream && stream > feed->canceled &&
-           (size = yk_remux_read(&feed->receiver.remux, out, capacity)) == 0) {
+    while (stream > feed->canceled &&
+           (stream != feed->stream ||
+            (size = yk_remux_read(&feed->receiver.remux, out, capacity)) == 0)) {
         pthread_cond_wait(&feed->changed, &feed->lock);
     }
     pthread_mutex_unlock(&feed->lock);

@@ -28,8 +28,8 @@ struct yk_supply yk_feed_supply(struct yk_feed *feed);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,
                     yk_time now);
 
-/* For the reader's thread: waits for data. Returns the number of bytes, 0 at the end of the
- * stream. */
+/* For the reader's thread: waits for data. Returns the number of bytes, 0 once the stream is
+ * canceled. */
 size_t yk_feed_read(struct yk_feed *feed, uint64_t stream, uint8_t *out, size_t capacity);
 /* Ends a stream for its reader; any thread may call this. */
 void yk_feed_cancel(struct yk_feed *feed, uint64_t stream);

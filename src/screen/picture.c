@@ -126,6 +126,7 @@ static void load(struct yk_picture *picture, const char *url, bool is_stream, yk
     picture->is_deinterlacing = picture->has_dropped_audio = false;
     picture->progress = (struct yk_progress){0};
     picture->loaded_at = now;
+    picture->replaced = is_stream ? picture->stream - 1 : picture->feed->stream;
     picture->facts.trouble[0] = '\0';
     picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
 }
@@ -401,7 +402,10 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         if (event->reply_userdata == REPLY_TEXT) {
             break;
         }
-        picture->loads--;
+        /* If a stream ended before mpv knew the next one, mpv would go idle and show black. */
+        if (--picture->loads == 0) {
+            yk_feed_cancel(picture->feed, picture->replaced);
+        }
         if (event->error >= 0 && command->result.format == MPV_FORMAT_NODE_MAP) {
             picture->entry =
                 command->result.u.list->values[0].u.int64; /* playlist_entry_id, its only member */

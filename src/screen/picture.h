@@ -16,12 +16,13 @@ struct yk_picture {
     int wake; /* an eventfd, readable when mpv has events */
     int logo; /* an open image file, shown when there is no stream */
 
-    uint64_t stream; /* the feed's stream that was loaded last; 0: the logo */
-    unsigned loads;  /* load commands without an answer yet */
-    int64_t entry;   /* mpv's number of the last loaded entry */
-    int64_t begun;   /* mpv's number of the entry that it has started */
-    bool plays;      /* the last loaded entry is playing */
-    bool is_seen;    /* its first picture is shown */
+    uint64_t stream;   /* the feed's stream that was loaded last; 0: the logo */
+    uint64_t replaced; /* the newest stream that the last load command ends */
+    unsigned loads;    /* load commands without an answer yet */
+    int64_t entry;     /* mpv's number of the last loaded entry */
+    int64_t begun;     /* mpv's number of the entry that it has started */
+    bool plays;        /* the last loaded entry is playing */
+    bool is_seen;      /* its first picture is shown */
     yk_time loaded_at, seen_at, moved_at;
     yk_time asked_at; /* time of the unanswered questions; 0: all are answered */
     struct yk_progress progress;

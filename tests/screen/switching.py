@@ -49,6 +49,8 @@ def test_many_switches_take_no_more_than_few(lab):
     print(f"{early:.0f} MiB and {early_open} descriptors after 10 switches, {late:.0f} and {late_open} after {QUICK_SWITCHES}")
     case.true(late < early + 20, f"memory grows: {held}")
     case.true(late_open <= early_open + 2, f"descriptors grow: {held}")
+    seen = screen.eye.seen_since(0)
+    case.equal(set(seen[seen.index("blue"):]), {"red", "blue"}, "colours since the first video")
     case.equal(screen.fact()["starts"], 1, "starts of the player")
 
 
