@@ -16,6 +16,11 @@ H264, MP2, ADTS, AC3 = 0x1b, 0x03, 0x0f, 0x81  # stream types
 METER = "af=lavfi=[aresample=8000,astats=metadata=1:reset=1,ametadata=print:key=lavfi.astats.1.Zero_crossings_rate:file=/dev/dri/meter:direct=1]"
 
 
+def coloured(cases):
+    """Alternating colours tell each stream from the one before."""
+    return zip(itertools.cycle(("red", "blue")), cases, strict=False)
+
+
 class Television(Screen):
     """A screen with a simulated sound card, and a sender. The sandbox lets mpv write to devices only."""
 
@@ -23,7 +28,6 @@ class Television(Screen):
         super().__init__(lab, options=["ao=null", "log-file=/dev/dri/log", METER, *options], has_agent=has_agent)
         self.sender = ts.Sender(lab)
         self.numbers = itertools.count(1)
-        self.colours = itertools.cycle(("red", "blue"))
         self.agent = case.decoder(lab, self.node, self.host, driver=DRIVER) if has_agent else None
 
     def start(self):
@@ -73,7 +77,7 @@ class Television(Screen):
 
 def test_video_plays_when_announced_audio_is_missing_or_unusable(lab):
     tv = Television(lab)
-    for colour, (damage, state) in zip(tv.colours, (
+    for colour, (damage, state) in coloured((
             (lambda stream: ts.without(stream, AUDIO), "off"),
             (lambda stream: ts.edited(stream, AUDIO, ts.scramble), "bad-track"),
             (lambda stream: ts.edited(stream, AUDIO, ts.garble), "bad-track"),
@@ -81,14 +85,14 @@ def test_video_plays_when_announced_audio_is_missing_or_unusable(lab):
         tv.tune(damage(ts.channel(lab, colour)))
         tv.expect_video(colour)
         tv.expect_no_freeze(1, 4)
-        tv.wait_fact(f"audio is {state}", lambda facts: (facts["sound"], facts["frame_rate"]) == (state, RATE))
+        tv.wait_fact(f"audio is {state}", lambda facts, state=state: (facts["sound"], facts["frame_rate"]) == (state, RATE))
     tv.tune(ts.channel(lab, "red"))
     tv.expect_tone(440, "the next channel")
 
 
 def test_audio_may_start_stop_and_return(lab):
     tv = Television(lab)
-    for colour, is_announced in zip(tv.colours, (True, False)):
+    for colour, is_announced in coloured((True, False)):
         stream = ts.channel(lab, colour)
         for gap in ((0, 2), (6, 9)):
             stream = ts.without(stream if is_announced else ts.relabelled(stream, {VIDEO: H264}, *gap), AUDIO, *gap)
@@ -109,7 +113,7 @@ def test_late_audio_causes_no_restart(lab):
 
 def test_audio_codecs_play_from_the_middle_even_when_mislabelled(lab):
     tv = Television(lab)
-    for colour, (codec, label) in zip(tv.colours, (
+    for colour, (codec, label) in coloured((
             ("aac -mpegts_flags latm", None), ("aac -mpegts_flags latm", ADTS), ("aac", MP2), ("mp2", AC3),
             ("ac3 -mpegts_flags system_b", None), ("eac3", None), ("libopus", None), ("s302m -ac 2 -strict -2", None))):
         stream = ts.joined_at(ts.channel(lab, colour, f"-c:a {codec}", seconds=10), 0.6)
@@ -144,10 +148,10 @@ def test_only_interlaced_video_is_deinterlaced(lab):
     def is_combed():
         picture = tv.eye.picture()
         rows = (picture[y * tv.eye.line + 1:(y + 1) * tv.eye.line:4] for y in (100, 101, 102))
-        return sum(abs(a - b) > 120 and abs(c - b) > 120 for a, b, c in zip(*rows)) > 5
+        return sum(abs(a - b) > 120 and abs(c - b) > 120 for a, b, c in zip(*rows, strict=True)) > 5
 
-    for colour, (coding, combed) in zip(tv.colours, (("tff -c:v libx264 -preset ultrafast -flags +ildct", False),
-                                                     ("prog -c:v libx264 -preset ultrafast", True), ("tff -q:v 2 -flags +ildct", False))):
+    for colour, (coding, combed) in coloured((("tff -c:v libx264 -preset ultrafast -flags +ildct", False),
+                                              ("prog -c:v libx264 -preset ultrafast", True), ("tff -q:v 2 -flags +ildct", False))):
         tv.tune(ts.mux(f"-f lavfi -i {box} -g 12 -vf drawbox=h=30:c={colour}:t=fill,setfield={coding}"))
         tv.expect_video(colour)
         samples = []
