@@ -88,7 +88,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
         yk_window_is_disabled(picture->mpv, "hwdec") ? YK_PLAYBACK_OFF : decoders.software_cause;
     picture->is_audio_disabled = yk_window_is_disabled(picture->mpv, "options/aid");
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
-    picture->preferences = yk_window_take_preferences(picture->mpv);
+    picture->preferences = yk_window_extract_preferences(picture->mpv);
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;

@@ -234,7 +234,7 @@ bool yk_window_is_disabled(mpv_handle *mpv, const char *property)
     return is_disabled;
 }
 
-struct yk_preferences yk_window_take_preferences(mpv_handle *mpv)
+struct yk_preferences yk_window_extract_preferences(mpv_handle *mpv)
 {
     struct yk_preferences preferences = {0};
     char *languages = mpv_get_property_string(mpv, "alang");

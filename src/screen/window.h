@@ -21,4 +21,4 @@ struct mpv_handle *yk_window_open(const char *const *options, size_t count, bool
 /* True when a property of mpv is "no". */
 bool yk_window_is_disabled(struct mpv_handle *mpv, const char *property);
 /* mpv is given one audio track only, so the receiver takes over its options "aid" and "alang". */
-struct yk_preferences yk_window_take_preferences(struct mpv_handle *mpv);
+struct yk_preferences yk_window_extract_preferences(struct mpv_handle *mpv);
