@@ -166,11 +166,12 @@ def expect_tone(guest, hertz=TONE_HZ, seconds=1, tolerance=5):
 
     guest.wait_for("the warning to end", lambda: "audio-input-failed" not in status(guest), lambda: status(guest))
     stream = record(guest)
-    player = guest.run("while cat /run/tone; do :; done | aplay -q -f dat -D plughw:Loopback,0 & echo $!")
+    player = guest.run("while cat /run/tone; do :; done 2>/dev/null | "
+                       "aplay -q -f dat -D plughw:Loopback,0 2>>/run/aplay.log & echo $!")
     try:
         guest.wait_for(f"{seconds} s of {hertz} Hz without a gap", lambda: abs(frequency() - hertz) < tolerance, frequency)
     finally:
-        guest.run(f"kill {player}")
+        guest.run(f"kill -KILL {player}; until grep -q closed /proc/asound/Loopback/pcm0p/sub0/status; do sleep 0.1; done")
 
 
 def video_is_sent_until_the_audio_device_appears(guest):
