@@ -11,10 +11,8 @@
 #define RETRY_US 1000000
 
 static const struct yk_source_ops *const sources[] = {
-    [YK_SOURCE_TEST] = &yk_test_source,
-    [YK_SOURCE_DESKTOP] = &yk_desktop_source,
-    [YK_SOURCE_CAPTURE] = &yk_capture_source,
-    [YK_SOURCE_FILE] = &yk_file_source,
+    [YK_SOURCE_TEST] = &yk_test_source,       [YK_SOURCE_DESKTOP] = &yk_desktop_source,
+    [YK_SOURCE_CAPTURE] = &yk_capture_source, [YK_SOURCE_FILE] = &yk_file_source,
     [YK_SOURCE_NETWORK] = &yk_network_source,
 };
 
