@@ -8,4 +8,4 @@ Checks: >
 WarningsAsErrors: '*'
 CheckOptions:
   - key: bugprone-reserved-identifier.AllowedIdentifiers
-    value: _GNU_SOURCE
+    value: _GNU_SOURCE;_DEFAULT_SOURCE
