@@ -21,8 +21,10 @@ static void report(const char *name, int result)
 int connect(int fd, const struct sockaddr *address, socklen_t size)
 {
     static bool is_done;
+    const char *file = getenv("PROBE_FILE");
+    bool is_reader = syscall(SYS_gettid) != getpid(); /* the thread that reads the network */
 
-    if (!is_done && syscall(SYS_gettid) != getpid()) { /* in the thread that reads the network */
+    if (!is_done && is_reader && file != NULL) {
         is_done = true;
         report("tcp", socket(AF_INET, SOCK_STREAM, 0));
         report("udp", socket(AF_INET6, SOCK_DGRAM, 0));
@@ -30,7 +32,7 @@ int connect(int fd, const struct sockaddr *address, socklen_t size)
         report("unix", socket(AF_UNIX, SOCK_STREAM, 0));
         report("netlink", socket(AF_NETLINK, SOCK_DGRAM, 0));
         report("raw", socket(AF_INET, SOCK_RAW, IPPROTO_UDP));
-        report("file", open(getenv("PROBE_FILE"), O_RDONLY));
+        report("file", open(file, O_RDONLY));
         report("exec", execl("/missing", "missing", NULL));
     }
     return (int)syscall(SYS_connect, fd, address, size);
