@@ -35,13 +35,13 @@ void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_ro
     struct yk_id id;
 
     if (yk_names_nearest(peers, word, role, &id, name)) {
-        yk_print_error("\"%s\": no node with this id or name; did you mean %s?", word,
+        yk_print_error("\"%s\": no node with this ID or name; did you mean %s?", word,
                        yk_label(label, peers, &id));
     } else if (peers->live_count > 0) {
-        yk_print_error("\"%s\": no node with this id or name; see yoke list", word);
+        yk_print_error("\"%s\": no node with this ID or name; see yoke list", word);
     } else {
-        yk_print_error("\"%s\": not a valid node id, and no nodes are online to match it by name; "
-                       "specify an id",
+        yk_print_error("\"%s\": not a valid node ID, and no nodes are online to match it by name; "
+                       "specify an ID",
                        word);
         yk_context_explain_silence(context);
     }
@@ -58,7 +58,7 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found)
     if (listed < found->count) {
         yk_append(list, sizeof list, ", ", "...");
     }
-    yk_print_error("\"%s\": %zu nodes have this name: %s; specify an id", word, found->count, list);
+    yk_print_error("\"%s\": %zu nodes have this name: %s; specify an ID", word, found->count, list);
 }
 
 static void explain_no_producer(const struct yk_request *operation, struct yk_context *context)
@@ -181,7 +181,7 @@ static void explain_refusal(const struct yk_request *operation, const char *cons
             consumer);
         break;
     case YK_REASON_UNKNOWN_PRODUCER:
-        yk_print_error("%s: rejected %s as an invalid node id; use the source's id from yoke list",
+        yk_print_error("%s: rejected %s as an invalid node ID; use the source's ID from yoke list",
                        consumer, producer);
         break;
     case YK_REASON_DRIVER_ERROR:
@@ -314,7 +314,7 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         explain_not_reached(operation, consumer);
         break;
     case YK_OUTCOME_EXHAUSTED:
-        yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new id "
+        yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new ID "
                        "and create a new state file (yoke agent --commission)",
                        consumer, (long long)YK_INT_MAX);
         break;

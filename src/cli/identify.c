@@ -300,7 +300,7 @@ const struct yk_verb yk_verb_identify = {
     .takes = YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_IDENTIFY,
     .summary = "show each screen's name on its display",
     .about = "Displays each SCREEN's name over its video for one minute, and lists the screens\n"
-             "that responded. SCREEN is a node id or a unique display name. Without arguments,\n"
+             "that responded. SCREEN is a node ID or a unique display name. Without arguments,\n"
              "all screens are identified. Pairings are not changed.\n",
     .exit_statuses = "  0   all selected screens show their names\n"
                      "  64  invalid command line, or a SCREEN was not found or is not a screen\n"

@@ -271,7 +271,7 @@ static void add_silent(struct yk_local *local, const char *path, bool is_full)
     snprintf(finding->finding.text, sizeof finding->finding.text,
              is_full ? "cannot connect to %s: all connection slots are in use (see \"ss -xp\"), or "
                        "the agent is hung; check \"systemctl status yoke-agent@%s\""
-                     : "no answer on %s: the agent is hung or suspended; run \"systemctl restart "
+                     : "no response on %s: the agent is hung or suspended; run \"systemctl restart "
                        "yoke-agent@%s\"",
              path, agent.text);
     local->finding_count++;

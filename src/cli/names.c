@@ -113,6 +113,6 @@ bool yk_names_check(const char *word, struct yk_refusal *why)
 
     return (text.size > 0 && yk_utf8_valid(text, &points) && points <= YK_NAME_MAX) ||
            yk_refuse(why, YK_EXIT_USAGE,
-                     "\"%s\": not a valid node id or name (1 to %d characters); see yoke list",
+                     "\"%s\": not a valid node ID or name (1 to %d characters); see yoke list",
                      word, YK_NAME_MAX);
 }

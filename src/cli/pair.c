@@ -418,7 +418,7 @@ static int run_unpair(const struct yk_options *options)
     "  78  configuration, key or network error\n"
 
 #define BY_NAME                                                                        \
-    "If no screen or USB port has a matching id, the pattern is matched against ids\n" \
+    "If no screen or USB port has a matching ID, the pattern is matched against IDs\n" \
     "and display names, ignoring case.\n"
 #define WORST                                                                       \
     "If any argument is invalid, nothing is sent. The exit status is that of the\n" \
@@ -432,12 +432,12 @@ const struct yk_verb yk_verb_pair = {
     .takes = TAKES | YK_TAKES_PAIR,
     .summary = "route a source to one or more screens",
     .about = "Pairs a screen with a source, or a USB port with a USB device. Each argument is\n"
-             "a node id or a unique display name. The screen saves the pairing, so it survives\n"
+             "a node ID or a unique display name. The screen saves the pairing, so it survives\n"
              "a power failure. Nodes are looked up through a local agent; without one, the\n"
              "command listens on the network for up to 2.6 s.\n"
              "\n"
              "Up to 1000 screens can be switched at once; one result is printed per screen. A\n"
-             "quoted pattern such as 'bar-*' selects the known screens that have a matching id\n"
+             "quoted pattern such as 'bar-*' selects the known screens that have a matching ID\n"
              "and the same kind as the source.\n" BY_NAME WORST "\n"
              "An offline source can be paired and is shown when it returns. A source is\n"
              "unknown if it is neither online nor remembered and no screen is paired with it.\n"
@@ -461,11 +461,11 @@ const struct yk_verb yk_verb_unpair = {
     .takes = TAKES | YK_TAKES_WAIT_IDLE,
     .summary = "disconnect screens from their sources",
     .about =
-        "Removes the pairing of a screen or USB port. SCREEN is a node id or a unique\n"
+        "Removes the pairing of a screen or USB port. SCREEN is a node ID or a unique\n"
         "display name. The screen saves the change, so it survives a power failure.\n"
         "\n"
         "Up to 1000 screens can be unpaired at once; one result is printed per screen. A\n"
-        "quoted pattern such as 'bar-*' selects the known screens with a matching id.\n" BY_NAME
+        "quoted pattern such as 'bar-*' selects the known screens with a matching ID.\n" BY_NAME
             WORST,
     .exit_statuses = EXIT_STATUSES("idle", ""),
     .run = run_unpair,

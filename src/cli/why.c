@@ -137,9 +137,9 @@ static int unknown_word(const struct run *run, const char *word)
         return YK_EXIT_UNANSWERED;
     }
     if (yk_names_nearest(peers, word, YK_ROLE_CONSUMER, &near, name)) {
-        yk_print_error("\"%s\": no node with this id or name; did you mean %s?", word, name);
+        yk_print_error("\"%s\": no node with this ID or name; did you mean %s?", word, name);
     } else {
-        yk_print_error("\"%s\": no node with this id or name; see yoke list", word);
+        yk_print_error("\"%s\": no node with this ID or name; see yoke list", word);
     }
     return YK_EXIT_USAGE;
 }

@@ -119,7 +119,7 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     if (peer->source.is_two) {
         inet_ntop(AF_INET, peer->source.address.ip, here, sizeof here);
         inet_ntop(AF_INET, peer->source.other.ip, there, sizeof there);
-        yk_print(out, "    two nodes use this id, at %s and at %s; give one of them another id",
+        yk_print(out, "    two nodes use this ID, at %s and at %s; give one of them another ID",
                  here, there);
     }
 }
@@ -233,6 +233,22 @@ static void result(FILE *out, const struct yk_request *operation)
     }
 }
 
+/* The names of checks are JSON values and cannot change; the table uses the manual's terms. */
+static const char *check_label(const char *name)
+{
+    static const struct {
+        const char *name, *label;
+    } labels[] = {
+        {"heard", "screen"}, {"producer", "source"}, {"picture", "video"}, {"sound", "audio"}};
+
+    for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+        if (strcmp(name, labels[i].name) == 0) {
+            return labels[i].label;
+        }
+    }
+    return name;
+}
+
 static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks)
 {
     static const char *const marks[] = {
@@ -241,7 +257,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     for (size_t i = 0; i < checks->count; i++) {
         const struct yk_check *check = &checks->checks[i];
 
-        yk_print(out, "%-7s %-9s %s", marks[check->verdict], check->name, check->text);
+        yk_print(out, "%-7s %-9s %s", marks[check->verdict], check_label(check->name), check->text);
         if (check->next[0] != '\0') {
             yk_print(out, "%-17s %s %s", "",
                      check->verdict == YK_CHECK_BROKEN ? "next:" : "see:", check->next);

@@ -39,7 +39,7 @@ const struct yk_verb yk_verb_add = {
         "  64  invalid command line\n"
         "  69  the node did not come online and was removed\n"
         "  70  internal error, or cannot write to standard output\n"
-        "  73  the id, name or stream is in use, or a file cannot be created\n"
+        "  73  the ID, name or stream is in use, or a file cannot be created\n"
         "  75  added but not working yet, or interrupted and rolled back\n"
         "  77  a configuration or key file has unsafe permissions or ownership\n"
         "  78  invalid value, or a missing prerequisite: key, device, clock, systemd\n",
@@ -129,7 +129,7 @@ static const char snoop_about[] =
     "(a gap) or resumes, and prints its rates every 2 s (suppressed by -q). Rates\n"
     "count the UDP payload sent to the group and port; the payload is never read. If\n"
     "the media has no port (jap), all UDP traffic to the group is counted, which\n"
-    "requires CAP_NET_RAW. SOURCE is an id or a display name. Up to 64 groups are\n"
+    "requires CAP_NET_RAW. SOURCE is an ID or a display name. Up to 64 groups are\n"
     "joined at a time, with one socket each. Sources are tracked as they appear,\n"
     "change and shut down; one that only stops announcing itself is still measured.\n";
 

@@ -60,11 +60,11 @@ static bool set_id(struct yk_config *config, const json_t *node, struct yk_refus
     if (id == NULL) {
         return yk_member_missing(
             "node", "id",
-            "this node's id, such as \"screen-1\", or name the file after it: screen-1.json", why);
+            "this node's ID, such as \"screen-1\", or name the file after it: screen-1.json", why);
     }
     if (!yk_id_parse(&config->id, yk_slice_of(id))) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "node.id: \"%.80s\" is not a node id; use 1 to %d ASCII letters, digits, "
+                         "node.id: \"%.80s\" is not a node ID; use 1 to %d ASCII letters, digits, "
                          "\".\", \"_\" or \"-\", beginning with a letter or digit",
                          id, YK_ID_MAX);
     }

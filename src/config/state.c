@@ -67,7 +67,7 @@ static bool read_id(const json_t *value, const char *json_path, struct yk_id *id
     struct yk_slice text = {(const uint8_t *)json_string_value(value), json_string_length(value)};
 
     if (!json_is_string(value) || !yk_id_parse(id, text)) {
-        return bad_value(cause, json_path, value, "a node id");
+        return bad_value(cause, json_path, value, "a node ID");
     }
     return true;
 }

@@ -140,7 +140,7 @@ static void check_id(struct yk_findings *findings, const struct yk_evidence *evi
 
     if (other != NULL) {
         report(findings, YK_CAUSE_ID_CONFLICT, NULL,
-               "id conflict: %u.%u.%u.%u port %u also uses the id %s; give one of them another id",
+               "ID conflict: %u.%u.%u.%u port %u also uses the ID %s; give one of them another ID",
                other->ip[0], other->ip[1], other->ip[2], other->ip[3], other->port,
                evidence->id->text);
     }
@@ -358,8 +358,8 @@ static void check_senders(struct yk_findings *findings, const struct yk_peers *p
 
         if (peer->source.is_two) {
             report(findings, YK_CAUSE_TWO_SENDERS, &peer->entry.id,
-                   "two senders use the id %s, at %u.%u.%u.%u and %u.%u.%u.%u; give one of them "
-                   "another id",
+                   "two senders use the ID %s, at %u.%u.%u.%u and %u.%u.%u.%u; give one of them "
+                   "another ID",
                    peer->entry.id.text, a[0], a[1], a[2], a[3], b[0], b[1], b[2], b[3]);
         }
     }

@@ -36,7 +36,7 @@ static bool unheard(struct yk_walk *walk, const struct yk_id *id, const char *na
     snprintf(next, sizeof next, "on its host: systemctl status yoke-agent@%s", id->text);
     return yk_walk_broken(
         walk, name, next,
-        "%s was not found at %s: it is offline, is on another network, or has a different id",
+        "%s was not found at %s: it is offline, is on another network, or has a different ID",
         id->text, walk->facts->network);
 }
 
@@ -149,7 +149,7 @@ static bool check_one_sender(struct yk_walk *walk, const struct yk_peer *peer)
         return true; /* only a problem is reported */
     }
     return yk_walk_broken(walk, "id", "give one of them another node.id, and commission it",
-                          "two nodes use the id %s, at %s and at %s", peer->entry.id.text,
+                          "two nodes use the ID %s, at %s and at %s", peer->entry.id.text,
                           yk_ip_text(here, place->address.ip), yk_ip_text(there, place->other.ip));
 }
 

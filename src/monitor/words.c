@@ -77,7 +77,7 @@ static void add_intent(struct words *words, enum yk_op op, const struct yk_id *p
 {
     add(words, "%s", yk_op_name(op));
     if (op == YK_OP_PAIR) {
-        add(words, " with %s", producer->size > 0 ? producer->text : "an invalid node id");
+        add(words, " with %s", producer->size > 0 ? producer->text : "an invalid node ID");
     }
 }
 

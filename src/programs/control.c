@@ -83,7 +83,7 @@ static int run(const struct yk_options *options)
     bool good;
 
     if ((options->backup != NULL) + options->link + options->make_certificate > 1) {
-        return yk_client_usage("nothing, --backup FILE, --link, --make-certificate");
+        return yk_client_usage("no options, --backup FILE, --link, --make-certificate");
     }
     if (options->link) {
         return print_link(options);

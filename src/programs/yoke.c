@@ -28,7 +28,7 @@ static const struct yk_verb verb_complete = {
     .about = "Generates shell completions. The WORDs are the command line without \"yoke\"; the\n"
              "last one is the word to complete and may be empty. Prints one candidate per\n"
              "line, followed by a tab and a description. Candidates never need quoting. The\n"
-             "line \":files\" requests file name completion. Node ids come from local agents.\n",
+             "line \":files\" requests file name completion. Node IDs come from local agents.\n",
     .exit_statuses = "  0   success, even if there are no candidates\n"
                      "  64  invalid command line\n"
                      "  70  internal error, or cannot write to standard output\n"

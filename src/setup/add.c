@@ -57,7 +57,7 @@ static bool check_draft(struct adding *adding, struct yk_refusal *why)
     if (yk_file_is_there(config->state_file)) {
         return yk_refuse(
             why, YK_EXIT_CANNOT_MAKE,
-            "%s: state file of an earlier node exists; choose another id or remove the file",
+            "%s: state file of an earlier node exists; choose another ID or remove the file",
             config->state_file);
     }
     return config->driver->inspect == NULL ||

@@ -225,15 +225,15 @@ static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
                       struct yk_refusal *why)
 {
     draft->id = options->words[1];
-    if (!yk_ask_checked(&draft->id, "Node id (such as lobby-1)", NULL,
-                        "the id after the kind, such as lobby-1", yk_service_check_id, why)) {
+    if (!yk_ask_checked(&draft->id, "Node ID (such as lobby-1)", NULL,
+                        "the ID after the kind, such as lobby-1", yk_service_check_id, why)) {
         return false;
     }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     return !yk_file_is_there(draft->file) ||
            yk_refuse(
                why, YK_EXIT_CANNOT_MAKE,
-               "%s: node already exists on this host; choose another id, or run \"yoke remove "
+               "%s: node already exists on this host; choose another ID, or run \"yoke remove "
                "%s\" first",
                draft->id, draft->id);
 }

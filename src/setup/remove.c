@@ -74,7 +74,7 @@ const struct yk_verb yk_verb_remove = {
     .about = "Reverts \"yoke add\": stops and disables the node's services, and removes its\n"
              "configuration and state. The site key and your own drop-ins are kept.\n"
              "For one day, other hosts list the node as offline and restore its pairing to\n"
-             "a new node with the same id.\n",
+             "a new node with the same ID.\n",
     .exit_statuses = "  0   success\n"
                      "  64  invalid command line, or no such node on this host\n"
                      "  70  internal error, or cannot write to standard output\n"

@@ -34,12 +34,12 @@ bool yk_service_check_id(const char *id, struct yk_refusal *why)
 
     if (yk_site_file_reserves(id)) {
         return yk_refuse(why, YK_EXIT_USAGE,
-                         "%s: " YK_SITE_FOLDER "/%s.json is reserved; choose another id", id, id);
+                         "%s: " YK_SITE_FOLDER "/%s.json is reserved; choose another ID", id, id);
     }
     return yk_id_parse(&parsed, yk_slice_of(id)) ||
            yk_refuse(
                why, YK_EXIT_USAGE,
-               "\"%.80s\" is not a node id; use 1 to %d ASCII letters, digits, \".\", \"_\" or "
+               "\"%.80s\" is not a node ID; use 1 to %d ASCII letters, digits, \".\", \"_\" or "
                "\"-\", such as lobby-1",
                YK_REDACTED(id), YK_ID_MAX);
 }

@@ -191,7 +191,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: node already exists at %s; choose another %s",
                              yk_label(label, peers, &peer->entry.id), host,
-                             is_called(peer, draft->id) ? "id" : "--name");
+                             is_called(peer, draft->id) ? "ID" : "--name");
         }
     }
     return true;

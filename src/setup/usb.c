@@ -34,7 +34,7 @@ static void print_device(void *owner, const char *busid, const struct yk_usbip_d
 
     (void)owner;
     yk_usbip_device_name(name, sizeof name, busid, yk_usbip_paths->devices);
-    yk_print(stderr, "  %s%s%s  %s, bus id %s", id_of(id, device),
+    yk_print(stderr, "  %s%s%s  %s, bus ID %s", id_of(id, device),
              device->serial[0] != 0 ? ":" : "", device->serial, name, busid);
 }
 
@@ -70,7 +70,7 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     if (search.count > 1) {
         return yk_refuse(
             why, YK_EXIT_USAGE,
-            "--device: %s matches several devices (%s); add the serial number or use the bus id",
+            "--device: %s matches several devices (%s); add the serial number or use the bus ID",
             word, search.all);
     }
     if (strcmp(search.device.driver, YK_USBIP_HOST_DRIVER) == 0) {
@@ -144,7 +144,7 @@ bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
         yk_usbip_devices_each(yk_usbip_paths->devices, NULL, print_device);
     }
     if (!yk_ask(&given, "Devices (comma-separated)", NULL,
-                "the device id from \"lsusb\", such as --device 046d:c31c", why)) {
+                "the device ID from \"lsusb\", such as --device 046d:c31c", why)) {
         return false;
     }
     snprintf(list, sizeof list, "%s", given);

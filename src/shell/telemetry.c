@@ -132,7 +132,7 @@ static void write_health(const struct yk_node_view *view, const struct yk_status
                     "Whether the last save of the state succeeded.",
                     facts->evidence.save_failure[0] == '\0' ? 1 : 0);
     yk_metric_value(out, "yoke_id_conflict", "gauge",
-                    "Whether another node is using this node's id.", view->id_conflict ? 1 : 0);
+                    "Whether another node is using this node's ID.", view->id_conflict ? 1 : 0);
     yk_metric_value(out, "yoke_clock_ahead", "gauge",
                     "Whether this node's sequence numbers are too far ahead of the clock.",
                     view->clock_ahead ? 1 : 0);

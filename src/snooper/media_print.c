@@ -61,7 +61,7 @@ static void add_gaps(char *out, size_t capacity, const struct yk_stream *stream,
                  meter->gaps > 1 ? "s" : "", yk_duration(longest, yk_meter_longest(meter, now)));
     }
     if (lost > 0) {
-        yk_append(out, capacity, ", ", "%" PRIu64 " not counted in time", lost);
+        yk_append(out, capacity, ", ", "%" PRIu64 " dropped locally", lost);
     }
 }
 

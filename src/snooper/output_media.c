@@ -350,7 +350,7 @@ static void print_nobody(const struct yk_snoop *snoop)
     const char *producer = snoop->options->producer;
 
     if (producer != NULL) {
-        yk_print_error("--media %s: no source with this id or name; see yoke list", producer);
+        yk_print_error("--media %s: no source with this ID or name; see yoke list", producer);
     } else {
         yk_print_error("--media: no sources found; see yoke list");
     }

@@ -98,7 +98,7 @@ def test_a_key_that_is_there_is_used(lab):
 
 def test_id_name_and_stream_of_another_host_are_refused(lab):
     one, two = site(lab)
-    refused_when_heard(two, CAMERA, 73, "camera-1", one.host.address, "another id")
+    refused_when_heard(two, CAMERA, 73, "camera-1", one.host.address, "another ID")
     refused_when_heard(two, ("source", "b", "--stream", "239.10.0.6:5004", "--name", "Door"), 73, "camera-1", "another --name")
     refused_when_heard(two, ("source", "b", *CAMERA[2:]), 73, "camera-1", "same stream")
 
@@ -114,9 +114,9 @@ def test_what_is_wrong_gets_one_sentence_and_leaves_nothing(lab):
     (box.state / "old.json").touch()
     refused(box.yoke("add", *CAMERA), 78, "systemd", "--no-service")
     for words, status, said in (
-            ((), 64, "the kind"), (("tv", "a"), 64, '"tv"'), (("source",), 64, "the id"), (("source", "a"), 64, "--from"),
+            ((), 64, "the kind"), (("tv", "a"), 64, '"tv"'), (("source",), 64, "the ID"), (("source", "a"), 64, "--from"),
             *((("screen", name), 64, "is reserved") for name in ("site", "snoop", "control")),
-            (("screen", "../a"), 64, "not a node id"), (("screen", "a", "--from", "test"), 64, "--from"),
+            (("screen", "../a"), 64, "not a node ID"), (("screen", "a", "--from", "test"), 64, "--from"),
             (("source", "a", "--stream", "239.1.1.1"), 64, "--stream"), (("source", "a", "--stream", "10.0.0.1:5004"), 78, "10.0.0.1"),
             ((*CAMERA, "--interface", "eth7"), 78, '"eth7"'), (("source", "old", *CAMERA[2:]), 73, "earlier node"),
             (("usb-device", "a", "--device", "ffff:0001"), 78, "not plugged in"), (("appliance", "a", "--host", "wall"), 78, '"wall"')):
@@ -176,7 +176,7 @@ def test_a_terminal_is_asked_for_what_is_missing(lab):
         os.close(theirs)
         said = b""
         for question, answer in ((b"Kind (", b"keyboard"), (b"is unknown", b"usb-device"),
-                                 (b"Node id", b" kvm-1 "), (b"Display name", b""), (b"Devices (", b"046d:c31c")):
+                                 (b"Node ID", b" kvm-1 "), (b"Display name", b""), (b"Devices (", b"046d:c31c")):
             while question not in said:
                 said += os.read(ours, 4096)
             os.write(ours, answer + b"\n")

@@ -147,7 +147,7 @@ def test_two_nodes_under_one_id_are_told_apart_from_one_that_moved(lab):
     case.wait_both(enc, dec)
     case.join(lab, lab.host("py"), "enc", "producer", media=case.OTHER_MEDIA)
     enc.wait_status("the encoder says that its id is taken",
-                    lambda s: any("id" in w for w in s["warnings"]))
+                    lambda s: any("ID conflict" in w for w in s["warnings"]))
     true(enc.process.running(), "and goes on")
 
 

@@ -98,7 +98,7 @@ def test_one_producer_is_chosen_by_id_or_name(lab):
     equal({json.loads(line)["id"] for line in out.splitlines()}, {"enc-2"}, "measured")
     done = exits(snoop(mon, key_of(lab), "--media=nobody", seconds=0.2), 0,
                  "nobody")
-    true("no source with this id or name" in done.err, done.err)
+    true("no source with this ID or name" in done.err, done.err)
 
 
 def test_media_without_a_port_counts_any_udp_to_the_group(lab):

@@ -173,7 +173,7 @@ def test_an_agent_that_hangs_is_named(lab):
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
     dec.process.signal(signal.SIGSTOP)
-    text = f"no answer on {dec.status_socket}: the agent is hung"
+    text = f"no response on {dec.status_socket}: the agent is hung"
     true(text in exits(dec.yoke("list"), 0, "list").err, "list does not name it")
     true(text in exits(dec.yoke("why", "dec"), 1, "why").out, "why does not name it")
     dec.process.signal(signal.SIGCONT)

@@ -37,6 +37,8 @@ def broken(at, consumer, link, *words):
     true(total["next"], "no command to run next")
     said = exits(at.yoke("why", consumer), 1, "why as text").out
     true("BROKEN" in said and "next:" in said, said)
+    labels = {line.split()[1] for line in said.splitlines() if line.startswith(("ok ", "BROKEN ", "? "))}
+    true("screen" in labels and not labels & {"heard", "producer", "picture", "sound"}, f"the manual's terms: {said}")
     return links
 
 
@@ -163,7 +165,7 @@ def test_both_agents_of_one_id_name_each_other(lab):
     twins = case.twins(lab)
     for one, other in (twins, twins[::-1]):
         one.wait_status("names the other", lambda s, address=other.host.address: any(
-            "id conflict: " + address in w for w in s["warnings"]))
+            "ID conflict: " + address in w for w in s["warnings"]))
         one.process.wait_log("id-conflict")
         true("clock" not in one.process.log(), "a twin is no trouble of the clock")
 

@@ -92,7 +92,7 @@ class Room:
 def test_an_encoder_without_its_cable(lab):
     room = Room(lab)
     room.sources["red"].host.unplug()
-    room.expect_fault("producer")
+    room.expect_fault("^BROKEN +source .*(is offline|was not found)")
     room.sources["red"].host.plug()
     room.expect_pictures()
 
@@ -108,7 +108,7 @@ def test_an_encoder_that_sends_nothing(lab):
 def test_an_encoder_whose_agent_is_gone_while_it_sends(lab):
     room = Room(lab)
     room.encoders["red"].kill()
-    room.expect_fault("producer")
+    room.expect_fault("^BROKEN +source .*(is offline|was not found)")
     time.sleep(2)  # the agent would have written by now
     case.equal([room.is_right(name) for name in room.screens], [True, True], "the pictures go on")
     room.screens[OWN].eye.wait_ink(lambda ink: ink == 0)  # words about a slow player go again
@@ -176,7 +176,7 @@ def test_a_decoder_whose_agent_is_killed(lab):
     room = Room(lab)
     for decoder in room.decoders.values():
         decoder.kill()
-    room.expect_fault("heard")
+    room.expect_fault("^BROKEN +screen ")
     case.equal(room.is_right(OWN), True, "yoke-screen goes on")
     room.start_decoders()
     room.expect_pictures()
@@ -217,7 +217,7 @@ def test_a_power_cut_after_which_the_screens_are_back_first(lab):
     for process in (*room.encoders.values(), *room.decoders.values(), *(source.process for source in room.sources.values())):
         process.kill()
     room.start_decoders()
-    room.expect_fault("producer")
+    room.expect_fault("^BROKEN +source .*(is offline|was not found)")
     for colour, source in room.sources.items():
         source.start()
         room.encoders[colour].start()

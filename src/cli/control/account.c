@@ -28,8 +28,8 @@ static void print_account(const json_t *account)
                  json_is_true(json_object_get(account, "has_token")) ? "; has a token" : "");
     }
     if (json_object_get(account, "token") != NULL) {
-        yk_print(stdout, "link for a panel: %s", yk_client_text(account, "link", ""));
-        yk_print(stdout, "token, shown only now: %s", yk_client_text(account, "token", ""));
+        yk_print(stdout, "sign-in link: %s", yk_client_text(account, "link", ""));
+        yk_print(stdout, "token (shown only once): %s", yk_client_text(account, "token", ""));
     }
 }
 

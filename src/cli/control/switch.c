@@ -155,7 +155,7 @@ const struct yk_verb yk_verb_switch = {
     .about = "Switches screens through the local control server, using the account with your\n"
              "user name. Locks apply, and the switch is logged and can be undone.\n"
              "\n"
-             "SCREEN is an id, a display name, a quoted pattern such as 'bar-*', or room:NAME.\n"
+             "SCREEN is an ID, a display name, a quoted pattern such as 'bar-*', or room:NAME.\n"
              "One result is printed per screen. Locked or offline screens do not block the\n"
              "others.\n",
     .exit_statuses = EXIT_STATUSES,

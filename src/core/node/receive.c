@@ -123,7 +123,7 @@ static void report_two_senders(struct yk_node *node, const struct yk_peer *peer)
 {
     const uint8_t *a = peer->source.address.ip, *b = peer->source.other.ip;
     char text[80];
-    int size = snprintf(text, sizeof text, "%u.%u.%u.%u and %u.%u.%u.%u; give one of them a new id",
+    int size = snprintf(text, sizeof text, "%u.%u.%u.%u and %u.%u.%u.%u; give one of them a new ID",
                         a[0], a[1], a[2], a[3], b[0], b[1], b[2], b[3]);
 
     yk_outbox_note(&node->outbox, YK_NOTE_TWO_SENDERS, &peer->entry.id,
@@ -217,7 +217,7 @@ static void on_own_id(struct yk_node *node, const struct yk_frame *frame, enum y
     if (!node->id_conflict) {
         node->id_conflict = true;
         yk_outbox_note(&node->outbox, YK_NOTE_ID_CONFLICT, &node->options.id,
-                       yk_slice_of("another node is using this id: give one of them a new id"));
+                       yk_slice_of("another node is using this ID: give one of them a new ID"));
     }
 }
 

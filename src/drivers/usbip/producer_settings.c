@@ -36,7 +36,7 @@ static bool parse_id(struct yk_usbip_identity *identity, const json_t *object,
     identity->has_id = strlen(id) == strlen(ID_EXAMPLE) && id[4] == ':' &&
                        parse_hex(&identity->vendor, id) && parse_hex(&identity->product, id + 5);
     return identity->has_id || yk_refuse(why, YK_EXIT_CONFIG,
-                                         "%s.id: %s is not a vendor and product id; use the form "
+                                         "%s.id: %s is not a vendor and product ID; use the form "
                                          "shown by \"lsusb\", such as \"" ID_EXAMPLE "\"",
                                          json_path, YK_SHOWN(json_object_get(object, "id")));
 }
@@ -56,7 +56,7 @@ static bool parse_object(struct yk_usbip_export *out, const json_t *object, cons
     if (*busid == NULL && !out->identity.has_id) {
         return yk_member_missing(
             json_path, "id",
-            "the vendor and product id from \"lsusb\", or a physical port as \"busid\"", why);
+            "the vendor and product ID from \"lsusb\", or a physical port as \"busid\"", why);
     }
     snprintf(out->identity.serial, sizeof out->identity.serial, "%s", serial);
     return true;

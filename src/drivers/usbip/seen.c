@@ -342,7 +342,7 @@ bool yk_usbip_boot_id(char out[YK_USBIP_BOOT_ID_MAX + 1], const struct yk_usbip_
         return false;
     }
     if (size != YK_USBIP_BOOT_ID_MAX + 1 || memchr(text, 0, size) != NULL) {
-        snprintf(cause, YK_USBIP_CAUSE_MAX, "%s does not contain a boot id; mount /proc",
+        snprintf(cause, YK_USBIP_CAUSE_MAX, "%s does not contain a boot ID; mount /proc",
                  paths->boot_id);
         return false;
     }

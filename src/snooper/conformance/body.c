@@ -212,7 +212,7 @@ bool yk_rule_identify_form(struct yk_rule_context *context)
         return false;
     }
     if (!names_screens(context, yk_json_member(json, detail, "screens"))) {
-        return yk_rule_report(context, "screens is neither null nor a list of ids");
+        return yk_rule_report(context, "screens is neither null nor a list of IDs");
     }
     return (!yk_json_get_uint(json, yk_json_member(json, detail, "seconds"), &seconds) ||
             seconds == 0 || seconds > YK_IDENTIFY_SECONDS_MAX) &&

@@ -190,7 +190,7 @@ START_TEST(two_senders_of_one_id_are_shown_with_their_addresses)
     yk_peers_note_two(&rig.observer.site.peers, &id, (const uint8_t[]){10, 0, 0, 1},
                       (const uint8_t[]){10, 0, 0, 0}, rig.now);
     print_roster(&yk_writer_text);
-    ck_assert_ptr_nonnull(strstr(printed, "two nodes use this id, at 10.0.0.1 and at 10.0.0.0;"));
+    ck_assert_ptr_nonnull(strstr(printed, "two nodes use this ID, at 10.0.0.1 and at 10.0.0.0;"));
     free(printed);
     print_roster(&yk_writer_json);
     ck_assert_ptr_nonnull(strstr(printed, "\"address\":\"10.0.0.1\",\"also_at\":\"10.0.0.0\""));

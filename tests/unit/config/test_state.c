@@ -172,7 +172,7 @@ START_TEST(a_refusal_names_place_and_value_bounded_and_escaped)
         {"{\"pairing\":{\"producer\":null,\"version\":[0,\"op\"]},\"seq\":1}",
          "pairing.version[1] is \"op\", not \"\", as required for version 0"},
         {"{\"pairing\":{\"producer\":\"a\\n\xe2\x80\xae\",\"version\":[1,\"a\"]},\"seq\":1}",
-         "pairing.producer is \"a\\n\\u202E\", not a node id"},
+         "pairing.producer is \"a\\n\\u202E\", not a node ID"},
         {"{\"pairing\":{\"producer\":null,\"version\":[7]},\"seq\":1}",
          "pairing.version is [7], not an array of a counter and an author"},
         {"{\"pairing\":7,\"seq\":1}", "pairing is 7, not an object with only producer and version"},
