@@ -265,6 +265,8 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
             admin.press("Move Terrace up")
         admin.wait_text(".listing tr:first-child", "Terrace")
         with dialog(admin, ("Bar", "Reorder screens")):
+            venue.control.switch(["bar-tv-10"], "satellite")  # a screen may change while the dialog is open
+            admin.wait("the switch", lambda: admin.run("return model.screens.get('bar-tv-10').shows") == "satellite")
             admin.press("Move TV 10 up")
             admin.keys("Enter")
         admin.wait_text(".listing", "Bar TV 10, 1-2")

@@ -23,7 +23,7 @@ function askForOrder(title, table, given) {
   }
   const list = make("ol", "order");
   const byName = [...given].sort((a, b) => natural(a.name, b.name));
-  let items = given;
+  let items = [...given]; // a copy: the model replaces a screen in its lists when its state changes
   const arrow = (item, way, step) => {
     const element = nest(button("", () => {
       const others = items.filter((other) => other !== item);
@@ -36,7 +36,7 @@ function askForOrder(title, table, given) {
   };
   const show = (next) => setRows(list, items = next, (item) => item.id,
     (item) => nest(make("li"), make("span", "", shortName(item)), arrow(item, "up", -1), arrow(item, "down", 1)), () => {});
-  show(given);
+  show(items);
   // What is in the order of its names needs no places: what comes later then falls into line.
   openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${table}.`,
     () => savePlaces(table, idsOf(items), (index) => items.every((item, at) => item === byName[at]) ? null : index + 1)));
