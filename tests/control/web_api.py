@@ -132,7 +132,7 @@ def test_the_lines_of_the_guide_do_what_it_says(lab):
     guide = (api.OPENAPI.parents[2] / "docs/reference/control-api.md").read_text()
     start = re.search(r"^    (API=.*)", guide, re.M)[1]
     lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
-    env = {"TOKEN": re.search(r"now: (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
+    env = {"TOKEN": re.search(r"once\): (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
     equal(len(lines), 10, "lines")
     for number, (wanted, line) in enumerate(lines):
         running = control.host.spawn(f"curl-{number}", ["sh", "-c", f"{start}; exec {line} --silent"], env)
