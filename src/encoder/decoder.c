@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "encoder/compat.h"
+#include "media/language.h"
 
 #define THREADS_MAX 8             /* each one holds a frame */
 #define DEFAULT_DURATION_US 40000 /* of a frame in a stream without a frame rate */
@@ -21,15 +22,23 @@ struct yk_decoder {
 
 /* ---- tracks */
 
+bool yk_is_main_content(const AVStream *stream)
+{
+    const int secondary = AV_DISPOSITION_ATTACHED_PIC | AV_DISPOSITION_VISUAL_IMPAIRED |
+                          AV_DISPOSITION_HEARING_IMPAIRED | AV_DISPOSITION_DESCRIPTIONS |
+                          AV_DISPOSITION_COMMENT | AV_DISPOSITION_DEPENDENT;
+    const AVDictionaryEntry *language = av_dict_get(stream->metadata, "language", NULL, 0);
+
+    return (stream->disposition & secondary) == 0 &&
+           (language == NULL || !yk_language_is_description(language->value));
+}
+
 /* Higher is better. Of equal tracks, the first one is used. */
 static int rank(const AVStream *stream)
 {
     const AVCodecParameters *codec = stream->codecpar;
-    const int secondary = AV_DISPOSITION_ATTACHED_PIC | AV_DISPOSITION_VISUAL_IMPAIRED |
-                          AV_DISPOSITION_HEARING_IMPAIRED | AV_DISPOSITION_DESCRIPTIONS |
-                          AV_DISPOSITION_COMMENT | AV_DISPOSITION_DEPENDENT;
     bool has_data = codec->width > 0 || codec->sample_rate > 0;
-    bool is_main = (stream->disposition & secondary) == 0;
+    bool is_main = yk_is_main_content(stream);
     bool is_supported = avcodec_find_decoder(codec->codec_id) != NULL;
     bool is_default = (stream->disposition & AV_DISPOSITION_DEFAULT) != 0;
 

@@ -16,6 +16,8 @@ enum yk_decoding {
     YK_DECODE_IMAGE
 };
 
+/* False for cover art, audio description, commentary and the like. */
+bool yk_is_main_content(const AVStream *stream);
 /* The main video or audio track; NULL if there is none. Cover art, audio description and commentary
  * are chosen only if there is nothing else. Audio comes from the program of the main video. */
 AVStream *yk_main_track(const AVFormatContext *input, enum AVMediaType type);

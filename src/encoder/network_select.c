@@ -3,11 +3,8 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "encoder/decoder.h"
 #include "media/language.h"
-
-#define SECONDARY                                                       \
-    (AV_DISPOSITION_VISUAL_IMPAIRED | AV_DISPOSITION_HEARING_IMPAIRED | \
-     AV_DISPOSITION_DESCRIPTIONS | AV_DISPOSITION_COMMENT | AV_DISPOSITION_DEPENDENT)
 
 /* A track is replaced when another one has delivered this many packets in a row, as after a change
  * of PIDs. */
@@ -60,15 +57,13 @@ static bool is_candidate(const struct yk_selection *selection, const AVStream *s
 static int rank(const struct yk_selection *selection, const AVStream *stream)
 {
     const char *language = tag(stream->metadata, "language");
-    /* Broadcasters also mark audio description with these codes. */
-    bool is_main = (stream->disposition & SECONDARY) == 0 &&
-                   !yk_language_matches("qad", language) && !yk_language_matches("nar", language);
+    bool is_main = yk_is_main_content(stream);
     bool is_wanted =
         selection->language[0] != '\0' && yk_language_matches(selection->language, language);
     bool is_supported = avcodec_find_decoder(stream->codecpar->codec_id) != NULL;
     bool is_default = (stream->disposition & AV_DISPOSITION_DEFAULT) != 0;
 
-    return 8 * is_supported + 4 * is_wanted + 2 * is_main + is_default;
+    return 8 * is_supported + 4 * is_main + 2 * is_wanted + is_default;
 }
 
 static bool is_better(const struct yk_selection *selection, const AVStream *a, const AVStream *b)

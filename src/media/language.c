@@ -55,3 +55,8 @@ bool yk_language_matches(const char *wanted, const char *tag)
     return tag != NULL && yk_language_parse(a, wanted) && parse(b, tag, strcspn(tag, "-_,")) &&
            strcmp(a, b) == 0;
 }
+
+bool yk_language_is_description(const char *tag)
+{
+    return yk_language_matches("qad", tag) || yk_language_matches("nar", tag);
+}

@@ -10,3 +10,5 @@
 bool yk_language_parse(char out[YK_LANGUAGE_MAX], const char *code);
 /* True when both name the same language. `tag` may be NULL, or have a region ("de-AT"). */
 bool yk_language_matches(const char *wanted, const char *tag);
+/* True for the codes with which French and British broadcasters mark audio description. */
+bool yk_language_is_description(const char *tag);

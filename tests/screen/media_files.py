@@ -60,10 +60,12 @@ def test_tracks_of_unequal_length_stay_in_sync(lab):
 def test_the_main_tracks_are_chosen(lab):
     described = ffmpeg(f"{solid('red', 3)} -f lavfi -i anullsrc=d=3 {tone(3)} -map 0 -map 1 -map 2 {X264} "
                        "-disposition:a:0 default+visual_impaired", lab.dir / "described.mkv")
+    broadcast = ffmpeg(f"{solid('red', 3)} -f lavfi -i anullsrc=d=3 {tone(3)} -map 0 -map 1 -map 2 {X264} "
+                       "-metadata:s:a:0 language=qad", lab.dir / "broadcast.ts")
     song = ffmpeg(f"{tone(3)} -i - -map 0 -map 1 -c:v copy -disposition:v attached_pic", lab.dir / "song.mp3", image("red"))
     covered = ffmpeg(f"-i - {solid('red', 3)} {tone(3)} -map 0 -map 1 -map 2 -c:v:0 copy -disposition:v:0 attached_pic",
                      lab.dir / "covered.mp4", image("blue"))
-    for path in (described, song, covered):
+    for path in (described, broadcast, song, covered):
         with FileSource(path) as source:
             case.equal([colour for colour, _ in source.colours(1.5)], ["red"], path.name)
             case.true(sum(length for sound, length in source.sounds(1.5) if sound == "tone") > 1, f"{path.name} is silent")

@@ -2,6 +2,8 @@
 
 #include <bitstream/mpeg/psi.h>
 
+#include "media/language.h"
+
 #define BLU_RAY "HDMV"
 
 /* ISO 13818-1, ETSI EN 300 468 and ATSC A/52. */
@@ -102,8 +104,7 @@ struct yk_track yk_track_read(uint8_t *pmt, uint8_t *entry)
     for (uint16_t i = 0; (descriptor = descs_get_desc(pmtn_get_descs(entry), i)) != NULL; i++) {
         read_descriptor(&track, descriptor);
     }
-    /* French and British broadcasters mark audio description with these codes. */
-    track.is_secondary |= strcmp(track.language, "qad") == 0 || strcmp(track.language, "nar") == 0;
+    track.is_secondary |= yk_language_is_description(track.language);
     return track;
 }
 
