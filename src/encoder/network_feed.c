@@ -2,12 +2,14 @@
 
 #include <assert.h>
 #include <libavutil/time.h>
+#include <math.h>
 
 #include "encoder/remux_format.h"
 
 #define SECOND INT64_C(1000000)
 #define CATCH_UP 2000 /* a backlog shrinks by 1 part in this many */
 #define AUDIO_ERRORS_MAX 25
+#define ASPECT_TOLERANCE 0.03 /* covers the two conventions for SD video: 704 and 720 pixels */
 
 static_assert(YK_NO_TIME == AV_NOPTS_VALUE, "packet times are passed to the timeline as they are");
 
@@ -185,6 +187,18 @@ static bool open_video(struct yk_feed *feed, const AVStream *stream)
     return set_track(&feed->video, stream);
 }
 
+/* MPEG-TS cannot carry a pixel aspect ratio that only the container states. */
+static bool loses_aspect(const struct yk_feed *feed, const AVPacket *keyframe)
+{
+    AVRational stated = feed->video.stream->sample_aspect_ratio, coded;
+
+    if (stated.num <= 0 || stated.den <= 0 || stated.num == stated.den) {
+        return false;
+    }
+    coded = yk_bitstream_probe(feed->bitstream, keyframe).pixel_aspect;
+    return fabs(av_q2d(stated) / av_q2d(coded) - 1) > ASPECT_TOLERANCE;
+}
+
 static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
                         const struct yk_frame_facts *facts)
 {
@@ -194,10 +208,11 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
     if (feed->bitstream != NULL) {
         format->stream->codecpar->width = facts->width;
         format->stream->codecpar->height = facts->height;
+        format->can_copy &= !loses_aspect(feed, keyframe);
     }
     if (feed->bitstream != NULL && feed->input->lacks_dts) {
         feed->reorder.depth =
-            av_clip(yk_bitstream_reorder_depth(feed->bitstream, keyframe), 0, YK_REORDER_MAX);
+            av_clip(yk_bitstream_probe(feed->bitstream, keyframe).reorder_depth, 0, YK_REORDER_MAX);
     }
     if (feed->audio.stream == NULL) {
         warn_about_audio(feed, false);

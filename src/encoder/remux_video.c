@@ -211,20 +211,24 @@ int yk_bitstream_rewrite(struct yk_bitstream *bitstream, AVPacket *packet,
     return result;
 }
 
-int yk_bitstream_reorder_depth(const struct yk_bitstream *bitstream, const AVPacket *keyframe)
+struct yk_sequence_facts yk_bitstream_probe(const struct yk_bitstream *bitstream,
+                                            const AVPacket *keyframe)
 {
     AVCodecContext *decoder =
         avcodec_alloc_context3(avcodec_find_decoder(bitstream->codec->codec_id));
-    int depth = 0;
+    struct yk_sequence_facts facts = {.pixel_aspect = {1, 1}};
 
     if (decoder == NULL) {
-        return 0;
+        return facts;
     }
     decoder->max_pixels = YK_VIDEO_MEGAPIXELS_MAX * INT64_C(1000000);
     decoder->skip_loop_filter = AVDISCARD_ALL;
     if (avcodec_open2(decoder, NULL, NULL) >= 0 && avcodec_send_packet(decoder, keyframe) >= 0) {
-        depth = decoder->has_b_frames;
+        facts.reorder_depth = decoder->has_b_frames;
+        if (decoder->sample_aspect_ratio.num > 0) {
+            facts.pixel_aspect = decoder->sample_aspect_ratio;
+        }
     }
     avcodec_free_context(&decoder);
-    return depth;
+    return facts;
 }

@@ -13,6 +13,11 @@ struct yk_frame_facts {
     bool is_b_frame;
 };
 
+struct yk_sequence_facts {
+    int reorder_depth;       /* in frames; 0 if unknown */
+    AVRational pixel_aspect; /* 1:1 if unknown */
+};
+
 bool yk_bitstream_supports(enum AVCodecID codec);
 /* Close it after an error too. */
 int yk_bitstream_open(struct yk_bitstream **bitstream, const AVCodecParameters *parameters);
@@ -22,5 +27,6 @@ void yk_bitstream_close(struct yk_bitstream **bitstream);
  * concerns this packet alone. */
 int yk_bitstream_rewrite(struct yk_bitstream *bitstream, AVPacket *packet,
                          struct yk_frame_facts *facts);
-/* Decodes a rewritten keyframe to learn by how many frames the stream reorders; 0 if unknown. */
-int yk_bitstream_reorder_depth(const struct yk_bitstream *bitstream, const AVPacket *keyframe);
+/* Decodes a rewritten keyframe. */
+struct yk_sequence_facts yk_bitstream_probe(const struct yk_bitstream *bitstream,
+                                            const AVPacket *keyframe);
