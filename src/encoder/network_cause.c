@@ -170,6 +170,9 @@ static const struct {
     [YK_CAUSE_FORMAT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
                          "the response is not a supported stream; check that the URL names the "
                          "stream itself, not a web page"},
+    [YK_CAUSE_NEEDS_RANGES] = {YK_FAULT_SERVER_ERROR,
+                               "this MP4 file needs range requests, which the server lacks; enable "
+                               "them, or remux it with -movflags faststart"},
     [YK_CAUSE_BAD_SEGMENT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
                               "the playlist's segments are damaged or cannot be decrypted; check "
                               "the server (DRM is not supported)"},

@@ -146,6 +146,9 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
     if (result >= 0 && !input->is_connected) {
         input->is_connected = true;
         input->deadline = av_gettime_relative() + YK_UPSTREAM_START_US;
+        if (avio_size(*io) == 0) {
+            yk_clues.cause = YK_CAUSE_EMPTY; /* probing will only report an unknown format */
+        }
     }
     return result;
 }
@@ -331,6 +334,13 @@ bool yk_upstream_is_finished(const struct yk_upstream *input)
 
 /* ---- failures */
 
+/* True if the demuxer had to read past the frames to reach the index, and cannot return. */
+static bool needs_ranges(const struct yk_upstream *input)
+{
+    return input->format != NULL && is_format(input, "mov") && has_scheme(input->url, "http") &&
+           input->format->pb->seekable == 0 && input->read_at == 0;
+}
+
 static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
 {
     if (!input->is_connected && yk_upstream_is_listener(input->url)) {
@@ -357,6 +367,9 @@ static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
     case AVERROR(ECONNRESET):
         return YK_CAUSE_CLOSED;
     case AVERROR_INVALIDDATA:
+        if (needs_ranges(input)) {
+            return YK_CAUSE_NEEDS_RANGES;
+        }
         return input->open_count > 1 ? YK_CAUSE_BAD_SEGMENT : YK_CAUSE_FORMAT;
     default:
         return YK_CAUSE_NONE;

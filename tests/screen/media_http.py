@@ -171,6 +171,28 @@ def test_programs_and_tracks_of_a_transport_stream_are_selected(lab):
     expect_faults(host, {f"{url} program=1": ("no-video",), f"{url} program=9": ("program-missing", "9"), f"{web.url}/blind.ts": ("no-video",)})
 
 
+def test_the_main_audio_wins_over_a_description_in_the_preferred_language(lab):
+    host, web = start(lab)
+    ffmpeg(f"{VIDEO} {AUDIO} -t 3 -map 0 -map 1 -map 1 -map 1 {H264} -c:a mp2 -b:a 64k -ar:1 24000 -ar:3 32000 -disposition:1 visual_impaired "
+           "-metadata:s:1 language=eng -metadata:s:2 language=deu -metadata:s:3 language=fra", lab.dir / "clip.ts")
+    relays = [Relay(host, f"{web.url}/clip.ts", f"language={code}") for code in ("eng", "fra")]
+    case.equal([relay.tracks()[1] for relay in relays], ["mp2 48000", "mp2 32000"], "audio tracks")
+
+
+def test_video_is_transcoded_if_only_its_container_has_the_aspect_ratio(lab):
+    host, web = start(lab)
+    coded = ffmpeg(f"{VIDEO} -t 2 {H264} -aspect 4:3 -movflags faststart", lab.dir / "coded.mp4")
+    ffmpeg(f"-i {coded} -c copy -aspect 2:1 -movflags faststart", lab.dir / "stated.mp4")
+    relays = [Relay(host, f"{web.url}/{name}.mp4") for name in ("coded", "stated")]
+    case.equal([relay.tracks() for relay in relays], [["h264 160"], ["h264 1280"]], "tracks")
+
+
+def test_an_mp4_file_that_needs_range_requests_is_named(lab):
+    host, web = start(lab)
+    ffmpeg(f"{VIDEO} -t 4 {H264} -qp 0", lab.dir / "index-last.mp4")
+    expect_faults(host, {f"{web.url}/index-last.mp4": ("server-error", "-movflags faststart")})
+
+
 def test_other_codecs_are_transcoded(lab):
     def frames():
         while True:
@@ -252,6 +274,7 @@ def test_failures_are_named(lab):
     (lab.dir / "page.html").write_text("<html>Sign in</html>" * 50)
     (lab.dir / "holes.m3u8").write_text(playlist(["missing.ts"]))
     (lab.dir / "empty.m3u8").write_text(playlist([]))
+    (lab.dir / "empty.ts").touch()
     ffmpeg(f"-f lavfi -i color=size=8192x4608 -frames:v 1 {H264} -threads 1", lab.dir / "huge.ts")
     image = ffmpeg(f"{VIDEO} -frames:v 1", lab.dir / "small.jpg").read_bytes()
     (lab.dir / "huge.mjpeg").write_bytes(image.replace(b"\x08\x00\x5a\x00\xa0", b"\x08\x20\x00\x20\x00", 1) + bytes(1 << 20))
@@ -260,6 +283,7 @@ def test_failures_are_named(lab):
         f"{web.url}/missing?token=s3cret": ("server-error", "not found"),
         f"{web.url}/holes.m3u8": ("server-error", "playlist entry: not found"),
         f"{web.url}/empty.m3u8": ("empty-stream",),
+        f"{web.url}/empty.ts": ("empty-stream",),
         f"{web.url}/null.ts": ("empty-stream",),
         f"{web.url}/page.html": ("unsupported-payload", "web page"),
         f"{web.url}/huge.ts": ("picture-too-large", "36 megapixels"),
