@@ -9,16 +9,16 @@
 
 /* What a player measures: a member of the JSON object "stream", which is a metric too, and its
  * description. */
-#define YK_STREAM_NUMBERS(NUMBER)                                                               \
-    NUMBER(bits_per_s, "Bits that arrive in a second.")                                         \
-    NUMBER(datagrams_per_s, "Datagrams that arrive in a second.")                               \
-    NUMBER(decoder_errors, "Errors of the decoder since the stream began.")                     \
-    NUMBER(delay_ms, "Milliseconds from the arrival to the picture.")                           \
-    NUMBER(frame_rate, "Pictures a second, as the stream says.")                                \
-    NUMBER(height, "Height of the picture.")                                                    \
-    NUMBER(key_frame_ms, "Milliseconds between the last two key frames.")                       \
-    NUMBER(lost_percent, "Share of the transport stream packets that are missing, rounded up.") \
-    NUMBER(width, "Width of the picture.")
+#define YK_STREAM_NUMBERS(NUMBER)                                                     \
+    NUMBER(bits_per_s, "Received bits per second.")                                   \
+    NUMBER(datagrams_per_s, "Received datagrams per second.")                         \
+    NUMBER(decoder_errors, "Decoder errors since the stream started.")                \
+    NUMBER(delay_ms, "Delay from reception to display, in milliseconds.")             \
+    NUMBER(frame_rate, "Frame rate of the stream, in frames per second.")             \
+    NUMBER(height, "Video height in pixels.")                                         \
+    NUMBER(key_frame_ms, "Interval between the last two keyframes, in milliseconds.") \
+    NUMBER(lost_percent, "Percentage of transport stream packets lost, rounded up.")  \
+    NUMBER(width, "Video width in pixels.")
 
 /* How a player plays it: text members of the object "stream", with their sizes. "" is null. */
 #define YK_STREAM_TEXTS(TEXT)                                                                   \
