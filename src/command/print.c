@@ -7,7 +7,8 @@
 #include "base/escape.h"
 #include "base/utf8.h"
 
-static void print(FILE *out, const char *head, const char *format, va_list arguments)
+__attribute__((format(printf, 3, 0))) static void print(FILE *out, const char *head,
+                                                        const char *format, va_list arguments)
 {
     char line[YK_PRINT_MAX];
     char escaped[YK_ESCAPED_MAX(YK_PRINT_MAX)];

@@ -4,8 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-static void add(struct yk_walk *walk, const char *name, enum yk_verdict verdict, const char *next,
-                const char *format, va_list arguments)
+__attribute__((format(printf, 5, 0))) static void add(struct yk_walk *walk, const char *name,
+                                                      enum yk_verdict verdict, const char *next,
+                                                      const char *format, va_list arguments)
 {
     struct yk_check *check = &walk->checks->checks[walk->checks->count++];
 

@@ -115,7 +115,7 @@ static const struct member {
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
     {"program", read_program, TYPE(NETWORK), "a network stream"},
     {"language", read_language, TYPE(NETWORK), "a network stream"},
-    {NULL},
+    {.name = NULL},
 };
 
 static bool refuse_unknown(const char *place, const char *shown, struct yk_refusal *why)

@@ -57,7 +57,7 @@ void yk_encoder_link_init(struct yk_encoder_link *link, int socket)
 
 static void update_problem(struct yk_encoder_problem *last, const struct yk_encoder_problem *now)
 {
-    struct yk_encoder_problem clean = {YK_FAULT_NONE};
+    struct yk_encoder_problem clean = {.code = YK_FAULT_NONE};
 
     if (now->code != YK_FAULT_NONE) {
         yk_encoder_problem_set(&clean, now->code, "%s", now->detail);
