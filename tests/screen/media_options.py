@@ -13,18 +13,19 @@ import case
 from box import Box
 from case import equal, exits, refused, true
 from encoding import MEDIA, need_encoder, source
-from lab import command, wait_for
+from lab import BUILD, command, wait_for
 from screen import PORT, RED, Screen, Source, make_picture
 
 PLAYER = {"type": "igmp", "interface": "eth0", "player": "screen"}
 ADD = ("add", "source", "--no-service")
+FOLDER = pathlib.Path("/mnt/ads" if BUILD.is_relative_to("/srv") else "/srv/ads")  # its mount must not hide the build
 
 
 def make_box(lab):
     need_encoder()
     box = Box(lab, "one")
     shutil.copytree("/etc/alternatives", box.etc.parent / "alternatives", symlinks=True)  # FFmpeg finds libblas there
-    box.host.run(["sh", "-c", "mount -t tmpfs -o mode=755 tmpfs /srv && mkdir /srv/ads"])
+    box.host.run(["sh", "-c", f"mount -t tmpfs -o mode=755 tmpfs {FOLDER.parent} && mkdir {FOLDER}"])
     exits(box.yoke("keygen"), 0, "keygen")
     return box
 
@@ -48,7 +49,7 @@ def test_options_become_settings(lab):
     exits(box.yoke(*ADD, "pc", *"--from desktop --display :9 --audio hw:1,0 --size 640x360 --frame-rate 25".split()), 0, "add")
     equal(written(box, "pc")["driver"], {"type": "igmp", "source": "desktop", "audio": "hw:1,0", "size": "640x360", "frame_rate": 25}, "driver")
     for line, message in (("--from test --size 720p", '--size: invalid size "720p"'), ("--from test --frame-rate 29.97", "1 to 60"),
-                          ("--from test --audio hw:1", "--audio: applies only"), ("--from file:/srv/ads --seconds 0", "--seconds"),
+                          ("--from test --audio hw:1", "--audio: applies only"), (f"--from file:{FOLDER} --seconds 0", "--seconds"),
                           ("--stream 239.1.1.1:1 --size 640x360", "requires --from"), ("--stream 239.1.1.1:1 --program 65536", "65535"),
                           ("--stream 239.1.1.1:1 --language german", "ISO 639"), ("--from udp://@239.1.1.1:1", "with --stream")):
         refused(box.yoke(*ADD, "bad", *line.split()), 64, message)
@@ -61,14 +62,14 @@ def test_a_terminal_is_prompted_for_the_settings(lab):
     with subprocess.Popen(box.host.inside([agent.YOKE, *ADD, "ads"]), stdin=theirs, stdout=theirs, stderr=theirs) as process:
         os.close(theirs)
         output = b""
-        for prompt, answer in ((b"Input (", b"file:/srv/ads"), (b"Seconds per image", b"soon"), (b"invalid value", b"8"),
+        for prompt, answer in ((b"Input (", f"file:{FOLDER}".encode()), (b"Seconds per image", b"soon"), (b"invalid value", b"8"),
                                (b"Video size", b""), (b"Frame rate", b"25")):
             while prompt not in output:
                 output += os.read(ours, 4096)
             os.write(ours, answer + b"\n")
         equal(process.wait(), 0, "add")
     os.close(ours)
-    equal(written(box, "ads")["driver"], {"type": "igmp", "source": "file:/srv/ads", "seconds": 8, "frame_rate": 25}, "driver")
+    equal(written(box, "ads")["driver"], {"type": "igmp", "source": f"file:{FOLDER}", "seconds": 8, "frame_rate": 25}, "driver")
 
 
 def test_a_password_is_shown_nowhere(lab):
