@@ -11,6 +11,8 @@
 
 #define YK_HTTP_MODULE "http"
 #define YK_HTTP_STREAM_TYPE "text/event-stream; charset=utf-8"
+#define YK_HTTP_AUTHORITY_PATH "/authority.crt"
+#define YK_HTTP_AUTHORITY_TYPE "application/x-x509-ca-cert"
 /* Limits, documented in docs/reference/limits.md. */
 #define YK_HTTP_CONNECTIONS_MAX 128
 #define YK_HTTP_STREAMS_MAX 32
@@ -86,6 +88,9 @@ struct yk_http_content {
     void (*end)(void *owner, struct yk_http_request *request);
     unsigned connections_max;      /* 0: YK_HTTP_CONNECTIONS_MAX */
     const char *certificate, *key; /* PEM; NULL: no TLS */
+    /* The CA certificate that signed `certificate`, as PEM; NULL: none. Anybody may download it
+     * from YK_HTTP_AUTHORITY_PATH, also without TLS. */
+    const char *authority;
 };
 
 struct yk_http_counts {

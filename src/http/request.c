@@ -141,7 +141,10 @@ static struct MHD_Response *route(struct connection *connection)
             return NULL;
         }
     }
-    if (content->call != NULL) {
+    if (content->authority != NULL && is_reading(request) &&
+        strcmp(request->path, YK_HTTP_AUTHORITY_PATH) == 0) {
+        response_answer(request, MHD_HTTP_OK, YK_HTTP_AUTHORITY_TYPE, content->authority, NULL);
+    } else if (content->call != NULL) {
         content->call(content->owner, request);
     } else if (content->stream_path != NULL && strcmp(request->path, content->stream_path) == 0) {
         begin_stream(connection);
