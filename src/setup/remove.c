@@ -61,6 +61,8 @@ static int run_remove(const struct yk_options *options)
         yk_plan_print(&plan);
     } else {
         yk_print(stdout, "removed: %s; this host remains in the site", options->words[0]);
+        puts("next: if the site has a control server, press Remove in its Setup tab, or the node "
+             "stays listed");
     }
     return YK_EXIT_OK;
 }
