@@ -1,4 +1,5 @@
 /* The calls that set what people say of a screen or a source: name, number, follows, successor. */
+#include "control/core/colours.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 
@@ -175,6 +176,7 @@ void yk_give_numbers(struct yk_call *call)
 {
     number_role(call, YK_ROLE_CONSUMER);
     number_role(call, YK_ROLE_PRODUCER);
+    yk_give_colours(call);
 }
 
 /* ---- follows and belongs */
