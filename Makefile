@@ -26,7 +26,8 @@ BUILD_TIME ?= $(or $(SOURCE_DATE_EPOCH),$(shell git log -1 --format=%ct 2>/dev/n
 MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
 
-PKGS = libuv jansson libcrypto
+# A program needs only those that it calls (--as-needed): the agent loads no utf8proc.
+PKGS = libuv jansson libcrypto libutf8proc
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
        -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough \
        $(if $(filter 1,$(WERROR)),-Werror)

@@ -52,15 +52,15 @@ static bool is_screen(const struct yk_peer *peer)
 
 /* ---- which screens are meant */
 
-/* Returns false while the command line names one that is not known. */
+/* Returns false while the command line names one that is not known by exactly that word. */
 static bool knows_named(const struct run *run)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
     struct yk_names found;
 
     for (size_t i = 0; i < run->options->word_count; i++) {
-        yk_names_find(peers, run->options->words[i], &found);
-        if (found.match == YK_MATCH_NONE) {
+        yk_names_find_as(peers, run->options->words[i], YK_ROLE_CONSUMER, &found);
+        if (found.match == YK_MATCH_NONE || found.is_inexact) {
             return false;
         }
     }
@@ -78,7 +78,7 @@ static bool add_named(struct run *run)
     for (size_t i = 0; i < run->options->word_count; i++) {
         const char *word = run->options->words[i];
 
-        yk_names_find(peers, word, &found);
+        yk_names_find_as(peers, word, YK_ROLE_CONSUMER, &found);
         if (found.match == YK_MATCH_NONE) {
             yk_explain_unknown(run->context, word, YK_ROLE_CONSUMER);
             return false;

@@ -1,7 +1,9 @@
 #include "cli/names.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "base/natural.h"
 #include "base/nearest.h"
 #include "command/print.h"
@@ -34,42 +36,74 @@ static bool is_there(const struct yk_peer *peer)
                                                    yk_clock_is_apart(peer->clock_ahead_ms));
 }
 
-static void find_name(const struct yk_peers *peers, struct yk_slice name, bool there,
-                      struct yk_names *found)
-{
-    const struct yk_peer *peer = NULL;
-    struct yk_peer_text text;
+enum step { EXACT_NAME, SIMILAR_ID, SIMILAR_NAME };
 
-    while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->name_size != name.size || is_there(peer) != there) {
-            continue;
-        }
-        text = yk_peer_text(peer);
-        if (yk_slice_equal(text.name, name)) {
-            list_node(found, &peer->entry.id);
-        }
+struct search {
+    const struct yk_peers *peers;
+    const char *word;
+    char *key; /* the folded word */
+    struct yk_names *found;
+};
+
+static bool matches(const struct search *search, const struct yk_peer *peer, enum step step)
+{
+    struct yk_slice announced = yk_peer_text(peer).name;
+    char name[YK_NAME_BYTES_MAX + 1], *key;
+    bool is_equal;
+
+    if (step == EXACT_NAME) {
+        return yk_slice_equal(announced, yk_slice_of(search->word));
     }
+    snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
+    key = yk_name_fold(step == SIMILAR_ID ? peer->entry.id.text : name);
+    is_equal = key[0] != 0 && strcmp(key, search->key) == 0;
+    free(key);
+    return is_equal;
 }
 
-void yk_names_find(const struct yk_peers *peers, const char *word, struct yk_names *found)
+/* Lists the nodes that match at this step, and returns true when there are any. */
+static bool find_step(const struct search *search, enum yk_role role, enum step step)
 {
-    struct yk_slice name = yk_slice_of(word);
+    struct yk_names *found = search->found;
+
+    for (int there = 1; there >= 0 && found->count == 0; there--) {
+        const struct yk_peer *peer = NULL;
+
+        while ((peer = yk_peers_next(search->peers, peer)) != NULL) {
+            if ((role == YK_ROLE_NONE || peer->role == role) && is_there(peer) == there &&
+                matches(search, peer, step)) {
+                list_node(found, &peer->entry.id);
+                found->is_inexact = step != EXACT_NAME;
+            }
+        }
+    }
+    return found->count > 0;
+}
+
+void yk_names_find_as(const struct yk_peers *peers, const char *word, enum yk_role role,
+                      struct yk_names *found)
+{
+    struct search search = {.peers = peers, .word = word, .found = found};
     struct yk_id id;
 
     memset(found, 0, sizeof *found);
     found->match = YK_MATCH_NONE;
-    if (yk_id_parse(&id, name) && yk_peers_find(peers, &id) != NULL) {
+    if (yk_id_parse(&id, yk_slice_of(word)) && yk_peers_find(peers, &id) != NULL) {
         found->match = YK_MATCH_ID;
         list_node(found, &id);
         return;
     }
-    find_name(peers, name, true, found);
-    if (found->count == 0) {
-        find_name(peers, name, false, found);
-    }
-    if (found->count > 0) {
+    search.key = yk_name_fold(word);
+    if (find_step(&search, role, EXACT_NAME) || find_step(&search, role, SIMILAR_ID) ||
+        find_step(&search, role, SIMILAR_NAME) || find_step(&search, YK_ROLE_NONE, EXACT_NAME)) {
         found->match = found->count == 1 ? YK_MATCH_NAME : YK_MATCH_AMBIGUOUS;
     }
+    free(search.key);
+}
+
+void yk_names_find(const struct yk_peers *peers, const char *word, struct yk_names *found)
+{
+    yk_names_find_as(peers, word, YK_ROLE_NONE, found);
 }
 
 bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_role role,
@@ -109,9 +143,14 @@ bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_ro
 bool yk_names_check(const char *word, struct yk_refusal *why)
 {
     struct yk_slice text = yk_slice_of(word);
-    size_t points;
+    char *key = yk_name_fold_simple(word); /* blanks and separate accents do not count */
+    size_t points, key_points;
+    bool is_valid = text.size > 0 && yk_utf8_valid(text, &points) &&
+                    yk_utf8_valid(yk_slice_of(key), &key_points) &&
+                    (points <= YK_NAME_MAX || key_points <= YK_NAME_MAX);
 
-    return (text.size > 0 && yk_utf8_valid(text, &points) && points <= YK_NAME_MAX) ||
+    free(key);
+    return is_valid ||
            yk_refuse(why, YK_EXIT_USAGE,
                      "\"%s\": not a valid node ID or name (1 to %d characters); see yoke list",
                      word, YK_NAME_MAX);

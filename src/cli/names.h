@@ -9,19 +9,24 @@
 enum yk_match {
     YK_MATCH_NONE = 1,  /* no known node has this id or name */
     YK_MATCH_ID,        /* a known node's id */
-    YK_MATCH_NAME,      /* the name of exactly one node */
+    YK_MATCH_NAME,      /* the name of exactly one node, or another spelling of its id */
     YK_MATCH_AMBIGUOUS, /* the name of several */
 };
 
 struct yk_names {
     enum yk_match match;
+    bool is_inexact;                         /* a node that is not known yet may match better */
     size_t count;                            /* nodes of that name; 1 for an id */
     struct yk_id nodes[YK_NAMES_LISTED_MAX]; /* sorted by id; unset with YK_MATCH_NONE */
 };
 
-/* Looks `word` up and fills `found`. An id is preferred to a name, and a live node's name to that
- * of a silent node, or of one whose last announcement is old (the replacement of a device keeps its
- * name). */
+/* Looks `word` up and fills `found`, in this order: the exact id; among the nodes of `role`, the
+ * exact name, then ids and then names that look alike (base/name.h); the exact name of any node. At
+ * each step a live node is preferred to a silent one, or to one whose last announcement is old (the
+ * replacement of a device keeps its name). YK_ROLE_NONE stands for all roles. */
+void yk_names_find_as(const struct yk_peers *peers, const char *word, enum yk_role role,
+                      struct yk_names *found);
+/* The same for all roles. */
 void yk_names_find(const struct yk_peers *peers, const char *word, struct yk_names *found);
 
 /* Finds the node of that role whose id or name is most similar to `word`, and fills `id` and

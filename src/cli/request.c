@@ -84,7 +84,7 @@ static bool settle(struct yk_request *operation, struct yk_endpoint_arg *end, bo
     if (end->settled) {
         return true;
     }
-    yk_names_find(&operation->observer->site.peers, end->word, &end->found);
+    yk_names_find_as(&operation->observer->site.peers, end->word, end->role, &end->found);
     switch (end->found.match) {
     case YK_MATCH_ID:
         end->settled = true;

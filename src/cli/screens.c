@@ -17,6 +17,18 @@ static bool is_name(const struct yk_peers *peers, const char *word)
     return found.match != YK_MATCH_NONE;
 }
 
+/* An exact name wins over a pattern, except over "*". */
+static bool is_pattern(const struct yk_peers *peers, const char *word)
+{
+    struct yk_names found;
+
+    if (!yk_pattern_has_wildcard(word) || yk_pattern_is_all(word)) {
+        return yk_pattern_has_wildcard(word);
+    }
+    yk_names_find_as(peers, word, YK_ROLE_CONSUMER, &found);
+    return found.match == YK_MATCH_NONE;
+}
+
 /* Adds the words that follow the first one, until it is a node's name. */
 static bool begins_name(const struct yk_peers *peers, const char *const *words, size_t count,
                         char name[YK_NAME_BYTES_MAX + 1])
@@ -59,7 +71,7 @@ enum yk_kind yk_screens_kind_for(const struct yk_peers *peers, const char *produ
     const struct yk_peer *peer = NULL;
     struct yk_names found;
 
-    yk_names_find(peers, producer, &found);
+    yk_names_find_as(peers, producer, YK_ROLE_PRODUCER, &found);
     if (found.match != YK_MATCH_NONE) {
         return yk_peers_find(peers, &found.nodes[0])->kind;
     }
@@ -86,43 +98,56 @@ static int by_id(const void *a, const void *b)
     return yk_natural_compare(left->text, right->text);
 }
 
-/* Consumers of every kind count: a pattern for the ids of USB ports must not select screens by name. */
-static bool matches_any_id(const struct yk_peers *peers, const char *pattern)
-{
-    const struct yk_peer *peer = NULL;
+/* What a pattern is matched against: the first of these that gives a match. */
+enum scope { EXACT_IDS, IDS, NAMES };
 
-    while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->role == YK_ROLE_CONSUMER && yk_pattern_matches_id(pattern, peer->entry.id.text)) {
-            return true;
-        }
-    }
-    return false;
-}
+struct selector {
+    const char *word;
+    struct yk_pattern pattern;
+    enum scope scope;
+};
 
-static bool matches(const struct yk_peer *peer, const char *pattern, bool ids_only)
+static bool matches(const struct yk_peer *peer, const struct selector *selector)
 {
     struct yk_slice announced = yk_peer_text(peer).name;
     char name[YK_NAME_BYTES_MAX + 1];
 
-    if (ids_only) {
-        return yk_pattern_matches_id(pattern, peer->entry.id.text);
+    if (peer->role != YK_ROLE_CONSUMER) {
+        return false;
+    }
+    if (selector->scope == EXACT_IDS) {
+        return yk_pattern_matches_id(selector->word, peer->entry.id.text);
     }
     snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
-    return yk_pattern_matches(pattern, peer->entry.id.text, name);
+    return yk_pattern_matches(&selector->pattern,
+                              selector->scope == IDS ? peer->entry.id.text : name);
+}
+
+/* Consumers of every kind count: a pattern for the ids of USB ports must not select screens by name. */
+static void choose_scope(struct selector *selector, const struct yk_peers *peers)
+{
+    for (selector->scope = EXACT_IDS; selector->scope != NAMES; selector->scope++) {
+        const struct yk_peer *peer = NULL;
+
+        while ((peer = yk_peers_next(peers, peer)) != NULL) {
+            if (matches(peer, selector)) {
+                return;
+            }
+        }
+    }
 }
 
 /* Adds the consumers of that kind that match; YK_KIND_NONE: of any kind. */
 static bool add_matching(struct yk_screens *screens, const struct yk_peers *peers,
-                         const char *pattern, enum yk_kind kind, struct yk_refusal *why)
+                         const struct selector *selector, enum yk_kind kind, struct yk_refusal *why)
 {
+    const char *pattern = selector->word;
     struct yk_id *first = &screens->matched[screens->matched_count];
     const struct yk_peer *peer = NULL;
-    bool ids_only = matches_any_id(peers, pattern);
     size_t count = 0;
 
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->role != YK_ROLE_CONSUMER || (kind != YK_KIND_NONE && peer->kind != kind) ||
-            !matches(peer, pattern, ids_only)) {
+        if ((kind != YK_KIND_NONE && peer->kind != kind) || !matches(peer, selector)) {
             continue;
         }
         if (!has_room(screens, pattern, why)) {
@@ -147,8 +172,14 @@ bool yk_screens_find(struct yk_screens *screens, const struct yk_peers *peers,
 {
     screens->count = screens->matched_count = 0;
     for (size_t i = 0; i < count; i++) {
-        if (yk_pattern_has_wildcard(words[i]) && !is_name(peers, words[i])) {
-            if (!add_matching(screens, peers, words[i], kind, why)) {
+        if (is_pattern(peers, words[i])) {
+            struct selector selector = {.word = words[i], .pattern = yk_pattern_of(words[i])};
+            bool good;
+
+            choose_scope(&selector, peers);
+            good = add_matching(screens, peers, &selector, kind, why);
+            yk_pattern_free(&selector.pattern);
+            if (!good) {
                 return false;
             }
         } else if (has_room(screens, words[i], why)) {

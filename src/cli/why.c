@@ -17,6 +17,7 @@
 
 /* The state of one run; `facts` points into it. */
 struct run {
+    bool is_exact; /* the word is exactly the id or name of a known node */
     struct yk_context *context;
     struct yk_local local;
     struct yk_path_facts facts;
@@ -52,7 +53,10 @@ static bool settle(struct run *run, const char *word)
 {
     struct yk_names found;
 
-    yk_names_find(&run->context->observer->site.peers, word, &found);
+    yk_names_find_as(&run->context->observer->site.peers, word, YK_ROLE_CONSUMER, &found);
+    run->is_exact =
+        (found.match == YK_MATCH_ID || found.match == YK_MATCH_NAME) && !found.is_inexact;
+    run->facts.consumer = (struct yk_id){0};
     if (found.match == YK_MATCH_ID || found.match == YK_MATCH_NAME) {
         run->facts.consumer = found.nodes[0];
         return true;
@@ -69,9 +73,9 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
         return false;
     }
     settle(run, word);
-    while (yk_now() < until && !received_both(run)) {
+    while (yk_now() < until && !(run->is_exact && received_both(run))) {
         yk_context_listen(run->context, until, NULL, NULL);
-        if (run->facts.consumer.size == 0) {
+        if (!run->is_exact) {
             settle(run, word);
         }
     }

@@ -148,7 +148,8 @@ static bool set_minutes(struct yk_options *options, const char *value, struct yk
                      "--minutes: \"%s\" is not a valid duration; expected 1 to 1440", value);
 }
 
-const struct yk_choice yk_roles[] = {{"viewer", 1}, {"operator", 2}, {"admin", 3}, {NULL, 0}};
+const struct yk_choice yk_roles[] = {
+    {"viewer", 1}, {"staff", 2}, {"operator", 3}, {"admin", 4}, {NULL, 0}};
 const struct yk_choice yk_add_kinds[] = {
     {"screen", YK_ADD_SCREEN},       {"source", YK_ADD_SOURCE},
     {"usb-port", YK_ADD_USB_PORT},   {"usb-device", YK_ADD_USB_DEVICE},
@@ -271,7 +272,8 @@ static const struct yk_option rows[] = {
     {YK_TAKES_LOG, "--since", "TIME", "show entries since TIME: 10:30, 2h or 2026-12-24T18:00",
      TEXT(since)},
     {YK_TAKES_LOG, "--follow", NULL, "print new entries until interrupted", FLAG(follow)},
-    {YK_TAKES_ACCOUNT, "--role", "ROLE", "viewer, operator or admin", CHOICE(role, yk_roles)},
+    {YK_TAKES_ACCOUNT, "--role", "ROLE", "viewer, staff, operator or admin",
+     CHOICE(role, yk_roles)},
     {YK_TAKES_ACCOUNT, "--rooms", "LIST",
      "comma-separated rooms, or '*' for all (default for new accounts)", TEXT(rooms)},
     {YK_TAKES_ACCOUNT, "--password", NULL,

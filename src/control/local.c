@@ -82,6 +82,7 @@ static bool identify(struct yk_exchange *exchange)
         snprintf(account, YK_NAME_MAX, "%u", (unsigned)number);
     }
     exchange->caller.account = account;
+    exchange->caller.is_local_user = true;
     exchange->caller.panel = exchange->name;
     strcpy(exchange->origin, ((struct local *)exchange->server)->origin);
     return true;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/name.h"
 #include "cli/local.h"
 #include "command/print.h"
 #include "config/key.h"
@@ -173,8 +174,12 @@ static bool check_findings(struct yk_context *context, struct yk_refusal *why)
 
 static bool is_called(const struct yk_peer *peer, const char *word)
 {
-    return word != NULL && (strcmp(peer->entry.id.text, word) == 0 ||
-                            yk_slice_equal(yk_peer_text(peer).name, yk_slice_of(word)));
+    struct yk_slice announced = yk_peer_text(peer).name;
+    char name[YK_NAME_BYTES_MAX + 1];
+
+    snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
+    return word != NULL && (yk_name_equal(peer->entry.id.text, word) ||
+                            (name[0] != 0 && yk_name_equal(name, word)));
 }
 
 /* A node that is off does not count: the new one may be its replacement. */
@@ -185,6 +190,14 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
     const struct yk_peer *peer = NULL;
     char host[INET_ADDRSTRLEN], label[YK_LABEL_MAX];
 
+    for (size_t i = 0; i < 2; i++) {
+        const char *word = i == 0 ? draft->id : name;
+
+        if (word != NULL && word[0] != 0 && yk_name_problem(word) != NULL) {
+            return yk_refuse(why, YK_EXIT_USAGE, "\"%s\" is invalid: %s; choose another %s", word,
+                             yk_name_problem(word), i == 0 ? "ID" : "--name");
+        }
+    }
     while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
         if (is_called(peer, draft->id) || is_called(peer, name)) {
             inet_ntop(AF_INET, peer->source.address.ip, host, sizeof host);

@@ -123,9 +123,10 @@ const struct yk_verb yk_verb_account = {
              "their values. Local users use the account with their user name and must be in\n"
              "the group yoke-control.\n"
              "\n"
-             "A viewer has read-only access. An operator can switch, lock and run presets. An\n"
-             "admin has full access. Network access requires a password or token; changing\n"
-             "either ends the account's sessions.\n",
+             "A viewer has read-only access. Staff can switch, undo, run presets and edit the\n"
+             "notes of sources. An operator can also lock and edit presets. An admin has full\n"
+             "access. Network access requires a password or token; changing either ends the\n"
+             "account's sessions.\n",
     .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", ""),
     .run = run_account,
 };

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/name.h"
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
@@ -33,31 +34,31 @@ static const struct yk_api_row rows[] = {
     {"GET", "metrics", YK_RANK_VIEWER, MEMORY, yk_get_metrics, NULL, ""}, /* not below /api/v1 */
     {"GET", "/events", YK_RANK_VIEWER, MEMORY, yk_get_events, NULL, "after:s"},
     {"GET", "/log", YK_RANK_VIEWER, STORE, yk_get_log, NULL,
-     "screen:s account:s since:s before:s limit:s"},
-    {"POST", "/switch", YK_RANK_OPERATOR, MEMORY, yk_post_switch, NULL,
+     "screen:s account:s since:s before:s limit:s q:s failed:s"},
+    {"POST", "/switch", YK_RANK_STAFF, MEMORY, yk_post_switch, NULL,
      "lines:a screens:l source:sn previous:b " HOW},
-    {"POST", "/undo", YK_RANK_OPERATOR, MEMORY, yk_post_undo, NULL,
+    {"POST", "/undo", YK_RANK_STAFF, MEMORY, yk_post_undo, NULL,
      "request:i partial:b timeout_ms:i"},
     {"POST", "/identify", YK_RANK_OPERATOR, MEMORY, yk_post_identify, NULL, "screens:l"},
     {"PUT", "/locks", YK_RANK_OPERATOR, STORE, yk_put_locks, NULL, "screens:l minutes:i reason:sn"},
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
     {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
-     "lines:a record:l ask:b name:s"},
+     "lines:a record:l ask:b name:s create:b"},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
-    {"POST", "/salvos/#/run", YK_RANK_OPERATOR, MEMORY, yk_run_salvo, "salvos", HOW},
+    {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
     {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
-     "screens:l sources:l place:in name:s"},
+     "screens:l sources:l place:in name:s create:b"},
     {"DELETE", "/rooms/#", YK_RANK_ADMIN, STORE, yk_delete_room, "rooms", ""},
     {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
      SETTINGS " follows:sn"},
-    {"PUT", "/sources/#", YK_RANK_OPERATOR, STORE, yk_put_source, "devices",
+    {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
     {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",
-     "role:s rooms:ln password:sn token:b"},
+     "role:s rooms:ln password:sn old_password:s token:b name:s create:b"},
     {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
 };
 
@@ -103,6 +104,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
                           caller->surface, "address", caller->address);
     call->panel = caller->panel != NULL ? yk_checksum(0, yk_slice_of(caller->panel)) : 0;
     call->is_remote = caller->account == NULL;
+    call->is_local_user = caller->is_local_user;
     call->watches = input->as.call.watches;
     yk_caller_digest(call->digest, caller);
     if (input->as.call.secret != NULL) {
@@ -110,6 +112,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
     }
     call->is_read_only = caller->is_read_only;
     call->body = json_incref(input->as.call.body);
+    call->body_problem = yk_text_value(input->as.call.body_problem);
     for (call->api = rows;
          !input->as.call.is_too_large && call->api < rows + sizeof rows / sizeof *rows;
          call->api++) {
@@ -146,31 +149,60 @@ static bool check_surface(struct yk_call *call)
                yk_text_of(call->who, "surface"));
 }
 
+/* A panel has the account that its configuration names, in any spelling. */
+static bool find_account(struct yk_call *call, bool is_use)
+{
+    if (call->is_remote) {
+        return yk_session_check(call, is_use);
+    }
+    if (!call->is_local_user) {
+        json_object_set_new(
+            call->who, "account",
+            json_string(yk_name_account(call->control, yk_text_of(call->who, "account"))));
+    }
+    return true;
+}
+
 /* What a page fetches by itself is no use of its session. */
 bool yk_api_admit(struct yk_call *call)
 {
     bool is_use = call->api->handle != yk_get_events && json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||
-           ((!call->is_remote || yk_session_check(call, is_use)) &&
-            yk_call_check_rank(call, call->api->rank) && check_surface(call));
+           (find_account(call, is_use) && yk_call_check_rank(call, call->api->rank) &&
+            check_surface(call));
+}
+
+/* Replaces the name in the path with the key of its record. A new name loses its blanks. */
+static bool find_record(struct yk_call *call)
+{
+    const char *key;
+    size_t size;
+
+    if (call->table == NULL || yk_record_type_of(call->table)->is_device) {
+        return true;
+    }
+    if (json_object_get(call->body, "create") != NULL) {
+        call->creates = yk_flag_of(call->body, "create");
+        yk_call_omit(call, "create");
+    }
+    key = call->creates ? call->name : yk_call_record(call, call->table, call->name);
+    if (key == NULL) {
+        return false;
+    }
+    size = strnlen(key, YK_NAME_BYTES_MAX);
+    if (yk_view_type(&call->rights, call->table, key) == NULL) {
+        key = yk_name_trim(key, &size);
+    }
+    memmove(call->name, key, size);
+    call->name[size] = 0;
+    return true;
 }
 
 void yk_api_handle(struct yk_call *call)
 {
-    if (!yk_api_admit(call) || !yk_call_check(call, call->body, call->api->form)) {
-        return;
+    if (yk_api_admit(call) && yk_call_check(call, call->body, call->api->form) &&
+        find_record(call)) {
+        call->api->handle(call);
     }
-    if (call->table != NULL && !yk_record_type_of(call->table)->is_case_sensitive) {
-        const char *key = yk_name_key(call->control, call->table, call->name);
-        size_t size = strnlen(key, YK_NAME_BYTES_MAX);
-
-        /* The spelling in a refusal would tell that a hidden record exists. */
-        if (yk_text_is(call->api->method, "PUT") ||
-            yk_view_type(&call->rights, call->table, key) != NULL) {
-            memmove(call->name, key, size);
-            call->name[size] = 0;
-        }
-    }
-    call->api->handle(call);
 }

@@ -5,10 +5,10 @@
 
 #include "base/members.h"
 #include "base/utf8.h"
-#include "control/core/edit_summary.h"
+#include "control/core/name_index.h"
 
 #define STRING_MAX 1024 /* bytes */
-#define RECORDS_MAX 256 /* rooms, salvos or accounts */
+#define PLACE_SIZE 48   /* of an item in the body */
 
 static const struct {
     unsigned status;
@@ -39,7 +39,9 @@ void yk_call_free(struct yk_call *call)
 {
     json_decref(call->who);
     json_decref(call->body);
+    json_decref(call->body_problem);
     json_decref(call->hash);
+    json_decref(call->checked_hash);
     json_decref(call->changes);
     json_decref(call->row);
     json_decref(call->query);
@@ -112,6 +114,7 @@ bool yk_call_refuse_database(struct yk_call *call)
 bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
 {
     const char *account = yk_text_of(call->who, "account");
+    const json_t *similar;
 
     call->rights = yk_rights_of(call->control, account);
     if (call->rights.rank >= rank && (rank != YK_RANK_ADMIN || call->rights.rooms == NULL)) {
@@ -120,10 +123,20 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
     if (!call->control->is_loaded) {
         return yk_call_refuse_database(call);
     }
+    if (call->is_local_user && call->rights.rank == YK_RANK_NONE &&
+        (similar = json_array_get(yk_index_records(call->control, "accounts", account), 0)) !=
+            NULL) {
+        return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                              "%s has no account, because a local user's name must match exactly; "
+                              "an admin can run: yoke account %s --rename %s",
+                              account, json_string_value(similar), account);
+    }
     return yk_call_refuse(
         call, YK_ERROR_FORBIDDEN, "%s %s; an admin can run: yoke account %s --role %s", account,
         call->rights.rank == YK_RANK_NONE ? "has no account" : "does not have permission", account,
-        rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
+        rank == YK_RANK_ADMIN    ? "admin --rooms '*'"
+        : rank == YK_RANK_VIEWER ? "operator"
+                                 : yk_rank_name(rank));
 }
 
 static bool has_type(const json_t *value, char type)
@@ -149,8 +162,30 @@ static const char *type_name(char type)
                          : "a list of at most 1000 objects";
 }
 
-static bool check_member(struct yk_call *call, const char *member, const json_t *value,
-                         const char *form)
+/* `place` is the start of the member's path: "" or like "lines[2].". */
+static bool refuse_value(struct yk_call *call, const char *place, const char *member,
+                         const json_t *value, const char *types)
+{
+    const json_t *item;
+    size_t i;
+
+    if (json_array_size(value) > YK_LIST_MAX && (types[0] == 'l' || types[0] == 'a')) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: %zu items are too many; expected %s",
+                              place, member, json_array_size(value), type_name(types[0]));
+    }
+    json_array_foreach (types[0] == 'l' ? value : NULL, i, item) {
+        if (!has_type(item, 's')) {
+            return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s[%zu]: invalid value %s; expected %s",
+                                  place, member, i, YK_SHOWN(item), type_name('s'));
+        }
+    }
+    return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: invalid value %s; expected %s%s", place,
+                          member, YK_SHOWN(value), type_name(types[0]),
+                          types[1] == 'n' ? ", or null" : "");
+}
+
+static bool check_member(struct yk_call *call, const char *place, const char *member,
+                         const json_t *value, const char *form)
 {
     char known[YK_REFUSAL_MAX] = "";
 
@@ -160,30 +195,54 @@ static bool check_member(struct yk_call *call, const char *member, const json_t 
 
         if (size == strlen(member) && strncmp(at, member, size) == 0) {
             return has_type(value, types[0]) || (types[1] == 'n' && has_type(value, 'n')) ||
-                   yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: invalid value %s; expected %s",
-                                  member, YK_SHOWN(value), type_name(types[0]));
+                   refuse_value(call, place, member, value, types);
         }
         yk_append(known, sizeof known, ", ", "%.*s", (int)size, at);
     }
-    return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: unknown field; valid fields: %s",
+    return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: unknown field; valid fields: %s", place,
                           strlen(member) < STRING_MAX ? member : "...",
                           known[0] != 0 ? known : "none");
 }
 
-bool yk_call_check(struct yk_call *call, json_t *object, const char *form)
+static bool check_members(struct yk_call *call, const char *place, json_t *object, const char *form)
 {
     const char *member;
     json_t *value;
 
     json_object_foreach (object, member, value) {
-        if (!check_member(call, member, value, form)) {
+        if (!check_member(call, place, member, value, form)) {
             return false;
         }
     }
-    return json_is_object(object) ||
-           yk_call_refuse(
-               call, YK_ERROR_SYNTAX,
-               "the request body and each item of \"lines\" must be a valid JSON object in UTF-8");
+    return true;
+}
+
+bool yk_call_check(struct yk_call *call, json_t *object, const char *form)
+{
+    if (object == NULL) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s",
+                              json_is_string(call->body_problem)
+                                  ? json_string_value(call->body_problem)
+                                  : "request body: expected a JSON object in UTF-8");
+    }
+    return json_is_object(object)
+               ? check_members(call, "", object, form)
+               : yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "request body: invalid value %s; expected a JSON object",
+                                YK_SHOWN(object));
+}
+
+bool yk_call_check_item(struct yk_call *call, const char *list, size_t index, json_t *item,
+                        const char *form)
+{
+    char place[PLACE_SIZE];
+
+    snprintf(place, sizeof place, "%s[%zu].", list, index);
+    return json_is_object(item)
+               ? check_members(call, place, item, form)
+               : yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "%s[%zu]: invalid value %s; expected a JSON object", list, index,
+                                YK_SHOWN(item));
 }
 
 bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least, json_int_t most,
@@ -218,13 +277,13 @@ bool yk_call_check_text(struct yk_call *call, const char *what, const char *text
                           what, text, most);
 }
 
-bool yk_call_check_key(struct yk_call *call, const char *table)
+void yk_call_omit(struct yk_call *call, const char *member)
 {
-    return yk_record(call->control, table, call->name) != NULL ||
-           (yk_call_check_text(call, "name", call->name, YK_NAME_MAX) &&
-            (json_object_size(yk_records(call->control, table)) < RECORDS_MAX ||
-             yk_call_refuse(call, YK_ERROR_TOO_LARGE, "limit of %d %ss reached; delete one first",
-                            RECORDS_MAX, yk_record_noun(table))));
+    json_t *given = call->body; /* shared with the caller */
+
+    call->body = json_copy(given);
+    json_object_del(call->body, member);
+    json_decref(given);
 }
 
 /* ---- what is changed */

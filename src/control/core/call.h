@@ -17,14 +17,18 @@ struct yk_call {
     const char *table;                /* in which `name` is a key; NULL: none */
     char name[YK_NAME_BYTES_MAX + 1]; /* the part of the path that names something */
     json_t *body;
+    json_t *body_problem;    /* a string that says why there is no `body` */
+    bool creates;            /* the name must be new */
     unsigned patterns;       /* that it has named so far */
     struct yk_rights rights; /* as they are when a handler runs */
 
+    bool is_local_user;          /* as in struct yk_caller */
     bool is_remote;              /* its account follows from `digest` */
     char digest[YK_DIGEST_TEXT]; /* of its token or session; "": none */
     char secret[YK_SECRET_TEXT]; /* this and `watches` as in the input */
     bool watches;
-    json_t *hash; /* of its password; see passwords.h */
+    json_t *hash, *checked_hash; /* of a new password, and of one to check; see passwords.h */
+    json_t **hash_target;        /* the one that is being computed */
     bool waits_for_hash;
     bool is_anonymous; /* it came without a valid secret */
     json_int_t share;  /* stands for its account, or a stranger's address */
@@ -77,14 +81,17 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank);
  * Types: s a string, i an integer, b a boolean, n null, l a list of strings, a a list of
  * anything. */
 bool yk_call_check(struct yk_call *call, json_t *object, const char *form);
+/* The same for an item of a list in the body; errors name its place, like "lines[2].source". */
+bool yk_call_check_item(struct yk_call *call, const char *list, size_t index, json_t *item,
+                        const char *form);
 /* Reads an integer of the body; `value` stays when there is none. */
 bool yk_call_integer(struct yk_call *call, const char *member, json_int_t least, json_int_t most,
                      json_int_t *value);
 /* Refuses a text with control characters, blanks at an end, or not 1 to `most` characters. NULL is
  * fine. */
 bool yk_call_check_text(struct yk_call *call, const char *what, const char *text, size_t most);
-/* Refuses a new record under the call's name when that is unfit, or the table is full. */
-bool yk_call_check_key(struct yk_call *call, const char *table);
+/* Removes a member from the body, so that the log does not list it as a change. */
+void yk_call_omit(struct yk_call *call, const char *member);
 
 /* Puts a record, which it owns, among the call's changes; NULL removes it. */
 void yk_call_put(struct yk_call *call, const char *table, const char *key, json_t *record);

@@ -35,6 +35,7 @@ struct yk_caller {
     const char *surface, *address; /* for the log; `address` may be NULL */
     bool is_read_only;             /* of the surface: it changes nothing, whatever the role */
     const char *token, *session;   /* any bytes that the client has sent; may be NULL */
+    bool is_local_user;            /* `account` is a user of the host, so it must match exactly */
 };
 
 enum yk_control_input_kind {
@@ -69,8 +70,9 @@ struct yk_control_input {
             const char *method, *path; /* the path after /api/v1, with its %-escapes */
             json_t *body;              /* of GET and DELETE: the query's values; NULL: not JSON */
             bool is_too_large;         /* the body had more than 1 MiB */
-            const char *secret; /* new and random, for a call that makes a token or session */
-            bool watches;       /* a state counts as a stream, and its answer has `account` */
+            const char *secret;       /* new and random, for a call that makes a token or session */
+            bool watches;             /* a state counts as a stream, and its answer has `account` */
+            const char *body_problem; /* why `body` is NULL; may be NULL */
         } call;
         struct {
             const char *what, *text;

@@ -1,8 +1,7 @@
-/* The calls that change salvos, rooms and accounts. What a call leaves out stays. */
+/* The calls that change salvos and rooms. What a call leaves out stays. */
 #include "control/core/handlers.h"
+#include "control/core/name_check.h"
 #include "control/core/names.h"
-#include "control/core/passwords.h"
-#include "control/core/sessions.h"
 #include "control/core/views.h"
 
 /* ---- salvos */
@@ -13,20 +12,20 @@ static json_t *keep_screens(struct yk_call *call, const char *word)
     const struct yk_device *screen;
     const char *room = yk_room_in(word);
 
-    if (room != NULL) {
-        room = yk_name_key(call->control, "rooms", room);
-        return yk_has_room(&call->rights, room) ||
-                       yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                                      "room %s is not accessible to %s; ask an admin",
-                                      yk_room_in(word), call->rights.account)
-                   ? json_sprintf(YK_ROOM_PREFIX "%s", room)
-                   : NULL;
+    if (yk_names_one(&call->rights, word)) {
+        screen = yk_call_device(call, word, YK_ROLE_CONSUMER);
+        return screen != NULL ? json_string(yk_device_id(screen)) : NULL;
     }
-    if (!yk_names_one(&call->rights, word)) {
+    if (room == NULL) {
         return json_string(word);
     }
-    screen = yk_call_device(call, word, YK_ROLE_CONSUMER);
-    return screen != NULL ? json_string(yk_device_id(screen)) : NULL;
+    room = yk_call_record(call, "rooms", room);
+    return room != NULL && (yk_has_room(&call->rights, room) ||
+                            yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                                           "room %s is not accessible to %s; ask an admin",
+                                           yk_room_in(word), call->rights.account))
+               ? json_sprintf(YK_ROOM_PREFIX "%s", room)
+               : NULL;
 }
 
 static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
@@ -79,20 +78,34 @@ static bool check_keeper(struct yk_call *call, const json_t *salvo)
                           call->name, call->rights.account);
 }
 
+/* Renaming needs a preset that exists; anything else may create one. */
+static bool check_name(struct yk_call *call)
+{
+    const char *name = yk_text_of(call->body, "name");
+
+    return (name == NULL || yk_text_is(name, call->name) || yk_check_record(call)) &&
+           yk_check_new_record(call);
+}
+
 void yk_put_salvo(struct yk_call *call)
 {
     json_t *salvo = yk_call_edit(call, "salvos", call->name),
            *words = json_object_get(call->body, "record");
     const json_t *lines = json_object_get(call->body, "lines");
-    bool good = yk_call_check_key(call, "salvos") && check_keeper(call, salvo);
+    bool good;
 
+    /* A preset of other rooms counts as a new one, until its name turns out to be taken. */
+    if (yk_view_type(&call->rights, "salvos", call->name) == NULL) {
+        json_object_clear(salvo);
+    }
+    good = check_keeper(call, salvo);
     if (words != NULL) {
         good = good && yk_call_check(call, call->body, "record:l ask:b name:s") &&
                record_lines(call, salvo, words);
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
     }
-    if (good && check_keeper(call, salvo) && yk_rename(call)) {
+    if (good && check_keeper(call, salvo) && check_name(call) && yk_rename(call)) {
         json_object_set(
             salvo, "ask",
             json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,
@@ -170,7 +183,7 @@ void yk_put_room(struct yk_call *call)
     json_object_set(room, "place", json_object_get(call->body, "place"));
     json_object_update_missing_new(room,
                                    json_pack("{s:[], s:[], s:n}", "screens", "sources", "place"));
-    if (yk_call_check_key(call, "rooms") && (screens == NULL || set_screens(call, room, screens)) &&
+    if (yk_check_new_record(call) && (screens == NULL || set_screens(call, room, screens)) &&
         (sources == NULL || set_sources(call, room, sources)) && yk_rename(call)) {
         yk_keep_edit(call);
     }
@@ -192,100 +205,4 @@ void yk_delete_room(struct yk_call *call)
     }
     yk_call_put(call, "rooms", call->name, NULL);
     yk_keep_edit(call);
-}
-
-/* ---- accounts */
-
-static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words)
-{
-    json_t *rooms;
-
-    if (json_is_null(words)) {
-        json_object_del(account, "rooms");
-        return true;
-    }
-    rooms = json_array();
-    json_object_set_new(account, "rooms", rooms);
-    for (size_t i = 0; i < json_array_size(words); i++) {
-        const char *room =
-            yk_name_key(call->control, "rooms", json_string_value(json_array_get(words, i)));
-
-        if (yk_record(call->control, "rooms", room) == NULL) {
-            return yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s: no such room; create it first",
-                                  room);
-        }
-        if (!yk_list_has(rooms, room)) {
-            json_array_append_new(rooms, json_string(room));
-        }
-    }
-    return true;
-}
-
-static void answer_token(struct yk_call *call, json_t *result)
-{
-    json_t *view = yk_view(&call->rights, "accounts", call->name);
-
-    (void)result;
-    json_object_set_new(view, "token", json_string(call->secret));
-    yk_call_answer(call, "account", view);
-}
-
-/* A password of null and a token of false remove them. */
-static void set_secrets(struct yk_call *call, json_t *account)
-{
-    char digest[YK_DIGEST_TEXT];
-
-    if (json_object_get(call->body, "password") != NULL) {
-        yk_sessions_end(call, call->name);
-        json_object_set(account, "password", call->hash != NULL ? call->hash : json_null());
-    }
-    if (json_object_get(call->body, "token") != NULL) {
-        yk_sessions_end(call, call->name);
-        json_object_del(account, "token");
-    }
-    if (yk_flag_of(call->body, "token")) {
-        json_object_set_new(account, "token",
-                            json_string(yk_secret_digest(digest, "token", call->secret)));
-        call->then = answer_token;
-    }
-}
-
-static void edit_account(struct yk_call *call)
-{
-    json_t *account = yk_call_edit(call, "accounts", call->name),
-           *rooms = json_object_get(call->body, "rooms");
-
-    json_object_set(account, "role", json_object_get(call->body, "role"));
-    if (strchr(call->name, '@') != NULL || yk_text_is(call->name, YK_CONTROL_ROOT)) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX,
-                       "%s: invalid account name; it must not be root or contain @", call->name);
-    } else if (yk_rank_from(yk_text_of(account, "role")) == YK_RANK_NONE) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: role must be viewer, operator or admin",
-                       call->name);
-    } else if (yk_call_check_key(call, "accounts") &&
-               (rooms == NULL || set_rooms(call, account, rooms))) {
-        yk_keep_edit(call);
-        set_secrets(call, account);
-    }
-}
-
-void yk_put_account(struct yk_call *call)
-{
-    bool has_password = yk_text_of(call->body, "password") != NULL;
-    bool is_own_password = has_password && json_object_size(call->body) == 1 &&
-                           yk_text_is(call->name, call->rights.account);
-
-    if ((is_own_password || yk_call_check_rank(call, YK_RANK_ADMIN)) &&
-        (!has_password || yk_password_make(call))) {
-        edit_account(call);
-    }
-}
-
-void yk_delete_account(struct yk_call *call)
-{
-    if (yk_check_record(call)) {
-        yk_sessions_end(call, call->name);
-        yk_call_put(call, "accounts", call->name, NULL);
-        yk_keep_edit(call);
-    }
 }

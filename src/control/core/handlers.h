@@ -22,10 +22,12 @@ void yk_put_salvo(struct yk_call *call);
 void yk_delete_salvo(struct yk_call *call);
 void yk_put_room(struct yk_call *call);
 void yk_delete_room(struct yk_call *call);
+
+/* accounts.c */
 void yk_put_account(struct yk_call *call);
 void yk_delete_account(struct yk_call *call);
 
-/* renaming.c: moves the call's room or salvo to the body's `name`, if any. False: refused. */
+/* renaming.c: moves the call's record to the body's `name`, if any. False: refused. */
 bool yk_rename(struct yk_call *call);
 
 /* settings.c */

@@ -4,15 +4,18 @@
 
 #include "control/core/names.h"
 
+static struct yk_rights rights_of(const struct yk_matrix *matrix)
+{
+    return yk_rights_of(matrix->control, yk_name_account(matrix->control, matrix->account));
+}
+
 enum yk_matrix_access yk_matrix_access(const struct yk_matrix *matrix)
 {
     if (!matrix->control->is_loaded) {
         return matrix->control->open_at == YK_TIME_NEVER ? YK_MATRIX_LOADING
                                                          : YK_MATRIX_NO_DATABASE;
     }
-    return yk_rights_of(matrix->control, matrix->account).rank == YK_RANK_NONE
-               ? YK_MATRIX_NO_ACCOUNT
-               : YK_MATRIX_OPEN;
+    return rights_of(matrix).rank == YK_RANK_NONE ? YK_MATRIX_NO_ACCOUNT : YK_MATRIX_OPEN;
 }
 
 /* ---- cells */
@@ -104,7 +107,7 @@ void yk_matrix_update(struct yk_matrix *matrix)
         return;
     }
     matrix->revision = matrix->control->revision;
-    rights = yk_rights_of(matrix->control, matrix->account);
+    rights = rights_of(matrix);
     devices = yk_allocate((YK_CONTROL_NUMBER_MAX + 1) * sizeof *devices);
     matrix->inputs = 1 + arrange(&rights, YK_ROLE_PRODUCER, devices);
     update_labels(matrix, YK_COLUMN_INPUT_LABELS, devices);
@@ -130,8 +133,9 @@ unsigned yk_matrix_input(const struct yk_matrix *matrix, unsigned output)
 bool yk_matrix_is_owner(const struct yk_matrix *matrix, unsigned output,
                         const struct yk_caller *caller)
 {
-    json_t *who = json_pack("{s:s, s:s, s:s}", "account", caller->account, "surface",
-                            caller->surface, "address", caller->address);
+    json_t *who =
+        json_pack("{s:s, s:s, s:s}", "account", yk_name_account(matrix->control, caller->account),
+                  "surface", caller->surface, "address", caller->address);
     json_int_t owner = checksum(0, YK_LOCK_OWNER(who));
 
     json_decref(who);
@@ -142,7 +146,7 @@ bool yk_matrix_is_owner(const struct yk_matrix *matrix, unsigned output,
 
 const char *yk_matrix_id(const struct yk_matrix *matrix, enum yk_role role, unsigned long number)
 {
-    struct yk_rights rights = yk_rights_of(matrix->control, YK_CONTROL_ROOT);
+    struct yk_rights rights = rights_of(matrix);
 
     for (struct yk_device **at = yk_devices_in_order(matrix->control); *at != NULL; at++) {
         if (number != 0 && number_of(&rights, *at, role) == number) {
@@ -154,7 +158,7 @@ const char *yk_matrix_id(const struct yk_matrix *matrix, enum yk_role role, unsi
 
 unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word)
 {
-    struct yk_rights rights = yk_rights_of(matrix->control, matrix->account);
+    struct yk_rights rights = rights_of(matrix);
     json_t *problem = NULL;
     const struct yk_device *screen = yk_name_device(&rights, word, YK_ROLE_CONSUMER, &problem);
 

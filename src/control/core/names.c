@@ -1,74 +1,122 @@
 #include "control/core/names.h"
 
 #include <stdlib.h>
-#include <wctype.h>
 
 #include "base/nearest.h"
 #include "base/pattern.h"
-#include "base/utf8.h"
+#include "control/core/name_index.h"
+#include "control/core/views.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
 #define PATTERN_BYTES_MAX 64
 
-static bool is_same_name(const char *a, const char *b)
+static json_t *describe_ambiguous(const char *word, json_t *matches, const char *remedy)
 {
-    uint32_t left = 0, right = 0;
-
-    while (*a != 0 && *b != 0 && towlower(left) == towlower(right)) { /* both are valid UTF-8 */
-        a += yk_utf8_next(a, strnlen(a, 4), &left);
-        b += yk_utf8_next(b, strnlen(b, 4), &right);
-    }
-    return *a == *b && towlower(left) == towlower(right);
+    return json_pack("{s:o, s:O}", "text",
+                     json_sprintf("%s: ambiguous name, matches %s and %s; %s", word,
+                                  json_string_value(json_array_get(matches, 0)),
+                                  json_string_value(json_array_get(matches, 1)), remedy),
+                     "near", matches);
 }
 
-const char *yk_name_key(const struct yk_control *control, const char *table, const char *word)
-{
-    const char *key;
-    json_t *record;
+/* ---- rooms, salvos and accounts */
 
-    json_object_foreach (yk_records(control, table), key, record) {
-        if (is_same_name(key, word)) {
-            return key;
+const char *yk_name_record(const struct yk_rights *rights, const char *table, const char *word,
+                           json_t **problem)
+{
+    const json_t *keys;
+    const char *found = word;
+    json_t *visible;
+
+    if (yk_view_type(rights, table, word) != NULL) {
+        return word;
+    }
+    keys = yk_index_records(rights->control, table, word);
+    visible = json_array();
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        const char *key = json_string_value(json_array_get(keys, i));
+
+        if (yk_view_type(rights, table, key) != NULL) {
+            json_array_append_new(visible, json_string(key));
+            found = key;
         }
     }
-    return word;
+    if (json_array_size(visible) > 1) {
+        *problem = describe_ambiguous(word, visible, "use the exact spelling, or rename one");
+        found = NULL;
+    }
+    json_decref(visible);
+    return found;
+}
+
+const char *yk_call_record(struct yk_call *call, const char *table, const char *word)
+{
+    json_t *problem = NULL;
+    const char *key = yk_name_record(&call->rights, table, word, &problem);
+
+    if (key == NULL) {
+        yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
+    }
+    return key;
+}
+
+const char *yk_name_key(struct yk_control *control, const char *table, const char *word)
+{
+    const json_t *keys =
+        yk_record(control, table, word) == NULL ? yk_index_records(control, table, word) : NULL;
+
+    return json_array_size(keys) == 1 ? json_string_value(json_array_get(keys, 0)) : word;
+}
+
+const char *yk_name_account(struct yk_control *control, const char *word)
+{
+    return yk_text_is(word, YK_CONTROL_ROOT) ? word : yk_name_key(control, "accounts", word);
 }
 
 /* ---- one device */
 
-/* An id wins over a name, and of equal names the account's own device. 0: the word does not mean
- * it. */
-static int rank_of(const struct yk_rights *rights, const struct yk_device *device, const char *word)
+static bool is_candidate(const struct yk_rights *rights, const struct yk_device *device,
+                         enum yk_role role)
 {
-    return is_same_name(yk_device_id(device), word)     ? 3
-           : is_same_name(yk_device_name(device), word) ? 1 + yk_sees_device(rights, device)
-                                                        : 0;
+    return device != NULL && device->role == role && yk_sees_device(rights, device);
 }
 
-/* Returns the first of the devices that fit best, and puts those that the account sees into
- * `equal`. */
-static struct yk_device *find_best(const struct yk_rights *rights, const char *word,
-                                   enum yk_role role, json_t *equal)
+/* Appends the candidates among `ids` to `found`; only those named exactly `name`, unless that is
+ * NULL. Returns true when there are any. */
+static bool collect(const struct yk_rights *rights, enum yk_role role, const json_t *ids,
+                    const char *name, json_t *found)
 {
-    struct yk_device *found = yk_device_find(rights->control, word);
-    int best = 0;
+    json_t *id;
+    size_t i;
 
-    if (found != NULL && found->role == role) {
-        return found;
-    }
-    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
-        int rank = (*at)->role == role ? rank_of(rights, *at, word) : 0;
+    json_array_foreach (ids, i, id) {
+        const struct yk_device *device = yk_device_find(rights->control, json_string_value(id));
 
-        if (rank > best) {
-            best = rank;
-            found = *at;
-            json_array_clear(equal);
-        }
-        if (rank == best && rank > 0 && yk_sees_device(rights, *at)) {
-            json_array_append_new(equal, json_string(yk_device_id(*at)));
+        if (is_candidate(rights, device, role) &&
+            (name == NULL || yk_text_is(yk_device_name(device), name))) {
+            json_array_append_new(found, json_string(yk_device_id(device)));
         }
     }
-    return best > 0 ? found : NULL;
+    return json_array_size(found) > 0;
+}
+
+/* Returns a new list with the ids of the best matches: the exact id, else exact names, else ids
+ * that look alike, else names that look alike. */
+static json_t *find_devices(const struct yk_rights *rights, const char *word, enum yk_role role)
+{
+    const json_t *named;
+    json_t *found;
+
+    if (is_candidate(rights, yk_device_find(rights->control, word), role)) {
+        return json_pack("[s]", word);
+    }
+    found = json_array();
+    named = yk_index_device_names(rights->control, word);
+    if (!collect(rights, role, named, word, found) &&
+        !collect(rights, role, yk_index_device_ids(rights->control, word), NULL, found)) {
+        collect(rights, role, named, NULL, found);
+    }
+    return found;
 }
 
 static json_t *describe_unknown(const struct yk_rights *rights, const char *word, enum yk_role role)
@@ -78,7 +126,7 @@ static json_t *describe_unknown(const struct yk_rights *rights, const char *word
     size_t count = 0;
 
     for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
-        if ((*at)->role == role && yk_sees_device(rights, *at)) {
+        if (is_candidate(rights, *at, role)) {
             known[count++] = yk_device_id(*at);
             known[count++] = yk_device_name(*at);
         }
@@ -96,20 +144,16 @@ static json_t *describe_unknown(const struct yk_rights *rights, const char *word
 struct yk_device *yk_name_device(const struct yk_rights *rights, const char *word,
                                  enum yk_role role, json_t **problem)
 {
-    json_t *equal = json_array();
-    struct yk_device *found = find_best(rights, word, role, equal);
+    json_t *ids = find_devices(rights, word, role);
+    struct yk_device *found = NULL;
 
-    if (found == NULL) {
-        *problem = describe_unknown(rights, word, role);
-    } else if (json_array_size(equal) > 1) {
-        *problem = json_pack("{s:o, s:O}", "text",
-                             json_sprintf("%s: ambiguous name, matches %s and %s; use the ID", word,
-                                          json_string_value(json_array_get(equal, 0)),
-                                          json_string_value(json_array_get(equal, 1))),
-                             "near", equal);
-        found = NULL;
+    if (json_array_size(ids) == 1) {
+        found = yk_device_find(rights->control, json_string_value(json_array_get(ids, 0)));
+    } else {
+        *problem = json_array_size(ids) == 0 ? describe_unknown(rights, word, role)
+                                             : describe_ambiguous(word, ids, "use the ID");
     }
-    json_decref(equal);
+    json_decref(ids);
     return found;
 }
 
@@ -120,39 +164,63 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
 
     if (device == NULL) {
         yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
-    } else if (!yk_sees_device(&call->rights, device)) {
-        yk_call_refuse(call, YK_ERROR_FORBIDDEN,
-                       "%s is not in a room that %s can access; ask an admin", word,
-                       call->rights.account);
-        return NULL;
     }
     return device;
 }
 
 /* ---- several screens */
 
-static json_t *match_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind)
+/* Returns a new list of the screens in `room`, or of those that match `word` if that is NULL. */
+static json_t *match_screens(const struct yk_rights *rights, const char *word, const char *room,
+                             enum yk_kind kind)
 {
-    const char *room =
-        yk_room_in(word) != NULL ? yk_name_key(rights->control, "rooms", yk_room_in(word)) : NULL;
+    struct yk_pattern pattern = yk_pattern_of(word);
     json_t *ids = json_array();
 
     for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
-        if ((*at)->role == YK_ROLE_CONSUMER && (kind == YK_KIND_NONE || (*at)->kind == kind) &&
-            yk_sees_device(rights, *at) &&
+        if (is_candidate(rights, *at, YK_ROLE_CONSUMER) &&
+            (kind == YK_KIND_NONE || (*at)->kind == kind) &&
             (room != NULL ? yk_text_is((*at)->room, room)
-                          : yk_pattern_matches(word, yk_device_id(*at), yk_device_name(*at)))) {
+                          : yk_pattern_matches(&pattern, yk_device_id(*at)) ||
+                                yk_pattern_matches(&pattern, yk_device_name(*at)))) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));
         }
     }
+    yk_pattern_free(&pattern);
     return ids;
 }
 
-/* "TV [left]" may be a name, but no screen takes over "*" or a room by calling itself so. */
+/* True for "room:NAME", with exactly this prefix, when the account has such a room. */
+static bool is_known_room(const struct yk_rights *rights, const char *word)
+{
+    json_t *problem = NULL;
+    const char *room;
+
+    if (strncmp(word, YK_ROOM_PREFIX, strlen(YK_ROOM_PREFIX)) != 0) {
+        return false;
+    }
+    room = yk_name_record(rights, "rooms", yk_room_in(word), &problem);
+    json_decref(problem);
+    return room == NULL || yk_view_type(rights, "rooms", room) != NULL;
+}
+
+/* "5* Lounge" and "Room: 12" may be names, but no screen takes over "*" or a room by calling itself
+ * so. */
 bool yk_names_one(const struct yk_rights *rights, const char *word)
 {
-    return yk_room_in(word) == NULL && strchr(word, '*') == NULL &&
-           (!yk_is_pattern(word) || find_best(rights, word, YK_ROLE_CONSUMER, NULL) != NULL);
+    json_t *ids;
+    bool is_name;
+
+    if (yk_room_in(word) == NULL && !yk_is_pattern(word)) {
+        return true;
+    }
+    if (yk_pattern_is_all(word) || is_known_room(rights, word)) {
+        return false;
+    }
+    ids = find_devices(rights, word, YK_ROLE_CONSUMER);
+    is_name = json_array_size(ids) > 0;
+    json_decref(ids);
+    return is_name;
 }
 
 bool yk_call_check_word(struct yk_call *call, const char *word)
@@ -174,6 +242,7 @@ bool yk_call_check_word(struct yk_call *call, const char *word)
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
                         json_t **problem)
 {
+    const char *room = yk_room_in(word);
     json_t *ids;
 
     if (yk_names_one(rights, word)) {
@@ -181,7 +250,10 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
 
         return screen != NULL ? json_pack("[s]", yk_device_id(screen)) : NULL;
     }
-    ids = match_screens(rights, word, kind);
+    if (room != NULL && (room = yk_name_record(rights, "rooms", room, problem)) == NULL) {
+        return NULL;
+    }
+    ids = match_screens(rights, word, room, kind);
     if (json_array_size(ids) > 0) {
         return ids;
     }
@@ -206,9 +278,7 @@ json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind 
         const char *word = json_string_value(json_array_get(words, i));
         json_t *ids = yk_name_screens(&call->rights, word, kind, &problem);
 
-        good = ids == NULL ? yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem)
-                           : !yk_names_one(&call->rights, word) ||
-                                 yk_call_device(call, word, YK_ROLE_CONSUMER) != NULL;
+        good = ids != NULL || yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
         for (size_t j = 0; j < json_array_size(ids); j++) {
             json_object_set(screens, json_string_value(json_array_get(ids, j)), json_true());
         }

@@ -1,14 +1,14 @@
-/* names.h - finds what people mean by a word: an id, a name in either case, a pattern or a room.
+/* names.h - finds what people mean by a word: an id, a name, a pattern or a room
+ * (docs/reference/names.md). What an account does not see does not exist for it.
  * `problem` gets a new object with `text` and `near`, for the error "unknown". */
 #pragma once
 
 #include "control/core/call.h"
 
-/* Finds one device; NULL and `problem` when the word means none or several. It may be in another
- * account's room. */
+/* Finds one device; NULL and `problem` when the word means none or several. */
 struct yk_device *yk_name_device(const struct yk_rights *rights, const char *word,
                                  enum yk_role role, json_t **problem);
-/* The same for a call, which is refused when the device is unknown or not the account's. */
+/* The same for a call, which is refused when the device is unknown. */
 struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk_role role);
 
 /* True for a word that is neither a pattern nor a room. */
@@ -23,5 +23,13 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
  * call. */
 json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind kind);
 
-/* The key in a table that is this word, in either case; `word` itself when there is none. */
-const char *yk_name_key(const struct yk_control *control, const char *table, const char *word);
+/* The key of the room, salvo or account that a word means; `word` itself when there is none. NULL
+ * and `problem` when it means several. The result is valid until the records change. */
+const char *yk_name_record(const struct yk_rights *rights, const char *table, const char *word,
+                           json_t **problem);
+/* The same for a call, which is refused when the word is ambiguous. */
+const char *yk_call_record(struct yk_call *call, const char *table, const char *word);
+/* The same among all records of a table; `word` itself when it means none or several. */
+const char *yk_name_key(struct yk_control *control, const char *table, const char *word);
+/* The same for an account, which may be root. */
+const char *yk_name_account(struct yk_control *control, const char *word);

@@ -9,9 +9,8 @@ const struct yk_record_type yk_record_types[] = {
     {"salvos", "salvo", "name", YK_VISIBLE_WITH_LINES, .is_saved = true},
     {"locks", "lock", "screen", YK_VISIBLE_WITH_DEVICE, YK_VIEW_AS_LOCK, .is_saved = true,
      .expires = true, .is_part_of_device = true},
-    /* Accounts are the host's users, whose names are case-sensitive. */
     {"accounts", "account", "name", YK_VISIBLE_TO_OWNER, YK_VIEW_AS_ACCOUNT, .is_saved = true,
-     .changes_rights = true, .is_case_sensitive = true},
+     .changes_rights = true},
     {"surfaces", "surface", "name", YK_VISIBLE_ALWAYS, .is_saved = false},
     {"settings", .is_saved = true, .is_part_of_device = true},
     {"notices", .is_saved = true, .expires = true},
@@ -19,6 +18,7 @@ const struct yk_record_type yk_record_types[] = {
     {"sessions", .is_saved = true, .expires = true},
     {"links", .is_saved = false},
     {"tries", .is_saved = false},
+    {"names", .is_saved = false},
     {NULL, .is_saved = true},
 };
 

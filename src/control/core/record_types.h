@@ -32,7 +32,6 @@ struct yk_record_type {
     bool is_device;         /* kept as a struct yk_device, not as JSON */
     bool is_part_of_device; /* the view of the device with the same key includes it */
     bool changes_rights;    /* a change can alter what an account sees */
-    bool is_case_sensitive; /* applies to keys in API paths */
 };
 
 /* In the order in which changes are sent. The last row has no `table`. */

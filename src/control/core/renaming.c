@@ -1,5 +1,6 @@
-/* Gives a room or a salvo another name. */
+/* Gives a room, salvo or account another name. */
 #include "control/core/handlers.h"
+#include "control/core/name_check.h"
 #include "control/core/names.h"
 
 /* Accounts keep their rights, and salvos their lines. */
@@ -30,22 +31,59 @@ static void follow_room(struct yk_call *call, const char *name)
     }
 }
 
+/* Renames the account in one member of a table's records. A lock's owner may be ACCOUNT@ADDRESS.
+ * Records that the call removes stay removed. */
+static void follow_account_in(struct yk_call *call, const char *table, const char *member,
+                              const char *name)
+{
+    size_t size = strlen(call->name);
+    const char *key;
+    json_t *record;
+
+    json_object_foreach (yk_records(call->control, table), key, record) {
+        const char *owner = yk_text_of(record, member);
+
+        if (owner != NULL && strcspn(owner, "@") == size && strncmp(owner, call->name, size) == 0 &&
+            yk_record(call->control, table, key) != NULL &&
+            json_object_get(json_object_get(call->changes, table), key) == NULL) {
+            json_object_set_new(yk_call_edit(call, table, key), member,
+                                json_sprintf("%s%s", name, owner + size));
+        }
+    }
+}
+
+static void follow_account(struct yk_call *call, const char *name)
+{
+    follow_account_in(call, "sessions", "account", name);
+    follow_account_in(call, "locks", "by", name);
+    follow_account_in(call, "notices", "account", name);
+    if (yk_text_is(call->rights.account, call->name)) {
+        json_object_set_new(call->who, "account", json_string(name));
+        call->rights.account = yk_text_of(call->who, "account");
+    }
+}
+
 bool yk_rename(struct yk_call *call)
 {
-    const char *name = yk_text_of(call->body, "name"), *holder;
+    const char *given = yk_text_of(call->body, "name");
+    char name[YK_NAME_BYTES_MAX + 1];
 
-    if (name == NULL || yk_text_is(name, call->name)) {
+    if (given == NULL || yk_text_is(given, call->name)) {
         return true;
     }
-    if (!yk_check_record(call) || !yk_call_check_text(call, "name", name, YK_NAME_MAX)) {
+    if (!yk_check_name(call, given, name)) {
         return false;
     }
-    holder = yk_name_key(call->control, call->table, name);
-    if (!yk_text_is(holder, call->name) && yk_record(call->control, call->table, holder) != NULL) {
-        return yk_call_refuse(call, YK_ERROR_TWICE, "the name %s is already in use", name);
+    if (yk_text_is(name, call->name)) {
+        return true;
+    }
+    if (!yk_check_record(call) || !yk_check_name_unused(call, name, call->name)) {
+        return false;
     }
     if (yk_text_is(call->table, "rooms")) {
         follow_room(call, name);
+    } else if (yk_text_is(call->table, "accounts")) {
+        follow_account(call, name);
     }
     yk_call_put(call, call->table, name, json_incref(yk_call_edit(call, call->table, call->name)));
     yk_call_put(call, call->table, call->name, NULL);

@@ -1,8 +1,11 @@
 #include "control/core/rights.h"
 
+#include <strings.h>
+
+#include "base/name.h"
 #include "base/pattern.h"
 
-static const char *const rank_names[] = {NULL, "viewer", "operator", "admin"};
+static const char *const rank_names[] = {NULL, "viewer", "staff", "operator", "admin"};
 
 enum yk_rank yk_rank_from(const char *role)
 {
@@ -33,8 +36,14 @@ struct yk_rights yk_rights_of(struct yk_control *control, const char *account)
 
 const char *yk_room_in(const char *word)
 {
-    return word != NULL && strncmp(word, YK_ROOM_PREFIX, strlen(YK_ROOM_PREFIX)) == 0
-               ? word + strlen(YK_ROOM_PREFIX)
+    size_t prefix = strlen(YK_ROOM_PREFIX), size;
+    const char *start = word != NULL ? yk_name_trim(word, &size) : "";
+
+    /* "Room:*" is a pattern for names like "Room: 12". */
+    return strncmp(start, YK_ROOM_PREFIX, prefix) == 0 ||
+                   (strncasecmp(start, YK_ROOM_PREFIX, prefix) == 0 &&
+                    !yk_pattern_has_wildcard(start))
+               ? start + prefix
                : NULL;
 }
 

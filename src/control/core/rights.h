@@ -5,7 +5,7 @@
 
 #define YK_ROOM_PREFIX "room:"
 
-enum yk_rank { YK_RANK_NONE, YK_RANK_VIEWER, YK_RANK_OPERATOR, YK_RANK_ADMIN };
+enum yk_rank { YK_RANK_NONE, YK_RANK_VIEWER, YK_RANK_STAFF, YK_RANK_OPERATOR, YK_RANK_ADMIN };
 
 /* Valid until the records change. */
 struct yk_rights {
@@ -37,6 +37,6 @@ const char *yk_lock_owner(char out[YK_LOCK_OWNER_SIZE], const json_t *who);
 json_t *yk_lock_against(const struct yk_control *control, const struct yk_device *screen,
                         const json_t *who);
 
-/* The room of a word like "room:Bar"; NULL for another word. */
+/* The room of a word like "room:Bar" or " Room:Bar"; NULL for another word. */
 const char *yk_room_in(const char *word);
 bool yk_is_pattern(const char *word);

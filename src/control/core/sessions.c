@@ -1,5 +1,9 @@
 #include "control/core/sessions.h"
 
+#include <stdlib.h>
+
+#include "base/name.h"
+#include "control/core/names.h"
 #include "control/core/passwords.h"
 #include "core/wire/hash.h"
 
@@ -17,10 +21,26 @@ const char *yk_secret_digest(char out[YK_DIGEST_TEXT], const char *kind, const c
     return yk_hex(out, digest, sizeof digest);
 }
 
+/* A token has only hex digits, so blanks and line breaks come from pasting it. */
+static const char *token_digest(char out[YK_DIGEST_TEXT], const char *token)
+{
+    char *digits = yk_name_fold(token), *end = digits;
+
+    for (const char *at = digits; *at != 0; at++) {
+        if (*at != ' ') {
+            *end++ = *at;
+        }
+    }
+    *end = 0;
+    yk_secret_digest(out, "token", digits);
+    free(digits);
+    return out;
+}
+
 const char *yk_caller_digest(char out[YK_DIGEST_TEXT], const struct yk_caller *caller)
 {
     out[0] = 0;
-    return caller->token != NULL     ? yk_secret_digest(out, "token", caller->token)
+    return caller->token != NULL     ? token_digest(out, caller->token)
            : caller->session != NULL ? yk_secret_digest(out, "session", caller->session)
                                      : out;
 }
@@ -81,14 +101,23 @@ bool yk_session_check(struct yk_call *call, bool is_use)
     return true;
 }
 
+bool yk_session_needs_old_password(const struct yk_call *call)
+{
+    return call->is_remote &&
+           !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link");
+}
+
 json_t *yk_session_view(const struct yk_call *call)
 {
     struct yk_rights rights = yk_rights_of(call->control, yk_text_of(call->who, "account"));
+    const json_t *account = yk_record(call->control, "accounts", rights.account);
 
-    return json_pack("{s:s, s:s, s:O?, s:s?, s:b}", "account", rights.account, "role",
+    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b}", "account", rights.account, "role",
                      yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms",
                      rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
-                     yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"));
+                     yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"),
+                     "has_password", yk_text_of(account, "password") != NULL, "needs_old_password",
+                     yk_session_needs_old_password(call));
 }
 
 void yk_sessions_end(struct yk_call *call, const char *account)
@@ -142,17 +171,20 @@ void yk_post_link(struct yk_call *call)
 /* An account of that name with fewer rights is replaced: its secrets must not become an admin's. */
 static const char *admit_by_link(struct yk_call *call, const char *digest)
 {
+    const char *admin = yk_name_account(call->control, YK_FIRST_ADMIN);
+
     if ((yk_time)yk_integer_of(yk_records(call->control, "links"), digest) <= call->control->now) {
         yk_call_refuse(call, YK_ERROR_SIGN_IN,
                        "this link or token is no longer valid; ask an admin for a new one");
         return NULL;
     }
     yk_call_put(call, "links", digest, NULL);
-    if (!has_site(call->control, YK_FIRST_ADMIN)) {
-        yk_sessions_end(call, YK_FIRST_ADMIN);
-        yk_call_put(call, "accounts", YK_FIRST_ADMIN, json_pack("{s:s}", "role", "admin"));
+    if (!has_site(call->control, admin)) {
+        admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
+        yk_sessions_end(call, admin);
+        yk_call_put(call, "accounts", admin, json_pack("{s:s}", "role", "admin"));
     }
-    return YK_FIRST_ADMIN;
+    return admin;
 }
 
 /* ---- signing in and out */
@@ -197,6 +229,7 @@ void yk_post_session(struct yk_call *call)
     const char *token = yk_text_of(call->body, "token"), *name = yk_text_of(call->body, "name"),
                *panel = yk_text_of(call->body, "panel"), *account = NULL;
     bool has_password = yk_text_of(call->body, "password") != NULL, lasts = panel != NULL;
+    bool is_by_link = false;
     char digest[YK_DIGEST_TEXT];
     json_t *session;
 
@@ -205,19 +238,22 @@ void yk_post_session(struct yk_call *call)
     } else if (!yk_call_check_text(call, "panel", panel, YK_NAME_MAX)) {
         return;
     } else if (has_password) {
+        name = yk_name_account(call->control, name);
         account = yk_password_check(call, name) ? name : NULL;
-    } else if ((account = account_of(call->control, yk_secret_digest(digest, "token", token)))) {
+    } else if ((account = account_of(call->control, token_digest(digest, token)))) {
         lasts = true;
     } else {
         account = admit_by_link(call, digest);
+        is_by_link = true;
     }
     if (account == NULL) {
         return;
     }
     end_own(call); /* the browser is about to forget it */
     make_room(call, account);
-    session = json_pack("{s:s, s:s*, s:b, s:I}", "account", account, "panel", panel, "lasts", lasts,
-                        "used_ms", yk_control_wall_ms(call->control));
+    session = json_pack("{s:s, s:s*, s:b, s:I, s:o*}", "account", account, "panel", panel, "lasts",
+                        lasts, "used_ms", yk_control_wall_ms(call->control), "by_link",
+                        is_by_link ? json_true() : NULL);
     yk_call_put(call, "sessions", yk_secret_digest(call->digest, "session", call->secret),
                 lasts ? session : yk_record_limit(call->control, session, IDLE_MS));
     call->then = answer_session;

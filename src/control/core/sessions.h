@@ -14,7 +14,9 @@ const char *yk_caller_digest(char out[YK_DIGEST_TEXT], const struct yk_caller *c
 /* Sets account and panel of a call from the network, or refuses it. A call that `is_use` keeps its
  * session alive. */
 bool yk_session_check(struct yk_call *call, bool is_use);
-/* Returns a new object with `account`, `role`, `rooms`, `panel` and `lasts` of the caller. */
+/* True unless the caller is on this host, or signed in with a link that root made. */
+bool yk_session_needs_old_password(const struct yk_call *call);
+/* Returns a new object that describes the caller: `me` in the state. */
 json_t *yk_session_view(const struct yk_call *call);
 /* Puts the end of an account's sessions and streams among the call's changes. */
 void yk_sessions_end(struct yk_call *call, const char *account);

@@ -1,6 +1,7 @@
 /* The calls that set what people say of a screen or a source: name, number, follows, successor. */
 #include "control/core/colours.h"
 #include "control/core/handlers.h"
+#include "control/core/name_check.h"
 #include "control/core/names.h"
 
 #define NOTE_MAX 200 /* characters */
@@ -245,10 +246,14 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {
         return set_link(call, device, member);
     }
+    if (yk_text_is(member, "name") && text != NULL && text[0] != 0) {
+        json_t *name = yk_check_device_name(call, device, text);
+
+        set(call, device, member, name);
+        return name != NULL;
+    }
     set(call, device, member, yk_text_is(text, "") ? NULL : json_incref(value));
-    return yk_text_is(text, "") ||
-           yk_call_check_text(call, member, text,
-                              yk_text_is(member, "note") ? NOTE_MAX : YK_NAME_MAX);
+    return yk_text_is(text, "") || yk_call_check_text(call, member, text, NOTE_MAX);
 }
 
 static void put_device(struct yk_call *call, enum yk_role role)

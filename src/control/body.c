@@ -1,0 +1,47 @@
+#include "control/body.h"
+
+#include <string.h>
+
+#include "base/document.h"
+#include "config/config_slip.h"
+#include "core/wire/json.h"
+
+#define PLACE "request body"
+
+static const char *cause_of(const json_error_t *error)
+{
+    switch (json_error_code(error)) {
+    case json_error_invalid_utf8:
+        return "not UTF-8; send the body as UTF-8";
+    case json_error_premature_end_of_input:
+        return "unexpected end; check for a missing bracket or quote, and the Content-Length";
+    case json_error_null_character:
+    case json_error_null_byte_in_key:
+        return "a string contains \\u0000; remove it";
+    case json_error_stack_overflow:
+        return "nested too deeply";
+    default:
+        return error->text;
+    }
+}
+
+json_t *yk_body_parse(const char *text, size_t size, struct yk_refusal *why)
+{
+    struct yk_slice bytes = {(const uint8_t *)text, size};
+    json_error_t error;
+    json_t *body = yk_document_parse(text, size, &error);
+
+    if (body != NULL) {
+        return body;
+    }
+    /* The advice of yk_config_refuse_slip on encodings is for files. */
+    if (memchr(text, 0, size) != NULL) {
+        yk_refuse(why, YK_EXIT_USAGE,
+                  PLACE ": line %d, column %d: unexpected NUL byte; send the body as UTF-8",
+                  error.line, error.column);
+    } else if (!yk_utf8_valid(bytes, NULL) || !yk_config_refuse_slip(PLACE, bytes, why)) {
+        yk_refuse(why, YK_EXIT_USAGE, PLACE ": line %d, column %d: %s", error.line,
+                  error.column > 0 ? error.column : 1, cause_of(&error));
+    }
+    return NULL;
+}
