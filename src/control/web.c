@@ -8,7 +8,7 @@
 
 #include "base/listen.h"
 #include "command/place.h"
-#include "control/certificate.h"
+#include "control/authority.h"
 #include "control/core/values.h"
 #include "control/page.h"
 #include "service/log.h"
@@ -22,6 +22,7 @@ struct web {
     int listener; /* -1: none yet */
     char origin[YK_ORIGIN_MAX];
     struct yk_certificate certificate; /* that is served */
+    char authority[YK_PEM_MAX];        /* that signed it; "": unknown */
     uint64_t link_ticket;              /* of the call for the first admin's link; 0: none yet */
 };
 
@@ -249,6 +250,11 @@ static void open_web(struct yk_surface *surface)
                  (web->listener = yk_listen(&surface->endpoint, "http.listen", &why)) >= 0);
     int copy = good ? fcntl(web->listener, F_DUPFD_CLOEXEC, 0) : -1;
 
+    if (good && config->has_tls && !config->has_proxy) {
+        yk_authority_load(web->authority, config, &web->certificate);
+    }
+    content.names = &config->names;
+    content.authority = web->authority[0] != 0 ? web->authority : NULL;
     good = good &&
            (copy >= 0 || yk_refuse(&why, YK_EXIT_NOT_YET,
                                    "http: out of file descriptors; raise the open file limit")) &&

@@ -128,9 +128,27 @@ def cpu_s(process):
     return int(pathlib.Path(f"/proc/{process.pid}/schedstat").read_text().split()[0]) / 1e9
 
 
+def check_plain_requests(tablet, authority):
+    """Without TLS, the port serves only redirects and the CA certificate."""
+    def plain(start, host=f"{tablet.address}:{PORT}"):
+        request = f"{start} HTTP/1.1\r\nhost: {host}\r\n\r\n".encode()
+        return web.exchange(tablet.host, PORT, request, address=tablet.address).decode()
+
+    own = f"{tablet.address}:{PORT}"
+    for start, host, wanted in (("GET /", own, f"{own}/"), ("HEAD /?tiles", f"control.example:{PORT}", f"control.example:{PORT}/?tiles"),
+                                ("GET /api/v1/state", f"other.example:{PORT}", f"{own}/api/v1/state"), ("GET /a\nb", "", f"{own}/"),
+                                ("GET /" + "a" * 2000, "control.example", f"{own}/"), ("GET /authority.key", own, f"{own}/authority.key")):
+        answer = plain(start, host)
+        true(answer.startswith("HTTP/1.1 307 ") and f"\r\nLocation: https://{wanted}\r\n" in answer, answer)
+    answer = plain("POST /api/v1/switch")
+    true(answer.startswith("HTTP/1.1 400 ") and "use https://" in answer, answer)
+    equal(plain("GET /authority.crt").split("\r\n\r\n")[1], authority.read_text(), "the CA certificate without TLS")
+    equal(tablet.send("GET", "/authority.crt").getresponse().read().decode(), authority.read_text(), "and with it")
+
+
 def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
     clock = Clock(lab, "office")
-    control = with_tls(lab, lab.host("office")).start(clock.env)
+    control = with_tls(lab, lab.host("office"), "control.example").start(clock.env)
     true("--make-certificate" in notes(control)["http"], "there is none yet")
     make_certificate(control)
     control.process.wait_log("http: listening")
@@ -138,7 +156,7 @@ def test_a_certificate_is_served_renewed_and_said_to_have_ended(lab):
     trust.verify_flags |= ssl.VERIFY_X509_STRICT
     tablet = Client(lab.host("tablet"), None, control.host.address, trust).sign_in(token=api.token(control))
     true("; Secure" in tablet.response.headers["Set-Cookie"], "the cookie")
-    true(b"HTTP" not in web.exchange(tablet.host, PORT, b"GET / HTTP/1.0\r\n\r\n", address=tablet.address), "no answer in the clear")
+    check_plain_requests(tablet, lab.dir / "authority.crt")
     first, stream = tablet.connect().getpeercert(), tablet.call("GET", "/events")
     equal(round((ssl.cert_time_to_seconds(first["notAfter"]) - ssl.cert_time_to_seconds(first["notBefore"])) / 86400), 800, "days")
     with web.connect(tablet.host, PORT, tablet.address) as halfway:

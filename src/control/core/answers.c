@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "control/core/author.h"
+#include "control/core/colours.h"
 #include "control/core/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -258,7 +259,8 @@ static void note_facts(struct yk_control *control, struct yk_device *device,
         control->is_ordered = false;
         yk_device_changed(control, device);
     }
-    if (device->kind == YK_KIND_HDMI && yk_integer_of(device->settings, "number") == 0 &&
+    if (((device->kind == YK_KIND_HDMI && yk_integer_of(device->settings, "number") == 0) ||
+         yk_lacks_colour(device)) &&
         control->number_at == YK_TIME_NEVER) {
         control->number_at = control->now + NUMBER_DELAY;
     }

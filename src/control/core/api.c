@@ -8,6 +8,7 @@
 #include "control/core/names.h"
 #include "control/core/record_types.h"
 #include "control/core/sessions.h"
+#include "control/core/site_settings.h"
 #include "control/core/views.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
@@ -44,7 +45,7 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
     {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
-     "lines:a record:l ask:b name:s create:b"},
+     "lines:a record:l ask:b name:s place:in create:b"},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
@@ -55,6 +56,7 @@ static const struct yk_api_row rows[] = {
      SETTINGS " follows:sn"},
     {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b"},
+    {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL, "name:sn"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
     {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",

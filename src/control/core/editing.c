@@ -100,7 +100,7 @@ void yk_put_salvo(struct yk_call *call)
     }
     good = check_keeper(call, salvo);
     if (words != NULL) {
-        good = good && yk_call_check(call, call->body, "record:l ask:b name:s") &&
+        good = good && yk_call_check(call, call->body, "record:l ask:b name:s place:in") &&
                record_lines(call, salvo, words);
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
@@ -110,6 +110,7 @@ void yk_put_salvo(struct yk_call *call)
             salvo, "ask",
             json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,
                                     "ask")));
+        json_object_set(salvo, "place", json_object_get(call->body, "place"));
         yk_keep_edit(call);
     }
 }

@@ -12,6 +12,7 @@ const struct yk_record_type yk_record_types[] = {
     {"accounts", "account", "name", YK_VISIBLE_TO_OWNER, YK_VIEW_AS_ACCOUNT, .is_saved = true,
      .changes_rights = true},
     {"surfaces", "surface", "name", YK_VISIBLE_ALWAYS, .is_saved = false},
+    {"sites", "site", NULL, YK_VISIBLE_ALWAYS, YK_VIEW_AS_SITE, .is_saved = true},
     {"settings", .is_saved = true, .is_part_of_device = true},
     {"notices", .is_saved = true, .expires = true},
     {"undo", .is_saved = true, .expires = true},

@@ -18,6 +18,7 @@ enum yk_record_view {
     YK_VIEW_AS_STORED,
     YK_VIEW_AS_DEVICE,
     YK_VIEW_AS_LOCK,
+    YK_VIEW_AS_SITE,
     YK_VIEW_AS_ACCOUNT /* without its secrets */
 };
 

@@ -4,6 +4,7 @@
 #include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
+#include "control/core/site_settings.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
@@ -151,6 +152,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     if (device->role != YK_ROLE_CONSUMER) {
         json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
         json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
+        json_object_update_new(view, json_pack("{s:O?, s:O?}", "colour",
+                                               json_object_get(settings, "colour"), "arrival",
+                                               json_object_get(settings, "arrival")));
         return view;
     }
     json_object_update_new(view,
@@ -197,6 +201,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         return with_key(type, key, yk_lock_view(rights->control, record));
     case YK_VIEW_AS_ACCOUNT:
         return with_key(type, key, view_account(record));
+    case YK_VIEW_AS_SITE:
+        return with_key(type, key, yk_site_settings(rights->control));
     case YK_VIEW_AS_STORED:
         break;
     }
@@ -208,13 +214,13 @@ json_t *yk_view_gone(const char *table, const char *key)
     return with_key(yk_record_type_of(table), key, json_pack("{s:b}", "gone", true));
 }
 
-/* Rooms with a place come first, in that order. */
+/* Rooms and presets with a place come first, in that order. */
 static bool is_before(const json_t *records, const char *a, const char *b)
 {
     const json_t *left = json_object_get(json_object_get(records, a), "place"),
                  *right = json_object_get(json_object_get(records, b), "place");
 
-    if (left == NULL || json_equal(left, right)) {
+    if ((!json_is_integer(left) && !json_is_integer(right)) || json_equal(left, right)) {
         return yk_natural_compare(a, b) < 0;
     }
     return json_is_integer(left) &&
