@@ -280,6 +280,7 @@ static const struct yk_option rows[] = {
      "prompt for a new password, or read it from standard input", FLAG(password)},
     {YK_TAKES_ACCOUNT, "--token", NULL, "generate and print a new token and sign-in link",
      FLAG(token)},
+    {YK_TAKES_ACCOUNT, "--rename", "NEW", "change the account's name", TEXT(name)},
     {YK_TAKES_SALVO | YK_TAKES_ACCOUNT, "--remove", NULL, "remove NAME", FLAG(remove)},
     {YK_TAKES_PAIR, "--wait", "STATE", "wait until applied (saved; the default) or active",
      CHOICE(wait, until_active)},

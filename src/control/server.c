@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/document.h"
 #include "base/handle.h"
 #include "base/module.h"
 #include "base/turns.h"
 #include "command/place.h"
+#include "control/body.h"
 #include "control/core/values.h"
 #include "control/share.h"
 #include "monitor/metrics.h"
@@ -355,7 +355,7 @@ static void make_call(void *owner, struct yk_http_request *request)
                                                  .watches = true}};
     bool has_body = request->size > 0 && !input.as.call.is_too_large;
     uint64_t began = yk_time_worked();
-    json_error_t error;
+    struct yk_refusal why = {.text = ""};
 
     exchange->query = json_object();
     server->table->query(request, exchange->query, add_value);
@@ -375,8 +375,9 @@ static void make_call(void *owner, struct yk_http_request *request)
     if (!check_share(exchange)) {
         return;
     }
-    input.as.call.body = has_body ? yk_document_parse(request->body, request->size, &error)
-                                  : json_incref(exchange->query);
+    input.as.call.body =
+        has_body ? yk_body_parse(request->body, request->size, &why) : json_incref(exchange->query);
+    input.as.call.body_problem = why.text;
     input.as.call.ticket = exchange->ticket = yk_surface_ticket(&server->surface);
     yk_surface_step(&server->surface, &input);
     json_decref(input.as.call.body);

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/interface.h"
+#include "base/name.h"
 #include "command/print.h"
 #include "snooper/media_print.h"
 
@@ -171,10 +172,14 @@ static void begin(struct output *output, const struct yk_snoop *snoop, const str
 static bool is_chosen(const struct yk_snoop *snoop, const struct yk_frame *frame)
 {
     const char *producer = snoop->options->producer;
+    char name[YK_NAME_BYTES_MAX + 1];
 
-    return frame->as.ann.role == YK_ROLE_PRODUCER &&
-           (producer == NULL || strcmp(producer, frame->origin.text) == 0 ||
-            yk_slice_equal(yk_slice_of(producer), frame->as.ann.name));
+    if (frame->as.ann.role != YK_ROLE_PRODUCER || producer == NULL) {
+        return frame->as.ann.role == YK_ROLE_PRODUCER;
+    }
+    snprintf(name, sizeof name, "%.*s", (int)frame->as.ann.name.size,
+             (const char *)frame->as.ann.name.data);
+    return yk_name_equal(producer, frame->origin.text) || yk_name_equal(producer, name);
 }
 
 static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,

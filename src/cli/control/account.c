@@ -1,6 +1,7 @@
 /* account: who may use control, and in which rooms. */
 #include <unistd.h>
 
+#include "base/pattern.h"
 #include "cli/control/client.h"
 #include "cli/secret.h"
 #include "command/print.h"
@@ -54,14 +55,16 @@ static json_t *body_of(const struct yk_options *options, const char *password)
                              options->role != 0 ? yk_roles[options->role - 1].word : NULL),
            *rooms;
 
-    if (options->password && json_object_set_new(body, "password", json_string(password)) != 0) {
+    if ((options->password && json_object_set_new(body, "password", json_string(password)) != 0) ||
+        (options->name != NULL &&
+         json_object_set_new(body, "name", json_string(options->name)) != 0)) {
         json_decref(body);
         return NULL;
     }
     if (options->rooms == NULL) {
         return body;
     }
-    rooms = strcmp(options->rooms, "*") == 0 ? json_null() : json_array();
+    rooms = yk_pattern_is_all(options->rooms) ? json_null() : json_array();
     json_object_set_new(body, "rooms", rooms);
     for (const char *at = options->rooms; json_is_array(rooms) && *at != 0;
          at += strspn(at, ", ")) {
@@ -78,8 +81,8 @@ static json_t *body_of(const struct yk_options *options, const char *password)
 
 static int run_account(const struct yk_options *options)
 {
-    bool changes =
-        options->role != 0 || options->rooms != NULL || options->password || options->token;
+    bool changes = options->role != 0 || options->rooms != NULL || options->password ||
+                   options->token || options->name != NULL;
     char path[YK_CLIENT_PATH_MAX] = "/accounts", password[PASSWORD_MAX];
     struct yk_refusal why;
     int status = YK_EXIT_OK;
@@ -89,7 +92,7 @@ static int run_account(const struct yk_options *options)
     if ((size_t)changes + options->remove > options->word_count ||
         (options->password && options->token)) {
         return yk_client_usage("no arguments, NAME [--role ROLE] [--rooms LIST] [--password | "
-                               "--token], NAME --remove");
+                               "--token] [--rename NEW], NAME --remove");
     }
     if (options->password && !read_password(password, &why)) {
         return yk_client_status(NULL, &why);

@@ -260,8 +260,8 @@ static json_t *view_line(const struct yk_rights *rights, json_t *line)
         return json_incref(line);
     }
     line = json_copy(line);
-    json_object_update_new(line, json_pack("{s:n, s:s}", "source", "text",
-                                           "the source is not available in this room"));
+    json_object_update_new(line, json_pack("{s:n, s:b, s:s}", "source", "source_hidden", true,
+                                           "text", "the source is not available in this room"));
     return line;
 }
 
