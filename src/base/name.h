@@ -1,5 +1,5 @@
-/* name.h - the one rule for names of screens, sources, rooms, presets and accounts
- * (docs/reference/names.md). It needs utf8proc, so only the tools and the control server use it.
+/* name.h - the one rule for names of screens, sources, rooms, presets and accounts.
+ * It needs utf8proc, so only the tools and the control server use it.
  * All functions are thread-safe, and abort when out of memory. */
 #pragma once
 

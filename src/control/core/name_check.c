@@ -57,6 +57,14 @@ bool yk_check_new_record(struct yk_call *call)
                            RECORDS_MAX, yk_record_noun(call->table)));
 }
 
+/* Each room may have its "TV 1": the room's accounts see only their own. */
+static bool may_share(const struct yk_device *device, const struct yk_device *other,
+                      const char *name)
+{
+    return device->role == YK_ROLE_CONSUMER && device->room != other->room &&
+           yk_text_is(name, yk_device_name(other));
+}
+
 /* A device that the call replaces does not count: its successor takes over the name. */
 static bool check_holders(struct yk_call *call, const struct yk_device *device, const char *name,
                           const json_t *ids)
@@ -65,7 +73,7 @@ static bool check_holders(struct yk_call *call, const struct yk_device *device, 
         const char *id = json_string_value(json_array_get(ids, i));
         const struct yk_device *other = yk_device_find(call->control, id);
 
-        if (other != device && other->role == device->role &&
+        if (other != device && other->role == device->role && !may_share(device, other, name) &&
             json_object_get(json_object_get(call->changes, "devices"), id) != json_null()) {
             return yk_call_refuse(call, YK_ERROR_TWICE,
                                   "the name %s is already in use by %s %s (%s); choose another",

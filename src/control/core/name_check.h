@@ -1,5 +1,4 @@
-/* name_check.h - which new names are accepted (docs/reference/names.md#new-names). Stored names are
- * never checked again. */
+/* name_check.h - which new names are accepted. Stored names are never checked again. */
 #pragma once
 
 #include "control/core/call.h"

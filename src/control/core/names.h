@@ -1,5 +1,5 @@
-/* names.h - finds what people mean by a word: an id, a name, a pattern or a room
- * (docs/reference/names.md). What an account does not see does not exist for it.
+/* names.h - finds what people mean by a word: an id, a name, a pattern or a room.
+ * What an account does not see does not exist for it.
  * `problem` gets a new object with `text` and `near`, for the error "unknown". */
 #pragma once
 

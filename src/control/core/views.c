@@ -4,7 +4,6 @@
 #include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
-#include "control/core/site_settings.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
@@ -169,6 +168,14 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
 /* ---- all tables */
 
+static json_t *view_site(const struct yk_control *control, json_t *record)
+{
+    json_t *view = json_copy(control->site);
+
+    json_object_update(view, record);
+    return view;
+}
+
 static json_t *view_account(const json_t *record)
 {
     return json_pack("{s:s?, s:O?, s:b, s:b}", "role", yk_text_of(record, "role"), "rooms",
@@ -202,7 +209,7 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
     case YK_VIEW_AS_ACCOUNT:
         return with_key(type, key, view_account(record));
     case YK_VIEW_AS_SITE:
-        return with_key(type, key, yk_site_settings(rights->control));
+        return with_key(type, key, view_site(rights->control, record));
     case YK_VIEW_AS_STORED:
         break;
     }

@@ -108,8 +108,45 @@ START_TEST(an_unknown_word_is_nobody)
     consumer("dec-1", "Room 3");
     find("dec-2");
     ck_assert_int_eq(found.match, YK_MATCH_NONE);
-    find("room 3");
+    find("room 33");
     ck_assert_int_eq(found.match, YK_MATCH_NONE);
+}
+END_TEST
+
+static const char *find_screen(const char *word)
+{
+    yk_names_find_as(&rig.observer.site.peers, word, YK_ROLE_CONSUMER, &found);
+    return found.match == YK_MATCH_NONE        ? "none"
+           : found.match == YK_MATCH_AMBIGUOUS ? "ambiguous"
+                                               : found.nodes[0].text;
+}
+
+START_TEST(a_name_is_found_as_people_type_it)
+{
+    cli_rig_init(&rig);
+    consumer("dec-1", "Caf\u00e9 \u2013 Joe\u2019s ");
+    ck_assert_str_eq(find_screen(" CAFE\u0301 - joe's"), "dec-1");
+    ck_assert(found.is_inexact);
+    ck_assert_str_eq(find_screen("DEC-1 "), "dec-1");
+    ck_assert_int_eq(found.match, YK_MATCH_NAME); /* the id "DEC-1" may yet be announced */
+    ck_assert_str_eq(find_screen("Cafe - Joe's"), "none");
+}
+END_TEST
+
+START_TEST(among_look_alikes_only_the_exact_name_is_found)
+{
+    cli_rig_init(&rig);
+    consumer("dec-1", "Bar");
+    consumer("dec-2", "BAR");
+    consumer("dec-3", "Dec-1");
+    cli_hear(&rig, cli_producer("enc-1", "bar", YK_KIND_HDMI, NULL));
+    ck_assert_str_eq(find_screen("Bar"), "dec-1");
+    ck_assert_str_eq(find_screen("BAR"), "dec-2");
+    ck_assert(!found.is_inexact);
+    ck_assert_str_eq(find_screen("bar"), "ambiguous");
+    ck_assert_uint_eq(found.count, 2);
+    ck_assert_str_eq(find_screen("Dec-1"), "dec-3");
+    ck_assert_str_eq(find_screen("DEC-1"), "dec-1");
 }
 END_TEST
 
@@ -179,6 +216,8 @@ int main(void)
         a_live_node_has_its_name_before_one_that_is_gone,
         a_node_has_its_name_before_one_whose_announcement_is_old,
         an_unknown_word_is_nobody,
+        a_name_is_found_as_people_type_it,
+        among_look_alikes_only_the_exact_name_is_found,
         the_nearest_is_of_the_role_asked_for_and_by_id_or_name,
         a_word_must_be_able_to_be_an_id_or_a_name,
         the_highest_version_of_all_that_speaks_of_it_is_kept,

@@ -59,7 +59,14 @@ START_TEST(names_count_only_when_no_id_matches)
     ck_assert_uint_eq(find(YK_KIND_HDMI, "bar*", NULL), 2); /* not "Bar [2]" */
     ck_assert_uint_eq(find(YK_KIND_HDMI, "bar *", NULL), 1);
     ck_assert_str_eq(screens.words[0], "lobby");
-    ck_assert_uint_eq(find(YK_KIND_HDMI, "BAR*", NULL), 3);
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "BAR*", NULL), 2);
+    ck_assert_uint_eq(find(YK_KIND_HDMI, " bar\u2013* ", NULL), 2);
+    hear_consumer("tv-1", "5* Lounge", YK_KIND_HDMI, NULL);
+    hear_consumer("tv-2", "5th Lounge", YK_KIND_HDMI, NULL);
+    hear_consumer("tv-3", "*", YK_KIND_HDMI, NULL);
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "5* LOUNGE", NULL), 1); /* a name, not a pattern */
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "5* L*", NULL), 2);
+    ck_assert_uint_eq(find(YK_KIND_HDMI, "*", NULL), 6);
     ck_assert_uint_eq(find(YK_KIND_NONE, "Play*", NULL), 0); /* a producer */
     hear_consumer("seat-1", "", YK_KIND_USB, NULL);
     hear_consumer("tv", "Seat 1", YK_KIND_HDMI, NULL);

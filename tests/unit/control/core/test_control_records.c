@@ -29,7 +29,7 @@ START_TEST(locks_are_all_or_none_and_their_owner_switches)
     trace_open();
     CALL("marc PUT /locks {'screens':['tv-2'],'minutes':1}", "ok");
     CALL("anna PUT /locks {'screens':['*']}", "409 locked, tv-2> locked");
-    CALL("anna PUT /locks {'screens':['tv-1','patio']}", "403 forbidden");
+    CALL("anna PUT /locks {'screens':['tv-1','patio']}", "404 unknown");
     CALL("anna PUT /locks {'screens':['tv-1'],'minutes':1441}", "400 syntax");
     STATE("root", "locks", "screen", "tv-2");
     CALL(SWITCH("marc@2", "tv-2", "sat"), "tv-2>sat saved");
@@ -161,7 +161,7 @@ START_TEST(a_source_in_rooms_is_shown_by_their_screens_only)
     CALL("root PUT /rooms/Yard {'screens':['patio'],'sources':['pc']}", "ok");
     CALL(SWITCH("root", "tv-1','patio", "pc"), "tv-1>pc forbidden, patio>pc saved");
     CALL("root DELETE /rooms/Yard", "ok");
-    CALL(SWITCH("anna", "tv-1", "pc"), "tv-1>pc forbidden");
+    CALL(SWITCH("anna", "tv-1", "pc"), "404 unknown");
     CALL(SWITCH("marc", "tv-1", "pc"), "tv-1>pc saved");
     CALL("root PUT /rooms/Yard {'sources':['pc']}", "ok");
     CALL("marc PUT /sources/pc {'everywhere':true}", "403 forbidden");
@@ -179,7 +179,7 @@ START_TEST(accounts_and_salvos_follow_a_room_to_its_new_name)
     CALL("root PUT /rooms/Yard {'name':'Garden'}", "404 unknown");
     CALL("root PUT /rooms/Bar {'name':'Lounge'}", "ok");
     CALL("anna PUT /salvos/close {'name':'OUTSIDE'}", "400 twice");
-    CALL("anna PUT /salvos/outside {'name':'mine'}", "403 forbidden");
+    CALL("anna PUT /salvos/outside {'name':'mine'}", "400 syntax");
     CALL("anna PUT /salvos/close {'name':'Close'}", "ok");
     bar_control(true);
     bar_pass(10 * YK_SECOND);
@@ -312,7 +312,7 @@ START_TEST(an_id_that_comes_back_in_another_role_has_neither_room_nor_number)
     bar_node("pc")->role = YK_ROLE_CONSUMER;
     bar_power("pc", true);
     bar_pass(15 * YK_SECOND);
-    CALL(SWITCH("anna", "pc", "sat"), "pc> forbidden");
+    CALL(SWITCH("anna", "pc", "sat"), "404 unknown");
     STATE("root", "screens", "number", "5 1 - 2 3 4");
 }
 END_TEST

@@ -15,7 +15,7 @@ START_TEST(role_and_rooms_decide_first)
     CALL("marc PUT /locks {'screens':['patio']}", "ok");
     CALL(SWITCH("nobody", "tv-1", "sat"), "403 forbidden");
     CALL(SWITCH("vera", "tv-1", "sat"), "403 forbidden");
-    CALL(SWITCH("anna", "patio", "keys"), "patio> forbidden");
+    CALL(SWITCH("anna", "patio", "keys"), "404 unknown");
     SENT("");
     CALL(SWITCH("anna", "*", "sat"), "tv-1>sat saved, tv-2>sat saved, tv-10>sat saved");
 }
@@ -24,9 +24,10 @@ END_TEST
 START_TEST(without_partial_one_line_stops_all)
 {
     trace_open();
+    CALL("root PUT /rooms/Bar {'sources':['news']}", "ok");
     CALL("marc PUT /locks {'screens':['tv-2']}", "ok");
-    CALL("anna POST /switch {'screens':['tv-*','patio'],'source':'sat'}",
-         "403 forbidden, patio> forbidden, tv-2>sat locked");
+    CALL("root POST /switch {'screens':['tv-*','patio'],'source':'news'}",
+         "403 forbidden, patio>news forbidden, tv-2>news locked");
     CALL("root POST /switch {'screens':['seat','tv-*'],'source':'sat'}",
          "409 locked, seat>sat kind-mismatch, tv-2>sat locked");
     CALL("root POST /switch {'screens':['seat','tv-1'],'source':'sat'}",
@@ -52,12 +53,19 @@ START_TEST(what_is_unknown_stops_all_in_any_case)
 }
 END_TEST
 
+static void announce_name(const char *id, const char *name)
+{
+    bar_node(id)->name = name;
+    bar_power(id, true);
+    bar_pass(5 * YK_SECOND);
+}
+
 START_TEST(an_id_wins_over_a_name_and_equal_names_are_an_error)
 {
     trace_open();
-    CALL("root PUT /screens/patio {'name':'tv-1'}", "ok");
+    announce_name("patio", "tv-1");
     CALL(SWITCH("marc", "TV-1", "satellite"), "tv-1>sat saved");
-    CALL("root PUT /screens/patio {'name':'TV 2'}", "ok");
+    announce_name("patio", "TV 2");
     ck_assert_str_eq(trace_members(trace_get(SWITCH("marc", "tv 2", "sat"), "near"), NULL),
                      "patio tv-2");
     CALL(SWITCH("anna", "tv 2", "sat"), "tv-2>sat saved");
