@@ -27,7 +27,7 @@ MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 IS_CLANG := $(findstring clang,$(shell $(CC) --version 2>/dev/null))
 
 # A program needs only those that it calls (--as-needed): the agent loads no utf8proc.
-PKGS = libuv jansson libcrypto libutf8proc
+PKGS = libuv jansson libcrypto libutf8proc libisal
 WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Wundef \
        -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough \
        $(if $(filter 1,$(WERROR)),-Werror)
@@ -56,7 +56,7 @@ $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o: FOLDER_PKGS = libcurl
-$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes libavdevice libavfilter lcms2
+$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
@@ -79,6 +79,7 @@ include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
 include bench/bench.mk
+-include bench/media.mk
 include tools/install.mk
 include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
@@ -157,7 +158,7 @@ control-test: ## test the control server's API and panel protocols with third-pa
 demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes libavdevice libavfilter || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
 lab: ## test USB/IP, link loss and power cuts in virtual machines
@@ -262,7 +263,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libcrypto libseccomp srt) -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libcrypto libseccomp srt) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
