@@ -86,7 +86,7 @@ json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
     if (!yk_text_is(action, "created") && !yk_text_is(action, "deleted")) {
         list_terms(changes, members);
     }
-    device = yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
+    device = control != NULL && yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
     return json_sprintf(
         "%s %s %s%s%s", action, device != NULL ? yk_role_word(device->role) : term_for(type),
         device != NULL ? yk_device_name(device) : name, changes[0] != 0 ? ": " : "", changes);
