@@ -3,9 +3,11 @@
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/charset.h"
 #include "base/document.h"
 #include "base/members.h"
 #include "drivers/jap/media.h"
@@ -195,12 +197,26 @@ static void read_document(struct yk_jap_answer *answer, long status, const json_
     }
 }
 
+/* A device returns names in whatever encoding they were entered in. */
+static json_t *parse(struct yk_slice body)
+{
+    char *text = malloc(YK_CHARSET_MAX(body.size));
+    json_error_t error;
+    json_t *document;
+
+    if (text == NULL) {
+        return NULL;
+    }
+    document = yk_document_parse(text, yk_charset_to_utf8(text, (const char *)body.data, body.size),
+                                 &error);
+    free(text);
+    return document;
+}
+
 void yk_jap_answer_read(struct yk_jap_answer *answer, enum yk_jap_ask ask, long status,
                         struct yk_slice body)
 {
-    json_error_t error;
-    json_t *document =
-        yk_document_parse(body.size > 0 ? (const char *)body.data : "", body.size, &error);
+    json_t *document = parse(body);
 
     memset(answer, 0, sizeof *answer);
     answer->ask = ask;

@@ -166,6 +166,15 @@ START_TEST(words_of_a_device_stay_printable_and_short)
 }
 END_TEST
 
+START_TEST(text_need_not_be_utf8)
+{
+    is_channel("{\"data\":7,\"name\":\"B\xfcro \x81\xe6\"}", 7);
+    read_answer(YK_JAP_ASK_DEVICE, 200, "{\"data\":{\"hostname\":\"\xff\",\"model\":\"\xb5 RX\"}}");
+    ck_assert_int_eq(answer.device.kind, YK_JAP_DECODER);
+    fails(YK_JAP_ASK_SET, 400, "{\"error\":\"ung\xfcltig\"}", YK_JAP_REFUSED, "ung\\u00FCltig");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -177,6 +186,7 @@ int main(void)
         a_device_describes_itself,
         its_sort_is_told_by_mode_then_by_model,
         words_of_a_device_stay_printable_and_short,
+        text_need_not_be_utf8,
         NULL,
     };
 
