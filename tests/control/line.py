@@ -4,7 +4,7 @@ import socket
 
 import case
 from case import equal, true
-from panel import Site
+from panel import TELNET_OPTIONS, Site
 
 
 def converse(line, *pairs):
@@ -50,8 +50,11 @@ def test_errors_carry_the_code_and_the_message_of_the_api(lab):
     case.decoder(lab, "seat", site.wall, kind="usb")
     site.control.wait_heard("seat")
     site.call("PUT", "/salvos/evening", {"lines": [{"screen": "tv-1", "previous": True}]})
+    site.call("PUT", "/salvos/Soir%C3%A9e", {"lines": [{"screen": "tv-3", "source": "pc"}]})
     site.call("PUT", "/locks", {"screens": ["tv-2"]})
-    line = site.line()
+    line = site.line().send(TELNET_OPTIONS + b"PING\r\0SALVO Soir\xe9e\r\0SALVO \xc1\xe0\xf0\r\0")
+    equal([line.next(), line.next()], ["PONG", "OK SALVO Soirée"], "Telnet and Latin-1")
+    true(line.next().endswith('is not UTF-8, and was read as Windows-1252)"'), "another encoding")
     converse(line, ("SALVO evenin", 'ERR unknown "evenin: unknown preset; did you mean evening?"'),
              ("SALVO %s:", 'ERR unknown "%s:: unknown preset; check the name"'),
              ("SALVO evening", 'ERR no-previous "no previous source"'),
@@ -76,7 +79,9 @@ def test_answers_come_in_the_order_asked_and_followers_follow(lab):
     site.call("PUT", "/screens/tv-3", {"follows": "tv-2"})
     script = site.line().send("1*1!02*0").send("2!PING\rSTATUS 3\nROUTE 1 3")
     script.socket.shutdown(socket.SHUT_WR)
-    equal(script.rest(), "Out1 In1 All\r\nOut2 In2 All\r\nPONG\r\nSTATUS 3 2\r\n", "the answers, and none for half a line")
+    equal(script.rest(), "Out1 In1 All\r\nOut2 In2 All\r\nPONG\r\nSTATUS 3 2\r\n"
+          'ERR syntax "last request ignored because it has no line ending; terminate it with LF"\r\n', "the answers")
+    site.control.process.wait_log("no line ending")
     equal(site.saved(), [1, 2, 2], "the screens")
     site.screens[0].kill()
     line = site.line().send("ROUTE 1 2\nROUTE 2 3\n")

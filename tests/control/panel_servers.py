@@ -43,14 +43,14 @@ def test_a_surface_says_why_it_is_closed_and_opens_when_it_can(lab):
     control.database.write_text("damaged" * 1000)
     wait_surface(control.start(), "videohub", "the database is unavailable")
     equal(office.run(["ss", "-Hltn", "sport 9990 or sport 9756"]), "", "what listens")
-    for wrong, word in (({"allow": ["10.0.9.0/24"]}, "line.allow"), ({"allow": []}, "line.allow"), ({"allow": "10.0.9.1"}, "line.allow"),
+    for wrong, word in (({"allow": ["10.0.9.0/24", "10.0.9.1/24"]}, "line.allow[1]"), ({"allow": []}, "line.allow"), ({"allow": "10.0.9.1"}, "line.allow"),
                         ({"read_only": "yes"}, "line.read_only"), ({"listen": "desk:1"}, "line.listen"), ({"model": "x"}, "model")):
         other = Control(desk, line=wrong)
         refused(other.yoke("control", "--config", other.config_file), 78, word)
 
 
 def test_read_only_shows_everything_and_changes_nothing(lab):
-    site = Site(lab, screens=1, read_only=True)
+    site = Site(lab, screens=1, read_only=True, allow=["10.77.0.0/16"])
     hub, line = site.hub(), site.line()
     site.control.switch(["tv-1"], "pc")
     equal((hub.ask(ROUTING, "0 1"), hub.ask(LOCKS, "0 O")), (["0 2"], ["0 U"]), "Videohub")

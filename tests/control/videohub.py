@@ -10,7 +10,7 @@ import case
 from case import equal, true
 from control import outcomes
 from lab import wait_for
-from panel import INPUTS, LOCKS, OUTPUTS, ROUTING, Site
+from panel import INPUTS, LOCKS, OUTPUTS, ROUTING, TELNET_OPTIONS, Site
 
 DUMP = ["PROTOCOL PREAMBLE:\nVersion: 2.8",
         "VIDEOHUB DEVICE:\nDevice present: true\nModel name: yoke\nFriendly name: Harbour Bar\nUnique ID: HEX\nVideo inputs: 4\n"
@@ -59,6 +59,12 @@ def test_the_dump_and_the_answer_to_each_kind_of_block(lab):
                   ["ping:"], ["PING"], [":"], ["A" * 63 + ":"], ["0 1"]):
         equal(hub.request(*wrong).next(), "NAK", wrong)
     equal(hub.request("VIDEO INPUT STATUS:", "0 BNC").request("PING:").request("?").until("NAK"), ["ACK", "NAK"], "a status is ignored")
+    for ending in (b"\r", b"\r\0", b"\r\r\n"):
+        telnet = site.hub().send(TELNET_OPTIONS + ending.join((ROUTING.encode(), b"0 0", b"", ROUTING.encode(), b"2 1", b"")))
+        telnet.socket.shutdown(socket.SHUT_WR)
+        equal(re.findall("ACK|NAK", telnet.rest()), ["ACK", "NAK"], f"a block and a truncated one, with {ending}")
+    site.control.process.wait_log("last block ignored")
+    hub = site.hub()
     for byte in f"{ROUTING}\n1 3\n\n":
         hub.send(byte)
         time.sleep(0.002)

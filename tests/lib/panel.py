@@ -10,6 +10,7 @@ from control import Control, many_screens
 from lab import DEADLINE_S, wait_for
 
 INPUTS, OUTPUTS, LOCKS, ROUTING = "INPUT LABELS:", "OUTPUT LABELS:", "VIDEO OUTPUT LOCKS:", "VIDEO OUTPUT ROUTING:"
+TELNET_OPTIONS = bytes.fromhex("fffb1f fffb18 fffd01 fffd03 fffa1f 0050 000a fff0")
 SOURCES = ("sat", "pc", "news")
 
 

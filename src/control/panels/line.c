@@ -2,6 +2,7 @@
  * is answered when all before it are, and it has one of `reply`, `status` and `watch`. */
 #include <stdlib.h>
 
+#include "base/charset.h"
 #include "base/escape.h"
 #include "control/core/values.h"
 #include "control/panels/panel.h"
@@ -10,6 +11,7 @@
 #define BLANKS " \t"
 #define WORDS_MAX 3
 #define TEXT_MAX 512 /* bytes of an error's text */
+#define NO_LINE_ENDING "last request ignored because it has no line ending; terminate it with LF"
 
 struct line {
     struct yk_panel panel;
@@ -129,6 +131,20 @@ static void write_routes(struct yk_panel *panel, bool are_all)
     panel->seen = matrix->clock;
 }
 
+/* A name in a third encoding is never found, so that error mentions the conversion. */
+static void write_reply(const struct yk_panel *panel, const json_t *request)
+{
+    static const char unknown[] = "ERR unknown \"";
+    const char *text = yk_text_of(request, "reply");
+
+    if (yk_flag_of(request, "converted") && strncmp(text, unknown, strlen(unknown)) == 0) {
+        fprintf(panel->out, "%.*s (the request is not UTF-8, and was read as Windows-1252)\"\r\n",
+                (int)strlen(text) - 1, text);
+    } else {
+        fprintf(panel->out, "%s\r\n", text);
+    }
+}
+
 static void write_due(struct yk_panel *panel)
 {
     struct line *line = (struct line *)panel;
@@ -136,7 +152,7 @@ static void write_due(struct yk_panel *panel)
     for (const json_t *request; (request = json_array_get(panel->requests, 0)) != NULL;
          json_array_remove(panel->requests, 0)) {
         if (yk_text_of(request, "reply") != NULL) {
-            fprintf(panel->out, "%s\r\n", yk_text_of(request, "reply"));
+            write_reply(panel, request);
         } else if (yk_integer_of(request, "status") != 0) {
             write_status(panel, "", (unsigned)yk_integer_of(request, "status") - 1);
         } else if (yk_flag_of(request, "watch")) {
@@ -296,7 +312,7 @@ static bool split(struct command *command, const char *at)
 static void run_command(struct yk_panel *panel, const char *text)
 {
     struct command command = {.panel = panel};
-    bool is_split = yk_utf8_valid(yk_slice_of(text), NULL) && split(&command, text);
+    bool is_split = strchr(text, YK_PANEL_NUL) == NULL && split(&command, text);
 
     for (size_t i = 0; is_split && i < sizeof verbs / sizeof *verbs; i++) {
         if (strcasecmp(command.words[0].text, verbs[i].name) == 0 &&
@@ -310,6 +326,21 @@ static void run_command(struct yk_panel *panel, const char *text)
                              "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and quote "
                              "names that contain spaces",
                              ""));
+}
+
+static void run_line(struct yk_panel *panel, const char *line)
+{
+    char text[YK_CHARSET_MAX(YK_PANEL_LINE_MAX)];
+
+    if (yk_charset_to_utf8(text, line, strlen(line)) >= YK_PANEL_LINE_MAX) {
+        reply(panel, error_reply("too-large", "request is too long after conversion to UTF-8", ""));
+        return;
+    }
+    run_command(panel, text);
+    if (strcmp(text, line) != 0) {
+        json_object_set_new(json_array_get(panel->requests, json_array_size(panel->requests) - 1),
+                            "converted", json_true());
+    }
 }
 
 /* Extron's "SOURCE*SCREEN!" needs no line end. */
@@ -341,15 +372,19 @@ static bool read_request(struct yk_panel *panel)
 {
     char text[YK_PANEL_LINE_MAX];
 
-    if (is_tie(panel->input) && yk_panel_line(panel, "!", text)) {
+    if (is_tie(panel->input.text) && yk_panel_line(panel, "!", text)) {
         run_tie(panel, text);
         return true;
     }
     while (yk_panel_line(panel, "\r\n", text)) {
         if (text[0] != 0) {
-            run_command(panel, text);
+            run_line(panel, text);
             return true;
         }
+    }
+    if (yk_panel_is_cut_off(panel, false, NO_LINE_ENDING)) {
+        reply(panel, error_reply("syntax", NO_LINE_ENDING, ""));
+        return true;
     }
     return false;
 }

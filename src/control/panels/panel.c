@@ -20,58 +20,41 @@ static uint64_t now_ms(const struct yk_panel *panel)
 void yk_panel_end(struct yk_panel *panel, const char *why)
 {
     yk_log(YK_LOG_WARNING, "%s: disconnected %s: %s", panel->caller.surface, panel->address, why);
-    panel->input[0] = 0;
+    yk_panel_input_clear(&panel->input);
     panel->has_ended = true;
-}
-
-/* Any web page can make a browser send text of its choice, but only after one of these. */
-static bool is_from_browser(const char *input)
-{
-    static const char *const starts[] = {"GET ",     "HEAD ",    "POST ",  "PUT ",   "DELETE ",
-                                         "CONNECT ", "OPTIONS ", "TRACE ", "PATCH ", "\x16\x03"};
-
-    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
-        if (strncmp(input, starts[i], strlen(starts[i])) == 0) {
-            return true;
-        }
-    }
-    return false;
+    panel->is_at_eof = false;
 }
 
 static void receive(struct yk_panel *panel)
 {
-    size_t size = strlen(panel->input);
-    char *at = panel->input + size;
-    ssize_t count = recv(panel->fd, at, YK_PANEL_LINE_MAX - size, 0);
+    uint8_t bytes[YK_PANEL_LINE_MAX];
+    ssize_t count = recv(panel->fd, bytes, yk_panel_input_room(&panel->input), 0);
 
-    panel->has_ended = count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR);
-    for (; count > 0; count--, at++) {
-        *at = *at != 0 ? *at : '\xff'; /* as wrong, and ends no string */
-    }
-    *at = 0;
-    if (!panel->has_begun && is_from_browser(panel->input)) {
+    panel->is_at_eof = count == 0 || (count < 0 && errno != EAGAIN && errno != EINTR);
+    panel->has_ended = panel->is_at_eof;
+    yk_panel_input_add(&panel->input, bytes, count > 0 ? (size_t)count : 0);
+    if (panel->input.is_browser) {
         yk_panel_end(panel, "received HTTP or TLS; the web UI uses a different port");
     }
 }
 
 bool yk_panel_line(struct yk_panel *panel, const char *ends, char line[YK_PANEL_LINE_MAX])
 {
-    size_t size = strcspn(panel->input, ends);
-    const char *end = panel->input + size;
+    if (yk_panel_input_line(&panel->input, ends, line)) {
+        return true;
+    }
+    if (yk_panel_input_room(&panel->input) == 0) {
+        yk_panel_end(panel, "line too long; terminate each line with LF");
+    }
+    return false;
+}
 
-    if (*end == 0) {
-        if (size == YK_PANEL_LINE_MAX) {
-            yk_panel_end(panel, "line too long; terminate each line with LF");
-        }
+bool yk_panel_is_cut_off(struct yk_panel *panel, bool is_in_block, const char *why)
+{
+    if (!panel->is_at_eof || (!is_in_block && yk_panel_input_is_blank(&panel->input))) {
         return false;
     }
-    while (size > 0 && strchr(" \t\r", panel->input[size - 1]) != NULL) {
-        size--;
-    }
-    memcpy(line, panel->input, size);
-    line[size] = 0;
-    memmove(panel->input, end + 1, strlen(end));
-    panel->has_begun = true;
+    yk_panel_end(panel, why);
     return true;
 }
 
@@ -147,7 +130,7 @@ static bool flush(struct yk_panel *panel)
 
 static bool has_room(const struct yk_panel *panel)
 {
-    return !panel->has_ended && strlen(panel->input) < YK_PANEL_LINE_MAX;
+    return !panel->has_ended && yk_panel_input_room(&panel->input) > 0;
 }
 
 static void on_ready(uv_poll_t *poll, int status, int events)
@@ -180,7 +163,7 @@ void yk_panel_pause(struct yk_panel *panel, uint64_t ms)
 /* 0: no pause, or it has ended. */
 static uint64_t pause_left_ms(const struct yk_panel *panel)
 {
-    bool asks_more = panel->input[strspn(panel->input, "\r\n")] != 0;
+    bool asks_more = !yk_panel_input_is_blank(&panel->input);
 
     return asks_more || now_ms(panel) > panel->quiet_until_ms
                ? 0

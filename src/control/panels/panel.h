@@ -6,11 +6,11 @@
 #include <sys/queue.h>
 
 #include "control/core/matrix.h"
+#include "control/panels/input.h"
 #include "control/panels/settings.h"
 #include "control/surface.h"
 
-#define YK_PANEL_LINE_MAX 1024 /* bytes, with its end; a longer line ends the connection */
-#define YK_PANEL_BURST 300     /* requests; more than one for each output of a Videohub */
+#define YK_PANEL_BURST 300 /* requests; more than one for each output of a Videohub */
 
 /* What the panels of one surface share. */
 struct yk_panels {
@@ -30,7 +30,7 @@ struct yk_panel {
     char address[INET_ADDRSTRLEN], name[32];
     struct yk_caller caller;
 
-    char input[YK_PANEL_LINE_MAX + 1]; /* terminated, and without a zero byte inside */
+    struct yk_panel_input input;
     FILE *out;
     json_t *requests; /* objects, oldest first, that the dialect has not finished */
     uint64_t seen;    /* the matrix's clock at the last `write`; 0: there was none */
@@ -43,7 +43,8 @@ struct yk_panel {
     uint64_t sent_at_ms, quiet_until_ms;
     uint64_t awaited;   /* the ticket of a call that later ones must not overtake */
     unsigned leftovers; /* requests that were handled after it had hung up */
-    bool has_hung_up, has_begun, has_ended;
+    bool has_hung_up, has_ended;
+    bool is_at_eof; /* the client has closed its side */
 };
 
 struct yk_dialect {
@@ -72,9 +73,12 @@ void yk_panel_close(struct yk_panel *panel);
 
 /* ---- for dialects */
 
-/* Moves `input` up to the first of `ends` into `line`, without that end and the blanks before it.
- * False: there is no such end yet. */
+/* Like yk_panel_input_line; ends the connection if the line is too long. */
 bool yk_panel_line(struct yk_panel *panel, const char *ends, char line[YK_PANEL_LINE_MAX]);
+/* To be called when no whole line is left. True, once, if the client has closed its side within a
+ * line, or with `is_in_block` at all. Such a request may be truncated, so it is never run; `why`
+ * is logged. */
+bool yk_panel_is_cut_off(struct yk_panel *panel, bool is_in_block, const char *why);
 /* Reads no more from the panel, and logs `why`. What was asked before is still answered. */
 void yk_panel_end(struct yk_panel *panel, const char *why);
 /* Delays the next `write`, unless the panel has asked for more already. */

@@ -61,7 +61,7 @@ static bool is_allowed(const struct yk_panel_settings *settings, struct in_addr 
     char interface[IF_NAMESIZE];
 
     for (size_t i = 0; i < settings->allow_count; i++) {
-        if (settings->allow[i].s_addr == peer.s_addr) {
+        if (yk_subnet_contains(settings->allow[i], peer)) {
             return true;
         }
     }

@@ -1,6 +1,6 @@
 #include "control/panels/settings.h"
 
-#include <arpa/inet.h>
+#include <stdio.h>
 
 #include "base/members.h"
 #include "control/core/labels.h"
@@ -10,21 +10,26 @@ static bool read_allow(struct yk_panel_settings *settings, const json_t *list,
                        struct yk_refusal *why)
 {
     size_t count = json_array_size(list);
-    const json_t *wrong = count == 0 || count > YK_ALLOW_MAX ? list : NULL;
 
-    for (size_t i = 0; wrong == NULL && i < count; i++) {
+    if (list != NULL && (count == 0 || count > YK_ALLOW_MAX)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s.allow: invalid value %s; list 1 to %d addresses or ranges, such as "
+                         "[\"10.0.9.21\", \"10.0.8.0/24\"], or omit it to allow this host only",
+                         settings->name, YK_SHOWN(list), YK_ALLOW_MAX);
+    }
+    for (size_t i = 0; i < count; i++) {
         const json_t *item = json_array_get(list, i);
+        char place[YK_JSON_PATH_MAX];
 
-        if (!json_is_string(item) ||
-            inet_pton(AF_INET, json_string_value(item), &settings->allow[i]) != 1) {
-            wrong = item;
+        snprintf(place, sizeof place, "%s.allow[%zu]", settings->name, i);
+        if (!yk_subnet_parse(&settings->allow[i],
+                             json_is_string(item) ? json_string_value(item) : YK_SHOWN(item), place,
+                             why)) {
+            return false;
         }
     }
     settings->allow_count = count;
-    return wrong == NULL || yk_refuse(why, YK_EXIT_CONFIG,
-                                      "%s.allow: invalid value %s; list 1 to %d addresses, such as "
-                                      "[\"10.0.9.21\"], or omit it to allow this host only",
-                                      settings->name, YK_SHOWN(wrong), YK_ALLOW_MAX);
+    return true;
 }
 
 bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *root,

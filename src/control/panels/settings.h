@@ -2,9 +2,9 @@
 #pragma once
 
 #include <jansson.h>
-#include <netinet/in.h>
 
 #include "base/endpoint.h"
+#include "base/subnet.h"
 
 #define YK_ALLOW_MAX 256
 
@@ -15,7 +15,7 @@ struct yk_panel_settings {
     const char *account, *model;
     const char *site; /* its name; may be NULL */
     bool is_read_only;
-    struct in_addr allow[YK_ALLOW_MAX];
+    struct yk_subnet allow[YK_ALLOW_MAX];
     size_t allow_count; /* 0: this host only */
 };
 

@@ -322,7 +322,7 @@ static bool read_block(struct yk_panel *panel)
     if (request_next_lock(hub)) {
         return true;
     }
-    while (yk_panel_line(panel, "\n", line)) {
+    while (yk_panel_line(panel, "\r\n", line)) {
         if (line[0] == 0 && hub->size > 0) {
             end_block(hub);
             return true;
@@ -336,6 +336,11 @@ static bool read_block(struct yk_panel *panel)
         if ((hub->size += strlen(line)) > BLOCK_BYTES_MAX) {
             yk_panel_end(panel, "block too long; terminate each block with an empty line");
         }
+    }
+    if (yk_panel_is_cut_off(panel, hub->size > 0,
+                            "last block ignored; terminate each block with an empty line")) {
+        fputs("NAK\n\n", panel->out);
+        return true;
     }
     return false;
 }
