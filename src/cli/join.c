@@ -14,14 +14,15 @@
 #define PROMPT "Paste the token from \"yoke invite\" (input is hidden): "
 
 /* A token that was broken into several words is put together again. */
-static bool read_text(const struct yk_options *options, char text[YK_TOKEN_MAX],
+static bool read_text(const struct yk_options *options, char text[YK_TOKEN_PASTED_MAX],
                       struct yk_refusal *why)
 {
     text[0] = '\0';
     for (size_t i = 0; i < options->word_count; i++) {
-        yk_append(text, YK_TOKEN_MAX, "", "%s", options->words[i]);
+        yk_append(text, YK_TOKEN_PASTED_MAX, "", "%s", options->words[i]);
     }
-    if (options->word_count == 0 && !yk_secret_read(text, YK_TOKEN_MAX, PROMPT, why)) {
+    if (options->word_count == 0 &&
+        !yk_secret_read_wrapped(text, YK_TOKEN_PASTED_MAX, PROMPT, yk_token_is_partial, why)) {
         return false;
     }
     return text[strspn(text, " \t\r\n")] != '\0' ||
@@ -60,7 +61,7 @@ static bool join(const struct yk_options *options, struct yk_site_file *site,
                  struct yk_refusal *why)
 {
     struct yk_token token;
-    char text[YK_TOKEN_MAX];
+    char text[YK_TOKEN_PASTED_MAX];
     bool good = yk_site_file_check(site->folder, why) && read_text(options, text, why) &&
                 yk_token_read(&token, text, why);
 

@@ -6,10 +6,9 @@
  *   4        the first bytes of a hash of all that */
 #include "cli/token.h"
 
-#include <ctype.h>
 #include <string.h>
-#include <strings.h>
 
+#include "base/paste.h"
 #include "core/wire/hash.h"
 
 #define START "yoke"
@@ -117,11 +116,8 @@ static bool decode(struct bytes *bytes, const char *text, size_t *count, struct 
 
     *count = 0;
     for (const char *at = text; *at != '\0'; at++) {
-        const char *letter = strchr(letters, tolower((unsigned char)*at));
+        const char *letter = strchr(letters, *at);
 
-        if (isspace((unsigned char)*at)) {
-            continue;
-        }
         ++*count;
         if (letter == NULL) {
             return yk_refuse(why, YK_EXIT_USAGE,
@@ -211,20 +207,41 @@ static bool unpack(struct yk_token *token, const struct bytes *bytes, struct yk_
     return true;
 }
 
+static bool decode_pasted(struct bytes *bytes, const char *pasted, size_t *count,
+                          struct yk_refusal *why)
+{
+    char text[YK_TOKEN_PASTED_MAX];
+    bool good;
+
+    yk_paste_clean(text, sizeof text, pasted);
+    good = strncmp(text, START, START_SIZE) == 0
+               ? decode(bytes, text + START_SIZE, count, why)
+               : yk_refuse(why, YK_EXIT_USAGE,
+                           "token: does not begin with \"" START
+                           "\"; copy the whole line from \"yoke invite\"");
+    explicit_bzero(text, sizeof text);
+    return good;
+}
+
+bool yk_token_is_partial(const char *text)
+{
+    struct bytes bytes = {.size = 0};
+    struct yk_refusal why;
+    size_t count = 0;
+    bool is_partial = decode_pasted(&bytes, text, &count, &why) &&
+                      (whole_size(&bytes) == 0 || count < CHARACTERS(whole_size(&bytes)));
+
+    explicit_bzero(&bytes, sizeof bytes);
+    return is_partial;
+}
+
 bool yk_token_read(struct yk_token *token, const char *text, struct yk_refusal *why)
 {
     struct bytes bytes = {.size = 0};
-    size_t count;
-    bool good;
+    size_t count = 0;
+    bool good = decode_pasted(&bytes, text, &count, why) && check(&bytes, count, why) &&
+                unpack(token, &bytes, why);
 
-    text += strspn(text, " \t\r\n");
-    if (strncasecmp(text, START, START_SIZE) != 0) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "token: does not begin with \"" START
-                         "\"; copy the whole line from \"yoke invite\"");
-    }
-    good = decode(&bytes, text + START_SIZE, &count, why) && check(&bytes, count, why) &&
-           unpack(token, &bytes, why);
     explicit_bzero(&bytes, sizeof bytes);
     return good;
 }

@@ -9,6 +9,8 @@
 #define YK_TOKEN_KEY_MAX 255 /* bytes of the key; longer ones are copied as files */
 #define YK_TOKEN_MAX (4 + 2 * (YK_TOKEN_KEY_MAX + 18)) /* characters, with the end of the text */
 
+#define YK_TOKEN_PASTED_MAX 4096 /* bytes of a token with its padding */
+
 struct yk_token {
     uint8_t group[4];
     uint16_t port;
@@ -22,6 +24,8 @@ struct yk_token {
 
 void yk_token_write(const struct yk_token *token, char text[YK_TOKEN_MAX]);
 
-/* Reads a token; blanks and line ends count for nothing. A refusal says what is wrong, and shows
+/* True if `text` is the start of a token, and the rest is missing. */
+bool yk_token_is_partial(const char *text);
+/* Reads a token, ignoring what yk_paste_clean removes. A refusal says what is wrong, and shows
  * nothing of the token. */
 bool yk_token_read(struct yk_token *token, const char *text, struct yk_refusal *why);

@@ -124,6 +124,29 @@ START_TEST(each_wrong_character_is_found)
 }
 END_TEST
 
+START_TEST(wrapping_and_padding_are_ignored_at_every_position)
+{
+    static const char *const forms[][3] = {
+        {"> ", "\r\n> ", "\r\n"},         {"\"", "=\n", "\"."},
+        {"```\n", " \\\n  ", "\n```"},    {"\ufeff\u201c", "\u200b", "\u201d"},
+        {"\u00a0<", "\u00ad\n", ">\xa0"},
+    };
+    char good[YK_TOKEN_MAX];
+
+    make(DRAWN, 64);
+    strcpy(good, text);
+    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
+        for (int cut = 0; cut < 73; cut++) {
+            snprintf(text, sizeof text, "%s%.*s%s", forms[i][0], cut, good, forms[i][1]);
+            ck_assert_int_eq(yk_token_is_partial(text), cut >= 4);
+            yk_append(text, sizeof text, "", "%s%s", good + cut, forms[i][2]);
+            ck_assert(!yk_token_is_partial(text));
+            comes_back();
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -133,6 +156,7 @@ int main(void)
         a_cut_one_says_how_much_is_missing,
         one_with_something_after_it_says_so,
         each_wrong_character_is_found,
+        wrapping_and_padding_are_ignored_at_every_position,
         NULL,
     };
 
