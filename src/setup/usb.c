@@ -1,5 +1,6 @@
 #include "setup/usb.h"
 
+#include <ctype.h>
 #include <glob.h>
 #include <netinet/in.h>
 #include <strings.h>
@@ -9,6 +10,7 @@
 #include "config/config_site.h"
 #include "config/site_file.h"
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/device_id.h"
 #include "setup/ask.h"
 
 #define ID_SIZE (sizeof "046d:c31c")
@@ -17,6 +19,8 @@
 /* The search for the device that one word names. */
 struct search {
     const char *word;
+    uint16_t vendor, product;
+    const char *rest; /* after the ID: "" or ":SERIAL"; NULL: the word is a bus ID */
     unsigned count;
     char busid[YK_USBIP_BUSID_MAX + 1], all[YK_REFUSAL_MAX / 2];
     struct yk_usbip_device device;
@@ -38,14 +42,44 @@ static void print_device(void *owner, const char *busid, const struct yk_usbip_d
              device->serial[0] != 0 ? ":" : "", device->serial, name, busid);
 }
 
+/* Some devices pad their serial number with blanks. */
+static bool is_serial(const char *given, const char *serial)
+{
+    size_t size = strlen(given);
+
+    return strncasecmp(given, serial, size) == 0 && serial[size + strspn(serial + size, " ")] == 0;
+}
+
+static bool matches(const struct search *search, const char *busid,
+                    const struct yk_usbip_device *device)
+{
+    if (search->rest == NULL) {
+        return strcmp(search->word, busid) == 0;
+    }
+    return search->vendor == device->vendor && search->product == device->product &&
+           (search->rest[0] == 0 || is_serial(search->rest + 1, device->serial));
+}
+
+static bool parse_word(struct search *search, struct yk_refusal *why)
+{
+    search->rest = yk_usbip_device_id_parse(search->word, &search->vendor, &search->product);
+    if (search->rest != NULL ? search->rest[0] == 0 || search->rest[0] == ':'
+                             : yk_usbip_busid_parse(search->busid, yk_slice_of(search->word))) {
+        return true;
+    }
+    return yk_refuse(why, YK_EXIT_CONFIG,
+                     "--device: \"%.160s\" is not a device ID; use VENDOR:PRODUCT from \"lsusb\", "
+                     "such as 046d:c31c, or a bus ID, such as 1-1.2",
+                     search->word);
+}
+
 static void compare(void *owner, const char *busid, const struct yk_usbip_device *device)
 {
     struct search *search = owner;
     char id[ID_SIZE], whole[ID_SIZE + sizeof device->serial];
 
     snprintf(whole, sizeof whole, "%s:%s", id_of(id, device), device->serial);
-    if (strcasecmp(search->word, id) == 0 || strcasecmp(search->word, whole) == 0 ||
-        strcmp(search->word, busid) == 0) {
+    if (matches(search, busid, device)) {
         search->count++;
         search->device = *device;
         strcpy(search->busid, busid);
@@ -61,6 +95,9 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     char id[ID_SIZE];
     json_t *entry;
 
+    if (!parse_word(&search, why)) {
+        return false;
+    }
     yk_usbip_devices_each(yk_usbip_paths->devices, &search, compare);
     if (search.count == 0) {
         return yk_refuse(
@@ -133,6 +170,16 @@ static int find_port(void)
     return port;
 }
 
+static char *trim(char *word)
+{
+    size_t size = strlen(word);
+
+    while (size > 0 && isspace((unsigned char)word[size - 1])) {
+        word[--size] = 0;
+    }
+    return word + strspn(word, " \t");
+}
+
 bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
 {
     char list[YK_PATH_MAX], *rest = list;
@@ -150,8 +197,7 @@ bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
     snprintf(list, sizeof list, "%s", given);
     chosen = json_object();
     while (good && rest != NULL) {
-        rest += strspn(rest, " ");
-        good = add_device(chosen, strsep(&rest, ","), why);
+        good = add_device(chosen, trim(strsep(&rest, ",")), why);
     }
     busids = json_array();
     json_object_foreach (chosen, socket, entry) {

@@ -161,7 +161,8 @@ def test_usb_devices_are_named_by_vendor_product_and_serial(lab):
     box = Box(lab, "one")
     env = plug_in(box, ("1-1", "c31c", "A1"), ("1-2", "c31c", "B2"), ("1-3", "c077", ""))
     refused(add(box, "usb-device", "a", "--device", "046d:c31c", env=env), 64, "046d:c31c:A1 in 1-1, 046d:c31c:B2 in 1-2")
-    exits(add(box, "usb-device", "a", "--device", "046d:c31c:B2,046D:C077", env=env), 0, "add")
+    refused(add(box, "usb-device", "a", "--device", "046d-c31c", env=env), 78, "VENDOR:PRODUCT")
+    exits(add(box, "usb-device", "a", "--device", "0x046d:0xc31c:B2 , 046D:C077", env=env), 0, "add")
     exits(add(box, "usb-device", "b", "--device", "1-1", env=env), 0, "add")
     equal([(written(box, name)["driver"]["busids"], written(box, name)["driver"]["port"]) for name in "ab"],
           [([{"id": "046d:c31c", "serial": "B2"}, {"id": "046d:c077"}], 3240), ([{"id": "046d:c31c", "busid": "1-1"}], 3241)], "devices and ports")

@@ -1,9 +1,9 @@
 #include "drivers/usbip/producer_settings.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/members.h"
+#include "drivers/usbip/device_id.h"
 #include "drivers/usbip/usbip.h"
 
 #define JSON_PATH "driver"
@@ -11,30 +11,16 @@
 
 /* ---- a device */
 
-/* Reads four hexadecimal digits. */
-static bool parse_hex(uint16_t *value, const char *text)
-{
-    char *end;
-
-    if (strspn(text, "0123456789abcdefABCDEF") < 4) {
-        return false;
-    }
-    char digits[5] = {text[0], text[1], text[2], text[3], 0};
-
-    *value = (uint16_t)strtoul(digits, &end, 16);
-    return *end == 0;
-}
-
 static bool parse_id(struct yk_usbip_identity *identity, const json_t *object,
                      const char *json_path, struct yk_refusal *why)
 {
-    const char *id = NULL;
+    const char *id = NULL, *end;
 
     if (!yk_member_string(object, json_path, "id", 64, &id, why) || id == NULL) {
         return json_object_get(object, "id") == NULL;
     }
-    identity->has_id = strlen(id) == strlen(ID_EXAMPLE) && id[4] == ':' &&
-                       parse_hex(&identity->vendor, id) && parse_hex(&identity->product, id + 5);
+    end = yk_usbip_device_id_parse(id, &identity->vendor, &identity->product);
+    identity->has_id = end != NULL && *end == 0;
     return identity->has_id || yk_refuse(why, YK_EXIT_CONFIG,
                                          "%s.id: %s is not a vendor and product ID; use the form "
                                          "shown by \"lsusb\", such as \"" ID_EXAMPLE "\"",
