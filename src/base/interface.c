@@ -13,6 +13,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/interface_name.h"
+
 /* True when the entry belongs to interface `name`; the label "eth0:1" belongs to "eth0". */
 static _Bool is_on(const struct ifaddrs *entry, const char *name)
 {
@@ -88,6 +90,8 @@ static _Bool handle_entry(const struct ifaddrs *entry, const char *interface, in
 _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *address,
                         struct yk_refusal *why)
 {
+    char primary[IF_NAMESIZE];
+    const struct ifaddrs *entry;
     struct ifaddrs *list;
     _Bool found;
 
@@ -101,7 +105,11 @@ _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *add
                          "interface \"%s\": lookup failed: %s; try again later", interface,
                          strerror(errno));
     }
-    found = handle_entry(find_entry(list, interface), interface, ifindex, address, why);
+    entry = find_entry(list, interface);
+    if (entry == NULL && yk_interface_primary_name(interface, primary)) {
+        entry = find_entry(list, primary);
+    }
+    found = handle_entry(entry, interface, ifindex, address, why);
     freeifaddrs(list);
     return found;
 }

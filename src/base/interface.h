@@ -8,7 +8,7 @@
 
 #define YK_INTERFACE_ANY "0.0.0.0" /* let the kernel choose, by its route to the group */
 
-/* Finds an interface by its name or one of its IPv4 addresses. Gives its index and first IPv4
+/* Finds an interface by one of its names or IPv4 addresses. Gives its index and first IPv4
  * address, or 0 for both if `interface` is "0.0.0.0", when the kernel chooses. False and `why` if
  * it does not exist, is down or has no address; that may change later. */
 _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *address,

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/interface_name.h"
 #include "net/network.h"
 
 bool yk_network_set_group(struct yk_network *network, const char *text, const char *json_path,
@@ -67,6 +68,11 @@ static bool check_address(const char *text, const char *json_path, struct yk_ref
 bool yk_network_set_interface(struct yk_network *network, const char *text, const char *json_path,
                               struct yk_refusal *why)
 {
+    char primary[IF_NAMESIZE];
+
+    if (strlen(text) >= IF_NAMESIZE && yk_interface_primary_name(text, primary)) {
+        text = primary;
+    }
     if (is_like_address(text)) {
         if (!check_address(text, json_path, why)) {
             return false;

@@ -42,6 +42,15 @@ def test_more_changes_than_the_kernel_keeps_are_survived(lab):
     wait_for("all is read", lambda: unread()[0] == 0, explain=unread)
 
 
+def test_an_interface_may_have_alternative_names(lab):
+    host = lab.host("box")
+    for name in ("enp3s0", "enp0s20f0u1u2u3c2"):
+        host.run(["ip", "link", "property", "add", "dev", "eth0", "altname", name])
+    dec = case.decoder(lab, host=host, interface="enp3s0")
+    enc = case.encoder(lab, host=host, interface="enp0s20f0u1u2u3c2")
+    case.wait_both(enc, dec)
+
+
 def test_the_default_interface_may_be_loopback(lab):
     host = lab.host("alone", plugged=False)
     host.run(["ip", "route", "add", "224.0.0.0/4", "dev", "lo"])

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/interface_name.h"
 #include "base/members.h"
 #include "base/module.h"
 #include "media/encoder_config.h"
@@ -25,13 +26,16 @@ static bool is_interface_name(const char *name)
 static bool parse_interface(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
-    char published[YK_SHOWN_MAX];
+    char published[YK_SHOWN_MAX], primary[IF_NAMESIZE];
     const char *name = "";
 
-    if (!yk_member_string(config, JSON_PATH, "interface", IF_NAMESIZE - 1, &name, why)) {
+    if (!yk_member_string(config, JSON_PATH, "interface", YK_JSON_PATH_MAX, &name, why)) {
         return false;
     }
-    if (!is_interface_name(name)) {
+    if (strlen(name) >= IF_NAMESIZE && yk_interface_primary_name(name, primary)) {
+        name = primary;
+    }
+    if (strlen(name) >= IF_NAMESIZE || !is_interface_name(name)) {
         yk_shown(published, json_object_get(config, "interface"));
         return yk_refuse(why, YK_EXIT_CONFIG,
                          JSON_PATH
