@@ -238,8 +238,11 @@ static const char *check_label(const char *name)
 {
     static const struct {
         const char *name, *label;
-    } labels[] = {
-        {"heard", "screen"}, {"producer", "source"}, {"picture", "video"}, {"sound", "audio"}};
+    } labels[] = {{"heard", "screen"},
+                  {"producer", "source"},
+                  {"source", "health"},
+                  {"picture", "video"},
+                  {"sound", "audio"}};
 
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
         if (strcmp(name, labels[i].name) == 0) {

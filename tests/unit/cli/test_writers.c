@@ -464,6 +464,21 @@ START_TEST(media_of_known_shape_is_shown_in_few_words)
 }
 END_TEST
 
+START_TEST(the_checks_of_a_source_have_different_labels)
+{
+    static const struct yk_path_checks checks = {
+        .count = 2,
+        .checks = {{"producer", YK_CHECK_OK, "online", ""},
+                   {"source", YK_CHECK_BROKEN, "dark", ""}}};
+    char shown[128] = "";
+    FILE *stream = fmemopen(shown, sizeof shown, "w");
+
+    yk_writer(false)->checks(stream, &(struct yk_id){0}, &checks);
+    fclose(stream);
+    ck_assert_str_eq(shown, "ok      source    online\nBROKEN  health    dark\n");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -488,6 +503,7 @@ int main(void)
         texts_beyond_a_frame_are_refused,
         media_of_known_shape_is_shown_in_few_words,
         a_node_object_of_another_shape_is_refused,
+        the_checks_of_a_source_have_different_labels,
         NULL,
     };
 
