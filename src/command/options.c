@@ -1,6 +1,5 @@
 #include "command/options.h"
 
-#include <errno.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,6 +7,7 @@
 
 #include "base/nearest.h"
 #include "base/redact.h"
+#include "command/output.h"
 #include "command/print.h"
 
 #define DEFAULTS                                                                                   \
@@ -276,14 +276,11 @@ int yk_verb_main(const struct yk_verb *verb, int count, char *const *arguments)
         yk_print_error("%s", why.text);
         return why.exit;
     }
+    yk_output_watch();
     if (options.help) {
         print_help(verb);
     } else {
         status = verb->run(&options);
     }
-    if (fflush(stdout) != 0 || ferror(stdout)) {
-        yk_print_error("standard output: cannot be written (%s)", strerror(errno));
-        return YK_EXIT_INTERNAL;
-    }
-    return status;
+    return yk_output_finish(status);
 }

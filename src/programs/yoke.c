@@ -11,6 +11,7 @@
 #include "base/descriptors.h"
 #include "base/nearest.h"
 #include "cli/complete.h"
+#include "command/output.h"
 #include "command/print.h"
 #include "command/verbs.h"
 #include "setup/setup.h"
@@ -133,8 +134,9 @@ int main(int argc, char **argv)
         return YK_EXIT_USAGE;
     }
     if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
+        yk_output_watch();
         print_help(stdout);
-        return fflush(stdout) == 0 ? YK_EXIT_OK : YK_EXIT_INTERNAL;
+        return yk_output_finish(YK_EXIT_OK);
     }
     return run(strcmp(name, "--version") == 0 ? "version" : name, argc, argv);
 }

@@ -198,7 +198,7 @@ static int check(const struct yk_config *config, const struct yk_auth *auth, boo
         fflush(stdout); /* print the facts before the refusal */
         return refuse(&why);
     }
-    return fflush(stdout) == 0 ? YK_EXIT_OK : YK_EXIT_INTERNAL;
+    return YK_EXIT_OK;
 }
 
 static int commission(const struct yk_config *config)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/output.h"
 #include "command/print.h"
 
 #define NOTICE_PAUSE (2 * YK_SECOND) /* time between two notices about losses */
@@ -201,13 +202,15 @@ yk_time yk_snoop_deadline(const struct yk_snoop *snoop)
 
 bool yk_snoop_flush_output(void *self, const struct yk_snoop *snoop, struct yk_refusal *why)
 {
+    int error = yk_output_flush();
+
     (void)self;
     (void)snoop;
-    if (fflush(stdout) != 0 || ferror(stdout)) {
+    if (error != 0) {
         return yk_refuse(
             why, YK_EXIT_INTERNAL,
             "standard output: cannot be written (%s); the pipe is closed or the disk is full",
-            strerror(errno));
+            strerror(error));
     }
     return true;
 }

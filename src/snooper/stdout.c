@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "base/file.h"
+#include "command/output.h"
 #include "command/print.h"
 
 #define WAITING_MAX (4 * 1024 * 1024) /* bytes that may wait before new lines are left out */
@@ -175,6 +176,7 @@ static ssize_t hand_over(void *unused, const char *text, size_t size)
     wait_for_reader();
     error = output.error;
     uv_mutex_unlock(&output.lock);
+    yk_output_record_error(error);
     errno = error;
     return error == 0 ? (ssize_t)size : 0; /* for fopencookie 0 is an error */
 }

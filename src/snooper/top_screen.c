@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/utf8.h"
+#include "command/output.h"
 
 #undef columns /* term.h has macros of these names */
 #undef lines
@@ -123,7 +124,7 @@ static bool open_terminal(void)
     /* Sets only the character set: the format of numbers stays as it is. */
     setlocale(LC_CTYPE, "");
     screen.unicode = strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
-    screen.terminal = newterm(is_known(name) ? name : USUAL_TERMINAL, stdout, stdin);
+    screen.terminal = newterm(is_known(name) ? name : USUAL_TERMINAL, yk_output_original(), stdin);
     if (screen.terminal == NULL) {
         return false;
     }

@@ -235,6 +235,7 @@ def test_no_standard_output_left_exits_70(lab):
     done = host.call(["sh", "-c", f"{agent.YOKE} snoop --interface eth0 --for 20 --json >/dev/full"])
     equal(done.returncode, 70, f"to a full device: {done.stderr}")
     equal(done.stderr.count("standard output"), 1, f"said once: {done.stderr}")
+    true("No space left" in done.stderr, f"the cause: {done.stderr}")
 
 
 def test_a_reader_that_stands_still_stops_nothing_else(lab):
