@@ -104,10 +104,11 @@ static int rename_over(struct attempt *attempt, enum yk_atomic_mode mode)
     if (error != 0) {
         return error;
     }
-    attempt->step = "rename";
-    return renameat(attempt->directory, attempt->temporary, attempt->directory, attempt->base) == 0
-               ? 0
-               : errno;
+    if (renameat(attempt->directory, attempt->temporary, attempt->directory, attempt->base) == 0) {
+        return 0;
+    }
+    attempt->step = errno == EBUSY ? "replacing a mount point" : "rename";
+    return errno;
 }
 
 static int write_in(struct attempt *attempt, const void *data, size_t size,

@@ -45,7 +45,9 @@ static void written(void *owner)
     free(saver->text);
     saver->text = NULL;
     saver->busy = false;
-    if (saver->error != 0) {
+    if (saver->error == EBUSY) {
+        snprintf(cause, sizeof cause, "the file is a mount point; mount its directory instead");
+    } else if (saver->error != 0) {
         snprintf(cause, sizeof cause, "%s: %s", saver->step, strerror(saver->error));
     }
     saver->saved(saver->owner, cause);

@@ -44,8 +44,10 @@ static void when_due(uv_timer_t *timer);
 /* To be called after time has passed or a batch was handled. */
 static void pass(struct live *live, struct yk_timestamp at)
 {
+    struct yk_peers *peers = &live->snoop->observer->site.peers;
     yk_time due;
 
+    yk_peers_resume(peers, yk_peers_deadline(peers), at.now);
     yk_reception_update(&live->snoop->reception, &live->group.join);
     if (yk_snoop_diagnosis_is_due(live->snoop, at.now)) { /* reading it takes longer than a frame */
         live->snoop->reception.filtered = yk_group_filtered(&live->group, at.now);
@@ -64,11 +66,6 @@ static void pass(struct live *live, struct yk_timestamp at)
     }
 }
 
-static void when_due(uv_timer_t *timer)
-{
-    pass(timer->data, yk_live_now());
-}
-
 static void on_datagram(void *owner, const struct yk_datagram *datagram)
 {
     struct live *live = owner;
@@ -83,6 +80,12 @@ static void readable(void *owner)
 
     yk_group_read(&live->group, YK_GROUP_BATCHES_MAX);
     pass(live, yk_live_now());
+}
+
+/* Announcements that are waiting in the socket count before any timeout. */
+static void when_due(uv_timer_t *timer)
+{
+    readable(timer->data);
 }
 
 static void stop(struct live *live)

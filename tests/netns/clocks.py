@@ -172,13 +172,12 @@ def test_who_was_stopped_for_an_hour_goes_on_at_once_and_without_a_storm(lab):
     enc.wait_hears("dec")
     case.within(time.monotonic() - continued, 20, "until the others hear it again")
     dec.wait_state("active")
-    dec.process.wait_log("peer-returned")
     true(dec.status()["up_ms"] > HOUR_S * 1000, "the hour did not pass")
     time_of_a_storm = time.monotonic() + 5
     wait_for("what it says settles", lambda: time.monotonic() > time_of_a_storm)
     said = [h.frame for h in observer.heard[mark:] if h.frame is not None and h.frame["origin"] == "dec"]
     events = [f["body"]["event"] for f in said if f["type"] == "evt"]
-    equal(sorted(events), ["media-pending", "media-up", "peer-lost", "peer-returned"], "its events")
+    equal(events, [], "its events: enc was never silent")
     seconds = time.monotonic() - continued
     true(len(said) <= 8 + seconds / 1.5, f"{len(said)} frames in {seconds:.1f} s: {said}")
     equal(dec.saved()["pairing"], version, "the pairing")

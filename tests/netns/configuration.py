@@ -48,6 +48,10 @@ def test_a_check_names_what_this_host_does_not_have(lab):
         true(all(word in done.err for word in words) and bool(done.err) == bool(words), f"{driver}: {done}")
     made.host.run(["mount", "--bind", state, state])
     true("is a mount point" in case.run_agent(made, "--check").err, "a state that is mounted")
+    for words in ("--help", f"agent --check --config {made.config_file}"):
+        done = made.host.call(["sh", "-c", f"{agent.YOKE} {words} >/dev/full"])
+        true(done.returncode == 70 and "standard output: cannot be written (No space left" in done.stderr, f"{words}: {done}")
+    made.start(wait=False).process.wait_log("is a mount point; mount its directory")
 
 
 def test_no_path_of_a_configuration_commands_the_terminal(lab):

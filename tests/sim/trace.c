@@ -149,6 +149,9 @@ static void say_input(struct world *world, const struct agent *agent, const stru
     case YK_INPUT_RETURN:
         trace_say(world, agent, "network is back");
         break;
+    case YK_INPUT_RESUME:
+        trace_say(world, agent, "resumes after a pause");
+        break;
     case YK_INPUT_MEDIA:
         trace_say(world, agent, "driver has other media");
         break;

@@ -244,6 +244,9 @@ static void handle(struct yk_node *node, const struct yk_input *input)
     case YK_INPUT_RETURN:
         on_network_restored(node);
         break;
+    case YK_INPUT_RESUME:
+        yk_peers_resume(&node->site.peers, input->as.resume.due, input->now);
+        break;
     case YK_INPUT_PERSISTED:
         persisted(node, input->as.persisted.ok);
         break;

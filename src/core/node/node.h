@@ -33,7 +33,8 @@ enum yk_input_kind {
     YK_INPUT_REPORT,     /* a driver reports what it sees */
     YK_INPUT_MEDIA,      /* a producer's driver reports its present media */
     YK_INPUT_IDENTIFIED, /* the screen shows what YK_EFFECT_IDENTIFY asked for */
-    YK_INPUT_STOP        /* orderly shutdown */
+    YK_INPUT_STOP,       /* orderly shutdown */
+    YK_INPUT_RESUME      /* the process was paused; comes before the late tick */
 };
 
 struct yk_input {
@@ -53,6 +54,9 @@ struct yk_input {
         struct {
             int64_t wall_ns;
         } wall;
+        struct {
+            yk_time due; /* the deadline that was missed */
+        } resume;
         struct {
             uint64_t request;
             bool ok;

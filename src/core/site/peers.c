@@ -269,11 +269,28 @@ const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *o
     return peer;
 }
 
+void yk_peers_resume(struct yk_peers *peers, yk_time due, yk_time now)
+{
+    /* An earlier deadline was missed in the pause that is known already. */
+    if (due > peers->resumed_at && now > due && now - due >= YK_PAUSE_MIN) {
+        peers->paused_at = due;
+        peers->resumed_at = now;
+    }
+}
+
+/* A peer gets one grace period per announcement, so frequent pauses cannot hide its loss. */
+static yk_time timeout_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    yk_time timeout = peer->last_ann + YK_PEER_TIMEOUT, grace = peers->resumed_at + YK_PAUSE_GRACE;
+
+    return timeout >= peers->paused_at && timeout < grace ? grace : timeout;
+}
+
 const struct yk_peer *yk_peers_expire(struct yk_peers *peers, yk_time now)
 {
     struct yk_peer *peer = peer_at(peers, peers->live_oldest);
 
-    if (peer == NULL || now < peer->last_ann + YK_PEER_TIMEOUT) {
+    if (peer == NULL || now < timeout_of(peers, peer)) {
         return NULL;
     }
     set_presence(peers, peer, YK_PRESENCE_LOST);
@@ -299,7 +316,7 @@ yk_time yk_peers_deadline(const struct yk_peers *peers)
 {
     const struct yk_peer *silent = peer_at(peers, peers->live_oldest);
     const struct yk_peer *oldest = yk_table_eviction_candidate(&peers->table);
-    yk_time expire = silent != NULL ? silent->last_ann + YK_PEER_TIMEOUT : YK_TIME_NEVER;
+    yk_time expire = silent != NULL ? timeout_of(peers, silent) : YK_TIME_NEVER;
     yk_time gone = oldest != NULL ? oldest->last_ann + YK_PEER_FORGET : YK_TIME_NEVER;
 
     return expire < gone ? expire : gone;

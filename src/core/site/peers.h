@@ -55,7 +55,8 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
 struct yk_peers {
     struct yk_table table;
     uint32_t live_newest, live_oldest, live_count;
-    uint64_t evicted; /* peers removed because the table was full */
+    yk_time paused_at, resumed_at; /* the listener's last pause; see yk_peers_resume */
+    uint64_t evicted;              /* peers removed because the table was full */
     uint32_t buckets[YK_PEER_INDEXES][YK_PEER_BUCKETS + 1]; /* the first peer of each */
 };
 
@@ -96,6 +97,13 @@ const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *o
 const struct yk_peer *yk_peers_expire(struct yk_peers *peers, yk_time now);
 /* Marks all peers that have timed out as lost. */
 void yk_peers_expire_all(struct yk_peers *peers, yk_time now);
+/* A listener that misses a deadline by this much was paused: stopped, swapped out or starved. */
+#define YK_PAUSE_MIN (500 * YK_MS)
+/* The longest interval between two announcements, and time to read the waiting datagrams. */
+#define YK_PAUSE_GRACE (3 * YK_SECOND)
+/* Tells the table that the listener runs `now` for a deadline at `due`. If that shows a pause, the
+ * peers that were live at `due` do not time out for YK_PAUSE_GRACE: it could not hear them. */
+void yk_peers_resume(struct yk_peers *peers, yk_time due, yk_time now);
 /* Removes at most `most` peers that have not announced for YK_PEER_FORGET.
  * The protected one stays. */
 void yk_peers_forget(struct yk_peers *peers, yk_time now, unsigned most);

@@ -346,13 +346,11 @@ void yk_usbip_saved(struct yk_usbip_reconciler *reconciler, const char *path, co
     reconciler->save_due = now + YK_USBIP_SAVE_AGAIN;
     if (reconciler->trying) {
         yk_usbip_fail(reconciler,
-                      "journal_file %.120s: %s; nothing is attached until its directory is "
-                      "writable and has free space",
-                      path, cause);
+                      "journal_file %.120s: %s; nothing is attached until it can be written", path,
+                      cause);
     } else if (reconciler->failure[0] == 0) {
-        yk_usbip_report(reconciler,
-                        "journal_file %s: %s; its directory must be writable and have free space",
-                        path, cause);
+        yk_usbip_report(reconciler, "journal_file %s: %s; the journal cannot be saved", path,
+                        cause);
     }
 }
 
