@@ -1,0 +1,93 @@
+#include "base/time_zone.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/nearest.h"
+
+#define ZONE_MAX 64 /* bytes of a name, with its terminator; the longest has 32 */
+
+/* Reads the next name from a line "Z NAME ..." or "L TARGET NAME". */
+static bool next_zone(FILE *list, char zone[ZONE_MAX])
+{
+    char line[256];
+
+    while (fgets(line, sizeof line, list) != NULL) {
+        if (sscanf(line, "Z %63s", zone) == 1 || sscanf(line, "L %*s %63s", zone) == 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Keeps only lower-case letters, digits and signs, so that "New York" equals "New_York". */
+static const char *simplify(char out[ZONE_MAX], const char *name)
+{
+    size_t size = 0;
+
+    for (; *name != 0 && size < ZONE_MAX - 1; name++) {
+        if (isalnum((unsigned char)*name) || *name == '+' || *name == '-') {
+            out[size++] = (char)tolower((unsigned char)*name);
+        }
+    }
+    out[size] = 0;
+    return out;
+}
+
+static const char *city_of(const char *zone)
+{
+    const char *slash = strrchr(zone, '/');
+
+    return slash != NULL ? slash + 1 : zone;
+}
+
+/* True if `zone` is nearer to `name` than `best`, which may be "", by their cities. */
+static bool is_nearer(const char *name, const char *zone, const char *best)
+{
+    char wanted[ZONE_MAX], old[ZONE_MAX], candidate[ZONE_MAX];
+    const char *const cities[] = {simplify(old, city_of(best)), simplify(candidate, city_of(zone))};
+
+    simplify(wanted, city_of(name));
+    return strcmp(old, candidate) != 0 && yk_nearest(wanted, cities, 2) == candidate;
+}
+
+static bool is_offset(const char *name)
+{
+    return fnmatch("[-+][01][0-9]:[0-5][0-9]", name, 0) == 0;
+}
+
+bool yk_time_zone_check(const char *name, const char *list, const char *place,
+                        struct yk_refusal *why)
+{
+    char zone[ZONE_MAX], best[ZONE_MAX] = "";
+    bool is_known = is_offset(name);
+    FILE *file = fopen(list, "re");
+
+    if (file == NULL) {
+        return true;
+    }
+    while (!is_known && next_zone(file, zone)) {
+        is_known = strcasecmp(name, zone) == 0;
+        /* "UTC+1" is near "Etc/GMT+1", whose sign means the opposite. */
+        if (strpbrk(name, "0123456789") == NULL && is_nearer(name, zone, best)) {
+            memcpy(best, zone, sizeof best);
+        }
+    }
+    (void)fclose(file);
+    if (is_known) {
+        return true;
+    }
+    yk_refuse(why, YK_EXIT_CONFIG,
+              "%s: unknown time zone \"%.64s\", so the web UI shows each browser's own time", place,
+              name);
+    if (best[0] != 0) {
+        yk_append(why->text, sizeof why->text, "; ", "did you mean \"%s\"?", best);
+    } else {
+        yk_append(why->text, sizeof why->text, "; ",
+                  "use a name from \"timedatectl list-timezones\", such as \"Europe/London\"");
+    }
+    return false;
+}

@@ -1,0 +1,67 @@
+#include <unistd.h>
+
+#include "base/time_zone.h"
+#include "lib/suite.h"
+
+#define LIST                                                                 \
+    "# version test\nR E 1981 ma - Mar lastSu 1u 1 S\nZ Europe/London 0 E\n" \
+    "Z Europe/Lisbon 0 E\nZ America/New_York -5 u\nZ Etc/GMT+1 -1 -\nL Etc/UTC UTC\n"
+
+/* Returns the message; "" if the name is valid. */
+static const char *check(const char *name)
+{
+    static struct yk_refusal why;
+    char path[] = "/tmp/yoke-zones-XXXXXX";
+    int fd = mkstemp(path);
+    bool is_valid;
+
+    ck_assert_int_eq(write(fd, LIST, strlen(LIST)), strlen(LIST));
+    close(fd);
+    is_valid = yk_time_zone_check(name, path, "site.time_zone", &why);
+    unlink(path);
+    return is_valid ? "" : why.text;
+}
+
+static void expect_words(const char *name, const char *words)
+{
+    const char *text = check(name);
+
+    ck_assert_msg(strstr(text, "site.time_zone: unknown time zone") == text &&
+                      strstr(text, name) != NULL && strstr(text, words) != NULL,
+                  "%s: %s", name, text);
+}
+
+START_TEST(zones_links_and_offsets_are_valid)
+{
+    struct yk_refusal why;
+
+    ck_assert_str_eq(check("Europe/Lisbon"), "");
+    ck_assert_str_eq(check("america/new_york"), "");
+    ck_assert_str_eq(check("UTC"), "");
+    ck_assert_str_eq(check("+05:30"), "");
+    ck_assert(yk_time_zone_check("Europe/Lisbon", "/dev/null/missing", "site.time_zone", &why));
+}
+END_TEST
+
+START_TEST(a_mistake_gets_the_nearest_name)
+{
+    expect_words("Europe/Lisboa", "did you mean \"Europe/Lisbon\"?");
+    expect_words("Europa/Lisbon", "did you mean \"Europe/Lisbon\"?");
+    expect_words("Europe/London ", "did you mean \"Europe/London\"?");
+    expect_words("New York", "did you mean \"America/New_York\"?");
+    expect_words("GMT+1", "timedatectl list-timezones");
+    expect_words("Europe", "timedatectl list-timezones");
+    expect_words("E", "timedatectl list-timezones");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        zones_links_and_offsets_are_valid,
+        a_mistake_gets_the_nearest_name,
+        NULL,
+    };
+
+    return suite_main("time zone", tests);
+}
