@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/name.h"
 #include "cli/arrival.h"
 #include "cli/node_parse.h"
 #include "command/print.h"
@@ -364,7 +365,7 @@ static bool is_called(const json_t *node, const char *word)
     const char *id = json_string_value(json_object_get(node, "id"));
     const char *name = json_string_value(json_object_get(node, "name"));
 
-    return (id != NULL && strcmp(id, word) == 0) || (name != NULL && strcmp(name, word) == 0);
+    return (id != NULL && yk_name_equal(id, word)) || (name != NULL && yk_name_equal(name, word));
 }
 
 static bool knows(const json_t *status, const char *word)
