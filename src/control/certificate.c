@@ -6,6 +6,7 @@
 #include <net/if.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -120,26 +121,32 @@ bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web
     return good;
 }
 
+#define DATE_OF(time) write_date((char[32]){0}, time)
+static const char *write_date(char out[32], time_t time)
+{
+    strftime(out, 32, "%F", gmtime_r(&time, &(struct tm){0}));
+    return out;
+}
+
 bool yk_certificate_is_renewed(const struct yk_certificate *served,
                                const struct yk_web_config *config, struct yk_refusal *why)
 {
     time_t now = (time_t)(yk_wall_now() / (int64_t)YK_SECOND);
     bool is_early = now < served->begins;
     struct yk_certificate found;
-    char day[32];
 
     if (!read_pem(found.chain, config->certificate, why) ||
         strcmp(found.chain, served->chain) != 0) {
         return yk_certificate_load(&found, config, why);
     }
-    strftime(day, sizeof day, "%F",
-             gmtime_r(is_early ? &served->begins : &served->ends, &(struct tm){0}));
     return (is_early || served->ends - now < WARNING_DAYS * DAY_S) &&
-           yk_refuse(why, YK_EXIT_CONFIG, "the TLS certificate %s on %s; %s",
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "the TLS certificate %s on %s, and this host's clock reads %s; if that date "
+                     "is wrong, set the clock; otherwise " RENEW,
                      is_early             ? "only becomes valid"
                      : served->ends < now ? "expired"
                                           : "expires",
-                     day, is_early ? "check this host's clock" : RENEW);
+                     DATE_OF(is_early ? served->begins : served->ends), DATE_OF(now));
 }
 
 /* ---- making */
@@ -234,7 +241,7 @@ static bool write_pem(const char *path, mode_t mode, const struct pair *pair,
     return good;
 }
 
-/* True when the authority in these files is ours, has these constraints, and outlasts a new page. */
+/* True when the authority in these files is ours and has these constraints. */
 static bool read_authority(struct pair *pair, const char *path, const char *key_path,
                            const char *constraints)
 {
@@ -245,7 +252,6 @@ static bool read_authority(struct pair *pair, const char *path, const char *key_
     bool good =
         wanted != NULL && lstat(key_path, &facts) == 0 && facts.st_uid == geteuid() &&
         read_pair(pair, &texts, path, key_path, &why) &&
-        texts.ends - time(NULL) > (time_t)PAGE_DAYS * DAY_S &&
         (found = X509_get_ext(pair->certificate,
                               X509_get_ext_by_NID(pair->certificate, NID_name_constraints, -1))) &&
         ASN1_STRING_cmp(X509_EXTENSION_get_data(wanted), X509_EXTENSION_get_data(found)) == 0;
@@ -255,6 +261,53 @@ static bool read_authority(struct pair *pair, const char *path, const char *key_
         free_pair(pair);
     }
     return good;
+}
+
+/* True when the authority is valid for as long as a new page certificate. */
+static bool covers_page(const struct pair *authority)
+{
+    return time_of(X509_get0_notBefore(authority->certificate)) <= time(NULL) &&
+           time_of(X509_get0_notAfter(authority->certificate)) - time(NULL) >
+               (time_t)PAGE_DAYS * DAY_S;
+}
+
+/* Tablets trust this authority, and only a wrong clock may make it seem unfit. So it is kept, named
+ * by its first day. Frees `pair`. */
+static bool retire_authority(struct pair *pair, const char *path, const char *key_path,
+                             struct yk_refusal *why)
+{
+    const char *first_day = DATE_OF(time_of(X509_get0_notBefore(pair->certificate)));
+    char kept[YK_PATH_MAX + 64], kept_key[YK_PATH_MAX + 64];
+    bool good;
+
+    snprintf(kept, sizeof kept, "%s.%s", path, first_day);
+    snprintf(kept_key, sizeof kept_key, "%s.%s", key_path, first_day);
+    good = write_pem(kept_key, 0600, pair, why) && write_pem(kept, 0644, pair, why);
+    if (good) {
+        yk_print(stdout,
+                 "The previous CA is valid from %s to %s, and this host's clock reads %s. If that "
+                 "date is wrong, set the clock, move %s and %s back, and run this command again.",
+                 first_day, DATE_OF(time_of(X509_get0_notAfter(pair->certificate))),
+                 DATE_OF(time(NULL)), kept, kept_key);
+    }
+    free_pair(pair);
+    return good;
+}
+
+static void print_installation(const char *path, bool is_replacement)
+{
+    yk_print(stdout,
+             "%s: created a CA certificate, restricted to this server and valid for 10 years.",
+             path);
+    if (is_replacement) {
+        puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
+             "new CA certificate on every tablet.");
+    }
+    puts("To make a tablet trust it, copy that file to the tablet, then:\n"
+         "  iPad:    open it and install the profile in Settings; then turn it on in\n"
+         "           General > About > Certificate Trust Settings\n"
+         "  Android: search Settings for \"CA certificate\", and choose the file\n"
+         "  laptop:  import it as an authority in the browser's certificate settings");
 }
 
 static bool get_authority(struct pair *pair, const struct yk_web_config *config, const char *folder,
@@ -277,29 +330,36 @@ static bool get_authority(struct pair *pair, const struct yk_web_config *config,
     snprintf(path, sizeof path, "%s/authority.crt", folder);
     snprintf(key_path, sizeof key_path, "%s/authority.key", folder);
     list_names(constraints, config, true);
-    if (read_authority(pair, path, key_path, constraints)) {
+    if (read_authority(pair, path, key_path, constraints) && covers_page(pair)) {
         yk_print(stdout, "%s: CA certificate unchanged; tablets that trust it need no update.",
                  path);
         return true;
     }
     had_one = yk_file_is_there(path);
-    if (!make_pair(pair, pair, AUTHORITY_DAYS, extensions, why) ||
+    if ((pair->certificate != NULL && !retire_authority(pair, path, key_path, why)) ||
+        !make_pair(pair, pair, AUTHORITY_DAYS, extensions, why) ||
         !write_pem(key_path, 0600, pair, why) || !write_pem(path, 0644, pair, why)) {
         return false;
     }
-    yk_print(stdout,
-             "%s: created a CA certificate, restricted to this server and valid for 10 years.",
-             path);
-    if (had_one) {
-        puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
-             "new CA certificate on every tablet.");
-    }
-    puts("To make a tablet trust it, copy that file to the tablet, then:\n"
-         "  iPad:    open it and install the profile in Settings; then turn it on in\n"
-         "           General > About > Certificate Trust Settings\n"
-         "  Android: search Settings for \"CA certificate\", and choose the file\n"
-         "  laptop:  import it as an authority in the browser's certificate settings");
+    print_installation(path, had_one);
     return true;
+}
+
+bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_refusal *why)
+{
+    time_t now = time(NULL);
+
+    if (now + DAY_S < built_s) {
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "this host's clock reads %s, which is before this program was built; set "
+                         "the clock (\"timedatectl\"), then create the certificate",
+                         DATE_OF(now));
+    }
+    return llabs(ahead_ms) / 1000 < DAY_S ||
+           yk_refuse(why, YK_EXIT_NOT_YET,
+                     "this host's clock reads %s, but the nodes' clocks read %s; correct the wrong "
+                     "clock (\"timedatectl\"), then create the certificate",
+                     DATE_OF(now), DATE_OF(now - (time_t)(ahead_ms / 1000)));
 }
 
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why)
@@ -336,6 +396,9 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
         yk_print(stdout,
                  "%s: issued for %s, valid for %d days; run this command again to renew it.",
                  config->certificate, names, PAGE_DAYS);
+        yk_print(stdout,
+                 "This host's clock reads %s. If that is wrong, set it and run this command again.",
+                 DATE_OF(time(NULL)));
         puts("If you changed the configuration, run: systemctl restart yoke-control");
     }
     free_pair(&authority);

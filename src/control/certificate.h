@@ -25,6 +25,10 @@ bool yk_certificate_load(struct yk_certificate *certificate, const struct yk_web
 bool yk_certificate_is_renewed(const struct yk_certificate *served,
                                const struct yk_web_config *config, struct yk_refusal *why);
 
+/* False and `why` if the clock is too far off to date a certificate: it is before the build, or
+ * `ahead_ms`, its difference from the nodes' clocks, is a day or more. */
+bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_refusal *why);
+
 /* Writes a new certificate and key to the configured files, and an authority beside them unless
  * there is one for the same names and addresses. Prints what to do next. False and `why` on an
  * error. */

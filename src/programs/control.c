@@ -1,9 +1,9 @@
 /* yoke-control: the program that `yoke control` runs. */
-#include <locale.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "base/build.h"
 #include "base/descriptors.h"
 #include "base/file.h"
 #include "base/owner.h"
@@ -76,6 +76,17 @@ static int print_link(const struct yk_options *options)
     return status;
 }
 
+/* A running server knows how this host's clock compares with the nodes'. */
+static bool make_certificate(const struct yk_control_config *config, struct yk_refusal *why)
+{
+    json_t *state = yk_client_ask("GET", "/state", NULL, why);
+    json_int_t ahead_ms = yk_integer_of(json_object_get(state, "site"), "clock_ahead_ms");
+
+    json_decref(state);
+    return yk_certificate_check_clock(yk_build_time, ahead_ms, why) &&
+           yk_certificate_make(&config->web, why);
+}
+
 static int run(const struct yk_options *options)
 {
     static struct yk_control_config config; /* too large for the stack */
@@ -90,7 +101,7 @@ static int run(const struct yk_options *options)
     }
     good = yk_control_config_load(&config, options->config, &why) &&
            (options->backup != NULL     ? yk_store_back_up(config.database, options->backup, &why)
-            : options->make_certificate ? yk_certificate_make(&config.web, &why)
+            : options->make_certificate ? make_certificate(&config, &why)
                                         : serve(&config, &why));
     json_decref(config.document);
     if (!good) {
@@ -108,7 +119,6 @@ int main(int argc, char **argv)
     yk_signals_unblock();
     signal(SIGPIPE, SIG_IGN);
     umask(0077);
-    setlocale(LC_CTYPE, "C.UTF-8"); /* names match in either case, in any script */
     json_set_alloc_funcs(yk_allocate,
                          free); /* half a record could be an account without its rooms */
     return yk_verb_main(&verb, argc - 1, argv + 1);
