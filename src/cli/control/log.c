@@ -1,17 +1,24 @@
 /* log: who switched what, and when. */
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
+#include "base/duration.h"
+#include "base/escape.h"
+#include "base/name.h"
+#include "base/timestamp.h"
 #include "cli/control/client.h"
+#include "command/place.h"
 #include "command/print.h"
 #include "command/verbs.h"
 
 #define ROWS_USUAL 20
-#define ROWS_MAX 1000 /* with --since */
+#define ROWS_MAX 1000  /* in one answer */
+#define RETRIES_MAX 30 /* in a row, a second apart, while the server is busy */
 #define DATA "data: "
 
 /* Reads "2h", "10:30" (the last time that it was so), or a date with or without a time. */
-static bool parse_since(const char *text, time_t *since)
+static bool parse_local(const char *text, time_t *since)
 {
     static const char *const forms[] = {"%H:%M", "%H:%M:%S", "%F",    "%F %H:%M",
                                         "%F %T", "%FT%H:%M", "%FT%T", "%s"};
@@ -33,7 +40,8 @@ static bool parse_since(const char *text, time_t *since)
         parts.tm_hour = parts.tm_min = parts.tm_sec = 0;
         end = strptime(text, forms[i], &parts);
         parts.tm_isdst = -1;
-        if (end != NULL && *end == 0) {
+        if (end != NULL && *end == 0 &&
+            yk_date_exists(parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday)) {
             if (forms[i][1] == 'H' && mktime(&parts) > now) {
                 parts.tm_mday--;
             }
@@ -43,6 +51,23 @@ static bool parse_since(const char *text, time_t *since)
         }
     }
     return false;
+}
+
+static bool parse_since(const char *text, int64_t *since_ms)
+{
+    size_t size;
+    const char *start = yk_name_trim(text, &size);
+    char trimmed[64];
+    time_t seconds;
+
+    if (size >= sizeof trimmed) {
+        return false;
+    }
+    snprintf(trimmed, sizeof trimmed, "%.*s", (int)size, start);
+    if (yk_timestamp_parse(trimmed, since_ms)) {
+        return true;
+    }
+    return parse_local(trimmed, &seconds) && !__builtin_mul_overflow(seconds, 1000, since_ms);
 }
 
 static bool is_among(const json_t *screens, const json_t *line)
@@ -62,11 +87,17 @@ static void print_head(const json_t *row)
                *what = yk_client_text(row, "what", ""),
                *summary = yk_client_text(row, "summary", NULL),
                *detail = yk_client_text(row, "salvo", yk_client_text(row, "text", NULL));
-    char when[32] = "";
+    json_int_t ahead_ms = json_integer_value(json_object_get(row, "clock_ahead_ms"));
+    char when[96] = "", distance[YK_DURATION_MAX];
     struct tm parts;
 
     if (localtime_r(&seconds, &parts) != NULL) {
         strftime(when, sizeof when, "%F %T", &parts);
+    }
+    if (ahead_ms != 0) {
+        yk_append(when, sizeof when, " ", "(server clock %s %s)",
+                  yk_duration(distance, yk_time_of_ms((uint64_t)llabs(ahead_ms))),
+                  ahead_ms > 0 ? "ahead" : "behind");
     }
     if (summary != NULL) {
         what = summary;
@@ -109,28 +140,83 @@ static void print_row(const json_t *row, const json_t *screens, bool as_json)
     }
 }
 
-/* Returns the new answer with up to `most` rows, however many calls the search takes. */
-static json_t *read_log(const struct yk_options *options, time_t since, size_t most, int *status)
+/* Reading many pages can use up the account's share of the server for a moment. */
+static json_t *read_page(const struct yk_options *options, const char *path, int *status)
 {
-    json_t *rows = json_array(), *answer = NULL;
+    struct yk_refusal why;
+    json_t *answer = yk_client_ask("GET", path, NULL, &why);
+
+    for (int i = 0; i < RETRIES_MAX && strcmp(yk_client_text(answer, "error", ""), "wait") == 0;
+         i++) {
+        json_decref(answer);
+        sleep(1);
+        answer = yk_client_ask("GET", path, NULL, &why);
+    }
+    *status = yk_client_status(answer, &why);
+    if (*status == YK_EXIT_OK) {
+        return answer;
+    }
+    if (answer != NULL && options->json) {
+        yk_client_print_json(answer);
+    }
+    json_decref(answer);
+    return NULL;
+}
+
+/* Returns the last answer without its rows, or NULL after an error. The rows are appended to
+ * `texts`, newest first and serialized: parsed, a full log would take ten times the memory. */
+static json_t *read_log(const struct yk_options *options, int64_t since_ms, json_t *texts,
+                        int *status)
+{
+    size_t most = options->since != NULL ? SIZE_MAX : ROWS_USUAL;
+    json_t *answer = NULL, *row;
     json_int_t before = 0;
 
     do {
+        size_t left = most - json_array_size(texts), i;
         char path[YK_CLIENT_PATH_MAX];
 
-        snprintf(path, sizeof path, "/log?limit=%zu&since=%lld", most - json_array_size(rows),
-                 since > 0 ? (long long)since : 0);
+        snprintf(path, sizeof path, "/log?limit=%zu&since=%llde-3",
+                 left < ROWS_MAX ? left : ROWS_MAX, since_ms > 0 ? (long long)since_ms : 0);
         if (before != 0) {
             yk_append(path, sizeof path, "&", "before=%" JSON_INTEGER_FORMAT, before);
         }
         yk_client_append(path, "&screen=", options->screen);
         json_decref(answer);
-        answer = yk_client_call(options, "GET", path, NULL, status);
-        json_array_extend(rows, json_object_get(answer, "rows"));
+        answer = read_page(options, path, status);
+        json_array_foreach (json_object_get(answer, "rows"), i, row) {
+            char *text = json_dumps(row, YK_CONTROL_DUMP);
+
+            if (json_array_append_new(texts, json_string_nocheck(text)) != 0) {
+                yk_print_error("out of memory; choose a later time for --since");
+                exit(YK_EXIT_INTERNAL);
+            }
+            free(text);
+        }
         before = json_integer_value(json_object_get(answer, "before"));
-    } while (before != 0 && json_array_size(rows) < most && !options->json);
-    json_object_set_new(answer, "rows", rows);
+    } while (before != 0 && json_array_size(texts) < most);
+    json_object_del(answer, "rows");
     return answer;
+}
+
+/* Prints one document, as if the server had sent all rows in one answer. */
+static void print_document(const json_t *answer, const json_t *texts)
+{
+    char *members = json_dumps(answer, YK_CONTROL_DUMP);
+    const json_t *text;
+    size_t i;
+
+    if (members == NULL) {
+        return;
+    }
+    yk_escape_json(stdout, members, strlen(members) - strlen("}"));
+    fputs(",\"rows\":[", stdout);
+    json_array_foreach (texts, i, text) {
+        fputs(i > 0 ? "," : "", stdout);
+        yk_escape_json(stdout, json_string_value(text), json_string_length(text));
+    }
+    puts("]}");
+    free(members);
 }
 
 /* A row comes again whenever a screen has got further. People see it once. */
@@ -176,17 +262,31 @@ static int follow(FILE *stream, const json_t *screens, bool as_json)
     return YK_EXIT_UNANSWERED;
 }
 
+static void print_rows(const json_t *texts, const json_t *screens)
+{
+    for (size_t i = json_array_size(texts); i-- > 0;) {
+        json_t *row = json_loads(json_string_value(json_array_get(texts, i)), 0, NULL);
+
+        if (i < ROWS_MAX) {
+            is_new(row);
+        }
+        print_row(row, screens, false);
+        json_decref(row);
+    }
+}
+
 static int run_log(const struct yk_options *options)
 {
     int status = YK_EXIT_OK;
-    json_t *answer, *rows, *screens;
+    json_t *answer, *texts, *screens;
     struct yk_refusal why;
     FILE *stream = NULL;
-    time_t since = 0;
+    int64_t since_ms = 0;
 
-    if (options->since != NULL && !parse_since(options->since, &since)) {
+    if (options->since != NULL && !parse_since(options->since, &since_ms)) {
         yk_print_error(
-            "--since: \"%.64s\" is not a valid time; examples: 10:30, 2h, 2026-12-24T18:00",
+            "--since: \"%.64s\" is not a valid time; examples: 10:30, 2h, 2026-12-24T18:00, "
+            "2026-12-24T18:00:00+01:00",
             options->since);
         return YK_EXIT_USAGE;
     }
@@ -195,18 +295,14 @@ static int run_log(const struct yk_options *options)
         yk_print_error("%s", why.text);
         return (int)why.exit;
     }
-    answer = read_log(options, since, options->since != NULL ? ROWS_MAX : ROWS_USUAL, &status);
-    rows = json_object_get(answer, "rows");
+    texts = json_array();
+    answer = read_log(options, since_ms, texts, &status);
     screens = options->screen != NULL ? json_object_get(answer, "screens") : NULL;
-    for (size_t i = json_array_size(rows); !options->json && i-- > 0;) {
-        is_new(json_array_get(rows, i));
-        print_row(json_array_get(rows, i), screens, false);
+    if (answer != NULL) {
+        options->json ? print_document(answer, texts) : print_rows(texts, screens);
     }
+    json_decref(texts);
     fflush(stdout);
-    if (json_array_size(rows) == ROWS_MAX) {
-        yk_print_error("showing only the newest %d entries; filter with --screen to see older ones",
-                       ROWS_MAX);
-    }
     yk_client_print_notes(answer);
     if (stream != NULL) {
         status = answer != NULL ? follow(stream, screens, options->json) : status;
