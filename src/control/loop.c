@@ -5,9 +5,12 @@
 #include "base/clock.h"
 #include "base/handle.h"
 #include "base/owner.h"
+#include "base/time_zone.h"
 #include "base/work.h"
+#include "control/backup.h"
 #include "control/core/values.h"
 #include "control/local.h"
+#include "control/log_clock.h"
 #include "control/panels/server.h"
 #include "control/store.h"
 #include "control/web.h"
@@ -18,6 +21,7 @@
 
 #define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
+#define BACKUP_INTERVAL YK_HOUR
 
 struct service {
     struct yk_control *core;
@@ -42,11 +46,56 @@ struct service {
     /* Another thread's, while it runs. */
     struct yk_work hashing;
     struct crypt_data crypt;
+
+    bool is_database_good; /* the last job succeeded */
+    bool is_backing_up;
+    yk_time backup_at;
+    /* A third thread's, while it runs. */
+    struct yk_work backup_work;
+    struct yk_backups backups;
+    struct yk_refusal backup_problem;
 };
 
 static void step(void *owner, struct yk_control_input *input);
 
 /* ---- effects */
+
+static void warn(struct service *service, const char *what, const char *text)
+{
+    if (!service->has_stopped) {
+        step(service,
+             &(struct yk_control_input){.kind = YK_CONTROL_WARNING, .as.warning = {what, text}});
+    }
+}
+
+static void back_up(void *owner)
+{
+    struct service *service = owner;
+
+    service->backup_problem.text[0] = 0;
+    yk_owner_begin();
+    yk_backups_update(&service->backups, yk_now(), &service->backup_problem);
+    yk_owner_end();
+}
+
+static void on_backed_up(void *owner)
+{
+    struct service *service = owner;
+    struct yk_refusal problem = service->backup_problem; /* the step may begin the next backup */
+
+    service->is_backing_up = false;
+    warn(service, "backup", problem.text);
+}
+
+static void back_up_if_due(struct service *service, yk_time now)
+{
+    if (now >= service->backup_at && service->is_database_good && !service->is_backing_up &&
+        !service->has_stopped) {
+        service->is_backing_up = true;
+        service->backup_at = now + BACKUP_INTERVAL;
+        yk_work_begin(&service->backup_work, &service->loop, service, back_up, on_backed_up);
+    }
+}
 
 static void do_job(void *owner)
 {
@@ -63,7 +112,13 @@ static void on_job_done(void *owner)
     struct service *service = owner;
     struct yk_refusal problem = service->problem; /* the step may begin the next job */
     json_t *result = service->result;
+    bool is_unconfirmed = yk_clock_read(service->core).verdict == YK_CLOCK_UNKNOWN;
+    char jump[YK_REFUSAL_MAX];
 
+    yk_log_clock_describe(jump, sizeof jump, is_unconfirmed ? service->store.clock_jump_ms : 0);
+    warn(service, YK_NOTE_CLOCK_JUMP, jump);
+    warn(service, "new-database", service->store.warning);
+    service->is_database_good = problem.text[0] == 0;
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_STORED,
                                              .as.stored = {problem.text, result}});
     json_decref(result);
@@ -142,6 +197,7 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             break;
         case YK_CONTROL_STORE:
             service->job = json_deep_copy(effect->json);
+            service->store.now = yk_clock_read(service->core);
             yk_work_begin(&service->work, &service->loop, service, do_job, on_job_done);
             break;
         case YK_CONTROL_NOTE:
@@ -197,10 +253,14 @@ static void step(void *owner, struct yk_control_input *input)
     }
     input->now = yk_now();
     perform(service, yk_control_step(service->core, input));
+    back_up_if_due(service, input->now);
     due = json_array_size(service->held) > 0 ||
                   (input->now < service->eager_until && service->group.coalescer.pause_ms > 1)
               ? input->now
               : yk_control_deadline(service->core);
+    if (service->backup_at > input->now && service->backup_at < due) {
+        due = service->backup_at;
+    }
     uv_update_time(&service->loop);
     uv_timer_start(&service->due, on_due, (due > input->now ? due - input->now : 0) / YK_MS + 1, 0);
 }
@@ -258,6 +318,17 @@ static bool open_handles(struct service *service, const struct yk_control_config
            yk_group_start(&service->group, loop, service, callbacks, why);
 }
 
+/* Only a warning: earlier releases started with any name. */
+static void check_time_zone(struct service *service, const json_t *site)
+{
+    const char *name = yk_text_of(site, "time_zone");
+    struct yk_refusal why;
+
+    if (name != NULL && !yk_time_zone_check(name, YK_TIME_ZONE_LIST, "site.time_zone", &why)) {
+        warn(service, "time-zone", why.text);
+    }
+}
+
 static void close_all(struct service *service)
 {
     yk_notify_stopping(&service->notify);
@@ -272,6 +343,12 @@ static void close_all(struct service *service)
     do { /* a pending uv_stop makes the first run return at once */
         uv_run(&service->loop, UV_RUN_DEFAULT);
     } while (uv_loop_close(&service->loop) == UV_EBUSY);
+    if (service->is_database_good) {
+        back_up(service);
+    }
+    if (service->backup_problem.text[0] != 0) {
+        yk_log(YK_LOG_WARNING, "%s", service->backup_problem.text);
+    }
     json_decref(service->held);
     yk_control_free(service->core);
 }
@@ -303,11 +380,13 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     }
     service.store = (struct yk_store){
         .path = config->database, .log_days = config->log_days, .log_rows = config->log_rows};
+    service.backups.database = config->database;
     yk_notify_open(&service.notify, &service.loop);
     yk_notify_ready(&service.notify);
     yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     on_network(&service);
+    check_time_zone(&service, options.site);
     yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);
     yk_panels_add(&service.surfaces, service.core, &config->line, &yk_dialect_line);
     yk_surfaces_start(&service.surfaces);

@@ -10,13 +10,14 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "command/place.h"
+#include "control/backup.h"
+#include "control/core/log_search.h"
 #include "control/core/values.h"
+#include "control/log_clock.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */
-#define RESTORE_ADVICE \
-    "stop yoke-control, restore a backup or move the file away, then start it again"
-#define BUSY_MS 2000             /* waiting for somebody else's lock */
-#define QUERY_TIME (500 * YK_MS) /* saves wait meanwhile */
+#define BUSY_MS 2000              /* waiting for somebody else's lock */
+#define QUERY_TIME (500 * YK_MS)  /* saves wait meanwhile */
 #define QUERY_BYTES (1024 * 1024)
 
 /* Each brings the database to the next version. Append only. */
@@ -57,11 +58,21 @@ static void leave_alone(struct session *session, const char *cause, const char *
     }
 }
 
+static void report_damage(struct session *session, const char *cause)
+{
+    char advice[YK_REFUSAL_MAX];
+
+    if (session->is_good) {
+        yk_backups_advise(session->store->path, advice);
+        leave_alone(session, cause, advice);
+    }
+}
+
 static bool check(struct session *session, int code)
 {
     if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB ||
         code == SQLITE_ERROR) { /* the last: a table is missing */
-        leave_alone(session, "file is damaged (left unmodified)", RESTORE_ADVICE);
+        report_damage(session, "file is damaged (left unmodified)");
     } else if (code == SQLITE_BUSY) {
         refuse(session, "locked by another process", "stop that process");
     } else if (code == SQLITE_CANTOPEN) {
@@ -117,13 +128,18 @@ static json_t *object_in(struct session *session, sqlite3_stmt *statement, int c
     return object;
 }
 
-static struct session open_session(struct yk_store *store, int flags, struct yk_refusal *why)
+static struct session open_session(struct yk_store *store, struct yk_refusal *why)
 {
     struct session session = {.store = store, .why = why, .is_good = store->damage.text[0] == 0};
+    struct stat facts;
 
     *why = store->damage;
+    /* SQLite takes a file of up to one byte for a new database, and deletes its journal. */
+    if (stat(store->path, &facts) == 0 && S_ISREG(facts.st_mode) && facts.st_size <= 1) {
+        report_damage(&session, "file is damaged: it is empty (left unmodified)");
+    }
     if (session.is_good &&
-        check(&session, sqlite3_open_v2(store->path, &session.db, flags, NULL))) {
+        check(&session, sqlite3_open_v2(store->path, &session.db, SQLITE_OPEN_READWRITE, NULL))) {
         sqlite3_busy_timeout(session.db, BUSY_MS);
     }
     if (ask(&session, "PRAGMA user_version", NULL) > VERSION) {
@@ -132,6 +148,46 @@ static struct session open_session(struct yk_store *store, int flags, struct yk_
     }
     run(&session, "PRAGMA synchronous = EXTRA"); /* a commit is the removal of the journal */
     return session;
+}
+
+/* ---- the log clock: a row of the store's own among the records */
+
+/* Without that row, the last entry of the log is the last time that is known. */
+static struct yk_log_clock read_clock(struct session *session)
+{
+    int64_t last_ms = ask(session, "SELECT time * 1000 FROM log ORDER BY place DESC LIMIT 1", NULL);
+    struct yk_log_clock clock =
+        yk_log_clock_at(last_ms > 0 ? last_ms : session->store->now.wall_ms);
+    sqlite3_stmt *statement =
+        prepare(session, "SELECT value FROM records WHERE kind = 'store' AND key = 'clock'", NULL);
+    json_t *saved = next_row(session, statement) ? object_in(session, statement, 0) : NULL;
+
+    if (saved != NULL) {
+        clock = (struct yk_log_clock){.trusted = yk_integer_of(saved, "trusted"),
+                                      .last_wall = yk_integer_of(saved, "last_wall"),
+                                      .candidate = yk_integer_of(saved, "candidate"),
+                                      .probation = yk_integer_of(saved, "probation"),
+                                      .jump = yk_integer_of(saved, "jump")};
+    }
+    json_decref(saved);
+    sqlite3_finalize(statement);
+    return clock;
+}
+
+static struct yk_log_clock advance_clock(struct session *session)
+{
+    const struct yk_store *store = session->store;
+    struct yk_log_clock clock = read_clock(session);
+    json_t *saved;
+
+    yk_log_clock_advance(&clock, &store->now, store->now.monotonic_ms - store->saved_at_ms);
+    saved =
+        json_pack("{s:I, s:I, s:I, s:I, s:I}", "trusted", (json_int_t)clock.trusted, "last_wall",
+                  (json_int_t)clock.last_wall, "candidate", (json_int_t)clock.candidate,
+                  "probation", (json_int_t)clock.probation, "jump", (json_int_t)clock.jump);
+    ask(session, "REPLACE INTO records VALUES ('store', 'clock', ?1)", saved);
+    json_decref(saved);
+    return clock;
 }
 
 /* ---- loading */
@@ -156,32 +212,68 @@ static bool write_copy(const char *path, unsigned char *bytes, sqlite3_int64 siz
                      path, step, strerror(error));
 }
 
-static void upgrade(struct session *session)
+static void migrate(struct session *session, int64_t version)
 {
-    int64_t version = ask(session, "PRAGMA user_version", NULL);
-    bool is_new = ask(session, "PRAGMA page_count", NULL) == 0;
-    char text[PATH_MAX + 32];
-    sqlite3_int64 size = 0;
+    char sql[128];
 
-    if (!is_new && (version < 0 || ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID)) {
-        leave_alone(session, "not a yoke database (left unmodified)", RESTORE_ADVICE);
-    }
-    if (!session->is_good || version == VERSION) {
-        return;
-    }
-    if (!is_new) {
-        unsigned char *bytes = sqlite3_serialize(session->db, "main", &size, 0);
-
-        snprintf(text, sizeof text, "%s.version-%d", session->store->path, (int)version);
-        session->is_good = write_copy(text, bytes, size, YK_ATOMIC_REPLACE, session->why);
-    }
     run(session, "BEGIN IMMEDIATE");
     for (; version >= 0 && version < VERSION; version++) {
         run(session, upgrades[version]);
     }
-    snprintf(text, sizeof text, "PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT",
+    snprintf(sql, sizeof sql, "PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT",
              APPLICATION_ID, VERSION);
-    run(session, text);
+    run(session, sql);
+}
+
+/* The file appears complete or not at all, so an empty one is always damage. */
+static bool create(struct yk_store *store, struct yk_refusal *why)
+{
+    struct session session = {.store = store, .why = why, .is_good = true};
+    sqlite3_vfs *files = sqlite3_vfs_find(NULL);
+    char target[PATH_MAX], journal[PATH_MAX + 16];
+    const char *step = "";
+    sqlite3_int64 size = 0;
+    unsigned char *bytes;
+    int error;
+
+    /* The path may be a symbolic link to a file that does not exist yet. */
+    if ((files->xFullPathname(files, store->path, sizeof target, target) & 0xff) != SQLITE_OK) {
+        return refuse(&session, "invalid path", "correct \"database\" in the configuration");
+    }
+    snprintf(journal, sizeof journal, "%s-journal", target);
+    unlink(journal); /* it belongs to the previous file, and would corrupt the new one */
+    check(&session, sqlite3_open(":memory:", &session.db));
+    migrate(&session, 0);
+    bytes = session.is_good ? sqlite3_serialize(session.db, "main", &size, 0) : NULL;
+    error = bytes != NULL ? yk_atomic_write(target, bytes, (size_t)size, YK_ATOMIC_CREATE, &step)
+                          : ENOMEM;
+    sqlite3_free(bytes);
+    sqlite3_close(session.db);
+    if (error != 0) {
+        return refuse(&session, strerror(error),
+                      "check that its directory exists, is writable and has free space (retrying)");
+    }
+    yk_backups_preserve(store->path, store->warning);
+    return true;
+}
+
+static void upgrade(struct session *session)
+{
+    int64_t version = ask(session, "PRAGMA user_version", NULL);
+    char copy[PATH_MAX + 32];
+    sqlite3_int64 size = 0;
+    unsigned char *bytes;
+
+    if (version < 0 || ask(session, "PRAGMA application_id", NULL) != APPLICATION_ID) {
+        report_damage(session, "not a yoke database (left unmodified)");
+    }
+    if (!session->is_good || version == VERSION) {
+        return;
+    }
+    bytes = sqlite3_serialize(session->db, "main", &size, 0);
+    snprintf(copy, sizeof copy, "%s.version-%d", session->store->path, (int)version);
+    session->is_good = write_copy(copy, bytes, size, YK_ATOMIC_REPLACE, session->why);
+    migrate(session, version);
 }
 
 static json_t *load(struct session *session)
@@ -196,7 +288,10 @@ static json_t *load(struct session *session)
         ask(session, "SELECT value FROM stamp", NULL);
     result = json_pack("{s:o, s:I}", "records", records, "last",
                        (json_int_t)ask(session, "SELECT max(request) FROM log", NULL));
-    statement = prepare(session, "SELECT kind, key, value FROM records ORDER BY kind, key", NULL);
+    session->store->saved_at_ms = session->store->now.monotonic_ms;
+    statement = prepare(
+        session, "SELECT kind, key, value FROM records WHERE kind != 'store' ORDER BY kind, key",
+        NULL);
     while (next_row(session, statement)) {
         json_object_set_new(yk_object_in(records, (const char *)sqlite3_column_text(statement, 0)),
                             (const char *)sqlite3_column_text(statement, 1),
@@ -221,21 +316,25 @@ static void check_stamp(struct session *session)
     }
 }
 
-/* A few at a time: so no save takes long, and a clock that is wrong for a moment does not empty the
- * log. */
-static void prune(struct session *session)
+/* A few at a time, so that no save takes long. A row that follows a current one is not old,
+ * whatever its time says: the clock was behind. */
+static void prune(struct session *session, const struct yk_log_clock *clock)
 {
     const struct yk_store *store = session->store;
-    json_t *limits = json_pack("[I, I]", store->log_rows,
-                               yk_wall_now() / (json_int_t)YK_SECOND - store->log_days * 86400);
+    json_t *limits =
+        json_pack("[I, I, I]", store->log_rows,
+                  (json_int_t)yk_log_clock_cutoff(clock, &store->now, store->log_days) / 1000,
+                  (json_int_t)store->now.wall_ms / 1000 + 1);
 
     ask(session,
         "DELETE FROM log WHERE place IN (SELECT place FROM log ORDER BY place LIMIT 1000) AND "
         "place <= (SELECT max(place) FROM log) - (?1 ->> 0)",
         limits);
     ask(session,
-        "DELETE FROM log WHERE place IN (SELECT place FROM log ORDER BY place LIMIT 100) AND time "
-        "< (?1 ->> 1)",
+        "WITH oldest AS (SELECT place, time FROM log WHERE time <= (?1 ->> 2) ORDER BY place LIMIT "
+        "100) "
+        "DELETE FROM log WHERE place IN (SELECT place FROM oldest WHERE place < "
+        "(SELECT coalesce(min(place), 9e18) FROM oldest WHERE time >= (?1 ->> 1)))",
         limits);
     json_decref(limits);
 }
@@ -243,9 +342,11 @@ static void prune(struct session *session)
 static void save(struct session *session, const json_t *records, const json_t *rows)
 {
     struct yk_store *store = session->store;
+    struct yk_log_clock clock;
 
     run(session, "BEGIN IMMEDIATE");
     check_stamp(session);
+    clock = advance_clock(session);
     ask(session,
         "DELETE FROM records WHERE (kind, key) IN (SELECT t.key, r.key FROM json_each(?1) t, "
         "json_each(t.value) r)",
@@ -254,9 +355,11 @@ static void save(struct session *session, const json_t *records, const json_t *r
         "INSERT INTO records SELECT t.key, r.key, r.value FROM json_each(?1) t, json_each(t.value) "
         "r WHERE r.type = 'object'",
         records);
+    /* If our clock is behind the nodes', theirs decides when the row expires. */
     ask(session,
-        "INSERT INTO log (request, time, account, value) SELECT value ->> 'request', value ->> "
-        "'time', value ->> 'account', value "
+        "INSERT INTO log (request, time, account, value) SELECT value ->> 'request', "
+        "(value ->> 'time') - min(coalesce(value ->> 'clock_ahead_ms', 0), 0) / 1000.0, "
+        "value ->> 'account', value "
         "FROM json_each(?1) WHERE true ON CONFLICT (request) DO UPDATE SET value = excluded.value",
         rows);
     ask(session,
@@ -264,12 +367,14 @@ static void save(struct session *session, const json_t *records, const json_t *r
         "INSERT OR IGNORE INTO log_screens SELECT r.request, l.value ->> 'screen' FROM r, "
         "json_each(r.value, '$.lines') l",
         rows);
-    prune(session);
+    prune(session, &clock);
     if (run(session, "UPDATE stamp SET value = random()")) {
         store->tried_stamp = ask(session, "SELECT value FROM stamp", NULL);
     }
     if (run(session, "COMMIT")) {
         store->stamp = store->tried_stamp;
+        store->saved_at_ms = store->now.monotonic_ms;
+        store->clock_jump_ms = clock.jump;
     }
 }
 
@@ -285,8 +390,9 @@ static const char query_sql[] =
     "WHERE request BETWEEN coalesce(?1 ->> 'request', 0) AND coalesce(?1 ->> 'request', (?1 ->> "
     "'before') - 1, 9e18) ORDER BY request DESC";
 
-static json_t *search(struct session *session, const json_t *query)
+static json_t *search(struct session *session, json_t *query)
 {
+    json_t *filter = json_object_get(query, "filter"), *conditions = json_copy(query);
     size_t limit = (size_t)json_number_value(json_object_get(query, "limit")), bytes = 0;
     yk_time until = yk_now() + QUERY_TIME;
     json_t *rows = json_array();
@@ -295,14 +401,21 @@ static json_t *search(struct session *session, const json_t *query)
     bool has_more;
 
     check_stamp(session);
-    statement = prepare(session, query_sql, query);
+    json_object_del(conditions, "filter"); /* it can be large, and SQLite has no use for it */
+    statement = prepare(session, query_sql, conditions);
+    json_decref(conditions);
     while ((has_more = next_row(session, statement)) && json_array_size(rows) < limit &&
            bytes < QUERY_BYTES && (last == 0 || yk_now() < until)) {
+        json_t *row = sqlite3_column_type(statement, 1) != SQLITE_NULL
+                          ? object_in(session, statement, 1)
+                          : NULL;
+
         last = sqlite3_column_int64(statement, 0);
-        if (sqlite3_column_type(statement, 1) != SQLITE_NULL) {
-            json_array_append_new(rows, object_in(session, statement, 1));
+        if (row != NULL && (filter == NULL || yk_log_filter_matches(filter, row))) {
+            json_array_append(rows, row);
             bytes += (size_t)sqlite3_column_bytes(statement, 1);
         }
+        json_decref(row);
     }
     sqlite3_finalize(statement);
     return json_pack("{s:o, s:o*}", "rows", rows, "before", has_more ? json_integer(last) : NULL);
@@ -320,26 +433,30 @@ static json_t *close_session(struct session *session, json_t *result)
 
 json_t *yk_store_do(struct yk_store *store, json_t *job, struct yk_refusal *why)
 {
-    const json_t *records = json_object_get(job, "records"), *rows = json_object_get(job, "log"),
-                 *query = json_object_get(job, "query");
+    const json_t *records = json_object_get(job, "records"), *rows = json_object_get(job, "log");
+    json_t *query = json_object_get(job, "query");
     struct yk_refusal later;
     struct session session;
 
     if (json_object_get(job, "load") != NULL) {
-        session = open_session(store, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, why);
+        if (store->damage.text[0] == 0 && stat(store->path, &(struct stat){0}) != 0 &&
+            errno == ENOENT && !create(store, why)) {
+            return NULL;
+        }
+        session = open_session(store, why);
         return close_session(&session, load(&session));
     }
     why->text[0] = 0;
     if (query == NULL || json_object_size(records) + json_object_size(rows) > 0) {
-        session = open_session(store, SQLITE_OPEN_READWRITE, why);
+        session = open_session(store, why);
         save(&session, records, rows);
         close_session(&session, NULL);
     }
     if (query == NULL) {
         return NULL;
     }
-    session = open_session(store, SQLITE_OPEN_READWRITE,
-                           why->text[0] == 0 ? why : &later); /* a full disk can still be read */
+    session =
+        open_session(store, why->text[0] == 0 ? why : &later); /* a full disk can still be read */
     return close_session(&session, search(&session, query));
 }
 
@@ -356,7 +473,7 @@ bool yk_store_back_up(const char *path, const char *copy, struct yk_refusal *why
     if (yk_file_directory(path, folder, sizeof folder) && stat(folder, &facts) == 0) {
         setfsuid(facts.st_uid);
     }
-    session = open_session(&store, SQLITE_OPEN_READWRITE, why);
+    session = open_session(&store, why);
     run(&session, "BEGIN");
     check_whole(&session);
     if (session.is_good) {

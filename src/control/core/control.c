@@ -51,6 +51,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->unsaved = json_object();
     control->outcomes = json_object();
     control->rows = json_object();
+    control->leaders = json_object();
     control->changed = json_object();
     control->new_rows = json_array();
     control->audiences = json_object();
@@ -89,6 +90,7 @@ void yk_control_free(struct yk_control *control)
         json_decref(values[i]);
     }
     json_decref(control->outcomes);
+    json_decref(control->leaders);
     free(control->order);
     free(control->memory);
     free(control);
@@ -103,6 +105,7 @@ static void on_datagram(struct yk_control *control, struct yk_slice bytes, struc
     yk_observer_receive(&control->observer, bytes, from, control->now, received);
     yk_control_emit(control, YK_CONTROL_RECEIVED, NULL)->received = received;
     yk_control_observed(control);
+    yk_clock_receive(control, received);
     if (received->verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
         yk_answers_receive(control, &received->frame, from);
     }
@@ -110,10 +113,14 @@ static void on_datagram(struct yk_control *control, struct yk_slice bytes, struc
 
 static void on_tick(struct yk_control *control)
 {
+    struct yk_peers *peers = &control->observer.site.peers;
+
+    yk_peers_resume(peers, yk_peers_deadline(peers), control->now);
     yk_observer_tick(&control->observer, control->now);
     yk_control_observed(control);
     if (control->due <= control->now) {
         control->due = YK_TIME_NEVER; /* whatever is not due yet asks again */
+        yk_clock_review(control);
         yk_routes_advance(control);
         yk_records_expire(control);
     }
@@ -127,6 +134,9 @@ static void on_wall(struct yk_control *control, int64_t wall_ns)
     step_ms += yk_control_wall_ms(control);
     yk_records_shift(control, control->records, step_ms);
     yk_records_shift(control, control->served != NULL ? control->served->changes : NULL, step_ms);
+    yk_clock_reset(control);
+    yk_records_expire(control);
+    yk_save_soon(control); /* so that the store notices a jump */
     if (control->seq > yk_wall_at(&control->observer.site.receiver.wall, control->now)) {
         choose_origin(control);
     }

@@ -71,10 +71,12 @@ void yk_devices_index(struct yk_control *control)
     json_t *room;
 
     control->is_ordered = false;
+    json_object_clear(control->leaders);
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
         at->settings = yk_record(control, "settings", yk_device_id(at));
         at->room = NULL;
+        json_object_set(control->leaders, yk_text_of(at->settings, "follows"), json_true());
     }
     json_object_foreach (yk_records(control, "rooms"), name, room) {
         index_members(control, name, json_object_get(room, "screens"), YK_ROLE_CONSUMER);
@@ -252,6 +254,12 @@ void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
     const struct yk_peer *changed = yk_peers_find(peers, id), *peer = NULL;
 
     yk_record_show(control, "devices", id->text);
+    /* A screen affects only the verdicts of offline nodes, so usually there is nothing to scan. */
+    if (changed != NULL && changed->role != YK_ROLE_PRODUCER &&
+        peers->live_count == peers->table.count) {
+        review_verdict(control, changed);
+        return;
+    }
     while (changed != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
         if (peer == changed ||
             (changed->role == YK_ROLE_PRODUCER && yk_id_equal(&peer->pairing.producer, id)) ||

@@ -1,12 +1,13 @@
-/* The calls that change nothing, and the answer of an edit. */
+/* The calls that read the state and the log. */
 #include <stdlib.h>
 
-#include "base/nearest.h"
-#include "control/core/edit_summary.h"
+#include "base/timestamp.h"
 #include "control/core/events.h"
 #include "control/core/handlers.h"
+#include "control/core/log_search.h"
 #include "control/core/names.h"
 #include "control/core/sessions.h"
+#include "control/core/site_settings.h"
 #include "control/core/switch.h"
 #include "control/core/views.h"
 
@@ -30,11 +31,12 @@ static json_t *list_of(const struct yk_rights *rights, const char *table, const 
 static void answer_state(struct yk_call *call)
 {
     const struct yk_rights *rights = &call->rights;
-    json_t *site = json_copy(call->control->site), *me = yk_session_view(call);
+    json_t *site = yk_site_settings(call->control), *me = yk_session_view(call);
 
     json_object_set(me, "may_undo",
                     json_boolean(yk_switch_next_undo(call->control, call->panel) != NULL));
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
+    yk_clock_annotate(call->control, site);
     yk_call_answer(
         call, "state",
         json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site, "rooms",
@@ -81,91 +83,6 @@ void yk_get_accounts(struct yk_call *call)
                    json_pack("{s:o}", "accounts", list_of(&call->rights, "accounts", "account")));
 }
 
-/* ---- one record */
-
-bool yk_check_record(struct yk_call *call)
-{
-    json_t *near, *record;
-    const char *key;
-
-    if (yk_view_type(&call->rights, call->table, call->name) != NULL) {
-        return true;
-    }
-    if (!call->control->is_loaded) {
-        return yk_call_refuse_database(call);
-    }
-    near = json_array();
-    json_object_foreach (yk_records(call->control, call->table), key, record) {
-        if (yk_view_type(&call->rights, call->table, key) != NULL &&
-            yk_nearest(call->name, &key, 1) != NULL) {
-            json_array_append_new(near, json_string(key));
-        }
-    }
-    key = json_string_value(json_array_get(near, 0));
-    return yk_call_refuse_with(
-        call, YK_ERROR_UNKNOWN,
-        json_pack("{s:o, s:o}", "text",
-                  key != NULL ? json_sprintf("%s: unknown %s; did you mean %s?", call->name,
-                                             yk_record_noun(call->table), key)
-                              : json_sprintf("%s: unknown %s; check the name", call->name,
-                                             yk_record_noun(call->table)),
-                  "near", near));
-}
-
-static void answer_record(struct yk_call *call, json_t *result)
-{
-    const char *type = yk_view_type(&call->rights, call->table, call->name);
-
-    (void)result;
-    yk_call_answer(call, type != NULL ? type : "gone",
-                   type != NULL ? yk_view(&call->rights, call->table, call->name)
-                                : yk_view_gone(call->table, call->name));
-}
-
-void yk_get_record(struct yk_call *call)
-{
-    if (yk_check_record(call)) {
-        answer_record(call, NULL);
-    }
-}
-
-/* `record` is the edited record, or NULL for a device, whose settings are in another table. */
-static const char *edit_action(const struct yk_call *call, const json_t *record)
-{
-    const char *key;
-    json_t *changed;
-
-    if (json_is_null(record)) {
-        return "deleted";
-    }
-    /* A renamed record is new under its key, but the call also deletes the old key. */
-    json_object_foreach (json_object_get(call->changes, call->table), key, changed) {
-        if (json_is_null(changed)) {
-            return "updated";
-        }
-    }
-    return record != NULL && yk_record(call->control, call->table, call->name) == NULL ? "created"
-                                                                                       : "updated";
-}
-
-void yk_keep_edit(struct yk_call *call)
-{
-    const json_t *record = json_object_get(json_object_get(call->changes, call->table), call->name);
-    char members[YK_REFUSAL_MAX] = "";
-    const char *member;
-    json_t *value;
-
-    json_object_foreach (call->body, member, value) {
-        yk_append(members, sizeof members, ", ", "%s", member);
-    }
-    call->row = yk_row_new(call->control, call->who, "edit");
-    json_object_set_new(call->row, "text",
-                        json_sprintf("%.*s %s: %s", (int)strlen(call->table) - 1, call->table,
-                                     call->name, json_is_null(record) ? "removed" : members));
-    json_object_set_new(call->row, "action", json_string(edit_action(call, record)));
-    call->then = answer_record;
-}
-
 /* ---- the log */
 
 static void answer_log(struct yk_call *call, json_t *result)
@@ -200,6 +117,56 @@ static bool read_number(struct yk_call *call, const char *member, double least, 
                           text, least, most);
 }
 
+static bool read_since(struct yk_call *call)
+{
+    const char *text = yk_text_of(call->body, "since");
+    int64_t unix_ms;
+
+    if (text == NULL || strpbrk(text, ":T") == NULL) {
+        return read_number(call, "since", 0, NUMBER_MAX);
+    }
+    if (!yk_timestamp_parse(text, &unix_ms)) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "since: invalid value \"%s\"; expected Unix seconds, or an RFC 3339 "
+                              "time with Z or an offset, such as 2026-12-24T18:00:00Z",
+                              text);
+    }
+    json_object_set_new(call->query, "since", json_real((double)unix_ms / 1000));
+    return true;
+}
+
+static size_t count_characters(const char *text)
+{
+    size_t count = 0;
+
+    for (; *text != 0; text++) {
+        count += ((unsigned char)*text & 0xc0) != 0x80;
+    }
+    return count;
+}
+
+static bool read_search(struct yk_call *call)
+{
+    const char *text = yk_text_of(call->body, "q"), *failed = yk_text_of(call->body, "failed");
+    json_t *filter;
+
+    if (failed != NULL && !yk_text_is(failed, "true") && !yk_text_is(failed, "false")) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "failed: invalid value \"%s\"; expected true or false", failed);
+    }
+    text = text != NULL ? text : "";
+    if (text[0] == 0 && !yk_text_is(failed, "true")) {
+        return true;
+    }
+    filter = count_characters(text) <= YK_SEARCH_CHARACTERS_MAX
+                 ? yk_log_filter_new(&call->rights, text, yk_text_is(failed, "true"))
+                 : NULL;
+    return json_object_set_new(call->query, "filter", filter) == 0 ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "the search is too long; use at most %d words and %d characters",
+                          YK_SEARCH_TERMS_MAX, YK_SEARCH_CHARACTERS_MAX);
+}
+
 /* An account with rooms gets the rows of its screens only. */
 static bool choose_screens(struct yk_call *call)
 {
@@ -224,10 +191,12 @@ static bool choose_screens(struct yk_call *call)
 
 void yk_get_log(struct yk_call *call)
 {
+    const char *account = yk_text_of(call->body, "account");
+
     call->query = json_pack("{s:i, s:s*}", "limit", ROWS_DEFAULT, "account",
-                            yk_text_of(call->body, "account"));
-    if (read_number(call, "limit", 1, YK_LIST_MAX) && read_number(call, "since", 0, NUMBER_MAX) &&
-        read_number(call, "before", 0, NUMBER_MAX) && choose_screens(call)) {
+                            account != NULL ? yk_name_account(call->control, account) : NULL);
+    if (read_number(call, "limit", 1, YK_LIST_MAX) && read_since(call) &&
+        read_number(call, "before", 0, NUMBER_MAX) && choose_screens(call) && read_search(call)) {
         call->then = answer_log;
     }
 }

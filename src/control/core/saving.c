@@ -48,6 +48,7 @@ static void begin_save(struct yk_control *control, struct yk_call *call)
         json_object_foreach (call->changes, table, keys) {
             json_object_update(yk_object_in(records, table), keys);
         }
+        yk_clock_annotate(control, call->row);
         json_object_set(rows, "call", call->row);
     }
     begin_job(control,
@@ -149,6 +150,7 @@ static void load(struct yk_control *control, const json_t *result)
     control->last_request = last > control->last_request ? last : control->last_request;
     control->save_at = control->now + YK_SAVE_DELAY;
     yk_records_shift(control, records, 0); /* the clock may be behind after a boot */
+    yk_records_hold(control, records);
     apply(control, records);
 }
 
@@ -276,7 +278,7 @@ void yk_saving_advance(struct yk_control *control)
         }
         /* Finding a thousand names takes long, so a refused edit ends the step as a kept one does. */
         if (*at != NULL && control->job == NULL && control->is_loaded && yk_api_needs_store(call) &&
-            call->rights.rank >= YK_RANK_OPERATOR) {
+            call->rights.rank >= YK_RANK_STAFF) {
             begin_save(control, NULL);
         }
         yk_call_free(call);

@@ -90,7 +90,7 @@ json_t *yk_record_limit(struct yk_control *control, json_t *record, json_int_t f
     return record;
 }
 
-static void save_soon(struct yk_control *control)
+void yk_save_soon(struct yk_control *control)
 {
     if (control->save_at == YK_TIME_NEVER) {
         control->save_at = control->now + YK_SAVE_DELAY;
@@ -100,7 +100,7 @@ static void save_soon(struct yk_control *control)
 void yk_record_save(struct yk_control *control, const char *table, const char *key)
 {
     json_object_set(yk_object_in(control->unsaved, table), key, json_true());
-    save_soon(control);
+    yk_save_soon(control);
 }
 
 void yk_record_show(struct yk_control *control, const char *table, const char *key)
@@ -128,11 +128,29 @@ void yk_records_expire(struct yk_control *control)
 
         json_object_foreach_safe (records, next, key, record) {
             json_int_t left_ms = yk_integer_of(record, "until_ms") - yk_control_wall_ms(control);
+            bool is_held =
+                yk_flag_of(record, "held") && control->clocks.verdict != YK_CLOCK_CONFIRMED;
 
-            if (!yk_flag_of(record, "lasts") &&
+            if (!yk_flag_of(record, "lasts") && !is_held &&
                 (left_ms <= 0 ||
                  yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS))) {
                 yk_record_drop(control, type->table, key);
+            }
+        }
+    }
+}
+
+void yk_records_hold(struct yk_control *control, json_t *records)
+{
+    for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
+        const char *key;
+        json_t *record;
+
+        json_object_foreach (type->expires ? json_object_get(records, type->table) : NULL, key,
+                             record) {
+            if (!yk_flag_of(record, "lasts") &&
+                yk_integer_of(record, "until_ms") <= yk_control_wall_ms(control)) {
+                json_object_set(record, "held", json_true());
             }
         }
     }
@@ -148,7 +166,9 @@ void yk_records_shift(struct yk_control *control, json_t *records, json_int_t st
             continue;
         }
         json_object_foreach (json_object_get(records, type->table), key, record) {
-            json_int_t until_ms = yk_integer_of(record, "until_ms") + step_ms;
+            /* The end of a held record was set by another clock than the one that was stepped. */
+            json_int_t until_ms =
+                yk_integer_of(record, "until_ms") + (yk_flag_of(record, "held") ? 0 : step_ms);
             json_int_t latest_ms = yk_control_wall_ms(control) + yk_integer_of(record, "for_ms");
 
             if (yk_flag_of(record, "lasts")) {
@@ -156,6 +176,9 @@ void yk_records_shift(struct yk_control *control, json_t *records, json_int_t st
             }
             json_object_set_new(record, "until_ms",
                                 json_integer(until_ms < latest_ms ? until_ms : latest_ms));
+            if (until_ms > yk_control_wall_ms(control)) {
+                json_object_del(record, "held");
+            }
             if (step_ms != 0) {
                 yk_record_save(control, type->table, key);
                 yk_record_show(control, type->table, key);
@@ -172,5 +195,5 @@ void yk_control_log(struct yk_control *control, json_t *row)
         yk_control_note(control, "log",
                         "some log entries were lost while the database was unavailable");
     }
-    save_soon(control);
+    yk_save_soon(control);
 }

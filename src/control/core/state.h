@@ -2,11 +2,12 @@
  *
  * A record is a JSON object with a key in a table. Those that people make are on the disk before
  * they count (yk_call_put):
- *   settings  ID: name, number, place, note, follows, belongs, was_in_room
+ *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival
+ *   sites     settings: name
  *   rooms     NAME: screens, sources, place
- *   salvos    NAME: lines, ask
+ *   salvos    NAME: lines, ask, place
  *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest)
- *   sessions  DIGEST: account, panel, lasts, used_ms
+ *   sessions  DIGEST: account, panel, lasts, used_ms, by_link
  *   locks     SCREEN: by, reason
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
  * Those that switches make count at once, and are saved soon after:
@@ -16,10 +17,14 @@
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
  *   tries     ADDRESS: see passwords.c
- * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. */
+ *   names     INDEX: see name_index.c
+ * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. One
+ * that had ended when it was loaded is `held`: it does not count, but is kept until the nodes
+ * confirm the clock, and counts again if the clock is set back. */
 #pragma once
 
 #include "base/refusal.h"
+#include "control/core/clock_check.h"
 #include "control/core/control.h"
 #include "control/core/values.h"
 #include "core/node/rng.h"
@@ -40,6 +45,7 @@ struct yk_control {
     yk_time now;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
+    struct yk_node_clocks clocks;
     json_t *site;
     json_t *notes; /* {WORD: text}: what is wrong now */
 
@@ -48,6 +54,7 @@ struct yk_control {
     uint64_t last_serial;     /* given to a device */
     struct yk_device **order; /* see yk_devices_in_order */
     bool is_ordered;
+    json_t *leaders; /* {SCREEN: true} for those that have followers; see yk_devices_index */
     uint64_t revision;
     yk_time number_at; /* when new devices get their numbers */
 
@@ -95,6 +102,8 @@ json_t *yk_records(const struct yk_control *control, const char *table);
 json_t *yk_record(const struct yk_control *control, const char *table, const char *key);
 /* Gives a new record its end, and returns it. */
 json_t *yk_record_limit(struct yk_control *control, json_t *record, json_int_t for_ms);
+/* Schedules a save, unless one is scheduled. */
+void yk_save_soon(struct yk_control *control);
 /* Notes that a record has to be saved, or shown again. */
 void yk_record_save(struct yk_control *control, const char *table, const char *key);
 void yk_record_show(struct yk_control *control, const char *table, const char *key);
@@ -102,6 +111,8 @@ void yk_record_show(struct yk_control *control, const char *table, const char *k
 void yk_record_drop(struct yk_control *control, const char *table, const char *key);
 /* Removes the records whose time is over. */
 void yk_records_expire(struct yk_control *control);
+/* Marks the loaded `records` whose time is over as held. */
+void yk_records_hold(struct yk_control *control, json_t *records);
 /* Moves the ends in `records` by a step of the wall clock. None lasts longer than it was made
  * for. */
 void yk_records_shift(struct yk_control *control, json_t *records, json_int_t step_ms);

@@ -27,6 +27,7 @@ struct yk_switch *yk_switch_new(struct yk_control *control, json_t *who, const c
 
     request->control = control;
     request->row = yk_row_new(control, who, what);
+    yk_clock_annotate(control, request->row);
     request->request = control->last_request;
     request->account = yk_text_of(request->row, "account");
     request->started = control->now;
@@ -55,6 +56,11 @@ void yk_switch_free(struct yk_switch *request)
 
 /* ---- lines */
 
+static size_t bucket_of(const struct yk_device *screen)
+{
+    return (size_t)(yk_checksum(0, yk_slice_of(yk_device_id(screen))) / 2 % YK_SWITCH_BUCKETS);
+}
+
 struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_device *screen,
                                      struct yk_id source)
 {
@@ -67,6 +73,10 @@ struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_
         line->screen = screen->entry.id;
         line->before = screen->position.source;
     }
+    if (screen != NULL && yk_switch_find(request, screen) == NULL) {
+        line->next_in_bucket = request->buckets[bucket_of(screen)];
+        request->buckets[bucket_of(screen)] = line;
+    }
     *request->lines_end = line;
     request->lines_end = &line->next;
     request->open++;
@@ -76,10 +86,10 @@ struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_
 struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
                                       const struct yk_device *screen)
 {
-    struct yk_switch_line *line = request->lines;
+    struct yk_switch_line *line = request->buckets[bucket_of(screen)];
 
     while (line != NULL && !yk_id_equal(&line->screen, &screen->entry.id)) {
-        line = line->next;
+        line = line->next_in_bucket;
     }
     return line;
 }
@@ -115,7 +125,13 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
                       json_t *text)
 {
     struct yk_switch *request = line->of;
+    char cause[YK_REFUSAL_MAX];
 
+    if ((result == YK_RESULT_UNANSWERED || result == YK_RESULT_WAITING) &&
+        yk_clock_explain(request->control, &line->screen, cause, sizeof cause)) {
+        json_decref(text);
+        text = json_string(cause);
+    }
     request->open -= line->result == YK_RESULT_OPEN;
     line->result = result;
     line->reason = reason;
@@ -162,7 +178,7 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     const struct yk_device *source = yk_device_find(control, line->wanted.source.text);
     const json_t *lock = yk_lock_against(control, screen, line->of->row);
 
-    if (rights->rank < YK_RANK_OPERATOR || !yk_sees_device(rights, screen)) {
+    if (rights->rank < YK_RANK_STAFF || !yk_sees_device(rights, screen)) {
         line->before = line->wanted.source =
             yk_id_from(NULL); /* nor may the account learn what it showed */
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
@@ -299,6 +315,26 @@ static size_t count_switches(const struct yk_control *control, bool are_open)
 bool yk_switches_are_many(const struct yk_control *control)
 {
     return count_switches(control, true) >= SWITCHES_MAX;
+}
+
+yk_time yk_switches_next_end(const struct yk_control *control)
+{
+    yk_time first = YK_TIME_NEVER;
+
+    for (const struct yk_switch *request = control->switches; request != NULL;
+         request = request->next) {
+        yk_time sent_at = 0;
+
+        for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+            yk_time at = line->sent_at != 0 ? line->sent_at : control->now + YK_SECOND; /* queued */
+
+            sent_at = line->result == YK_RESULT_OPEN && at > sent_at ? at : sent_at;
+        }
+        if (request->open > 0 && sent_at + request->timeout < first) {
+            first = sent_at + request->timeout;
+        }
+    }
+    return first;
 }
 
 static void count_outcomes(const struct yk_switch *request, const json_t *results)

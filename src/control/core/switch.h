@@ -4,6 +4,8 @@
 
 #include "control/core/call.h"
 
+#define YK_SWITCH_BUCKETS 256
+
 enum yk_result {
     YK_RESULT_OPEN, /* nothing was heard yet */
     YK_RESULT_SAVED,
@@ -20,6 +22,7 @@ enum yk_result {
 
 struct yk_switch_line {
     struct yk_switch_line *next;
+    struct yk_switch_line *next_in_bucket;
     struct yk_switch *of;
     struct yk_id screen;
     struct yk_id before;
@@ -51,8 +54,9 @@ struct yk_switch {
     yk_time started, timeout;
     yk_time report_at; /* when its changes go to log and streams; YK_TIME_NEVER: there are none */
     struct yk_switch_line *lines, **lines_end;
-    size_t open; /* lines without a result */
-    size_t held; /* lines that their screens point to */
+    struct yk_switch_line *buckets[YK_SWITCH_BUCKETS]; /* its lines, hashed by screen */
+    size_t open;                                       /* lines without a result */
+    size_t held;                                       /* lines that their screens point to */
 };
 
 /* Makes a switch without lines; `who` is as in a call. It is the caller's until yk_switch_keep. */
@@ -64,6 +68,8 @@ void yk_switch_keep(struct yk_switch *request);
 void yk_switches_report(struct yk_control *control);
 /* True when too many switches are not answered to begin another. */
 bool yk_switches_are_many(const struct yk_control *control);
+/* When the first unanswered switch times out at the latest. */
+yk_time yk_switches_next_end(const struct yk_control *control);
 
 /* Appends a line. `screen` is NULL for one that is not known. */
 struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_device *screen,

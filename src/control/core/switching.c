@@ -28,6 +28,18 @@ static bool check_network(struct yk_call *call)
     return problem == NULL || yk_call_refuse(call, YK_ERROR_NETWORK, "%s", problem);
 }
 
+static void refuse_until(struct yk_call *call, yk_time end)
+{
+    yk_time now = call->control->now;
+    int seconds = end > now ? (int)((end - now + YK_SECOND - 1) / YK_SECOND) : 1;
+
+    yk_call_refuse_with(
+        call, YK_ERROR_WAIT,
+        json_pack("{s:o, s:i}", "text",
+                  json_sprintf("too many switches in progress; try again in %d s", seconds),
+                  "retry_after", seconds));
+}
+
 /* Returns the call's switch, without lines; NULL: it was refused. */
 static struct yk_switch *begin(struct yk_call *call, const char *what)
 {
@@ -40,7 +52,7 @@ static struct yk_switch *begin(struct yk_call *call, const char *what)
         return NULL;
     }
     if (yk_switches_are_many(call->control)) {
-        yk_call_refuse(call, YK_ERROR_WAIT, "too many switches in progress; try again in a second");
+        refuse_until(call, yk_switches_next_end(call->control));
         return NULL;
     }
     request = yk_switch_new(call->control, call->who, what);
@@ -71,7 +83,7 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
     size_t i;
 
     json_array_foreach (lines, i, line) {
-        if (!yk_call_check(call, line, "screen:s source:sn previous:b")) {
+        if (!yk_call_check_item(call, "lines", i, line, "screen:s source:sn previous:b")) {
             return false;
         }
         if (json_object_get(line, "screen") == NULL ||
@@ -143,8 +155,8 @@ static bool add_line(struct making *making, const json_t *given)
     if (problem != NULL) {
         const struct yk_device *screen = yk_device_find(rights->control, word);
 
-        add_unknown(making->request, screen, word, source_word,
-                    json_incref(json_object_get(problem, "text")));
+        add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL, word,
+                    source_word, json_incref(json_object_get(problem, "text")));
     }
     for (size_t i = 0; good && i < json_array_size(ids); i++) {
         good = add_screen(

@@ -75,7 +75,9 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     struct yk_node_verdict verdict;
 
     if (peer == NULL) {
-        strcpy(why, "offline");
+        if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
+            strcpy(why, "offline");
+        }
         return yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
     }
     if (peer->presence == YK_PRESENCE_LIVE && device->role == YK_ROLE_CONSUMER &&

@@ -1,0 +1,241 @@
+#include "control/backup.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <sqlite3.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/statvfs.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "core/wire/types.h"
+
+#define NAME_MAX_BYTES (PATH_MAX + 32)
+#define ROTATION_INTERVAL (24 * YK_HOUR)
+#define BUSY_MS 2000
+#define STEP_PAGES 256 /* saves can run between two steps */
+
+static const char *name_of(char out[NAME_MAX_BYTES], const char *database, const char *kind,
+                           unsigned number)
+{
+    snprintf(out, NAME_MAX_BYTES, "%s.%s-%u", database, kind, number);
+    return out;
+}
+
+/* Returns the number that a query gives; -1 if the file is missing or unreadable. */
+static int64_t query(const char *path, const char *sql)
+{
+    sqlite3_stmt *statement = NULL;
+    sqlite3 *db = NULL;
+    int64_t number = -1;
+
+    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
+        sqlite3_busy_timeout(db, BUSY_MS) == SQLITE_OK &&
+        sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
+        sqlite3_step(statement) == SQLITE_ROW) {
+        number = sqlite3_column_int64(statement, 0);
+    }
+    sqlite3_finalize(statement);
+    sqlite3_close(db);
+    return number;
+}
+
+static bool is_intact(const char *path)
+{
+    return query(path, "SELECT quick_check = 'ok' AND NOT EXISTS (SELECT 1 FROM records WHERE NOT "
+                       "json_valid(value)) FROM pragma_quick_check, stamp") == 1;
+}
+
+/* Every edit, lock and switch adds an entry with a higher number. */
+static int64_t last_entry(const char *path)
+{
+    return query(path, "SELECT max(request) FROM log");
+}
+
+/* ---- making a backup */
+
+/* A save restarts the copy, so after two passes the rest is copied in one step. */
+static int copy_pages(sqlite3 *to, sqlite3 *from)
+{
+    sqlite3_backup *backup = sqlite3_backup_init(to, "main", from, "main");
+    int code = backup != NULL ? SQLITE_OK : sqlite3_errcode(to);
+
+    for (int64_t copied = 0; code == SQLITE_OK; copied += STEP_PAGES) {
+        bool is_starved = copied > 2 * (int64_t)sqlite3_backup_pagecount(backup);
+
+        code = sqlite3_backup_step(backup, is_starved ? -1 : STEP_PAGES);
+    }
+    sqlite3_backup_finish(backup);
+    return code == SQLITE_DONE ? SQLITE_OK : code;
+}
+
+/* Returns the problem, or NULL. */
+static const char *copy_database(const char *database, const char *copy)
+{
+    sqlite3 *from = NULL;
+    sqlite3 *to = NULL;
+    int code = sqlite3_open_v2(database, &from, SQLITE_OPEN_READONLY, NULL);
+
+    if (code == SQLITE_OK) {
+        sqlite3_busy_timeout(from, BUSY_MS);
+        code = sqlite3_open_v2(copy, &to, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL);
+    }
+    if (code == SQLITE_OK) { /* synced later, when the database is no longer locked */
+        code = sqlite3_exec(to, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF", NULL, NULL,
+                            NULL);
+    }
+    if (code == SQLITE_OK) {
+        code = copy_pages(to, from);
+    }
+    sqlite3_close(to);
+    sqlite3_close(from);
+    if (code != SQLITE_OK) {
+        return sqlite3_errstr(code);
+    }
+    return is_intact(copy) ? NULL : "the database is damaged";
+}
+
+/* Takes over the descriptor, which may be -1. Returns the problem, or NULL. */
+static const char *sync_and_close(int fd)
+{
+    const char *problem = fd < 0 || fsync(fd) != 0 ? strerror(errno) : NULL;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return problem;
+}
+
+/* A backup must not take the space that the database needs to grow. */
+static bool has_space(const char *database)
+{
+    struct statvfs disk;
+    struct stat file;
+
+    return stat(database, &file) != 0 || statvfs(database, &disk) != 0 || disk.f_blocks == 0 ||
+           (uint64_t)disk.f_bavail * disk.f_frsize >= 2 * (uint64_t)file.st_size;
+}
+
+/* Frees the first name. Only the backups below the first gap move, so that an interrupted rotation
+ * costs no further backup. */
+static const char *rotate(const char *database)
+{
+    char from[NAME_MAX_BYTES];
+    char to[NAME_MAX_BYTES];
+    unsigned gap = 1;
+
+    while (gap < YK_BACKUPS && yk_file_is_there(name_of(to, database, "backup", gap))) {
+        gap++;
+    }
+    for (; gap > 1; gap--) {
+        if (rename(name_of(from, database, "backup", gap - 1),
+                   name_of(to, database, "backup", gap)) != 0) {
+            return strerror(errno);
+        }
+    }
+    return NULL;
+}
+
+static const char *install(struct yk_backups *backups, const char *copy, const char *newest,
+                           uint64_t now)
+{
+    const char *problem = sync_and_close(open(copy, O_RDONLY | O_CLOEXEC));
+
+    if (problem == NULL && (!backups->has_rotated || now >= backups->rotate_at)) {
+        problem = rotate(backups->database);
+        backups->has_rotated = problem == NULL;
+        backups->rotate_at = now + ROTATION_INTERVAL;
+    }
+    if (problem != NULL) {
+        return problem;
+    }
+    return rename(copy, newest) != 0
+               ? strerror(errno)
+               : sync_and_close(yk_file_open_directory(newest, O_RDONLY | O_CLOEXEC));
+}
+
+bool yk_backups_update(struct yk_backups *backups, uint64_t now, struct yk_refusal *why)
+{
+    const char *database = backups->database;
+    char newest[NAME_MAX_BYTES];
+    char copy[NAME_MAX_BYTES];
+    int64_t saved = last_entry(name_of(newest, database, "backup", 1));
+
+    if (saved >= 0 && saved == last_entry(database)) {
+        return true;
+    }
+    snprintf(copy, sizeof copy, "%s.backup-partial", database);
+    unlink(copy); /* left by a crash */
+
+    const char *problem =
+        has_space(database) ? copy_database(database, copy) : "not enough free disk space";
+
+    if (problem == NULL) {
+        problem = install(backups, copy, newest, now);
+    }
+    if (problem == NULL) {
+        return true;
+    }
+    unlink(copy);
+    return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "cannot write the automatic backup %s: %s; check the disk and its "
+                     "permissions (retrying hourly)",
+                     newest, problem);
+}
+
+/* ---- recovery */
+
+static bool find_intact(char out[NAME_MAX_BYTES], const char *database)
+{
+    for (unsigned number = 1; number <= YK_BACKUPS; number++) {
+        if (is_intact(name_of(out, database, "backup", number))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX])
+{
+    char backup[NAME_MAX_BYTES];
+    char written[32] = "an unknown date";
+    struct stat file;
+    struct tm utc;
+
+    advice[0] = 0;
+    if (!find_intact(backup, database)) {
+        yk_append(advice, YK_REFUSAL_MAX, "", "%s",
+                  "no intact automatic backup was found; stop yoke-control, restore a backup or "
+                  "move the file away, then start it again");
+        return;
+    }
+    if (stat(backup, &file) == 0 && gmtime_r(&file.st_mtime, &utc) != NULL) {
+        strftime(written, sizeof written, "%F %R UTC", &utc);
+    }
+    yk_append(advice, YK_REFUSAL_MAX, "",
+              "stop yoke-control, restore the backup %s (from %s), then start it again", backup,
+              written);
+}
+
+void yk_backups_preserve(const char *database, char warning[YK_REFUSAL_MAX])
+{
+    char backup[NAME_MAX_BYTES];
+    char kept[NAME_MAX_BYTES];
+    unsigned number = 1;
+
+    warning[0] = 0;
+    if (!find_intact(backup, database)) {
+        return;
+    }
+    while (yk_file_is_there(name_of(kept, database, "previous", number))) {
+        number++;
+    }
+    yk_append(warning, YK_REFUSAL_MAX, "",
+              "database %s was missing, so a new one was created; to recover the previous data, "
+              "stop yoke-control and restore the backup %s; otherwise restart it to clear this "
+              "warning",
+              database, rename(backup, kept) == 0 ? kept : backup);
+}

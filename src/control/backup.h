@@ -1,0 +1,28 @@
+/* backup.h - automatic backups beside the database (docs/operate/backup-and-recovery.md).
+ * DATABASE.backup-1 is the newest. The functions block, and may run while the store works. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/refusal.h"
+
+#define YK_BACKUPS 5
+
+/* Zeroed, except `database`. */
+struct yk_backups {
+    const char *database;
+    bool has_rotated;   /* since the server started */
+    uint64_t rotate_at; /* until then, new backups replace the newest one */
+};
+
+/* Makes a backup unless the newest one already has the last log entry. A copy replaces nothing
+ * until it has been verified. `now` is monotonic. */
+bool yk_backups_update(struct yk_backups *backups, uint64_t now, struct yk_refusal *why);
+
+/* Writes how to recover from a damaged database, naming the newest intact backup. */
+void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX]);
+
+/* For a database that is about to be created: moves the newest intact backup out of the rotation,
+ * and writes a warning that names it; "" if there is no backup. */
+void yk_backups_preserve(const char *database, char warning[YK_REFUSAL_MAX]);

@@ -1,0 +1,112 @@
+/* Which log rows a search finds. tests/control has the search through the database. */
+#include "control/core/log_search.h"
+#include "unit/control_trace.h"
+
+#define FINDS(account, text, wanted) ck_assert_str_eq(found(account, text, false), wanted)
+
+/* The positions of the matching rows in the log, from 1, oldest first. */
+static const char *found(const char *account, const char *text, bool only_failed)
+{
+    struct yk_rights rights = yk_rights_of(bar.control, account);
+    json_t *filter = yk_log_filter_new(&rights, text, only_failed);
+    const json_t *log = json_object_get(bar.disk, "log");
+
+    trace[0] = 0;
+    for (size_t i = 1; i <= json_array_size(log); i++) {
+        if (yk_log_filter_matches(filter, json_array_get(log, json_array_size(log) - i))) {
+            yk_append(trace, sizeof trace, " ", "%zu", i);
+        }
+    }
+    json_decref(filter);
+    return trace;
+}
+
+/* Rows 1 to 3 are the edits of trace_open. */
+static void fill_log(void)
+{
+    trace_open();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(SWITCH("marc", "tv-10", "news"), "tv-10>news saved");
+    CALL("marc PUT /locks {'screens':['patio'],'reason':'Café \\u201cStraße\\u201d 100%'}", "ok");
+    CALL("root PUT /salvos/Secret {'lines':[{'screen':'tv-2','source':null},"
+         "{'screen':'patio','source':'pc'}]}",
+         "ok");
+    CALL("root POST /salvos/Secret/run {'partial':true}", "tv-2> saved, patio>pc locked");
+    CALL("root PUT /sources/sat {'name':'Sky'}", "ok");
+    bar_pass(YK_SECOND);
+}
+
+START_TEST(all_terms_must_match_and_a_number_belongs_to_its_word)
+{
+    fill_log();
+    FINDS("root", "TV 1", "4");
+    FINDS("root", "  tv   10 ", "5");
+    FINDS("root", "tv-1", "4");
+    FINDS("root", "marc news", "5");
+    FINDS("root", "anna news", "");
+    FINDS("root", "bar marc", "5");
+}
+END_TEST
+
+START_TEST(current_names_and_displayed_words_are_found)
+{
+    fill_log();
+    FINDS("root", "sky", "4 9");
+    FINDS("root", "satellite", "");
+    FINDS("root", "ran preset", "8");
+    FINDS("root", "created preset", "7");
+    FINDS("root", "updated source sky", "9");
+}
+END_TEST
+
+START_TEST(terms_are_folded_text_and_not_patterns_or_json)
+{
+    fill_log();
+    FINDS("root", "CAFE\xcc\x81 \"strasse\"", "6");
+    FINDS("root", "%", "6");
+    FINDS("root", "*", "");
+    FINDS("root", "elapsed_ms", "");
+}
+END_TEST
+
+START_TEST(a_search_reveals_nothing_of_other_rooms)
+{
+    fill_log();
+    FINDS("root", "patio secret pc", "8");
+    ck_assert_str_eq(found("root", "", true), "8");
+    FINDS("anna", "", "4 5 8");
+    FINDS("anna", "patio", "");
+    FINDS("anna", "secret", "");
+    FINDS("anna", "pc", "");
+    ck_assert_str_eq(found("anna", "", true), "");
+    CALL("root PUT /rooms/Office {'sources':['pc']}", "ok");
+    CALL(SWITCH("root", "tv-1", "pc"), "tv-1>pc forbidden");
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(found("anna", "", true), "11");
+    FINDS("anna", "pc", "");
+}
+END_TEST
+
+START_TEST(invalid_and_overlong_searches_are_refused)
+{
+    trace_open();
+    CALL("root GET /log {'q':'a b c d e f g h i j k l m n o p'}", "ok");
+    CALL("root GET /log {'q':'a b c d e f g h i j k l m n o p q'}", "400 syntax");
+    ANSWER(bar_call("root GET /log {'q':'é%0199d'}", 0), "ok");
+    ANSWER(bar_call("root GET /log {'q':'%0201d'}", 0), "400 syntax");
+    CALL("root GET /log {'failed':'yes'}", "400 syntax");
+    CALL("root GET /log {'since':'2026-12-24T18:00:00'}", "400 syntax");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {all_terms_must_match_and_a_number_belongs_to_its_word,
+                                  current_names_and_displayed_words_are_found,
+                                  terms_are_folded_text_and_not_patterns_or_json,
+                                  a_search_reveals_nothing_of_other_rooms,
+                                  invalid_and_overlong_searches_are_refused,
+                                  NULL};
+
+    return suite_main("control search", tests);
+}
