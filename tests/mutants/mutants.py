@@ -220,7 +220,9 @@ MUTANTS = [
      "    } else if (renewed || before != YK_READINESS_READY) {", "    } else if (renewed) {"),
     # what is said
     ("silent-for-too-long-is-live", "site/peers.c",
-     "now < peer->last_ann + YK_PEER_TIMEOUT", "now < peer->last_ann + 2 * YK_PEER_TIMEOUT"),
+     "now < timeout_of(peers, peer)", "now < peer->last_ann + 2 * YK_PEER_TIMEOUT"),
+    ("pause-is-ignored", "site/peers.c", "        peers->resumed_at = now;\n", ""),
+    ("pauses-hide-a-loss", "site/peers.c", "timeout >= peers->paused_at && timeout < grace", "timeout < grace"),
     ("bye-is-ignored", "site/peers.c",
      "    set_presence(peers, peer, YK_PRESENCE_GONE);\n    return peer;", "    return peer;"),
     ("who-left-is-not-heard-again", "node/receive.c",
