@@ -7,8 +7,8 @@
 #include "control/core/state.h"
 
 #define REVIEW_INTERVAL YK_SECOND
-/* Frames that were queued while the server was paused make its clock seem to be ahead, until each
- * node has announced itself again. */
+/* Each node announces itself within this time. Until then, frames that were queued during a pause
+ * can dispute a correct clock, and a node on the server's own host can confirm a wrong one. */
 #define SETTLE_TIME YK_LISTEN_TIME
 #define REMEDY "set the time on its host (\"timedatectl\"), or on the nodes if they are wrong"
 
@@ -91,14 +91,17 @@ void yk_clock_review(struct yk_control *control)
     if (clocks->verdict != YK_CLOCK_UNKNOWN) {
         yk_control_note(control, YK_NOTE_CLOCK_JUMP, "");
     }
+    if (clocks->verdict != before) {
+        clocks->settled_at = control->now + SETTLE_TIME;
+    }
+
+    bool is_settled = yk_control_is_due(control, clocks->settled_at);
+
     if (clocks->verdict != YK_CLOCK_DISPUTED) {
         report(control, 0);
         return;
     }
-    if (before != YK_CLOCK_DISPUTED) {
-        clocks->report_at = control->now + SETTLE_TIME;
-    }
-    if (yk_control_is_due(control, clocks->report_at)) {
+    if (is_settled) {
         report(control, clocks->ahead_ms);
     }
     yk_control_is_due(control, clocks->review_at); /* dropped frames set no timer of their own */
@@ -156,9 +159,12 @@ void yk_clock_reset(struct yk_control *control)
 
 struct yk_clock_reading yk_clock_read(const struct yk_control *control)
 {
+    const struct yk_node_clocks *clocks = &control->clocks;
+    bool is_early = clocks->verdict == YK_CLOCK_CONFIRMED && control->now < clocks->settled_at;
+
     return (struct yk_clock_reading){.wall_ms = yk_control_wall_ms(control),
                                      .monotonic_ms = (int64_t)(control->now / YK_MS),
-                                     .verdict = control->clocks.verdict};
+                                     .verdict = is_early ? YK_CLOCK_UNKNOWN : clocks->verdict};
 }
 
 void yk_clock_annotate(const struct yk_control *control, json_t *object)

@@ -22,7 +22,7 @@ struct yk_node_clocks {
     enum yk_clock_verdict verdict;
     int64_t ahead_ms;    /* median of the samples */
     int64_t reported_ms; /* the difference in the note; 0: there is no note */
-    yk_time report_at;   /* while disputed */
+    yk_time settled_at;  /* when the verdict has lasted long enough to act on it */
     yk_time review_at;
 };
 
@@ -35,6 +35,11 @@ struct yk_clock_reading {
 #define YK_NOTE_CLOCK "clock"
 #define YK_NOTE_CLOCK_JUMP "clock-jump" /* shown only while the verdict is unknown */
 
+static inline bool yk_clock_is_confirmed(const struct yk_node_clocks *clocks, yk_time now)
+{
+    return clocks->verdict == YK_CLOCK_CONFIRMED && now >= clocks->settled_at;
+}
+
 /* Takes a sample from a received frame, if it is an authentic announcement. */
 void yk_clock_receive(struct yk_control *control, const struct yk_received_frame *received);
 /* Updates the verdict and the note. To be called on each tick. */
@@ -42,6 +47,7 @@ void yk_clock_review(struct yk_control *control);
 /* Discards all samples, because the wall clock was set. */
 void yk_clock_reset(struct yk_control *control);
 
+/* A confirmation counts only once it has settled. */
 struct yk_clock_reading yk_clock_read(const struct yk_control *control);
 /* Adds `clock_ahead_ms` to an object if the server's clock is known to be wrong. */
 void yk_clock_annotate(const struct yk_control *control, json_t *object);

@@ -128,8 +128,8 @@ void yk_records_expire(struct yk_control *control)
 
         json_object_foreach_safe (records, next, key, record) {
             json_int_t left_ms = yk_integer_of(record, "until_ms") - yk_control_wall_ms(control);
-            bool is_held =
-                yk_flag_of(record, "held") && control->clocks.verdict != YK_CLOCK_CONFIRMED;
+            bool is_held = yk_flag_of(record, "held") &&
+                           !yk_clock_is_confirmed(&control->clocks, control->now);
 
             if (!yk_flag_of(record, "lasts") && !is_held &&
                 (left_ms <= 0 ||

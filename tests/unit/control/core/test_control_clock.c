@@ -1,6 +1,7 @@
 /* A wrong clock on the control server's host is named, and nothing is lost to it. */
 #include "unit/control_trace.h"
 
+#define RIG_EPOCH_S INT64_C(1800000000)
 #define HOUR_S INT64_C(3600)
 #define YEARS_S (HOUR_S * 24 * 365 * 5)
 #define SETTLED (10 * YK_SECOND)
@@ -71,23 +72,42 @@ START_TEST(a_small_difference_is_only_a_warning_and_ends_with_the_last_node)
 }
 END_TEST
 
-START_TEST(one_screen_with_a_wrong_clock_is_named_itself)
+static void announce_with_clock(const char *screen, int64_t ahead_s)
 {
+    uint64_t wall_ns = (uint64_t)(RIG_EPOCH_S + ahead_s) * YK_SECOND + bar.now;
     struct yk_frame frame = {.type = YK_TYPE_ANN,
-                             .origin = yk_id_from("tv-1"),
-                             .seq = UINT64_C(1900000000) * YK_SECOND,
-                             .ts_ms = INT64_C(1900000000000),
+                             .origin = yk_id_from(screen),
+                             .seq = wall_ns,
+                             .ts_ms = (int64_t)(wall_ns / YK_MS),
                              .as.ann = {.role = YK_ROLE_CONSUMER,
                                         .kind = YK_KIND_HDMI,
                                         .state = YK_STATE_IDLE,
-                                        .name = yk_slice_of("TV 1")}};
+                                        .name = yk_slice_of(screen)}};
     uint8_t bytes[YK_FRAME_MAX];
     size_t size = yk_frame_encode(&frame, &(struct yk_auth){0}, bytes);
 
-    trace_open();
-    trace_switch_off("tv-1");
     bar_step(
         (struct yk_control_input){.kind = YK_CONTROL_DATAGRAM, .as.datagram.bytes = {bytes, size}});
+}
+
+START_TEST(a_node_on_the_same_host_does_not_confirm_a_wrong_clock)
+{
+    trace_open();
+    CALL("anna PUT /locks {'screens':['tv-1']}", "ok");
+    bar.clock_ahead_ns = YEARS_S * (int64_t)YK_SECOND;
+    bar_control(true);
+    announce_with_clock("neighbour", YEARS_S);
+    bar_pass(SETTLED);
+    boot_with_clock(0);
+    STATE("root", "locks", "screen", "tv-1");
+}
+END_TEST
+
+START_TEST(one_screen_with_a_wrong_clock_is_named_itself)
+{
+    trace_open();
+    trace_switch_off("tv-1");
+    announce_with_clock("tv-1", YEARS_S);
     assert_mentions(trace_members(trace_get(SWITCH("anna", "tv-1", "sat"), "results"), "text"),
                     "its clock is over an hour ahead");
     bar_pass(YK_LISTEN_TIME);
@@ -132,6 +152,7 @@ int main(void)
         a_clock_that_cuts_off_the_nodes_is_named_in_notes_switches_and_log,
         screens_are_not_blamed_for_a_clock_that_is_behind,
         a_small_difference_is_only_a_warning_and_ends_with_the_last_node,
+        a_node_on_the_same_host_does_not_confirm_a_wrong_clock,
         one_screen_with_a_wrong_clock_is_named_itself,
         locks_and_undo_survive_a_boot_with_the_clock_ahead,
         an_expired_lock_is_deleted_once_the_nodes_confirm_the_clock,
