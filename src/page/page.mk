@@ -1,6 +1,6 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js server.js frame.js problems.js switching.js)
+CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js server.js frame.js clock.js problems.js switching.js)
 CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens
@@ -8,7 +8,7 @@ CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall
 CONTROL_STYLES += control/screens/tab.css control/screens/wall.css
 
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js grid.js salvos.js log.js setup.js rooms.js devices.js accounts.js)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
@@ -18,7 +18,7 @@ MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js vi
 CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/authors.js monitor/tab.js
 CONTROL_STYLES += monitor/monitor.css
 
-CONTROL_SCRIPTS += control/main.js
+CONTROL_SCRIPTS += $(addprefix control/,notes.js sign_out.js main.js)
 CONTROL_PAGE := $(addprefix $(BUILD)/page/control/,index.html page.css page.js icon.svg manifest.json openapi.json)
 
 $(BUILD)/page/control/page.js: $(addprefix src/page/,$(CONTROL_SCRIPTS)) $(QRCODE_JS)

@@ -59,6 +59,16 @@ def test_the_page_outlasts_its_server_and_a_night(lab):
                  "const now = Date.now; Date.now = () => now() + 8 * 3600e3")
         anna.wait_text(".tile[aria-pressed=false] > b", "No source")
 
+        anna.tab("grid")
+        anna.does("Queue changes", "#tab-grid tbody tr:last-child td", answer="1 screen queued")
+        anna.run("server.events.close(); clearTimeout(server.timer); const now = Date.now; Date.now = () => now() + 8 * 3600e3")
+        anna.wait_answer("Queue cleared")
+        equal((anna.texts(".grid-asked"), anna.texts("#tab-grid .primary[aria-disabled]")), ([], ["Take"]), "the queue after a sleep")
+
+        equal(anna.texts(".alert"), [], "bars for somebody who cannot set a clock")
+        venue.put("accounts", "Anna", role="admin")
+        anna.wait_text("#bars", "The server's clock is 16 hours behind, compared with this device.")
+
 
 def sign_in(person, name, password):
     """Gives the problem that the form then shows."""
@@ -88,6 +98,9 @@ def test_people_sign_in_and_are_signed_out(lab):
         equal(venue.control.call("GET", "/log?limit=1")["rows"][0]["panel"], "Till", "the panel in the log")
         anna.press("#person")
         anna.press("Sign out")
+        anna.wait_text("dialog", "until somebody signs it in again with the password or a sign-in link")
+        anna.press("I can sign it in again")
+        anna.press(".form-dialog .danger")
         anna.wait_text("#sign-in", "Sign in to yoke")
         true("Grill" not in anna.run("return document.body.textContent"), "nothing of the site is left")
         anna.open(anna.home + "#token=" + "0" * 32)

@@ -2,6 +2,8 @@
 
 import contextlib
 import csv
+import hashlib
+import ssl
 import subprocess
 
 import case
@@ -20,6 +22,9 @@ const row = [...document.querySelectorAll("tbody tr")].find((e) => e.checkVisibi
 const found = row && ([...row.querySelectorAll("button")].find((e) => has(e, what)) ??
   row.cells[[...row.closest("table").rows[0].cells].findIndex((e) => has(e, what))]);
 return found?.toggleAttribute("data-marked")"""
+
+SOURCE_COLOURS = """return [...document.querySelectorAll("#sources [data-source]:not([data-source=''])")]
+  .map((e) => [e.dataset.source, getComputedStyle(e.firstChild).backgroundColor])"""
 
 
 def at(person, row, what):
@@ -175,6 +180,7 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
         anna.wait_text(".listing", "Bar TV 10 News Done")
         write(anna, "[type=search]", "root tv 1")
         anna.wait("two rows", lambda: len(anna.texts("#tab-log tbody tr")) == 2)
+        true(any("q=root%20tv%201" in url for url in anna.requested()), "the server searches")
         press(anna, ("Satellite", "Revert"))
         anna.wait_answer("Undone Bar TV 1: News")
         wait_shows(venue, "news", "bar-tv-1")
@@ -213,12 +219,41 @@ def name_the_site(admin):
     with dialog(admin, ("Terace", "Edit")):
         write(admin, "Name", "Terrace")
     admin.wait_text(".listing", "Terrace TV 9-12")
+    admin.press("5. Site")
+    write(admin, "[aria-label='Site name']", "The Crown", "Tab")
+    admin.wait_text("#site", "The Crown")
+
+
+def check_staff_tablet(venue, tablet):
+    """It offers only what staff may do, and no press signs it out."""
+    tablet.press("#person")
+    equal(tablet.texts("#pages a"), ["Screens", "Grid", "Log"], "its tabs")
+    equal([text for text in ("Identify", "Change password") if text in tablet.text("#menu")], [], "its menu")
+    press(tablet, "Sign out", ".form-dialog .danger")
+    tablet.wait_text("dialog", "with a sign-in link from an admin")
+    press(tablet, "Cancel", "#person")
+    with dialog(tablet, "Edit source notes"):
+        venue.put("sources", "enc-2", note="Election")
+        write(tablet, "Sport", "City v Albion")
+    tablet.wait_text("#tabs", "City v Albion")
+    wait_device(venue, "enc-2", note="Election")
+
+    press(tablet, "#person", "Tile view")
+    tablet.wait_text("#actions", "Undo Previous Clear")
+    before = tablet.run(SOURCE_COLOURS)
+    venue.add("camera", "producer", "Camera", real=False)
+    tablet.wait_text("#sources", "Camera")
+    after = tablet.run(SOURCE_COLOURS)
+    equal((after[:-1], after[-1][0]), (before, "camera"), "the sources after one was added")
+    true(after[-1][1] not in dict(before).values(), "the new source has its own colour")
 
 
 def test_an_installers_afternoon(lab):
     """From a site without names to a tablet that switches, by the pages alone."""
     case.need_program("zbarimg")
-    venue = Venue(lab, {}, [])
+    venue = Venue(lab, {}, [], http={"listen": "0.0.0.0:9755", "certificate": str(lab.dir / "page.crt"), "key": str(lab.dir / "page.key")})
+    case.exits(venue.control.yoke("control", "--config", venue.control.config_file, "--make-certificate"), 0, "--make-certificate")
+    venue.control.process.wait_log("http: listening")
     venue.control.wait_heard(*[venue.add(f"{stem}-{number + 1}", role, f"{stem}-{number + 1}")
                                for stem, role, many in (("dec", "consumer", 12), ("enc", "producer", 5)) for number in range(many)])
     with venue.page("admin", "admin", size=(1280, 800)) as admin:
@@ -233,24 +268,34 @@ def test_an_installers_afternoon(lab):
                 admin.press("All screens")
             admin.wait_text(".chooser", name)
         admin.wait_text(".chooser", "Close 12 screens, with confirmation Open 12 screens New")
+        with dialog(admin, "Reorder presets"):
+            admin.press("Move Open up")
+        admin.wait_text(".chooser", "Open 12 screens Close")
         press(admin, "Setup", "4. Accounts", "New tablet or panel")
         admin.keys("Terrace tablet")
         press(admin, "Terrace", "Save")
         admin.media(prefers_color_scheme="dark")
         admin.find(".link-text")
         admin.picture(lab.dir / "code.png")
-        link = subprocess.check_output(["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", lab.dir / "code.png"], text=True).strip()
-        equal(link, admin.text(".link-text"), "what a camera reads")
+        codes = subprocess.check_output(["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", lab.dir / "code.png"], text=True)
+        download, link = sorted(codes.split())
+        equal([download, link], admin.texts(".link-text"), "what a camera reads")
+        equal(download, admin.home.replace("https:", "http:") + "authority.crt", "the certificate's address")
+        equal(bytes.fromhex(admin.text(".fingerprint")), hashlib.sha256(ssl.PEM_cert_to_DER_cert((lab.dir / "authority.crt").read_text())).digest(), "its fingerprint")
+        wait_for("permanent colours", lambda: all(source["colour"] for source in venue.control.call("GET", "/state")["sources"]))
 
         tablet = admin
         tablet.open("about:blank")
         tablet.devtools("Network.clearBrowserCookies")
-        tablet.open(link)
+        tablet.open(link.replace("https:", "http:"))  # redirected
         tablet.wait_text("#tabs", "Rovers v United")
         true("Laptop" not in tablet.text("#tabs") and "Setup" not in tablet.texts("#pages a"), "it has only what is its own")
+        equal(tablet.texts("#salvo-buttons button"), ["Open", "Close"], "the presets")
         tablet.tap("Open")
+        tablet.wait_answer("Open: done")
         wait_shows(venue, "enc-1", "dec-9", "dec-10", "dec-11", "dec-12")
         wait_shows(venue, None, "dec-8")
+        check_staff_tablet(venue, tablet)
 
 
 def test_set_up_orders_numbers_links_and_replaces(lab):
@@ -289,6 +334,15 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
         wait_device(venue, "spare", number=77, name="TV 2", room="Bar")
         venue.control.switch(["spare"], "news")
         wait_shows(venue, "keys", "port")
+        for part, device in (("sources", "satellite"), ("screens", "terrace-left")):
+            venue.agents[device].stop()
+            admin.tab(f"setup/{part}")
+            admin.wait_text(".listing", f"{device} Offline")
+            with dialog(admin, (device, "Remove"), ".form-dialog .danger"):
+                admin.wait_text("dialog", f"{device} will no longer be listed")
+            true(device not in venue.control.devices(), f"{device} is removed")
+        venue.control.switch(["bar-tv-10"], "news")
+        admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
         admin.wait("that names are asked for", lambda: admin.press("Identify all screens") or
                    heard.select("evt", where=lambda body: body["event"] == "identify"))
 
@@ -317,8 +371,9 @@ def test_people_get_accounts_and_change_their_passwords(lab):
             person.wait_text("dialog", "Delete Old?")
         venue.control.call("GET", "/accounts/Old", status=404)
         with dialog(person, "New user"):
-            person.keys("Lee", "Tab", "first secret", "Tab", "first secret")
-        with dialog(person, ("Lee", "Edit")):
+            person.keys("Le", "Tab", "first secret", "Tab", "first secret")
+        with dialog(person, ("Le", "Edit")):
+            write(person, "Name", "Lee")
             choose(person, "Viewer: view only")
             person.press("Bar")
         person.wait_text(".listing", "Lee Viewer Bar Password")
@@ -326,9 +381,11 @@ def test_people_get_accounts_and_change_their_passwords(lab):
         sign_in_again("first secret")
         person.press("#person > summary")
         with dialog(person, "Change password"):
-            person.keys("second secret", "Tab", "second secre", "Enter")
+            person.keys("wrong secret", "Tab", "second secret", "Tab", "second secre", "Enter")
             person.wait_text("dialog", "The passwords do not match")
-            person.keys("t")
+            person.keys("t", "Enter")
+            person.wait_text(".form-problem", "incorrect")
+            write(person, "Current password", "first secret")
         person.wait_answer("Saved Changed the password for Lee.")
         person.wait_status("live")
         sign_in_again("second secret")

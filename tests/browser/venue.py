@@ -89,14 +89,16 @@ class Venue:
 
     @contextlib.contextmanager
     def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0]):
-        """Signed in and live. At the end no script has failed, and no other server was asked."""
-        link = self.control.link(account, role, rooms)
+        """Signed in and live; "admin" by the single-use link. At the end no script has failed, and no other server was asked."""
+        link = self.control.call("POST", "/link", {})["link"] if account == "admin" else self.control.link(account, role, rooms)
         with Person(self.lab, self.control.host, *size) as person:
             person.home = link.split("#")[0]
+            person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
             person.open(link)
             person.wait_status("live")
             yield person
-            equal([url for url in person.requested() if url.startswith("http") and not url.startswith(person.home)], [], "outside requests")
+            own = (person.home, person.home.replace("https:", "http:"))
+            equal([url for url in person.requested() if url.startswith("http") and not url.startswith(own)], [], "outside requests")
             equal([line for line in person.complaints() if "Failed to load resource" not in line], [], "the console")
 
 

@@ -221,12 +221,13 @@ function renderFrame() {
     byId("sign-in").hidden = !signsIn;
     byId("sign-in").querySelector("input").focus();
   }
-  renderBars(signsIn ? [] : [...statusBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.flatMap(passedLockBar)]);
+  renderBars(signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.flatMap(passedLockBar)]);
   if (wanted !== frame.shown) {
     showTab(wanted);
   }
   if (wanted) {
     renderHead(tabs);
+    renderSourceNotesButton();
     const start = performance.now();
     wanted.render();
     renderProblems();

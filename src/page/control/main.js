@@ -16,15 +16,6 @@ async function signIn(body, wrong) {
   return answer;
 }
 
-async function signOut() {
-  const answer = await api("DELETE", "/session");
-  if (answer.error && answer.error !== "sign-in") {
-    say("Sign-out failed", sentence(answer.text), "bad");
-  } else {
-    location.reload();
-  }
-}
-
 // A link that is used up does no harm where its session is still there.
 async function useToken(token) {
   disconnect(model.status);
@@ -66,7 +57,7 @@ function listenToForm(form) {
 function startPage() {
   byId("too-old").remove();
   byId("person-name").before(glyph("menu"));
-  byId("sign-out").addEventListener("click", signOut);
+  byId("sign-out").addEventListener("click", pressSignOut);
   listenToForm(byId("sign-in").firstElementChild);
   addEventListener("hashchange", followLink);
   addEventListener("resize", wantRender);

@@ -1,4 +1,4 @@
-// model.js - the site as the server has told it. An object is replaced when it changes, and never edited.
+// model.js - the site as the server has told it. An object or list is replaced when it changes, and never edited.
 
 const ASKED_AFTER_MS = 150; // most switches are confirmed sooner, and a flicker looks like a fault
 const PICTURE_WITHIN_MS = 3000; // until then, no picture after a switch is not a fault
@@ -7,7 +7,7 @@ const QUIET_MS = 200; // a switch after such a pause is drawn at once: somebody 
 const model = {
   status: "connecting", // "live", "lost", "signed-out"
   me: null,
-  site: {},
+  site: { name: "" },
   notes: [],
   surfaces: [],
   screens: new Map(),
@@ -61,8 +61,8 @@ function handleScreen(screen, old) {
     wantBatch(PICTURE_WITHIN_MS);
   }
   if (model.lists && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {
-    const { screens } = model.lists.rooms.find((room) => room.name === screen.room);
-    screens[screens.indexOf(old)] = screen;
+    const room = model.lists.rooms.find(({ name }) => name === screen.room);
+    room.screens = Object.freeze(room.screens.map((other) => other === old ? screen : other));
   } else {
     model.lists = null;
   }
@@ -86,8 +86,10 @@ function handleChange(what, object) {
     }
   } else if (what === "surface") {
     model.surfaces = model.surfaces.map((surface) => surface.name === object.name ? object : surface);
+  } else if (what === "site") {
+    model.site = { ...model.site, name: object.name };
   } else if (what === "account" && object.id === model.me.account && !object.gone) {
-    model.me = { ...model.me, role: object.role, rooms: object.rooms };
+    model.me = { ...model.me, role: object.role, rooms: object.rooms, has_password: object.has_password };
   }
   reportChange(what, object);
 }
@@ -104,12 +106,26 @@ function groupBy(list, keyOf) {
   return groups;
 }
 
+// Only sources have an arrival, which keeps a new one from moving the others' buttons.
 function inOrder(table) {
-  return [...table.values()].sort((a, b) =>
-    (a.place ?? Infinity) - (b.place ?? Infinity) || natural(a.name, b.name) || natural(a.id, b.id));
+  const by = (member, a, b) => (a[member] ?? Infinity) - (b[member] ?? Infinity);
+  return [...table.values()].sort((a, b) => by("place", a, b) || by("arrival", a, b) || natural(a.name, b.name) || natural(a.id, b.id));
 }
 
-// The same object until more changes than the state of a screen.
+// id -> colour number, from 1. Until the server has given a new source its colour, it gets the lowest free one.
+function sourceColours(sources) {
+  const used = new Set(sources.map((source) => source.colour));
+  let free = 0;
+  const nextFree = () => {
+    do {
+      free++;
+    } while (used.has(free));
+    return free;
+  };
+  return new Map(sources.map(({ id, colour }) => [id, colour ?? nextFree()]));
+}
+
+// The same object until more changes than the state of a screen. Its lists are frozen, so a caller can keep one.
 function ordered() {
   if (!model.lists) {
     const members = groupBy(inOrder(model.screens), (screen) => screen.room);
@@ -117,12 +133,12 @@ function ordered() {
     const rest = members.size > 1 ? "Other screens" : "Screens";
     const sources = inOrder(model.sources).sort((a, b) => natural(a.kind, b.kind));
     model.lists = {
-      rooms: [...names].filter((name) => members.has(name))
-        .map((name) => ({ name, title: name === null ? rest : nameText(name), screens: members.get(name) })),
-      sources,
-      sourceIndex: new Map(sources.map((source, index) => [source.id, index])),
+      rooms: Object.freeze([...names].filter((name) => members.has(name))
+        .map((name) => ({ name, title: name === null ? rest : nameText(name), screens: Object.freeze(members.get(name)) }))),
+      sources: Object.freeze(sources),
+      colours: sourceColours(sources),
       sourcesInRooms: new Set([...model.rooms.values()].flatMap((room) => room.sources || [])),
-      salvos: inOrder(model.salvos),
+      salvos: Object.freeze(inOrder(model.salvos)),
     };
   }
   return model.lists;
@@ -136,9 +152,12 @@ const salvoList = () => ordered().salvos;
 
 // ---- rights: the server decides, these only say what to offer
 
-const isAdmin = () => model.me.role === "admin";
+const ROLE_ORDER = ["viewer", "staff", "operator", "admin"];
+const hasRole = (least) => ROLE_ORDER.indexOf(model.me.role) >= ROLE_ORDER.indexOf(least);
+const isAdmin = () => hasRole("admin");
 const hasAllRooms = () => !model.me.rooms;
-const maySwitch = () => model.status === "live" && model.me.role !== "viewer";
+const maySwitch = () => model.status === "live" && hasRole("staff");
+const mayOperate = () => model.status === "live" && hasRole("operator"); // lock, identify, edit presets
 const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.me.account;
 
 function isOffered(screen, source) {

@@ -12,6 +12,9 @@ const server = {
   timer: 0,
 };
 
+// A URL cannot carry the names "." and "..", which earlier releases accepted. The server ignores the added blank.
+const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(name) ? name + " " : name)}`;
+
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
 async function api(method, path, body) {
   const limit = new AbortController();

@@ -6,7 +6,7 @@ let lastSwitch = {};
 const earlyRows = new Set();
 
 // A line for each source: "All of Bar: Satellite 3\nTerrace TV 1: News"
-function linesText(lines, textOf = (line) => line.previous ? "previous source" : sourceName(line.source)) {
+function linesText(lines, textOf = (line) => line.previous ? "previous source" : lineSourceName(line)) {
   return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
 }
 
@@ -96,9 +96,12 @@ function confirmSalvo(id, event) {
   return !asks;
 }
 
+// Timers stop during a sleep, so the first press could otherwise count the next morning.
+onChange((what) => what === "state" && confirmSalvo(null));
+
 function runSalvo(name) {
   const said = say("Running " + nameText(name), "", "busy");
-  return sendSwitch(`/salvos/${encodeURIComponent(name)}/run`, { partial: true }, said, nameText(name) + ": done");
+  return sendSwitch(pathOf("salvos", name) + "/run", { partial: true }, said, nameText(name) + ": done");
 }
 
 const mayUndo = () => maySwitch() && Boolean(model.me.may_undo);

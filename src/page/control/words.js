@@ -1,17 +1,16 @@
 // words.js - names, times, colours and sentences. All that these functions return is fit to be shown.
 
 const DAY_S = 86400;
-const OFFLINE_ADVICE = "Check its power and network cable.";
 const NAMES_MAX = 8; // of one room in one sentence
 
 // Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
 const SOURCE_COLOURS = [[216, 62, 40], [36, 68, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
 
 function colourOf(sourceId) {
-  const index = ordered().sourceIndex.get(sourceId);
-  if (index === undefined) {
+  if (!ordered().colours.has(sourceId)) {
     return "hsl(220, 10%, 38%)";
   }
+  const index = ordered().colours.get(sourceId) - 1;
   const [hue, saturation, lightness] = SOURCE_COLOURS[index % SOURCE_COLOURS.length];
   const [greyer, darker] = [[1, 1], [1, 0.62], [0.3, 1.05]][Math.floor(index / SOURCE_COLOURS.length) % 3];
   return `hsl(${hue}, ${Math.round(saturation * greyer)}%, ${Math.round(lightness * darker)}%)`;
@@ -51,6 +50,12 @@ function timeText(unixSeconds, withSeconds) {
 function sourceName(id) {
   return id === null ? "No source" : nameText(model.sources.get(id)?.name ?? id);
 }
+
+// A log entry can name a source that this account does not see.
+const lineSourceName = (line) => line.source_hidden ? "A source of another room" : sourceName(line.source);
+
+// Approximates the server's rule for comparing names, for searches in the page.
+const foldName = (text) => text.normalize("NFKC").toLowerCase().replace(/[\u2018-\u201b]/g, "'").replace(/[\u201c-\u201f]/g, '"').replace(/[\u2010-\u2015\u2212]/g, "-");
 
 // For under the heading of its room.
 function shortName({ name, room }) {
@@ -120,6 +125,8 @@ function noteOf(screen) {
 
 const identifyText = (screens) => `${screens === 1 ? "The" : "Each"} screen shows its ID for one minute (yoke players only).`;
 
+const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
+
 function offlineText(sourceId) {
   const since = sinceText(model.sources.get(sourceId));
   return `${sourceName(sourceId)} ${since ? "has been" : "is"} offline${since}.`;
@@ -127,7 +134,7 @@ function offlineText(sourceId) {
 
 function sourceFaultText(source) {
   const { label, detail } = source.verdict;
-  return `${label}${sinceText(source)}. ${source.look === "unreached" ? OFFLINE_ADVICE : sentence(source.why ?? detail)}`;
+  return `${label}${sinceText(source)}. ${source.look === "unreached" ? offlineAdvice() : sentence(source.why ?? detail)}`;
 }
 
 // The server's verdict as a sentence, with this site's names and times.
@@ -140,7 +147,7 @@ function faultText(screen) {
   switch (code) {
   case "offline": case "host-down":
     return `${label}${sinceText(screen)}.` +
-      (screen.asked ? ` It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : " " + OFFLINE_ADVICE);
+      (screen.asked ? ` It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : " " + offlineAdvice());
   case "source-offline":
     return offlineText(screen.shows);
   case "source-failed":

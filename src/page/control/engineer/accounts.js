@@ -1,7 +1,7 @@
-// accounts.js - the part Accounts of Set up, links and their QR codes, and everybody's own password.
+// accounts.js - the part Accounts of Set up, and everybody's own password.
 {
-  const ROLES = [["viewer", "Viewer: view only"], ["operator", "Operator: switch, lock, edit presets"], ["admin", "Admin: also Setup (needs all rooms)"]];
-  const QUIET_ZONE = 4; // white modules around a QR code
+  const ROLES = [["viewer", "Viewer: view only"], ["staff", "Staff: switch, run presets, notes"],
+    ["operator", "Operator: also lock, edit presets"], ["admin", "Admin: also Setup (needs all rooms)"]];
 
   let accounts = new Map();
   let problem = null; // why they could not be read
@@ -23,33 +23,6 @@
   onChange((what) => (what === "state" || what === "account") && frame.shown?.id === "setup" && load());
 
   // ---- links
-
-  // qrcode() is the library's (page.mk).
-  function qrPicture(text) {
-    const code = qrcode(0, "M");
-    code.addData(text);
-    code.make();
-    const range = [...Array(code.getModuleCount()).keys()];
-    const size = range.length + 2 * QUIET_ZONE;
-    const squares = range.flatMap((y) => range.filter((x) => code.isDark(y, x)).map((x) => `M${x} ${y}h1v1h-1z`));
-    return nest(draw("svg", { viewBox: `${-QUIET_ZONE} ${-QUIET_ZONE} ${size} ${size}`, class: "qr-code", role: "img", "aria-label": "QR code of the sign-in link" }),
-      draw("path", { d: squares.join("") }));
-  }
-
-  // The page's own address is known to work, also behind a proxy; through an ssh tunnel the server knows better.
-  function showLink({ name, token, link: serversLink }) {
-    const isLocal = (address) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
-    const link = isLocal(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`;
-    const text = make("p", "link-text", link);
-    const copy = button("Copy link", () => {
-      getSelection().selectAllChildren(text);
-      setText(copy, document.execCommand("copy") ? "Copied" : "Copy the link manually"); // navigator.clipboard needs TLS
-    });
-    const warning = "A tablet cannot reach this address. Set http.listen in /etc/yoke/control.json (see man yoke-control), then create a new link.";
-    openDialog("Sign-in link for " + nameText(name), [
-      make("p", "", "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window."),
-      isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link), text, toolbar(copy)]);
-  }
 
   async function putWithLink(name, body) {
     const answer = await put(name, { ...body, token: true }, `Created a sign-in link for ${nameText(name)}.`);
@@ -79,12 +52,13 @@
     };
   }
 
-  const putPassword = (name, password) => put(name, { password }, `Changed the password for ${nameText(name)}.`);
+  const putPassword = (name, body) => put(name, body, `Changed the password for ${nameText(name)}.`);
 
   // A new password ends all sessions of the account, so the page signs in again. A session that lasted goes on lasting.
-  async function putOwnPassword(name, password) {
+  async function putOwnPassword(name, body) {
+    const { password } = body;
     disconnect("connecting");
-    const answer = await putPassword(name, password);
+    const answer = await putPassword(name, body);
     if (!answer.error) {
       await api("POST", "/session", { name, password, ...(model.me.lasts && { panel: model.me.panel ?? name }) });
     }
@@ -92,17 +66,21 @@
     return answer;
   }
 
+  // An account that signs in with a link cannot give itself a password.
+  const maySetOwnPassword = () => model.me.has_password || !model.me.needs_old_password;
+
   function askForPassword(name) {
     const fields = passwordFields();
     const account = inputOf({ value: name, autocomplete: "username", hidden: true }); // for password managers
+    const old = isMine(name) && model.me.needs_old_password && inputOf({ type: "password", autocomplete: "current-password", required: true });
     const hint = make("p", "", `${nameText(name)} will be signed out on all ${isMine(name) ? "other " : ""}devices.`);
-    openDialog("Password for " + nameText(name), [account, ...fields.parts, hint], "Save",
-      () => fields.check() ?? (isMine(name) ? putOwnPassword : putPassword)(name, fields.value()));
+    openDialog("Password for " + nameText(name), [account, old ? labelled("Current password", old) : "", ...fields.parts, hint], "Save",
+      () => fields.check() ?? (isMine(name) ? putOwnPassword : putPassword)(name, { password: fields.value(), ...(old && { old_password: old.value }) }));
   }
 
   // Anybody can stand at a wall tablet.
   const ownPassword = byId("menu-tools").appendChild(button("Change password", () => askForPassword(model.me.account)));
-  onChange((what) => what === "state" && setHidden(ownPassword, model.me.lasts && !isAdmin()));
+  onChange((what) => what === "state" && setHidden(ownPassword, !maySetOwnPassword() || (model.me.lasts && !isAdmin())));
 
   // ---- accounts
 
@@ -119,14 +97,22 @@
     const password = passwordFields();
     field.autocomplete = isPanel ? "off" : "username";
     const fields = [labelled(isPanel ? "Name" : "Username", field), ...(isPanel ? [] : password.parts)];
-    askForRights(isPanel ? "New tablet or panel" : "New user", fields, { role: "operator", rooms: null }, (rights) => {
+    askForRights(isPanel ? "New tablet or panel" : "New user", fields, { role: isPanel ? "staff" : "operator", rooms: null }, (rights) => {
       const name = field.value.trim();
-      return checkNewName(accounts, name) ?? password.check() ??
-        (isPanel ? putWithLink(name, rights) : put(name, { ...rights, password: password.value() }, `Created account ${nameText(name)}.`));
+      const body = { ...rights, create: true };
+      return password.check() ?? (isPanel ? putWithLink(name, body) : put(name, { ...body, password: password.value() }, `Created account ${nameText(name)}.`));
     });
   }
 
-  const lacksPassword = () => accounts.get(model.me.account)?.has_password === false;
+  function edit(old) {
+    const field = newNameInput("", old);
+    askForRights("Edit " + nameText(old), [labelled("Name", field)], accounts.get(old), (rights) => {
+      const name = field.value.trim();
+      return put(old, { ...rights, ...(name !== old && { name }) }, `Updated account ${nameText(name)}.`);
+    });
+  }
+
+  const lacksPassword = () => accounts.get(model.me.account)?.has_password === false && maySetOwnPassword();
 
   function hint() {
     if (problem) {
@@ -149,12 +135,13 @@
     cells: (name) => [nest(make("span"), make("b", "", nameText(name)), isMine(name) ? " (you)" : ""), make("span"), make("span"), make("span"), toolbar(
       button("Password", () => askForPassword(name)),
       button("New link", () => askForLink(name)),
-      button("Edit", () => askForRights("Edit " + nameText(name), [], accounts.get(name), (rights) => put(name, rights, `Updated permissions for ${nameText(name)}.`))),
+      button("Edit", () => edit(name)),
       button("Delete", () => confirmDelete("accounts", name, "The account will be signed out on all devices, and its sign-in link will stop working.")))],
     update([, role, rooms, means, actions], account) {
       setText(role, capitalised(account.role));
       setText(rooms, account.rooms ? fewText(account.rooms.map(nameText)) || "None" : "All");
       setText(means, [account.has_password && "Password", account.has_token && "Link"].filter(Boolean).join(", ") || "Not set");
+      setUsable(actions.firstChild, !isMine(account.name) || maySetOwnPassword());
       [...actions.children].slice(1).forEach((action) => setUsable(action, !isMine(account.name))); // nobody locks themselves out
     },
   });

@@ -1,7 +1,6 @@
 // devices.js - the parts Screens and Sources of Set up. Rows are in the order of the ids, so none moves when it is named.
 {
   const NUMBER_MAX = 9999;
-  const NOTE_LENGTH_MAX = 200;
 
   const byIds = (table) => [...table.values()].sort((a, b) => natural(a.id, b.id));
   const isGone = (device) => device.look === "unreached";
@@ -18,7 +17,7 @@
   function hintOf(table, bold, text) {
     const gone = idsOf(byIds(model[table]).filter(isGone));
     return model[table].size === 0 ? [`No ${table} yet`, "They appear here automatically once they are online."]
-      : [bold, gone.length > 0 ? `Offline: ${fewText(gone)}. Use Replace to swap or remove a device.` : text];
+      : [bold, gone.length > 0 ? `Offline: ${fewText(gone)}. Replace or remove a device that will not return.` : text];
   }
 
   function fieldOf(id, label, field, save) {
@@ -52,19 +51,26 @@
     setHidden(number, !isPicture(device));
   }
 
+  const nameIn = (table, id) => table === "screens" ? screenName(id) : sourceName(id);
+
+  function askToRemove(table, id) {
+    const name = nameIn(table, id);
+    const hint = make("p", "", `${id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.`);
+    openDialog(`Remove ${name}?`, [hint], "Remove", () => put(table, id, { number: null }, `Removed ${name}.`), "danger");
+  }
+
+  const offlineButtons = (table, id) => [button("Replace", () => askForSuccessor(table, id)), button("Remove", () => askToRemove(table, id))];
+
   // Nothing is chosen beforehand: the wrong successor would lose its own place.
   function askForSuccessor(table, id) {
-    const FORGET = " "; // no id has a blank
     const gone = model[table].get(id);
-    const name = table === "screens" ? screenName(id) : sourceName(id);
+    const name = nameIn(table, id);
     const candidates = byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other)).sort((a, b) => (b.name === b.id) - (a.name === a.id));
-    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)]),
-      [FORGET, "None (remove the device)"]]);
+    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)])]);
     select.required = true;
     const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets and followers of ${id}, replacing its own. No screens are switched.`);
-    openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () => select.value === FORGET
-      ? put(table, id, { number: null }, `Removed ${name}.`)
-      : put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.`), "danger");
+    openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () =>
+      put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.`), "danger");
   }
 
   // ---- screens
@@ -106,9 +112,9 @@
     tools: { "Identify all screens": identify },
     cells: (id) => [...firstCells("screens", id), fieldOf(id, "Room", make("select"), (room) => moveScreen(id, room)),
       button("", () => askForLeader(id), "setup-value"),
-      button("", () => isGone(model.screens.get(id)) ? askForSuccessor("screens", id) : identify(id))],
+      toolbar(button("Identify", () => identify(id)), ...offlineButtons("screens", id))],
     update(cells, screen) {
-      const [room, follows, action] = cells.slice(3);
+      const [room, follows, { children: [identifier, ...offline] }] = cells.slice(3);
       updateFirstCells(cells, screen);
       if (room.names !== ordered()) {
         room.names = ordered();
@@ -116,8 +122,9 @@
       }
       setField(room, screen.room ?? "");
       setText(follows, screen.follows ? screenName(screen.follows) : "None");
-      setText(action, isGone(screen) ? "Replace" : "Identify");
-      setUsable(action, isGone(screen) || isPicture(screen));
+      setHidden(identifier, isGone(screen));
+      setUsable(identifier, isPicture(screen));
+      offline.forEach((action) => setHidden(action, !isGone(screen)));
     },
   });
 
@@ -165,15 +172,15 @@
     cells: (id) => [...firstCells("sources", id),
       fieldOf(id, "Note", nameInput({ maxLength: NOTE_LENGTH_MAX }), (note) => put("sources", id, { note }, `${sourceName(id)}: ${nameText(note) || "note removed"}.`)),
       button("", () => askForRooms(id), "setup-value"),
-      toolbar(button("", () => askForPicture(id), "setup-value"), button("Replace", () => askForSuccessor("sources", id)))],
+      toolbar(button("", () => askForPicture(id), "setup-value"), ...offlineButtons("sources", id))],
     update(cells, source) {
-      const [note, rooms, { children: [belongs, replace] }] = cells.slice(3);
+      const [note, rooms, { children: [belongs, ...offline] }] = cells.slice(3);
       updateFirstCells(cells, source);
       setField(note, source.note ?? "");
       setText(rooms, offeredText(source.everywhere ? null : roomsOffering(source.id)));
       setText(belongs, source.belongs ? "Linked to " + sourceName(source.belongs) : "Not linked");
       setHidden(belongs, isPicture(source));
-      setHidden(replace, !isGone(source));
+      offline.forEach((action) => setHidden(action, !isGone(source)));
     },
   });
 }

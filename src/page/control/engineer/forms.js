@@ -2,7 +2,6 @@
 
 const NAME_LENGTH_MAX = 64;
 
-const pathOf = (table, name) => `/${table}/${encodeURIComponent(name)}`;
 const isPicture = (device) => device.kind === "hdmi";
 const toolbar = (...children) => nest(make("div", "toolbar"), ...children);
 
@@ -12,8 +11,8 @@ function fewText(texts) {
   return all.length > 4 ? `${all.slice(0, 3).join(", ")} and ${all.length - 3} more` : all.join(", ");
 }
 
-function sourceChip(id) {
-  const chip = make("span", id === null ? "source-chip none" : "source-chip", sourceName(id));
+function sourceChip(id, text = sourceName(id)) {
+  const chip = make("span", id === null ? "source-chip none" : "source-chip", text);
   setStyle(chip, "--colour", colourOf(id));
   return chip;
 }
@@ -72,12 +71,6 @@ async function changeRecord(path, change) {
 
 // What the page itself refuses, in the form of the server's errors.
 const pageError = (text) => ({ error: "page", text });
-
-// A PUT would change the record that has this name already.
-function checkNewName(table, name) {
-  const holder = [...table.keys()].find((key) => key.toLowerCase() === name.toLowerCase());
-  return holder && pageError(`the name ${holder} is already in use`);
-}
 
 // ---- fields
 

@@ -6,6 +6,7 @@
   const held = new Map(); // screen -> source, until Take
   const opened = new Map(); // room -> whether it is open, where somebody has said so
   const view = {};
+  let drops = 0; // how often the held cells were discarded
   let columns = []; // ids of sources; null is "No source"
   let tabStop = null; // the cell that Tab goes to
   let pointed = null; // the cell under the mouse or the keyboard
@@ -56,14 +57,27 @@
 
   function dropHeld() {
     held.clear();
+    drops++;
     unsay();
   }
+
+  // After a sleep or a lost connection, Take would apply choices made for another situation.
+  onChange((what) => {
+    if (what === "state") {
+      drops++;
+      if (held.size > 0) {
+        held.clear();
+        say("Queue cleared", "The page has reconnected. Select the changes again.", "busy");
+      }
+    }
+  });
 
   // What the server did not take stays held.
   async function sendHeld() {
     const lines = heldLines();
+    const dropsBefore = drops;
     held.clear();
-    if ((await switchLines(lines)).error && view.hold.checked) {
+    if ((await switchLines(lines)).error && drops === dropsBefore) {
       lines.forEach(({ screen, source }) => held.has(screen) || held.set(screen, source));
     }
   }

@@ -1,15 +1,15 @@
-// log.js - the tab Log. A search reads the server's log page by page, and keeps only what it finds.
+// log.js - the tab Log. The server searches the log; new entries from the event stream are matched here.
 {
   const ROWS_STEP = 100; // that are shown at first, and added by "Load more"
   const ROWS_MAX = 2000;
-  const READ_ROWS = 500; // in one call of a search
+  const READ_ROWS = 500; // in one call, at most
   const CSV_LINES_MAX = 200000;
   const TYPING_MS = 250;
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
   const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct" };
 
   const view = {};
-  // {matches, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
+  // {matches, onlyFailed, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
   let search = null;
   let shown = []; // the rows on the page
   let timer = 0;
@@ -27,29 +27,33 @@
   // ---- searching
 
   function wordsOf(row) {
-    const ofLine = (line) => [line.screen, screenName(line.screen), line.source, isSwitch(row) ? sourceName(line.source) : line.text];
-    return [whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine)].join("\n");
+    const ofLine = (line) => [line.screen, screenName(line.screen), line.source, isSwitch(row) ? lineSourceName(line) : line.text];
+    return foldName([whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine)].join("\n"));
   }
 
   // All words have to be in a row. A number belongs to the word before it, and "TV 1" does not find TV 10.
   function matcher() {
     const onlyFailed = view.failed.checked;
-    const terms = view.words.value.trim().replace(/\s+/g, " ").split(/ (?!\d+(?: |$))/).filter(Boolean)
+    const terms = foldName(view.words.value).trim().replace(/\s+/g, " ").split(/ (?!\d+(?: |$))/).filter(Boolean)
       .map((term) => new RegExp(term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\d$/, "$&(?!\\d)"), "i"));
     return (row) => (!onlyFailed || hasFailed(row)) && terms.every((term) => term.test(wordsOf(row)));
   }
 
-  // Gives pages to handle(rows), newest first, while it returns true. Resolves to the last answer.
-  async function readLog(handle) {
-    let answer = await api("GET", `/log?limit=${ROWS_STEP + 1}`);
-    while (!answer.error && handle(answer.rows) && answer.before) {
-      answer = await api("GET", `/log?limit=${READ_ROWS}&before=${answer.before}`);
-    }
+  // Gives pages of matching rows to handle(rows), newest first, while it returns true. Resolves to the last answer.
+  // The server limits the time of each call, so a page can be short or empty although older rows match.
+  async function readLog(wanted, handle) {
+    const words = view.words.value.trim();
+    const filter = { ...(words && { q: words }), ...(view.failed.checked && { failed: true }) };
+    let answer = {};
+    do {
+      const query = Object.entries({ ...filter, limit: Math.min(wanted(), READ_ROWS), ...(answer.before && { before: answer.before }) });
+      answer = await api("GET", "/log?" + String(new URLSearchParams(query)).replaceAll("+", "%20"));
+    } while (!answer.error && handle(answer.rows) && answer.before);
     return answer;
   }
 
   function keep(mine, rows) {
-    rows.forEach((row) => mine.matches(row) ? mine.rows.set(row.request, row) : mine.rows.delete(row.request));
+    rows.forEach((row) => mine.rows.set(row.request, row));
     for (const row of newestFirst(mine.rows).slice(mine.limit)) {
       mine.rows.delete(row.request);
       mine.hasMore = true;
@@ -58,10 +62,10 @@
 
   async function find(limit = ROWS_STEP) {
     clearTimeout(timer);
-    const mine = search = { matches: matcher(), rows: new Map(), limit, isReading: true, streamed: new Set() };
+    const mine = search = { matches: matcher(), onlyFailed: view.failed.checked, rows: new Map(), limit, isReading: true, streamed: new Map() };
     wantRender();
-    const answer = await readLog((rows) => {
-      keep(mine, rows.filter((row) => !mine.streamed.has(row.request))); // the stream's are newer
+    const answer = await readLog(() => limit + 1 - mine.rows.size, (rows) => {
+      keep(mine, rows.map((row) => mine.streamed.get(row.request) ?? row).filter((row) => !mine.onlyFailed || hasFailed(row))); // the stream's are newer
       return mine === search && !mine.hasMore;
     });
     Object.assign(mine, { isReading: false, isFresh: true, problem: answer.error && answer.text });
@@ -72,9 +76,14 @@
     if (search && what === "state") {
       find(search.limit);
     } else if (search && what === "switch") {
-      keep(search, [row]);
+      // A row that the server has found stays, unless it was listed for a failure that is gone.
+      if (search.rows.has(row.request) ? !search.onlyFailed || hasFailed(row) : search.matches(row)) {
+        keep(search, [row]);
+      } else {
+        search.rows.delete(row.request);
+      }
       if (search.isReading) {
-        search.streamed.add(row.request);
+        search.streamed.set(row.request, row);
       }
     }
   });
@@ -92,11 +101,10 @@
   }
 
   async function saveCsv() {
-    const matches = matcher();
     const lines = [];
     say("Loading the log", "", "busy");
-    const answer = await readLog((rows) => {
-      rows.filter(matches).forEach((row) => lines.push(...csvLinesOf(row)));
+    const answer = await readLog(() => READ_ROWS, (rows) => {
+      rows.forEach((row) => lines.push(...csvLinesOf(row)));
       return lines.length < CSV_LINES_MAX;
     });
     if (answer.error) {
@@ -143,18 +151,19 @@
 
   function renderRow(element, row) {
     const [when, who, what, show, answer, actions] = element.cells;
-    setText(when, timeText(row.time, true));
+    setText(when.firstChild.firstChild, timeText(row.time, true));
+    setText(when.firstChild.lastChild, row.clock_ahead_ms ? "Server clock " + clockErrorText(row.clock_ahead_ms / 1000) : "");
     setUsable(actions.firstChild, maySwitch());
     if (element.row === row && element.names === ordered()) {
       return;
     }
     Object.assign(element, { row, names: ordered() });
     const screens = screensText(row.lines.map((line) => line.screen));
-    const sources = isSwitch(row) ? [...new Set(row.lines.map((line) => line.source))] : [];
+    const sources = isSwitch(row) ? [...groupBy(row.lines, (line) => line.source_hidden ?? line.source).values()].map(([line]) => line) : [];
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
     what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 ? linesText(row.lines) : screens));
-    show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map(sourceChip)));
+    show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => sourceChip(line.source, lineSourceName(line)))));
     answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);
     setHidden(actions.firstChild, !canGoBack(row));
@@ -179,7 +188,7 @@
       search.isFresh = false;
     }
     setRows(view.list.body, shown, (row) => row.request,
-      (row) => view.list.row("", "", "", "", "", button("Revert", () => undo(row.request))), renderRow);
+      (row) => view.list.row(nest(make("div"), make("span"), make("small")), "", "", "", "", button("Revert", () => undo(row.request))), renderRow);
     setHidden(view.older, !search.isReading && !(search.hasMore && search.limit < ROWS_MAX));
     setUsable(view.older, !search.isReading);
     showAnswer(view.box, ...idleWords());

@@ -9,8 +9,8 @@
     const hint = make("p", "quiet", "Select the screens in this room. Screens selected from another room are moved.");
     openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save", () => {
       const [name, screens] = [field.value.trim(), picker.picked()];
-      return (!old && checkNewName(model.rooms, name)) || saveEdit(`${nameText(name)} has ${count(screens.length, "screen")}.`,
-        () => api("PUT", pathOf("rooms", old ?? name), { screens, ...(old && old !== name && { name }) }));
+      return saveEdit(`${nameText(name)} has ${count(screens.length, "screen")}.`,
+        () => api("PUT", pathOf("rooms", old ?? name), { screens, ...(old ? old !== name && { name } : { create: true }) }));
     });
   }
 

@@ -11,7 +11,7 @@
   const hasPattern = (salvo) => salvo.lines.some(({ screen }) => isPattern(screen) && screen !== "*");
   const screensOf = (salvo) => [...new Set(salvo.lines.flatMap(screensOfLine))].filter((id) => model.screens.has(id));
   const sizeText = (salvo) => hasPattern(salvo) ? "Screens matching a pattern" : count(screensOf(salvo).length, "screen");
-  const mayEdit = (salvo) => maySwitch() && (hasAllRooms() || !salvo.lines.some(({ screen }) => isPattern(screen)));
+  const mayEdit = (salvo) => mayOperate() && (hasAllRooms() || !salvo.lines.some(({ screen }) => isPattern(screen)));
   const isInRow = (line, row) => row?.lines.some(({ screen, source }) => screen === line.screen && source === line.source);
 
   function choose(name) {
@@ -38,7 +38,7 @@
     const salvo = Object.assign(chosen, { otherName: name });
     return saveEdit(`Renamed to ${nameText(name)}.`, async () => {
       const answer = await api("PUT", pathOf("salvos", salvo.name), { name });
-      Object.assign(salvo, { otherName: salvo.name }, !answer.error && { name });
+      Object.assign(salvo, { otherName: salvo.name }, !answer.error && { name: answer.name });
       return answer;
     });
   }
@@ -68,10 +68,10 @@
     askForLine("New preset", [labelled("Name", field)], null, async (ids, target) => {
       const name = field.value.trim();
       const lines = linesWith([], ids, target);
-      const answer = checkNewName(model.salvos, name) ?? await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
-        () => api("PUT", pathOf("salvos", name), { lines, ask: lines.some((line) => line.source === null) }));
+      const answer = await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
+        () => api("PUT", pathOf("salvos", name), { create: true, lines, ask: lines.some((line) => line.source === null) }));
       if (!answer.error) {
-        [chosen, report] = [{ name }, null];
+        [chosen, report] = [{ name: answer.name }, null];
       }
       return answer;
     });
@@ -168,7 +168,9 @@
     const salvo = current();
     const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", with confirmation" : "") }));
     renderChooser(view.list, items, salvo?.name, choose);
-    setUsable(view.create, maySwitch());
+    setUsable(view.create, mayOperate());
+    setHidden(view.reorder, !hasRole("operator") || !hasAllRooms() || items.length < 2);
+    setUsable(view.reorder, mayOperate());
     [view.top, view.bottom].forEach((bar) => setHidden(bar, !salvo));
     [view.lines.root, view.add, view.remove].forEach((part) => setHidden(part, !salvo || report !== null));
     [view.report.root, view.back, view.undo].forEach((part) => setHidden(part, !salvo || report === null));
@@ -195,6 +197,7 @@
     Object.assign(view, {
       list: make("div"),
       create: button("New preset", create),
+      reorder: button("Reorder presets", () => askForOrder("Reorder presets", "salvos", salvoList())),
       name: savingField(nameInput(), rename),
       ask: savingField(checkbox(), (ask) => edit(ask ? "Confirmation turned on." : "Confirmation turned off.", () => ({ ask }))),
       record: button("Record", record),
@@ -211,9 +214,9 @@
     view.run.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
     view.top = toolbar(labelled("Name", view.name), labelled("Confirm before running", view.ask), toolbar(view.record, view.dry, view.run));
     view.bottom = toolbar(view.add, view.remove, view.back, view.undo);
-    nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create),
+    nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create, view.reorder),
       nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom)));
   }
 
-  addTab({ id: "salvos", title: "Presets", build, render });
+  addTab({ id: "salvos", title: "Presets", may: (me) => me.role !== "staff", build, render });
 }

@@ -4,11 +4,11 @@
 // cells(id) -> the elements of a new row, and update(elements, item).
 const setupParts = [];
 
-// Gives these rooms, screens or sources their places, and stops at the first error.
+// Gives these rooms, screens, sources or presets their places, and stops at the first error.
 async function savePlaces(table, ids, placeAt) {
   for (const [index, id] of ids.entries()) {
     const place = placeAt(index);
-    const answer = model[table].has(id) && model[table].get(id).place !== place && await api("PUT", pathOf(table, id), { place });
+    const answer = model[table].has(id) && (model[table].get(id).place ?? null) !== place && await api("PUT", pathOf(table, id), { place });
     if (answer.error) {
       return answer;
     }
@@ -17,13 +17,14 @@ async function savePlaces(table, ids, placeAt) {
 }
 
 function askForOrder(title, table, given) {
+  const noun = table === "salvos" ? "presets" : table;
   if (given.length < 2) {
-    say("Nothing to reorder", `At least two ${table} are required.`);
+    say("Nothing to reorder", `At least two ${noun} are required.`);
     return;
   }
   const list = make("ol", "order");
   const byName = [...given].sort((a, b) => natural(a.name, b.name));
-  let items = [...given]; // a copy: the model replaces a screen in its lists when its state changes
+  let items = given;
   const arrow = (item, way, step) => {
     const element = nest(button("", () => {
       const others = items.filter((other) => other !== item);
@@ -38,8 +39,10 @@ function askForOrder(title, table, given) {
     (item) => nest(make("li"), make("span", "", shortName(item)), arrow(item, "up", -1), arrow(item, "down", 1)), () => {});
   show(items);
   // What is in the order of its names needs no places: what comes later then falls into line.
-  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${table}.`,
-    () => savePlaces(table, idsOf(items), (index) => items.every((item, at) => item === byName[at]) ? null : index + 1)));
+  // Sources always need them, because they would otherwise be in the order of their arrival.
+  const needsPlaces = () => table === "sources" || items.some((item, at) => item !== byName[at]);
+  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${noun}.`,
+    () => savePlaces(table, idsOf(items), (index) => needsPlaces() ? index + 1 : null)));
 }
 
 {

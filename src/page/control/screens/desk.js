@@ -86,7 +86,8 @@ function renderActions() {
   setUsable(desk.undo, mayUndo());
   setUsable(desk.previous, maySwitch() && befores.length > 0);
   setCutText(desk.previous.lastChild, befores.length === 1 && befores[0] !== null ? sourceName(befores[0]) : "");
-  setUsable(desk.lock, maySwitch() && lockableScreens().length + releasableScreens().length > 0);
+  setHidden(desk.lock, model.me.role === "staff");
+  setUsable(desk.lock, mayOperate() && lockableScreens().length + releasableScreens().length > 0);
   setText(desk.lock.lastChild, releasableScreens().length > 0 ? "or unlock" : "");
   setAttribute(desk.lock, "aria-pressed", selection.isLocking);
   setUsable(desk.clear, hasSelection());

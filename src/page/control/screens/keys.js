@@ -51,9 +51,9 @@ function findByTyping(event, elements = F6_REGIONS.map(byId).flatMap(buttonsIn))
   if (isDigit === hadDigit ? event.timeStamp - typing.at > TYPING_MS : hadDigit || typing.text === "") {
     Object.assign(typing, { text: "", from: event.target });
   }
-  Object.assign(typing, { text: (typing.text + event.key.toLowerCase()).slice(-64), at: event.timeStamp });
+  Object.assign(typing, { text: (typing.text + foldName(event.key)).slice(-64), at: event.timeStamp });
   const [, letters, digits] = typing.text.match(/^(\D*)(\d*)$/);
-  const found = elements.filter(({ findBy }) => findBy?.toLowerCase().replace(/[ \u2068]/g, "").startsWith(letters) &&
+  const found = elements.filter(({ findBy }) => findBy && foldName(findBy).replace(/[ \u2068]/g, "").startsWith(letters) &&
     (!digits || findBy.match(/\d+/g)?.some((number) => Number(number) === Number(digits))));
   const from = typing.from || event.target;
   const near = (selector) => found.find((element) => from.closest(selector)?.contains(element));

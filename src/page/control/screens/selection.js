@@ -99,7 +99,7 @@ function lockScreens(minutes) {
 
 function releaseScreens(reason) {
   const screens = idsOf(releasableScreens());
-  const release = (id) => api("DELETE", `/locks/${encodeURIComponent(id)}?reason=${encodeURIComponent(reason)}`);
+  const release = (id) => api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`);
   const releaseAll = async () => (await Promise.all(screens.map(release))).find((answer) => answer.error) || {};
   actOnScreens(["Unlocking", "Unlocked", "Unlock failed"], releaseAll, () => screensText(screens));
 }

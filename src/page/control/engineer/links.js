@@ -1,0 +1,71 @@
+// links.js - the dialog with a tablet's sign-in link and, with the built-in CA, its certificate.
+
+const QR_QUIET_ZONE = 4; // white modules around a QR code
+
+/**
+ * @param {string} text
+ * @param {string} label
+ */
+function qrPicture(text, label) {
+  const code = qrcode(0, "M");
+  code.addData(text);
+  code.make();
+  const range = [...Array(code.getModuleCount()).keys()];
+  const size = range.length + 2 * QR_QUIET_ZONE;
+  const squares = range.flatMap((y) => range.filter((x) => code.isDark(y, x)).map((x) => `M${x} ${y}h1v1h-1z`));
+  return nest(draw("svg", { viewBox: `${-QR_QUIET_ZONE} ${-QR_QUIET_ZONE} ${size} ${size}`, class: "qr-code", role: "img", "aria-label": label }),
+    draw("path", { d: squares.join("") }));
+}
+
+/** @returns {Promise<string | null>} the SHA-256 fingerprint of the server's CA certificate, or null if it offers none */
+async function fetchAuthorityFingerprint() {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), CALL_LIMIT_MS);
+  try {
+    const response = await fetch("authority.crt", { signal: limit.signal });
+    if (!response.ok) {
+      return null;
+    }
+    const der = Uint8Array.from(atob((await response.text()).replace(/-----.*-----/g, "")), (character) => character.charCodeAt(0));
+    const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", der));
+    return [...digest].map((byte) => byte.toString(16).toUpperCase().padStart(2, "0")).join(" ");
+  } catch {
+    return null; // the link is shown only once, so nothing may keep its dialog from opening
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/**
+ * The download is unencrypted because the tablet does not trust the server yet.
+ * @param {string} link
+ * @param {string} fingerprint
+ */
+function authoritySection(link, fingerprint) {
+  const address = `http://${new URL(link).hostname}:${new URL(link).port || 443}/authority.crt`;
+  return nest(make("section", "link-step"), make("h3", "", "1. Install the certificate (once per tablet)"),
+    qrPicture(address, "QR code of the certificate"), make("p", "link-text", address),
+    make("p", "", "iPad: install the profile in Settings, then turn it on under General > About > Certificate Trust Settings. " +
+      'Android: search Settings for "CA certificate".'),
+    nest(make("p", "quiet"), "Check that its SHA-256 fingerprint is ", make("span", "fingerprint", fingerprint)));
+}
+
+/**
+ * The page's own address is known to work, also behind a proxy; through an SSH tunnel the server knows better.
+ * @param {{name: string, token: string, link: string}} account
+ */
+async function showLink({ name, token, link: serversLink }) {
+  const isLocal = (/** @type {string} */ address) => /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(address).hostname);
+  const link = isLocal(location.href) ? serversLink : `${location.origin}${location.pathname}#token=${token}`;
+  const fingerprint = location.protocol === "https:" ? await fetchAuthorityFingerprint() : null;
+  const text = make("p", "link-text", link);
+  const copy = button("Copy link", () => {
+    getSelection()?.selectAllChildren(text);
+    setText(copy, document.execCommand("copy") ? "Copied" : "Copy the link manually"); // navigator.clipboard needs TLS
+  });
+  const warning = "A tablet cannot reach this address. Set http.listen in /etc/yoke/control.json (see man yoke-control), then create a new link.";
+  const signIn = nest(make("section", "link-step"), fingerprint ? make("h3", "", "2. Sign in") : "",
+    isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link, "QR code of the sign-in link"), text, nest(make("div", "toolbar"), copy),
+    make("p", "", "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window."));
+  openDialog("Sign-in link for " + nameText(name), [nest(make("div", "link-steps"), fingerprint ? authoritySection(link, fingerprint) : "", signIn)]);
+}
