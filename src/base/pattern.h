@@ -18,5 +18,8 @@ struct yk_pattern yk_pattern_of(const char *word);
 void yk_pattern_free(struct yk_pattern *pattern);
 /* True when the pattern matches this id or name. */
 bool yk_pattern_matches(const struct yk_pattern *pattern, const char *text);
+/* The same for a text's results of yk_name_fold and yk_name_fold_simple. */
+bool yk_pattern_matches_keys(const struct yk_pattern *pattern, const char *folded,
+                             const char *simple);
 /* True when the pattern matches the id, including its case. */
 bool yk_pattern_matches_id(const char *pattern, const char *id);

@@ -134,9 +134,7 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
     return yk_call_refuse(
         call, YK_ERROR_FORBIDDEN, "%s %s; an admin can run: yoke account %s --role %s", account,
         call->rights.rank == YK_RANK_NONE ? "has no account" : "does not have permission", account,
-        rank == YK_RANK_ADMIN    ? "admin --rooms '*'"
-        : rank == YK_RANK_VIEWER ? "operator"
-                                 : yk_rank_name(rank));
+        rank == YK_RANK_ADMIN ? "admin --rooms '*'" : "operator");
 }
 
 static bool has_type(const json_t *value, char type)

@@ -42,6 +42,8 @@ void yk_get_state(struct yk_call *call);
 void yk_get_metrics(struct yk_call *call);
 void yk_get_accounts(struct yk_call *call);
 void yk_get_log(struct yk_call *call);
+
+/* record_calls.c */
 /* Answers with what the call names in its table, or refuses it as unknown. */
 void yk_get_record(struct yk_call *call);
 /* True when there is such a record, and the account sees it; else the call is refused. */

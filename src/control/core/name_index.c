@@ -77,3 +77,30 @@ const json_t *yk_index_records(struct yk_control *control, const char *table, co
     }
     return find(keys, word);
 }
+
+/* The index "texts" maps a text to [FOLDED, SIMPLE] instead, and is filled on demand. */
+static bool matches(json_t *texts, const struct yk_pattern *pattern, const char *text)
+{
+    json_t *keys = json_object_get(texts, text);
+
+    if (keys == NULL) {
+        char *folded = yk_name_fold(text), *simple = yk_name_fold_simple(text);
+
+        keys = json_pack("[s, s]", folded, simple);
+        json_object_set_new(texts, text, keys);
+        free(folded);
+        free(simple);
+    }
+    return yk_pattern_matches_keys(pattern, json_string_value(json_array_get(keys, 0)),
+                                   json_string_value(json_array_get(keys, 1)));
+}
+
+bool yk_index_matches(struct yk_control *control, const struct yk_pattern *pattern,
+                      const struct yk_device *device)
+{
+    json_t *texts;
+
+    open_index(control, "texts", &texts);
+    return matches(texts, pattern, yk_device_id(device)) ||
+           matches(texts, pattern, yk_device_name(device));
+}

@@ -3,8 +3,13 @@
  * none. It is valid until a device or record changes. */
 #pragma once
 
+#include "base/pattern.h"
 #include "control/core/devices.h"
 
 const json_t *yk_index_device_ids(struct yk_control *control, const char *word);
 const json_t *yk_index_device_names(struct yk_control *control, const char *word);
 const json_t *yk_index_records(struct yk_control *control, const char *table, const char *word);
+
+/* True when the pattern matches a device's id or name, which are folded once for all patterns. */
+bool yk_index_matches(struct yk_control *control, const struct yk_pattern *pattern,
+                      const struct yk_device *device);

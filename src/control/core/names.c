@@ -181,8 +181,7 @@ static json_t *match_screens(const struct yk_rights *rights, const char *word, c
         if (is_candidate(rights, *at, YK_ROLE_CONSUMER) &&
             (kind == YK_KIND_NONE || (*at)->kind == kind) &&
             (room != NULL ? yk_text_is((*at)->room, room)
-                          : yk_pattern_matches(&pattern, yk_device_id(*at)) ||
-                                yk_pattern_matches(&pattern, yk_device_name(*at)))) {
+                          : yk_index_matches(rights->control, &pattern, *at))) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));
         }
     }
