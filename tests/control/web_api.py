@@ -42,6 +42,7 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/screens/tv", {"name": "TV\n\nevent: missed"}, 400),
             (boss, "PUT", "/screens/tv", {"replaces": "seat"}, 409),
             (anna, "PUT", "/sources/sat", {"note": "Rovers v United"}, 200),
+            (boss, "PUT", "/site", {"name": "The Crown"}, 200),
             (boss, "PUT", "/sources/sat", {"belongs": "news"}, 409),
             (boss, "PUT", "/accounts/den", {"role": "viewer", "token": True}, 200),
             (boss, "PUT", "/accounts/den", {"rooms": ["nothing"]}, 404),
@@ -54,6 +55,7 @@ def go_well_and_badly(control, boss):
             *((boss, *call.split(), None, 404) for call in ("PUT /screens/nothing", "PUT /sources/nothing", "PATCH /state", "GET /")),
             (anna, "DELETE", "/session", None, 200)):
         client.call(method, path, body, status)
+    true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 
 
 def test_every_call_gives_every_status_of_the_openapi_document(lab):

@@ -63,7 +63,7 @@ def test_guessing_is_slowed_for_that_account_and_address_alone(lab):
     errors = [guesser.call("POST", "/session", {"name": str(number), "password": "x"}, None)["error"] for number in range(40)]
     equal(errors[-1], "wait", "one password for many names")
     guesser.call("POST", "/session", ANNA, 429)
-    clock.leap(300)
+    clock.leap(int(guesser.response.headers["Retry-After"]))
     guesser.sign_in(**ANNA)
 
 
@@ -162,6 +162,9 @@ def test_a_viewer_of_one_room_changes_its_password_and_learns_nothing_of_others(
     while learnt[-1].get("switch", {}).get("what") != "lock":
         learnt.append(next(stream))
     equal(re.findall("patio|Terrace|news|Hidden|boss|seat", json.dumps(learnt)), [], "of others")
-    for status in [200] * 5 + [429]:
-        guest.call("PUT", "/accounts/guest", {"password": "mine"}, status)
-    Client(control.host).sign_in(name="guest", password="mine")
+    guest.call("PUT", "/accounts/guest", {"password": "mine"}, 403)
+    control.call("PUT", "/accounts/guest", {"password": "0"})
+    equal(guest.call("PUT", "/accounts/guest", {"password": "mine", "old_password": "wrong"}, 403)["field"], "old_password", "the field")
+    for old, status in enumerate([200] * 5 + [429]):
+        guest.call("PUT", "/accounts/guest", {"password": str(old + 1), "old_password": str(old)}, status)
+    Client(control.host).sign_in(name=" GUEST", password="5")

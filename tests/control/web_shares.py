@@ -63,7 +63,7 @@ def test_costly_calls_at_one_moment_do_not_stop_the_loop(lab):
     for number in range(200):
         crowd.add(f"tv-{number}", "consumer", f"{name}{number}")
     control.wait_heard(*crowd.nodes)
-    body = json.dumps({"screens": [f"{name}1"] * 300, "source": None, "dry": True}, ensure_ascii=False).encode()
+    body = json.dumps({"screens": [f"*{name[:20]}?{number}" for number in range(64)], "source": None, "dry": True}, ensure_ascii=False).encode()
     calls = [boss.send("POST", "/api/v1/switch", body, Content_Length=str(len(body) + 1)) for _ in range(100)]
     boss.call("GET", "/state")
     control.process.signal(signal.SIGSTOP)

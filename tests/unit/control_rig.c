@@ -21,6 +21,7 @@ static struct {
     size_t first, end;
 } air;
 static json_t *job;
+static json_t *hash; /* that control waits for */
 static yk_time job_ends;
 static struct yk_version last_sent[BAR_NODES];
 
@@ -197,6 +198,9 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_EVENT) {
             json_array_append_new(
                 bar.events, json_pack("[O, o?]", effect->account, json_deep_copy(effect->json)));
+        } else if (effect->kind == YK_CONTROL_HASH) {
+            assert(hash == NULL);
+            hash = json_sprintf("hash of %s", yk_text_of(effect->json, "password"));
         } else if (effect->kind == YK_CONTROL_STORE) {
             assert(job == NULL);
             job = json_deep_copy(effect->json);
@@ -256,6 +260,16 @@ static void end_job(void)
     json_decref(result);
 }
 
+static void end_hash(void)
+{
+    json_t *done = hash;
+
+    hash = NULL;
+    bar_step(
+        (struct yk_control_input){.kind = YK_CONTROL_HASHED, .as.hash = json_string_value(done)});
+    json_decref(done);
+}
+
 static int64_t control_wall_ns(void)
 {
     return EPOCH_NS + (int64_t)bar.now + bar.clock_ahead_ns;
@@ -275,7 +289,8 @@ void bar_control(bool on)
         yk_control_free(bar.control);
     }
     json_decref(job);
-    job = NULL;
+    json_decref(hash);
+    job = hash = NULL;
     bar.control = on ? yk_control_new(&options) : NULL;
 }
 
@@ -285,13 +300,29 @@ void bar_step_clock(int64_t seconds)
     bar_step((struct yk_control_input){.kind = YK_CONTROL_WALL, .as.wall_ns = control_wall_ns()});
 }
 
+static struct yk_caller caller_of(const char *account, const char *panel)
+{
+    const char *value = strchr(account, '=');
+    struct yk_caller caller = {.surface = "test"};
+
+    if (value == NULL) {
+        return (struct yk_caller){.account = account, .panel = panel, .surface = "test"};
+    }
+    if (account[0] == 'u') {
+        return (struct yk_caller){
+            .account = value + 1, .panel = panel, .surface = "test", .is_local_user = true};
+    }
+    caller.address = "10.0.0.9";
+    *(account[0] == 't' ? &caller.token : &caller.session) = value + 1;
+    return caller;
+}
+
 uint64_t bar_call(const char *format, ...)
 {
-    char line[2048], panel[32], account[32], method[8], path[512];
+    char line[2048], panel[32], account[32], method[8], path[512], secret[YK_SECRET_TEXT] = "";
     struct yk_control_input input = {
         .kind = YK_CONTROL_CALL,
-        .as.call = {
-            json_array_size(bar.answers) + 1, {account, panel, "test", NULL}, method, path}};
+        .as.call = {.ticket = json_array_size(bar.answers) + 1, .method = method, .path = path}};
     va_list arguments;
     int used = 0;
 
@@ -305,6 +336,9 @@ uint64_t bar_call(const char *format, ...)
         sscanf(panel, "%31[^@]", account) != 1) {
         abort();
     }
+    snprintf(secret, sizeof secret, "a%zu", json_array_size(bar.answers) + 1);
+    input.as.call.secret = secret;
+    input.as.call.caller = caller_of(account, panel);
     input.as.call.body = line[used] != 0 ? json_loads(line + used, 0, NULL) : json_object();
     json_array_append(bar.answers, json_null());
     bar_step(input);
@@ -348,6 +382,10 @@ static void turn(yk_time until)
 {
     if (air.first < air.end && has_come(air.list[air.first % FLYING_MAX].at, &until)) {
         deliver(&air.list[air.first++ % FLYING_MAX]);
+    }
+    if (hash != NULL) {
+        end_hash();
+        return;
     }
     if (job != NULL && has_come(job_ends, &until)) {
         end_job();

@@ -64,7 +64,9 @@ void bar_control(bool on);
 void bar_step(struct yk_control_input input);
 void bar_step_clock(int64_t seconds);
 
-/* Makes a call like "anna POST /undo {}", and returns its ticket. "anna@2" is a second panel. */
+/* Makes a call like "anna POST /undo {}", and returns its ticket. "anna@2" is a second panel.
+ * "token=X" and "session=X" call over the network, and "user=anna" as a local user. A token or session
+ * that the call makes is "a" and its ticket, like "a12". */
 __attribute__((format(printf, 1, 2))) uint64_t bar_call(const char *format, ...);
 /* Lets time pass until the call is answered, two minutes at most. Returns the answer, or null. */
 json_t *bar_wait(uint64_t ticket);
