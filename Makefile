@@ -66,7 +66,7 @@ SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
 ARCHIVED := base core service media net drivers diagnosis screen config monitor command shell cli control snooper setup
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c reader.c window.c)
+PLAYER_SOURCES := $(addprefix src/screen/,check.c output.c picture.c reader.c window.c) $(wildcard src/screen/loader.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
@@ -263,7 +263,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libcrypto libseccomp srt) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libcrypto libisal libseccomp srt) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
