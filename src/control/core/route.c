@@ -341,6 +341,9 @@ void yk_route_follow(const struct yk_switch_line *leader)
 {
     struct yk_switch *request = leader->of;
 
+    if (json_object_get(request->control->leaders, leader->screen.text) == NULL) {
+        return;
+    }
     for (struct yk_device **at = yk_devices_in_order(request->control); *at != NULL; at++) {
         struct yk_switch_line *line;
         struct yk_position before;
