@@ -19,13 +19,21 @@ $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:
 	+$(Q)$(FUZZ_MAKE) build/fuzz/fuzzers/$*
 	$(Q)tests/fuzz/run $* $(SECONDS)
 
+# What single targets link besides the common archives.
+fuzz_programs = $(foreach target,$(1),$(BUILD)/fuzzers/$(target) $(BUILD)/corpus/$(target))
+$(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a
+$(call fuzz_programs,line videohub): $(BUILD)/corpus/control/session.o
+$(call fuzz_programs,invitation): $(BUILD)/cli/token.o
+$(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
+FUZZ_LINKED = $(filter %.o,$^) $(filter %/libcontrol.a,$^) $(BUILD)/libscreen.a $(LIBS) $(PKG_LIBS) $(shell pkg-config --libs libpcap)
+
 $(BUILD)/fuzzers/%: $(BUILD)/corpus/fuzz_%.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -fsanitize=fuzzer -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -fsanitize=fuzzer -o $@ $(FUZZ_LINKED)
 
 $(BUILD)/corpus/%.o: tests/fuzz/%.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
 $(CORPUS_PROGRAMS): $(BUILD)/corpus/%: $(BUILD)/corpus/fuzz_%.o $(BUILD)/corpus/replay.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(FUZZ_LINKED)
