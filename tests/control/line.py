@@ -41,7 +41,7 @@ def test_each_verb_and_each_error(lab):
     watcher.wait_routes([3, 3, 1])
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
     site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
-    converse(line, ("ROUTE 1 1", "ERR forbidden "), ("1*1!", "E24"), ("STATUS 1", "ERR unknown "), ("UNLOCK 2", "ERR reason-missing "),
+    converse(line, ("ROUTE 1 1", "ERR unknown "), ("1*1!", "E12"), ("STATUS 1", "ERR unknown "), ("UNLOCK 2", "ERR reason-missing "),
              ("UNLOCK 2 fire", "OK UNLOCK 2 fire"))
 
 
@@ -68,10 +68,11 @@ def test_errors_carry_the_code_and_the_message_of_the_api(lab):
              ("UNLOCK 1", 'ERR unknown "tv-1 is not locked"'))
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
     site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
-    converse(line, ("ROUTE 1 1", 'ERR forbidden "panels is not allowed to switch this screen"'),
+    converse(line, ("ROUTE 1 1", 'ERR unknown "1: no such screen; see the Setup tab of the web UI"'),
              ("UNLOCK 2", 'ERR reason-missing "tv-2 is locked by root; unlocking requires a reason (shown to root)"'))
     site.call("PUT", "/accounts/panels", {"role": "viewer"})
-    converse(line, ("ROUTE 2 1", 'ERR forbidden "panels does not have permission; an admin can run: yoke account panels --role operator"'))
+    converse(line, ("ROUTE 2 1", 'ERR forbidden "panels does not have permission; an admin can run: yoke account panels --role operator"'),
+             ("1*2!", "E24"))
 
 
 def test_answers_come_in_the_order_asked_and_followers_follow(lab):

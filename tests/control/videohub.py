@@ -116,7 +116,7 @@ def test_a_lock_belongs_to_an_address_and_holds_against_all_others(lab):
 def test_the_router_follows_names_numbers_and_rooms(lab):
     site = Site(lab)
     hub = site.hub()
-    site.call("PUT", "/sources/pc", {"name": "sat"})
+    site.call("PUT", "/sources/pc", {"name": "sat:"})
     equal(hub.next(), f"{INPUTS}\n1 sat (sat)\n2 sat (pc)", "equal names")
     case.decoder(lab, "new", site.wall, name="a\n\nEND PRELUDE:")
     site.control.wait_heard("new")
