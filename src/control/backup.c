@@ -25,6 +25,14 @@ static const char *name_of(char out[NAME_MAX_BYTES], const char *database, const
     return out;
 }
 
+/* SQLite's own handler backs off, and so misses the short gaps between consecutive saves. */
+static int wait_for_lock(void *unused, int attempts)
+{
+    (void)unused;
+    sqlite3_sleep(1);
+    return attempts < BUSY_MS;
+}
+
 /* Returns the number that a query gives; -1 if the file is missing or unreadable. */
 static int64_t query(const char *path, const char *sql)
 {
@@ -33,7 +41,7 @@ static int64_t query(const char *path, const char *sql)
     int64_t number = -1;
 
     if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
-        sqlite3_busy_timeout(db, BUSY_MS) == SQLITE_OK &&
+        sqlite3_busy_handler(db, wait_for_lock, NULL) == SQLITE_OK &&
         sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
         sqlite3_step(statement) == SQLITE_ROW) {
         number = sqlite3_column_int64(statement, 0);
@@ -80,7 +88,7 @@ static const char *copy_database(const char *database, const char *copy)
     int code = sqlite3_open_v2(database, &from, SQLITE_OPEN_READONLY, NULL);
 
     if (code == SQLITE_OK) {
-        sqlite3_busy_timeout(from, BUSY_MS);
+        sqlite3_busy_handler(from, wait_for_lock, NULL);
         code = sqlite3_open_v2(copy, &to, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL);
     }
     if (code == SQLITE_OK) { /* synced later, when the database is no longer locked */
