@@ -132,6 +132,20 @@ static void remove_from(json_t *record, const char *member, const char *item)
                         yk_list_replace(json_object_get(record, member), item, NULL));
 }
 
+/* Takes the screens, which are keys of an object, out of another room. */
+static void leave_room(struct yk_call *call, const char *name, const json_t *screens)
+{
+    json_t *room = yk_call_edit(call, "rooms", name), *kept = json_array(), *id;
+    size_t i;
+
+    json_array_foreach (json_object_get(room, "screens"), i, id) {
+        if (json_object_get(screens, json_string_value(id)) == NULL) {
+            json_array_append(kept, id);
+        }
+    }
+    json_object_set_new(room, "screens", kept);
+}
+
 static bool set_screens(struct yk_call *call, json_t *room, const json_t *words)
 {
     json_t *screens =
@@ -143,9 +157,10 @@ static bool set_screens(struct yk_call *call, json_t *room, const json_t *words)
     json_object_foreach (screens, id, value) {
         const char *before = yk_device_find(call->control, id)->room;
 
+        /* A screen is in one room at most. The rooms that the call has edited are done. */
         if (before != NULL &&
-            !yk_text_is(before, call->name)) { /* a screen is in one room at most */
-            remove_from(yk_call_edit(call, "rooms", before), "screens", id);
+            json_object_get(json_object_get(call->changes, "rooms"), before) == NULL) {
+            leave_room(call, before, screens);
         }
         json_array_append_new(ids, json_string(id));
     }
