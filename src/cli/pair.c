@@ -418,8 +418,8 @@ static int run_unpair(const struct yk_options *options)
     "  78  configuration, key or network error\n"
 
 #define BY_NAME                                                                        \
-    "If no screen or USB port has a matching ID, the pattern is matched against IDs\n" \
-    "and display names, ignoring case.\n"
+    "If no screen or USB port has a matching ID in any case, the pattern is matched\n" \
+    "against display names. An exact name wins over a pattern.\n"
 #define WORST                                                                       \
     "If any argument is invalid, nothing is sent. The exit status is that of the\n" \
     "worst result, in the order 65, 1, 69, 75.\n"

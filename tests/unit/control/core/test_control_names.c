@@ -108,6 +108,18 @@ START_TEST(stored_look_alikes_open_and_can_be_renamed)
 }
 END_TEST
 
+START_TEST(named_screens_leave_their_rooms)
+{
+    trace_open();
+    CALL("root PUT /rooms/Yard {'screens':['patio','seat']}", "ok");
+    CALL("root PUT /rooms/Den {'screens':['TV 1','Patio','tv 10']}", "ok");
+    ck_assert_str_eq(trace_members(trace_get("root GET /rooms/bar", "screens"), NULL), "tv-2");
+    ck_assert_str_eq(trace_members(trace_get("root GET /rooms/yard", "screens"), NULL), "seat");
+    CALL("root PUT /rooms/den {'screens':['room:den','tv-2']}", "ok");
+    STATE("root", "screens", "room", "Den Yard Den Den Den");
+}
+END_TEST
+
 static void hide(const char *name)
 {
     trace_open();
@@ -263,6 +275,7 @@ int main(void)
         new_look_alikes_and_dot_segments_are_refused,
         stored_look_alikes_open_and_can_be_renamed,
         a_name_of_other_rooms_is_answered_like_one_that_does_not_exist,
+        named_screens_leave_their_rooms,
         a_panel_has_no_numbers_for_other_rooms,
         a_hidden_source_in_the_log_differs_from_none,
         a_mistake_in_a_body_has_its_place_and_cause,
