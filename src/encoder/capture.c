@@ -6,6 +6,7 @@
 
 #include "encoder/audio_input.h"
 #include "encoder/decoder.h"
+#include "encoder/load.h"
 #include "encoder/v4l2_edid.h"
 #include "encoder/v4l2_unpack.h"
 
@@ -27,6 +28,8 @@ struct session {
     struct yk_unpacker unpacker;
     int64_t started_at, checked_at, buffer_at, frame_at;
     bool is_sending;
+    struct yk_load load;
+    int64_t missed; /* time for which no frame was sent, below one frame */
     int reported_error, output_error;
 };
 
@@ -131,11 +134,19 @@ static int check_input(struct session *session, bool has_event)
 
 static int send_frame(struct session *session, const AVFrame *frame)
 {
+    int frame_rate = session->source->settings->frame_rate;
+    int64_t period = AV_TIME_BASE / frame_rate, busy;
     int error = session->is_sending ? 0 : yk_audio_input_start_output(session->source);
 
     session->is_sending = true;
     session->output_error = error < 0 ? error : yk_output_video(session->source->output, frame);
     session->frame_at = av_gettime_relative();
+    busy = session->frame_at - session->buffer_at;
+    /* Of what the card has delivered meanwhile, only the newest frame is used. */
+    session->missed += FFMIN(FFMAX(busy - period, 0), AV_TIME_BASE);
+    yk_load_count_live(&session->load, (int)(session->missed / period), frame_rate,
+                       session->source->path);
+    session->missed %= period;
     return session->output_error;
 }
 
@@ -153,6 +164,7 @@ static int check_stall(struct session *session)
     }
     if (session->is_sending || error != session->reported_error) {
         session->is_sending = false;
+        session->load = (struct yk_load){0};
         session->reported_error = error;
         yk_output_stop(session->source->output);
         describe(&failure, session->source->path, error);
@@ -191,6 +203,7 @@ static int run_session(struct session *session)
     while (error >= 0) {
         error = step(session);
     }
+    yk_status_overload(NULL);
     yk_unpacker_close(&session->unpacker);
     yk_v4l2_close(&session->device);
     if (error == AVERROR_INPUT_CHANGED &&

@@ -135,7 +135,7 @@ static int convert(struct yk_clip *clip)
 
     clip->is_converted = true;
     return clip->is_still ? yk_image_convert(clip->due, width, height)
-                          : yk_convert(&clip->converter, clip->due, width, height);
+                          : yk_convert(&clip->converter, clip->due, width, height, AVCOL_SPC_BT709);
 }
 
 static int load(struct yk_clip *clip)

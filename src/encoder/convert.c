@@ -101,10 +101,10 @@ static bool is_yuv(const AVFrame *frame)
     return format->nb_components >= 3 && (format->flags & AV_PIX_FMT_FLAG_RGB) == 0;
 }
 
-static const struct matrix *matrix_of(const AVFrame *frame)
+static const struct matrix *matrix_of(const AVFrame *frame, const struct matrix *target)
 {
     if (!is_yuv(frame)) {
-        return bt709; /* what the scaler converts it to */
+        return target; /* what the scaler converts it to */
     }
     for (size_t i = 0; i < FF_ARRAY_ELEMS(matrices); i++) {
         if (matrices[i].tag == frame->colorspace) {
@@ -165,27 +165,28 @@ static void add_blending_onto_black(char *chain, const AVFrame *frame, const str
 }
 
 /* Scales early, so that the costly filters work on the output size. */
-static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct size size)
+static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct size size,
+                                   const struct matrix *target)
 {
     const AVPixFmtDescriptor *format = av_pix_fmt_desc_get(frame->format);
-    const struct matrix *matrix = matrix_of(frame);
+    const struct matrix *matrix = matrix_of(frame, target);
     bool is_full_range_yuv = is_yuv(frame) && frame->color_range == AVCOL_RANGE_JPEG;
 
     /* Blending comes first, or hidden colours would bleed into the edges. The scaler treats formats of few bits as palettes, which it converts to YUV with BT.601 only. */
     if ((format->flags & AV_PIX_FMT_FLAG_ALPHA) != 0 || format->comp[0].depth < 4) {
         add_blending_onto_black(chain, frame, matrix);
-        matrix = bt709;
+        matrix = target;
         is_full_range_yuv = false;
     }
     /* Equal matrices leave YUV unchanged: the scaler would convert it slowly, through RGB. */
-    ADD(chain,
-        "scale=%d:%d:flags=bicubic:in_color_matrix=bt709:out_color_matrix=bt709:out_range=tv%s",
-        size.width, size.height, is_full_range_yuv ? ":in_range=pc" : "");
+    ADD(chain, "scale=%d:%d:flags=bicubic:in_color_matrix=%s:out_color_matrix=%s:out_range=tv%s",
+        size.width, size.height, target->name, target->name,
+        is_full_range_yuv ? ":in_range=pc" : "");
     if (yk_is_hdr(frame) || frame->color_trc == AVCOL_TRC_LINEAR ||
         wide_primaries_of(frame) != NULL || matrix->name == NULL) {
         add_colour_mapping(chain, frame, matrix);
-    } else if (matrix != bt709) {
-        ADD(chain, "format=yuv420p,colormatrix=%s:bt709", matrix->name);
+    } else if (matrix != target) {
+        ADD(chain, "format=yuv420p,colormatrix=%s:%s", matrix->name, target->name);
     } else {
         ADD(chain, "format=yuv420p");
     }
@@ -194,19 +195,20 @@ static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct siz
 /* ---- frames */
 
 /* Removes the properties that conversion has applied, so that nothing applies them again. */
-static void mark_converted(AVFrame *frame)
+static void mark_converted(AVFrame *frame, enum AVColorSpace matrix)
 {
     while (frame->nb_side_data > 0) {
         av_frame_remove_side_data(frame, frame->side_data[0]->type);
     }
     frame->sample_aspect_ratio = (AVRational){1, 1};
-    frame->colorspace = AVCOL_SPC_BT709;
+    frame->colorspace = matrix;
     frame->color_primaries = AVCOL_PRI_BT709;
     frame->color_trc = AVCOL_TRC_BT709;
     frame->color_range = AVCOL_RANGE_MPEG;
 }
 
-int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height)
+int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
+               enum AVColorSpace matrix)
 {
     struct orientation orientation = orientation_of(frame);
     char chain[YK_FILTER_CHAIN_MAX] = "";
@@ -214,13 +216,14 @@ int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height)
 
     add_scaling_and_colour(chain, frame,
                            orientation.transposes ? fit(frame, height, width)
-                                                  : fit(frame, width, height));
+                                                  : fit(frame, width, height),
+                           matrix == bt601->tag ? bt601 : bt709);
     add_orientation(chain, orientation);
     ADD(chain, "pad=%d:%d:(ow-iw)/2:(oh-ih)/2,setfield=prog,format=yuv420p", width, height);
     frame->colorspace = AVCOL_SPC_UNSPECIFIED; /* the scaler rejects some, and the chain has it */
     result = yk_filter_apply(filter, chain, frame);
     if (result >= 0) {
-        mark_converted(frame);
+        mark_converted(frame, matrix);
     }
     return result;
 }

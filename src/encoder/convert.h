@@ -7,8 +7,10 @@
 #include "encoder/filter.h"
 
 /* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
- * limited-range BT.709 yuv420p. */
-int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height);
+ * limited-range BT.709 yuv420p. `matrix` is AVCOL_SPC_BT709, or AVCOL_SPC_BT470BG for opaque frames
+ * that are RGB or have that matrix. */
+int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
+               enum AVColorSpace matrix);
 bool yk_is_hdr(const AVFrame *frame);
 
 /* True from the first interlaced frame on, because the deinterlacer holds one frame back. */

@@ -7,6 +7,7 @@
 #include "encoder/audio_input.h"
 #include "encoder/decoder.h"
 #include "encoder/desktop_grab.h"
+#include "encoder/load.h"
 
 struct desktop {
     struct yk_grabber grabber;
@@ -82,11 +83,12 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 static void run(struct yk_source *source, struct yk_failure *failure)
 {
     struct desktop *desktop = source->state;
-    int64_t period = AV_TIME_BASE / source->settings->frame_rate, due = 0;
+    int64_t period = AV_TIME_BASE / source->settings->frame_rate;
+    struct yk_load load = {0};
     int error = yk_audio_input_start_output(source);
+    int64_t due = av_gettime_relative(), late, missed = 0;
 
     while (error >= 0) {
-        due = FFMAX(due + period, av_gettime_relative()); /* missed frames are skipped */
         yk_sleep_until(due);
         av_frame_unref(desktop->frame);
         error = yk_grabber_read(&desktop->grabber, desktop->frame);
@@ -94,6 +96,11 @@ static void run(struct yk_source *source, struct yk_failure *failure)
             desktop->frame->pts = due;
             error = yk_output_video(source->output, desktop->frame);
         }
+        late = FFMAX(av_gettime_relative() - due - period, 0);
+        due += period + late; /* a frame is never older than it need be */
+        missed += FFMIN(late, AV_TIME_BASE);
+        yk_load_count_live(&load, (int)(missed / period), source->settings->frame_rate, "desktop");
+        missed %= period;
     }
     fail(source, error, failure);
 }

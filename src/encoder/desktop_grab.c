@@ -3,12 +3,20 @@
 #include <errno.h>
 #include <libavutil/imgutils.h>
 #include <libavutil/pixdesc.h>
+#include <libyuv/convert.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <xcb/shm.h>
 #include <xcb/xfixes.h>
 
 #include "encoder/decoder.h"
 
 #define ATTEMPTS 5 /* a read fails if the screen shrinks after its size was queried */
+/* The sandbox forbids attaching more later. Only the pages that are used take memory. */
+#define SHARED_SIZE ((size_t)YK_VIDEO_MEGAPIXELS_MAX * 1000000 * 4)
+#define ALIGNMENT 64
 
 static const struct {
     uint8_t depth, bits_per_pixel;
@@ -50,6 +58,53 @@ static bool enable_xfixes(xcb_connection_t *connection)
     return true;
 }
 
+/* MIT-SHM 1.2 takes a descriptor, which only a local connection can pass. */
+static bool can_share(xcb_connection_t *connection)
+{
+    const xcb_query_extension_reply_t *extension = xcb_get_extension_data(connection, &xcb_shm_id);
+    xcb_shm_query_version_reply_t *version;
+    int family = 0;
+    bool is_supported;
+
+    getsockopt(xcb_get_file_descriptor(connection), SOL_SOCKET, SO_DOMAIN, &family,
+               &(socklen_t){sizeof family});
+    if (family != AF_UNIX || extension == NULL || !extension->present) {
+        return false;
+    }
+    version = xcb_shm_query_version_reply(connection, xcb_shm_query_version(connection), NULL);
+    is_supported = version != NULL && (version->major_version > 1 || version->minor_version >= 2);
+    free(version);
+    return is_supported;
+}
+
+/* After a failure, the server sends each frame through the socket. */
+static void share_memory(struct yk_grabber *grabber)
+{
+    xcb_connection_t *connection = grabber->connection;
+    int file = can_share(connection) ? memfd_create("desktop", MFD_CLOEXEC) : -1;
+    void *memory = file < 0 || ftruncate(file, SHARED_SIZE) != 0
+                       ? MAP_FAILED
+                       : mmap(NULL, SHARED_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    xcb_generic_error_t *error;
+
+    if (memory == MAP_FAILED) {
+        if (file >= 0) {
+            close(file);
+        }
+        return;
+    }
+    grabber->segment = xcb_generate_id(connection);
+    error = xcb_request_check(/* XCB closes the file */
+                              connection,
+                              xcb_shm_attach_fd_checked(connection, grabber->segment, file, 0));
+    if (error == NULL) {
+        grabber->shared = memory;
+    } else {
+        munmap(memory, SHARED_SIZE);
+    }
+    free(error);
+}
+
 int yk_grabber_open(struct yk_grabber *grabber)
 {
     xcb_screen_iterator_t screens;
@@ -71,13 +126,18 @@ int yk_grabber_open(struct yk_grabber *grabber)
     }
     grabber->draws_pointer = av_pix_fmt_desc_get(grabber->format)->comp[0].depth == 8 &&
                              enable_xfixes(grabber->connection);
+    share_memory(grabber);
     return 0;
 }
 
 void yk_grabber_close(struct yk_grabber *grabber)
 {
     xcb_disconnect(grabber->connection);
-    grabber->connection = NULL;
+    if (grabber->shared != NULL) {
+        munmap(grabber->shared, SHARED_SIZE);
+    }
+    av_buffer_pool_uninit(&grabber->pool);
+    *grabber = (struct yk_grabber){.connection = NULL};
 }
 
 /* ---- the pointer */
@@ -140,42 +200,106 @@ static int read_size(const struct yk_grabber *grabber, AVFrame *frame)
                : 0;
 }
 
-static int read_pixels(const struct yk_grabber *grabber, AVFrame *frame)
+/* libyuv is eight times as fast as FFmpeg's scaler, but has only the BT.601 matrix. */
+static int convert(struct yk_grabber *grabber, const AVFrame *screen, AVFrame *frame)
 {
-    xcb_get_image_cookie_t request =
-        xcb_get_image(grabber->connection, XCB_IMAGE_FORMAT_Z_PIXMAP, grabber->screen->root, 0, 0,
-                      (uint16_t)frame->width, (uint16_t)frame->height, UINT32_MAX);
-    xcb_get_image_reply_t *image = xcb_get_image_reply(grabber->connection, request, NULL);
-    int row_size = av_image_get_linesize(frame->format, frame->width, 0);
+    int size = av_image_get_buffer_size(AV_PIX_FMT_YUV420P, frame->width, frame->height, ALIGNMENT);
+
+    if (size < 0) {
+        return size;
+    }
+    if (grabber->pool_size != (size_t)size) {
+        av_buffer_pool_uninit(&grabber->pool);
+        grabber->pool_size = (size_t)size;
+        grabber->pool = av_buffer_pool_init(grabber->pool_size + ALIGNMENT, NULL);
+    }
+    if (grabber->pool == NULL || (frame->buf[0] = av_buffer_pool_get(grabber->pool)) == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    frame->format = AV_PIX_FMT_YUV420P;
+    frame->colorspace = AVCOL_SPC_BT470BG;
+    frame->color_range = AVCOL_RANGE_MPEG;
+    av_image_fill_arrays(frame->data, frame->linesize, frame->buf[0]->data, frame->format,
+                         frame->width, frame->height, ALIGNMENT);
+    ARGBToI420(screen->data[0], screen->linesize[0], frame->data[0], frame->linesize[0],
+               frame->data[1], frame->linesize[1], frame->data[2], frame->linesize[2], frame->width,
+               frame->height);
+    return 0;
+}
+
+static int copy(const AVFrame *screen, AVFrame *frame)
+{
+    int error;
+
+    frame->format = screen->format;
+    frame->colorspace = AVCOL_SPC_RGB;
+    frame->color_range = AVCOL_RANGE_JPEG;
+    error = av_frame_get_buffer(frame, 0);
+    return error < 0 ? error : av_frame_copy(frame, screen);
+}
+
+/* Draws the pointer into `pixels`, and fills the frame, whose size is set. */
+static int use_pixels(struct yk_grabber *grabber, uint8_t *pixels, int64_t size, AVFrame *frame)
+{
+    AVFrame screen = {.data = {pixels},
+                      .linesize = {frame->height > 0 ? (int)(size / frame->height) : 0},
+                      .format = grabber->format,
+                      .width = frame->width,
+                      .height = frame->height};
+
+    if (screen.linesize[0] < av_image_get_linesize(grabber->format, frame->width, 0)) {
+        return AVERROR(EACCES);
+    }
+    if (grabber->draws_pointer) {
+        draw_pointer(grabber, &screen);
+    }
+    return grabber->format == AV_PIX_FMT_BGR0 ? convert(grabber, &screen, frame)
+                                              : copy(&screen, frame);
+}
+
+static int read_pixels(struct yk_grabber *grabber, AVFrame *frame)
+{
+    xcb_connection_t *connection = grabber->connection;
+    uint16_t width = (uint16_t)frame->width, height = (uint16_t)frame->height;
+    xcb_window_t root = grabber->screen->root;
     int error = AVERROR(EACCES);
 
-    if (image != NULL && frame->height > 0) {
-        int stride = xcb_get_image_data_length(image) / frame->height;
+    if (grabber->shared != NULL) {
+        xcb_shm_get_image_reply_t *image = xcb_shm_get_image_reply(
+            connection,
+            xcb_shm_get_image(connection, root, 0, 0, width, height, UINT32_MAX,
+                              XCB_IMAGE_FORMAT_Z_PIXMAP, grabber->segment, 0),
+            NULL);
 
-        if (stride >= row_size && (error = av_frame_get_buffer(frame, 0)) == 0) {
-            av_image_copy_plane(frame->data[0], frame->linesize[0], xcb_get_image_data(image),
-                                stride, row_size, frame->height);
+        if (image != NULL && image->size <= SHARED_SIZE) {
+            error = use_pixels(grabber, grabber->shared, image->size, frame);
         }
+        free(image);
+    } else {
+        xcb_get_image_reply_t *image =
+            xcb_get_image_reply(connection,
+                                xcb_get_image(connection, XCB_IMAGE_FORMAT_Z_PIXMAP, root, 0, 0,
+                                              width, height, UINT32_MAX),
+                                NULL);
+
+        if (image != NULL) {
+            error = use_pixels(grabber, xcb_get_image_data(image), xcb_get_image_data_length(image),
+                               frame);
+        }
+        free(image);
     }
-    free(image);
     return error;
 }
 
-int yk_grabber_read(const struct yk_grabber *grabber, AVFrame *frame)
+int yk_grabber_read(struct yk_grabber *grabber, AVFrame *frame)
 {
     xcb_generic_event_t *event;
     int error = AVERROR(EACCES);
 
-    frame->format = grabber->format;
     frame->sample_aspect_ratio = av_make_q(1, 1);
-    frame->colorspace = AVCOL_SPC_RGB;
-    frame->color_range = AVCOL_RANGE_JPEG;
     for (int i = 0; i < ATTEMPTS && error == AVERROR(EACCES); i++) {
         error = read_size(grabber, frame);
         error = error < 0 ? error : read_pixels(grabber, frame);
-    }
-    if (error == 0 && grabber->draws_pointer) {
-        draw_pointer(grabber, frame);
     }
     /* Every client receives some events, such as keyboard changes. */
     while ((event = xcb_poll_for_queued_event(grabber->connection)) != NULL) {

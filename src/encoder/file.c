@@ -4,20 +4,13 @@
 #include <string.h>
 
 #include "encoder/file_error.h"
+#include "encoder/load.h"
 #include "encoder/playlist.h"
 #include "encoder/source.h"
 
 #define FIRST_CLIP_POLL_US 10000
 #define GRACE_US 2000000   /* for a file that is being replaced, before the source fails */
 #define LATE_MAX_US 200000 /* frames that are later than this are dropped */
-#define SLOW_PERCENT 20    /* of the frames of one second, dropped */
-#define SLOW_SECONDS 4     /* until that is reported, and until the report is withdrawn */
-
-struct load {
-    int sent, dropped; /* frames in the current second */
-    int slow_seconds;
-    bool is_too_slow;
-};
 
 struct player {
     struct yk_source *source;
@@ -31,7 +24,7 @@ struct player {
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
     int64_t audio_start, video_start;
     int64_t playable_at; /* when the playlist last had something to play */
-    struct load load;
+    struct yk_load load;
 };
 
 static bool prepare(struct yk_source *source, struct yk_failure *failure)
@@ -56,24 +49,6 @@ static int64_t tick_time(const struct player *player)
     return player->origin + av_rescale(player->tick, AV_TIME_BASE, player->format.frame_rate);
 }
 
-/* A single stall counts as one second, however long it was. */
-static void update_load(struct load *load, int dropped, int frame_rate)
-{
-    bool is_slow;
-
-    load->sent++;
-    load->dropped += dropped;
-    if (load->sent + load->dropped < frame_rate) {
-        return;
-    }
-    is_slow = 100 * load->dropped > SLOW_PERCENT * frame_rate;
-    load->slow_seconds = av_clip(load->slow_seconds + (is_slow ? 1 : -1), 0, SLOW_SECONDS);
-    if (load->slow_seconds == 0 || load->slow_seconds == SLOW_SECONDS) {
-        load->is_too_slow = is_slow;
-    }
-    load->sent = load->dropped = 0;
-}
-
 static void next_tick(struct player *player)
 {
     int64_t late = av_gettime_relative() - tick_time(player) - LATE_MAX_US;
@@ -81,7 +56,7 @@ static void next_tick(struct player *player)
     int rate = player->format.frame_rate;
 
     player->tick += 1 + dropped;
-    update_load(&player->load, (int)FFMIN(dropped, rate), rate);
+    yk_load_count(&player->load, (int)FFMIN(dropped, rate), rate);
 }
 
 /* ---- clips */

@@ -172,14 +172,14 @@ int yk_image_convert(AVFrame *frame, int width, int height)
     if (transform != NULL) {
         frame->color_primaries = AVCOL_PRI_BT709; /* the profile overrides these tags */
         frame->color_trc = AVCOL_TRC_BT709;
-        result = yk_convert(&filter, frame, width, height);
+        result = yk_convert(&filter, frame, width, height, AVCOL_SPC_BT709);
         if (result >= 0) {
             result = apply_transform(&filter, frame, transform);
         }
         cmsDeleteTransform(transform);
     }
     if (result >= 0) {
-        result = yk_convert(&filter, frame, width, height);
+        result = yk_convert(&filter, frame, width, height, AVCOL_SPC_BT709);
     }
     yk_filter_reset(&filter);
     return result;

@@ -146,9 +146,10 @@ static const struct {
     [YK_CAUSE_NOT_STARTED] =
         {YK_FAULT_SERVER_STALLED,
          "no video received yet; if this persists, check the server and its keyframe interval"},
-    [YK_CAUSE_UNTRUSTED] = {YK_FAULT_SERVER_ERROR,
-                            "the TLS certificate is untrusted or expired; renew it, or install its "
-                            "CA with update-ca-certificates"},
+    [YK_CAUSE_UNTRUSTED] =
+        {YK_FAULT_SERVER_ERROR,
+         "the TLS certificate is untrusted or expired; check this host's date, renew "
+         "the certificate, or install its CA with update-ca-certificates"},
     [YK_CAUSE_WRONG_NAME] =
         {YK_FAULT_SERVER_ERROR,
          "the TLS certificate does not match the host name; use a name that the certificate lists"},

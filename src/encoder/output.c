@@ -73,6 +73,11 @@ void yk_output_free(struct yk_output *output)
     free(output);
 }
 
+static enum AVColorSpace colorspace_of(const struct yk_output_format *format)
+{
+    return format->is_bt601 ? AVCOL_SPC_BT470BG : AVCOL_SPC_BT709;
+}
+
 static int open_encoder(struct yk_output *output)
 {
     const struct yk_output_format *format = &output->format;
@@ -88,7 +93,7 @@ static int open_encoder(struct yk_output *output)
     encoder->height = format->height;
     encoder->sample_aspect_ratio = (AVRational){1, 1};
     encoder->pix_fmt = AV_PIX_FMT_YUV420P;
-    encoder->colorspace = AVCOL_SPC_BT709;
+    encoder->colorspace = colorspace_of(format);
     encoder->color_primaries = AVCOL_PRI_BT709;
     encoder->color_trc = AVCOL_TRC_BT709;
     encoder->color_range = AVCOL_RANGE_MPEG;
@@ -108,6 +113,10 @@ static int open_encoder(struct yk_output *output)
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
     AVCodecParameters *video = avcodec_parameters_alloc();
+    struct yk_marker marker = {.has_whole_frames = true,
+                               .sends_key_frames = true,
+                               .hold_ms =
+                                   format->is_live && !format->has_audio ? 0 : YK_SENDER_HOLD_MS};
     int result;
 
     assert(format->frame_rate > 0);
@@ -122,8 +131,9 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
         result = yk_audio_open(&output->audio, output->sender);
     }
     if (result >= 0) {
-        result = yk_sender_start(output->sender, video,
-                                 format->has_audio ? yk_audio_parameters(output->audio) : NULL);
+        result =
+            yk_sender_start(output->sender, video,
+                            format->has_audio ? yk_audio_parameters(output->audio) : NULL, marker);
     }
     pthread_mutex_unlock(&output->lock);
     avcodec_parameters_free(&video);
@@ -173,7 +183,8 @@ static int send_frame(struct yk_output *output)
         av_frame_unref(frame);
         return 0;
     }
-    result = yk_convert(&output->converter, frame, output->format.width, output->format.height);
+    result = yk_convert(&output->converter, frame, output->format.width, output->format.height,
+                        colorspace_of(&output->format));
     if (result < 0) {
         return result;
     }

@@ -16,6 +16,8 @@ struct yk_output_format {
     int frame_rate;
     int kbits_per_s;
     bool has_audio;
+    bool is_live;  /* somebody waits for each frame, as opposed to a file */
+    bool is_bt601; /* encode with that matrix, which the frames have already; otherwise BT.709 */
     int64_t audio_wait_us; /* audio that lags the video by more is replaced with silence */
 };
 

@@ -3,6 +3,7 @@
 #include "encoder/remux_format.h"
 
 #define AUDIO_WAIT_US 1500000 /* MPEG-TS muxers send video up to a second before its audio */
+#define COPY_HOLD_MS 200      /* copied audio may wait for the next video frame */
 #define UNDECODED_MAX 40      /* more packets than any decoder holds back */
 
 static bool must_transcode(const struct yk_encoder_settings *settings)
@@ -72,6 +73,16 @@ void yk_remux_stop(struct yk_remux *remux)
     yk_output_stop(remux->source->output);
 }
 
+/* Other codecs need the player's parser. */
+static struct yk_marker marker_of(const AVCodecParameters *video, const AVCodecParameters *audio)
+{
+    return (struct yk_marker){
+        .has_whole_frames =
+            (video->codec_id == AV_CODEC_ID_H264 || video->codec_id == AV_CODEC_ID_HEVC) &&
+            (audio == NULL || audio->codec_id == AV_CODEC_ID_AAC),
+        .hold_ms = audio == NULL ? 0 : COPY_HOLD_MS};
+}
+
 static int start_copying(struct yk_remux *remux)
 {
     struct yk_sender *sender = remux->source->sender;
@@ -84,11 +95,11 @@ static int start_copying(struct yk_remux *remux)
     } else if (remux->audio.decoder != NULL && yk_audio_open(&remux->aac, sender) >= 0) {
         audio = yk_audio_parameters(remux->aac);
     }
-    if (audio != NULL && yk_sender_start(sender, video, audio) >= 0) {
+    if (audio != NULL && yk_sender_start(sender, video, audio, marker_of(video, audio)) >= 0) {
         return 0;
     }
     close_track(&remux->audio);
-    return yk_sender_start(sender, video, NULL);
+    return yk_sender_start(sender, video, NULL, marker_of(video, NULL));
 }
 
 /* Sets the audio track, which may be NULL, and starts the output for both tracks. */

@@ -11,13 +11,12 @@
 #include <unistd.h>
 
 #include "encoder/compat.h"
+#include "media/pacer.h"
+#include "media/packer.h"
 
-#define TS_PACKET_SIZE 188
 #define TS_PID_COUNT 8192
 #define TS_VERSION_COUNT 32
-#define DATAGRAM_SIZE (7 * TS_PACKET_SIZE) /* the most that fits an Ethernet frame */
-#define BURST_DATAGRAMS 32                 /* a larger frame could overflow a receive buffer */
-#define BURST_PAUSE_US 1000
+#define BUFFER_SIZE (32 * YK_TS_SIZE)
 #define FIRST_TIME_US 10000000 /* leaves room for packets that are due before the first frame */
 #define PCR_LEAD_US 200000     /* a frame must have arrived before it is due: ISO 13818-1, 2.4.2 */
 #define SEND_TIMEOUT_US 3000000
@@ -32,6 +31,9 @@ struct yk_sender {
     enum AVCodecID codecs[YK_TRACK_COUNT];
     int tables_version;
     uint8_t counters[TS_PID_COUNT];
+    struct yk_marker marker;
+    struct yk_packer packer;
+    struct yk_pacer pacer;
     int sent, error;       /* for the current packet: datagrams, and errno of a failed send */
     int64_t failing_since; /* 0 while datagrams get out */
     int64_t next_warning_at;
@@ -43,6 +45,22 @@ static void describe_error(struct yk_failure *failure, int error)
             strerror(error),
             error == EPERM ? "allow the stream in this host's firewall"
                            : "check the interface with \"ip address\"");
+}
+
+static void send_datagram(void *context, struct yk_slice datagram)
+{
+    struct yk_sender *sender = context;
+    int64_t due = yk_pacer_due(&sender->pacer, datagram.size), now;
+
+    while ((now = av_gettime_relative()) < due) {
+        av_usleep((unsigned)(due - now));
+    }
+    if (send(sender->socket, datagram.data, datagram.size, 0) < 0) {
+        sender->error = errno;
+    } else {
+        sender->sent++;
+    }
+    yk_pacer_sent(&sender->pacer, datagram.size, now, av_gettime_relative());
 }
 
 struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface,
@@ -60,6 +78,8 @@ struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr
     }
     sender->origin = av_gettime_relative() - FIRST_TIME_US;
     sender->tables_version = -1;
+    sender->packer.send = send_datagram;
+    sender->packer.context = sender;
     return sender;
 }
 
@@ -92,7 +112,7 @@ int64_t yk_sender_now(const struct yk_sender *sender)
     return FFMAX(now, sender->last_video_at + 1000);
 }
 
-/* ---- datagrams */
+/* ---- packets */
 
 /* A new muxer would restart the continuity counters, which receivers count as loss. */
 static void renumber(struct yk_sender *sender, uint8_t *packet)
@@ -105,7 +125,7 @@ static void renumber(struct yk_sender *sender, uint8_t *packet)
 }
 
 /* Never returns an error, because that would stop the muxer permanently. */
-static int send_datagram(void *context,
+static int write_packets(void *context,
 #if YK_FFMPEG_7
                          const
 #endif
@@ -113,17 +133,13 @@ static int send_datagram(void *context,
                          int size)
 {
     struct yk_sender *sender = context;
-    uint8_t datagram[DATAGRAM_SIZE];
+    uint8_t packet[YK_TS_SIZE];
 
-    assert(size <= DATAGRAM_SIZE && size % TS_PACKET_SIZE == 0);
-    memcpy(datagram, bytes, (size_t)size);
-    for (int at = 0; at < size; at += TS_PACKET_SIZE) {
-        renumber(sender, datagram + at);
-    }
-    if (send(sender->socket, datagram, (size_t)size, 0) < 0) {
-        sender->error = errno;
-    } else if (++sender->sent % BURST_DATAGRAMS == 0) {
-        av_usleep(BURST_PAUSE_US);
+    assert(size % YK_TS_SIZE == 0);
+    for (int at = 0; at < size; at += YK_TS_SIZE) {
+        memcpy(packet, bytes + at, sizeof packet);
+        renumber(sender, packet);
+        yk_packer_add(&sender->packer, packet);
     }
     return size;
 }
@@ -155,13 +171,13 @@ static void handle_send_error(struct yk_sender *sender)
 static int open_muxer(struct yk_sender *sender)
 {
     int result = avformat_alloc_output_context2(&sender->muxer, NULL, "mpegts", NULL);
-    uint8_t *buffer = result < 0 ? NULL : av_malloc(DATAGRAM_SIZE);
+    uint8_t *buffer = result < 0 ? NULL : av_malloc(BUFFER_SIZE);
 
     if (buffer == NULL) {
         return result < 0 ? result : AVERROR(ENOMEM);
     }
     sender->muxer->pb =
-        avio_alloc_context(buffer, DATAGRAM_SIZE, 1, sender, NULL, send_datagram, NULL);
+        avio_alloc_context(buffer, BUFFER_SIZE, 1, sender, NULL, write_packets, NULL);
     if (sender->muxer->pb == NULL) {
         av_free(buffer);
         return AVERROR(ENOMEM);
@@ -179,7 +195,7 @@ static int add_track(struct yk_sender *sender, const AVCodecParameters *paramete
 }
 
 int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
-                    const AVCodecParameters *audio)
+                    const AVCodecParameters *audio, struct yk_marker marker)
 {
     enum AVCodecID codecs[] = {video->codec_id, audio == NULL ? AV_CODEC_ID_NONE : audio->codec_id};
     int result;
@@ -188,6 +204,7 @@ int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
         memcpy(sender->codecs, codecs, sizeof codecs);
         sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
     }
+    sender->marker = marker;
     close_muxer(sender);
     result = open_muxer(sender);
     if (result >= 0) {
@@ -216,22 +233,41 @@ static void set_timestamps(struct yk_sender *sender, enum yk_track track, AVPack
     sender->last_dts[track] = packet->dts;
 }
 
+/* A receiver that has just joined needs a marker and the tables before the keyframe. */
+static void introduce_keyframe(struct yk_sender *sender)
+{
+    uint8_t packet[YK_TS_SIZE];
+
+    yk_marker_write(packet, sender->marker);
+    yk_packer_add(&sender->packer, packet);
+    av_opt_set(sender->muxer->priv_data, "mpegts_flags", "+resend_headers", 0);
+}
+
+static yk_time packer_now(void)
+{
+    return (yk_time)av_gettime_relative() * (YK_MS / 1000);
+}
+
 int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
 {
     int result;
 
     assert(sender->muxer != NULL && track < sender->muxer->nb_streams);
+    sender->sent = sender->error = 0;
     if (track == YK_TRACK_VIDEO && (packet->flags & AV_PKT_FLAG_KEY) != 0) {
-        /* A receiver that has just joined needs the tables before the keyframe. */
-        av_opt_set(sender->muxer->priv_data, "mpegts_flags", "+resend_headers", 0);
+        introduce_keyframe(sender);
     }
     set_timestamps(sender, track, packet);
     packet->stream_index = (int)track;
-    sender->sent = sender->error = 0;
     result = av_write_frame(sender->muxer, packet);
     av_packet_unref(packet);
     if (result >= 0 && track == YK_TRACK_AUDIO) {
         result = av_write_frame(sender->muxer, NULL); /* or it collects audio for half the lead */
+    }
+    if (result >= 0 && track == YK_TRACK_VIDEO) {
+        yk_packer_end_frame(&sender->packer, sender->marker, packer_now());
+    } else {
+        yk_packer_flush(&sender->packer, packer_now());
     }
     if (sender->sent > 0) {
         sender->failing_since = 0;

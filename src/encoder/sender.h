@@ -6,6 +6,10 @@
 #include <netinet/in.h>
 
 #include "encoder/status.h"
+#include "media/inband.h"
+
+/* The hold that markers state, except for live video without audio, which has none. */
+#define YK_SENDER_HOLD_MS 85
 
 enum yk_track { YK_TRACK_VIDEO, YK_TRACK_AUDIO, YK_TRACK_COUNT };
 
@@ -23,8 +27,8 @@ int64_t yk_sender_now(const struct yk_sender *sender);
 /* Sets the tracks; `audio` may be NULL. May be called again: continuity counters continue, and the
  * tables get a new version if the codecs differ. */
 int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
-                    const AVCodecParameters *audio);
-/* Sends a packet immediately and unreferences it. pts and dts are on the clock of yk_sender_now; a
+                    const AVCodecParameters *audio, struct yk_marker marker);
+/* Sends a packet, paced and with repair data, and unreferences it. pts and dts are on the clock of yk_sender_now; a
  * dts that does not increase is corrected. Sent video is reported to the agent. Exits the process
  * if the host keeps rejecting all datagrams. */
 int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet);

@@ -23,7 +23,10 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
     return (struct yk_output_format){.width = settings->width,
                                      .height = settings->height,
                                      .frame_rate = settings->frame_rate,
-                                     .kbits_per_s = settings->kbits_per_s};
+                                     .kbits_per_s = settings->kbits_per_s,
+                                     .is_live = settings->kind->type == YK_SOURCE_DESKTOP ||
+                                                settings->kind->type == YK_SOURCE_CAPTURE,
+                                     .is_bt601 = settings->kind->type == YK_SOURCE_DESKTOP};
 }
 
 bool yk_fail_encoding(struct yk_failure *failure, int error)

@@ -14,7 +14,7 @@
 static struct {
     pthread_mutex_t lock;
     struct yk_encoder_link link;
-    struct yk_encoder_problem failure, warning;
+    struct yk_encoder_problem failure, warning, overload;
     bool is_sending;
     int64_t reported_at;
 } agent = {.lock = PTHREAD_MUTEX_INITIALIZER};
@@ -45,6 +45,9 @@ static void report(void)
     } else if (agent.failure.code == YK_FAULT_NONE) {
         status.fault = agent.warning;
     }
+    if (status.fault.code == YK_FAULT_NONE) {
+        status.fault = agent.overload;
+    }
     yk_encoder_link_report(&agent.link, &status);
     agent.reported_at = av_gettime_relative();
 }
@@ -53,12 +56,13 @@ void yk_status_failed(const struct yk_failure *failure)
 {
     pthread_mutex_lock(&agent.lock);
     agent.is_sending = false;
+    agent.overload = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
     yk_encoder_problem_set(&agent.failure, failure->fault, "%s", failure->text);
     report();
     pthread_mutex_unlock(&agent.lock);
 }
 
-void yk_status_warn(const struct yk_failure *warning)
+static void replace(struct yk_encoder_problem *kept, const struct yk_failure *warning)
 {
     struct yk_encoder_problem problem = {.code = YK_FAULT_NONE};
 
@@ -66,11 +70,21 @@ void yk_status_warn(const struct yk_failure *warning)
         yk_encoder_problem_set(&problem, warning->fault, "%s", warning->text);
     }
     pthread_mutex_lock(&agent.lock);
-    if (!yk_encoder_problem_equal(&agent.warning, &problem)) {
-        agent.warning = problem;
+    if (!yk_encoder_problem_equal(kept, &problem)) {
+        *kept = problem;
         report();
     }
     pthread_mutex_unlock(&agent.lock);
+}
+
+void yk_status_warn(const struct yk_failure *warning)
+{
+    replace(&agent.warning, warning);
+}
+
+void yk_status_overload(const struct yk_failure *overload)
+{
+    replace(&agent.overload, overload);
 }
 
 void yk_status_sending(void)

@@ -22,6 +22,8 @@ void yk_status_init(void);
 void yk_status_failed(const struct yk_failure *failure);
 /* Reports a problem that does not stop the video. Holds until it is replaced; NULL clears it. */
 void yk_status_warn(const struct yk_failure *warning);
+/* Reports that frames are dropped, independently of a warning. NULL or a failure clears it. */
+void yk_status_overload(const struct yk_failure *overload);
 /* Reports that video was sent. */
 void yk_status_sending(void);
 /* True if the agent has requested a keyframe since the previous call. */
