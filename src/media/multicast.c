@@ -7,6 +7,7 @@
 
 #include "core/wire/stream_address.h"
 #include "media/announced.h"
+#include "media/protocol.h"
 
 /* Says why media of this form cannot be used. Always returns false. */
 static bool refuse_media(enum yk_media_form form, struct yk_slice json, struct yk_refusal *why)
@@ -96,6 +97,20 @@ static void read_selection(struct yk_igmp_media *media, const struct yk_json *in
     }
 }
 
+static void read_hold(struct yk_igmp_media *media, const struct yk_json *index)
+{
+    size_t token = yk_json_member(index, 0, "hold_ms");
+    uint64_t ms;
+
+    _Static_assert(YK_HOLD_MAX_MS == 2000, "the warning states the limit");
+    media->has_hold = token != 0 && yk_json_get_uint(index, token, &ms) && ms <= YK_HOLD_MAX_MS;
+    if (media->has_hold) {
+        media->hold_ms = (uint16_t)ms;
+    } else {
+        warn_if_present(media, index, "hold_ms", "an integer from 0 to 2000");
+    }
+}
+
 bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const uint8_t control[4],
                         struct yk_refusal *why)
 {
@@ -112,6 +127,7 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
     media->port = address.port;
     inet_ntop(AF_INET, &media->group, group, sizeof group);
     read_selection(media, &index);
+    read_hold(media, &index);
     yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
     return true;
 }
@@ -120,5 +136,6 @@ bool yk_igmp_media_equal(const struct yk_igmp_media *a, const struct yk_igmp_med
 {
     return a->group.s_addr == b->group.s_addr && a->port == b->port &&
            a->sender.s_addr == b->sender.s_addr && a->program == b->program &&
-           strcmp(a->language, b->language) == 0;
+           strcmp(a->language, b->language) == 0 && a->has_hold == b->has_hold &&
+           a->hold_ms == b->hold_ms;
 }

@@ -1,5 +1,5 @@
 /* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004},
- * optionally with "sender", "program" and "language". */
+ * optionally with "sender", "program", "language" and "hold_ms". */
 #pragma once
 
 #include <netinet/in.h>
@@ -17,6 +17,8 @@ struct yk_igmp_media {
     struct in_addr sender;             /* for source-specific multicast; 0: any */
     uint16_t program;                  /* 0: the first one with video */
     char language[YK_LANGUAGE_MAX];    /* "": the main audio track */
+    bool has_hold;                     /* false: the player's default for the stream */
+    uint16_t hold_ms;
     /* About an invalid optional member. It is ignored, since older files may use its name freely. */
     char warning[192];
 };

@@ -34,6 +34,9 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
     if (request->order == YK_SCREEN_PLAY) {
         write_number(&writer, "generation", request->generation);
     }
+    if (request->order == YK_SCREEN_PLAY && request->selection.has_hold) {
+        write_number(&writer, "hold_ms", request->selection.hold_ms);
+    }
     if (request->order == YK_SCREEN_PLAY && request->selection.language[0] != '\0') {
         write_text(&writer, "language", request->selection.language);
     }
@@ -108,7 +111,7 @@ static bool is_object(struct yk_json *json, struct yk_slice message)
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
 {
     struct yk_json json;
-    uint64_t ms, program;
+    uint64_t ms, program, hold;
     char word[8];
 
     memset(request, 0, sizeof *request);
@@ -125,6 +128,9 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
     program = read_number(&json, "program");
     request->selection.program = (uint16_t)program;
     read_text(&json, "language", request->selection.language, sizeof request->selection.language);
+    hold = read_number(&json, "hold_ms");
+    request->selection.has_hold = yk_json_member(&json, 0, "hold_ms") != 0;
+    request->selection.hold_ms = (uint16_t)(hold < YK_HOLD_MAX_MS ? hold : YK_HOLD_MAX_MS);
     ms = read_number(&json, "ms");
     request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
     request->large = read_number(&json, "large") != 0;

@@ -6,6 +6,7 @@
  *
  *   {"generation":7,"order":"play"}              with a joined socket (SCM_RIGHTS): show this stream
  *   {"generation":7,"language":"deu","order":"play","program":28106}    the same, with a selection
+ *   {"generation":7,"hold_ms":200,"order":"play"}    the same, with the source's hold
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *
@@ -27,15 +28,18 @@
 
 #define YK_SCREEN_DIRECTORY "/run/yoke-screen"
 #define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
+#define YK_HOLD_MAX_MS 2000
 #define YK_SCREEN_TEXT_MAX 400       /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
 enum yk_screen_order { YK_SCREEN_PLAY = 1, YK_SCREEN_STOP, YK_SCREEN_TEXT, YK_SCREEN_ORDER_END };
 
-/* What to play of a stream that has several programs or audio tracks. */
+/* What to play of a stream that has several programs or audio tracks, and when. */
 struct yk_screen_selection {
     uint16_t program; /* program number (service ID); 0: the first with unscrambled video */
     char language[4]; /* preferred audio language, ISO 639-2 in lower case; "": none */
+    bool has_hold;    /* false: the default for this stream */
+    uint16_t hold_ms;
 };
 
 struct yk_screen_request {
@@ -59,14 +63,18 @@ struct yk_screen_request {
     NUMBER(decoder_errors)               /* what the decoder complained of */                     \
     TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of media/playback.h */           \
     NUMBER(delay_ms)                     /* of the picture, against what has come */              \
+    NUMBER(dropped_frames)               /* decoded too late to be drawn */                       \
     NUMBER(frame_rate)                   /* pictures a second, as the stream says */              \
     NUMBER(generation)   /* of the order that is obeyed; 0: no stream is to be shown */           \
     NUMBER(height)       /* of the picture */                                                     \
+    NUMBER(hold_ms)      /* from the arrival of a frame to its display, by the stream clock */    \
     NUMBER(key_frame_ms) /* between the last two key frames */                                    \
-    NUMBER(lost)         /* transport stream packets that are missing, of `packets` and these */  \
-    TEXT(output, 16)     /* how mpv draws: "gpu", "x11" */                                        \
-    NUMBER(packets)      /* transport stream packets of the played tracks */                      \
-    NUMBER(picture_ms)   /* from the order to the first picture; 0: there was none */             \
+    NUMBER(key_frame_requests) /* each increase asks the source for one */                        \
+    NUMBER(lost)       /* transport stream packets that are missing, of `packets` and these */    \
+    TEXT(output, 16)   /* how mpv draws: "gpu", "x11" */                                          \
+    NUMBER(packets)    /* transport stream packets of the played tracks */                        \
+    NUMBER(picture_ms) /* from the order to the first picture; 0: there was none */               \
+    NUMBER(repaired)   /* transport stream packets that were lost and restored */                 \
     TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
     TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                              \
     NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \

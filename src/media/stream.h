@@ -9,15 +9,21 @@
 
 /* What a player measures: a member of the JSON object "stream", which is a metric too, and its
  * description. */
-#define YK_STREAM_NUMBERS(NUMBER)                                                     \
-    NUMBER(bits_per_s, "Received bits per second.")                                   \
-    NUMBER(datagrams_per_s, "Received datagrams per second.")                         \
-    NUMBER(decoder_errors, "Decoder errors since the stream started.")                \
-    NUMBER(delay_ms, "Delay from reception to display, in milliseconds.")             \
-    NUMBER(frame_rate, "Frame rate of the stream, in frames per second.")             \
-    NUMBER(height, "Video height in pixels.")                                         \
-    NUMBER(key_frame_ms, "Interval between the last two keyframes, in milliseconds.") \
-    NUMBER(lost_percent, "Percentage of transport stream packets lost, rounded up.")  \
+#define YK_STREAM_NUMBERS(NUMBER)                                                           \
+    NUMBER(bits_per_s, "Received bits per second.")                                         \
+    NUMBER(datagrams_per_s, "Received datagrams per second.")                               \
+    NUMBER(decoder_errors, "Decoder errors since the stream started.")                      \
+    NUMBER(delay_ms, "Delay from reception to display, in milliseconds.")                   \
+    NUMBER(dropped_frames, "Frames decoded too late to be drawn since the stream started.") \
+    NUMBER(frame_rate, "Frame rate of the stream, in frames per second.")                   \
+    NUMBER(height, "Video height in pixels.")                                               \
+    NUMBER(hold_ms, "Time for which frames are held before display, in milliseconds.")      \
+    NUMBER(key_frame_ms, "Interval between the last two keyframes, in milliseconds.")       \
+    NUMBER(lost_packets,                                                                    \
+           "Transport stream packets lost and not repaired since the stream started.")      \
+    NUMBER(lost_percent, "Percentage of transport stream packets lost, rounded up.")        \
+    NUMBER(repaired_packets,                                                                \
+           "Transport stream packets lost and repaired since the stream started.")          \
     NUMBER(width, "Video width in pixels.")
 
 /* How a player plays it: text members of the object "stream", with their sizes. "" is null. */

@@ -1,15 +1,19 @@
 #include "screen/feed.h"
 
 #include <arpa/inet.h>
+#include <time.h>
+
+#include "base/clock.h"
 
 #define DATAGRAM_MAX 65536
-#define TURN_MAX 256 /* datagrams: then others have their turn */
+#define TURN_MAX 256            /* datagrams: then others have their turn */
+#define AGE_MAX (5 * YK_SECOND) /* an older arrival time means that the wall clock was set */
 
 void yk_feed_init(struct yk_feed *feed)
 {
     pthread_mutex_init(&feed->lock, NULL);
     pthread_cond_init(&feed->changed, NULL);
-    feed->stream = feed->canceled = 0;
+    feed->stream = feed->canceled = feed->latest = 0;
     yk_receiver_start(&feed->receiver, (struct yk_preferences){0});
 }
 
@@ -35,10 +39,16 @@ void yk_feed_cut(struct yk_feed *feed)
     wake_and_unlock(feed);
 }
 
+static yk_time advance(struct yk_feed *feed, yk_time time)
+{
+    feed->latest = time > feed->latest ? time : feed->latest;
+    return feed->latest;
+}
+
 void yk_feed_tick(struct yk_feed *feed, yk_time now)
 {
     pthread_mutex_lock(&feed->lock);
-    feed->stream += yk_receiver_tick(&feed->receiver, now);
+    feed->stream += yk_receiver_tick(&feed->receiver, advance(feed, now));
     wake_and_unlock(feed);
 }
 
@@ -52,37 +62,72 @@ void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery)
     pthread_mutex_unlock(&feed->lock);
 }
 
-struct yk_supply yk_feed_supply(struct yk_feed *feed)
+struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now)
 {
     struct yk_supply supply;
 
     pthread_mutex_lock(&feed->lock);
-    supply = yk_receiver_supply(&feed->receiver);
+    supply = yk_receiver_supply(&feed->receiver, now);
     pthread_mutex_unlock(&feed->lock);
     return supply;
 }
 
-void yk_feed_receive(struct yk_feed *feed, int socket, yk_time now)
+/* The kernel's time is the same on all screens, however late this process runs. */
+static yk_time arrival_of(struct msghdr *message)
+{
+    const struct cmsghdr *header = CMSG_FIRSTHDR(message);
+    yk_time now = yk_now(), age = 0;
+    struct timespec time;
+
+    if (header != NULL && header->cmsg_level == SOL_SOCKET &&
+        header->cmsg_type == SCM_TIMESTAMPNS && header->cmsg_len == CMSG_LEN(sizeof time)) {
+        memcpy(&time, CMSG_DATA(header), sizeof time);
+        age = (yk_time)yk_wall_now() - (yk_time)time.tv_sec * YK_SECOND - (yk_time)time.tv_nsec;
+    }
+    return age < AGE_MAX && age < now ? now - age : now;
+}
+
+/* Returns false when the socket is empty. */
+static bool receive_one(struct yk_feed *feed, int socket)
 {
     static uint8_t datagram[DATAGRAM_MAX];
+    _Alignas(struct cmsghdr) uint8_t control[2 * CMSG_SPACE(sizeof(struct timespec))];
+    struct sockaddr_in from = {0};
+    struct msghdr message = {.msg_name = &from,
+                             .msg_namelen = sizeof from,
+                             .msg_iov = &(struct iovec){datagram, sizeof datagram},
+                             .msg_iovlen = 1,
+                             .msg_control = control,
+                             .msg_controllen = sizeof control};
+    ssize_t size = recvmsg(socket, &message, MSG_DONTWAIT);
+    struct yk_address address;
+
+    if (size < 0) {
+        return false;
+    }
+    address.port = ntohs(from.sin_port);
+    memcpy(address.ip, &from.sin_addr, sizeof address.ip);
+    feed->stream +=
+        yk_receiver_handle(&feed->receiver, address, (struct yk_slice){datagram, (size_t)size},
+                           advance(feed, arrival_of(&message)));
+    return true;
+}
+
+void yk_feed_receive(struct yk_feed *feed, int socket)
+{
+    const struct yk_remux *remux = &feed->receiver.remux;
+    int count = 0;
 
     pthread_mutex_lock(&feed->lock);
-    for (int i = 0; i < TURN_MAX; i++) {
-        struct sockaddr_in from = {0};
-        struct yk_address address;
-        socklen_t size_of_from = sizeof from;
-        ssize_t size = recvfrom(socket, datagram, sizeof datagram, MSG_DONTWAIT,
-                                (struct sockaddr *)&from, &size_of_from);
-
-        if (size < 0) {
-            break;
-        }
-        address.port = ntohs(from.sin_port);
-        memcpy(address.ip, &from.sin_addr, sizeof address.ip);
-        feed->stream += yk_receiver_handle(&feed->receiver, address,
-                                           (struct yk_slice){datagram, (size_t)size}, now);
+    while (count < TURN_MAX && receive_one(feed, socket)) {
+        count++;
     }
-    wake_and_unlock(feed);
+    /* Part of a frame is of no use to the reader, and each wake-up costs time. */
+    if (remux->has_whole_frames && remux->video_counter >= 0 && count < TURN_MAX) {
+        pthread_mutex_unlock(&feed->lock);
+    } else {
+        wake_and_unlock(feed);
+    }
 }
 
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since, yk_time now)

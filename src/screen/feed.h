@@ -10,6 +10,7 @@ struct yk_feed {
     pthread_cond_t changed;
     uint64_t stream;   /* number of the newest stream; older ones have ended */
     uint64_t canceled; /* number of the newest stream that its reader canceled */
+    yk_time latest;    /* the receiver's time, which must not go back */
     struct yk_receiver receiver;
 };
 
@@ -18,13 +19,13 @@ void yk_feed_init(struct yk_feed *feed);
 void yk_feed_start(struct yk_feed *feed, struct yk_preferences preferences);
 /* Ends the stream and starts again with the next key frame of the same group, from any sender. */
 void yk_feed_cut(struct yk_feed *feed);
-/* Reads the datagrams in a socket, a limited number at a time. Another stream may begin, as in
- * yk_receiver_handle. */
-void yk_feed_receive(struct yk_feed *feed, int socket, yk_time now);
+/* Reads the datagrams in a socket, a limited number at a time, with their arrival times if it has
+ * SO_TIMESTAMPNS. Another stream may begin, as in yk_receiver_handle. */
+void yk_feed_receive(struct yk_feed *feed, int socket);
 /* Call this several times a second. Another stream may begin. */
 void yk_feed_tick(struct yk_feed *feed, yk_time now);
 void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery);
-struct yk_supply yk_feed_supply(struct yk_feed *feed);
+struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,
                     yk_time now);
 

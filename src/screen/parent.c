@@ -235,6 +235,8 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
     } else {
         close_if_open(&parent->stream);
         parent->stream = stream;
+        /* For the stream clock. The player's sandbox cannot set it; without a stream this fails. */
+        (void)setsockopt(stream, SOL_SOCKET, SO_TIMESTAMPNS, &(int){1}, sizeof(int));
         parent->generation = request.generation;
         keep(&parent->show, message);
     }

@@ -1,5 +1,6 @@
 #include "screen/picture.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <malloc.h>
 #include <mpv/client.h>
@@ -10,6 +11,7 @@
 
 #include "screen/hardware.h"
 #include "screen/lettering.h"
+#include "screen/loader.h"
 #include "screen/reader.h"
 #include "screen/window.h"
 
@@ -36,6 +38,9 @@ enum question {
     ASK_DECODER,
     ASK_SOUND,
     ASK_ASPECT,
+    ASK_DROPPED,
+    ASK_DECODED_RATE,
+    ASK_DISPLAY_RATE,
     ASK_POSITION,
     ASK_ARRIVED,
     ASK_END
@@ -56,6 +61,9 @@ static const struct {
     [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
     [ASK_SOUND] = {"current-ao", MPV_FORMAT_STRING},
     [ASK_ASPECT] = {"osd-dimensions/aspect", MPV_FORMAT_DOUBLE},
+    [ASK_DROPPED] = {"frame-drop-count", MPV_FORMAT_DOUBLE},
+    [ASK_DECODED_RATE] = {"estimated-vf-fps", MPV_FORMAT_DOUBLE},
+    [ASK_DISPLAY_RATE] = {"display-fps", MPV_FORMAT_DOUBLE},
     [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
     [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
 };
@@ -89,6 +97,9 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     picture->is_audio_disabled = yk_window_is_disabled(picture->mpv, "options/aid");
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
+    picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
+    mpv_observe_property(picture->mpv, ASK_POSITION, "time-pos", MPV_FORMAT_DOUBLE);
+    mpv_observe_property(picture->mpv, ASK_AUDIO_POSITION, "audio-pts", MPV_FORMAT_DOUBLE);
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -96,37 +107,16 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
 
 /* ---- what is shown */
 
-/* libmpv only reads them, but its types lack const. */
-#define GIVEN(text) ((char *)(uintptr_t)(text))
-#define TEXT_NODE(text)                                      \
-    {                                                        \
-        .u.string = GIVEN(text), .format = MPV_FORMAT_STRING \
-    }
-
-/* The arguments are named, because their order depends on the version of mpv. Only streams get the
- * format; a logo has another. Unless the demuxer is named, mpv 0.40 waits for 8 KiB to probe. */
-static void load(struct yk_picture *picture, const char *url, bool is_stream, yk_time now)
+/* What is known describes the previous entry. */
+static void forget(struct yk_picture *picture, uint64_t stream, yk_time now)
 {
-    mpv_node values[] = {TEXT_NODE("lavf"), TEXT_NODE("mpegts"), TEXT_NODE("nostreams")};
-    mpv_node_list options = {.num = is_stream ? 3 : 0,
-                             .values = values,
-                             .keys = (char *[]){GIVEN("demuxer"), GIVEN("demuxer-lavf-format"),
-                                                GIVEN("demuxer-lavf-probe-info")}};
-    mpv_node arguments[] = {
-        TEXT_NODE("loadfile"), TEXT_NODE(url), {.u.list = &options, .format = MPV_FORMAT_NODE_MAP}};
-    mpv_node_list all = {.num = 3,
-                         .values = arguments,
-                         .keys = (char *[]){GIVEN("name"), GIVEN("url"), GIVEN("options")}};
-    mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
-
-    if (mpv_command_node_async(picture->mpv, 0, &command) >= 0) {
-        picture->loads++;
-    }
+    picture->stream = stream;
+    picture->is_expecting = stream != 0;
     picture->is_seen = picture->plays = false;
     picture->is_deinterlacing = picture->has_dropped_audio = false;
     picture->progress = (struct yk_progress){0};
+    picture->news = (struct yk_picture_news){0};
     picture->loaded_at = now;
-    picture->replaced = is_stream ? picture->stream - 1 : picture->feed->stream;
     picture->facts.trouble[0] = '\0';
     picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
 }
@@ -143,28 +133,46 @@ void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, 
     }
 }
 
-void yk_picture_play(struct yk_picture *picture, yk_time now)
+void yk_picture_expect(struct yk_picture *picture, yk_time now)
+{
+    forget(picture, picture->feed->stream, now);
+}
+
+void yk_picture_play(struct yk_picture *picture, bool has_whole_frames, struct yk_pace pace)
 {
     char url[64];
 
-    picture->stream = picture->feed->stream;
+    assert(picture->is_expecting);
     snprintf(url, sizeof url, YK_READER_URL "%" PRIu64, picture->stream);
-    load(picture, url, true, now);
+    pace.is_muted |= picture->is_muted;
+    picture->pace = pace;
+    picture->is_expecting = false;
+    picture->replaced = picture->stream - 1;
+    picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace);
 }
 
 void yk_picture_stop(struct yk_picture *picture, yk_time now)
 {
     char url[64];
 
-    picture->stream = 0;
+    forget(picture, 0, now);
     lseek(picture->logo, 0, SEEK_SET);
     snprintf(url, sizeof url, "fd://%d", picture->logo);
-    load(picture, url, false, now);
+    picture->replaced = picture->feed->stream;
+    picture->loads += yk_loader_image(picture->mpv, url);
 }
 
 static bool is_current(const struct yk_picture *picture)
 {
-    return picture->loads == 0 && picture->begun == picture->entry;
+    return !picture->is_expecting && picture->loads == 0 && picture->begun == picture->entry;
+}
+
+void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace)
+{
+    pace.is_muted |= picture->is_muted;
+    if (picture->stream != 0 && is_current(picture)) {
+        yk_loader_set_pace(picture->mpv, &picture->pace, pace);
+    }
 }
 
 /* Does nothing until mpv has started the last loaded entry. */
@@ -256,6 +264,7 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
         facts->decoder_errors++;
     }
     picture->is_oversized |= strstr(message->text, "exceeds specified max pixel count") != NULL;
+    picture->news.has_underrun |= starts_with(message->text, "Audio device underrun");
     if (message->log_level > MPV_LOG_LEVEL_ERROR) {
         return;
     }
@@ -340,6 +349,22 @@ static void handle_text(struct yk_picture *picture, enum question question, cons
     }
 }
 
+static void see_position(struct yk_picture *picture, enum question question, double position)
+{
+    enum yk_slot slot = question == ASK_POSITION ? YK_SLOT_VIDEO : YK_SLOT_AUDIO;
+
+    picture->news.has_position[slot] = plays_stream(picture) && picture->is_seen;
+    picture->news.positions[slot] = position;
+}
+
+static void see_dropped(struct yk_picture *picture, uint64_t count)
+{
+    if (plays_stream(picture) && count > picture->progress.dropped) {
+        picture->facts.dropped_frames += count - picture->progress.dropped;
+        picture->progress.dropped = count;
+    }
+}
+
 static void handle_number(struct yk_picture *picture, enum question question, double number,
                           yk_time now)
 {
@@ -360,6 +385,12 @@ static void handle_number(struct yk_picture *picture, enum question question, do
         progress->has_samples = number > 0;
     } else if (question == ASK_AUDIO_POSITION) {
         progress->audio = is_current(picture) ? number : 0;
+    } else if (question == ASK_DROPPED) {
+        see_dropped(picture, (uint64_t)number);
+    } else if (question == ASK_DECODED_RATE) {
+        progress->decoded_rate = number;
+    } else if (question == ASK_DISPLAY_RATE) {
+        progress->display_rate = number;
     } else if (question == ASK_POSITION) {
         /* Without a video decoder, the position is that of the audio. */
         progress->is_playing = picture->is_seen && progress->has_frame;
@@ -370,7 +401,7 @@ static void handle_number(struct yk_picture *picture, enum question question, do
     } else if (question == ASK_ARRIVED) {
         see_delay(picture, number - progress->video);
         picture->asked_at = 0;
-        picture->has_new_progress = true;
+        picture->news.has_progress = true;
     }
 }
 
@@ -385,6 +416,11 @@ static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk
     } else {
         handle_number(picture, question, event->error >= 0 ? *(double *)answer->data : 0, now);
     }
+    /* The video position is that of the last frame, so it tells the time only while paused. */
+    if (event->error >= 0 &&
+        (question == ASK_AUDIO_POSITION || (question == ASK_POSITION && picture->pace.is_paused))) {
+        see_position(picture, question, *(double *)answer->data);
+    }
 }
 
 static void ask(struct yk_picture *picture, enum question question)
@@ -396,6 +432,7 @@ static void ask(struct yk_picture *picture, enum question question)
 static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_time now)
 {
     const mpv_event_command *command = event->data;
+    const mpv_event_property *property = event->data;
 
     switch (event->event_id) {
     case MPV_EVENT_COMMAND_REPLY:
@@ -422,6 +459,12 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         ask(picture, ASK_SOUND);
         ask(picture, ASK_INTERLACED);
         ask(picture, ASK_WIDTH);
+        ask(picture, ASK_POSITION);
+        break;
+    case MPV_EVENT_PROPERTY_CHANGE:
+        if (property->format == MPV_FORMAT_DOUBLE && !picture->pace.is_paused) {
+            see_position(picture, (enum question)event->reply_userdata, *(double *)property->data);
+        }
         break;
     case MPV_EVENT_LOG_MESSAGE:
         yk_picture_handle_log(picture, event->data);
@@ -447,16 +490,6 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
 }
 
 /* ---- several times a second */
-
-void yk_picture_set_speed(struct yk_picture *picture, unsigned percent)
-{
-    double speed = 1 + percent / 100.0;
-
-    if (percent != picture->speed) {
-        picture->speed = percent;
-        mpv_set_property_async(picture->mpv, 0, "speed", MPV_FORMAT_DOUBLE, &speed);
-    }
-}
 
 bool yk_picture_tick(struct yk_picture *picture, yk_time now)
 {

@@ -6,9 +6,18 @@
 #include "base/refusal.h"
 #include "screen/fallback.h"
 #include "screen/feed.h"
+#include "screen/servo.h"
 
 struct mpv_event_log_message;
 struct mpv_handle;
+
+/* What mpv has reported. The caller clears it. */
+struct yk_picture_news {
+    bool has_progress;
+    bool has_underrun; /* of the sound card */
+    bool has_position[YK_SLOT_SUBTITLES];
+    double positions[YK_SLOT_SUBTITLES]; /* of video and audio, at this moment */
+};
 
 struct yk_picture {
     struct mpv_handle *mpv;
@@ -16,7 +25,8 @@ struct yk_picture {
     int wake; /* an eventfd, readable when mpv has events */
     int logo; /* an open image file, shown when there is no stream */
 
-    uint64_t stream;   /* the feed's stream that was loaded last; 0: the logo */
+    uint64_t stream;   /* the feed's stream that is loaded or expected; 0: the logo */
+    bool is_expecting; /* it is not loaded yet */
     uint64_t replaced; /* the newest stream that the last load command ends */
     unsigned loads;    /* load commands without an answer yet */
     int64_t entry;     /* mpv's number of the last loaded entry */
@@ -26,11 +36,11 @@ struct yk_picture {
     yk_time loaded_at, seen_at, moved_at;
     yk_time asked_at; /* time of the unanswered questions; 0: all are answered */
     struct yk_progress progress;
-    bool has_new_progress; /* the caller clears this */
+    struct yk_picture_news news;
+    struct yk_pace pace; /* that mpv was told */
     bool is_deinterlacing, has_dropped_audio;
     bool is_oversized; /* the decoder refused the frame size */
     double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
-    unsigned speed;    /* percent above normal */
     double aspect;     /* width of the screen, in its heights */
     char text[YK_SCREEN_TEXT_MAX + 1];
     bool text_is_large;
@@ -38,14 +48,14 @@ struct yk_picture {
     yk_time text_until; /* YK_TIME_NEVER: until the next text */
 
     struct yk_preferences preferences; /* from the user's options for mpv */
-    bool is_audio_disabled;
+    bool is_audio_disabled, is_muted;
     struct yk_fallback fallback;
     enum yk_playback_state software_cause; /* to report when mpv decodes in software */
     /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
     enum yk_playback_state sound_failure;
     char sound_error[100]; /* the first error of mpv's audio output for that entry */
 
-    /* Here only codec, decoder, decoder_errors, decoding, height, output, sound, trouble and width are set. */
+    /* Only those that mpv knows are set. */
     struct yk_screen_facts facts;
 };
 
@@ -53,14 +63,16 @@ struct yk_picture {
  * caller keeps `logo`. */
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
                      const char *const *options, size_t count, struct yk_refusal *why);
-/* Shows the feed's newest stream as soon as it has a picture. Until then the last picture stays. */
-void yk_picture_play(struct yk_picture *picture, yk_time now);
+/* Turns to the feed's newest stream. The last picture stays until that has one. */
+void yk_picture_expect(struct yk_picture *picture, yk_time now);
+/* Loads the expected stream, once its start shows how it has to be read. */
+void yk_picture_play(struct yk_picture *picture, bool has_whole_frames, struct yk_pace pace);
 /* Call this at the end of a stream, with the seconds that were left to play. */
 void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, yk_time now);
 /* Plays the rest of this stream without its audio. May be called repeatedly. */
 void yk_picture_drop_audio(struct yk_picture *picture);
-/* `percent` above normal. */
-void yk_picture_set_speed(struct yk_picture *picture, unsigned percent);
+/* May be called repeatedly. */
+void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace);
 /* Shows the logo. */
 void yk_picture_stop(struct yk_picture *picture, yk_time now);
 /* Writes a text over the picture, as the order says. */

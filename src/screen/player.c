@@ -14,6 +14,7 @@
 #include "media/alsa.h"
 #include "media/sandbox.h"
 #include "screen/check.h"
+#include "screen/damage.h"
 #include "screen/devices.h"
 #include "screen/output.h"
 #include "screen/picture.h"
@@ -35,6 +36,8 @@ struct player {
     struct yk_feed feed;
     struct yk_picture picture;
     struct yk_watchdog watchdog;
+    struct yk_servo servo;
+    struct yk_damage damage;
     struct yk_output output;
 };
 
@@ -43,10 +46,11 @@ struct player {
 static void play(struct player *player, const struct yk_screen_request *request, int stream)
 {
     struct yk_preferences preferences = player->picture.preferences;
+    const char *language = player->picture.preferences.selection.language;
 
-    preferences.selection.program = request->selection.program;
-    if (preferences.selection.language[0] == '\0') { /* the screen's own takes precedence */
-        preferences.selection = request->selection;
+    preferences.selection = request->selection;
+    if (language[0] != '\0') { /* the screen's own takes precedence */
+        memcpy(preferences.selection.language, language, sizeof preferences.selection.language);
     }
     if (player->stream >= 0) {
         close(player->stream);
@@ -55,9 +59,11 @@ static void play(struct player *player, const struct yk_screen_request *request,
     player->generation = stream >= 0 ? request->generation : 0;
     player->ordered_at = yk_now();
     player->picture_ms = 0;
-    player->picture.facts.decoder_errors = 0;
+    player->picture.facts.decoder_errors = player->picture.facts.dropped_frames = 0;
     player->picture.is_oversized = false;
     player->watchdog = (struct yk_watchdog){0};
+    player->servo = (struct yk_servo){0};
+    player->damage = (struct yk_damage){0};
     yk_feed_start(&player->feed, preferences);
     if (stream < 0) {
         yk_picture_stop(&player->picture, player->ordered_at);
@@ -103,7 +109,7 @@ static uint64_t beyond(uint64_t ms, uint64_t expected)
 /* Adds what only receiver and player together can tell. */
 static void diagnose(struct player *player, struct yk_screen_facts *facts, yk_time at)
 {
-    struct yk_supply supply = yk_feed_supply(&player->feed);
+    struct yk_supply supply = yk_feed_supply(&player->feed, at);
     uint64_t frame_ms = (uint64_t)(supply.frame_interval * 1000);
 
     if (frame_ms >= LONG_FRAME_MS &&
@@ -144,7 +150,8 @@ static void gather(struct player *player, struct yk_screen_facts *facts, yk_time
         player->picture_ms = (picture->seen_at - player->ordered_at) / YK_MS + 1;
     }
     facts->picture_ms = player->picture_ms;
-    facts->delay_ms = picture->delay > 0 ? (uint64_t)(picture->delay * 1000) : 0;
+    facts->delay_ms = picture->is_seen ? (uint64_t)(picture->delay * 1000) + 1 : 0;
+    facts->key_frame_requests = player->damage.requests;
     facts->still_ms =
         (at - (picture->moved_at > player->ordered_at ? picture->moved_at : player->ordered_at)) /
         YK_MS;
@@ -159,8 +166,8 @@ static bool is_urgent(const struct yk_screen_facts *a, const struct yk_screen_fa
            (a->still_ms < STILL_MS) != (b->still_ms < STILL_MS) ||
            (a->silent_ms < STILL_MS) != (b->silent_ms < STILL_MS) ||
            (a->waiting_ms == 0) != (b->waiting_ms == 0) || a->width != b->width ||
-           strcmp(a->cause, b->cause) != 0 || strcmp(a->second_sender, b->second_sender) != 0 ||
-           strcmp(a->trouble, b->trouble) != 0;
+           a->key_frame_requests != b->key_frame_requests || strcmp(a->cause, b->cause) != 0 ||
+           strcmp(a->second_sender, b->second_sender) != 0 || strcmp(a->trouble, b->trouble) != 0;
 }
 
 static void report(struct player *player, const struct yk_screen_facts *facts, yk_time at)
@@ -187,17 +194,42 @@ static void try_other_sender(struct player *player, const struct yk_screen_facts
 }
 
 /* Runs when mpv has just reported its position in the current stream. */
-static void recover(struct player *player, yk_time at)
+static void recover(struct player *player, const struct yk_supply *supply, yk_time at)
 {
-    struct yk_supply supply = yk_feed_supply(&player->feed);
     struct yk_recovery recovery =
-        yk_watchdog_check(&player->watchdog, &supply, &player->picture.progress, at);
+        yk_watchdog_check(&player->watchdog, supply, &player->picture.progress, at);
 
     yk_feed_recover(&player->feed, recovery);
-    yk_picture_set_speed(&player->picture, recovery.speed);
-    if (supply.has_audio_ended || recovery.reject_audio) {
+    if (supply->has_audio_ended || recovery.reject_audio) {
         yk_picture_drop_audio(&player->picture);
     }
+}
+
+/* Compares mpv's newest positions with the stream clock. */
+static void keep_time(struct player *player, const struct yk_supply *supply, yk_time at)
+{
+    const struct yk_picture_news *news = &player->picture.news;
+    const double ends[] = {
+        [YK_SLOT_VIDEO] = supply->video_ready, [YK_SLOT_AUDIO] = supply->audio_end};
+
+    for (enum yk_slot slot = YK_SLOT_VIDEO; slot <= YK_SLOT_AUDIO; slot++) {
+        struct yk_servo_sample sample = {
+            .is_audio = slot == YK_SLOT_AUDIO,
+            .is_immediate = supply->is_immediate,
+            /* After a jump of the timestamps, the player goes on as it is until the next stream. */
+            .lag = supply->is_timed ? yk_timestamp_diff(supply->due, news->positions[slot]) : 0,
+            .backlog = supply->is_timed ? yk_timestamp_diff(ends[slot], news->positions[slot]) : 0,
+            .frame_interval = supply->frame_interval};
+
+        if (news->has_position[slot] && (slot == YK_SLOT_VIDEO || supply->has_audio)) {
+            yk_servo_see(&player->servo, &sample, at);
+        }
+    }
+    if (news->has_underrun && player->picture.is_seen) {
+        yk_servo_underrun(&player->servo, at);
+    }
+    yk_servo_tick(&player->servo, at);
+    yk_picture_set_pace(&player->picture, player->servo.pace);
 }
 
 /* The output stays on for pictures, and for somebody who looks for this screen. */
@@ -219,33 +251,51 @@ static bool may_load(const struct player *player, yk_time at)
            at - player->picture.loaded_at >= YK_PLAYER_HEARTBEAT;
 }
 
-static bool turn(struct player *player, int wait_ms)
+/* Returns true when the agent has to hear of it at once. */
+static bool follow_stream(struct player *player, yk_time at)
+{
+    struct yk_picture *picture = &player->picture;
+    struct yk_supply supply = yk_feed_supply(&player->feed, at);
+
+    if (picture->stream != player->feed.stream && may_load(player, at)) {
+        yk_picture_add_threads_if_late(picture, player->watchdog.stream.backlog, at);
+        yk_watchdog_next_stream(&player->watchdog);
+        yk_picture_expect(picture, at);
+    }
+    if (picture->stream != player->feed.stream || (picture->is_expecting && !supply.is_open)) {
+        player->servo.until = YK_TIME_NEVER;
+        return false;
+    }
+    if (picture->is_expecting) {
+        yk_servo_start(&player->servo, supply.is_immediate);
+        yk_picture_play(picture, supply.has_whole_frames, player->servo.pace);
+    }
+    keep_time(player, &supply, at);
+    if (picture->news.has_progress) {
+        recover(player, &supply, at);
+    }
+    return yk_damage_check(&player->damage, supply.wants_key_frame, at) ||
+           (picture->is_seen && player->picture_ms == 0);
+}
+
+/* Returns false at the end of the connection. */
+static bool turn(struct player *player, yk_time until)
 {
     struct pollfd ready[] = {{.fd = player->control, .events = POLLIN},
                              {.fd = player->picture.wake, .events = POLLIN},
                              {.fd = player->stream, .events = POLLIN}};
+    yk_time deadline = player->stream >= 0 ? yk_servo_deadline(&player->servo) : YK_TIME_NEVER;
+    yk_time now = yk_now();
 
-    poll(ready, sizeof ready / sizeof *ready, wait_ms);
+    until = deadline < until ? deadline : until;
+    poll(ready, sizeof ready / sizeof *ready, until > now ? (int)((until - now) / YK_MS) + 1 : 0);
     if (ready[2].revents != 0) {
-        yk_feed_receive(&player->feed, player->stream, yk_now());
+        yk_feed_receive(&player->feed, player->stream);
     }
     if (ready[1].revents != 0) {
         yk_picture_turn(&player->picture, yk_now());
     }
-    if (ready[0].revents != 0 && !obey(player)) {
-        return false;
-    }
-    if (player->stream >= 0 && player->picture.stream != player->feed.stream &&
-        may_load(player, yk_now())) {
-        yk_picture_add_threads_if_late(&player->picture, player->watchdog.stream.backlog, yk_now());
-        yk_watchdog_next_stream(&player->watchdog);
-        yk_picture_play(&player->picture, yk_now());
-    }
-    if (player->picture.has_new_progress && player->picture.stream == player->feed.stream) {
-        recover(player, yk_now());
-    }
-    player->picture.has_new_progress = false;
-    return true;
+    return ready[0].revents == 0 || obey(player);
 }
 
 static int go_on(struct player *player)
@@ -253,12 +303,13 @@ static int go_on(struct player *player)
     struct yk_screen_facts facts;
     yk_time due = yk_now();
 
-    while (turn(player, due > yk_now() ? (int)((due - yk_now()) / YK_MS) + 1 : 0)) {
+    while (turn(player, due)) {
         yk_time at = yk_now();
+        bool has_news = player->stream >= 0 && follow_stream(player, at);
 
-        if (at < due &&
-            !(player->picture.is_seen && player->picture_ms == 0 && player->stream >= 0)) {
-            continue; /* a first picture is reported at once */
+        player->picture.news = (struct yk_picture_news){0};
+        if (at < due && !has_news) {
+            continue;
         }
         due = at + YK_PLAYER_HEARTBEAT;
         yk_feed_tick(&player->feed, at);

@@ -15,6 +15,25 @@ static void select_tracks(struct yk_receiver *receiver)
     yk_remux_follow(&receiver->remux);
 }
 
+static void handle_null_packet(struct yk_receiver *receiver, const uint8_t *packet)
+{
+    struct yk_marker marker;
+
+    if (yk_marker_read(&marker, packet)) {
+        yk_timing_mark(&receiver->timing, marker);
+        yk_remux_mark(&receiver->remux, marker);
+    }
+}
+
+static void play_packet(struct yk_receiver *receiver, const uint8_t *packet, bool has_jumped)
+{
+    yk_time key_at = receiver->remux.key_at;
+
+    yk_timing_handle(&receiver->timing, packet, has_jumped, receiver->heard_at);
+    yk_remux_handle(&receiver->remux, packet, has_jumped, receiver->heard_at);
+    receiver->is_damaged &= receiver->remux.key_at == key_at;
+}
+
 static void handle_packet(void *context, struct yk_slice bytes)
 {
     struct yk_receiver *receiver = context;
@@ -24,7 +43,11 @@ static void handle_packet(void *context, struct yk_slice bytes)
     bool is_clear = ts_get_scrambling(packet) == 0, is_table;
     struct yk_packet_report report;
 
-    if (pid == YK_TS_NULL_PID || ts_get_transporterror(packet)) {
+    if (pid == YK_TS_NULL_PID) {
+        handle_null_packet(receiver, packet);
+        return;
+    }
+    if (ts_get_transporterror(packet)) {
         return;
     }
     report = yk_pids_handle(&receiver->pids, packet);
@@ -40,9 +63,10 @@ static void handle_packet(void *context, struct yk_slice bytes)
     }
     if (video != 0 && pid == video && ts_has_payload(packet)) {
         receiver->pictures_at = receiver->heard_at;
+        receiver->is_damaged |= report.lost > 0;
     }
     if (is_clear && !report.is_repeated) {
-        yk_remux_handle(&receiver->remux, packet, report.has_jumped, receiver->heard_at);
+        play_packet(receiver, packet, report.has_jumped);
     }
 }
 
@@ -93,7 +117,7 @@ static void handle_datagram(struct yk_receiver *receiver, struct yk_slice datagr
     } else if ((may_be_rtp && reorder->is_rtp) || is_stray(receiver, datagram)) {
         see_foreign(receiver, datagram); /* such as RTCP or FEC on the same port */
     } else {
-        yk_reorder_plain(reorder, datagram, now);
+        yk_repair_handle(&receiver->repair, datagram, now);
     }
 }
 
@@ -104,6 +128,7 @@ void yk_receiver_cut_sender(struct yk_receiver *receiver)
     receiver->sender.port = 0;
     receiver->closed_at = 0;
     receiver->foreign = 0;
+    receiver->is_damaged = false;
     receiver->framing = (struct yk_framing){0};
     receiver->selector = (struct yk_selector){.tables = &receiver->tables,
                                               .pids = &receiver->pids,
@@ -111,6 +136,8 @@ void yk_receiver_cut_sender(struct yk_receiver *receiver)
                                               .fault = YK_FAULT_EMPTY_STREAM};
     yk_reorder_init(&receiver->reorder, &receiver->pids, &receiver->framing,
                     (struct yk_ts_sink){handle_ordered, receiver});
+    yk_repair_init(&receiver->repair, &receiver->reorder);
+    receiver->timing = (struct yk_timing){.selector = &receiver->selector};
     yk_pids_init(&receiver->pids);
     yk_tables_reset(&receiver->tables);
     yk_remux_init(&receiver->remux, &receiver->selector);
@@ -184,6 +211,11 @@ static bool conclude(struct yk_receiver *receiver)
         receiver->closed_at = receiver->heard_at;
     }
     receiver->remux.has_ended = false;
+    /* The counters miss a loss of 16 packets, and that of a frame's end until the next frame. */
+    receiver->is_damaged |= receiver->repair.has_failed;
+    receiver->repaired += receiver->repair.repaired;
+    receiver->repair.has_failed = false;
+    receiver->repair.repaired = 0;
     return has_ended;
 }
 
@@ -205,6 +237,7 @@ bool yk_receiver_tick(struct yk_receiver *receiver, yk_time now)
     if (receiver->sender.port == 0) {
         return false;
     }
+    yk_repair_expire(&receiver->repair, now);
     yk_reorder_expire(&receiver->reorder, now);
     select_tracks(receiver);
     return conclude(receiver);
@@ -225,8 +258,9 @@ static double end_of(const struct yk_pid *pid, yk_time flow)
     return clock < end ? clock : end;
 }
 
-struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver)
+struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time now)
 {
+    const struct yk_timing *timing = &receiver->timing;
     const struct yk_remux *remux = &receiver->remux;
     uint16_t audio = remux->tracks[YK_SLOT_AUDIO].pid;
     yk_time flow = receiver->pids.flow;
@@ -240,7 +274,15 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver)
                               .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
                               .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
                               .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
-                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO))};
+                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
+                              .has_whole_frames = remux->has_whole_frames,
+                              .wants_key_frame = remux->is_open && receiver->is_damaged &&
+                                                 timing->marker.sends_key_frames,
+                              .is_timed =
+                                  remux->is_open && !remux->has_jumped && timing->clock.count > 0,
+                              .is_immediate = yk_timing_is_immediate(timing),
+                              .video_ready = timing->video_ready,
+                              .due = yk_timing_position(timing, now)};
 }
 
 static void report_cause(const struct yk_receiver *receiver, struct yk_screen_facts *facts)
@@ -277,6 +319,8 @@ void yk_receiver_report(const struct yk_receiver *receiver, struct yk_screen_fac
     facts->bytes = receiver->bytes;
     facts->packets = receiver->packets;
     facts->lost = receiver->lost;
+    facts->repaired = receiver->repaired;
+    facts->hold_ms = (uint64_t)(yk_timing_hold(&receiver->timing) * 1000 + 0.5);
     facts->silent_ms = (now - (receiver->heard_at != 0 ? receiver->heard_at : since)) / YK_MS;
     facts->key_frame_ms = receiver->remux.key_interval / YK_MS;
     facts->waiting_ms = receiver->closed_at != 0 ? (now - receiver->closed_at) / YK_MS : 0;

@@ -14,15 +14,13 @@
 #define BACKLOG_MAX_S 1.5 /* playing faster would take too long */
 #define BACKLOG_SEEN_MAX_S 3.0
 #define SMOOTHING 8 /* values */
-#define LEARNING_S 3.0
-#define SPEED_STEP_S 0.05 /* above the usual backlog, for each percent of speed */
-#define SPEED_MAX 5       /* percent; real clocks differ by 0.01 */
-#define SPEED_INTERVAL_MAX_S 0.15
+#define SETTLING_S 3.0
 
 #define BUSY_S 0.5
 #define SLOW_PERIOD_S 2.5
 #define SLOW_PERIODS 2 /* one may be a stall */
 #define SLOW_RATE 0.95
+#define SLOW_DROPS 0.3 /* of the frames */
 #define SLOW_MEMORY (20 * YK_SECOND)
 
 static double clamp(double value, double low, double high)
@@ -68,14 +66,16 @@ static bool check_audio(struct yk_watched_stream *stream, const struct yk_supply
     return stream->audio_idle > AUDIO_IDLE_S + (stream->has_audio_moved ? 0 : start);
 }
 
-/* Video that waits for its audio is not a backlog. */
+/* Video that waits for its audio, or for its time, is not a backlog. */
 static double measure_backlog(const struct yk_supply *supply, const struct yk_progress *progress)
 {
     double video = yk_timestamp_diff(supply->video_end, progress->video);
     double audio = yk_timestamp_diff(supply->audio_end, progress->video);
     double ready = supply->has_audio && progress->uses_audio && audio < video ? audio : video;
+    double due = yk_timestamp_diff(supply->due, progress->video);
 
-    return clamp(ready - PIPELINE_FRAMES * supply->frame_interval, -BACKLOG_SEEN_MAX_S,
+    ready -= PIPELINE_FRAMES * supply->frame_interval;
+    return clamp(supply->is_timed && due < ready ? due : ready, -BACKLOG_SEEN_MAX_S,
                  BACKLOG_SEEN_MAX_S);
 }
 
@@ -95,22 +95,27 @@ static void check_pace(struct yk_watchdog *watchdog, double played, yk_time now)
     watchdog->busy = watchdog->played = 0;
 }
 
-/* With an encoder whose clock is slightly fast, the delay grows for ever: mpv does not correct it.
- * The usual backlog depends on the sound card's buffers, so it is measured first. */
-static void choose_speed(struct yk_watched_stream *stream, double frame_interval)
+/* A host that decodes in time but draws too slowly has no backlog. A display with a lower rate than
+ * the stream's is no fault. */
+static void check_drops(struct yk_watchdog *watchdog, const struct yk_progress *progress,
+                        double step, yk_time now)
 {
-    double steps;
+    uint64_t before = watchdog->stream.progress.dropped;
+    double rate = progress->decoded_rate;
+    double surplus = progress->display_rate > 0 ? clamp(rate - progress->display_rate, 0, rate) : 0;
 
-    if (stream->age < LEARNING_S) {
-        stream->usual_backlog = stream->backlog;
+    watchdog->watched += step;
+    watchdog->dropped +=
+        (progress->dropped > before ? (double)(progress->dropped - before) : 0) - surplus * step;
+    if (watchdog->watched < SLOW_PERIOD_S) {
+        return;
     }
-    /* The position is only as precise as a frame is short. */
-    steps = (stream->backlog - stream->usual_backlog -
-             (frame_interval > SPEED_INTERVAL_MAX_S ? frame_interval : 0)) /
-            SPEED_STEP_S;
-    if (steps >= stream->speed + 1.0 || steps < stream->speed - 1.0) {
-        stream->speed = (unsigned)clamp(steps, 0, SPEED_MAX);
+    if (rate == 0 || watchdog->dropped <= SLOW_DROPS * (rate - surplus) * watchdog->watched) {
+        watchdog->dropping_periods = 0;
+    } else if (++watchdog->dropping_periods >= SLOW_PERIODS) {
+        watchdog->slow_until = now + SLOW_MEMORY;
     }
+    watchdog->watched = watchdog->dropped = 0;
 }
 
 static void check_backlog(struct yk_watchdog *watchdog, const struct yk_supply *supply,
@@ -127,7 +132,6 @@ static void check_backlog(struct yk_watchdog *watchdog, const struct yk_supply *
     }
     stream->is_busy = backlog > BUSY_S;
     stream->backlog += (backlog - stream->backlog) / (stream->progress.is_playing ? SMOOTHING : 1);
-    choose_speed(stream, supply->frame_interval);
 }
 
 struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct yk_supply *supply,
@@ -143,10 +147,10 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
         if (progress->is_playing && step > 0) {
             stream->age += step;
             check_backlog(watchdog, supply, progress, now);
+            check_drops(watchdog, progress, step, now);
         }
         recovery.restart =
-            stream->is_stuck || (stream->age > LEARNING_S && stream->backlog > BACKLOG_MAX_S);
-        recovery.speed = stream->speed;
+            stream->is_stuck || (stream->age > SETTLING_S && stream->backlog > BACKLOG_MAX_S);
         stream->progress = *progress;
     }
     watchdog->flow = supply->flow;

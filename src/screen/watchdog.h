@@ -12,12 +12,14 @@ struct yk_progress {
     bool uses_audio;  /* so the video waits for it */
     bool has_samples; /* it has decoded audio */
     double video, audio;
+    uint64_t dropped;    /* frames of this stream that were not drawn */
+    double decoded_rate; /* frames per second, with those of the deinterlacer */
+    double display_rate; /* 0: unknown */
 };
 
 struct yk_recovery {
     bool restart; /* at the next keyframe, unless the next advice withdraws it */
     bool reject_audio;
-    unsigned speed; /* percent above normal */
 };
 
 /* Zero this for each order. */
@@ -25,16 +27,17 @@ struct yk_watchdog {
     yk_time checked_at, flow;
     unsigned failures; /* consecutive streams that got stuck */
     yk_time slow_until;
-    unsigned slow_periods; /* consecutive */
-    double busy, played;   /* seconds with frames waiting, and seconds of video shown in them */
+    unsigned slow_periods;     /* consecutive */
+    double busy, played;       /* seconds with frames waiting, and seconds of video shown in them */
+    double watched, dropped;   /* seconds of play, and frames that the display could have shown */
+    unsigned dropping_periods; /* consecutive */
 
     struct yk_watched_stream {
         struct yk_progress progress;
         uint64_t frames;                    /* supplied when the video last moved */
         double age, video_idle, audio_idle; /* seconds */
-        double backlog, usual_backlog;      /* seconds that are ready to play, smoothed */
+        double backlog;                     /* seconds that are overdue, smoothed */
         bool is_busy, is_stuck, has_audio_moved;
-        unsigned speed;
     } stream;
 };
 

@@ -49,6 +49,7 @@ static const char *const our_options[] = {
     "demuxer-lavf-probesize=32768", /* YK_REMUX_PROBE_SIZE */
     "demuxer-readahead-secs=3",     /* a delay can be measured only as far as mpv reads ahead */
     "rebase-start-time=no",         /* positions are compared with the receiver's timestamps */
+    "video-timing-offset=0",        /* so that a new position tells when its frame was due */
     "deinterlace=auto",
     ("vd-lavc-o=max_pixels=" YK_FRAME_PIXELS_MAX),
     "vo=gpu,x11,drm",
@@ -225,13 +226,23 @@ mpv_handle *yk_window_open(const char *const *options, size_t count, bool has_v4
     return mpv;
 }
 
-bool yk_window_is_disabled(mpv_handle *mpv, const char *property)
+static bool has_value(mpv_handle *mpv, const char *property, const char *expected)
 {
     char *value = mpv_get_property_string(mpv, property);
-    bool is_disabled = value != NULL && strcmp(value, "no") == 0;
+    bool is_equal = value != NULL && strcmp(value, expected) == 0;
 
     mpv_free(value);
-    return is_disabled;
+    return is_equal;
+}
+
+bool yk_window_is_disabled(mpv_handle *mpv, const char *property)
+{
+    return has_value(mpv, property, "no");
+}
+
+bool yk_window_is_enabled(mpv_handle *mpv, const char *property)
+{
+    return has_value(mpv, property, "yes");
 }
 
 struct yk_preferences yk_window_extract_preferences(mpv_handle *mpv)

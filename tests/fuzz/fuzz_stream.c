@@ -121,7 +121,8 @@ static void check_stream(struct input input)
     uint8_t datagram[DATAGRAM_MAX];
     yk_time now = YK_SECOND;
 
-    yk_receiver_start(&receiver, (struct yk_preferences){.selection = {input.size % 2, "eng"}});
+    yk_receiver_start(&receiver, (struct yk_preferences){
+                                     .selection = {.program = input.size % 2, .language = "eng"}});
     while (input.size > 0) {
         uint8_t how = next(&input);
         struct yk_address from = {{10, 0, 0, how % 2}, 5000};
@@ -141,7 +142,7 @@ static void check_stream(struct input input)
                    "a sender of pictures keeps its place");
         if (how >= 128) {
             (void)yk_receiver_tick(&receiver, now);
-            (void)yk_receiver_supply(&receiver);
+            (void)yk_receiver_supply(&receiver, now);
             yk_receiver_report(&receiver, &(struct yk_screen_facts){0}, now, now);
             check_read(&receiver);
         }

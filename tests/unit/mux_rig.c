@@ -4,6 +4,7 @@
 
 #define PAYLOAD_MAX 182
 #define UNIT_MAX 4096
+#define FRAME_MAX 300000
 
 struct mux mux;
 
@@ -22,7 +23,11 @@ void mux_start(void)
 
 void mux_send(struct yk_slice datagram)
 {
-    mux.ended += yk_receiver_handle(&mux.receiver, mux.from, datagram, mux.now);
+    if (mux.intercept != NULL) {
+        mux.intercept(datagram);
+    } else {
+        mux.ended += yk_receiver_handle(&mux.receiver, mux.from, datagram, mux.now);
+    }
 }
 
 static uint8_t *put16(uint8_t *at, uint64_t value)
@@ -127,7 +132,8 @@ void mux_send_tables(void)
 void mux_send_frame(struct mux_track track)
 {
     uint64_t pts = (uint64_t)((mux.now + track.offset) / YK_MS) * 90;
-    uint8_t unit[UNIT_MAX], *at = put(unit, BYTES("\0\0\1\xc0\0\0\x80\x80\5"));
+    static uint8_t unit[FRAME_MAX];
+    uint8_t *at = put(unit, BYTES("\0\0\1\xc0\0\0\x80\x80\5"));
 
     unit[3] = track.pid % 0x100 == 0 ? 0xe0 : 0xc0;
     *at++ = (uint8_t)(0x21 | (pts >> 29 & 0x0e));
@@ -160,7 +166,7 @@ size_t mux_read(void)
 
 uint16_t mux_playing(enum yk_slot slot)
 {
-    struct yk_supply supply = yk_receiver_supply(&mux.receiver);
+    struct yk_supply supply = yk_receiver_supply(&mux.receiver, mux.now);
     bool is_playing = slot == YK_SLOT_AUDIO ? supply.has_audio : supply.is_open;
 
     return is_playing ? mux.receiver.remux.tracks[slot].pid : 0;

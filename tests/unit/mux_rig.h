@@ -34,9 +34,10 @@ extern struct mux {
     yk_time now;
     struct mux_program programs[4]; /* ends at number 0 */
     uint8_t counters[YK_TS_PIDS];
-    uint8_t flags;  /* for the adaptation field of the next packet */
-    unsigned ended; /* output streams */
-    size_t size;    /* of `output` */
+    void (*intercept)(struct yk_slice packet); /* gets what would be sent; NULL: it is sent */
+    uint8_t flags;                             /* for the adaptation field of the next packet */
+    unsigned ended;                            /* output streams */
+    size_t size;                               /* of `output` */
     uint8_t output[YK_RING_SIZE];
 } mux;
 

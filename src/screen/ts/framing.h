@@ -2,11 +2,9 @@
  * 208 (Reed-Solomon) bytes apart, and may be split between datagrams. */
 #pragma once
 
-#include "core/wire/types.h"
+#include "media/inband.h"
 
-#define YK_TS_SIZE 188
 #define YK_TS_PIDS 8192
-#define YK_TS_NULL_PID 0x1fff
 
 /* Receives the output of a stage. The bytes are valid during the call. */
 struct yk_ts_sink {

@@ -19,6 +19,7 @@ void yk_remux_init(struct yk_remux *remux, const struct yk_selector *selector)
 {
     memset(remux, 0, offsetof(struct yk_remux, staged));
     remux->selector = selector;
+    remux->video_counter = -1;
 }
 
 /* ---- the ring */
@@ -144,6 +145,7 @@ static void start_stream(struct yk_remux *remux)
 {
     end_stream(remux);
     remux->is_open = true;
+    remux->has_whole_frames = remux->is_marked_whole;
     memcpy(remux->tracks, remux->selector->tracks, sizeof remux->tracks);
     put_preamble(remux);
     for (size_t i = 0; i < remux->staged_count; i++) {
@@ -176,7 +178,7 @@ void yk_remux_follow(struct yk_remux *remux)
 static bool needs_start(const struct yk_remux *remux)
 {
     return !remux->is_open || remux->wants_restart || remux->has_jumped || remux->has_audio_ended ||
-           has_changed(remux, YK_SLOT_AUDIO);
+           has_changed(remux, YK_SLOT_AUDIO) || remux->has_whole_frames != remux->is_marked_whole;
 }
 
 /* Keeps and scans the packets of a frame. Returns false when the frame is of no further interest.
@@ -217,6 +219,7 @@ static void handle_video(struct yk_remux *remux, const uint8_t *packet, yk_time 
     } else if (remux->is_open) {
         put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_VIDEO);
     }
+    remux->video_counter = remux->is_open ? ts_get_cc(packet) : -1;
     remux->frames += remux->is_open && ts_get_unitstart(packet);
     if (entry == YK_ENTRY_KEYFRAME) {
         remux->key_interval = remux->key_at != 0 ? now - remux->key_at : 0;
@@ -238,6 +241,36 @@ static void handle_audio(struct yk_remux *remux, const uint8_t *packet, bool has
     }
 }
 
+/* libavformat passes a frame on when the next one starts. So this starts one, with too few bytes to
+ * be used. It repeats the counter, which the discontinuity flag permits. */
+static void end_frame(struct yk_remux *remux)
+{
+    uint8_t packet[YK_TS_SIZE];
+
+    memset(packet, 0xff, sizeof packet);
+    ts_init(packet);
+    ts_set_unitstart(packet);
+    ts_set_payload(packet);
+    ts_set_cc(packet, (uint8_t)remux->video_counter);
+    ts_set_adaptation(packet, YK_TS_SIZE - TS_HEADER_SIZE - 2);
+    tsaf_set_discontinuity(packet);
+    put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_VIDEO);
+}
+
+static bool is_full(const struct yk_remux *remux)
+{
+    return remux->written - remux->read > YK_RING_SIZE - YK_TS_SIZE;
+}
+
+void yk_remux_mark(struct yk_remux *remux, struct yk_marker marker)
+{
+    remux->is_marked_whole = marker.has_whole_frames;
+    if (remux->is_open && remux->video_counter >= 0 && !is_full(remux)) {
+        end_frame(remux);
+    }
+    remux->video_counter = -1;
+}
+
 void yk_remux_handle(struct yk_remux *remux, const uint8_t *packet, bool has_jumped, yk_time now)
 {
     uint16_t pid = ts_get_pid(packet);
@@ -249,7 +282,7 @@ void yk_remux_handle(struct yk_remux *remux, const uint8_t *packet, bool has_jum
     if (pid == PAT_PID || slot == YK_SLOT_END) {
         return;
     }
-    if (remux->written - remux->read > YK_RING_SIZE - YK_TS_SIZE) {
+    if (is_full(remux)) {
         end_stream(remux); /* the reader is too slow */
     }
     if (slot == YK_SLOT_VIDEO) {

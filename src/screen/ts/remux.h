@@ -21,6 +21,9 @@ struct yk_remux {
     bool has_jumped;                     /* its video timestamps were discontinuous */
     bool has_audio_started;
     bool has_audio_ended;  /* the player must stop waiting for the audio track */
+    bool is_marked_whole;  /* by the last marker */
+    bool has_whole_frames; /* the same for the current stream: its demuxer needs no parser */
+    int video_counter;     /* of the last packet of an unfinished frame; -1: none */
     uint64_t frames;       /* written */
     yk_time waiting_since; /* for a keyframe; 0: no video yet */
     yk_time key_at, key_interval;
@@ -37,5 +40,7 @@ void yk_remux_init(struct yk_remux *remux, const struct yk_selector *selector);
 void yk_remux_follow(struct yk_remux *remux);
 /* Handles an unscrambled packet of any PID. `has_jumped`: as in struct yk_packet_report. */
 void yk_remux_handle(struct yk_remux *remux, const uint8_t *packet, bool has_jumped, yk_time now);
+/* Handles a marker: the last video frame is complete. */
+void yk_remux_mark(struct yk_remux *remux, struct yk_marker marker);
 /* Copies the next bytes of the stream, at most `capacity`. Returns how many. */
 size_t yk_remux_read(struct yk_remux *remux, uint8_t *out, size_t capacity);

@@ -98,6 +98,13 @@ static struct continuity compare(const struct yk_reorder *reorder, struct yk_sli
     return found;
 }
 
+bool yk_reorder_continues(const struct yk_reorder *reorder, struct yk_slice datagram)
+{
+    struct continuity found = compare(reorder, datagram, &empty_chain);
+
+    return found.repeating + found.skipping == 0;
+}
+
 /* Appends a held datagram if it continues the chain. */
 static bool extend(const struct yk_reorder *reorder, struct chain *chain, size_t index)
 {
@@ -214,7 +221,7 @@ static bool repair(struct yk_reorder *reorder, size_t oldest)
     return true;
 }
 
-static void flush(struct yk_reorder *reorder)
+void yk_reorder_flush(struct yk_reorder *reorder)
 {
     while (reorder->count > 0) {
         release(reorder, 0);
@@ -247,7 +254,7 @@ void yk_reorder_expire(struct yk_reorder *reorder, yk_time now)
 
 static void restart(struct yk_reorder *reorder, const struct yk_rtp *rtp)
 {
-    flush(reorder);
+    yk_reorder_flush(reorder);
     memset(reorder->seen, 0, sizeof reorder->seen);
     reorder->is_rtp = true;
     reorder->source = rtp->source;
@@ -279,7 +286,7 @@ void yk_reorder_rtp(struct yk_reorder *reorder, const struct yk_rtp *rtp, yk_tim
         deliver(reorder, rtp->payload, rtp->sequence);
         release_due(reorder);
     } else if (rtp->payload.size > YK_REORDER_SIZE) {
-        flush(reorder);
+        yk_reorder_flush(reorder);
         deliver(reorder, rtp->payload, rtp->sequence);
     } else {
         hold(reorder, rtp->payload, rtp->sequence, now);
@@ -346,7 +353,7 @@ void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_t
     struct continuity found;
 
     if (reorder->is_rtp) {
-        flush(reorder);
+        yk_reorder_flush(reorder);
         reorder->is_rtp = false;
     }
     found = compare(reorder, datagram, &empty_chain);
@@ -354,7 +361,7 @@ void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_t
         return;
     }
     if (is_futile || datagram.size > YK_REORDER_SIZE || yk_framing_aligned(datagram).stride == 0) {
-        flush(reorder);
+        yk_reorder_flush(reorder);
         deliver(reorder, datagram, 0);
     } else if (found.skipping > 0 || reorder->count > 0) {
         hold(reorder, datagram, 0, now);

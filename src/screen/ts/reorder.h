@@ -50,5 +50,9 @@ void yk_reorder_init(struct yk_reorder *reorder, const struct yk_pids *pids,
                      const struct yk_framing *framing, struct yk_ts_sink sink);
 void yk_reorder_rtp(struct yk_reorder *reorder, const struct yk_rtp *rtp, yk_time now);
 void yk_reorder_plain(struct yk_reorder *reorder, struct yk_slice datagram, yk_time now);
+/* True when the continuity counters of a datagram follow those that were passed on. */
+bool yk_reorder_continues(const struct yk_reorder *reorder, struct yk_slice datagram);
+/* Passes on all datagrams that wait. */
+void yk_reorder_flush(struct yk_reorder *reorder);
 /* Passes on datagrams that have waited long enough. */
 void yk_reorder_expire(struct yk_reorder *reorder, yk_time now);

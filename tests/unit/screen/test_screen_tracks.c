@@ -151,12 +151,12 @@ START_TEST(main_audio_wins_over_description_and_then_the_language)
         struct yk_screen_selection selection;
         uint16_t pid;
     } cases[] = {
-        {BYTES("\x0a\4eng\3"), BYTES("\x0a\4deu\0"), {0, "eng"}, 0x102},
+        {BYTES("\x0a\4eng\3"), BYTES("\x0a\4deu\0"), {.language = "eng"}, 0x102},
         {BYTES("\x0a\4qad\0"), BYTES(""), {0}, 0x102},
         {BYTES("\x7f\2\6\x84"), BYTES(""), {0}, 0x102},
         {BYTES("\x6a\2\x80\x52"), BYTES(""), {0}, 0x102},
-        {BYTES("\x0a\4eng\0"), BYTES("\x0a\4GER\0"), {0, "deu"}, 0x102},
-        {BYTES("\x0a\4eng\0"), BYTES("\x0a\4deu\0"), {0, "fra"}, 0x101},
+        {BYTES("\x0a\4eng\0"), BYTES("\x0a\4GER\0"), {.language = "deu"}, 0x102},
+        {BYTES("\x0a\4eng\0"), BYTES("\x0a\4deu\0"), {.language = "fra"}, 0x101},
         {BYTES("\x0a\4eng\0"), BYTES(""), {0}, 0x101},
     };
 
@@ -220,7 +220,7 @@ START_TEST(scrambled_or_distant_audio_is_muted_and_reported)
         audio->is_scrambled = sign == 0;
         play_without_a_gap(1200);
         ASSERT_PLAYING(0x100, 0);
-        ck_assert(yk_receiver_supply(&mux.receiver).has_bad_audio);
+        ck_assert(yk_receiver_supply(&mux.receiver, mux.now).has_bad_audio);
     }
 }
 END_TEST

@@ -7,24 +7,26 @@ static struct yk_supply supply = {.is_open = true, .has_audio = true, .frame_int
 static struct yk_progress progress = {.has_frame = true, .is_playing = true, .uses_audio = true};
 static struct yk_recovery advice; /* the flags accumulate */
 static yk_time now = 100 * YK_SECOND;
+static unsigned dropped_per_step;
 
 /* The rates are relative to real time. */
 static void run(int seconds, double sender, double video, double audio)
 {
     for (int i = 0; i < 10 * seconds; i++) {
-        double step = 0.1 + 0.001 * advice.speed;
+        double step = 0.1;
         struct yk_recovery recovery;
 
         now += 100 * YK_MS;
         supply.flow += sender > 0 ? 100 * YK_MS : 0;
         supply.frames += sender > 0 ? 5 : 0;
         supply.audio_end = supply.video_end += 0.1 * sender;
+        supply.due += 0.1 * sender;
+        progress.dropped += dropped_per_step;
         progress.video += step * video;
         progress.audio += step * audio;
         recovery = yk_watchdog_check(&watchdog, &supply, &progress, now);
         advice.restart |= recovery.restart;
         advice.reject_audio |= recovery.reject_audio;
-        advice.speed = recovery.speed;
     }
 }
 
@@ -35,7 +37,6 @@ START_TEST(a_stream_that_starts_late_and_pauses_is_left_alone)
         run(10, 1, 1, 1);
     }
     ck_assert(!advice.restart && !advice.reject_audio && !yk_watchdog_is_slow(&watchdog, now));
-    ck_assert_uint_eq(advice.speed, 0);
 }
 END_TEST
 
@@ -73,11 +74,31 @@ START_TEST(audio_that_decodes_gets_longer_to_start)
 }
 END_TEST
 
-START_TEST(a_fast_sender_is_followed_by_playing_faster)
+START_TEST(held_frames_are_no_backlog)
 {
-    run(600, 1.02, 1, 1);
+    supply.is_timed = true;
+    supply.audio_end = supply.video_end = 2;
+    run(30, 1, 1, 1);
     ck_assert(!advice.restart && !yk_watchdog_is_slow(&watchdog, now));
-    ck_assert_double_lt(supply.video_end - progress.video, 0.3);
+    supply.is_timed = false;
+    run(5, 1, 1, 1);
+    ck_assert(advice.restart);
+}
+END_TEST
+
+START_TEST(dropped_frames_are_reported_unless_the_display_is_slower)
+{
+    progress.decoded_rate = 60;
+    progress.display_rate = 30;
+    dropped_per_step = 3;
+    run(20, 1, 1, 1);
+    ck_assert(!yk_watchdog_is_slow(&watchdog, now));
+    progress.display_rate = 60;
+    run(6, 1, 1, 1);
+    ck_assert(!advice.restart && yk_watchdog_is_slow(&watchdog, now));
+    dropped_per_step = 1;
+    run(25, 1, 1, 1);
+    ck_assert(!yk_watchdog_is_slow(&watchdog, now));
 }
 END_TEST
 
@@ -107,7 +128,8 @@ int main(void)
                                   undecodable_video_is_restarted_with_backoff,
                                   stalled_audio_is_rejected_before_a_restart,
                                   audio_that_decodes_gets_longer_to_start,
-                                  a_fast_sender_is_followed_by_playing_faster,
+                                  held_frames_are_no_backlog,
+                                  dropped_frames_are_reported_unless_the_display_is_slower,
                                   a_slow_decoder_is_reported_until_it_keeps_up,
                                   one_stall_is_not_a_slow_decoder,
                                   NULL};

@@ -1,0 +1,91 @@
+#include "screen/loader.h"
+
+#include <math.h>
+#include <mpv/client.h>
+#include <stdio.h>
+
+#define SPEED_STEP 0.0002 /* a smaller change is not worth waking mpv */
+
+/* A parser would hold each frame back until the next one arrives. Without it, libavformat must not
+ * split large frames, which it does at 200 KiB by default. */
+#define WITHOUT_PARSER "fflags=+nobuffer+noparse+nofillin,max_packet_size=4000000"
+
+static const char *yes_or_no(bool is_true)
+{
+    return is_true ? "yes" : "no";
+}
+
+static const char *framedrop_of(struct yk_pace pace)
+{
+    return pace.drops_late_frames ? "vo" : "no";
+}
+
+/* The arguments are named, because their order depends on the version of mpv. mpv restores the
+ * options when the entry ends, even if they were changed meanwhile. */
+static bool load(mpv_handle *mpv, const char *url, mpv_node_list *options)
+{
+    mpv_node arguments[] = {
+        TEXT_NODE("loadfile"), TEXT_NODE(url), {.u.list = options, .format = MPV_FORMAT_NODE_MAP}};
+    mpv_node_list all = {.num = 3,
+                         .values = arguments,
+                         .keys = (char *[]){GIVEN("name"), GIVEN("url"), GIVEN("options")}};
+    mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
+
+    return mpv_command_node_async(mpv, 0, &command) >= 0;
+}
+
+bool yk_loader_image(mpv_handle *mpv, const char *url)
+{
+    return load(mpv, url, &(mpv_node_list){.num = 0});
+}
+
+/* Unless the demuxer is named, mpv 0.40 waits for 8 KiB to probe. */
+bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, struct yk_pace pace)
+{
+    char speed[32];
+    const char *const options[][2] = {
+        {"demuxer", "lavf"},
+        {"demuxer-lavf-format", "mpegts"},
+        {"demuxer-lavf-probe-info", "nostreams"},
+        {"speed", speed},
+        {"pause", yes_or_no(pace.is_paused)},
+        {"mute", yes_or_no(pace.is_muted)},
+        {"framedrop", framedrop_of(pace)},
+        {"demuxer-lavf-o-add", WITHOUT_PARSER}, /* must be the last */
+    };
+    enum { COUNT = sizeof options / sizeof *options };
+    char *keys[COUNT];
+    mpv_node values[COUNT];
+
+    snprintf(speed, sizeof speed, "%f", pace.speed);
+    for (size_t i = 0; i < COUNT; i++) {
+        keys[i] = GIVEN(options[i][0]);
+        values[i] = (mpv_node)TEXT_NODE(options[i][1]);
+    }
+    return load(mpv, url,
+                &(mpv_node_list){.num = COUNT - !has_whole_frames, .values = values, .keys = keys});
+}
+
+static void set_text(mpv_handle *mpv, const char *name, const char *value)
+{
+    mpv_set_property_async(mpv, 0, name, MPV_FORMAT_STRING, &value);
+}
+
+void yk_loader_set_pace(mpv_handle *mpv, struct yk_pace *current, struct yk_pace pace)
+{
+    if (pace.is_muted != current->is_muted) {
+        set_text(mpv, "mute", yes_or_no(pace.is_muted));
+    }
+    if (pace.drops_late_frames != current->drops_late_frames) {
+        set_text(mpv, "framedrop", framedrop_of(pace));
+    }
+    if (fabs(pace.speed - current->speed) < SPEED_STEP) {
+        pace.speed = current->speed;
+    } else {
+        mpv_set_property_async(mpv, 0, "speed", MPV_FORMAT_DOUBLE, &pace.speed);
+    }
+    if (pace.is_paused != current->is_paused) {
+        set_text(mpv, "pause", yes_or_no(pace.is_paused));
+    }
+    *current = pace;
+}

@@ -1,0 +1,98 @@
+#include "screen/ts/timing.h"
+
+#include <bitstream/mpeg/ts.h>
+
+#define VIDEO_MARGIN_S 0.025 /* for decoding */
+#define AUDIO_MARGIN_S 0.035 /* for decoding and the sound card */
+/* Without markers, the demuxer and the parser each find the end of a frame at the next one. */
+#define PARSER_FRAMES 2
+#define PARSER_MAX_S 0.5 /* slides are shown as soon as they can be */
+
+static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool has_jumped,
+                         yk_time at)
+{
+    const struct yk_pid *pid = yk_pids_find(timing->selector->pids, ts_get_pid(packet));
+    bool is_whole = timing->has_marker && timing->marker.has_whole_frames;
+    double parsing;
+
+    if (has_jumped || timing->video != pid->number) {
+        timing->clock.count = 0;
+        timing->clock.elapsed = 0;
+        timing->video = pid->number;
+    }
+    if (pid->stamped_at == 0) {
+        return;
+    }
+    if (ts_get_unitstart(packet)) {
+        yk_clock_frame(&timing->clock, pid->timestamp, at);
+    }
+    if (is_whole) {
+        yk_clock_limit(&timing->clock, pid->timestamp - VIDEO_MARGIN_S, at);
+    } else if (ts_get_unitstart(packet)) {
+        parsing = (PARSER_FRAMES - timing->has_marker) * yk_pid_interval(pid);
+        timing->video_ready = pid->timestamp - parsing;
+        parsing = parsing < PARSER_MAX_S ? parsing : PARSER_MAX_S;
+        yk_clock_limit(&timing->clock, pid->timestamp - parsing - VIDEO_MARGIN_S, at);
+    }
+}
+
+void yk_timing_handle(struct yk_timing *timing, const uint8_t *packet, bool has_jumped, yk_time at)
+{
+    const struct yk_selector *selector = timing->selector;
+    uint16_t number = ts_get_pid(packet);
+
+    if (number == 0 || !ts_has_payload(packet)) {
+        return;
+    }
+    if (number == selector->tracks[YK_SLOT_VIDEO].pid) {
+        handle_video(timing, packet, has_jumped, at);
+    } else if (number == selector->tracks[YK_SLOT_AUDIO].pid) {
+        const struct yk_pid *pid = yk_pids_find(selector->pids, number);
+
+        if (pid->stamped_at != 0 && yk_selector_is_in_sync(selector, number)) {
+            yk_clock_limit(&timing->clock, pid->timestamp - AUDIO_MARGIN_S, at);
+        }
+    }
+}
+
+void yk_timing_mark(struct yk_timing *timing, struct yk_marker marker)
+{
+    timing->has_marker = true;
+    timing->marker = marker;
+    if (marker.has_whole_frames) {
+        timing->video_ready = yk_pids_find(timing->selector->pids, timing->video)->timestamp;
+    }
+}
+
+static bool has_audio(const struct yk_timing *timing)
+{
+    return timing->selector->tracks[YK_SLOT_AUDIO].pid != 0;
+}
+
+static double wanted_hold(const struct yk_timing *timing)
+{
+    const struct yk_screen_selection *selection = &timing->selector->preferences.selection;
+
+    return (selection->has_hold  ? selection->hold_ms
+            : timing->has_marker ? timing->marker.hold_ms
+            : has_audio(timing)  ? YK_HOLD_SOUND_MS
+                                 : YK_HOLD_SILENT_MS) /
+           1000.0;
+}
+
+bool yk_timing_is_immediate(const struct yk_timing *timing)
+{
+    return wanted_hold(timing) == 0 && !has_audio(timing);
+}
+
+double yk_timing_hold(const struct yk_timing *timing)
+{
+    return yk_timing_is_immediate(timing) ? 0 : yk_clock_hold(&timing->clock, wanted_hold(timing));
+}
+
+double yk_timing_position(const struct yk_timing *timing, yk_time now)
+{
+    return yk_timing_is_immediate(timing)
+               ? timing->video_ready
+               : yk_clock_position(&timing->clock, wanted_hold(timing), now);
+}

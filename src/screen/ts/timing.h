@@ -1,0 +1,31 @@
+/* timing.h - feeds the stream clock from the chosen tracks, and chooses the hold. */
+#pragma once
+
+#include "media/inband.h"
+#include "screen/ts/clock.h"
+#include "screen/ts/selector.h"
+
+/* For senders without markers. They may send in bursts, and FFmpeg collects up to 350 ms of audio
+ * in one packet. */
+#define YK_HOLD_SILENT_MS 200
+#define YK_HOLD_SOUND_MS 450
+
+struct yk_timing {
+    const struct yk_selector *selector;
+    struct yk_clock clock;
+    uint16_t video;  /* the PID that the clock follows */
+    bool has_marker; /* the sender is yoke's encoder */
+    struct yk_marker marker;
+    double video_ready; /* the newest timestamp that the player has all data for */
+};
+
+/* Handles an unscrambled packet of any PID, after pids.h. */
+void yk_timing_handle(struct yk_timing *timing, const uint8_t *packet, bool has_jumped, yk_time at);
+void yk_timing_mark(struct yk_timing *timing, struct yk_marker marker);
+
+/* True when frames are shown as they arrive. */
+bool yk_timing_is_immediate(const struct yk_timing *timing);
+/* Seconds from the arrival of a frame to its display. */
+double yk_timing_hold(const struct yk_timing *timing);
+/* The timestamp that is due. */
+double yk_timing_position(const struct yk_timing *timing, yk_time now);

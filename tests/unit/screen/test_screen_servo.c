@@ -1,0 +1,196 @@
+/* The servo against a simulated player. */
+#include <math.h>
+
+#include "lib/suite.h"
+#include "screen/servo.h"
+
+#define FRAME_MS 33
+
+static struct yk_servo servo;
+static yk_time now = YK_HOUR;
+static struct {
+    bool has_audio;
+    double lag;     /* true, behind the clock */
+    double drift;   /* of the clock against the player */
+    double buffers; /* seconds; mpv's audio position assumes that they play at the current speed */
+    double top_speed;
+    double backlog;
+    unsigned muted_ms, paused_ms;
+    double audible_change; /* the largest change of speed */
+} player = {.buffers = 0.2, .top_speed = 100, .backlog = 5};
+
+static void run(unsigned ms)
+{
+    for (unsigned i = 0; i < ms; i++, now += YK_MS) {
+        struct yk_pace pace = servo.pace;
+        double speed = pace.is_paused                  ? 0
+                       : pace.speed < player.top_speed ? pace.speed
+                                                       : player.top_speed;
+        double delay = now / YK_MS / FRAME_MS % 3 == 0 ? 0 : 0.004; /* of a report */
+        struct yk_servo_sample sample = {.backlog = player.backlog, .frame_interval = 0.033};
+
+        player.lag += 0.001 * (1 + player.drift - speed);
+        player.muted_ms += pace.is_muted;
+        player.paused_ms += pace.is_paused;
+        if (!pace.is_muted && fabs(pace.speed - 1) > player.audible_change) {
+            player.audible_change = fabs(pace.speed - 1);
+        }
+        if (now / YK_MS % FRAME_MS == 0) {
+            sample.lag = player.lag + (pace.is_paused ? 0 : delay);
+            yk_servo_see(&servo, &sample, now);
+        }
+        if (now / YK_MS % FRAME_MS == 0 && player.has_audio && !pace.is_paused) {
+            sample.is_audio = true;
+            sample.lag += player.buffers * (pace.speed - 1);
+            yk_servo_see(&servo, &sample, now);
+        }
+        yk_servo_tick(&servo, now);
+    }
+}
+
+static void start(bool has_audio, double lag)
+{
+    servo = (struct yk_servo){0};
+    ck_assert_uint_eq(yk_servo_deadline(&servo), YK_TIME_NEVER);
+    yk_servo_start(&servo, false);
+    player.has_audio = has_audio;
+    player.lag = lag;
+    player.muted_ms = player.paused_ms = 0;
+    player.audible_change = 0;
+}
+
+START_TEST(a_stream_starts_when_it_is_due)
+{
+    for (int has_audio = 0; has_audio <= 1; has_audio++) {
+        start(has_audio, -0.45);
+        run(500);
+        ck_assert_double_eq_tol(player.lag, 0, 0.002);
+        run(5000);
+        ck_assert_double_eq_tol(player.lag, 0, 0.002);
+        ck_assert_uint_le(player.paused_ms, 452);
+        ck_assert_uint_eq(player.muted_ms, 0);
+    }
+}
+END_TEST
+
+START_TEST(video_catches_up_within_a_second_and_a_half)
+{
+    start(false, 0);
+    run(2000);
+    player.lag += 0.3;
+    run(1500);
+    ck_assert_double_eq_tol(player.lag, 0, 0.003);
+}
+END_TEST
+
+START_TEST(audio_skips_a_stall_muted_with_any_sound_card)
+{
+    for (int tenths = 1; tenths <= 7; tenths += 2) {
+        player.buffers = tenths / 10.0;
+        start(true, 0);
+        run(2000);
+        player.lag += 0.3;
+        run(1500);
+        ck_assert_double_eq_tol(player.lag, 0, 0.004);
+        run(10000);
+        ck_assert_double_eq_tol(player.lag, 0, 0.002);
+        ck_assert(player.muted_ms > 0 && player.muted_ms < 700);
+        ck_assert_double_le(player.audible_change, 0.0101);
+    }
+}
+END_TEST
+
+START_TEST(drift_is_followed_inaudibly)
+{
+    for (int sign = -1; sign <= 1; sign += 2) {
+        player.drift = sign * 0.001;
+        start(true, -0.1);
+        run(600000);
+        ck_assert_double_eq_tol(player.lag, 0, 0.002);
+        ck_assert_uint_eq(player.muted_ms, 0);
+        ck_assert_double_le(player.audible_change, 0.003);
+    }
+}
+END_TEST
+
+START_TEST(a_longer_hold_pauses_the_player)
+{
+    for (int has_audio = 0; has_audio <= 1; has_audio++) {
+        start(has_audio, 0);
+        run(2000);
+        player.lag -= 0.5;
+        run(1500);
+        ck_assert_double_eq_tol(player.lag, 0, 0.003);
+        ck_assert_uint_gt(player.paused_ms, 450);
+    }
+}
+END_TEST
+
+START_TEST(a_host_that_cannot_catch_up_keeps_its_sound)
+{
+    player.top_speed = 1;
+    start(true, 0.2);
+    run(60000);
+    ck_assert_uint_lt(player.muted_ms, 60000 / 8);
+}
+END_TEST
+
+START_TEST(a_player_without_data_is_not_hurried)
+{
+    player.backlog = 0;
+    start(true, 2);
+    run(3000);
+    ck_assert_double_eq(player.audible_change, 0);
+    ck_assert_uint_eq(player.muted_ms, 0);
+}
+END_TEST
+
+START_TEST(repeated_underruns_buy_time_for_a_while)
+{
+    start(true, 0);
+    run(2000);
+    yk_servo_underrun(&servo, now);
+    yk_servo_underrun(&servo, now + 100 * YK_MS);
+    run(3000);
+    ck_assert_double_eq_tol(player.lag, 0, 0.002);
+    yk_servo_underrun(&servo, now);
+    run(3000);
+    ck_assert_double_eq_tol(player.lag, 0.03, 0.002);
+    run(310000);
+    ck_assert_double_eq_tol(player.lag, 0, 0.002);
+}
+END_TEST
+
+START_TEST(without_a_hold_only_the_newest_frame_is_drawn)
+{
+    struct yk_servo_sample sample = {.is_immediate = true, .frame_interval = 0.02};
+
+    yk_servo_start(&servo, true);
+    ck_assert(servo.pace.speed == 100 && !servo.pace.is_paused && !servo.pace.drops_late_frames);
+    sample.backlog = 0.04;
+    yk_servo_see(&servo, &sample, now);
+    ck_assert(servo.pace.drops_late_frames);
+    sample.backlog = 0.02;
+    yk_servo_see(&servo, &sample, now);
+    ck_assert(servo.pace.speed == 100 && !servo.pace.drops_late_frames);
+    sample.is_immediate = false;
+    yk_servo_see(&servo, &sample, now);
+    ck_assert_double_eq(servo.pace.speed, 1);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_stream_starts_when_it_is_due,
+                                  video_catches_up_within_a_second_and_a_half,
+                                  audio_skips_a_stall_muted_with_any_sound_card,
+                                  drift_is_followed_inaudibly,
+                                  a_longer_hold_pauses_the_player,
+                                  a_host_that_cannot_catch_up_keeps_its_sound,
+                                  a_player_without_data_is_not_hurried,
+                                  repeated_underruns_buy_time_for_a_while,
+                                  without_a_hold_only_the_newest_frame_is_drawn,
+                                  NULL};
+
+    return suite_main("screen servo", tests);
+}
