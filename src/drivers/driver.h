@@ -35,6 +35,8 @@ struct yk_driver_env {
     /* For a producer's driver that makes its media itself: announces new media (a canonical JSON
      * object, copied), or "" when there are none. */
     void (*announce)(void *host, const char *media);
+    /* For a consumer's driver: loss has damaged the picture, so the source should send a key frame. */
+    void (*request_key_frame)(void *host);
     /* True when a live consumer announces a pairing with this producer. */
     bool (*is_paired)(void *host);
     /* Writes one line to the local log. */

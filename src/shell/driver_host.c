@@ -42,6 +42,16 @@ static void on_media(void *host_, const char *media)
     uv_async_send(&host->wake);
 }
 
+static void on_damage(void *host_)
+{
+    struct yk_driver_host *host = host_;
+
+    if (!host->closing) {
+        host->wants_key_frame = true;
+        uv_async_send(&host->wake);
+    }
+}
+
 static bool is_paired(void *host_)
 {
     struct yk_driver_host *host = host_;
@@ -66,7 +76,7 @@ static void woken(uv_async_t *wake)
 {
     struct yk_driver_host *host = wake->data;
 
-    if ((host->has_report || host->has_media) && !host->closing) {
+    if ((host->has_report || host->has_media || host->wants_key_frame) && !host->closing) {
         host->reported(host->owner);
     }
 }
@@ -80,6 +90,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .host = host,
                                 .report = on_report,
                                 .announce = on_media,
+                                .request_key_frame = on_damage,
                                 .is_paired = is_paired,
                                 .log = log_line};
     int error;
@@ -197,6 +208,14 @@ bool yk_driver_host_next_media(struct yk_driver_host *host, struct yk_slice *med
     *media = (struct yk_slice){host->media, host->media_size};
     host->has_media = false;
     return true;
+}
+
+bool yk_driver_host_next_damage(struct yk_driver_host *host)
+{
+    bool wants_key_frame = host->wants_key_frame;
+
+    host->wants_key_frame = false;
+    return wants_key_frame;
 }
 
 void yk_driver_host_see_stream(const struct yk_driver_host *host, struct yk_stream_seen *stream)

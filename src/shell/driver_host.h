@@ -41,7 +41,8 @@ struct yk_driver_host {
     } attach;
     bool has_report; /* not fetched yet */
     struct yk_host_report report;
-    bool has_media; /* not fetched yet */
+    bool wants_key_frame; /* not fetched yet */
+    bool has_media;       /* not fetched yet */
     size_t media_size;
     uint8_t media[YK_FRAME_MAX];
     bool (*is_paired)(void *owner); /* set by the owner after yk_driver_host_open */
@@ -69,6 +70,9 @@ void yk_driver_host_go_on(struct yk_driver_host *host);
 /* Returns true and the latest media that a producer's driver announced, if they were not fetched
  * before. The slice is valid until control returns to the loop. */
 bool yk_driver_host_next_media(struct yk_driver_host *host, struct yk_slice *media);
+
+/* Returns true once after a consumer's driver has requested a key frame. */
+bool yk_driver_host_next_damage(struct yk_driver_host *host);
 
 /* Fills in what the driver knows of the stream that it shows. */
 void yk_driver_host_see_stream(const struct yk_driver_host *host, struct yk_stream_seen *stream);

@@ -47,13 +47,15 @@ static bool has_room_for_faults(struct yk_frame frame, const struct yk_outbox *o
 }
 
 bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options,
-                 const struct yk_pairing *pairing, const struct yk_status_text *status)
+                 const struct yk_pairing *pairing, const struct yk_status_text *status,
+                 bool wants_key_frame)
 {
     struct yk_frame frame;
     struct yk_ann *ann = &frame.as.ann;
 
     describe(&frame, options);
     ann->state = status->state;
+    ann->wants_key_frame = wants_key_frame;
     if (pairing != NULL) {
         ann->pairing = *pairing;
     }
@@ -90,6 +92,7 @@ bool yk_node_fits(const struct yk_node_options *options, size_t *over)
     ann->state = YK_STATE_PENDING; /* the longest name of a state */
     ann->has_err = false;          /* null is longer than an empty text */
     if (options->role == YK_ROLE_CONSUMER) {
+        ann->wants_key_frame = true;
         widest_id(&ann->pairing.producer);
         widest_id(&ann->pairing.version.author);
         ann->pairing.version.n = YK_INT_MAX;

@@ -8,6 +8,7 @@
  * error text. False when no sequence number was left: then nothing was sent. `pairing`
  * is NULL for a producer. */
 bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options,
-                 const struct yk_pairing *pairing, const struct yk_status_text *status);
+                 const struct yk_pairing *pairing, const struct yk_status_text *status,
+                 bool wants_key_frame);
 
 /* announce.c also defines yk_node_fits, which node.h declares. */

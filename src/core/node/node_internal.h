@@ -70,6 +70,7 @@ struct yk_node {
     uint16_t turn;         /* its random part of the spread, of UINT16_MAX */
     bool announced;        /* the first announcement of this run was sent */
     bool announce_pending; /* something changed that others should know at once */
+    bool wants_key_frame;  /* for the next announcement */
     bool mute_reported;
     yk_time announce_due;
     yk_time announced_at;
@@ -134,5 +135,7 @@ bool yk_node_is_clock_ahead(const struct yk_node *node);
 yk_time yk_node_return_time(const struct yk_node *node, yk_time among_few);
 /* Moves the next announcement forward to `due`, but not closer than YK_CATCH_UP to the last one. */
 void yk_node_announce_by(struct yk_node *node, yk_time due);
+/* Asks the producer for a key frame, in an early announcement (docs/protocol.md#key-frames). */
+void yk_node_request_key_frame(struct yk_node *node);
 /* When the next announcement or report of drop counters is due. */
 yk_time yk_node_publish_deadline(const struct yk_node *node);

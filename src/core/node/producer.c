@@ -33,7 +33,7 @@ static bool is_awaited(const struct yk_producer *producer, const struct yk_peers
 static void request_key_frame(struct yk_producer *producer, struct yk_outbox *outbox)
 {
     yk_outbox_refresh(outbox);
-    producer->key_frame_deferred = false;
+    producer->key_frame_deferred = producer->repair_deferred = false;
     producer->key_frame_from = producer->key_frame_due = outbox->now + YK_KEY_FRAME_APART;
 }
 
@@ -52,6 +52,32 @@ void yk_producer_peer_announced(struct yk_producer *producer, const struct yk_pe
     }
 }
 
+static void repair_when_allowed(struct yk_producer *producer, struct yk_outbox *outbox)
+{
+    yk_time allowed = yk_allowance_next(&producer->repairs, YK_KEY_FRAME_REPAIR_INTERVAL,
+                                        YK_KEY_FRAME_REPAIR_BURST);
+
+    if (outbox->now >= allowed) {
+        yk_allowance_use(&producer->repairs, YK_KEY_FRAME_REPAIR_INTERVAL, outbox->now);
+        request_key_frame(producer, outbox);
+    } else {
+        producer->key_frame_due = allowed;
+    }
+}
+
+void yk_producer_peer_damaged(struct yk_producer *producer, const struct yk_peer *peer,
+                              struct yk_outbox *outbox)
+{
+    if (!yk_id_equal(&peer->pairing.producer, producer->id)) {
+        return;
+    }
+    producer->repair_deferred = true;
+    /* Otherwise the next tick decides, which keeps the distance from the last key frame. */
+    if (producer->key_frame_due == YK_TIME_NEVER) {
+        repair_when_allowed(producer, outbox);
+    }
+}
+
 void yk_producer_tick(struct yk_producer *producer, const struct yk_peers *peers,
                       struct yk_outbox *outbox)
 {
@@ -61,6 +87,8 @@ void yk_producer_tick(struct yk_producer *producer, const struct yk_peers *peers
     }
     if (producer->key_frame_deferred || is_awaited(producer, peers, outbox->now)) {
         request_key_frame(producer, outbox);
+    } else if (producer->repair_deferred) {
+        repair_when_allowed(producer, outbox);
     } else {
         producer->key_frame_due = YK_TIME_NEVER;
     }

@@ -161,9 +161,11 @@ static void announce(struct yk_node *node)
 {
     const struct yk_pairing *pairing = yk_node_is_consumer(node) ? &node->consumer.pairing : NULL;
 
-    if (!yk_announce(&node->outbox, &node->options, pairing, &node->published)) {
+    if (!yk_announce(&node->outbox, &node->options, pairing, &node->published,
+                     node->wants_key_frame)) {
         node->announce_pending = true; /* announced when sequence numbers are available again */
     }
+    node->wants_key_frame = false;
     if (pairing != NULL) { /* we may have missed an intent ourselves */
         yk_intents_consumer_at(&node->intents, &node->options.id, &pairing->version,
                                node->outbox.now,
@@ -180,6 +182,14 @@ void yk_node_announce_by(struct yk_node *node, yk_time due)
 
     due = due > earliest ? due : earliest;
     node->announce_due = due < node->announce_due ? due : node->announce_due;
+}
+
+void yk_node_request_key_frame(struct yk_node *node)
+{
+    if (yk_node_is_consumer(node) && node->published.state == YK_STATE_ACTIVE) {
+        node->wants_key_frame = true;
+        yk_node_announce_by(node, node->outbox.now);
+    }
 }
 
 static void publish_announcement(struct yk_node *node)

@@ -162,6 +162,9 @@ static void on_announcement(struct yk_node *node, const struct yk_frame *frame,
     peer_changed(node, &frame->origin, change->has_returned || change->has_new_media);
     if (!yk_node_is_consumer(node)) {
         yk_producer_peer_announced(&node->producer, change->peer, &node->outbox);
+        if (frame->as.ann.wants_key_frame) {
+            yk_producer_peer_damaged(&node->producer, change->peer, &node->outbox);
+        }
     }
     if (frame->as.ann.role == YK_ROLE_CONSUMER) {
         yk_intents_consumer_at(&node->intents, &frame->origin, &frame->as.ann.pairing.version,

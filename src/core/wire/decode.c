@@ -11,6 +11,7 @@ enum ann {
     ANN_STATUS,
     ANN_ERR,
     ANN_FAULTS,
+    ANN_KEY_FRAME,
     ANN_KIND,
     ANN_MEDIA,
     ANN_NAME,
@@ -19,8 +20,8 @@ enum ann {
     ANN_STATE,
     ANN_COUNT
 };
-static const char *const ann_names[] = {"driver_status", "err",     "faults", "kind", "media",
-                                        "name",          "pairing", "role",   "state"};
+static const char *const ann_names[] = {"driver_status", "err",  "faults",  "key_frame", "kind",
+                                        "media",         "name", "pairing", "role",      "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -282,6 +283,8 @@ static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
     }
     read_evidence(decoder, members[ANN_STATUS], ann);
     read_faults(decoder, members[ANN_FAULTS], ann);
+    ann->wants_key_frame =
+        ann->role == YK_ROLE_CONSUMER && is(decoder, members[ANN_KEY_FRAME], YK_JSON_TRUE);
     return read_name(decoder, members[ANN_NAME], ann) && read_err(decoder, members[ANN_ERR], ann) &&
            read_role_part(decoder, members, ann);
 }

@@ -63,6 +63,10 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
     if (ann->has_faults) {
         yk_faults_write(writer, ann->faults);
     }
+    if (ann->wants_key_frame) {
+        yk_json_key(writer, "key_frame");
+        yk_json_raw(writer, yk_slice_of("true"));
+    }
     write_name(writer, "kind", yk_kind_name(ann->kind));
     if (consumer || ann->media.size == 0) {
         write_null(writer, "media");

@@ -24,6 +24,7 @@ struct yk_ann {
     struct yk_slice evidence;  /* driver_status.detail */
     bool has_faults;           /* the sender reports codes, so its texts are only for people */
     yk_faults faults;
+    bool wants_key_frame; /* only for consumers: loss has damaged the picture */
 };
 
 /* A pairing intent with its known members only (docs/protocol.md#anti-entropy). If op is pair and

@@ -69,6 +69,13 @@ static void stream_changed(void *self)
     yk_igmp_report_state(self);
 }
 
+static void picture_damaged(void *context)
+{
+    struct yk_igmp *self = context;
+
+    self->env.request_key_frame(self->env.host);
+}
+
 /* ---- establishing the route */
 
 static void end_process(struct yk_igmp *self)
@@ -132,7 +139,9 @@ static bool was_unplugged(const struct yk_igmp *self)
 
 static bool ensure_membership(struct yk_igmp *self)
 {
-    struct yk_screen_selection selection = {.program = self->media.program};
+    struct yk_screen_selection selection = {.program = self->media.program,
+                                            .has_hold = self->media.has_hold,
+                                            .hold_ms = self->media.hold_ms};
     struct yk_carrier carrier;
 
     if (yk_igmp_is_joined(&self->membership, &self->failure)) {
@@ -395,7 +404,8 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
 
     self->env = *env;
     if (self->settings.has_screen) {
-        self->screen = yk_igmp_screen_open(env->loop, env->site.node_id, self, stream_changed);
+        self->screen = yk_igmp_screen_open(env->loop, env->site.node_id, self, stream_changed,
+                                           picture_damaged);
     }
     if (self->settings.has_encoder) {
         self->encoder = yk_igmp_encoder_open(env->loop, self, encoder_changed);

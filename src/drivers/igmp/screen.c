@@ -24,6 +24,7 @@ struct yk_igmp_screen {
     uv_loop_t *loop;
     void *owner;
     void (*changed)(void *owner);
+    void (*damaged)(void *owner);
     struct yk_id node;
     struct sockaddr_un address;
     uv_timer_t timer;
@@ -311,10 +312,14 @@ void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_se
                                       .datagrams_per_s = screen->datagrams_per_s,
                                       .decoder_errors = facts->decoder_errors,
                                       .delay_ms = facts->delay_ms,
+                                      .dropped_frames = facts->dropped_frames,
                                       .frame_rate = facts->frame_rate,
                                       .height = facts->height,
+                                      .hold_ms = facts->hold_ms,
                                       .key_frame_ms = facts->key_frame_ms,
+                                      .lost_packets = facts->lost,
                                       .lost_percent = screen->lost_percent,
+                                      .repaired_packets = facts->repaired,
                                       .width = facts->width};
     memcpy(stream->second_sender, facts->second_sender, sizeof stream->second_sender);
     yk_screen_fact_set(stream->decoder, sizeof stream->decoder, facts->decoder);
@@ -360,6 +365,10 @@ static void on_facts(uv_poll_t *connection, int status, int events)
     (void)status;
     (void)events;
     if (size > 0 && yk_screen_facts_read(&facts, (struct yk_slice){message, (size_t)size})) {
+        if (facts.generation == screen->generation &&
+            facts.key_frame_requests > screen->facts.key_frame_requests) {
+            screen->damaged(screen->owner);
+        }
         screen->facts = facts;
         count_packets(screen);
     } else if (size == 0 || (size < 0 && errno != EAGAIN)) {
@@ -409,7 +418,8 @@ static void try_to_connect(uv_timer_t *timer)
 }
 
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id, void *owner,
-                                           void (*changed)(void *owner))
+                                           void (*changed)(void *owner),
+                                           void (*damaged)(void *owner))
 {
     struct yk_igmp_screen *screen = calloc(1, sizeof *screen);
 
@@ -420,6 +430,7 @@ struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
     screen->loop = loop;
     screen->owner = owner;
     screen->changed = changed;
+    screen->damaged = damaged;
     screen->stream = screen->fd = -1;
     screen->text.order = YK_SCREEN_TEXT;
     yk_screen_address(&screen->address, &screen->node);

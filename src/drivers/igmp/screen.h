@@ -14,9 +14,10 @@
 struct yk_igmp_screen;
 
 /* Starts to connect to the player of this node. `changed` is called from the loop when the answer
- * of yk_igmp_screen_shows has changed. NULL when there is no memory. */
+ * of yk_igmp_screen_shows has changed, and `damaged` when the player asks for a key frame. NULL when there is no memory. */
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id, void *owner,
-                                           void (*changed)(void *owner));
+                                           void (*changed)(void *owner),
+                                           void (*damaged)(void *owner));
 /* Disconnects; the player keeps its picture. The loop has to run once more, to free the memory. */
 void yk_igmp_screen_close(struct yk_igmp_screen *screen);
 
