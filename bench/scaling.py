@@ -39,6 +39,18 @@ def open_site(lab: Lab, screens: int) -> Control:
     return control
 
 
+def switch(control: Control, screens: list[str], source: str) -> None:
+    """Returns when the log has every screen as active. Reading it from the file costs the server nothing."""
+    request = control.call("POST", "/switch", {"screens": screens, "source": source, "timeout_ms": 60000})["request"]
+
+    def is_logged() -> bool:
+        with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database:
+            rows = database.execute("SELECT value FROM log WHERE request = ?", [request]).fetchall()
+        return any(set(outcomes(json.loads(row)).values()) == {"active"} for row, in rows)
+
+    wait_for("all screens are active", is_logged)
+
+
 def requests(control: Control, count: int, source: str) -> dict[str, Callable[[], object]]:
     ids, names = [f"tv-{i}" for i in range(count)], [f"café tv {i}" for i in range(count)]
     lines = [{"screen": name, "source": source.title()} for name in names]
@@ -46,9 +58,11 @@ def requests(control: Control, count: int, source: str) -> dict[str, Callable[[]
     return {
         "check-ids": call("POST", "/switch", {"screens": ids, "source": source, "dry": True}),
         "check-names": call("POST", "/switch", {"lines": lines, "dry": True}),
-        "switch": lambda: case.equal(set(control.switch(names, source).values()), {"saved"}, "outcomes"),
+        "switch": lambda: switch(control, names, source),
         "save-preset": call("PUT", "/salvos/all", {"lines": lines}),
-        "save-room": call("PUT", "/rooms/all", {"screens": names}),
+        "check-preset": call("POST", "/salvos/all/run", {"dry": True}),
+        "save-room": call("PUT", "/rooms/first", {"screens": names}),
+        "move-to-room": call("PUT", "/rooms/second", {"screens": names}),
         "lock": call("PUT", "/locks", {"screens": names}),
         "identify": call("POST", "/identify", {"screens": names}),
     }
@@ -58,9 +72,8 @@ def measure(control: Control, count: int, rounds: int, samples: Samples, prefix:
     for number in range(rounds):
         for name, request in requests(control, count, SOURCES[number % 2]).items():
             samples.add({name: cpu_ms(control, request)}, prefix)
-            if name == "switch":  # its announcements and saves must not count for the next request
-                wait_for("the log", lambda: set(outcomes(control.call("GET", "/log?limit=1")["rows"][0]).values()) <= {"active"})
         control.call("DELETE", "/locks/*")
+        control.call("DELETE", "/rooms/second")
 
 
 def request_size(args: argparse.Namespace) -> None:
