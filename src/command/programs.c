@@ -81,7 +81,7 @@ const struct yk_verb yk_verb_control = {
                      "  69  --link: no control server on this host\n"
                      "  70  internal error\n"
                      "  73  the socket, backup or certificate cannot be created\n"
-                     "  75  already running, or a temporary failure; try again\n"
+                     "  75  already running, a temporary failure, or the clock is wrong\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"
                      "  78  invalid configuration or key, or the database cannot be copied\n",
 };
