@@ -115,7 +115,7 @@ static void forget(struct yk_picture *picture, uint64_t stream, yk_time now)
     picture->is_seen = picture->plays = false;
     picture->is_deinterlacing = picture->has_dropped_audio = false;
     picture->progress = (struct yk_progress){0};
-    picture->news = (struct yk_picture_news){0};
+    picture->reports = (struct yk_picture_reports){0};
     picture->loaded_at = now;
     picture->facts.trouble[0] = '\0';
     picture->facts.decoder[0] = picture->facts.decoding[0] = picture->facts.sound[0] = '\0';
@@ -264,7 +264,7 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
         facts->decoder_errors++;
     }
     picture->is_oversized |= strstr(message->text, "exceeds specified max pixel count") != NULL;
-    picture->news.has_underrun |= starts_with(message->text, "Audio device underrun");
+    picture->reports.has_underrun |= starts_with(message->text, "Audio device underrun");
     if (message->log_level > MPV_LOG_LEVEL_ERROR) {
         return;
     }
@@ -353,8 +353,8 @@ static void see_position(struct yk_picture *picture, enum question question, dou
 {
     enum yk_slot slot = question == ASK_POSITION ? YK_SLOT_VIDEO : YK_SLOT_AUDIO;
 
-    picture->news.has_position[slot] = plays_stream(picture) && picture->is_seen;
-    picture->news.positions[slot] = position;
+    picture->reports.has_position[slot] = plays_stream(picture) && picture->is_seen;
+    picture->reports.positions[slot] = position;
 }
 
 static void see_dropped(struct yk_picture *picture, uint64_t count)
@@ -401,7 +401,7 @@ static void handle_number(struct yk_picture *picture, enum question question, do
     } else if (question == ASK_ARRIVED) {
         see_delay(picture, number - progress->video);
         picture->asked_at = 0;
-        picture->news.has_progress = true;
+        picture->reports.has_progress = true;
     }
 }
 

@@ -12,7 +12,7 @@ struct mpv_event_log_message;
 struct mpv_handle;
 
 /* What mpv has reported. The caller clears it. */
-struct yk_picture_news {
+struct yk_picture_reports {
     bool has_progress;
     bool has_underrun; /* of the sound card */
     bool has_position[YK_SLOT_SUBTITLES];
@@ -36,7 +36,7 @@ struct yk_picture {
     yk_time loaded_at, seen_at, moved_at;
     yk_time asked_at; /* time of the unanswered questions; 0: all are answered */
     struct yk_progress progress;
-    struct yk_picture_news news;
+    struct yk_picture_reports reports;
     struct yk_pace pace; /* that mpv was told */
     bool is_deinterlacing, has_dropped_audio;
     bool is_oversized; /* the decoder refused the frame size */

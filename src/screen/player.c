@@ -208,7 +208,7 @@ static void recover(struct player *player, const struct yk_supply *supply, yk_ti
 /* Compares mpv's newest positions with the stream clock. */
 static void keep_time(struct player *player, const struct yk_supply *supply, yk_time at)
 {
-    const struct yk_picture_news *news = &player->picture.news;
+    const struct yk_picture_reports *reports = &player->picture.reports;
     const double ends[] = {
         [YK_SLOT_VIDEO] = supply->video_ready, [YK_SLOT_AUDIO] = supply->audio_end};
 
@@ -217,15 +217,16 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
             .is_audio = slot == YK_SLOT_AUDIO,
             .is_immediate = supply->is_immediate,
             /* After a jump of the timestamps, the player goes on as it is until the next stream. */
-            .lag = supply->is_timed ? yk_timestamp_diff(supply->due, news->positions[slot]) : 0,
-            .backlog = supply->is_timed ? yk_timestamp_diff(ends[slot], news->positions[slot]) : 0,
+            .lag = supply->is_timed ? yk_timestamp_diff(supply->due, reports->positions[slot]) : 0,
+            .backlog =
+                supply->is_timed ? yk_timestamp_diff(ends[slot], reports->positions[slot]) : 0,
             .frame_interval = supply->frame_interval};
 
-        if (news->has_position[slot] && (slot == YK_SLOT_VIDEO || supply->has_audio)) {
+        if (reports->has_position[slot] && (slot == YK_SLOT_VIDEO || supply->has_audio)) {
             yk_servo_see(&player->servo, &sample, at);
         }
     }
-    if (news->has_underrun && player->picture.is_seen) {
+    if (reports->has_underrun && player->picture.is_seen) {
         yk_servo_underrun(&player->servo, at);
     }
     yk_servo_tick(&player->servo, at);
@@ -271,7 +272,7 @@ static bool follow_stream(struct player *player, yk_time at)
         yk_picture_play(picture, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);
-    if (picture->news.has_progress) {
+    if (picture->reports.has_progress) {
         recover(player, &supply, at);
     }
     return yk_damage_check(&player->damage, supply.wants_key_frame, at) ||
@@ -305,10 +306,10 @@ static int go_on(struct player *player)
 
     while (turn(player, due)) {
         yk_time at = yk_now();
-        bool has_news = player->stream >= 0 && follow_stream(player, at);
+        bool must_report = player->stream >= 0 && follow_stream(player, at);
 
-        player->picture.news = (struct yk_picture_news){0};
-        if (at < due && !has_news) {
+        player->picture.reports = (struct yk_picture_reports){0};
+        if (at < due && !must_report) {
             continue;
         }
         due = at + YK_PLAYER_HEARTBEAT;
