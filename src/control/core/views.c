@@ -170,11 +170,11 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
 /* ---- all tables */
 
-static json_t *view_site(const struct yk_control *control, json_t *record)
+json_t *yk_site_settings(const struct yk_control *control)
 {
     json_t *view = json_copy(control->site);
 
-    json_object_update(view, record);
+    json_object_update(view, yk_record(control, YK_SITE_TABLE, YK_SITE_RECORD));
     return view;
 }
 
@@ -211,7 +211,7 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
     case YK_VIEW_AS_ACCOUNT:
         return with_key(type, key, view_account(record));
     case YK_VIEW_AS_SITE:
-        return with_key(type, key, view_site(rights->control, record));
+        return with_key(type, key, yk_site_settings(rights->control));
     case YK_VIEW_AS_STORED:
         break;
     }
