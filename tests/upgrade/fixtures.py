@@ -83,8 +83,8 @@ def write(lab, release):
     case.leave_orderly(lab)
 
     with contextlib.closing(sqlite3.connect(box.root / DATABASE)) as database:
-        case.equal({kind for kind, in database.execute("SELECT kind FROM records")}, RECORD_TYPES, "record types")
-    shutil.copytree(box.root, release / "files", ignore=shutil.ignore_patterns("*.lock"))
+        case.equal({kind for kind, in database.execute("SELECT kind FROM records WHERE kind != 'store'")}, RECORD_TYPES, "record types")
+    shutil.copytree(box.root, release / "files", ignore=shutil.ignore_patterns("*.lock", "*.backup-*"))
     context = {"time": int(time.time()), "invitation": invitation.strip(), "token": admin.token, "password": PASSWORD,
                "cookies": {"browser": anna.cookie, "panel": panel.cookie}}
     (release / "context.json").write_text(json.dumps(context, indent=1) + "\n")
