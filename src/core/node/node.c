@@ -262,6 +262,9 @@ static void handle(struct yk_node *node, const struct yk_input *input)
     case YK_INPUT_IDENTIFIED:
         yk_identify_shown(&node->identify, &node->outbox);
         break;
+    case YK_INPUT_DAMAGE:
+        yk_node_request_key_frame(node);
+        break;
     case YK_INPUT_STOP:
         stop(node);
         break;

@@ -33,6 +33,7 @@ enum yk_input_kind {
     YK_INPUT_REPORT,     /* a driver reports what it sees */
     YK_INPUT_MEDIA,      /* a producer's driver reports its present media */
     YK_INPUT_IDENTIFIED, /* the screen shows what YK_EFFECT_IDENTIFY asked for */
+    YK_INPUT_DAMAGE,     /* loss has damaged the screen's picture */
     YK_INPUT_STOP,       /* orderly shutdown */
     YK_INPUT_RESUME      /* the process was paused; comes before the late tick */
 };
