@@ -227,10 +227,14 @@ bool yk_token_is_partial(const char *text)
 {
     struct bytes bytes = {.size = 0};
     struct yk_refusal why;
+    char start[2 * START_SIZE + 1]; /* START and one more character, of any size */
     size_t count = 0;
-    bool is_partial = decode_pasted(&bytes, text, &count, &why) &&
-                      (whole_size(&bytes) == 0 || count < CHARACTERS(whole_size(&bytes)));
+    bool is_partial;
 
+    yk_paste_clean(start, sizeof start, text);
+    is_partial = strncmp(start, START, strlen(start)) == 0 ||
+                 (decode_pasted(&bytes, text, &count, &why) &&
+                  (whole_size(&bytes) == 0 || count < CHARACTERS(whole_size(&bytes))));
     explicit_bzero(&bytes, sizeof bytes);
     return is_partial;
 }

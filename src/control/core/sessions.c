@@ -1,8 +1,6 @@
 #include "control/core/sessions.h"
 
-#include <stdlib.h>
-
-#include "base/name.h"
+#include "base/paste.h"
 #include "control/core/names.h"
 #include "control/core/passwords.h"
 #include "core/wire/hash.h"
@@ -21,20 +19,12 @@ const char *yk_secret_digest(char out[YK_DIGEST_TEXT], const char *kind, const c
     return yk_hex(out, digest, sizeof digest);
 }
 
-/* A token has only hex digits, so blanks and line breaks come from pasting it. */
 static const char *token_digest(char out[YK_DIGEST_TEXT], const char *token)
 {
-    char *digits = yk_name_fold(token), *end = digits;
+    char digits[2 * YK_SECRET_TEXT]; /* what is cut to this size is still too long to match */
 
-    for (const char *at = digits; *at != 0; at++) {
-        if (*at != ' ') {
-            *end++ = *at;
-        }
-    }
-    *end = 0;
-    yk_secret_digest(out, "token", digits);
-    free(digits);
-    return out;
+    yk_paste_clean(digits, sizeof digits, token);
+    return yk_secret_digest(out, "token", digits);
 }
 
 const char *yk_caller_digest(char out[YK_DIGEST_TEXT], const struct yk_caller *caller)

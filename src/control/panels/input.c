@@ -58,7 +58,7 @@ static void add_data(struct yk_panel_input *input, uint8_t byte)
         erase_character(input);
     } else if (byte != 0 || !starts_line(input, input->size)) { /* Telnet sends CR as CR NUL */
         assert(input->size + 1 < sizeof input->text);
-        input->text[input->size] = byte != 0 ? (char)byte : YK_PANEL_NUL;
+        input->text[input->size] = (char)(byte != 0 ? byte : YK_PANEL_NUL);
         truncate_to(input, input->size + 1);
         drop_byte_order_mark(input);
         /* Checked for each byte, because later ones could erase the start. */

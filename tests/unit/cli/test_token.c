@@ -138,7 +138,7 @@ START_TEST(wrapping_and_padding_are_ignored_at_every_position)
     for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
         for (int cut = 0; cut < 73; cut++) {
             snprintf(text, sizeof text, "%s%.*s%s", forms[i][0], cut, good, forms[i][1]);
-            ck_assert_int_eq(yk_token_is_partial(text), cut >= 4);
+            ck_assert(yk_token_is_partial(text));
             yk_append(text, sizeof text, "", "%s%s", good + cut, forms[i][2]);
             ck_assert(!yk_token_is_partial(text));
             comes_back();

@@ -15,7 +15,7 @@ static unsigned open_access(const char *call)
 
 static unsigned open_session(unsigned token)
 {
-    uint64_t ticket = bar_call("session=- POST /session {'token':' A\\r\\n%u '}", token);
+    uint64_t ticket = bar_call("session=- POST /session {'token':'> `A\\r\\n%u` '}", token);
 
     ANSWER(ticket, "ok");
     return (unsigned)ticket;
