@@ -46,7 +46,7 @@ $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $
 
 .PHONY: mutants
 
-mutants: ## run mutation tests on the core
+mutants: ## run mutation tests on the core and on control's core
 	$(Q)tools/deps check
 	$(Q)tests/mutants/run
 
@@ -57,6 +57,8 @@ sim-same: ## check that simulations are deterministic across builds
 	$(Q)tools/deps fuzz
 	$(Q)tests/sim/same-hash
 
-cover: ## measure the coverage of src/core by the unit tests and the simulator
+$(call objects,control/core): ALL_CFLAGS += $(CORE_CFLAGS)
+
+cover: ## measure the coverage of src/core and src/control/core
 	$(Q)tools/deps check
 	$(Q)tests/cover

@@ -68,11 +68,25 @@ START_TEST(a_report_of_two_senders_does_not_add_a_node)
 }
 END_TEST
 
+START_TEST(a_second_deadline_in_one_pause_does_not_end_the_grace_period)
+{
+    const yk_time resumed = 4 * YK_PEER_TIMEOUT;
+
+    make(16);
+    announce("enc", "Camera");
+    yk_peers_resume(&peers, YK_SECOND, resumed);
+    yk_peers_resume(&peers, 2 * YK_PEER_TIMEOUT, resumed);
+    ck_assert_ptr_null(yk_peers_expire(&peers, resumed));
+    ck_assert_ptr_nonnull(yk_peers_expire(&peers, resumed + YK_PAUSE_GRACE));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         texts_of_all_sizes_are_kept_whole,
         a_report_of_two_senders_does_not_add_a_node,
+        a_second_deadline_in_one_pause_does_not_end_the_grace_period,
         NULL,
     };
 

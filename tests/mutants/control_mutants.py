@@ -1,0 +1,48 @@
+"""Small wrong changes to control's core. A unit test, the simulator or the fuzz corpus must catch each."""
+
+from typing import NamedTuple
+
+
+class Mutant(NamedTuple):
+    name: str
+    file: str  # in src/control/core
+    old: str  # occurs exactly once
+    new: str
+
+
+CONTROL_MUTANTS = [
+    # permissions
+    Mutant("every-room-is-allowed", "rights.c", "rights->rooms == NULL || yk_list_has(rights->rooms, room)", "true"),
+    Mutant("every-source-is-offered", "rights.c", "source == NULL || is_offered_in(rights, screen->room, source)", "true"),
+    Mutant("every-preset-is-visible", "rights.c", "rights->rooms == NULL || is_within(rights, salvo, true)", "true"),
+    Mutant("room-operator-edits-patterns", "rights.c", "is_within(rights, salvo, false)", "is_within(rights, salvo, true)"),
+    Mutant("operator-edits-rooms", "api.c", '"PUT", "/rooms/#", YK_RANK_ADMIN', '"PUT", "/rooms/#", YK_RANK_OPERATOR'),
+    Mutant("staff-locks", "api.c", '"PUT", "/locks", YK_RANK_OPERATOR', '"PUT", "/locks", YK_RANK_STAFF'),
+    Mutant("queued-switch-is-not-checked-again", "route.c",
+           "    if (!may_leave(line, screen)) {\n        yk_switch_remember(line, NULL);",
+           "    if (false) {\n        yk_switch_remember(line, NULL);"),
+    # sessions
+    Mutant("sessions-survive-a-new-secret", "sessions.c",
+           'if (yk_text_is(yk_text_of(session, "account"), account)) {\n            yk_call_put(',
+           "if (false) {\n            yk_call_put("),
+    Mutant("token-sets-a-password", "sessions.c", "return call->is_remote &&", "return false &&"),
+    Mutant("guesses-are-not-limited", "passwords.c", "if (left_s > 0) {", "if (false) {"),
+    # locks
+    Mutant("lock-does-not-stop-a-switch", "switch.c", "} else if (lock != NULL) {", "} else if (false) {"),
+    Mutant("lock-stops-its-owner", "rights.c", "YK_LOCK_OWNER(who)) ? NULL : lock;", "YK_LOCK_OWNER(who)) ? lock : lock;"),
+    Mutant("operator-ends-any-lock", "locks.c", "call->rights.rank == YK_RANK_ADMIN ||", "true ||"),
+    Mutant("unlock-needs-no-reason", "locks.c", "} else if (reason == NULL) {", "} else if (false) {"),
+    # switching
+    Mutant("kinds-need-not-match", "switch.c", "source != NULL && source->kind != screen->kind", "false"),
+    Mutant("version-is-not-raised", "route.c", "screen, n + 1)", "screen, n > 0 ? n : 1)"),
+    Mutant("intent-is-sent-once", "route.c", "goes_on ? control->now + line->pause : YK_TIME_NEVER", "YK_TIME_NEVER"),
+    Mutant("undo-overrides-a-later-switch", "route.c", "is_switched_since(line->of, screen)) {", "false) {"),
+    Mutant("dry-run-switches", "route.c", "if (line->of->is_dry) {", "if (false) {"),
+    Mutant("offline-screen-is-not-promised", "route.c", "if (peers->live_count > 0) {", "if (false) {"),
+    Mutant("control-ignores-its-pause", "control.c", "    yk_peers_resume(peers, yk_peers_deadline(peers), control->now);\n", ""),
+    # saving
+    Mutant("unsaved-edit-takes-effect", "saving.c", "call->query != NULL ? result == NULL : problem[0] != 0", "false"),
+    Mutant("failed-save-is-not-retried", "saving.c", "        save_again(control);\n", ""),
+    Mutant("request-numbers-restart", "saving.c", "last > control->last_request ? last : control->last_request",
+           "control->last_request"),
+]
