@@ -35,6 +35,7 @@ struct rig {
     yk_faults faults;    /* of the driver's next reports */
     yk_faults announced; /* in the last announcement */
     unsigned polls;
+    unsigned key_frame_requests; /* in its announcements */
     char trace[16384];
 };
 
@@ -60,6 +61,7 @@ void rig_report_for(struct rig *rig, uint64_t generation, enum yk_report status,
 /* A producer's driver has other media. */
 void rig_media(struct rig *rig, const char *media);
 void rig_identified(struct rig *rig); /* its screen shows its name */
+void rig_damage(struct rig *rig);     /* loss has damaged its picture */
 void rig_stop(struct rig *rig);
 void rig_return(struct rig *rig); /* of the network */
 /* The clock is set, so many nanoseconds later (or earlier); the node notices it. */

@@ -6,6 +6,7 @@
 #include "unit/rig.h"
 
 static struct rig rig;
+static bool is_damaged; /* of the screens that announce themselves */
 
 static void started(void)
 {
@@ -24,6 +25,7 @@ static void screen_says(const char *id, enum yk_state state, const char *produce
     frame.as.ann.kind = YK_KIND_HDMI;
     frame.as.ann.name = yk_slice_of(id);
     frame.as.ann.state = state;
+    frame.as.ann.wants_key_frame = is_damaged;
     ck_assert(yk_id_parse(&frame.as.ann.pairing.producer, yk_slice_of(producer)));
     ck_assert(yk_id_parse(&frame.as.ann.pairing.version.author, yk_slice_of("op-a")));
     frame.as.ann.pairing.version.n = n;
@@ -195,6 +197,97 @@ START_TEST(a_switching_screen_announces_its_wait_before_its_first_picture)
 }
 END_TEST
 
+START_TEST(a_damaged_picture_gets_one_key_frame_at_once)
+{
+    started();
+    is_damaged = true;
+    screen_says("dec-1", YK_STATE_ACTIVE, "enc-2", 7);
+    rig_expect_not(&rig, "refresh");
+    rig_forget(&rig);
+    screen_says("dec-1", YK_STATE_ACTIVE, "enc-1", 8);
+    rig_expect(&rig, "refresh\n");
+    ck_assert_uint_eq(in_the_next(6 * YK_SECOND), 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(damage_after_a_key_frame_gets_the_next_one_that_is_allowed)
+{
+    started();
+    is_damaged = true;
+    screen_says("dec-1", YK_STATE_ACTIVE, "enc-1", 7);
+    rig_pass(&rig, 50 * YK_MS);
+    screen_says("dec-2", YK_STATE_ACTIVE, "enc-1", 7);
+    ck_assert_uint_eq(in_the_next(199 * YK_MS), 0);
+    ck_assert_uint_eq(in_the_next(YK_MS), 1);
+    ck_assert_uint_eq(in_the_next(3 * YK_SECOND), 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(thirty_damaged_screens_get_one_key_frame_a_second_and_delay_no_switch)
+{
+    unsigned count = 0;
+
+    started();
+    is_damaged = true;
+    for (unsigned i = 0; i < 2000; i++) {
+        char id[16];
+
+        snprintf(id, sizeof id, "dec-%u", i % 30);
+        screen_says(id, YK_STATE_ACTIVE, "enc-1", 7);
+        count += rig_count(&rig, "refresh\n");
+        count += in_the_next(10 * YK_MS - 1);
+    }
+    ck_assert_uint_eq(count, 3 + 20);
+    is_damaged = false;
+    screen_says("dec-1", YK_STATE_PENDING, "enc-1", 8);
+    rig_expect_has(&rig, "refresh\n");
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_screen_announces_damage_once_and_stays_active)
+{
+    rig_start_paired(&rig);
+    rig_pass(&rig, 300 * YK_MS);
+    rig_forget(&rig);
+    rig_damage(&rig);
+    rig_expect_has(&rig, "ann active enc-1 7/op-a");
+    ck_assert_uint_eq(rig.key_frame_requests, 1);
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.key_frame_requests, 1);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_player_cannot_flood_the_site_with_requests)
+{
+    rig_start_paired(&rig);
+    for (unsigned i = 0; i < 1000; i++) {
+        rig_damage(&rig);
+        rig_pass(&rig, YK_MS);
+    }
+    ck_assert_uint_eq(rig.key_frame_requests, 4);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(only_an_active_screen_announces_damage)
+{
+    rig_start_consumer(&rig);
+    rig_damage(&rig);
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.key_frame_requests, 0);
+    rig_fini(&rig);
+    started();
+    rig_damage(&rig);
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.key_frame_requests, 0);
+    rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -208,6 +301,12 @@ int main(void)
         screens_of_others_and_producers_cause_nothing,
         a_producer_that_stops_requests_none,
         a_switching_screen_announces_its_wait_before_its_first_picture,
+        a_damaged_picture_gets_one_key_frame_at_once,
+        damage_after_a_key_frame_gets_the_next_one_that_is_allowed,
+        thirty_damaged_screens_get_one_key_frame_a_second_and_delay_no_switch,
+        a_screen_announces_damage_once_and_stays_active,
+        a_player_cannot_flood_the_site_with_requests,
+        only_an_active_screen_announces_damage,
         NULL,
     };
 
