@@ -19,6 +19,8 @@
 #define AUDIO_PERIOD (250 * YK_MS)
 #define AUDIO_CORRECTION_S 1.0
 #define AUDIO_SPEED_CHANGE_MAX 0.01
+#define AUDIO_ERROR_SLOW_S \
+    0.04 /* beyond it, the change may be larger: the sender's clock is far off */
 #define AUDIO_ERROR_MAX_S 0.08    /* a larger error is corrected by a jump */
 #define AUDIO_ERROR_START_S 0.008 /* the same at the start, and after a jump */
 #define AUDIO_TIMEOUT (600 * YK_MS)
@@ -112,6 +114,15 @@ static void skip(struct yk_servo *servo, double lag, yk_time now)
     servo->pace.is_muted |= lag > SKIP_MUTED_S;
 }
 
+static double audio_speed(double lag)
+{
+    double error = clamp(fabs(lag), 0, AUDIO_ERROR_MAX_S);
+    double change = clamp(error / AUDIO_CORRECTION_S, 0, AUDIO_SPEED_CHANGE_MAX) +
+                    clamp(error - AUDIO_ERROR_SLOW_S, 0, DBL_MAX) / AUDIO_CORRECTION_S / 2;
+
+    return lag < 0 ? 1 - change : 1 + change;
+}
+
 /* A host that cannot keep up is better off late than muted. */
 static void correct_audio(struct yk_servo *servo, double lag, yk_time now)
 {
@@ -122,9 +133,7 @@ static void correct_audio(struct yk_servo *servo, double lag, yk_time now)
     }
     if (fabs(lag) <= limit || now < servo->may_jump_at) {
         servo->jumps = 0;
-        follow(servo,
-               1 + clamp(lag / AUDIO_CORRECTION_S, -AUDIO_SPEED_CHANGE_MAX, AUDIO_SPEED_CHANGE_MAX),
-               now);
+        follow(servo, audio_speed(lag), now);
         return;
     }
     servo->jumps++;

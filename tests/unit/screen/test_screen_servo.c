@@ -113,6 +113,16 @@ START_TEST(drift_is_followed_inaudibly)
 }
 END_TEST
 
+START_TEST(a_sender_that_is_two_percent_fast_is_followed_without_gaps)
+{
+    player.drift = 0.02;
+    start(true, -0.1);
+    run(60000);
+    ck_assert_double_eq_tol(player.lag, 0.06, 0.01);
+    ck_assert_uint_eq(player.muted_ms, 0);
+}
+END_TEST
+
 START_TEST(a_longer_hold_pauses_the_player)
 {
     for (int has_audio = 0; has_audio <= 1; has_audio++) {
@@ -185,6 +195,7 @@ int main(void)
                                   video_catches_up_within_a_second_and_a_half,
                                   audio_skips_a_stall_muted_with_any_sound_card,
                                   drift_is_followed_inaudibly,
+                                  a_sender_that_is_two_percent_fast_is_followed_without_gaps,
                                   a_longer_hold_pauses_the_player,
                                   a_host_that_cannot_catch_up_keeps_its_sound,
                                   a_player_without_data_is_not_hurried,
