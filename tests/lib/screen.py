@@ -233,6 +233,7 @@ class Screen:
 
     name = "screen"
     node = "screen-1"
+    programs = BUILD
     size = f"{WIDTH}x{HEIGHT}"
 
     def __init__(self, lab, env=None, *, has_agent=False, options=(), driver=None, arguments=()):
@@ -249,7 +250,7 @@ class Screen:
         self.folder.mkdir()
         self.program = self.folder / "yoke-screen"
         for name in ("yoke-screen", "yoke-player.so"):
-            shutil.copy(BUILD / name, self.folder)  # where another user may look
+            shutil.copy(self.programs / name, self.folder)  # where another user may look
         self.config = self.folder / "agent.json"
         self.config.write_text(json.dumps({"node": {"id": self.node}, "driver": driver or {}}))
         self.display = self.start_server()

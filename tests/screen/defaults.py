@@ -106,15 +106,15 @@ def test_no_script_is_loaded(lab):
 
 
 def test_decoding_starts_with_one_thread_and_gets_more_when_the_picture_falls_behind(lab):
-    """A source at triple speed makes the picture as late as a slow CPU would."""
+    """A filter makes the picture as late as a slow CPU would."""
     cores = min(len(os.sched_getaffinity(0)), 4)
     if cores < 2:
         raise case.Skip("decoder threads need more than one core")
     screen = IdleScreen(lab)
     log = add_device(screen, "dri/mpv.log", 0o666)  # the sandbox allows writing to devices only
-    screen.options += ["--mpv", "log-file=/dev/dri/mpv.log"]
+    screen.options += ["--mpv", "log-file=/dev/dri/mpv.log", "--mpv", "vf=lavfi=[realtime=speed=0.4]"]
     Screen.start(screen)
-    Source(lab, RED, make_picture(lab.dir / "red.ts", "red", seconds=30), before=("-readrate", "3"))
+    Source(lab, RED, make_picture(lab.dir / "red.ts", "red", seconds=30))
     show_red(screen)
 
     def threads():

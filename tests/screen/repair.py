@@ -1,0 +1,127 @@
+"""Packet loss between yoke's encoder and its screens, and other players on the same stream."""
+
+import sys
+
+import case
+from encoding import MEDIA, need_encoder, source
+from lab import ROOT, command, wait_for
+from screen import PORT, RED, USER, Keys, Screen, make_picture
+
+sys.path.append(str(ROOT / "tests/upgrade"))
+
+import history
+
+DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
+# The first packet of a repair datagram, after the UDP header and its own four bytes.
+REPAIR_MATCH = "@th,96,40 0x796f6b6502"
+
+
+def start_encoder(lab):
+    need_encoder()
+    film = make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2)
+    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}", kbits_per_s=4000))
+    encoder.wait_state("active")
+
+
+def start_screen(lab):
+    start_encoder(lab)
+    screen = Screen(lab, has_agent=True)
+    decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
+    case.pair(decoder, "screen-1", "enc")
+    screen.eye.wait_moving()
+    return screen, decoder
+
+
+def drop(host, match):
+    host.run(["nft", "add table ip faults; add chain ip faults in { type filter hook input priority 0; }; "
+              f"add rule ip faults in udp dport {PORT} {match} counter drop"])
+
+
+def wait_stream(decoder, what, check):
+    return decoder.wait_status(what, lambda status: check(status["self"]["stream"]))["self"]
+
+
+def test_lost_datagrams_are_repaired_and_counted(lab):
+    screen, decoder = start_screen(lab)
+    drop(screen.host, "numgen inc mod 50 == 49")
+    found = wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)
+    case.equal((found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
+    case.true("packet-loss" not in found["faults"], f"repaired loss is no fault: {found}")
+
+
+def test_a_firewall_that_blocks_repair_data_costs_only_the_repair(lab):
+    screen, decoder = start_screen(lab)
+    drop(screen.host, REPAIR_MATCH)
+    wait_for("300 blocked datagrams",
+             lambda: int(screen.host.run(["nft", "list ruleset"]).split("packets ")[1].split()[0]) > 300)
+    screen.eye.wait_moving()
+    stream = decoder.status()["self"]["stream"]
+    case.equal((stream["lost_packets"], stream["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors")
+
+
+def test_a_burst_of_loss_gets_a_keyframe_and_the_screen_stays_active(lab):
+    screen, decoder = start_screen(lab)
+    keys = Keys(lab.host("tap"), RED)
+    wait_for("the regular keyframes", lambda: len(keys.times) > 1 and keys.times[-1] - keys.times[-2] > 4.5)
+    regular, logged = keys.times[-1], len(decoder.process.log())
+    drop(screen.host, "numgen inc mod 1000000 < 40")
+    requested = wait_for("the next keyframe", lambda: keys.next(regular + 0.001))
+    case.within(requested - regular, 4, "from a regular keyframe to the requested one")
+    wait_stream(decoder, "the loss is counted", lambda stream: stream["lost_packets"] > 0)
+    case.true("media-pending" not in decoder.process.log()[logged:], decoder.process.log())
+
+
+def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
+    screen, _ = start_screen(lab)
+    keys = Keys(lab.host("tap"), RED)
+    screen.host.lose(15, PORT)
+    wait_for("eight keyframes", lambda: len(keys.times) >= 8, timeout=60)
+    case.true(keys.times[7] - keys.times[0] > 9, f"keyframes at {[round(at - keys.times[0], 1) for at in keys.times]}")
+
+
+def test_the_player_of_9424c83_shows_the_stream(lab):
+    start_encoder(lab)
+    unpacked = lab.dir / "release"
+    release = next(folder.name for folder in history.recorded() if folder.name.startswith("9424c83"))
+    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
+
+    class OldScreen(Screen):
+        programs = next(unpacked.rglob("yoke-player.so")).parent
+
+    screen = OldScreen(lab)
+    screen.play(RED)
+    screen.eye.wait("red")
+    found = screen.wait_fact("several seconds of it", lambda facts: facts["picture_ms"] > 0 and facts["bytes"] > 4e6)
+    screen.eye.wait_moving()
+    case.true("repaired" not in found, "it is the old player")
+    case.equal((found["lost"], found["decoder_errors"]), (0, 0), "loss, decoder errors")
+
+
+def test_ffplay_shows_the_stream(lab):
+    start_encoder(lab)
+    screen = Screen(lab, has_agent=True)
+    player = screen.host.spawn("ffplay", ["ffplay", "-loglevel", "warning", "-nostats", "-an", "-noborder",
+                                          f"udp://{RED}:{PORT}?localaddr={screen.host.address}"], {"DISPLAY": screen.display})
+    screen.eye.wait("red")
+    logged = len(player.log())  # it complains until the first keyframe
+    for _ in range(10):
+        screen.eye.wait_moving()
+    case.equal(player.log()[logged:], "", "ffplay's warnings")
+
+
+def test_vlc_decodes_the_stream(lab):
+    case.need_program("vlc")
+    start_encoder(lab)
+    host, folder = lab.host("vlc"), lab.dir / "vlc"
+    lab.dir.chmod(0o711)
+    folder.mkdir()
+    folder.chmod(0o777)
+    player = host.spawn("vlc", ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "vlc", "--intf=dummy",
+                                "--no-audio", "--no-metadata-network-access", "--miface=eth0", "--vout=yuv", "--yuv-chroma=I420",
+                                f"--yuv-file={folder}/frames", f"udp://@{RED}:{PORT}"], {"HOME": str(folder)})
+    frames = folder / "frames"
+    wait_for("100 frames", lambda: frames.exists() and frames.stat().st_size > 100 * 320 * 180 * 3 // 2, explain=player.log)
+    player.kill()
+    last = frames.read_bytes().split(b"FRAME\n")[-2]
+    red = last[320 * 180 * 5 // 4:][:160 * 40]  # the upper part of the V plane
+    case.true(sum(red) / len(red) > 200, "the picture is red")
