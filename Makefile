@@ -302,4 +302,4 @@ clean: ## remove everything that was built
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 20
 
--include $(shell find $(BUILD) $(foreach other,deb debian cross devices lint releases,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
+-include $(shell find $(BUILD) $(foreach other,deb debian cross devices lint releases san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
