@@ -77,11 +77,26 @@ static bool can_share(xcb_connection_t *connection)
     return is_supported;
 }
 
+/* Xwayland refuses to send its empty root window, but would copy it to shared memory. */
+static bool is_readable(const struct yk_grabber *grabber)
+{
+    xcb_get_image_reply_t *pixel =
+        xcb_get_image_reply(grabber->connection,
+                            xcb_get_image(grabber->connection, XCB_IMAGE_FORMAT_Z_PIXMAP,
+                                          grabber->screen->root, 0, 0, 1, 1, UINT32_MAX),
+                            NULL);
+    bool has_pixel = pixel != NULL;
+
+    free(pixel);
+    return has_pixel;
+}
+
 /* After a failure, the server sends each frame through the socket. */
 static void share_memory(struct yk_grabber *grabber)
 {
     xcb_connection_t *connection = grabber->connection;
-    int file = can_share(connection) ? memfd_create("desktop", MFD_CLOEXEC) : -1;
+    int file =
+        can_share(connection) && is_readable(grabber) ? memfd_create("desktop", MFD_CLOEXEC) : -1;
     void *memory = file < 0 || ftruncate(file, SHARED_SIZE) != 0
                        ? MAP_FAILED
                        : mmap(NULL, SHARED_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
