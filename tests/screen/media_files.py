@@ -85,6 +85,8 @@ def expect_valid_stream(source):
     counters = {}
     for packet in list(source.packets):
         pid = packet[1] & 31, packet[2]
+        if pid == (31, 255):
+            continue  # the counter of null packets is undefined
         counters[pid] = (counters[pid] + (packet[3] >> 4 & 1) if pid in counters else packet[3]) & 15
         case.equal(packet[3] & 15, counters[pid], "continuity counter")
     leads = {round(pts_of(packet) - (int.from_bytes(packet[6:11], "big") >> 7) / 90000, 3) for packet in list(source.packets)
