@@ -11,6 +11,7 @@
 #include "control/authority.h"
 #include "control/core/values.h"
 #include "control/page.h"
+#include "control/unencrypted.h"
 #include "service/log.h"
 
 #define BEARER "Bearer "
@@ -254,6 +255,7 @@ static void open_web(struct yk_surface *surface)
         yk_authority_load(web->authority, config, &web->certificate);
     }
     content.names = &config->names;
+    content.intercept = content.certificate != NULL ? yk_unencrypted_answer : NULL;
     content.authority = web->authority[0] != 0 ? web->authority : NULL;
     good = good &&
            (copy >= 0 || yk_refuse(&why, YK_EXIT_NOT_YET,

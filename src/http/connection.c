@@ -161,7 +161,7 @@ void connection_notified(void *owner, struct MHD_Connection *mhd, void **slot,
         http->counts.connections--;
         want_turn(http); /* at its limit, libmicrohttpd has stopped listening */
     } else if (code == MHD_CONNECTION_NOTIFY_STARTED &&
-               (http->content.certificate == NULL || !plain_answer(&http->content, fd)) &&
+               (http->content.intercept == NULL || !http->content.intercept(&http->content, fd)) &&
                (*slot = connection = malloc(sizeof *connection)) != NULL) {
         *connection = (struct connection){.http = http, .mhd = mhd, .fd = fd};
         give_place(http, connection);

@@ -91,6 +91,9 @@ struct yk_http_content {
     /* The CA certificate that signed `certificate`, as PEM; NULL: none. Anybody may download it
      * from YK_HTTP_AUTHORITY_PATH, also without TLS. */
     const char *authority;
+    /* Sees each new connection once its first bytes have arrived, or after 3 s. Returns true if it has answered it,
+     * and false if it has read nothing. May be NULL. */
+    bool (*intercept)(const struct yk_http_content *content, int fd);
 };
 
 struct yk_http_counts {

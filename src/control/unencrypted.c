@@ -1,22 +1,19 @@
 /* Unencrypted requests on a TLS port, as a browser sends them when an address is typed without
  * "https://". Libmicrohttpd would close the connection without a response, so they are answered
  * here, before it reads from the socket: with a redirect, or with the CA certificate. */
+#include "control/unencrypted.h"
+
 #include <arpa/inet.h>
-#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
-#include "http/internal.h"
+#include "base/hostname.h"
 
-#define DEFER_S 3 /* a client that stays silent for longer is assumed to use TLS */
 #define TARGET_MAX 1024
 #define HOST_HEADER "\r\nHost:"
 #define HOST_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:[]"
 #define USE_TLS "this port requires TLS; use https:// instead of http://\n"
-
-void plain_prepare(int listener)
-{
-    /* The first bytes must have arrived when the connection is accepted. */
-    setsockopt(listener, IPPROTO_TCP, TCP_DEFER_ACCEPT, &(int){DEFER_S}, sizeof(int));
-}
 
 /* Writes the requested host if it is one of ours, otherwise the address that the client reached. */
 static bool find_host(char out[YK_HOST_MAX + 1], const struct yk_http_content *content,
@@ -76,7 +73,7 @@ static void respond(int fd, const char *status, const char *header, const char *
     }
 }
 
-bool plain_answer(const struct yk_http_content *content, int fd)
+bool yk_unencrypted_answer(const struct yk_http_content *content, int fd)
 {
     char request[YK_HTTP_REQUEST_BYTES + 1] = "";
     char host[YK_HOST_MAX + 1];
