@@ -1,0 +1,13 @@
+# The media path from source to screen: bench/media/__main__.py describes the figures.
+
+.PHONY: bench-media
+
+# The default of ROUNDS in bench.mk is for much shorter rounds.
+bench-media: ## benchmark latency, sync, loss and switching of the picture [ROUNDS=3 ONLY="latency loss"]
+	$(Q)tools/deps bench-media
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder $(BUILD)/bench/sound_card.so
+	$(Q)BUILD=$(BUILD) python3 -B bench/media $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(ONLY)
+
+$(BUILD)/bench/sound_card.so: bench/media/sound_card.c
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -fvisibility=default $(MODULE_LDFLAGS) -o $@ $< $(shell pkg-config --libs alsa)

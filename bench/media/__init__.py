@@ -1,0 +1,1 @@
+"""The benchmark of the media path; see __main__.py."""

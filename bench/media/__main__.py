@@ -1,0 +1,60 @@
+"""Measures the media path from source to screen, with default settings. Run it with make bench-media, as root.
+
+Prints `name key=value` lines and applies no thresholds. The parts:
+
+  latency   desktop to screen at 720p30 and 720p60, CPU time and SSIM, for yoke and for GStreamer
+  sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
+  loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
+  cable     a healthy screen's picture while another screen loses 10 %
+  switch    from `yoke pair` to the new picture, and black frames
+
+Screens are Xvfb servers, polled every millisecond. The last line has the share of polls that came late: above a few
+percent, the machine was too busy for the times to be trusted. Exits 1 if a part could not be measured.
+"""
+
+import argparse
+import pathlib
+import sys
+
+sys.path[:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("bench", "tests/lib")]
+sys.dont_write_bytecode = True
+
+import lab
+from case import Skip
+from figures import describe_machine, say
+from media import latency, loss, studio, switching, sync
+
+PARTS = {"latency": latency.run, "sync": sync.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run}
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes under 2 minutes")
+    options = parser.parse_args()
+    for part in options.parts:
+        if part not in PARTS:
+            parser.error(f"unknown part {part!r}; choose from {', '.join(PARTS)}")
+    if options.rounds < 1:
+        parser.error(f"--rounds is {options.rounds}; give 1 or more")
+    return options
+
+
+def main() -> int:
+    options = parse_arguments()
+    lab.enter()
+    describe_machine()
+    status = 0
+    with studio.files_in_memory():
+        for part in options.parts or PARTS:
+            try:
+                PARTS[part](options.rounds)
+            except (lab.LabError, Skip) as error:
+                print(f"bench/media: {part}: {error}", file=sys.stderr)
+                status = 1
+    say("polls", count=studio.POLLS.count, late_pct=100 * studio.POLLS.late / max(studio.POLLS.count, 1))
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
