@@ -83,6 +83,9 @@ def test_group_account_rooms_and_locks_decide_who_may(lab):
     refused(as_anna(control, "undo", is_member=False), 1, "usermod")
     refused(as_anna(control, "undo"), 1, f"yoke account {ANNA} --role operator")
     control.call("PUT", "/rooms/Bar", {"screens": ["tv-1"]})
+    control.call("PUT", "/rooms/Bar,%20upstairs")
+    equal(json.loads(control.yoke("account", ANNA, "--role", "staff", "--rooms", "bar, Upstairs,bar", "--json").out)["rooms"],
+          ["Bar, upstairs", "Bar"], "a room with a comma in its name")
     equal(control.yoke("account", ANNA, "--role", "operator", "--rooms", "bar").out, f"{ANNA}: operator in Bar\n", "her account")
     refused(as_anna(control, "switch", "tv-1", "tv-2", "--to", "sat"), 1, "tv-2: no such screen")
     equal(control.yoke("account", ANNA, "--rename", "Anna", "--role", "staff").out, "Anna: staff in Bar\n", "renamed")

@@ -1,6 +1,7 @@
 /* account: who may use control, and in which rooms. */
 #include <unistd.h>
 
+#include "base/name.h"
 #include "base/pattern.h"
 #include "cli/control/client.h"
 #include "cli/secret.h"
@@ -48,6 +49,54 @@ static bool read_password(char password[PASSWORD_MAX], struct yk_refusal *why)
     return good;
 }
 
+static bool is_room(const json_t *rooms, const char *text, size_t size)
+{
+    json_t *word = json_stringn(text, size), *room;
+    bool found = false;
+    size_t i;
+
+    json_array_foreach (rooms, i, room) {
+        found = found || (word != NULL &&
+                          yk_name_equal(json_string_value(word), yk_client_text(room, "name", "")));
+    }
+    json_decref(word);
+    return found;
+}
+
+/* The size of a list's first item. It includes commas if they are part of a room's name. */
+static size_t item_size(const json_t *rooms, const char *list)
+{
+    size_t first = strcspn(list, ",");
+
+    for (size_t size = strlen(list); size > first; size--) {
+        if ((list[size] == ',' || list[size] == 0) && is_room(rooms, list, size)) {
+            return size;
+        }
+    }
+    return first;
+}
+
+/* Returns a new array of the rooms in a comma-separated list; NULL: it is not UTF-8. */
+static json_t *split_rooms(const char *list)
+{
+    struct yk_refusal ignored; /* the request that follows reports the same failure */
+    json_t *state =
+        strchr(list, ',') != NULL ? yk_client_ask("GET", "/state", NULL, &ignored) : NULL;
+    json_t *rooms = json_array();
+
+    for (const char *at = list; rooms != NULL && *at != 0; at += strspn(at, ", ")) {
+        size_t size = item_size(json_object_get(state, "rooms"), at);
+
+        if (json_array_append_new(rooms, json_stringn(at, size)) != 0) {
+            json_decref(rooms);
+            rooms = NULL;
+        }
+        at += size;
+    }
+    json_decref(state);
+    return rooms;
+}
+
 /* Returns the new body of a change; NULL: a word is not UTF-8. */
 static json_t *body_of(const struct yk_options *options, const char *password)
 {
@@ -64,17 +113,10 @@ static json_t *body_of(const struct yk_options *options, const char *password)
     if (options->rooms == NULL) {
         return body;
     }
-    rooms = yk_pattern_is_all(options->rooms) ? json_null() : json_array();
-    json_object_set_new(body, "rooms", rooms);
-    for (const char *at = options->rooms; json_is_array(rooms) && *at != 0;
-         at += strspn(at, ", ")) {
-        size_t size = strcspn(at, ",");
-
-        if (json_array_append_new(rooms, json_stringn(at, size)) != 0) {
-            json_decref(body);
-            return NULL;
-        }
-        at += size;
+    rooms = yk_pattern_is_all(options->rooms) ? json_null() : split_rooms(options->rooms);
+    if (json_object_set_new(body, "rooms", rooms) != 0) {
+        json_decref(body);
+        return NULL;
     }
     return body;
 }
