@@ -25,7 +25,7 @@ static const char *cause_of(const json_error_t *error)
     }
 }
 
-json_t *yk_body_parse(const char *text, size_t size, struct yk_refusal *why)
+static json_t *parse(const char *text, size_t size, struct yk_refusal *why)
 {
     struct yk_slice bytes = {(const uint8_t *)text, size};
     json_error_t error;
@@ -44,4 +44,15 @@ json_t *yk_body_parse(const char *text, size_t size, struct yk_refusal *why)
                   error.column > 0 ? error.column : 1, cause_of(&error));
     }
     return NULL;
+}
+
+/* Notepad and PowerShell begin a UTF-8 file with a byte order mark. */
+json_t *yk_body_parse(const char *text, size_t size, struct yk_refusal *why)
+{
+    static const char mark[] = "\xef\xbb\xbf";
+    const size_t mark_size = sizeof mark - 1;
+
+    return size >= mark_size && memcmp(text, mark, mark_size) == 0
+               ? parse(text + mark_size, size - mark_size, why)
+               : parse(text, size, why);
 }

@@ -60,6 +60,7 @@ def test_errors_carry_the_code_and_the_message_of_the_api(lab):
              ("SALVO evening", 'ERR no-previous "no previous source"'),
              ("ROUTE 1 newz", 'ERR unknown "newz: no such source; did you mean news?"'),
              ("ROUTE cellar 1", 'ERR unknown "cellar: no such screen; check the ID or name"'),
+             ("STATUS cellar", 'ERR unknown "cellar: no such screen; check the ID or name"'),
              ("ROUTE x* 1", 'ERR unknown "x* matches no screen that panels can access; check the pattern or room"'),
              (f"ROUTE {'*' * 65} 1", f'ERR too-large "{"*" * 65}: name or pattern exceeds 64 bytes"'),
              ("ROUTE seat sat", 'ERR kind-mismatch "requires a source of kind usb, but sat is hdmi"'),

@@ -156,13 +156,11 @@ const char *yk_matrix_id(const struct yk_matrix *matrix, enum yk_role role, unsi
     return NULL;
 }
 
-unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word)
+unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word, json_t **problem)
 {
     struct yk_rights rights = rights_of(matrix);
-    json_t *problem = NULL;
-    const struct yk_device *screen = yk_name_device(&rights, word, YK_ROLE_CONSUMER, &problem);
+    const struct yk_device *screen = yk_name_device(&rights, word, YK_ROLE_CONSUMER, problem);
 
-    json_decref(problem);
     return number_of(&rights, screen, YK_ROLE_CONSUMER);
 }
 

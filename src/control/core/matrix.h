@@ -55,7 +55,8 @@ bool yk_matrix_is_owner(const struct yk_matrix *matrix, unsigned output,
 
 /* The id of the screen or source with this number, in any room; NULL: there is none. */
 const char *yk_matrix_id(const struct yk_matrix *matrix, enum yk_role role, unsigned long number);
-/* The number of the account's screen with this id or name; 0: there is not exactly one. */
-unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word);
+/* The number of the account's screen with this id or name; 0: it has none. If the name is unknown
+ * or ambiguous, `problem` is set to a new object with a "text". */
+unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word, json_t **problem);
 /* The name of a device; its id when that is not known. */
 const char *yk_matrix_name(const struct yk_matrix *matrix, const char *id);

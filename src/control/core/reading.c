@@ -117,12 +117,20 @@ static bool read_number(struct yk_call *call, const char *member, double least, 
                           text, least, most);
 }
 
+static bool is_number(const char *text)
+{
+    char *end;
+
+    (void)strtod(text, &end);
+    return end != text && *end == 0;
+}
+
 static bool read_since(struct yk_call *call)
 {
     const char *text = yk_text_of(call->body, "since");
     int64_t unix_ms;
 
-    if (text == NULL || strpbrk(text, ":T") == NULL) {
+    if (text == NULL || is_number(text)) {
         return read_number(call, "since", 0, NUMBER_MAX);
     }
     if (!yk_timestamp_parse(text, &unix_ms)) {

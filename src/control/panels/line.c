@@ -243,14 +243,18 @@ static void run_unlock(const struct command *command)
 static void run_status(const struct command *command)
 {
     const char *screen = resolve(command, 1, YK_ROLE_CONSUMER);
+    json_t *problem = NULL;
     unsigned number =
-        screen != NULL ? yk_matrix_number(&command->panel->panels->matrix, screen) : 0;
+        screen != NULL ? yk_matrix_number(&command->panel->panels->matrix, screen, &problem) : 0;
 
     if (number != 0) {
         json_array_append_new(command->panel->requests, json_pack("{s:i}", "status", number));
+    } else if (problem != NULL && !command->words[1].is_number) {
+        reply(command->panel, error_reply("unknown", yk_text_of(problem, "text"), ""));
     } else if (screen != NULL) {
         reply_unknown(command->panel, command->words[1].text, YK_ROLE_CONSUMER);
     }
+    json_decref(problem);
 }
 
 static void run_ping(const struct command *command)
@@ -323,8 +327,8 @@ static void run_command(struct yk_panel *panel, const char *text)
     }
     reply(panel, error_reply("syntax",
                              "invalid command; use ROUTE screen source, SALVO name, LOCK screen "
-                             "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and quote "
-                             "names that contain spaces",
+                             "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and put "
+                             "names that contain spaces in straight double quotes",
                              ""));
 }
 

@@ -203,12 +203,14 @@ END_TEST
 START_TEST(a_panel_has_no_numbers_for_other_rooms)
 {
     static struct yk_matrix matrix = {.account = "ANNA"};
+    json_t *problem = NULL;
 
     trace_open();
     bar_pass(15 * YK_SECOND);
     matrix.control = bar.control;
     ck_assert_int_eq(yk_matrix_access(&matrix), YK_MATRIX_OPEN);
-    ck_assert_uint_eq(yk_matrix_number(&matrix, " tv 1"), 2);
+    ck_assert_uint_eq(yk_matrix_number(&matrix, " tv 1", &problem), 2);
+    ck_assert_ptr_null(problem);
     ck_assert_str_eq(yk_matrix_id(&matrix, YK_ROLE_CONSUMER, 2), "tv-1");
     ck_assert_ptr_null(yk_matrix_id(&matrix, YK_ROLE_CONSUMER, 1));
 }
@@ -252,7 +254,10 @@ START_TEST(a_mistake_in_a_body_has_its_place_and_cause)
          "source: invalid value 1; expected a string of at most 1024 bytes, or null"},
     };
     struct yk_refusal why;
+    json_t *after_mark = yk_body_parse("\xef\xbb\xbf{}", 5, &why);
 
+    ck_assert(json_is_object(after_mark));
+    json_decref(after_mark);
     for (size_t i = 0; i < COUNT(bodies); i++) {
         ck_assert_ptr_null(yk_body_parse(bodies[i][0], strlen(bodies[i][0]), &why));
         ck_assert_msg(strstr(why.text, bodies[i][1]) != NULL, "%s: %s", bodies[i][0], why.text);

@@ -96,6 +96,9 @@ START_TEST(invalid_and_overlong_searches_are_refused)
     ANSWER(bar_call("root GET /log {'q':'%0201d'}", 0), "400 syntax");
     CALL("root GET /log {'failed':'yes'}", "400 syntax");
     CALL("root GET /log {'since':'2026-12-24T18:00:00'}", "400 syntax");
+    ck_assert_ptr_nonnull(strstr(
+        json_string_value(trace_get("root GET /log {'since':'2026-12-24'}", "text")), "RFC 3339"));
+    CALL("root GET /log {'since':'1.7e9'}", "ok");
 }
 END_TEST
 
