@@ -11,7 +11,7 @@ import time
 import case
 from encoding import MEDIA, child_of, need_encoder, source
 from lab import wait_for
-from screen import PORT, RED, Desktop, Screen, Source, join, make_picture, need_everything
+from screen import RED, Desktop, Screen, Source, join, make_picture, need_everything
 
 DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
 MARKER = b"yoke\x01"
