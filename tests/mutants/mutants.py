@@ -283,6 +283,13 @@ MUTANTS = [
      "    producer->key_frame_from = outbox->now + YK_KEY_FRAME_APART;"),
     ("a-wait-that-is-over-soon-gets-no-key-frame", "node/producer.c",
      "    if (producer->key_frame_deferred || is_awaited(", "    if (is_awaited("),
+    ("damaged-screens-get-unlimited-key-frames", "node/producer.c",
+     "    if (outbox->now >= allowed) {", "    if (outbox->now >= allowed || true) {"),
+    ("damage-after-a-key-frame-is-forgotten", "node/producer.c",
+     "    producer->repair_deferred = true;", "    producer->repair_deferred = false;"),
+    ("another-sources-damage-costs-a-key-frame", "node/producer.c",
+     "    if (!yk_id_equal(&peer->pairing.producer, producer->id)) {", "    if (peer == NULL) {"),
+    ("a-key-frame-request-is-repeated", "node/publish.c", "    node->wants_key_frame = false;\n", ""),
     ("another-pairing-is-no-new-wait", "site/peers.c",
      " ||\n        yk_version_compare(&ann->pairing.version, &peer->pairing.version) != 0) {", ") {"),
     # names on screens

@@ -138,6 +138,26 @@ START_TEST(an_invalid_optional_member_of_media_is_ignored_with_a_warning)
 }
 END_TEST
 
+START_TEST(the_hold_is_an_integer_within_its_limit)
+{
+    static const char *const values[] = {"0", "2000", "2001", "-1", "\"100\"", "null"};
+    struct yk_igmp_media media, plain;
+    struct yk_refusal why;
+    char text[80];
+
+    ck_assert(yk_igmp_media_read(&plain, yk_slice_of("{\"group\":\"232.1.2.3\",\"port\":1}"),
+                                 (uint8_t[4]){0}, &why));
+    for (size_t i = 0; i < COUNT(values); i++) {
+        snprintf(text, sizeof text, "{\"group\":\"232.1.2.3\",\"hold_ms\":%s,\"port\":1}",
+                 values[i]);
+        ck_assert(yk_igmp_media_read(&media, yk_slice_of(text), (uint8_t[4]){0}, &why));
+        ck_assert(media.has_hold == (i < 2) && media.hold_ms == (i == 1 ? 2000 : 0));
+        ck_assert((strstr(media.warning, "media.hold_ms: ignoring") != NULL) == (i >= 2));
+        ck_assert(yk_igmp_media_equal(&media, &plain) == (i >= 2));
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -147,6 +167,7 @@ int main(void)
         streams_are_read_in_the_usual_spellings,
         language_codes_match_in_all_their_forms,
         an_invalid_optional_member_of_media_is_ignored_with_a_warning,
+        the_hold_is_an_integer_within_its_limit,
         NULL,
     };
 
