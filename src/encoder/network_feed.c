@@ -188,14 +188,13 @@ static bool open_video(struct yk_feed *feed, const AVStream *stream)
 }
 
 /* MPEG-TS cannot carry a pixel aspect ratio that only the container states. */
-static bool loses_aspect(const struct yk_feed *feed, const AVPacket *keyframe)
+static bool loses_aspect(const struct yk_feed *feed, AVRational coded)
 {
-    AVRational stated = feed->video.stream->sample_aspect_ratio, coded;
+    AVRational stated = feed->video.stream->sample_aspect_ratio;
 
     if (stated.num <= 0 || stated.den <= 0 || stated.num == stated.den) {
         return false;
     }
-    coded = yk_bitstream_probe(feed->bitstream, keyframe).pixel_aspect;
     return fabs(av_q2d(stated) / av_q2d(coded) - 1) > ASPECT_TOLERANCE;
 }
 
@@ -206,13 +205,14 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
 
     feed->reorder = (struct yk_reorder){.depth = 0};
     if (feed->bitstream != NULL) {
+        struct yk_sequence_facts probe = yk_bitstream_probe(feed->bitstream, keyframe);
+        int depth = av_clip(probe.reorder_depth, 0, YK_REORDER_MAX);
+
         format->stream->codecpar->width = facts->width;
         format->stream->codecpar->height = facts->height;
-        format->can_copy &= !loses_aspect(feed, keyframe);
-    }
-    if (feed->bitstream != NULL && feed->input->lacks_dts) {
-        feed->reorder.depth =
-            av_clip(yk_bitstream_probe(feed->bitstream, keyframe).reorder_depth, 0, YK_REORDER_MAX);
+        format->stream->codecpar->video_delay = depth;
+        format->can_copy &= !loses_aspect(feed, probe.pixel_aspect);
+        feed->reorder.depth = feed->input->lacks_dts ? depth : 0;
     }
     if (feed->audio.stream == NULL) {
         warn_about_audio(feed, false);

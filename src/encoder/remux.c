@@ -73,14 +73,15 @@ void yk_remux_stop(struct yk_remux *remux)
     yk_output_stop(remux->source->output);
 }
 
-/* Other codecs need the player's parser. */
+/* Other codecs need the player's parser. A server with B-frames does not aim at low latency, and
+ * often sends them in bursts. */
 static struct yk_marker marker_of(const AVCodecParameters *video, const AVCodecParameters *audio)
 {
     return (struct yk_marker){
         .has_whole_frames =
             (video->codec_id == AV_CODEC_ID_H264 || video->codec_id == AV_CODEC_ID_HEVC) &&
             (audio == NULL || audio->codec_id == AV_CODEC_ID_AAC),
-        .hold_ms = audio == NULL ? 0 : COPY_HOLD_MS};
+        .hold_ms = audio == NULL && video->video_delay == 0 ? 0 : COPY_HOLD_MS};
 }
 
 static int start_copying(struct yk_remux *remux)
