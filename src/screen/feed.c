@@ -6,7 +6,8 @@
 #include "base/clock.h"
 
 #define DATAGRAM_MAX 65536
-#define TURN_MAX 256            /* datagrams: then others have their turn */
+#define TURN_MAX 256 /* datagrams: then others have their turn */
+#define STALL_TIME (100 * YK_MS)
 #define AGE_MAX (5 * YK_SECOND) /* an older arrival time means that the wall clock was set */
 
 void yk_feed_init(struct yk_feed *feed)
@@ -73,10 +74,10 @@ struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now)
 }
 
 /* The kernel's time is the same on all screens, however late this process runs. */
-static yk_time arrival_of(struct msghdr *message)
+static yk_time arrival_of(struct msghdr *message, yk_time now)
 {
     const struct cmsghdr *header = CMSG_FIRSTHDR(message);
-    yk_time now = yk_now(), age = 0;
+    yk_time age = 0;
     struct timespec time;
 
     if (header != NULL && header->cmsg_level == SOL_SOCKET &&
@@ -101,15 +102,20 @@ static bool receive_one(struct yk_feed *feed, int socket)
                              .msg_controllen = sizeof control};
     ssize_t size = recvmsg(socket, &message, MSG_DONTWAIT);
     struct yk_address address;
+    yk_time now = yk_now(), arrival;
 
     if (size < 0) {
         return false;
+    }
+    arrival = arrival_of(&message, now);
+    if (now - arrival >= STALL_TIME) {
+        feed->receiver.disturbed_at = now;
     }
     address.port = ntohs(from.sin_port);
     memcpy(address.ip, &from.sin_addr, sizeof address.ip);
     feed->stream +=
         yk_receiver_handle(&feed->receiver, address, (struct yk_slice){datagram, (size_t)size},
-                           advance(feed, arrival_of(&message)));
+                           advance(feed, arrival));
     return true;
 }
 

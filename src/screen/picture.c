@@ -98,6 +98,8 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
     picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
+    mpv_get_property(picture->mpv, "audio-delay", MPV_FORMAT_DOUBLE, &picture->audio_delay);
+    picture->audio_delay = picture->audio_delay > 0 ? picture->audio_delay : 0;
     mpv_observe_property(picture->mpv, ASK_POSITION, "time-pos", MPV_FORMAT_DOUBLE);
     mpv_observe_property(picture->mpv, ASK_AUDIO_POSITION, "audio-pts", MPV_FORMAT_DOUBLE);
     mpv_request_log_messages(picture->mpv, "warn");
@@ -334,7 +336,7 @@ static void handle_text(struct yk_picture *picture, enum question question, cons
     struct yk_screen_facts *facts = &picture->facts;
 
     if (question == ASK_CODEC) {
-        yk_screen_fact_set(facts->codec, sizeof facts->codec, text);
+        yk_screen_fact_set(facts->codec, sizeof facts->codec, is_current(picture) ? text : "");
     } else if (question == ASK_OUTPUT) {
         yk_screen_fact_set(facts->output, sizeof facts->output, text);
     } else if (question == ASK_DECODER) {
@@ -354,7 +356,8 @@ static void see_position(struct yk_picture *picture, enum question question, dou
     enum yk_slot slot = question == ASK_POSITION ? YK_SLOT_VIDEO : YK_SLOT_AUDIO;
 
     picture->reports.has_position[slot] = plays_stream(picture) && picture->is_seen;
-    picture->reports.positions[slot] = position;
+    picture->reports.positions[slot] =
+        position + (slot == YK_SLOT_AUDIO ? picture->audio_delay : 0);
 }
 
 static void see_dropped(struct yk_picture *picture, uint64_t count)
@@ -371,13 +374,13 @@ static void handle_number(struct yk_picture *picture, enum question question, do
     struct yk_progress *progress = &picture->progress;
 
     if (question == ASK_WIDTH) {
-        picture->facts.width = (uint64_t)number;
+        picture->facts.width = is_current(picture) ? (uint64_t)number : 0;
         progress->has_frame = is_current(picture) && number > 0;
         if (picture->plays && number > 0) {
             see(picture, now);
         }
     } else if (question == ASK_HEIGHT) {
-        picture->facts.height = (uint64_t)number;
+        picture->facts.height = is_current(picture) ? (uint64_t)number : 0;
     } else if (question == ASK_ASPECT && number > 0 && number != picture->aspect) {
         picture->aspect = number;
         draw_text(picture);
@@ -401,6 +404,7 @@ static void handle_number(struct yk_picture *picture, enum question question, do
     } else if (question == ASK_ARRIVED) {
         see_delay(picture, number - progress->video);
         picture->asked_at = 0;
+        progress->is_paused = picture->pace.is_paused && picture->is_seen;
         picture->reports.has_progress = true;
     }
 }

@@ -49,6 +49,7 @@ struct yk_picture {
 
     struct yk_preferences preferences; /* from the user's options for mpv */
     bool is_audio_disabled, is_muted;
+    double audio_delay; /* seconds by which mpv plays the audio after the video; not below 0 */
     struct yk_fallback fallback;
     enum yk_playback_state software_cause; /* to report when mpv decodes in software */
     /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */

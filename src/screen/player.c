@@ -117,6 +117,10 @@ static void diagnose(struct player *player, struct yk_screen_facts *facts, yk_ti
         facts->still_ms = beyond(facts->still_ms, frame_ms);
         facts->silent_ms = beyond(facts->silent_ms, frame_ms);
     }
+    if (facts->delay_ms > 0 && !supply.has_whole_frames) { /* mpv has not seen the newest frames */
+        facts->delay_ms += YK_PARSER_FRAMES * frame_ms;
+    }
+    facts->hold_ms += (uint64_t)(player->servo.slack * 1000 + 0.5);
     if (supply.has_bad_audio && !player->picture.is_audio_disabled) {
         yk_screen_fact_set(facts->sound, sizeof facts->sound,
                            yk_playback_name(YK_PLAYBACK_BAD_TRACK));
@@ -226,7 +230,9 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
             yk_servo_see(&player->servo, &sample, at);
         }
     }
-    if (reports->has_underrun && player->picture.is_seen) {
+    /* A longer hold helps only if the audio was there. */
+    if (reports->has_underrun && player->picture.is_seen && !supply->is_disturbed &&
+        yk_timestamp_diff(supply->audio_end, supply->due) > 0) {
         yk_servo_underrun(&player->servo, at);
     }
     yk_servo_tick(&player->servo, at);

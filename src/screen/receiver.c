@@ -5,6 +5,7 @@
 
 #define OTHER_MEMORY (10 * YK_SECOND)
 #define CAUSE_DELAY_PLAYING (300 * YK_MS)
+#define DISTURBANCE_MEMORY (2 * YK_SECOND)
 #define FOREIGN_MAX 8
 
 /* ---- packets */
@@ -60,6 +61,7 @@ static void handle_packet(void *context, struct yk_slice bytes)
     if (video == 0 || pid == video || (!is_table && pid == chosen[YK_SLOT_AUDIO].pid)) {
         receiver->packets++;
         receiver->lost += report.lost;
+        receiver->disturbed_at = report.lost > 0 ? receiver->heard_at : receiver->disturbed_at;
     }
     if (video != 0 && pid == video && ts_has_payload(packet)) {
         receiver->pictures_at = receiver->heard_at;
@@ -212,7 +214,10 @@ static bool conclude(struct yk_receiver *receiver)
     }
     receiver->remux.has_ended = false;
     /* The counters miss a loss of 16 packets, and that of a frame's end until the next frame. */
-    receiver->is_damaged |= receiver->repair.has_failed;
+    if (receiver->repair.has_failed) {
+        receiver->is_damaged = true;
+        receiver->disturbed_at = receiver->heard_at;
+    }
     receiver->repaired += receiver->repair.repaired;
     receiver->repair.has_failed = false;
     receiver->repair.repaired = 0;
@@ -265,24 +270,25 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
     uint16_t audio = remux->tracks[YK_SLOT_AUDIO].pid;
     yk_time flow = receiver->pids.flow;
 
-    return (struct yk_supply){.is_open = remux->is_open,
-                              .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
-                              .has_audio_ended = remux->has_audio_ended,
-                              .has_bad_audio = receiver->selector.has_bad_audio,
-                              .flow = flow,
-                              .frames = remux->frames,
-                              .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
-                              .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
-                              .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
-                              .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
-                              .has_whole_frames = remux->has_whole_frames,
-                              .wants_key_frame = remux->is_open && receiver->is_damaged &&
-                                                 timing->marker.sends_key_frames,
-                              .is_timed =
-                                  remux->is_open && !remux->has_jumped && timing->clock.count > 0,
-                              .is_immediate = yk_timing_is_immediate(timing),
-                              .video_ready = timing->video_ready,
-                              .due = yk_timing_position(timing, now)};
+    return (struct yk_supply){
+        .is_open = remux->is_open,
+        .has_audio = remux->is_open && audio != 0 && !remux->has_audio_ended,
+        .has_audio_ended = remux->has_audio_ended,
+        .has_bad_audio = receiver->selector.has_bad_audio,
+        .flow = flow,
+        .frames = remux->frames,
+        .video_end = end_of(pid_of(receiver, YK_SLOT_VIDEO), flow),
+        .audio_end = end_of(pid_of(receiver, YK_SLOT_AUDIO), flow),
+        .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
+        .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
+        .has_whole_frames = remux->has_whole_frames,
+        .wants_key_frame = remux->is_open && (receiver->is_damaged || remux->wants_restart) &&
+                           timing->marker.sends_key_frames,
+        .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,
+        .is_timed = remux->is_open && !remux->has_jumped && timing->clock.count > 0,
+        .is_immediate = yk_timing_is_immediate(timing),
+        .video_ready = timing->video_ready,
+        .due = yk_timing_position(timing, now)};
 }
 
 static void report_cause(const struct yk_receiver *receiver, struct yk_screen_facts *facts)

@@ -20,7 +20,8 @@ struct yk_receiver {
     yk_time pictures_at; /* when the sender was accepted, or last sent a part of a picture */
     yk_time closed_at;   /* the first datagram since the last stream ended; 0: none */
     uint64_t datagrams, bytes, packets, lost, repaired;
-    bool is_damaged; /* video was lost since the last keyframe */
+    yk_time disturbed_at; /* the last loss, or stall of this process; 0: none */
+    bool is_damaged;      /* video was lost since the last keyframe */
 
     unsigned foreign;          /* rises with each datagram that is not MPEG-TS, falls with others */
     struct yk_rtp foreign_rtp; /* the last of them, without payload */
@@ -48,7 +49,9 @@ struct yk_supply {
     double audio_lag;            /* negative when the audio arrives first */
     double frame_interval;
     bool has_whole_frames; /* see ts/remux.h */
-    bool wants_key_frame;  /* the picture is damaged, and the sender accepts requests */
+    bool wants_key_frame;  /* the picture needs one, and the sender accepts requests */
+
+    bool is_disturbed; /* data was lost or read late in the last seconds */
 
     bool is_timed;     /* the stream clock applies: the timestamps have not jumped */
     bool is_immediate; /* see ts/timing.h for these three */

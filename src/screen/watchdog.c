@@ -11,7 +11,8 @@
 #define AUDIO_START_DECODED_S 2.5 /* the track is good, so the host or its sound card is slow */
 #define PIPELINE_FRAMES 4         /* that demuxer, parser and decoder hold back */
 
-#define BACKLOG_MAX_S 1.5 /* playing faster would take too long */
+#define BACKLOG_MAX_S 1.5       /* playing faster would take too long */
+#define LIVE_BACKLOG_MAX_S 0.15 /* without a hold, late frames are no use */
 #define BACKLOG_SEEN_MAX_S 3.0
 #define SMOOTHING 8 /* values */
 #define SETTLING_S 3.0
@@ -134,14 +135,26 @@ static void check_backlog(struct yk_watchdog *watchdog, const struct yk_supply *
     stream->backlog += (backlog - stream->backlog) / (stream->progress.is_playing ? SMOOTHING : 1);
 }
 
+/* A host may keep real time on average, and still be behind for most of it. */
+static void check_live_delay(struct yk_watchdog *watchdog, double step, yk_time now)
+{
+    bool is_late = watchdog->stream.backlog > LIVE_BACKLOG_MAX_S;
+
+    watchdog->late = clamp(watchdog->late + (is_late ? step : -step / 4), 0, SLOW_PERIOD_S);
+    if (watchdog->late >= SLOW_PERIOD_S) {
+        watchdog->slow_until = now + SLOW_MEMORY;
+    }
+}
+
 struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct yk_supply *supply,
                                      const struct yk_progress *progress, yk_time now)
 {
     struct yk_watched_stream *stream = &watchdog->stream;
     double step = clamp((double)(supply->flow - watchdog->flow) / YK_SECOND, 0, STEP_MAX_S);
     struct yk_recovery recovery = {0};
+    bool is_late;
 
-    if (supply->is_open) {
+    if (supply->is_open && !progress->is_paused) {
         check_video(watchdog, supply, progress, step);
         recovery.reject_audio = check_audio(stream, supply, progress, step);
         if (progress->is_playing && step > 0) {
@@ -149,8 +162,12 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
             check_backlog(watchdog, supply, progress, now);
             check_drops(watchdog, progress, step, now);
         }
-        recovery.restart =
-            stream->is_stuck || (stream->age > SETTLING_S && stream->backlog > BACKLOG_MAX_S);
+        is_late = stream->age > SETTLING_S &&
+                  stream->backlog > (supply->is_immediate ? LIVE_BACKLOG_MAX_S : BACKLOG_MAX_S);
+        if (supply->is_immediate) {
+            check_live_delay(watchdog, step, now);
+        }
+        recovery.restart = stream->is_stuck || is_late;
         stream->progress = *progress;
     }
     watchdog->flow = supply->flow;

@@ -9,6 +9,7 @@
 struct yk_progress {
     bool has_frame;   /* it has decoded one */
     bool is_playing;  /* `video` is valid */
+    bool is_paused;   /* until its position is due */
     bool uses_audio;  /* so the video waits for it */
     bool has_samples; /* it has decoded audio */
     double video, audio;
@@ -30,6 +31,7 @@ struct yk_watchdog {
     unsigned slow_periods;     /* consecutive */
     double busy, played;       /* seconds with frames waiting, and seconds of video shown in them */
     double watched, dropped;   /* seconds of play, and frames that the display could have shown */
+    double late;               /* seconds that live video was behind; decays */
     unsigned dropping_periods; /* consecutive */
 
     struct yk_watched_stream {

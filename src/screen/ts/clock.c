@@ -5,8 +5,9 @@
 #include "screen/ts/pids.h"
 
 #define PERIOD_S 0.5
-#define EARLIEST_PERIODS 5 /* with the current one, which may have just begun */
-#define OUTLIERS_MAX 3     /* periods; a stall of a second must not raise the hold */
+#define PERIOD_MIN (100 * YK_MS) /* of arrival time */
+#define EARLIEST_PERIODS 5       /* with the current one, which may have just begun */
+#define OUTLIERS_MAX 3           /* periods; a stall must not raise the hold */
 #define PERIODS_PER_OUTLIER 3
 
 static double seconds_since(yk_time origin, yk_time at)
@@ -31,10 +32,12 @@ static size_t place_of(const struct yk_clock *clock, size_t age)
     return (size_t)((clock->count - 1 - age) % YK_CLOCK_PERIODS);
 }
 
-/* Periods are aligned to the timestamps, so that they are the same on every screen. */
-static bool begins_period(const struct yk_clock *clock, double timestamp)
+/* Periods are aligned to the timestamps, so that they are the same on every screen. What
+ * arrives at once after a stall is one period, and so one outlier. */
+static bool begins_period(const struct yk_clock *clock, double timestamp, yk_time at)
 {
-    return yk_timestamp_diff(timestamp, clock->timestamp) > 0 &&
+    return at - clock->begun_at >= PERIOD_MIN &&
+           yk_timestamp_diff(timestamp, clock->timestamp) > 0 &&
            (int64_t)(timestamp / PERIOD_S) != (int64_t)(clock->timestamp / PERIOD_S);
 }
 
@@ -47,7 +50,8 @@ void yk_clock_frame(struct yk_clock *clock, double timestamp, yk_time at)
         clock->origin = at;
         clock->timestamp = timestamp;
     }
-    if (clock->count == 0 || begins_period(clock, timestamp)) {
+    if (clock->count == 0 || begins_period(clock, timestamp, at)) {
+        clock->begun_at = at;
         clock->elapsed += yk_timestamp_diff(timestamp, clock->timestamp);
         clock->timestamp = timestamp;
         clock->periods[clock->count++ % YK_CLOCK_PERIODS] =

@@ -19,6 +19,7 @@
 struct yk_clock {
     uint64_t count;   /* of periods so far; 0: no frame yet */
     yk_time origin;   /* arrival of the first frame */
+    yk_time begun_at; /* arrival of the frame that began the current period */
     double timestamp; /* of the frame that began the current period */
     double elapsed;   /* from the first timestamp to that one */
     struct yk_clock_period {

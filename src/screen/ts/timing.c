@@ -4,9 +4,7 @@
 
 #define VIDEO_MARGIN_S 0.025 /* for decoding */
 #define AUDIO_MARGIN_S 0.035 /* for decoding and the sound card */
-/* Without markers, the demuxer and the parser each find the end of a frame at the next one. */
-#define PARSER_FRAMES 2
-#define PARSER_MAX_S 0.5 /* slides are shown as soon as they can be */
+#define PARSER_MAX_S 0.5     /* slides are shown as soon as they can be */
 
 static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool has_jumped,
                          yk_time at)
@@ -29,7 +27,7 @@ static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool h
     if (is_whole) {
         yk_clock_limit(&timing->clock, pid->timestamp - VIDEO_MARGIN_S, at);
     } else if (ts_get_unitstart(packet)) {
-        parsing = (PARSER_FRAMES - timing->has_marker) * yk_pid_interval(pid);
+        parsing = (YK_PARSER_FRAMES - timing->has_marker) * yk_pid_interval(pid);
         timing->video_ready = pid->timestamp - parsing;
         parsing = parsing < PARSER_MAX_S ? parsing : PARSER_MAX_S;
         yk_clock_limit(&timing->clock, pid->timestamp - parsing - VIDEO_MARGIN_S, at);

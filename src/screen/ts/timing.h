@@ -9,6 +9,8 @@
  * in one packet. */
 #define YK_HOLD_SILENT_MS 200
 #define YK_HOLD_SOUND_MS 450
+/* Without markers, the demuxer and the parser each find the end of a frame at the next one. */
+#define YK_PARSER_FRAMES 2
 
 struct yk_timing {
     const struct yk_selector *selector;

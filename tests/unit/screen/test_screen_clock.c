@@ -91,7 +91,7 @@ START_TEST(one_stall_changes_nothing)
     for (int frame = 0; frame < 900; frame++) {
         double time = (double)frame / RATE;
 
-        arrive(&clock, YK_HOUR, time, time >= 10.2 && time < 11.2 ? 11.2 : time);
+        arrive(&clock, YK_HOUR, time, time >= 10.2 && time < 13.2 ? 13.2 : time);
         ck_assert_double_eq_tol(error_of(&clock, YK_HOUR, time, time + HOLD), 0, 1e-6);
     }
 }

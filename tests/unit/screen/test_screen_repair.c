@@ -248,6 +248,7 @@ START_TEST(unrepaired_loss_asks_for_a_keyframe_until_one_arrives)
         send_video(FRAME_SIZE, false);
         ck_assert(wants_key_frame());
         ck_assert_uint_eq(mux_facts()->lost, lost_count * YK_MEDIA_PACKETS % 16);
+        ck_assert(yk_receiver_supply(&mux.receiver, mux.now).is_disturbed);
         ck_assert_uint_gt(mux_read(), 30); /* the rest does not wait */
         play(10, FRAME_SIZE);
         ck_assert(wants_key_frame());

@@ -102,6 +102,26 @@ START_TEST(dropped_frames_are_reported_unless_the_display_is_slower)
 }
 END_TEST
 
+START_TEST(audio_that_waits_for_its_time_is_not_rejected)
+{
+    run(1, 1, 1, 1);
+    progress.is_paused = true;
+    run(3, 1, 0, 0);
+    ck_assert(!advice.reject_audio && !advice.restart);
+}
+END_TEST
+
+START_TEST(live_video_that_stays_behind_is_restarted_and_reported)
+{
+    supply.is_timed = supply.is_immediate = true;
+    run(10, 1, 1, 1);
+    ck_assert(!advice.restart && !yk_watchdog_is_slow(&watchdog, now));
+    progress.video -= 0.4;
+    run(4, 1, 1, 1);
+    ck_assert(advice.restart && yk_watchdog_is_slow(&watchdog, now));
+}
+END_TEST
+
 START_TEST(a_slow_decoder_is_reported_until_it_keeps_up)
 {
     run(8, 1, 0.6, 1);
@@ -129,6 +149,8 @@ int main(void)
                                   stalled_audio_is_rejected_before_a_restart,
                                   audio_that_decodes_gets_longer_to_start,
                                   held_frames_are_no_backlog,
+                                  audio_that_waits_for_its_time_is_not_rejected,
+                                  live_video_that_stays_behind_is_restarted_and_reported,
                                   dropped_frames_are_reported_unless_the_display_is_slower,
                                   a_slow_decoder_is_reported_until_it_keeps_up,
                                   one_stall_is_not_a_slow_decoder,
