@@ -45,6 +45,9 @@ static const char *const our_options[] = {
     "background=color",
     "profile=low-latency",
     "profile=fast", /* the default scalers of mpv 0.40 are too slow for small graphics chips */
+    /* Outputs without a GPU convert colours in software, where the default takes twice as long. */
+    "sws-allow-zimg=no",
+    "sws-fast=yes",
     "demuxer-lavf-analyzeduration=0.1",
     "demuxer-lavf-probesize=32768", /* YK_REMUX_PROBE_SIZE */
     "demuxer-readahead-secs=3",     /* a delay can be measured only as far as mpv reads ahead */
