@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <xcb/shm.h>
-#include <xcb/xfixes.h>
 
 #include "encoder/decoder.h"
 
@@ -151,6 +150,7 @@ void yk_grabber_close(struct yk_grabber *grabber)
     if (grabber->shared != NULL) {
         munmap(grabber->shared, SHARED_SIZE);
     }
+    free(grabber->cursor);
     av_buffer_pool_uninit(&grabber->pool);
     *grabber = (struct yk_grabber){.connection = NULL};
 }
@@ -180,7 +180,8 @@ static void blend(AVFrame *frame, const xcb_xfixes_get_cursor_image_reply_t *cur
     }
 }
 
-static void draw_pointer(const struct yk_grabber *grabber, AVFrame *frame)
+/* Returns NULL when no pointer is to be drawn. The caller frees it. */
+static xcb_xfixes_get_cursor_image_reply_t *read_pointer(const struct yk_grabber *grabber)
 {
     xcb_connection_t *connection = grabber->connection;
     xcb_query_pointer_cookie_t query = xcb_query_pointer(connection, grabber->screen->root);
@@ -188,22 +189,27 @@ static void draw_pointer(const struct yk_grabber *grabber, AVFrame *frame)
         connection, xcb_xfixes_get_cursor_image(connection), NULL);
     xcb_query_pointer_reply_t *pointer = xcb_query_pointer_reply(connection, query, NULL);
 
-    if (pointer != NULL && pointer->same_screen && cursor != NULL &&
-        cursor->length >= (uint32_t)cursor->width * cursor->height) {
-        blend(frame, cursor);
+    if (pointer == NULL || !pointer->same_screen ||
+        (cursor != NULL && cursor->length < (uint32_t)cursor->width * cursor->height)) {
+        free(cursor);
+        cursor = NULL;
     }
     free(pointer);
-    free(cursor);
+    return cursor;
 }
 
 /* ---- the screen */
 
-static int read_size(const struct yk_grabber *grabber, AVFrame *frame)
+/* Also reads the pointer, in the same round trip, so that no wait follows the pixels. */
+static int read_size(struct yk_grabber *grabber, AVFrame *frame)
 {
     xcb_connection_t *connection = grabber->connection;
-    xcb_get_geometry_reply_t *size = xcb_get_geometry_reply(
-        connection, xcb_get_geometry(connection, grabber->screen->root), NULL);
+    xcb_get_geometry_cookie_t request = xcb_get_geometry(connection, grabber->screen->root);
+    xcb_get_geometry_reply_t *size;
 
+    free(grabber->cursor);
+    grabber->cursor = grabber->draws_pointer ? read_pointer(grabber) : NULL;
+    size = xcb_get_geometry_reply(connection, request, NULL);
     if (size == NULL) {
         return AVERROR(EACCES);
     }
@@ -265,8 +271,8 @@ static int use_pixels(struct yk_grabber *grabber, uint8_t *pixels, int64_t size,
     if (screen.linesize[0] < av_image_get_linesize(grabber->format, frame->width, 0)) {
         return AVERROR(EACCES);
     }
-    if (grabber->draws_pointer) {
-        draw_pointer(grabber, &screen);
+    if (grabber->cursor != NULL) {
+        blend(&screen, grabber->cursor);
     }
     return grabber->format == AV_PIX_FMT_BGR0 ? convert(grabber, &screen, frame)
                                               : copy(&screen, frame);

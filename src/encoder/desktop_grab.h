@@ -5,12 +5,14 @@
 #include <libavutil/frame.h>
 #include <stdbool.h>
 #include <xcb/xcb.h>
+#include <xcb/xfixes.h>
 
 struct yk_grabber {
     xcb_connection_t *connection;
     const xcb_screen_t *screen;
     enum AVPixelFormat format;
     bool draws_pointer;
+    xcb_xfixes_get_cursor_image_reply_t *cursor; /* for the current frame; NULL: none */
     uint8_t *shared;    /* memory that the server writes the screen to; NULL: it sends it */
     uint32_t segment;   /* the server's name for that memory */
     AVBufferPool *pool; /* of converted frames */
