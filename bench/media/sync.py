@@ -88,7 +88,8 @@ def start_sender(studio: Studio, scenario: Scenario, video: film.Film) -> Host:
     host: Host = studio.host("source")
     path = video.path(scenario.has_sound)
     if scenario.sender is Sender.YOKE:
-        studio.add_source(host, {"source": f"file:{path}"})
+        # The same size as the other senders; at 720p, the encoder and three screens saturate two cores.
+        studio.add_source(host, {"source": f"file:{path}", "size": f"{film.SIZE.width}x{film.SIZE.height}"})
         return host
     studio.add_source(host, {})
     destination = f"{GROUP}:{screen.PORT}"
