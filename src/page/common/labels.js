@@ -1,5 +1,11 @@
 // labels.js - how both pages describe problems and protocol values.
 
+/**
+ * Approximates the server's rule for comparing names, for searches in the page.
+ * @param {string} text
+ */
+const foldName = (text) => text.normalize("NFKC").toLowerCase().replace(/[\u2018-\u201b]/g, "'").replace(/[\u201c-\u201f]/g, '"').replace(/[\u2010-\u2015\u2212]/g, "-");
+
 const REJECTION_TEXTS = new Map([
   ["superseded", "overridden by a later switch"],
   ["unknown-producer", "this source no longer exists"],

@@ -54,9 +54,6 @@ function sourceName(id) {
 // A log entry can name a source that this account does not see.
 const lineSourceName = (line) => line.source_hidden ? "A source of another room" : sourceName(line.source);
 
-// Approximates the server's rule for comparing names, for searches in the page.
-const foldName = (text) => text.normalize("NFKC").toLowerCase().replace(/[\u2018-\u201b]/g, "'").replace(/[\u201c-\u201f]/g, '"').replace(/[\u2010-\u2015\u2212]/g, "-");
-
 // For under the heading of its room.
 function shortName({ name, room }) {
   return nameText((room && name.startsWith(room + " ") && name.slice(room.length + 1)) || name);

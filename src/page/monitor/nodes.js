@@ -77,9 +77,9 @@
   // ---- all of them
 
   function isWanted(node) {
-    const text = find.value.trim().toLowerCase();
+    const text = foldName(find.value.trim());
     return (!only.checked || node.isTrouble) &&
-      [node.id, node.title, node.address, node.source && monitor.titleOf(node.source)].some((one) => one?.toLowerCase().includes(text));
+      [node.id, node.title, node.address, node.source && monitor.titleOf(node.source)].some((one) => one && foldName(one).includes(text));
   }
 
   function leftOutText(wanted, all) {
