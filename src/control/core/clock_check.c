@@ -24,7 +24,7 @@ static void describe(char *out, size_t capacity, int64_t ahead_ms)
     snprintf(out, capacity, "the control server's clock is %s %s the nodes' clocks%s; " REMEDY,
              yk_duration(distance, yk_clock_distance(ahead_ms)),
              ahead_ms > 0 ? "ahead of" : "behind",
-             blocks_frames(ahead_ms) ? ", so it cannot reach them" : "");
+             blocks_frames(ahead_ms) ? ", so they may ignore it" : "");
 }
 
 static void report(struct yk_control *control, int64_t ahead_ms)
