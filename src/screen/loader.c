@@ -10,6 +10,13 @@
  * split large frames, which it does at 200 KiB by default. */
 #define WITHOUT_PARSER "fflags=+nobuffer+noparse+nofillin,max_packet_size=4000000"
 
+/* libmpv only reads them, but its types lack const. */
+#define GIVEN(text) ((char *)(uintptr_t)(text))
+#define TEXT_NODE(text)                                      \
+    {                                                        \
+        .u.string = GIVEN(text), .format = MPV_FORMAT_STRING \
+    }
+
 static const char *yes_or_no(bool is_true)
 {
     return is_true ? "yes" : "no";
@@ -66,18 +73,33 @@ bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, s
                 &(mpv_node_list){.num = COUNT - !has_whole_frames, .values = values, .keys = keys});
 }
 
-static void set_text(mpv_handle *mpv, const char *name, const char *value)
+void yk_loader_overlay(mpv_handle *mpv, const char *events)
 {
-    mpv_set_property_async(mpv, 0, name, MPV_FORMAT_STRING, &value);
+    mpv_node values[] = {TEXT_NODE("osd-overlay"),
+                         {.u.int64 = 1, .format = MPV_FORMAT_INT64},
+                         TEXT_NODE(events != NULL ? "ass-events" : "none"),
+                         TEXT_NODE(events != NULL ? events : "")};
+    mpv_node_list all = {
+        .num = 4,
+        .values = values,
+        .keys = (char *[]){GIVEN("name"), GIVEN("id"), GIVEN("format"), GIVEN("data")}};
+    mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
+
+    mpv_command_node_async(mpv, YK_REPLY_OVERLAY, &command);
+}
+
+void yk_loader_set(mpv_handle *mpv, const char *property, const char *value)
+{
+    mpv_set_property_async(mpv, 0, property, MPV_FORMAT_STRING, &value);
 }
 
 void yk_loader_set_pace(mpv_handle *mpv, struct yk_pace *current, struct yk_pace pace)
 {
     if (pace.is_muted != current->is_muted) {
-        set_text(mpv, "mute", yes_or_no(pace.is_muted));
+        yk_loader_set(mpv, "mute", yes_or_no(pace.is_muted));
     }
     if (pace.drops_late_frames != current->drops_late_frames) {
-        set_text(mpv, "framedrop", framedrop_of(pace));
+        yk_loader_set(mpv, "framedrop", framedrop_of(pace));
     }
     if (fabs(pace.speed - current->speed) < SPEED_STEP) {
         pace.speed = current->speed;
@@ -85,7 +107,7 @@ void yk_loader_set_pace(mpv_handle *mpv, struct yk_pace *current, struct yk_pace
         mpv_set_property_async(mpv, 0, "speed", MPV_FORMAT_DOUBLE, &pace.speed);
     }
     if (pace.is_paused != current->is_paused) {
-        set_text(mpv, "pause", yes_or_no(pace.is_paused));
+        yk_loader_set(mpv, "pause", yes_or_no(pace.is_paused));
     }
     *current = pace;
 }

@@ -21,8 +21,6 @@
 #define DELAY_SEEN_MAX 3.0             /* seconds */
 #define DELAY_SMOOTHING 8              /* values */
 
-/* Of commands; load commands have 0. */
-#define REPLY_TEXT 1
 #define ASPECT_ASSUMED (16.0 / 9)
 
 /* Properties that are read several times a second. The last answer shows that mpv's core works. */
@@ -182,7 +180,7 @@ static void set_once(struct yk_picture *picture, bool *is_set, const char *name,
 {
     if (!*is_set && is_current(picture)) {
         *is_set = true;
-        mpv_set_property_async(picture->mpv, 0, name, MPV_FORMAT_STRING, &value);
+        yk_loader_set(picture->mpv, name, value);
     }
 }
 
@@ -198,21 +196,11 @@ void yk_picture_drop_audio(struct yk_picture *picture)
 static void draw_text(struct yk_picture *picture)
 {
     char letters[YK_LETTERING_MAX] = DARKNESS;
-    mpv_node values[] = {
-        TEXT_NODE("osd-overlay"),
-        {.u.int64 = 1, .format = MPV_FORMAT_INT64},
-        TEXT_NODE(picture->text[0] != '\0' || picture->is_dark ? "ass-events" : "none"),
-        TEXT_NODE(letters)};
-    mpv_node_list all = {
-        .num = 4,
-        .values = values,
-        .keys = (char *[]){GIVEN("name"), GIVEN("id"), GIVEN("format"), GIVEN("data")}};
-    mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
 
     if (!picture->is_dark) {
         yk_lettering_write(letters, picture->text, picture->aspect, picture->text_is_large);
     }
-    mpv_command_node_async(picture->mpv, REPLY_TEXT, &command);
+    yk_loader_overlay(picture->mpv, picture->text[0] != '\0' || picture->is_dark ? letters : NULL);
 }
 
 void yk_picture_write(struct yk_picture *picture, const struct yk_screen_request *text, yk_time now)
@@ -225,11 +213,9 @@ void yk_picture_write(struct yk_picture *picture, const struct yk_screen_request
 
 void yk_picture_darken(struct yk_picture *picture, bool is_dark)
 {
-    char *keep_on = GIVEN(is_dark ? "no" : "always");
-
     if (picture->is_dark != is_dark) {
         picture->is_dark = is_dark;
-        mpv_set_property_async(picture->mpv, 0, "stop-screensaver", MPV_FORMAT_STRING, &keep_on);
+        yk_loader_set(picture->mpv, "stop-screensaver", is_dark ? "no" : "always");
         draw_text(picture);
     }
 }
@@ -282,11 +268,11 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
 /* mpv has dropped the sound track by now, so the stream restarts at its next key frame. */
 static void retry_sound(struct yk_picture *picture)
 {
-    char *device = GIVEN(yk_fallback_sound_device(&picture->fallback, picture->sound_failure));
+    const char *device = yk_fallback_sound_device(&picture->fallback, picture->sound_failure);
 
     if (device != NULL) {
         picture->sound_failure = YK_PLAYBACK_UNKNOWN;
-        mpv_set_property_async(picture->mpv, 0, "audio-device", MPV_FORMAT_STRING, &device);
+        yk_loader_set(picture->mpv, "audio-device", device);
         yk_feed_cut(picture->feed);
     }
 }
@@ -440,7 +426,7 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
 
     switch (event->event_id) {
     case MPV_EVENT_COMMAND_REPLY:
-        if (event->reply_userdata == REPLY_TEXT) {
+        if (event->reply_userdata == YK_REPLY_OVERLAY) {
             break;
         }
         /* If a stream ended before mpv knew the next one, mpv would go idle and show black. */

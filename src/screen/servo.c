@@ -30,6 +30,7 @@
 #define SKIP_MUTED_S 0.015       /* a shorter skip is less noticeable than a gap */
 #define SETTLE_TIME (30 * YK_MS) /* until reports reflect a jump */
 #define CHECK_PERIOD (100 * YK_MS)
+#define JUMP_MAX_S 4.0 /* more than any hold; the lag is then measured again */
 #define JUMPS_MAX 6
 #define JUMP_RETRY (15 * YK_SECOND)
 
@@ -51,7 +52,7 @@ static double seconds_of(yk_time time)
 
 static yk_time time_of(double seconds)
 {
-    return (yk_time)(clamp(seconds, 0, 60) * YK_SECOND);
+    return (yk_time)(clamp(seconds, 0, JUMP_MAX_S) * YK_SECOND);
 }
 
 static void measure_from(struct yk_servo *servo, enum yk_servo_phase phase, yk_time since)
