@@ -7,7 +7,7 @@
 #include "base/refusal.h"
 #include "command/print.h"
 
-static FILE *original;
+static FILE *original, *watched;
 static int first_error;
 
 void yk_output_record_error(int error)
@@ -37,16 +37,14 @@ static ssize_t write_and_record(void *cookie, const char *bytes, size_t size)
 
 void yk_output_watch(void)
 {
-    FILE *stream;
-
     if (original != NULL) {
         return;
     }
-    stream = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_and_record});
-    if (stream != NULL) {
-        (void)setvbuf(stream, NULL, isatty(STDOUT_FILENO) ? _IOLBF : _IOFBF, BUFSIZ);
+    watched = fopencookie(NULL, "w", (cookie_io_functions_t){.write = write_and_record});
+    if (watched != NULL) {
+        (void)setvbuf(watched, NULL, isatty(STDOUT_FILENO) ? _IOLBF : _IOFBF, BUFSIZ);
         original = stdout;
-        stdout = stream;
+        stdout = watched;
     }
 }
 
@@ -70,6 +68,11 @@ int yk_output_finish(int status)
 {
     int error = yk_output_flush();
 
+    if (stdout == watched) {
+        stdout = original;
+        (void)fclose(watched);
+        original = watched = NULL;
+    }
     if (error == 0) {
         return status;
     }

@@ -12,5 +12,6 @@ FILE *yk_output_original(void);
 void yk_output_record_error(int error);
 /* Flushes standard output. Returns 0, or the errno value of the first write that failed. */
 int yk_output_flush(void);
-/* Returns `status`, or prints the error and returns YK_EXIT_INTERNAL if any output was lost. */
+/* Restores `stdout`. Returns `status`, or prints the error and returns YK_EXIT_INTERNAL if any
+ * output was lost. */
 int yk_output_finish(int status);
