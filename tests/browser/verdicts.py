@@ -7,6 +7,18 @@ from sites import numbered
 from venue import Venue
 
 
+def check_the_warning_fits_after_a_preset(venue, anna):
+    """Sky 2 has failed. The answer names only the screens that have no picture."""
+    venue.grow({}, ["Sky 3", "Sky 4"], real=False)
+    venue.put("salvos", "Mixed", lines=[{"screen": f"patio-tv-{number}", "source": f"sky-{number}"} for number in range(1, 5)])
+    anna.does("Mixed", answer="Source failed Patio TV 2: Sky 2 Switched, but Sky 2 has a fault.")
+    anna.audit(axe=False)
+    venue.crowd.stop("sky-4")
+    anna.wait_text("[data-source=sky-4]", "Offline")
+    anna.does("Mixed", answer="2 sources not working Patio TV 2: Sky 2 Patio TV 4: Sky 4")
+    anna.audit(axe=False)
+
+
 def test_screens_of_a_dead_transmitter_name_it(lab):
     venue = Venue(lab, {"Patio": numbered("TV", 9)}, ["Sky 1"], real=False)
     transmitter = appliance.Appliance(lab.host("transmitter"), channel=7, role="encoder")
@@ -25,6 +37,7 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
         anna.does("1 problem", "Affected: Patio TV 1; Door", "[data-screen=door]", answer="Sky 2 has failed.")
         anna.does("Clear", "[data-screen=patio-tv-2]", "[data-source=sky-2]", answer="Source failed Patio TV 2: Sky 2 Switched, but Sky 2 has a fault.")
         anna.audit(axe=False)
+        check_the_warning_fits_after_a_preset(venue, anna)
         venue.control.switch(["door"], "sky-2")
         anna.press("Log")
         anna.wait_text("body", "Source failed: Sky 2")

@@ -10,15 +10,21 @@ function linesText(lines, textOf = (line) => line.previous ? "previous source" :
   return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
 }
 
+// Lists only the screens without a picture, so that the warning fits in the answer box.
+function reportDark(dark) {
+  const [{ source, verdict }] = dark;
+  const sources = new Set(dark.map((line) => line.source)).size;
+  const state = verdict.code === "source-offline" ? "is offline" : "has a fault";
+  return sources === 1
+    ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad")
+    : say(`${sources} sources not working`, linesText(dark), "bad");
+}
+
 function reportOutcome({ title, lines }) {
   const failed = lines.filter(refusalText);
   if (failed.length === 0) {
-    const dark = lines.find((line) => line.verdict);
-    if (!dark) {
-      return say(title, linesText(lines), "good");
-    }
-    const state = dark.verdict.code === "source-offline" ? "is offline" : "has a fault";
-    return say(dark.verdict.label, `${linesText(lines)}\nSwitched, but ${sourceName(dark.source)} ${state}.`, "bad");
+    const dark = lines.filter((line) => line.verdict);
+    return dark.length > 0 ? reportDark(dark) : say(title, linesText(lines), "good");
   }
   const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
   return say(bold, linesText(failed, refusalText), "bad");
