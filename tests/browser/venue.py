@@ -69,7 +69,10 @@ class Venue:
         """Adds these. They keep the order in which they are given."""
         source_ids = [self.add(id_of(name), "producer", name, real=real) for name in sources]
         members = {room: [self.add(id_of(room, name), "consumer", name, real=real) for name in names] for room, names in rooms.items()}
-        self.control.wait_heard(*source_ids, *sum(members.values(), []))
+        screen_ids = sum(members.values(), [])
+        self.control.wait_heard(*source_ids, *screen_ids)
+        for screen in screen_ids if real else []:  # a switch to a source that it has not heard yet would be logged as pending
+            self.agents[screen].wait_status("hears the sources", lambda status: {node["id"] for node in status["nodes"]} >= set(source_ids))
         state = self.control.call("GET", "/state")
         for place, source in enumerate(source_ids, len(state["sources"])):
             self.put("sources", source, place=place)
