@@ -55,6 +55,8 @@ def test_four_hundred_are_switched_at_once_though_half_are_off(lab):
     equal({pairing["producer"] for pairing in crowd.pairings.values()}, {"sat-3"}, "what they show")
     crowd.peer.catch_up()  # with thousands of repeated intents, which would use up the next tool's time
     crowd.on = set(ids[::2])
+    # While they time out, some count as online and some as offline, and each group gets its own message.
+    enc.wait_status("all have timed out", lambda status: not any(node["live"] for node in status["nodes"]))
     done = exits(enc.yoke("unpair", *ids, "--json", "--timeout", "15"), 69, "half are off")
     equal(outcomes(done), {one: "applied" if one in crowd.on else "unanswered" for one in ids}, "outcomes")
     true(f"{COUNT // 2 - 1} more failed in the same way" in done.err, done.err)
