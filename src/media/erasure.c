@@ -1,74 +1,150 @@
 #include "media/erasure.h"
 
 #include <assert.h>
-#include <isa-l/crc.h>
-#include <isa-l/erasure_code.h>
 #include <string.h>
+#include <zlib.h>
 
-#define COLUMNS YK_BLOCK_MEDIA_MAX
-#define ROWS (YK_BLOCK_MEDIA_MAX + YK_BLOCK_REPAIRS_MAX)
-#define TABLE_SIZE 32 /* bytes that ISA-L needs for each coefficient */
+#define POLYNOMIAL 0x11d
 
 uint32_t yk_erasure_checksum(struct yk_slice datagram)
 {
-    return crc32_gzip_refl(0, datagram.data, datagram.size);
+    return (uint32_t)crc32_z(0, datagram.data, datagram.size);
 }
 
-/* Each output is the sum of the inputs, weighted by one row of coefficients. */
-static void combine(const struct yk_block *block, uint8_t *rows, size_t count, uint8_t **inputs,
-                    uint8_t **outputs)
-{
-    uint8_t tables[TABLE_SIZE * COLUMNS * YK_BLOCK_REPAIRS_MAX];
+/* ---- GF(256), where addition and subtraction are both XOR */
 
-    assert(count >= 1 && count <= YK_BLOCK_REPAIRS_MAX);
-    ec_init_tables(block->media_count, (int)count, rows, tables);
-    ec_encode_data((int)YK_SYMBOL_SIZE(block->packets), block->media_count, (int)count, tables,
-                   inputs, outputs);
+static uint8_t doubled(uint8_t a)
+{
+    return (uint8_t)((a << 1) ^ (a & 0x80 ? POLYNOMIAL : 0));
 }
 
-/* An identity matrix above a Cauchy matrix: any `media_count` rows are independent. */
-static void generate(uint8_t matrix[ROWS * COLUMNS], const struct yk_block *block)
+static uint8_t multiply(uint8_t a, uint8_t b)
 {
-    assert(block->media_count <= COLUMNS && block->repair_count <= YK_BLOCK_REPAIRS_MAX);
-    gf_gen_cauchy1_matrix(matrix, block->media_count + block->repair_count, block->media_count);
+    uint8_t product = 0;
+
+    for (; b != 0; b >>= 1, a = doubled(a)) {
+        product ^= b & 1 ? a : 0;
+    }
+    return product;
+}
+
+/* a^255 is 1, so the inverse is a^254, the product of a^2, a^4, ... a^128. */
+static uint8_t invert(uint8_t a)
+{
+    uint8_t inverse = 1;
+
+    assert(a != 0);
+    for (int i = 0; i < 7; i++) {
+        a = multiply(a, a);
+        inverse = multiply(inverse, a);
+    }
+    return inverse;
+}
+
+/* Adds `factor` times each byte of `term` to `sum`. They may be the same array. */
+static void add_multiple(uint8_t *sum, const uint8_t *term, uint8_t factor, size_t size)
+{
+    uint8_t products[256] = {0};
+
+    for (size_t bit = 1; bit < sizeof products; bit <<= 1, factor = doubled(factor)) {
+        for (size_t low = 0; low < bit; low++) {
+            products[bit + low] = products[low] ^ factor;
+        }
+    }
+    for (size_t i = 0; i < size; i++) {
+        sum[i] ^= products[term[i]];
+    }
+}
+
+/* ---- the code */
+
+/* The weight of a media symbol in a repair symbol. Both are indexes into `struct yk_symbols`. */
+static uint8_t coefficient(size_t repair, size_t media)
+{
+    return invert((uint8_t)(repair ^ media));
 }
 
 void yk_erasure_encode(const struct yk_block *block, struct yk_symbols *symbols)
 {
-    size_t width = block->media_count;
-    uint8_t matrix[ROWS * COLUMNS], *all[ROWS];
+    size_t width = block->media_count, size = YK_SYMBOL_SIZE(block->packets);
 
-    generate(matrix, block);
-    for (size_t i = 0; i < ROWS; i++) {
-        all[i] = symbols->bytes[i];
+    assert(width <= YK_BLOCK_MEDIA_MAX && block->repair_count <= YK_BLOCK_REPAIRS_MAX);
+    for (size_t repair = width; repair < width + block->repair_count; repair++) {
+        memset(symbols->bytes[repair], 0, size);
+        for (size_t media = 0; media < width; media++) {
+            add_multiple(symbols->bytes[repair], symbols->bytes[media], coefficient(repair, media),
+                         size);
+        }
     }
-    combine(block, matrix + width * width, block->repair_count, all, all + width);
+}
+
+/* `sum` is the sum of the missing media symbols, each multiplied by its weight. */
+struct equation {
+    uint8_t weights[YK_BLOCK_REPAIRS_MAX];
+    uint8_t *sum;
+};
+
+/* Subtracts the media symbols that are present from a repair symbol. */
+static void set_up(struct equation *equation, const struct yk_block *block,
+                   const struct yk_symbols *symbols, size_t repair)
+{
+    size_t size = YK_SYMBOL_SIZE(block->packets), unknown = 0;
+
+    memcpy(equation->sum, symbols->bytes[repair], size);
+    for (size_t media = 0; media < block->media_count; media++) {
+        if (symbols->is_present[media]) {
+            add_multiple(equation->sum, symbols->bytes[media], coefficient(repair, media), size);
+        } else {
+            equation->weights[unknown++] = coefficient(repair, media);
+        }
+    }
+}
+
+static void add_equation(struct equation *to, const struct equation *from, uint8_t factor,
+                         size_t size)
+{
+    add_multiple(to->weights, from->weights, factor, sizeof to->weights);
+    add_multiple(to->sum, from->sum, factor, size);
+}
+
+/* Gauss-Jordan elimination, after which each sum is one missing symbol. No pivot is zero, because
+ * every square part of a Cauchy matrix is invertible. */
+static void solve(struct equation *equations, size_t count, size_t size)
+{
+    for (size_t pivot = 0; pivot < count; pivot++) {
+        struct equation *own = &equations[pivot];
+
+        add_equation(own, own, invert(own->weights[pivot]) ^ 1, size); /* x + (f + 1)x = fx */
+        for (size_t i = 0; i < count; i++) {
+            if (i != pivot) {
+                add_equation(&equations[i], own, equations[i].weights[pivot], size);
+            }
+        }
+    }
 }
 
 bool yk_erasure_decode(const struct yk_block *block, struct yk_symbols *symbols)
 {
-    size_t width = block->media_count, found = 0, missing = 0;
-    uint8_t matrix[ROWS * COLUMNS], square[COLUMNS * COLUMNS], inverse[COLUMNS * COLUMNS];
-    uint8_t *inputs[COLUMNS], *outputs[COLUMNS];
+    struct equation equations[YK_BLOCK_REPAIRS_MAX] = {0};
+    size_t repairs[YK_BLOCK_REPAIRS_MAX], width = block->media_count, usable = 0, missing = 0;
 
-    generate(matrix, block);
-    for (size_t i = 0; i < width + block->repair_count && found < width; i++) {
-        if (symbols->is_present[i]) {
-            memcpy(square + found * width, matrix + i * width, width);
-            inputs[found++] = symbols->bytes[i];
+    assert(width <= YK_BLOCK_MEDIA_MAX && block->repair_count <= YK_BLOCK_REPAIRS_MAX);
+    for (size_t repair = width; repair < width + block->repair_count; repair++) {
+        if (symbols->is_present[repair]) {
+            repairs[usable++] = repair;
         }
     }
-    if (found < width || gf_invert_matrix(square, inverse, (int)width) != 0) {
-        return false;
-    }
-    for (size_t i = 0; i < width; i++) {
-        if (!symbols->is_present[i]) {
-            memcpy(square + missing * width, inverse + i * width, width);
-            outputs[missing++] = symbols->bytes[i];
+    for (size_t media = 0; media < width; media++) {
+        if (!symbols->is_present[media]) {
+            if (missing == usable) {
+                return false;
+            }
+            equations[missing++].sum = symbols->bytes[media];
         }
     }
-    if (missing > 0) {
-        combine(block, square, missing, inputs, outputs);
+    for (size_t i = 0; i < missing; i++) {
+        set_up(&equations[i], block, symbols, repairs[i]);
     }
+    solve(equations, missing, YK_SYMBOL_SIZE(block->packets));
     return true;
 }

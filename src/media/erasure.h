@@ -1,5 +1,5 @@
-/* erasure.h - the Reed-Solomon code of a block, computed by ISA-L. Any `media_count` of its symbols
- * restore the others. */
+/* erasure.h - the Reed-Solomon code of a block (docs/reference/stream-format.md). Any `media_count`
+ * of its symbols restore the others. */
 #pragma once
 
 #include "media/inband.h"

@@ -74,6 +74,41 @@ START_TEST(repair_symbols_use_the_documented_coefficients)
 }
 END_TEST
 
+START_TEST(any_loss_up_to_the_number_of_repair_symbols_is_restored)
+{
+    static struct yk_symbols sent, received;
+    unsigned seed = 1;
+
+    for (int round = 0; round < 300; round++) {
+        struct yk_block block = {.media_count = 1 + round % YK_BLOCK_MEDIA_MAX,
+                                 .repair_count = 1 + rand_r(&seed) % YK_BLOCK_REPAIRS_MAX,
+                                 .packets = 1};
+        int total = block.media_count + block.repair_count, lost = 0;
+        int losses = rand_r(&seed) % (block.repair_count + 2);
+
+        for (int i = 0; i < total; i++) {
+            sent.is_present[i] = true;
+            for (size_t j = 0; j < YK_SYMBOL_SIZE(1); j++) {
+                sent.bytes[i][j] = (uint8_t)rand_r(&seed);
+            }
+        }
+        yk_erasure_encode(&block, &sent);
+        received = sent;
+        while (lost < losses) {
+            int i = rand_r(&seed) % total;
+
+            lost += received.is_present[i];
+            received.is_present[i] = false;
+            memset(received.bytes[i], 0x55, YK_SYMBOL_SIZE(1));
+        }
+        ck_assert(yk_erasure_decode(&block, &received) == (lost <= block.repair_count));
+        for (int i = 0; i < block.media_count && lost <= block.repair_count; i++) {
+            ck_assert_mem_eq(received.bytes[i], sent.bytes[i], YK_SYMBOL_SIZE(1));
+        }
+    }
+}
+END_TEST
+
 /* Sends a second of frames as fast as the pacer allows. Returns when the last one was sent. */
 static int64_t send_frames(struct yk_pacer *pacer, int64_t now, int datagrams, size_t *most_per_ms)
 {
@@ -115,6 +150,7 @@ int main(void)
                                   a_repair_datagram_has_the_documented_bytes,
                                   malformed_repair_datagrams_are_rejected,
                                   repair_symbols_use_the_documented_coefficients,
+                                  any_loss_up_to_the_number_of_repair_symbols_is_restored,
                                   bursts_are_limited_without_throttling_a_fast_stream,
                                   NULL};
 
