@@ -91,10 +91,12 @@ def test_the_player_of_9424c83_shows_the_stream(lab):
     screen = OldScreen(lab)
     screen.play(RED)
     screen.eye.wait("red")
-    found = screen.wait_fact("several seconds of it", lambda facts: facts["picture_ms"] > 0 and facts["bytes"] > 4e6)
+    # With its own release's encoder too, this player can miss the first keyframe and count errors until the next one.
+    first = screen.wait_fact("a picture", lambda facts: facts["picture_ms"] > 0)
+    found = screen.wait_fact("more than a keyframe interval", lambda facts: facts["bytes"] > first["bytes"] + 4e6)
     screen.eye.wait_moving()
     case.true("repaired" not in found, "it is the old player")
-    case.equal((found["lost"], found["decoder_errors"]), (0, 0), "loss, decoder errors")
+    case.equal((found["lost"], found["decoder_errors"]), (0, first["decoder_errors"]), "loss, decoder errors")
 
 
 def test_ffplay_shows_the_stream(lab):
