@@ -8,6 +8,9 @@ can be told to misbehave while it runs:
     box.trouble("silent", on="read")
     box.calm()
 
+A test may also set `status` (NO_SIGNAL), `name` and `flexible`, and read `tv`, `cec`, `osd` and
+`rotation`. `lacks` names the FEATURES that this model refuses. appliance_rack.py runs many devices.
+
 Another implementation of the same (Second, where there is one) has the same methods.
 """
 
@@ -20,6 +23,7 @@ import struct
 import threading
 import time
 
+import acceptor
 import lab
 
 API = "/cgi-bin/api"
@@ -27,6 +31,10 @@ REASONS = {200: "OK", 302: "Found", 400: "Bad Request", 401: "Unauthorized", 404
            500: "Internal Server Error", 503: "Service Unavailable"}
 RESET = object()    # in what a trouble yields: the connection breaks
 FOREVER = object()  # nothing more is said
+
+NO_SIGNAL = "No Video from Source"  # the status of an encoder without an input
+# Commands that only some decoders have, by the start of their path.
+FEATURES = {"cec": "/command/cec/", "osd": "/command/osd", "rotate": "/command/videowall/rotate/"}
 
 Request = collections.namedtuple("Request", "at method path version headers body")
 
@@ -43,8 +51,8 @@ def packed(value):
     return json.dumps(value, separators=(",", ":")).encode() + b"\n"
 
 
-def failure(details, uri):
-    return packed({"error": [{"details": details, "uri": uri}]})
+def failure(details, uri, **more):
+    return packed({"error": [{"details": details, "uri": uri, **more}]})
 
 
 # ---- troubles: what is sent instead of an answer. Numbers are pauses in seconds.
@@ -116,14 +124,22 @@ class Appliance:
     """One device on a host; `restart` and `trouble` may come at any time."""
 
     def __init__(self, host, *, channel=0, role="decoder", model=None, firmware="B2.3.9",
-                 status="Decoding Video", port=0, system="multicast"):
+                 status=None, port=0, system="multicast", address=None, name="box", flexible=False,
+                 lacks=()):
         self.host = host
-        self.address = host.address
+        self.address = address or host.address
+        self.name = name
+        self.flexible = flexible  # Flexible mode: no channel to read or set
+        self.lacks = set(lacks)
+        self.tv = None  # "on" or "off", after the first command
+        self.cec = []   # what it has sent to the TV: "on", "off", or bytes like "EF 82 10 00"
+        self.osd = ""
+        self.rotation = 0
         self.channel = channel
         self.role = role
         self.model = model or ("3G RX" if role == "decoder" else "3G TX")
         self.firmware = firmware
-        self.status = status
+        self.status = status or ("Streaming Video" if role == "encoder" else "Decoding Video")
         self.system = system
         self.requests = []
         self.busiest = 0  # most requests that waited for an answer at once
@@ -135,8 +151,6 @@ class Appliance:
         self._closing = False
         self._listener = self._listen(port)
         self.port = self._listener.getsockname()[1]
-        self._thread = threading.Thread(target=self._serve, daemon=True)
-        self._thread.start()
         host.lab.on_close(self.close)
 
     # ---- what a test does to it
@@ -163,7 +177,7 @@ class Appliance:
         with self._lock:
             listener, self._listener = self._listener, None
             broken = list(self._open)
-        listener.close()
+        acceptor.close(listener)
         for connection in broken:
             self._break(connection)
         threading.Timer(seconds, self._come_back, [channel]).start()
@@ -182,10 +196,10 @@ class Appliance:
         with self._lock:
             self._closing = True
             if self._listener is not None:
-                self._listener.close()
+                acceptor.close(self._listener)
+                self._listener = None
             for connection in list(self._open):
                 self._break(connection)
-        self._thread.join()
 
     # ---- connections
 
@@ -195,7 +209,7 @@ class Appliance:
         listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         listener.bind((self.address, port))
         listener.listen(64)
-        listener.settimeout(0.05)
+        acceptor.watch(listener, self._accepted)
         return listener
 
     def _come_back(self, channel):
@@ -204,19 +218,10 @@ class Appliance:
                 self.channel = channel
                 self._listener = self._listen(self.port)
 
-    def _serve(self):
-        while not self._closing:
-            listener = self._listener
-            if listener is None:
-                time.sleep(0.01)
-                continue
-            try:
-                connection, _ = listener.accept()
-            except (TimeoutError, OSError):
-                continue
-            with self._lock:
-                self._open.add(connection)
-            threading.Thread(target=self._converse, args=[connection], daemon=True).start()
+    def _accepted(self, connection):
+        with self._lock:
+            self._open.add(connection)
+        threading.Thread(target=self._converse, args=[connection], daemon=True).start()
 
     @staticmethod
     def _break(connection):
@@ -302,18 +307,48 @@ class Appliance:
 
     def _obey(self, request, name):
         where = (request.method, request.path)
+        if self.flexible and request.path in ("/command/channel", "/details/channel"):
+            return 404, failure("Invalid URI", request.path)
         if where == ("POST", "/command/channel"):
             if not re.fullmatch(rb"[0-9]{1,4}", request.body):
                 return 400, failure("Invalid value", request.path)
             self._switch(int(request.body), name)
             return 200, packed({"data": "OK"})
-        if where == ("GET", "/details/channel"):
-            return 200, packed({"data": self._reading()})
-        if where == ("GET", "/details/device"):
-            return 200, packed({"data": self._describe()})
-        if where == ("GET", "/settings/system/mode"):
-            return 200, packed({"data": self.system})
-        return 404, failure("Invalid URI", request.path)
+        if request.method == "POST":
+            return self._command(request, name)
+        value = self._tree()
+        for part in request.path.split("/")[1:]:
+            if not isinstance(value, dict) or part not in value:
+                return 404, failure("Invalid URI", request.path)
+            value = value[part]
+        return 200, packed({"data": value})
+
+    def _command(self, request, name):
+        """The commands of a decoder, other than its channel. A body is JSON or a bare word."""
+        path = request.path
+        if self.role != "decoder" or any(path.startswith(FEATURES[lacked]) for lacked in self.lacks):
+            return 400, failure("Not supported", path, requires=["3G+AVP RX"])
+        value = request.body.decode() if request.body.isalpha() else json.loads(request.body)
+        if name == "stuck":
+            pass
+        elif path == "/command/cec/tv" and value in ("on", "off"):
+            self.tv = value
+            self.cec.append(value)
+        elif path == "/command/cec/bytes" and re.fullmatch(r"[0-9A-F]{2}( [0-9A-F]{2})*", str(value)):
+            self.cec.append(value)
+        elif path == "/command/osd" and isinstance(value, dict) and "string" in value:
+            self.osd = value["string"]
+        elif path == "/command/videowall/rotate/clockwise" and value in (0, 90, 180, 270):
+            self.rotation = value
+        else:
+            return 400, failure("Invalid value", path)
+        return 200, packed({"data": "OK"})
+
+    def _tree(self):
+        rotate = None if "rotate" in self.lacks else {"clockwise": self.rotation}
+        return {"details": {"channel": self._reading(), "device": self._describe()},
+                "settings": {"system": {"mode": self.system}, "device": {"name": self.name},
+                             "videowall": {"rotate": rotate}}}
 
     def _switch(self, channel, name):
         with self._lock:
@@ -335,20 +370,21 @@ class Appliance:
                 "hostname": "box", "mode": {"decoder": "Receiver", "encoder": "Transmitter"}.get(
                     self.role, self.role),
                 "model": self.model, "status": self.status, "uptime": "1:02:03",
-                "network": {"ipaddress": self.address, "mtu": 8000, "speed": "1G"}}
+                "network": {"ipaddress": self.address, "mtu": 8000, "speed": "1G",
+                            "mac": "C2:00:00:" + socket.inet_aton(self.address)[1:].hex(":").upper()}}
 
 
 class Second:
     """The other implementation, a program of its own (shared/tools/fake_jap.py)."""
 
-    def __init__(self, host, *, channel=0, role="decoder"):
+    def __init__(self, host, *, channel=0, role="decoder", status="Decoding Video"):
         self.host = host
         self.address = host.address
         program = lab.shared_dir() / "tools/fake_jap.py"
         model = "3G RX" if role == "decoder" else "3G TX"
         name = f"second{len(host.lab.processes)}"
         self._process = host.spawn(name, ["python3", program, "--bind", host.address, "--channel",
-                                          channel, "--role", role, "--model", model])
+                                          channel, "--role", role, "--model", model, "--status", status])
         line = lab.wait_for("the device's port", lambda: re.search(r"^port (\d+)$",
                                                                    self._process.log(), re.M))
         self.port = int(line.group(1))
