@@ -10,6 +10,7 @@
 #include "base/charset.h"
 #include "base/document.h"
 #include "base/members.h"
+#include "core/wire/json.h"
 #include "drivers/jap/media.h"
 
 void yk_jap_answer_fail(struct yk_jap_answer *answer, enum yk_jap_ask ask, enum yk_jap_fate fate,
@@ -71,6 +72,9 @@ static void refuse(struct yk_jap_answer *answer, long status, const json_t *erro
         yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "rejected the request with status %ld; %s",
                            status, remedy(ask, status));
     }
+    /* "requires" lists the models that have the command. */
+    answer->is_unsupported =
+        status == 404 || json_array_size(json_object_get(json_array_get(error, 0), "requires")) > 0;
 }
 
 static bool is_digits(const char *text, size_t most)
@@ -153,6 +157,58 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
     device->kind = kind_of(mode, model);
     member_text(data, "status", device->status);
     member_text(json_object_get(data, "firmware"), "version", device->firmware);
+    member_text(json_object_get(data, "network"), "mac", device->mac);
+}
+
+static void read_name(struct yk_jap_answer *answer, const json_t *data)
+{
+    const char *name = json_string_value(json_object_get(data, "name"));
+
+    if (name != NULL) {
+        memcpy(answer->name, name, yk_utf8_cut(yk_slice_of(name), sizeof answer->name - 1));
+    }
+}
+
+/* A device returns null for hardware that it lacks. */
+static void refuse_null(struct yk_jap_answer *answer)
+{
+    yk_jap_answer_fail(answer, answer->ask, YK_JAP_REFUSED, "does not support the request");
+    answer->is_unsupported = true;
+}
+
+static void read_rotation(struct yk_jap_answer *answer, const json_t *data)
+{
+    const json_t *degrees = json_object_get(data, "clockwise");
+    const char *text = json_string_value(degrees); /* settings are often strings */
+    json_int_t value = -1;
+
+    if (json_is_null(data) || json_is_null(degrees)) {
+        refuse_null(answer);
+        return;
+    }
+    if (json_is_false(data) || json_is_false(degrees)) { /* switched off */
+        value = 0;
+    } else if (json_is_integer(degrees)) {
+        value = json_integer_value(degrees);
+    } else if (text != NULL && is_digits(text, 3)) {
+        value = strtol(text, NULL, 10);
+    }
+    if (value < 0 || value > 270 || value % 90 != 0) {
+        yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID, "reported an invalid rotation, %s",
+                           YK_SHOWN(data));
+        return;
+    }
+    answer->rotation = (uint16_t)value;
+}
+
+static void read_confirmation(struct yk_jap_answer *answer, const json_t *data)
+{
+    if (json_is_null(data) && answer->ask != YK_JAP_ASK_SET) {
+        refuse_null(answer);
+    } else if (!json_is_string(data) || strcmp(json_string_value(data), "OK") != 0) {
+        yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID, "returned %s instead of \"OK\"",
+                           YK_SHOWN(data));
+    }
 }
 
 static void read_data(struct yk_jap_answer *answer, const json_t *data)
@@ -169,12 +225,19 @@ static void read_data(struct yk_jap_answer *answer, const json_t *data)
             yk_shown(answer->system, data);
         }
         break;
+    case YK_JAP_ASK_NAME:
+        read_name(answer, data);
+        break;
+    case YK_JAP_ASK_ROTATION:
+        read_rotation(answer, data);
+        break;
     case YK_JAP_ASK_SET:
+    case YK_JAP_ASK_POWER:
+    case YK_JAP_ASK_CEC:
+    case YK_JAP_ASK_ROTATE:
+    case YK_JAP_ASK_OSD:
     case YK_JAP_ASK_END:
-        if (!json_is_string(data) || strcmp(json_string_value(data), "OK") != 0) {
-            yk_jap_answer_fail(answer, YK_JAP_ASK_SET, YK_JAP_INVALID,
-                               "returned %s instead of \"OK\"", YK_SHOWN(data));
-        }
+        read_confirmation(answer, data);
         break;
     }
 }

@@ -4,16 +4,24 @@
 
 #include "core/wire/types.h"
 
-#define YK_JAP_BODY_MAX 16384 /* bytes; the largest answer, to "details/device", is under 2 KiB */
-#define YK_JAP_REASON_MAX 160 /* bytes of a reason, terminated */
-#define YK_JAP_WORD_MAX 80    /* bytes of a string from a device, as JSON in ASCII */
+#define YK_JAP_BODY_MAX 16384  /* bytes; the largest answer, to "details/device", is under 2 KiB */
+#define YK_JAP_REASON_MAX 160  /* bytes of a reason, terminated */
+#define YK_JAP_WORD_MAX 80     /* bytes of a string from a device, as JSON in ASCII */
+#define YK_JAP_NAME_MAX 257    /* bytes of a device's name, terminated; a longer one is cut */
+#define YK_JAP_COMMAND_MAX 512 /* bytes of a command's body, terminated */
 
 /* The requests. */
 enum yk_jap_ask {
     YK_JAP_ASK_DEVICE = 1, /* GET details/device */
     YK_JAP_ASK_CHANNEL,    /* GET details/channel */
     YK_JAP_ASK_SYSTEM,     /* GET settings/system/mode */
-    YK_JAP_ASK_SET,        /* POST command/channel */
+    YK_JAP_ASK_NAME,       /* GET settings/device */
+    YK_JAP_ASK_ROTATION,   /* GET settings/videowall/rotate */
+    YK_JAP_ASK_SET,        /* POST command/channel; this and all that follow are commands */
+    YK_JAP_ASK_POWER,      /* POST command/cec/tv */
+    YK_JAP_ASK_CEC,        /* POST command/cec/bytes */
+    YK_JAP_ASK_ROTATE,     /* POST command/videowall/rotate/clockwise */
+    YK_JAP_ASK_OSD,        /* POST command/osd */
     YK_JAP_ASK_END
 };
 
@@ -35,12 +43,16 @@ struct yk_jap_device {
     char model[YK_JAP_WORD_MAX];
     char firmware[YK_JAP_WORD_MAX];
     char status[YK_JAP_WORD_MAX];
+    char mac[YK_JAP_WORD_MAX];
 };
 
 struct yk_jap_answer {
     enum yk_jap_ask ask;
     enum yk_jap_fate fate;
     char reason[YK_JAP_REASON_MAX]; /* valid UTF-8; "" when answered */
+    bool is_unsupported;            /* REFUSED because this model or mode lacks the request */
+    uint16_t rotation;              /* of ASK_ROTATION: degrees clockwise */
+    char name[YK_JAP_NAME_MAX];     /* of ASK_NAME: valid UTF-8, not quoted; "" if it has none */
     uint16_t channel;               /* of ASK_CHANNEL */
     struct yk_jap_device device;    /* of ASK_DEVICE */
     char system[YK_JAP_WORD_MAX];   /* of ASK_SYSTEM */

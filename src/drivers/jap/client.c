@@ -25,9 +25,9 @@ struct yk_jap_client {
     uv_timer_t timer; /* for curl's timeouts */
     /* The request in progress; `easy` is NULL when there is none. */
     CURL *easy;
-    struct curl_slist *headers;
+    struct curl_slist *headers, *json_headers;
     enum yk_jap_ask ask;
-    char channel[CHANNEL_TEXT_MAX];
+    char command[YK_JAP_COMMAND_MAX];
     size_t header_size, body_size;
     bool overflow;  /* headers or body exceeded their limit */
     bool has_bytes; /* seen on the socket; curl 8 reports nothing before a whole line */
@@ -38,7 +38,13 @@ static const char *const paths[YK_JAP_ASK_END] = {
     [YK_JAP_ASK_DEVICE] = "details/device",
     [YK_JAP_ASK_CHANNEL] = "details/channel",
     [YK_JAP_ASK_SYSTEM] = "settings/system/mode",
+    [YK_JAP_ASK_NAME] = "settings/device",
+    [YK_JAP_ASK_ROTATION] = "settings/videowall/rotate",
     [YK_JAP_ASK_SET] = "command/channel",
+    [YK_JAP_ASK_POWER] = "command/cec/tv",
+    [YK_JAP_ASK_CEC] = "command/cec/bytes",
+    [YK_JAP_ASK_ROTATE] = "command/videowall/rotate/clockwise",
+    [YK_JAP_ASK_OSD] = "command/osd",
 };
 
 /* ---- receiving an answer; a return value other than the size makes curl stop */
@@ -153,7 +159,7 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
     yk_jap_answer_fail(answer, client->ask, YK_JAP_INVALID, "%s", what);
 }
 
-static void drop_request(struct yk_jap_client *client)
+void yk_jap_client_cancel(struct yk_jap_client *client)
 {
     if (client->easy != NULL) {
         curl_multi_remove_handle(client->multi, client->easy);
@@ -174,7 +180,7 @@ static void finish(struct yk_jap_client *client, CURLcode code)
     } else {
         fail(client, code, &answer);
     }
-    drop_request(client);
+    yk_jap_client_cancel(client);
     client->answered(client->owner, &answer);
 }
 
@@ -267,10 +273,10 @@ static int set_timer(CURLM *multi, long ms, void *context)
 
 /* ---- sending a request */
 
-static struct curl_slist *make_headers(void)
+static struct curl_slist *make_headers(const char *content_type)
 {
-    static const char *const lines[] = {"Accept: application/json", "Content-Type: text/plain",
-                                        "Connection: close", "Expect:"};
+    const char *const lines[] = {"Accept: application/json", content_type, "Connection: close",
+                                 "Expect:"};
     struct curl_slist *list = NULL;
 
     for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
@@ -285,8 +291,9 @@ static struct curl_slist *make_headers(void)
     return list;
 }
 
-static void set_options(struct yk_jap_client *client)
+static void set_options(struct yk_jap_client *client, const char *body)
 {
+    bool is_json = body[0] == '{' || body[0] == '"';
     char url[URL_MAX];
     CURL *easy = client->easy;
 
@@ -301,25 +308,33 @@ static void set_options(struct yk_jap_client *client)
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)YK_JAP_CONNECT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)YK_JAP_TOTAL_MS);
-    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, client->headers);
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, is_json ? client->json_headers : client->headers);
     curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, handle_header);
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, client);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, handle_body);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, client);
-    if (client->ask == YK_JAP_ASK_SET) {
-        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, client->channel);
+    if (client->ask >= YK_JAP_ASK_SET) {
+        snprintf(client->command, sizeof client->command, "%s", body);
+        curl_easy_setopt(easy, CURLOPT_POSTFIELDS, client->command);
     }
 }
 
 bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel)
 {
+    char body[CHANNEL_TEXT_MAX];
+
+    snprintf(body, sizeof body, "%u", channel);
+    return yk_jap_client_send(client, ask, body);
+}
+
+bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body)
+{
     client->ask = ask;
-    snprintf(client->channel, sizeof client->channel, "%u", channel);
     client->header_size = client->body_size = 0;
     client->overflow = client->has_bytes = false;
     client->easy = curl_easy_init();
     if (client->easy != NULL) {
-        set_options(client);
+        set_options(client, body);
         if (curl_multi_add_handle(client->multi, client->easy) == CURLM_OK) {
             return true;
         }
@@ -342,10 +357,12 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
         return NULL;
     }
     client->multi = curl_multi_init();
-    client->headers = make_headers();
-    if (client->multi == NULL || client->headers == NULL) {
+    client->headers = make_headers("Content-Type: text/plain");
+    client->json_headers = make_headers("Content-Type: application/json");
+    if (client->multi == NULL || client->headers == NULL || client->json_headers == NULL) {
         curl_multi_cleanup(client->multi);
         curl_slist_free_all(client->headers);
+        curl_slist_free_all(client->json_headers);
         curl_global_cleanup();
         free(client);
         yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
@@ -377,10 +394,11 @@ static void timer_closed(uv_handle_t *timer)
 void yk_jap_client_close(struct yk_jap_client *client, void (*closed)(void *owner))
 {
     client->closed = closed;
-    drop_request(client);
+    yk_jap_client_cancel(client);
     /* Its callbacks still use the timer, which is closed below. */
     curl_multi_cleanup(client->multi);
     curl_slist_free_all(client->headers);
+    curl_slist_free_all(client->json_headers);
     curl_global_cleanup();
     uv_close((uv_handle_t *)&client->timer, timer_closed);
 }

@@ -25,6 +25,10 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
 /* Sends a request; none may be in progress. `channel` is used by YK_JAP_ASK_SET. False without
  * memory; nothing was sent then. */
 bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel);
+/* The same with any body, which is copied; a read ignores it. */
+bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body);
+/* Abandons the request in progress, without a call of `answered`. */
+void yk_jap_client_cancel(struct yk_jap_client *client);
 /* Cancels a request in progress. `closed` is called later from the loop; the client is then
  * freed. */
 void yk_jap_client_close(struct yk_jap_client *client, void (*closed)(void *owner));

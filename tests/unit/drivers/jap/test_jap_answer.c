@@ -175,6 +175,46 @@ START_TEST(text_need_not_be_utf8)
 }
 END_TEST
 
+START_TEST(a_missing_feature_differs_from_a_failure)
+{
+    read_answer(YK_JAP_ASK_POWER, 400,
+                "{\"error\":[{\"details\":\"No\",\"requires\":[\"3G RX\"]}]}");
+    ck_assert(answer.is_unsupported);
+    read_answer(YK_JAP_ASK_OSD, 404, "{\"error\":[{\"details\":\"Invalid URI\"}]}");
+    ck_assert(answer.is_unsupported);
+    read_answer(YK_JAP_ASK_POWER, 200, "{\"data\":null}");
+    ck_assert(answer.is_unsupported);
+    read_answer(YK_JAP_ASK_ROTATION, 200, "{\"data\":null}");
+    ck_assert(answer.is_unsupported);
+    read_answer(YK_JAP_ASK_POWER, 400, "{\"error\":[{\"details\":\"Busy\",\"requires\":[]}]}");
+    ck_assert(answer.fate == YK_JAP_REFUSED && !answer.is_unsupported);
+    read_answer(YK_JAP_ASK_POWER, 500, "<html>");
+    ck_assert(answer.fate == YK_JAP_REFUSED && !answer.is_unsupported);
+}
+END_TEST
+
+START_TEST(a_rotation_is_a_quarter_turn)
+{
+    read_answer(YK_JAP_ASK_ROTATION, 200, "{\"data\":{\"clockwise\":270}}");
+    ck_assert_uint_eq(answer.rotation, 270);
+    read_answer(YK_JAP_ASK_ROTATION, 200, "{\"data\":{\"clockwise\":\"90\"}}");
+    ck_assert_uint_eq(answer.rotation, 90);
+    read_answer(YK_JAP_ASK_ROTATION, 200, "{\"data\":{\"clockwise\":false}}");
+    ck_assert(answer.fate == YK_JAP_ANSWERED && answer.rotation == 0);
+    fails(YK_JAP_ASK_ROTATION, 200, "{\"data\":{\"clockwise\":45}}", YK_JAP_INVALID, "45");
+    fails(YK_JAP_ASK_ROTATION, 200, "{\"data\":{}}", YK_JAP_INVALID, "invalid rotation");
+}
+END_TEST
+
+START_TEST(a_name_is_optional_text)
+{
+    read_answer(YK_JAP_ASK_NAME, 200, "{\"data\":{\"name\":\"B\xfcro \\\"1\\\"\"}}");
+    ck_assert_str_eq(answer.name, "B\u00fcro \"1\"");
+    read_answer(YK_JAP_ASK_NAME, 200, "{\"data\":{\"name\":false}}");
+    ck_assert_str_eq(answer.name, "");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -187,6 +227,9 @@ int main(void)
         its_sort_is_told_by_mode_then_by_model,
         words_of_a_device_stay_printable_and_short,
         text_need_not_be_utf8,
+        a_missing_feature_differs_from_a_failure,
+        a_rotation_is_a_quarter_turn,
+        a_name_is_optional_text,
         NULL,
     };
 
