@@ -22,6 +22,7 @@ static const struct {
     [YK_ERROR_UNKNOWN] = {404, "unknown"},
     [YK_ERROR_LOCKED] = {409, "locked"},
     [YK_ERROR_KIND_MISMATCH] = {409, "kind-mismatch"},
+    [YK_ERROR_CANNOT_DECODE] = {409, "cannot-decode"},
     [YK_ERROR_NO_PREVIOUS] = {409, "no-previous"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
     [YK_ERROR_TOO_LARGE] = {413, "too-large"},
@@ -45,6 +46,7 @@ void yk_call_free(struct yk_call *call)
     json_decref(call->changes);
     json_decref(call->row);
     json_decref(call->query);
+    json_decref(call->lines);
     free(call);
 }
 
@@ -83,6 +85,10 @@ bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more
     json_t *document = yk_document_of("error", json_pack("{s:s}", "error", errors[error].word));
 
     json_object_update_new(document, more);
+    if (call->refusal != NULL && *call->refusal == NULL) {
+        *call->refusal = json_incref(json_object_get(document, "text"));
+        call->ticket = 0;
+    }
     answer(call, errors[error].status, document);
     return false;
 }
@@ -147,6 +153,7 @@ static bool has_type(const json_t *value, char type)
     return type == 's'   ? json_is_string(value) && json_string_length(value) <= STRING_MAX
            : type == 'i' ? json_is_integer(value)
            : type == 'b' ? json_is_boolean(value)
+           : type == 'o' ? json_is_object(value)
            : type == 'n' ? json_is_null(value)
                          : is_list;
 }
@@ -156,6 +163,7 @@ static const char *type_name(char type)
     return type == 's'   ? "a string of at most 1024 bytes"
            : type == 'i' ? "an integer"
            : type == 'b' ? "true or false"
+           : type == 'o' ? "an object"
            : type == 'l' ? "a list of at most 1000 strings"
                          : "a list of at most 1000 objects";
 }

@@ -10,6 +10,7 @@ struct yk_call {
     struct yk_call *next;
     struct yk_control *control;
     uint64_t ticket;   /* 0: the core's own, or answered */
+    json_t **refusal;  /* of the core's own: gets the text of an error in place of an answer */
     json_t *who;       /* account, panel, surface and address, as in the log */
     json_int_t panel;  /* checksum of its name */
     bool is_read_only; /* its surface is */
@@ -38,6 +39,7 @@ struct yk_call {
     json_t *changes; /* records, as in a job */
     json_t *row;     /* for the log */
     json_t *query;
+    json_t *lines;                                      /* to be switched when the changes count */
     void (*then)(struct yk_call *call, json_t *result); /* answers when all went well */
 };
 
@@ -50,6 +52,7 @@ enum yk_error {
     YK_ERROR_UNKNOWN,
     YK_ERROR_LOCKED,
     YK_ERROR_KIND_MISMATCH,
+    YK_ERROR_CANNOT_DECODE,
     YK_ERROR_NO_PREVIOUS,
     YK_ERROR_NOTHING_TO_UNDO,
     YK_ERROR_TOO_LARGE,
@@ -79,7 +82,7 @@ bool yk_call_refuse_database(struct yk_call *call);
 bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank);
 /* Refuses unless `object` has only the members of `form`, which is like "screens:l source:sn".
  * Types: s a string, i an integer, b a boolean, n null, l a list of strings, a a list of
- * anything. */
+ * anything, o an object. */
 bool yk_call_check(struct yk_call *call, json_t *object, const char *form);
 /* The same for an item of a list in the body; errors name its place, like "lines[2].source". */
 bool yk_call_check_item(struct yk_call *call, const char *list, size_t index, json_t *item,

@@ -8,10 +8,12 @@
 /* switching.c */
 void yk_post_switch(struct yk_call *call);
 void yk_run_salvo(struct yk_call *call);
-void yk_post_undo(struct yk_call *call);
 void yk_post_identify(struct yk_call *call);
 /* Refuses a list that does not have the form of a switch's lines. */
 bool yk_check_lines(struct yk_call *call, const json_t *lines);
+
+/* undo.c */
+void yk_post_undo(struct yk_call *call);
 
 /* locks.c */
 void yk_put_locks(struct yk_call *call);

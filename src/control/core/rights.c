@@ -142,5 +142,7 @@ json_t *yk_lock_against(const struct yk_control *control, const struct yk_device
 {
     json_t *lock = yk_record(control, "locks", yk_device_id(screen));
 
-    return yk_text_is(yk_text_of(lock, "by"), YK_LOCK_OWNER(who)) ? NULL : lock;
+    bool is_unattended = yk_text_is(yk_text_of(who, "surface"), "schedule");
+
+    return !is_unattended && yk_text_is(yk_text_of(lock, "by"), YK_LOCK_OWNER(who)) ? NULL : lock;
 }

@@ -50,6 +50,7 @@ void yk_switch_free(struct yk_switch *request)
         free(line);
     }
     json_decref(request->followers);
+    json_decref(request->spared);
     json_decref(request->row);
     free(request);
 }
@@ -176,7 +177,8 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     const struct yk_control *control = rights->control;
     const struct yk_device *screen = yk_device_find(control, line->screen.text);
     const struct yk_device *source = yk_device_find(control, line->wanted.source.text);
-    const json_t *lock = yk_lock_against(control, screen, line->of->row);
+    const json_t *lock =
+        line->of->passes_locks ? NULL : yk_lock_against(control, screen, line->of->row);
 
     if (rights->rank < YK_RANK_STAFF || !yk_sees_device(rights, screen)) {
         line->before = line->wanted.source =
@@ -189,6 +191,9 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     } else if (lock != NULL) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
+    } else if (!line->is_follower && yk_flag_of(line->of->spared, line->screen.text)) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_string("changed since the scheduled time"));
     } else if (line->wanted.source.size > 0 &&
                (source == NULL || source->role != YK_ROLE_PRODUCER)) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "unknown",

@@ -49,8 +49,11 @@ struct yk_switch {
     const char *account; /* NULL: it did not come through control */
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
-    json_int_t undoes; /* the request that it takes back; 0: none */
-    json_t *followers; /* of that request's record for undo; may be NULL */
+    bool passes_locks;
+    json_t *spared;      /* {SCREEN: true} of those that it must not change; may be NULL */
+    json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */
+    json_int_t undoes;   /* the request that it takes back; 0: none */
+    json_t *followers;   /* of that request's record for undo; may be NULL */
     yk_time started, timeout;
     yk_time report_at; /* when its changes go to log and streams; YK_TIME_NEVER: there are none */
     struct yk_switch_line *lines, **lines_end;

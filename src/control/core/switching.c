@@ -1,10 +1,9 @@
 /* The calls that switch: from words to lines, and whether they may go. */
-#include <stdlib.h>
+#include "control/core/switching.h"
 
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
-#include "control/core/views.h"
 #include "core/wire/identify_event.h"
 
 #define TIMEOUT_MAX_MS 60000
@@ -40,30 +39,36 @@ static void refuse_until(struct yk_call *call, yk_time end)
                   "retry_after", seconds));
 }
 
-/* Returns the call's switch, without lines; NULL: it was refused. */
-static struct yk_switch *begin(struct yk_call *call, const char *what)
+bool yk_switch_check_ready(struct yk_call *call)
 {
-    bool is_dry = yk_flag_of(call->body, "dry");
+    if (!yk_flag_of(call->body, "dry") && !check_network(call)) {
+        return false;
+    }
+    if (yk_switches_are_many(call->control)) {
+        refuse_until(call, yk_switches_next_end(call->control));
+        return false;
+    }
+    return true;
+}
+
+struct yk_switch *yk_switch_begin(struct yk_call *call, const char *what)
+{
     struct yk_switch *request;
     json_int_t timeout_ms = 0;
 
     if (!yk_call_integer(call, "timeout_ms", 1, TIMEOUT_MAX_MS, &timeout_ms) ||
-        (!is_dry && !check_network(call))) {
-        return NULL;
-    }
-    if (yk_switches_are_many(call->control)) {
-        refuse_until(call, yk_switches_next_end(call->control));
+        !yk_switch_check_ready(call)) {
         return NULL;
     }
     request = yk_switch_new(call->control, call->who, what);
     request->panel = call->panel;
-    request->is_dry = is_dry;
-    request->is_undoable = true;
+    request->is_dry = yk_flag_of(call->body, "dry");
+    request->is_undoable = call->refusal == NULL;
     request->timeout = timeout_ms != 0 ? (yk_time)timeout_ms * YK_MS : request->timeout;
     return request;
 }
 
-static void release(struct yk_call *call, struct yk_switch *request)
+void yk_switch_release(struct yk_call *call, struct yk_switch *request)
 {
     request->ticket = call->ticket;
     call->ticket = 0;
@@ -100,14 +105,16 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
     return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "at least one screen is required");
 }
 
-static void add_unknown(struct yk_switch *request, const struct yk_device *screen, const char *word,
-                        const char *source, json_t *text)
+struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
+                                             const struct yk_device *screen, const char *word,
+                                             const char *source, json_t *text)
 {
     struct yk_switch_line *line = yk_switch_add(request, screen, yk_id_from(source));
 
     line->is_named = true;
     yk_switch_decide(line, YK_RESULT_REFUSED, "unknown", text);
     json_object_set_new(line->more, "screen", json_string(word));
+    return line;
 }
 
 static bool add_screen(struct making *making, const struct yk_device *screen,
@@ -155,8 +162,8 @@ static bool add_line(struct making *making, const json_t *given)
     if (problem != NULL) {
         const struct yk_device *screen = yk_device_find(rights->control, word);
 
-        add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL, word,
-                    source_word, json_incref(json_object_get(problem, "text")));
+        yk_switch_add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL, word,
+                              source_word, json_incref(json_object_get(problem, "text")));
     }
     for (size_t i = 0; good && i < json_array_size(ids); i++) {
         good = add_screen(
@@ -187,9 +194,9 @@ static bool add_lines(struct making *making, const json_t *lines, bool are_named
 /* Without `partial`, one line that may not go stops all. */
 static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 {
-    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN, YK_ERROR_LOCKED,
-                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_NO_PREVIOUS,
-                                          YK_ERROR_UNKNOWN};
+    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
+                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
+                                          YK_ERROR_NO_PREVIOUS,   YK_ERROR_UNKNOWN};
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
@@ -208,36 +215,55 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
     return true;
 }
 
-static void run_lines(struct yk_call *call, const json_t *lines, bool is_salvo)
+static void run_lines(struct yk_call *call, const struct yk_run *run)
 {
-    /* The dry run of a salvo answers for every line. */
-    bool is_partial =
-        yk_flag_of(call->body, "partial") || (is_salvo && yk_flag_of(call->body, "dry"));
-    struct making making = {.call = call, .is_lenient = is_salvo && is_partial};
+    struct making making = {.call = call, .is_lenient = run->preset != NULL && run->is_partial};
+    struct yk_switch *request;
 
-    if (!yk_check_lines(call, lines) ||
-        (making.request = begin(call, is_salvo ? "salvo" : "switch")) == NULL) {
+    if (!yk_check_lines(call, run->lines) ||
+        (request = yk_switch_begin(call, run->preset != NULL ? "salvo" : "switch")) == NULL) {
         return;
     }
-    if (is_salvo) {
-        json_object_set_new(making.request->row, "salvo", json_string(call->name));
+    making.request = request;
+    request->passes_locks = run->passes_locks;
+    request->spared = json_deep_copy(run->spared);
+    request->as_of_ms = run->as_of_ms;
+    json_object_update(request->row, run->row);
+    if (run->preset != NULL) {
+        json_object_set_new(request->row, "salvo", json_string(run->preset));
     }
-    if (add_lines(&making, lines, true) && add_lines(&making, lines, false) &&
-        (is_partial || check_whole(call, making.request))) {
-        release(call, making.request);
+    if (add_lines(&making, run->lines, true) && add_lines(&making, run->lines, false) &&
+        (run->is_partial || check_whole(call, request))) {
+        yk_switch_release(call, request);
     } else {
-        yk_switch_free(making.request);
+        yk_switch_free(request);
     }
+}
+
+json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, uint64_t ticket,
+                   const struct yk_run *run)
+{
+    json_t *refusal = NULL;
+    struct yk_call call = {.control = control,
+                           .who = who,
+                           .panel = panel,
+                           .ticket = ticket,
+                           .rights = yk_rights_of(control, yk_text_of(who, "account")),
+                           .refusal = &refusal};
+
+    run_lines(&call, run);
+    return refusal;
 }
 
 void yk_post_switch(struct yk_call *call)
 {
     json_t *lines = json_object_get(call->body, "lines"), *screen;
+    bool is_partial = yk_flag_of(call->body, "partial");
     size_t i;
 
     if (lines != NULL) {
         if (yk_call_check(call, call->body, "lines:a partial:b dry:b timeout_ms:i")) {
-            run_lines(call, lines, false);
+            run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
         }
         return;
     }
@@ -247,125 +273,20 @@ void yk_post_switch(struct yk_call *call)
                                                json_object_get(call->body, "source"), "previous",
                                                json_object_get(call->body, "previous")));
     }
-    run_lines(call, lines, false);
+    run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
     json_decref(lines);
 }
 
 void yk_run_salvo(struct yk_call *call)
 {
     if (yk_check_record(call)) {
-        run_lines(call, json_object_get(yk_record(call->control, "salvos", call->name), "lines"),
-                  true);
-    }
-}
+        /* A dry run answers for every line. */
+        const struct yk_run run = {
+            .lines = json_object_get(yk_record(call->control, "salvos", call->name), "lines"),
+            .preset = call->name,
+            .is_partial = yk_flag_of(call->body, "partial") || yk_flag_of(call->body, "dry")};
 
-/* ---- undo */
-
-/* Adds the line that takes a screen from `source` back to `before`. NULL: it stays. */
-static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
-                                           const char *id, const char *source, struct yk_id before)
-{
-    const struct yk_device *screen = yk_device_find(call->control, id);
-    struct yk_id switched_to = yk_id_from(source);
-    const struct yk_position *goal;
-    struct yk_switch_line *line;
-
-    if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
-        add_unknown(undo, NULL, id, before.text, json_string("this screen no longer exists"));
-        return NULL;
-    }
-    line = yk_switch_add(undo, screen, before);
-    goal = yk_route_goal(call->control, screen);
-    /* Somebody else's undo leaves an older request there. */
-    if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
-        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before)) {
-        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
-                         json_string("overridden by a later switch"));
-    }
-    return line->result == YK_RESULT_OPEN ? line : NULL;
-}
-
-static void undo_last(struct yk_call *call)
-{
-    const char *last = yk_switch_next_undo(call->control, call->panel), *id;
-    struct yk_switch *undo;
-    json_t *record, *way;
-
-    if (last == NULL) {
-        yk_call_refuse(
-            call, YK_ERROR_NOTHING_TO_UNDO,
-            "no switches from the last 12 h left to undo; revert older ones from the log");
-    } else if ((undo = begin(call, "undo")) != NULL) {
-        undo->undoes = strtoll(last, NULL, 10);
-        undo->is_undoable = false;
-        record = yk_record(call->control, "undo", last);
-        undo->followers = json_incref(json_object_get(record, "followers"));
-        json_object_foreach (json_object_get(record, "lines"), id, way) {
-            struct yk_position before = yk_position_read(json_array_get(way, 1));
-            struct yk_switch_line *line = add_way_back(
-                call, undo, id, json_string_value(json_array_get(way, 0)), before.source);
-
-            if (line != NULL) {
-                line->wanted = before;
-                line->restores = true;
-            }
-        }
-        yk_record_drop(call->control, "undo", last);
-        release(call, undo);
-    }
-}
-
-static bool has_switched(const json_t *line)
-{
-    static const enum yk_result sent[] = {YK_RESULT_SAVED, YK_RESULT_ACTIVE,  YK_RESULT_PENDING,
-                                          YK_RESULT_ERROR, YK_RESULT_WAITING, YK_RESULT_UNANSWERED};
-
-    for (size_t i = 0; i < sizeof sent / sizeof *sent; i++) {
-        if (yk_text_is(yk_text_of(line, "outcome"), yk_result_name(sent[i]))) {
-            return !yk_flag_of(line, "follower") &&
-                   !json_equal(json_object_get(line, "source"), json_object_get(line, "before"));
-        }
-    }
-    return false;
-}
-
-static void undo_logged(struct yk_call *call, json_t *result)
-{
-    json_t *row = yk_view_row(&call->rights, json_array_get(json_object_get(result, "rows"), 0)),
-           *line;
-    struct yk_switch *undo = NULL;
-    size_t i;
-
-    if (row == NULL) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "no such request in the log; check the request number");
-    } else if ((undo = begin(call, "undo")) != NULL) {
-        undo->undoes = yk_integer_of(row, "request");
-        json_array_foreach (json_object_get(row, "lines"), i, line) {
-            if (has_switched(line)) {
-                add_way_back(call, undo, yk_text_of(line, "screen"), yk_text_of(line, "source"),
-                             yk_id_from(yk_text_of(line, "before")));
-            }
-        }
-        if (undo->lines != NULL) {
-            release(call, undo);
-        } else {
-            yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
-                           "that request did not change any screen");
-            yk_switch_free(undo);
-        }
-    }
-    json_decref(row);
-}
-
-void yk_post_undo(struct yk_call *call)
-{
-    if (json_object_get(call->body, "request") == NULL) {
-        undo_last(call);
-    } else {
-        call->query =
-            json_pack("{s:O, s:i}", "request", json_object_get(call->body, "request"), "limit", 1);
-        call->then = undo_logged;
+        run_lines(call, &run);
     }
 }
 

@@ -1,0 +1,17 @@
+#include "control/core/preset_run.h"
+
+#include "control/core/switching.h"
+
+json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run)
+{
+    const json_t *preset = yk_record(control, "salvos", run->preset);
+    const struct yk_run lines = {.lines = json_object_get(preset, "lines"),
+                                 .preset = run->preset,
+                                 .row = run->row,
+                                 .is_partial = true,
+                                 .spared = run->spared,
+                                 .as_of_ms = run->as_of_ms};
+
+    return preset != NULL ? yk_run_own(control, run->who, YK_PRESET_RUN_PANEL, run->ticket, &lines)
+                          : json_sprintf("preset %s does not exist", run->preset);
+}

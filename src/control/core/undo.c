@@ -1,0 +1,116 @@
+/* The call that takes a request back. */
+#include <stdlib.h>
+
+#include "control/core/handlers.h"
+#include "control/core/route.h"
+#include "control/core/switching.h"
+#include "control/core/views.h"
+
+/* Adds the line that takes a screen from `source` back to `before`. NULL: it stays. */
+static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
+                                           const char *id, const char *source, struct yk_id before)
+{
+    const struct yk_device *screen = yk_device_find(call->control, id);
+    struct yk_id switched_to = yk_id_from(source);
+    const struct yk_position *goal;
+    struct yk_switch_line *line;
+
+    if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
+        yk_switch_add_unknown(undo, NULL, id, before.text,
+                              json_string("this screen no longer exists"));
+        return NULL;
+    }
+    line = yk_switch_add(undo, screen, before);
+    goal = yk_route_goal(call->control, screen);
+    /* Somebody else's undo leaves an older request there. */
+    if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
+        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before)) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_string("overridden by a later switch"));
+    }
+    return line->result == YK_RESULT_OPEN ? line : NULL;
+}
+
+static void undo_last(struct yk_call *call)
+{
+    const char *last = yk_switch_next_undo(call->control, call->panel), *id;
+    struct yk_switch *undo;
+    json_t *record, *way;
+
+    if (last == NULL) {
+        yk_call_refuse(
+            call, YK_ERROR_NOTHING_TO_UNDO,
+            "no switches from the last 12 h left to undo; revert older ones from the log");
+    } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
+        undo->undoes = strtoll(last, NULL, 10);
+        undo->is_undoable = false;
+        record = yk_record(call->control, "undo", last);
+        undo->followers = json_incref(json_object_get(record, "followers"));
+        json_object_foreach (json_object_get(record, "lines"), id, way) {
+            struct yk_position before = yk_position_read(json_array_get(way, 1));
+            struct yk_switch_line *line = add_way_back(
+                call, undo, id, json_string_value(json_array_get(way, 0)), before.source);
+
+            if (line != NULL) {
+                line->wanted = before;
+                line->restores = true;
+            }
+        }
+        yk_record_drop(call->control, "undo", last);
+        yk_switch_release(call, undo);
+    }
+}
+
+static bool has_switched(const json_t *line)
+{
+    static const enum yk_result sent[] = {YK_RESULT_SAVED, YK_RESULT_ACTIVE,  YK_RESULT_PENDING,
+                                          YK_RESULT_ERROR, YK_RESULT_WAITING, YK_RESULT_UNANSWERED};
+
+    for (size_t i = 0; i < sizeof sent / sizeof *sent; i++) {
+        if (yk_text_is(yk_text_of(line, "outcome"), yk_result_name(sent[i]))) {
+            return !yk_flag_of(line, "follower") &&
+                   !json_equal(json_object_get(line, "source"), json_object_get(line, "before"));
+        }
+    }
+    return false;
+}
+
+static void undo_logged(struct yk_call *call, json_t *result)
+{
+    json_t *row = yk_view_row(&call->rights, json_array_get(json_object_get(result, "rows"), 0)),
+           *line;
+    struct yk_switch *undo = NULL;
+    size_t i;
+
+    if (row == NULL) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "no such request in the log; check the request number");
+    } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
+        undo->undoes = yk_integer_of(row, "request");
+        json_array_foreach (json_object_get(row, "lines"), i, line) {
+            if (has_switched(line)) {
+                add_way_back(call, undo, yk_text_of(line, "screen"), yk_text_of(line, "source"),
+                             yk_id_from(yk_text_of(line, "before")));
+            }
+        }
+        if (undo->lines != NULL) {
+            yk_switch_release(call, undo);
+        } else {
+            yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
+                           "that request did not change any screen");
+            yk_switch_free(undo);
+        }
+    }
+    json_decref(row);
+}
+
+void yk_post_undo(struct yk_call *call)
+{
+    if (json_object_get(call->body, "request") == NULL) {
+        undo_last(call);
+    } else {
+        call->query =
+            json_pack("{s:O, s:i}", "request", json_object_get(call->body, "request"), "limit", 1);
+        call->then = undo_logged;
+    }
+}
