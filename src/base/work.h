@@ -1,11 +1,14 @@
 /* work.h - runs slow work like a save in a thread, and reports its end on the loop. If no
  * thread can be started, the work runs at once and blocks the loop. (libuv's own thread pool
- * would abort the process.) */
+ * would abort the process.) All work must be started from one loop. */
 #pragma once
 
 #include <uv.h>
 
+#define YK_WORK_THREADS_MAX 32 /* further work waits, and starts in the order of arrival */
+
 struct yk_work {
+    struct yk_work *next; /* while waiting for a thread */
     uv_thread_t thread;
     uv_async_t ended;
     _Bool has_thread;
