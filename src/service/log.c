@@ -11,7 +11,6 @@
 
 #include "base/clock.h"
 #include "base/escape.h"
-#include "service/log_limit.h"
 
 static struct {
     enum yk_log_level level;
@@ -138,13 +137,27 @@ static uint64_t key_of(const char *text, size_t most)
     return hash | 1;
 }
 
-static void write_entry(enum yk_log_level level, const char *text, unsigned left_out)
+static bool is_wanted(const struct yk_log_source *source, enum yk_log_level level)
+{
+    return level <= (source != NULL && source->level != 0 ? source->level : state.level);
+}
+
+static struct yk_log_limit *limit_of(const struct yk_log_source *source)
+{
+    return source != NULL && source->limit != NULL ? source->limit : &state.limit;
+}
+
+static void write_entry(const struct yk_log_source *source, enum yk_log_level level,
+                        const char *text, unsigned left_out)
 {
     char escaped[YK_LOG_LINE_MAX];
-    size_t size;
+    size_t size = 0;
 
     write_lost();
-    yk_escape(escaped, sizeof escaped, text, strlen(text));
+    if (source != NULL && source->name != NULL) {
+        size = (size_t)snprintf(escaped, sizeof escaped, "%.*s: ", YK_ID_MAX, source->name);
+    }
+    yk_escape(escaped + size, sizeof escaped - size, text, strlen(text));
     size = strlen(escaped);
     if (left_out > 0) {
         snprintf(escaped + size, sizeof escaped - size, " (%u similar messages suppressed)",
@@ -155,21 +168,23 @@ static void write_entry(enum yk_log_level level, const char *text, unsigned left
 
 /* Entries with the same format string are of one kind for the rate limit. If the format is only
  * "%s", entries that begin with the same text are of one kind. */
-__attribute__((format(printf, 3, 0))) static void
-log_list(enum yk_log_level level, const char *kind, const char *format, va_list arguments)
+__attribute__((format(printf, 4, 0))) static void log_list(const struct yk_log_source *source,
+                                                           enum yk_log_level level,
+                                                           const char *kind, const char *format,
+                                                           va_list arguments)
 {
     char text[YK_LOG_LINE_MAX];
     unsigned left_out;
 
-    if (level > state.level || vsnprintf(text, sizeof text, format, arguments) < 0) {
+    if (!is_wanted(source, level) || vsnprintf(text, sizeof text, format, arguments) < 0) {
         return;
     }
     if (strcmp(kind, "%s") == 0) {
         kind = text;
     }
-    if (yk_log_limit_allow(&state.limit, key_of(kind, YK_LOG_NAME_MAX), text, (int)level, yk_now(),
-                           &left_out)) {
-        write_entry(level, text, left_out);
+    if (yk_log_limit_allow(limit_of(source), key_of(kind, YK_LOG_NAME_MAX), text, (int)level,
+                           yk_now(), &left_out)) {
+        write_entry(source, level, text, left_out);
     }
 }
 
@@ -178,7 +193,7 @@ void yk_log(enum yk_log_level level, const char *format, ...)
     va_list arguments;
 
     va_start(arguments, format);
-    log_list(level, format, format, arguments);
+    log_list(NULL, level, format, format, arguments);
     va_end(arguments);
 }
 
@@ -187,7 +202,27 @@ void yk_log_kind(enum yk_log_level level, const char *kind, const char *format, 
     va_list arguments;
 
     va_start(arguments, format);
-    log_list(level, kind, format, arguments);
+    log_list(NULL, level, kind, format, arguments);
+    va_end(arguments);
+}
+
+void yk_log_from(const struct yk_log_source *source, enum yk_log_level level, const char *format,
+                 ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    log_list(source, level, format, format, arguments);
+    va_end(arguments);
+}
+
+void yk_log_kind_from(const struct yk_log_source *source, enum yk_log_level level, const char *kind,
+                      const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    log_list(source, level, kind, format, arguments);
     va_end(arguments);
 }
 
@@ -230,29 +265,41 @@ static enum yk_log_level event_level(enum yk_event event)
     return YK_LOG_DEBUG;
 }
 
-void yk_log_event(enum yk_event event, struct yk_slice detail, yk_time now)
+void yk_log_event_from(const struct yk_log_source *source, enum yk_event event,
+                       struct yk_slice detail, yk_time now)
 {
     enum yk_log_level level = event_level(event);
     const char *word = yk_event_name(event);
     char text[YK_LOG_LINE_MAX];
     unsigned left_out;
 
-    if (level > state.level || !yk_log_limit_allow(&state.limit, key_of(word, YK_LOG_NAME_MAX),
-                                                   word, (int)level, now, &left_out)) {
+    if (!is_wanted(source, level) ||
+        !yk_log_limit_allow(limit_of(source), key_of(word, YK_LOG_NAME_MAX), word, (int)level, now,
+                            &left_out)) {
         return;
     }
     snprintf(text, sizeof text, "%s %.*s", word, (int)detail.size, (const char *)detail.data);
-    write_entry(level, text, left_out);
+    write_entry(source, level, text, left_out);
 }
 
-void yk_log_flush(yk_time now)
+void yk_log_event(enum yk_event event, struct yk_slice detail, yk_time now)
+{
+    yk_log_event_from(NULL, event, detail, now);
+}
+
+void yk_log_flush_from(const struct yk_log_source *source, yk_time now)
 {
     struct yk_log_kind *kind;
     char text[YK_LOG_LINE_MAX];
 
-    while ((kind = yk_log_limit_quiet(&state.limit, now)) != NULL) {
+    while ((kind = yk_log_limit_quiet(limit_of(source), now)) != NULL) {
         snprintf(text, sizeof text, "%s: %u more suppressed", kind->name, kind->left_out);
         kind->left_out = 0;
-        write_entry((enum yk_log_level)kind->level, text, 0);
+        write_entry(source, (enum yk_log_level)kind->level, text, 0);
     }
+}
+
+void yk_log_flush(yk_time now)
+{
+    yk_log_flush_from(NULL, now);
 }

@@ -5,6 +5,7 @@
 #include "base/log_level.h"
 #include "core/wire/protocol.h"
 #include "core/wire/types.h"
+#include "service/log_limit.h"
 
 #define YK_LOG_LEVEL_NAMES "\"error\", \"warning\", \"info\" or \"debug\""
 #define YK_LOG_LINE_MAX 2048 /* bytes of a line; a pipe takes that much in one write */
@@ -31,3 +32,21 @@ void yk_log_event(enum yk_event event, struct yk_slice detail, yk_time now);
 /* Logs how many entries were left out, for each kind that has not been logged for a while. `now`
  * is monotonic. */
 void yk_log_flush(yk_time now);
+
+/* One of several nodes in a process. All zero, or a NULL pointer, means the process itself. */
+struct yk_log_source {
+    const char *name;           /* begins each entry; NULL: nothing does */
+    enum yk_log_level level;    /* 0: the process's level */
+    struct yk_log_limit *limit; /* NULL: shares the process's rate limit */
+};
+
+/* The functions above, for a source. */
+__attribute__((format(printf, 3, 4))) void
+yk_log_from(const struct yk_log_source *source, enum yk_log_level level, const char *format, ...);
+__attribute__((format(printf, 4, 5))) void yk_log_kind_from(const struct yk_log_source *source,
+                                                            enum yk_log_level level,
+                                                            const char *kind, const char *format,
+                                                            ...);
+void yk_log_event_from(const struct yk_log_source *source, enum yk_event event,
+                       struct yk_slice detail, yk_time now);
+void yk_log_flush_from(const struct yk_log_source *source, yk_time now);

@@ -60,6 +60,28 @@ START_TEST(a_line_has_time_level_and_text)
 }
 END_TEST
 
+START_TEST(a_source_has_its_own_name_level_and_rate_limit)
+{
+    static struct yk_log_limit limits[2];
+    const struct yk_log_source noisy = {"tv-1", YK_LOG_DEBUG, &limits[0]};
+    const struct yk_log_source quiet = {"tv-2", YK_LOG_WARNING, &limits[1]};
+
+    capture();
+    yk_log_init(YK_LOG_INFO);
+    for (int i = 0; i < YK_LOG_BURST + 3; i++) {
+        yk_log_from(&noisy, YK_LOG_DEBUG, "failed %d", i);
+    }
+    ck_assert_uint_eq(lines(), YK_LOG_BURST);
+    ck_assert_ptr_nonnull(strstr(text, " debug tv-1: failed 0\n"));
+    yk_log_from(&quiet, YK_LOG_INFO, "failed %d", 1);
+    yk_log_from(&quiet, YK_LOG_WARNING, "failed %d", 2);
+    ck_assert_uint_eq(lines(), 1);
+    ck_assert_ptr_nonnull(strstr(text, " warning tv-2: failed 2\n"));
+    yk_log_flush_from(&noisy, YK_TIME_NEVER);
+    ck_assert_ptr_nonnull(strstr(logged(), "tv-1: failed 12: 3 more suppressed\n"));
+}
+END_TEST
+
 START_TEST(the_journal_gets_priorities_and_its_own_time)
 {
     struct stat facts;
@@ -241,6 +263,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_line_has_time_level_and_text,
+        a_source_has_its_own_name_level_and_rate_limit,
         the_journal_gets_priorities_and_its_own_time,
         entries_above_the_level_are_not_printed,
         level_words_are_read,
