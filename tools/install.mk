@@ -15,7 +15,7 @@ MANDIR ?= $(PREFIX)/share/man
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
 MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL),$(wildcard docs/man/*.[1578]))
-UNITS := systemd/yoke-agent@.service systemd/yoke-snoop.service
+UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
 .PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
