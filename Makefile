@@ -96,7 +96,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test venue-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -154,6 +154,11 @@ control-test: ## test the control server's API and panel protocols with third-pa
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
+
+venue-test: ## test appliance racks, screen settings, displays, schedules and alerts with real programs
+	$(Q)tools/deps control-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
 
 demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
 	$(Q)tools/deps demo

@@ -57,6 +57,7 @@ local words = {
     ["stopping"] = "the agent is shutting down",
     ["identify"] = "a tool asks screens to show their names",
     ["identified"] = "the screen shows its name",
+    ["set"] = "new settings for a node",
   },
 }
 

@@ -10,6 +10,7 @@
 #include "base/refusal.h"
 #include "core/wire/protocol.h"
 #include "core/wire/report.h"
+#include "core/wire/traits.h"
 #include "core/wire/types.h"
 #include "media/stream.h"
 
@@ -37,6 +38,8 @@ struct yk_driver_env {
     void (*announce)(void *host, const char *media);
     /* For a consumer's driver: loss has damaged the picture, so the source should send a key frame. */
     void (*request_key_frame)(void *host);
+    /* What `describe` returns has changed. Not needed beside a report. */
+    void (*changed)(void *host);
     /* True when a live consumer announces a pairing with this producer. */
     bool (*is_paired)(void *host);
     /* Writes one line to the local log. */
@@ -48,6 +51,20 @@ struct yk_driver_env {
 struct yk_device_facts {
     enum yk_role role;
     uint16_t channel;
+};
+
+/* What a driver adds to its node's announcements. */
+struct yk_driver_traits {
+    struct yk_traits traits; /* except `showing`, and the name in `can`, which the shell adds */
+    bool is_on_fallback;     /* the player has been given the media of `stand_by` */
+    yk_faults faults;        /* that do not affect the route, and so are in no report */
+};
+
+/* How a screen presents its picture and sound. */
+struct yk_presentation {
+    uint8_t volume; /* 0 to YK_VOLUME_MAX */
+    bool is_muted, is_blank;
+    uint16_t rotate; /* degrees clockwise */
 };
 
 struct yk_driver_ops {
@@ -89,6 +106,16 @@ struct yk_driver_ops {
      * removes it. `is_large`: somebody looks for the screen, which may be switched off. True when a
      * player has it. NULL in drivers without such a player. */
     bool (*say)(void *self, const char *text, bool is_large);
+    /* The next four are NULL in drivers that have no use for them. */
+    /* Fills in zeroed `out`. Called very often, so it must be cheap. */
+    void (*describe)(void *self, struct yk_driver_traits *out);
+    /* Called after `open`, before the first attach, and at each change. */
+    void (*set_output)(void *self, const struct yk_presentation *output);
+    /* The media to show while the paired source has no picture (borrowed for the call); size 0:
+     * none. Called at each change. */
+    void (*stand_by)(void *self, struct yk_slice media);
+    /* Switches the display through the appliance. `describe` tells the progress. */
+    void (*set_power)(void *self, bool is_on);
     /* Releases everything (child processes, groups, handles), then calls `closed`. */
     void (*close)(void *self, void (*closed)(void *host));
     void (*free)(void *self);

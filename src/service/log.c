@@ -251,6 +251,9 @@ static enum yk_log_level event_level(enum yk_event event)
     case YK_EVENT_STOPPING:
     case YK_EVENT_IDENTIFY:
     case YK_EVENT_IDENTIFIED:
+    case YK_EVENT_SET:
+    case YK_NOTE_SETTINGS_APPLIED:
+    case YK_NOTE_SETTINGS_RESENT:
     case YK_NOTE_PEER_NEW:
     case YK_NOTE_PEER_GONE:
     case YK_NOTE_NODE_LOST:

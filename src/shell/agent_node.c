@@ -82,6 +82,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
         return false;
     }
     node->host.is_paired = is_paired;
+    yk_agent_settings_open(node, yk_agent_pump);
     return true;
 }
 
@@ -89,6 +90,7 @@ void yk_agent_node_close(struct yk_agent_node *node)
 {
     yk_handle_close(&node->timer);
     yk_handle_close(&node->words_due);
+    yk_agent_display_close(node);
     yk_hook_close(&node->hook);
 }
 

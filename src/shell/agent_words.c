@@ -59,13 +59,13 @@ static void write_trouble(struct yk_agent_node *node, const struct yk_node_view 
 }
 
 /* The id is there too: the screen's fonts may lack the letters of the name. */
-static void write_name(struct yk_agent_node *node)
+static void write_name(struct yk_agent_node *node, const char *name)
 {
     const struct yk_config *config = node->config;
-    bool has_name = strcmp(config->name, config->id.text) != 0;
+    bool has_name = strcmp(name, config->id.text) != 0;
     char text[YK_NAME_BYTES_MAX + YK_ID_MAX + 2];
 
-    snprintf(text, sizeof text, "%s%s%s", has_name ? config->name : "", has_name ? "\n" : "",
+    snprintf(text, sizeof text, "%s%s%s", has_name ? name : "", has_name ? "\n" : "",
              config->id.text);
     if (yk_driver_host_say(&node->host, text, true) && !node->words.is_identified) {
         node->words.is_identified = node->waiting.identified = true;
@@ -77,26 +77,30 @@ static void write_words(struct yk_agent_node *node)
     char text[YK_NAME_BYTES_MAX + 16];
     struct yk_node_view view;
     enum yk_topic topic;
+    const char *name;
 
     yk_node_view(node->core, &view);
     topic = yk_words_choose(&node->words, &view, uv_hrtime());
+    name = view.settings->name[0] != '\0' ? view.settings->name : node->config->name;
     if (topic == node->words.topic && topic != YK_TOPIC_TROUBLE &&
+        node->words.name_stamp == view.settings->stamps[YK_SETTING_NAME] &&
         (topic != YK_TOPIC_NAME || node->words.is_identified)) {
         return; /* the driver has it */
     }
     node->words.topic = topic;
+    node->words.name_stamp = view.settings->stamps[YK_SETTING_NAME];
     switch (topic) {
     case YK_TOPIC_NOTHING:
         yk_driver_host_say(&node->host, "", false);
         break;
     case YK_TOPIC_NAME:
-        write_name(node);
+        write_name(node, name);
         break;
     case YK_TOPIC_TROUBLE:
         write_trouble(node, &view);
         break;
     case YK_TOPIC_NO_SOURCE:
-        snprintf(text, sizeof text, "%s\nNo source", node->config->name);
+        snprintf(text, sizeof text, "%s\nNo source", name);
         yk_driver_host_say(&node->host, text, false);
         break;
     }

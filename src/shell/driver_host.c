@@ -52,6 +52,16 @@ static void on_damage(void *host_)
     }
 }
 
+static void on_change(void *host_)
+{
+    struct yk_driver_host *host = host_;
+
+    if (!host->closing) {
+        host->has_changed = true;
+        uv_async_send(&host->wake);
+    }
+}
+
 static bool is_paired(void *host_)
 {
     struct yk_driver_host *host = host_;
@@ -76,7 +86,9 @@ static void woken(uv_async_t *wake)
 {
     struct yk_driver_host *host = wake->data;
 
-    if ((host->has_report || host->has_media || host->wants_key_frame) && !host->closing) {
+    if ((host->has_report || host->has_media || host->wants_key_frame || host->has_changed) &&
+        !host->closing) {
+        host->has_changed = false;
         host->reported(host->owner);
     }
 }
@@ -91,6 +103,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .report = on_report,
                                 .announce = on_media,
                                 .request_key_frame = on_damage,
+                                .changed = on_change,
                                 .is_paired = is_paired,
                                 .log = log_line};
     int error;

@@ -41,6 +41,7 @@ struct yk_driver_host {
     } attach;
     bool has_report; /* not fetched yet */
     struct yk_host_report report;
+    bool has_changed;     /* the driver's traits */
     bool wants_key_frame; /* not fetched yet */
     bool has_media;       /* not fetched yet */
     size_t media_size;

@@ -22,6 +22,7 @@ struct yk_words {
     yk_time identify_until;    /* 0: nobody looks for this node */
     bool is_identified;        /* the screen shows the name, and the core was told */
     enum yk_topic topic;       /* of the last text */
+    uint64_t name_stamp;       /* of the name setting at that time */
     struct yk_version version; /* of the last pairing */
     yk_time missing_since;     /* the picture; 0: it is there */
 };

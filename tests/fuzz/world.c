@@ -54,6 +54,7 @@ static void perform(struct world *world, const struct yk_effect *effect)
     case YK_EFFECT_POLL:
     case YK_EFFECT_REFRESH:
     case YK_EFFECT_IDENTIFY:
+    case YK_EFFECT_SAVE_SETTINGS:
         break;
     }
 }

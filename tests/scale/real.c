@@ -86,6 +86,7 @@ static void perform(struct site *site, struct host *host, const struct yk_effect
         break;
     case YK_EFFECT_REFRESH:
     case YK_EFFECT_IDENTIFY:
+    case YK_EFFECT_SAVE_SETTINGS:
     case YK_EFFECT_EVENT:
     case YK_EFFECT_STOPPED:
         break;

@@ -73,6 +73,7 @@ static void perform(struct world *world, struct agent *agent, const struct step 
             break;
         case YK_EFFECT_REFRESH:
         case YK_EFFECT_IDENTIFY:
+        case YK_EFFECT_SAVE_SETTINGS:
         case YK_EFFECT_EVENT:
             break;
         case YK_EFFECT_STOPPED:

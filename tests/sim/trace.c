@@ -158,6 +158,13 @@ static void say_input(struct world *world, const struct agent *agent, const stru
     case YK_INPUT_IDENTIFIED:
         trace_say(world, agent, "shows its name");
         break;
+    case YK_INPUT_TRAITS:
+        trace_say(world, agent, "has new traits");
+        break;
+    case YK_INPUT_SETTINGS_SAVED:
+        trace_say(world, agent, "save of settings %s",
+                  input->as.settings_saved.ok ? "done" : "failed");
+        break;
     case YK_INPUT_DAMAGE:
         trace_say(world, agent, "has a damaged picture");
         break;
@@ -201,6 +208,10 @@ static void say_effect(struct world *world, const struct agent *agent,
         break;
     case YK_EFFECT_REFRESH:
         trace_say(world, agent, "  asks for a key frame");
+        break;
+    case YK_EFFECT_SAVE_SETTINGS:
+        trace_say(world, agent, "  saves settings %.*s", (int)effect->as.save_settings.text.size,
+                  effect->as.save_settings.text.data);
         break;
     case YK_EFFECT_IDENTIFY:
         trace_say(world, agent, "  is to show its name for %u s", effect->as.identify.seconds);

@@ -38,17 +38,73 @@ static void cut_err(struct yk_frame *frame, const struct yk_outbox *outbox)
     }
 }
 
-/* Codes take precedence over texts, but yk_node_fits reserves no room for them: media that fill
- * the frame remain valid. */
-static bool has_room_for_faults(struct yk_frame frame, const struct yk_outbox *outbox)
+static bool fits(const struct yk_frame *frame, const struct yk_outbox *outbox)
 {
-    frame.as.ann.err.size = 0;
-    return measure(frame, outbox->origin, outbox->auth) > 0;
+    return measure(*frame, outbox->origin, outbox->auth) > 0;
+}
+
+/* Lists as many settings as fit, but at least one, continuing where the last announcement ended. */
+static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
+                          const struct yk_outbox *outbox)
+{
+    struct yk_ann *ann = &frame->as.ann;
+    enum yk_setting first = extras->next;
+
+    ann->listed = 0;
+    ann->is_partial = true;
+    for (unsigned i = 0; i < YK_SETTING_END; i++) {
+        enum yk_setting key = (first + i) % YK_SETTING_END;
+        yk_setting_set before = ann->listed;
+
+        ann->listed |= YK_SETTING_BIT(key) & ann->traits.can;
+        if (before != 0 && !fits(frame, outbox)) {
+            ann->listed = before;
+            extras->next = key;
+            return;
+        }
+    }
+}
+
+/* yk_node_fits reserves no room for optional members: media that fill the frame remain valid. They
+ * take precedence over the error text, and are left out, least important first, only while the
+ * frame does not fit without that text. */
+static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox)
+{
+    struct yk_ann *ann = &frame->as.ann;
+    size_t err_size = ann->err.size;
+
+    ann->err.size = 0;
+    if (!fits(frame, outbox)) {
+        ann->traits.device[0] = '\0';
+    }
+    if (!fits(frame, outbox)) {
+        ann->traits = (struct yk_traits){.can = ann->traits.can};
+    }
+    if (!fits(frame, outbox)) {
+        ann->has_faults = false;
+    }
+    ann->err.size = err_size;
+}
+
+static void shorten(struct yk_frame *frame, struct yk_extras *extras,
+                    const struct yk_outbox *outbox)
+{
+    struct yk_ann *ann = &frame->as.ann;
+
+    ann->has_evidence = false;
+    ann->has_faults = ann->faults != 0;
+    if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
+        list_in_turns(frame, extras, outbox);
+    }
+    drop_optional(frame, outbox);
+    if (ann->has_err && !fits(frame, outbox)) {
+        cut_err(frame, outbox);
+    }
 }
 
 bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options,
                  const struct yk_pairing *pairing, const struct yk_status_text *status,
-                 bool wants_key_frame)
+                 struct yk_extras *extras, bool wants_key_frame)
 {
     struct yk_frame frame;
     struct yk_ann *ann = &frame.as.ann;
@@ -66,12 +122,11 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     /* An empty list tells receivers not to interpret the text. */
     ann->has_faults = status->faults != 0 || status->err_size + status->evidence_size > 0;
     ann->faults = status->faults;
-    if (measure(frame, outbox->origin, outbox->auth) == 0) {
-        ann->has_evidence = false;
-        ann->has_faults = status->faults != 0 && has_room_for_faults(frame, outbox);
-    }
-    if (ann->has_err && measure(frame, outbox->origin, outbox->auth) == 0) {
-        cut_err(&frame, outbox);
+    ann->traits = extras->traits;
+    ann->settings = extras->settings;
+    ann->listed = yk_settings_written(&extras->settings);
+    if (!fits(&frame, outbox)) {
+        shorten(&frame, extras, outbox);
     }
     return yk_outbox_send(outbox, &frame);
 }
@@ -82,13 +137,12 @@ static void widest_id(struct yk_id *id)
     id->size = YK_ID_MAX;
 }
 
-bool yk_node_fits(const struct yk_node_options *options, size_t *over)
+/* The longest announcement without texts and optional members. */
+static void describe_widest(struct yk_frame *frame, const struct yk_node_options *options)
 {
-    struct yk_frame frame;
-    struct yk_ann *ann = &frame.as.ann;
-    size_t bare;
+    struct yk_ann *ann = &frame->as.ann;
 
-    describe(&frame, options);
+    describe(frame, options);
     ann->state = YK_STATE_PENDING; /* the longest name of a state */
     ann->has_err = false;          /* null is longer than an empty text */
     if (options->role == YK_ROLE_CONSUMER) {
@@ -97,6 +151,32 @@ bool yk_node_fits(const struct yk_node_options *options, size_t *over)
         widest_id(&ann->pairing.version.author);
         ann->pairing.version.n = YK_INT_MAX;
     }
+}
+
+bool yk_announce_fits_any_name(const struct yk_node_options *options, yk_setting_set can)
+{
+    uint8_t longest[YK_NAME_BYTES_MAX];
+    struct yk_frame frame;
+    struct yk_ann *ann = &frame.as.ann;
+
+    describe_widest(&frame, options);
+    memset(longest, 'x', sizeof longest);
+    if (yk_json_string_size(ann->name) - 2 < sizeof longest) {
+        ann->name = (struct yk_slice){longest, sizeof longest};
+    }
+    ann->traits.can = can;
+    ann->listed = YK_SETTING_BIT(YK_SETTING_NAME);
+    ann->settings.stamps[YK_SETTING_NAME] = YK_STAMP_MAX;
+    return measure(frame, &options->id, options->auth) > 0;
+}
+
+bool yk_node_fits(const struct yk_node_options *options, size_t *over)
+{
+    struct yk_frame frame;
+    struct yk_ann *ann = &frame.as.ann;
+    size_t bare;
+
+    describe_widest(&frame, options);
     *over = 0;
     if (measure(frame, &options->id, options->auth) > 0) {
         return true;

@@ -25,7 +25,7 @@ static const struct yk_pairing *saved_pairing(const struct yk_node *node)
 size_t yk_node_memory(uint32_t tracked)
 {
     return yk_aligned(sizeof(struct yk_node)) + yk_aligned(yk_site_memory(tracked)) +
-           yk_aligned(yk_intents_memory(tracked));
+           yk_aligned(yk_intents_memory(tracked)) + yk_aligned(yk_settings_cache_memory(tracked));
 }
 
 static struct yk_slice keep(uint8_t *to, size_t capacity, struct yk_slice from)
@@ -46,12 +46,15 @@ struct yk_node *yk_node_init(void *memory, const struct yk_node_options *options
 
     node->options = *options;
     node->options.name = keep(node->name, sizeof node->name, options->name);
+    node->configured_name = node->options.name;
     node->options.media = keep(node->media, sizeof node->media, options->media);
     node->rng.state = options->seed;
     yk_site_init(&node->site, rest, tracked, options->auth, unknown, yk_rng_next(&node->rng));
     node->site.self = options->id;
     rest += yk_aligned(yk_site_memory(tracked));
     yk_intents_init(&node->intents, rest, tracked, yk_rng_next(&node->rng));
+    rest += yk_aligned(yk_intents_memory(tracked));
+    yk_settings_cache_init(&node->settings_cache, rest, tracked, node->intents.table.seed);
     yk_barrier_init(&node->barrier);
     node->outbox.origin = &node->options.id;
     node->outbox.auth = options->auth;
@@ -153,6 +156,7 @@ static void set_media(struct yk_node *node, struct yk_slice media)
     struct yk_node_options options = node->options;
     size_t over;
 
+    options.name = node->configured_name;
     options.media = media;
     if (yk_node_is_consumer(node) || yk_slice_equal(media, node->options.media)) {
         return;
@@ -161,6 +165,7 @@ static void set_media(struct yk_node *node, struct yk_slice media)
         media.size = 0;
     }
     node->options.media = keep(node->media, sizeof node->media, media);
+    yk_node_update_extras(node);
     node->announce_pending = true;
 }
 
@@ -216,15 +221,37 @@ static void finish_stop(struct yk_node *node)
     }
 }
 
+static void on_start(struct yk_node *node, const struct yk_input *input)
+{
+    node->listening = input->as.start.state_age > YK_START_DOUBT;
+    start(node, input->as.start.wall_ns, &input->as.start.state);
+    yk_own_settings_start(&node->own_settings, input->as.start.settings);
+    node->listen_until =
+        input->as.start.is_offline ? YK_TIME_NEVER : node->outbox.now + YK_START_LISTEN;
+    start_role(node);
+}
+
+static void on_clock_step(struct yk_node *node, int64_t wall_ns)
+{
+    set_wall(node, wall_ns);
+    /* A save gives the state file a time by the new clock, for the next start. */
+    yk_sequence_skip(&node->outbox.sequence, node->outbox.sequence.bound);
+    /* with the new time; after a suspend, this also shows the others that we are back */
+    node->announce_pending = true;
+}
+
+static void on_report(struct yk_node *node, const struct yk_input *input)
+{
+    yk_attachment_report(
+        attachment_of(node), input->as.report.generation, input->as.report.status,
+        (struct yk_report_detail){input->as.report.detail, input->as.report.faults}, &node->outbox);
+}
+
 static void handle(struct yk_node *node, const struct yk_input *input)
 {
     switch (input->kind) {
     case YK_INPUT_START:
-        node->listening = input->as.start.state_age > YK_START_DOUBT;
-        start(node, input->as.start.wall_ns, &input->as.start.state);
-        node->listen_until =
-            input->as.start.is_offline ? YK_TIME_NEVER : node->outbox.now + YK_START_LISTEN;
-        start_role(node);
+        on_start(node, input);
         break;
     case YK_INPUT_DATAGRAM:
         if (!node->stopping) {
@@ -235,11 +262,7 @@ static void handle(struct yk_node *node, const struct yk_input *input)
         tick(node);
         break;
     case YK_INPUT_WALL:
-        set_wall(node, input->as.wall.wall_ns);
-        /* A save gives the state file a time by the new clock, for the next start. */
-        yk_sequence_skip(&node->outbox.sequence, node->outbox.sequence.bound);
-        /* with the new time; after a suspend, this also shows the others that we are back */
-        node->announce_pending = true;
+        on_clock_step(node, input->as.wall.wall_ns);
         break;
     case YK_INPUT_RETURN:
         on_network_restored(node);
@@ -251,10 +274,13 @@ static void handle(struct yk_node *node, const struct yk_input *input)
         persisted(node, input->as.persisted.ok);
         break;
     case YK_INPUT_REPORT:
-        yk_attachment_report(
-            attachment_of(node), input->as.report.generation, input->as.report.status,
-            (struct yk_report_detail){input->as.report.detail, input->as.report.faults},
-            &node->outbox);
+        on_report(node, input);
+        break;
+    case YK_INPUT_TRAITS:
+        yk_node_set_traits(node, input->as.traits.traits, input->as.traits.faults);
+        break;
+    case YK_INPUT_SETTINGS_SAVED:
+        yk_node_settings_saved(node, input->as.settings_saved.ok);
         break;
     case YK_INPUT_MEDIA:
         set_media(node, input->as.media.bytes);
@@ -284,6 +310,9 @@ void yk_node_step(struct yk_node *node, const struct yk_input *input, struct yk_
     if (!node->stopping && !node->listening) {
         yk_barrier_pump(&node->barrier, saved_pairing(node), &node->outbox);
     }
+    if (!node->stopping) {
+        yk_own_settings_pump(&node->own_settings, &node->outbox);
+    }
     yk_node_publish(node);
     finish_stop(node);
 }
@@ -304,10 +333,15 @@ yk_time yk_node_deadline(const struct yk_node *node)
     due = earlier(due, yk_node_is_consumer(node) ? YK_TIME_NEVER : node->producer.key_frame_due);
     due = earlier(due, yk_site_deadline(&node->site));
     due = earlier(due, yk_intents_deadline(&node->intents));
+    due = earlier(due, yk_settings_cache_deadline(&node->settings_cache));
     due = earlier(due, yk_node_conflict_deadline(node));
     due = earlier(due, node->stop_due);
     due = earlier(due, node->listening ? node->listen_until : YK_TIME_NEVER);
-    return node->stopping ? due : earlier(due, yk_barrier_deadline(&node->barrier));
+    if (node->stopping) {
+        return due;
+    }
+    due = earlier(due, yk_own_settings_deadline(&node->own_settings));
+    return earlier(due, yk_barrier_deadline(&node->barrier));
 }
 
 void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
@@ -337,5 +371,8 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
         .site = &node->site,
         .peers = &node->site.peers,
         .intents = &node->intents,
+        .traits = &node->extras.traits,
+        .settings = &node->extras.settings,
+        .settings_cache = &node->settings_cache,
     };
 }

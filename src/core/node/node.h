@@ -4,6 +4,7 @@
 #pragma once
 
 #include "core/node/intent_cache.h"
+#include "core/node/settings_cache.h"
 #include "core/site/site.h"
 #include "core/wire/protocol.h"
 #include "core/wire/report.h"
@@ -24,18 +25,20 @@ struct yk_node_options {
 };
 
 enum yk_input_kind {
-    YK_INPUT_START = 1,  /* once, as the first input: the saved state and the wall time */
-    YK_INPUT_DATAGRAM,   /* bytes received from the group */
-    YK_INPUT_TICK,       /* yk_node_deadline has passed (an early or late tick does no harm) */
-    YK_INPUT_WALL,       /* the wall clock was set */
-    YK_INPUT_RETURN,     /* the network works again; we may have missed frames */
-    YK_INPUT_PERSISTED,  /* a save has ended */
-    YK_INPUT_REPORT,     /* a driver reports what it sees */
-    YK_INPUT_MEDIA,      /* a producer's driver reports its present media */
-    YK_INPUT_IDENTIFIED, /* the screen shows what YK_EFFECT_IDENTIFY asked for */
-    YK_INPUT_DAMAGE,     /* loss has damaged the screen's picture */
-    YK_INPUT_STOP,       /* orderly shutdown */
-    YK_INPUT_RESUME      /* the process was paused; comes before the late tick */
+    YK_INPUT_START = 1,     /* once, as the first input: the saved state and the wall time */
+    YK_INPUT_DATAGRAM,      /* bytes received from the group */
+    YK_INPUT_TICK,          /* yk_node_deadline has passed (an early or late tick does no harm) */
+    YK_INPUT_WALL,          /* the wall clock was set */
+    YK_INPUT_RETURN,        /* the network works again; we may have missed frames */
+    YK_INPUT_PERSISTED,     /* a save has ended */
+    YK_INPUT_REPORT,        /* a driver reports what it sees */
+    YK_INPUT_MEDIA,         /* a producer's driver reports its present media */
+    YK_INPUT_IDENTIFIED,    /* the screen shows what YK_EFFECT_IDENTIFY asked for */
+    YK_INPUT_DAMAGE,        /* loss has damaged the screen's picture */
+    YK_INPUT_STOP,          /* orderly shutdown */
+    YK_INPUT_RESUME,        /* the process was paused; comes before the late tick */
+    YK_INPUT_TRAITS,        /* the traits to announce from now on; none before the first */
+    YK_INPUT_SETTINGS_SAVED /* a save of the settings has ended */
 };
 
 struct yk_input {
@@ -45,6 +48,7 @@ struct yk_input {
         struct {
             int64_t wall_ns; /* Unix nanoseconds */
             struct yk_durable state;
+            const struct yk_settings *settings; /* as saved, or NULL; borrowed for this call */
             yk_time state_age; /* by the wall clock, since the state file was last changed */
             bool is_offline;   /* there is no network yet; YK_INPUT_RETURN follows when there is */
         } start;
@@ -71,6 +75,13 @@ struct yk_input {
         struct {
             struct yk_slice bytes; /* canonical JSON object, or size 0; borrowed for this call */
         } media;
+        struct {
+            const struct yk_traits *traits; /* borrowed for this call */
+            yk_faults faults;               /* announced beside those of the driver's reports */
+        } traits;
+        struct {
+            bool ok;
+        } settings_saved;
     } as;
 };
 
@@ -83,7 +94,9 @@ enum yk_effect_kind {
     YK_EFFECT_REFRESH,  /* ask the encoder for a key frame: a screen waits for its picture */
     YK_EFFECT_IDENTIFY, /* show the node's name on its screen; answered by YK_INPUT_IDENTIFIED */
     YK_EFFECT_EVENT,    /* an event or a note for the local log */
-    YK_EFFECT_STOPPED   /* the last effect of a node: the process may exit */
+    YK_EFFECT_STOPPED,  /* the last effect of a node: the process may exit */
+    /* write the settings file, then answer with YK_INPUT_SETTINGS_SAVED; one at a time */
+    YK_EFFECT_SAVE_SETTINGS
 };
 
 struct yk_effect {
@@ -114,6 +127,9 @@ struct yk_effect {
             enum yk_event event;
             struct yk_slice detail; /* canonical JSON object */
         } event;
+        struct {
+            struct yk_slice text; /* canonical JSON object */
+        } save_settings;
     } as;
 };
 
@@ -174,5 +190,8 @@ struct yk_node_view {
     const struct yk_site *site;
     const struct yk_peers *peers; /* all known nodes of the site */
     const struct yk_intents *intents;
+    const struct yk_traits *traits;     /* as announced */
+    const struct yk_settings *settings; /* saved and in effect: only keys in traits->can */
+    const struct yk_settings_cache *settings_cache;
 };
 void yk_node_view(const struct yk_node *node, struct yk_node_view *view);

@@ -1,11 +1,13 @@
-/* node_internal.h - what node.c (inputs), receive.c (received frames) and publish.c (announcements
- * and events) share. No other file includes it. */
+/* node_internal.h - what node.c (inputs), receive.c (received frames), publish.c (announcements
+ * and events) and node_settings.c share. No other file includes it. */
 #pragma once
 
+#include "core/node/announce.h"
 #include "core/node/barrier.h"
 #include "core/node/consumer.h"
 #include "core/node/identify.h"
 #include "core/node/node.h"
+#include "core/node/own_settings.h"
 #include "core/node/producer.h"
 #include "core/node/rng.h"
 #include "core/site/clocks.h"
@@ -14,6 +16,7 @@
  * step, which is due at once. */
 #define YK_STEP_PEERS_MAX 4
 #define YK_STEP_REISSUES_MAX 4
+#define YK_STEP_RESENDS_MAX 1
 #define YK_STEP_FORGET_MAX 16
 
 /* the shortest time between two announcements, when one is sent early */
@@ -44,6 +47,7 @@ struct yk_node {
     struct yk_node_options options; /* name and media point into the two arrays below */
     uint8_t name[YK_NAME_BYTES_MAX];
     uint8_t media[YK_FRAME_MAX];
+    struct yk_slice configured_name; /* options.name is the name setting while that has a value */
 
     struct yk_outbox outbox;
     struct yk_site site;
@@ -54,6 +58,12 @@ struct yk_node {
     struct yk_consumer consumer; /* one of the two is used, depending on options.role */
     struct yk_producer producer;
     struct yk_identify identify; /* only for consumers with a picture */
+
+    struct yk_own_settings own_settings;
+    struct yk_settings_cache settings_cache;
+    struct yk_traits traits; /* as the shell reported them */
+    yk_faults trait_faults;
+    struct yk_extras extras; /* derived by yk_node_update_extras */
 
     /* No numbers are reserved yet, because the clock may be wrong: numbers reserved by a clock that
      * is ahead would make this node mute for as long as it is ahead
@@ -121,6 +131,14 @@ void yk_node_on_timeout(struct yk_node *node);
 yk_time yk_node_conflict_deadline(const struct yk_node *node);
 /* Puts the staged intent into effect after its save. */
 void yk_node_commit(struct yk_node *node, const struct yk_intent *intent);
+
+/* in node_settings.c */
+void yk_node_update_extras(struct yk_node *node);
+void yk_node_set_traits(struct yk_node *node, const struct yk_traits *traits, yk_faults faults);
+void yk_node_settings_saved(struct yk_node *node, bool ok);
+void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail);
+/* Sends the resends that are due, and removes cached settings that are too old. */
+void yk_node_resend_settings(struct yk_node *node);
 
 /* Sends the first announcement of this run, at the end of this step at the latest. */
 void yk_node_start_announcing(struct yk_node *node);

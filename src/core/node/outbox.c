@@ -136,6 +136,16 @@ void yk_outbox_persist(struct yk_outbox *outbox, uint64_t request, const struct 
     effect->as.persist.state = *state;
 }
 
+void yk_outbox_save_settings(struct yk_outbox *outbox, const struct yk_settings *settings)
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, room(outbox), YK_FRAME_MAX);
+    yk_settings_write(&writer, settings, yk_settings_written(settings), YK_SETTINGS_FULL);
+    assert(!writer.full);
+    add(outbox, YK_EFFECT_SAVE_SETTINGS)->as.save_settings.text = keep(outbox, writer.size);
+}
+
 void yk_outbox_attach(struct yk_outbox *outbox, uint64_t generation, struct yk_slice media)
 {
     struct yk_effect *effect = add(outbox, YK_EFFECT_ATTACH);

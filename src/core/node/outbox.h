@@ -38,6 +38,7 @@ void yk_outbox_note(struct yk_outbox *outbox, enum yk_event note, const struct y
                     struct yk_slice text);
 
 void yk_outbox_persist(struct yk_outbox *outbox, uint64_t request, const struct yk_durable *state);
+void yk_outbox_save_settings(struct yk_outbox *outbox, const struct yk_settings *settings);
 void yk_outbox_attach(struct yk_outbox *outbox, uint64_t generation, struct yk_slice media);
 void yk_outbox_detach(struct yk_outbox *outbox, uint64_t generation, enum yk_detach_reason reason);
 void yk_outbox_poll(struct yk_outbox *outbox, uint64_t generation);

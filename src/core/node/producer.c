@@ -12,9 +12,15 @@ void yk_producer_start(struct yk_producer *producer, const struct yk_id *id, str
 /* True when this peer has been waiting for a picture of this producer, and not for too long. */
 static bool is_waiting(const struct yk_producer *producer, const struct yk_peer *peer, yk_time now)
 {
+    yk_time since =
+        peer->state_since > peer->showing_since ? peer->state_since : peer->showing_since;
+
+    if (peer->traits.showing.size > 0) { /* its state does not tell when it has the picture */
+        return yk_id_equal(&peer->traits.showing, producer->id) &&
+               now < peer->showing_since + YK_KEY_FRAME_FALLBACK_WAIT;
+    }
     return peer->role == YK_ROLE_CONSUMER && peer->state == YK_STATE_PENDING &&
-           yk_id_equal(&peer->pairing.producer, producer->id) &&
-           now < peer->state_since + YK_KEY_FRAME_WAIT;
+           yk_id_equal(&peer->pairing.producer, producer->id) && now < since + YK_KEY_FRAME_WAIT;
 }
 
 static bool is_awaited(const struct yk_producer *producer, const struct yk_peers *peers,

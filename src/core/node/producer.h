@@ -12,6 +12,7 @@
  * another reason would otherwise cost the stream its quality (docs/protocol.md#key-frames). */
 #define YK_KEY_FRAME_APART (250 * YK_MS)
 #define YK_KEY_FRAME_WAIT (5 * YK_SECOND)
+#define YK_KEY_FRAME_FALLBACK_WAIT YK_SECOND /* the same for a screen that begins its fallback */
 /* Key frames for damaged pictures, for all screens together: a few at once, then one per interval. */
 #define YK_KEY_FRAME_REPAIR_BURST 4
 #define YK_KEY_FRAME_REPAIR_INTERVAL YK_SECOND

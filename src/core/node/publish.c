@@ -13,6 +13,10 @@ static void current_status(const struct yk_node *node, struct yk_status_text *st
     } else {
         yk_producer_status(&node->producer, status);
     }
+    status->faults |= node->trait_faults;
+    if (node->own_settings.retry_delay != 0) {
+        status->faults |= YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED);
+    }
 }
 
 static void report_transition(struct yk_node *node, enum yk_state before,
@@ -161,7 +165,7 @@ static void announce(struct yk_node *node)
 {
     const struct yk_pairing *pairing = yk_node_is_consumer(node) ? &node->consumer.pairing : NULL;
 
-    if (!yk_announce(&node->outbox, &node->options, pairing, &node->published,
+    if (!yk_announce(&node->outbox, &node->options, pairing, &node->published, &node->extras,
                      node->wants_key_frame)) {
         node->announce_pending = true; /* announced when sequence numbers are available again */
     }

@@ -150,6 +150,17 @@ static yk_time reissue_delay(struct yk_node *node)
     return YK_REISSUE_MIN + part * span + yk_rng_between(&node->rng, 0, span);
 }
 
+static void check_settings(struct yk_node *node, const struct yk_frame *frame)
+{
+    yk_setting_set behind = yk_settings_cache_announced(&node->settings_cache, &frame->origin,
+                                                        &frame->as.ann, node->outbox.now);
+
+    if (behind != 0) {
+        yk_settings_cache_schedule(&node->settings_cache, &frame->origin, behind,
+                                   node->outbox.now + reissue_delay(node));
+    }
+}
+
 static void on_announcement(struct yk_node *node, const struct yk_frame *frame,
                             const struct yk_peer_change *change)
 {
@@ -170,6 +181,7 @@ static void on_announcement(struct yk_node *node, const struct yk_frame *frame,
         yk_intents_consumer_at(&node->intents, &frame->origin, &frame->as.ann.pairing.version,
                                node->outbox.now, reissue_delay(node));
     }
+    check_settings(node, frame);
 }
 
 static void on_bye(struct yk_node *node, const struct yk_id *origin)
@@ -261,6 +273,8 @@ static void handle(struct yk_node *node, const struct yk_frame *frame,
         if (frame->as.evt.event == YK_EVENT_IDENTIFY && yk_node_is_consumer(node) &&
             node->options.kind == YK_KIND_HDMI) {
             yk_identify_receive(&node->identify, frame, &node->outbox);
+        } else if (frame->as.evt.event == YK_EVENT_SET) {
+            yk_node_on_set_event(node, frame->as.evt.detail);
         }
         break;
     case YK_TYPE_NONE:
@@ -347,6 +361,7 @@ void yk_node_on_timeout(struct yk_node *node)
         reissue(node, &intent);
     }
     yk_intents_expire(&node->intents, now, YK_STEP_FORGET_MAX);
+    yk_node_resend_settings(node);
     yk_site_forget(&node->site, now, YK_STEP_FORGET_MAX);
     outnumber_copy(node);
     if (node->id_conflict && now >= node->conflict_at + YK_CONFLICT_MEMORY) {

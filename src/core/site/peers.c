@@ -206,6 +206,11 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     peer->has_faults = ann->has_faults;
     peer->faults = ann->faults;
     peer->pairing = ann->pairing;
+    if (!yk_id_equal(&peer->traits.showing, &ann->traits.showing)) {
+        peer->showing_since = now;
+    }
+    peer->traits = ann->traits;
+    yk_settings_copy(&peer->settings, &ann->settings, yk_ann_stated_settings(ann));
     change->has_new_media = store_text(peer, ann);
     if (change->has_new_media) {
         reindex(peers, peer, YK_BY_MEDIA, media_bucket(&peer->stream, yk_peer_text(peer).media));

@@ -38,7 +38,10 @@ struct yk_peer {
     enum yk_state state;
     /* the state that its last event reported, if that came after the last announcement */
     enum yk_state event_state;
-    yk_time state_since;             /* when it first announced this state for this pairing */
+    yk_time state_since;   /* when it first announced this state for this pairing */
+    yk_time showing_since; /* when traits.showing last changed; 0: never */
+    struct yk_traits traits;
+    struct yk_settings settings;     /* saved by the peer, as announced */
     struct yk_pairing pairing;       /* only for consumers */
     struct yk_stream_address stream; /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];

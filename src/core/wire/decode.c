@@ -8,6 +8,10 @@ enum envelope { BODY, ORIGIN, SEQ, SIG, TS, TYPE, V, ENVELOPE_COUNT };
 static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts", "type", "v"};
 
 enum ann {
+    ANN_CAN,
+    ANN_DECODES,
+    ANN_DEVICE,
+    ANN_DISPLAY,
     ANN_STATUS,
     ANN_ERR,
     ANN_FAULTS,
@@ -17,11 +21,17 @@ enum ann {
     ANN_NAME,
     ANN_PAIRING,
     ANN_ROLE,
+    ANN_SETTINGS,
+    ANN_PARTIAL,
+    ANN_SHOWING,
     ANN_STATE,
     ANN_COUNT
 };
-static const char *const ann_names[] = {"driver_status", "err",  "faults",  "key_frame", "kind",
-                                        "media",         "name", "pairing", "role",      "state"};
+static const char *const ann_names[] = {
+    "can",     "decodes", "device",    "display",  "driver_status",
+    "err",     "faults",  "key_frame", "kind",     "media",
+    "name",    "pairing", "role",      "settings", "settings_partial",
+    "showing", "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -270,6 +280,39 @@ static bool read_role_part(struct yk_decoder *decoder, const size_t members[ANN_
     return is(decoder, members[ANN_PAIRING], YK_JSON_NULL);
 }
 
+/* All traits are optional: a member of another form counts as absent, as does an unknown name. */
+static void read_traits(const struct yk_decoder *decoder, const size_t members[ANN_COUNT],
+                        struct yk_traits *traits)
+{
+    const struct yk_json_token *tokens = decoder->json.tokens;
+    size_t can = members[ANN_CAN], decodes = members[ANN_DECODES];
+
+    for (size_t i = can + 1; is(decoder, can, YK_JSON_ARRAY) && i < tokens[can].next;
+         i = tokens[i].next) {
+        traits->can |= YK_SETTING_BIT(yk_setting_find(word(decoder, i))) & YK_SETTINGS_ALL;
+    }
+    for (size_t i = decodes + 1; is(decoder, decodes, YK_JSON_ARRAY) && i < tokens[decodes].next;
+         i = tokens[i].next) {
+        traits->decodes |= yk_format_find(word(decoder, i));
+    }
+    if (is(decoder, members[ANN_DISPLAY], YK_JSON_STRING)) {
+        traits->display = yk_display_find(word(decoder, members[ANN_DISPLAY]));
+    }
+    yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
+    yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
+}
+
+/* Needs the name, which is the value of its setting. */
+static void read_settings(const struct yk_decoder *decoder, const size_t members[ANN_COUNT],
+                          struct yk_ann *ann)
+{
+    if (members[ANN_SETTINGS] != 0) {
+        ann->listed =
+            yk_settings_read(&decoder->json, members[ANN_SETTINGS], &ann->name, &ann->settings);
+    }
+    ann->is_partial = is(decoder, members[ANN_PARTIAL], YK_JSON_TRUE);
+}
+
 static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
 {
     size_t members[ANN_COUNT];
@@ -285,8 +328,12 @@ static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
     read_faults(decoder, members[ANN_FAULTS], ann);
     ann->wants_key_frame =
         ann->role == YK_ROLE_CONSUMER && is(decoder, members[ANN_KEY_FRAME], YK_JSON_TRUE);
-    return read_name(decoder, members[ANN_NAME], ann) && read_err(decoder, members[ANN_ERR], ann) &&
-           read_role_part(decoder, members, ann);
+    if (!read_name(decoder, members[ANN_NAME], ann)) {
+        return false;
+    }
+    read_traits(decoder, members, &ann->traits);
+    read_settings(decoder, members, ann);
+    return read_err(decoder, members[ANN_ERR], ann) && read_role_part(decoder, members, ann);
 }
 
 static bool read_intent(const struct yk_decoder *decoder, struct yk_intent *intent)

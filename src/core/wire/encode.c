@@ -43,10 +43,45 @@ void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pa
     yk_json_close(writer, '}');
 }
 
+/* The traits whose names sort before all other members. */
+static void write_traits(struct yk_json_writer *writer, const struct yk_traits *traits)
+{
+    if (traits->can != 0) {
+        yk_json_key(writer, "can");
+        yk_can_write(writer, traits->can);
+    }
+    if (traits->decodes != 0) {
+        yk_json_key(writer, "decodes");
+        yk_formats_write(writer, traits->decodes);
+    }
+    if (traits->device[0] != '\0') {
+        write_name(writer, "device", traits->device);
+    }
+    if (traits->display != YK_DISPLAY_NONE) {
+        write_name(writer, "display", yk_display_name(traits->display));
+    }
+}
+
+static void write_settings(struct yk_json_writer *writer, const struct yk_ann *ann)
+{
+    if (ann->listed != 0) {
+        yk_json_key(writer, "settings");
+        yk_settings_write(writer, &ann->settings, ann->listed, YK_SETTINGS_ANNOUNCED);
+    }
+    if (ann->is_partial) {
+        yk_json_key(writer, "settings_partial");
+        yk_json_raw(writer, yk_slice_of("true"));
+    }
+    if (ann->traits.showing.size > 0) {
+        write_id(writer, "showing", &ann->traits.showing);
+    }
+}
+
 static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
 {
     bool consumer = ann->role == YK_ROLE_CONSUMER;
 
+    write_traits(writer, &ann->traits);
     if (ann->has_evidence) {
         yk_json_key(writer, "driver_status");
         yk_json_open(writer, '{');
@@ -83,6 +118,7 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
         write_null(writer, "pairing");
     }
     write_name(writer, "role", yk_role_name(ann->role));
+    write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));
 }
 

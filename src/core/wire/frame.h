@@ -6,6 +6,7 @@
 #include "core/wire/fault.h"
 #include "core/wire/json.h"
 #include "core/wire/protocol.h"
+#include "core/wire/traits.h"
 
 /* Texts in these structs are UTF-8 without JSON escapes. `media` and `detail` are canonical JSON
  * objects, which are passed on unread. The slices of a decoded frame point into its `struct
@@ -25,7 +26,17 @@ struct yk_ann {
     bool has_faults;           /* the sender reports codes, so its texts are only for people */
     yk_faults faults;
     bool wants_key_frame; /* only for consumers: loss has damaged the picture */
+    struct yk_traits traits;
+    yk_setting_set listed; /* the keys that the member `settings` has */
+    bool is_partial;       /* the other keys did not fit, so nothing is known of them */
+    struct yk_settings settings;
 };
+
+/* The keys whose stamp the announcement states; one that it does not list was never written. */
+static inline yk_setting_set yk_ann_stated_settings(const struct yk_ann *ann)
+{
+    return ann->is_partial ? ann->listed | (YK_SETTINGS_ALL & ~ann->traits.can) : YK_SETTINGS_ALL;
+}
 
 /* A pairing intent with its known members only (docs/protocol.md#anti-entropy). If op is pair and
  * `producer` is "none", the frame had no valid node id there: such an intent is answered, but never

@@ -1,0 +1,83 @@
+/* Connects the node's settings and traits to its frames. */
+#include "core/node/announce.h"
+#include "core/node/node_internal.h"
+
+/* Derives what the node announces from the shell's traits and the saved settings. */
+void yk_node_update_extras(struct yk_node *node)
+{
+    struct yk_extras *extras = &node->extras;
+
+    node->options.name = node->configured_name;
+    extras->traits = node->traits;
+    if (yk_setting_in(extras->traits.can, YK_SETTING_NAME) &&
+        !yk_announce_fits_any_name(&node->options, extras->traits.can)) {
+        extras->traits.can &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_NAME);
+    }
+    memset(&extras->settings, 0, sizeof extras->settings);
+    yk_settings_copy(&extras->settings, &node->own_settings.saved, extras->traits.can);
+    if (yk_setting_in(extras->settings.has_value, YK_SETTING_NAME)) {
+        node->options.name = yk_slice_of(extras->settings.name);
+    }
+}
+
+void yk_node_set_traits(struct yk_node *node, const struct yk_traits *traits, yk_faults faults)
+{
+    node->traits = *traits;
+    node->trait_faults = faults;
+    yk_node_update_extras(node);
+    yk_node_announce_by(node, node->outbox.now);
+}
+
+void yk_node_settings_saved(struct yk_node *node, bool ok)
+{
+    yk_setting_set changed = yk_own_settings_saved(&node->own_settings, ok, node->outbox.now);
+    char text[YK_EVENT_TEXT_MAX];
+
+    if (changed == 0) {
+        yk_node_announce_by(node, node->outbox.now); /* with the fault */
+        return;
+    }
+    yk_node_update_extras(node);
+    node->extras.next = (enum yk_setting)__builtin_ctz(changed);
+    node->announce_pending = true;
+    yk_settings_format(&node->own_settings.saved, changed, text, sizeof text);
+    yk_outbox_note(&node->outbox, YK_NOTE_SETTINGS_APPLIED, NULL, yk_slice_of(text));
+}
+
+void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail)
+{
+    struct yk_settings settings;
+    struct yk_id screen;
+
+    if (!yk_set_event_read(detail, &screen, &settings)) {
+        return;
+    }
+    if (!yk_id_equal(&screen, &node->options.id)) {
+        yk_settings_cache_event(&node->settings_cache, &screen, &settings, node->outbox.now);
+    } else if (yk_own_settings_offer(&node->own_settings, &settings, node->extras.traits.can)) {
+        yk_node_announce_by(node, node->outbox.now);
+    }
+}
+
+void yk_node_resend_settings(struct yk_node *node)
+{
+    struct yk_settings_cache *cache = &node->settings_cache;
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_settings settings;
+    struct yk_id screen;
+
+    for (unsigned i = 0; i < YK_STEP_RESENDS_MAX &&
+                         yk_settings_cache_due(cache, node->outbox.now, &screen, &settings);
+         i++) {
+        struct yk_frame frame = {.type = YK_TYPE_EVT};
+
+        frame.as.evt.event = YK_EVENT_SET;
+        frame.as.evt.detail =
+            (struct yk_slice){detail, yk_set_event_write(&screen, &settings, detail)};
+        if (yk_outbox_send(&node->outbox, &frame)) {
+            yk_outbox_note(&node->outbox, YK_NOTE_SETTINGS_RESENT, &screen,
+                           (struct yk_slice){NULL, 0});
+        }
+    }
+    yk_settings_cache_expire(cache, node->outbox.now, YK_STEP_FORGET_MAX);
+}

@@ -1,0 +1,393 @@
+#include "core/wire/settings.h"
+
+#include <assert.h>
+#include <stdio.h>
+
+/* A value as canonical JSON. No character of a valid name takes more than four bytes. */
+#define VALUE_MAX (YK_NAME_BYTES_MAX + 2)
+
+enum value_type { TEXT, NUMBER, SWITCH };
+
+static const struct {
+    const char *name;
+    enum value_type type;
+    const char *values;
+} keys_table[YK_SETTING_END] = {
+    [YK_SETTING_FALLBACK] = {"fallback", TEXT, "the ID of a source"},
+    [YK_SETTING_MUTE] = {"mute", SWITCH, "on or off"},
+    [YK_SETTING_NAME] = {"name", TEXT, "1 to 64 characters, without control characters"},
+    [YK_SETTING_POWER] = {"power", TEXT, "on, off or auto"},
+    [YK_SETTING_ROTATE] = {"rotate", NUMBER, "0, 90, 180 or 270"},
+    [YK_SETTING_VOLUME] = {"volume", NUMBER, "a whole number from 0 to 100"},
+};
+static const char *const power_names[] = {"", "on", "off", "auto"};
+
+const char *yk_setting_name(enum yk_setting key)
+{
+    assert(key < YK_SETTING_END);
+    return keys_table[key].name;
+}
+
+const char *yk_setting_values(enum yk_setting key)
+{
+    assert(key < YK_SETTING_END);
+    return keys_table[key].values;
+}
+
+static bool is_word(struct yk_slice text, const char *word)
+{
+    return yk_slice_equal(text, yk_slice_of(word));
+}
+
+enum yk_setting yk_setting_find(struct yk_slice name)
+{
+    enum yk_setting key = 0;
+
+    while (key < YK_SETTING_END && !is_word(name, keys_table[key].name)) {
+        key++;
+    }
+    return key;
+}
+
+void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enum yk_setting key)
+{
+    yk_setting_set bit = YK_SETTING_BIT(key);
+
+    assert(key < YK_SETTING_END);
+    to->stamps[key] = from->stamps[key];
+    to->has_value = (yk_setting_set)((to->has_value & ~bit) | (from->has_value & bit));
+    if (key == YK_SETTING_FALLBACK) {
+        to->fallback = from->fallback;
+    } else if (key == YK_SETTING_MUTE) {
+        to->mute = from->mute;
+    } else if (key == YK_SETTING_NAME) {
+        memmove(to->name, from->name, sizeof to->name);
+    } else if (key == YK_SETTING_POWER) {
+        to->power = from->power;
+    } else if (key == YK_SETTING_ROTATE) {
+        to->rotate = from->rotate;
+    } else {
+        to->volume = from->volume;
+    }
+}
+
+void yk_settings_copy(struct yk_settings *to, const struct yk_settings *from, yk_setting_set keys)
+{
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        if (yk_setting_in(keys, key)) {
+            yk_setting_copy(to, from, key);
+        }
+    }
+}
+
+/* ---- text */
+
+static bool parse_number(struct yk_slice text, unsigned most, unsigned *number)
+{
+    *number = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        if (text.data[i] < '0' || text.data[i] > '9' || *number > most) {
+            return false;
+        }
+        *number = *number * 10 + (unsigned)(text.data[i] - '0');
+    }
+    return *number <= most;
+}
+
+static bool parse_name(struct yk_slice text, char name[YK_NAME_BYTES_MAX + 1])
+{
+    size_t points;
+
+    if (!yk_utf8_valid(text, &points) || points > YK_NAME_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < text.size; i++) {
+        /* In valid UTF-8 a byte follows 0xc2; together they may be a C1 control character. */
+        if (text.data[i] < ' ' || text.data[i] == 0x7f ||
+            (text.data[i] == 0xc2 && text.data[i + 1] < 0xa0)) {
+            return false;
+        }
+    }
+    memcpy(name, text.data, text.size);
+    return true;
+}
+
+/* `text` is not empty, and the key's member is zero. */
+static bool parse_value(struct yk_settings *settings, enum yk_setting key, struct yk_slice text)
+{
+    unsigned number;
+
+    if (key == YK_SETTING_FALLBACK) {
+        return yk_id_parse(&settings->fallback, text);
+    }
+    if (key == YK_SETTING_MUTE) {
+        settings->mute = is_word(text, "on");
+        return settings->mute || is_word(text, "off");
+    }
+    if (key == YK_SETTING_NAME) {
+        return parse_name(text, settings->name);
+    }
+    if (key == YK_SETTING_POWER) {
+        for (enum yk_power power = YK_POWER_ON; power <= YK_POWER_AUTO; power++) {
+            settings->power = is_word(text, power_names[power]) ? power : settings->power;
+        }
+        return settings->power != YK_POWER_UNSET;
+    }
+    if (key == YK_SETTING_ROTATE) {
+        bool is_valid = parse_number(text, 270, &number) && number % 90 == 0;
+
+        settings->rotate = (uint16_t)number;
+        return is_valid;
+    }
+    if (!parse_number(text, YK_VOLUME_MAX, &number)) {
+        return false;
+    }
+    settings->volume = (uint8_t)number;
+    return true;
+}
+
+bool yk_setting_parse(struct yk_settings *settings, enum yk_setting key, struct yk_slice text)
+{
+    struct yk_settings parsed = {0};
+
+    assert(key < YK_SETTING_END);
+    if (text.size > 0 && !parse_value(&parsed, key, text)) {
+        return false;
+    }
+    parsed.has_value = text.size > 0 ? YK_SETTING_BIT(key) : 0;
+    parsed.stamps[key] = settings->stamps[key];
+    yk_setting_copy(settings, &parsed, key);
+    return true;
+}
+
+const char *yk_setting_format(const struct yk_settings *settings, enum yk_setting key,
+                              char out[YK_SETTING_TEXT_MAX])
+{
+    if (!yk_setting_in(settings->has_value, key)) {
+        out[0] = '\0';
+    } else if (keys_table[key].type == NUMBER) {
+        snprintf(out, YK_SETTING_TEXT_MAX, "%d",
+                 key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
+    } else {
+        snprintf(out, YK_SETTING_TEXT_MAX, "%s",
+                 key == YK_SETTING_FALLBACK ? settings->fallback.text
+                 : key == YK_SETTING_NAME   ? settings->name
+                 : key == YK_SETTING_POWER  ? power_names[settings->power]
+                 : settings->mute           ? "on"
+                                            : "off");
+    }
+    return out;
+}
+
+const char *yk_settings_format(const struct yk_settings *settings, yk_setting_set keys, char *out,
+                               size_t capacity)
+{
+    size_t used = 0;
+
+    assert(capacity > 0);
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        char value[YK_SETTING_TEXT_MAX], part[YK_SETTING_TEXT_MAX + 16];
+        size_t size;
+
+        if (yk_setting_in(keys, key)) {
+            snprintf(part, sizeof part, "%s%s=%s", used > 0 ? " " : "", keys_table[key].name,
+                     yk_setting_format(settings, key, value));
+            size = yk_utf8_cut(yk_slice_of(part), capacity - 1 - used);
+            memcpy(out + used, part, size);
+            used += size;
+        }
+    }
+    out[used] = '\0';
+    return out;
+}
+
+/* ---- JSON */
+
+static void write_value(struct yk_json_writer *writer, const struct yk_settings *settings,
+                        enum yk_setting key, enum yk_settings_form form)
+{
+    char text[YK_SETTING_TEXT_MAX];
+
+    if (!yk_setting_in(settings->has_value, key)) {
+        yk_json_raw(writer, yk_slice_of("null"));
+    } else if (key == YK_SETTING_NAME && form == YK_SETTINGS_ANNOUNCED) {
+        yk_json_raw(writer, yk_slice_of("true"));
+    } else if (keys_table[key].type == SWITCH) {
+        yk_json_raw(writer, yk_slice_of(settings->mute ? "true" : "false"));
+    } else if (keys_table[key].type == NUMBER) {
+        yk_json_unsigned(writer, key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
+    } else {
+        yk_json_string(writer, yk_slice_of(yk_setting_format(settings, key, text)));
+    }
+}
+
+void yk_settings_write(struct yk_json_writer *writer, const struct yk_settings *settings,
+                       yk_setting_set keys, enum yk_settings_form form)
+{
+    yk_json_open(writer, '{');
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        if (yk_setting_in(keys, key)) {
+            yk_json_key(writer, keys_table[key].name);
+            yk_json_open(writer, '[');
+            yk_json_unsigned(writer, settings->stamps[key]);
+            write_value(writer, settings, key, form);
+            yk_json_close(writer, ']');
+        }
+    }
+    yk_json_close(writer, '}');
+}
+
+/* Converts a value to the text that yk_setting_parse reads. Empty: it has the wrong type. */
+static struct yk_slice value_text(const struct yk_json *json, size_t token, enum value_type type,
+                                  uint8_t buffer[VALUE_MAX])
+{
+    enum yk_json_type found = json->tokens[token].type;
+    struct yk_slice encoded = yk_json_encoded(json, token);
+
+    if (type == SWITCH && (found == YK_JSON_TRUE || found == YK_JSON_FALSE)) {
+        return yk_slice_of(found == YK_JSON_TRUE ? "on" : "off");
+    }
+    if (type == NUMBER && found == YK_JSON_INTEGER) {
+        return encoded;
+    }
+    if (type == TEXT && found == YK_JSON_STRING && encoded.size <= VALUE_MAX) {
+        return (struct yk_slice){buffer, yk_json_unescape(yk_json_raw_string(json, token), buffer)};
+    }
+    return (struct yk_slice){NULL, 0};
+}
+
+/* Reads [STAMP, VALUE]. Stamp 0 is valid only with null: the key was never written. */
+static bool read_entry(const struct yk_json *json, size_t array, enum yk_setting key,
+                       const struct yk_slice *announced_name, struct yk_settings *settings)
+{
+    size_t value = array + 2;
+    uint8_t buffer[VALUE_MAX];
+    struct yk_slice text = {NULL, 0};
+    uint64_t stamp;
+
+    if (json->tokens[array].type != YK_JSON_ARRAY || json->tokens[array].next != value + 1 ||
+        !yk_json_get_uint(json, array + 1, &stamp) || stamp > YK_STAMP_MAX) {
+        return false;
+    }
+    if (json->tokens[value].type != YK_JSON_NULL) {
+        if (key != YK_SETTING_NAME || announced_name == NULL) {
+            text = value_text(json, value, keys_table[key].type, buffer);
+        } else if (json->tokens[value].type == YK_JSON_TRUE) {
+            text = *announced_name;
+        }
+        if (stamp == 0 || text.size == 0 || !yk_setting_parse(settings, key, text)) {
+            return false;
+        }
+    }
+    settings->stamps[key] = stamp;
+    return true;
+}
+
+yk_setting_set yk_settings_read(const struct yk_json *json, size_t object,
+                                const struct yk_slice *announced_name, struct yk_settings *settings)
+{
+    yk_setting_set listed = 0;
+
+    if (json->tokens[object].type != YK_JSON_OBJECT) {
+        return 0;
+    }
+    for (size_t name = object + 1; name < json->tokens[object].next;
+         name = json->tokens[name + 1].next) {
+        enum yk_setting key = yk_setting_find(yk_json_raw_string(json, name));
+
+        if (key != YK_SETTING_END && read_entry(json, name + 1, key, announced_name, settings)) {
+            listed |= YK_SETTING_BIT(key);
+        }
+    }
+    return listed;
+}
+
+size_t yk_set_event_write(const struct yk_id *screen, const struct yk_settings *settings,
+                          uint8_t *out)
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, out, YK_FRAME_MAX);
+    yk_json_open(&writer, '{');
+    yk_json_key(&writer, "screen");
+    yk_json_string(&writer, yk_slice_of(screen->text));
+    yk_json_key(&writer, "settings");
+    yk_settings_write(&writer, settings, yk_settings_written(settings), YK_SETTINGS_FULL);
+    yk_json_close(&writer, '}');
+    assert(!writer.full);
+    return writer.size;
+}
+
+bool yk_set_event_read(struct yk_slice detail, struct yk_id *screen, struct yk_settings *settings)
+{
+    struct yk_json json;
+    size_t id, object;
+
+    memset(settings, 0, sizeof *settings);
+    if (!yk_json_index_canonical(&json, detail) || json.tokens[0].type != YK_JSON_OBJECT) {
+        return false;
+    }
+    id = yk_json_member(&json, 0, "screen");
+    object = yk_json_member(&json, 0, "settings");
+    if (id == 0 || object == 0 || json.tokens[id].type != YK_JSON_STRING ||
+        !yk_id_parse(screen, yk_json_raw_string(&json, id))) {
+        return false;
+    }
+    yk_settings_read(&json, object, NULL, settings);
+    return yk_settings_written(settings) != 0;
+}
+
+/* ---- order */
+
+yk_setting_set yk_settings_written(const struct yk_settings *settings)
+{
+    yk_setting_set keys = 0;
+
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        keys |= settings->stamps[key] != 0 ? YK_SETTING_BIT(key) : 0;
+    }
+    return keys;
+}
+
+int yk_setting_compare(const struct yk_settings *a, const struct yk_settings *b,
+                       enum yk_setting key)
+{
+    uint8_t values[2][VALUE_MAX] = {{0}};
+
+    if (a->stamps[key] != b->stamps[key] || a->stamps[key] == 0) {
+        return (a->stamps[key] > b->stamps[key]) - (a->stamps[key] < b->stamps[key]);
+    }
+    for (int i = 0; i < 2; i++) {
+        struct yk_json_writer writer;
+
+        yk_json_writer_init(&writer, values[i], VALUE_MAX);
+        write_value(&writer, i == 0 ? a : b, key, YK_SETTINGS_FULL);
+        assert(!writer.full);
+    }
+    return memcmp(values[0], values[1], VALUE_MAX);
+}
+
+yk_setting_set yk_settings_newer(const struct yk_settings *a, const struct yk_settings *b)
+{
+    yk_setting_set keys = 0;
+
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        keys |= yk_setting_compare(a, b, key) > 0 ? YK_SETTING_BIT(key) : 0;
+    }
+    return keys;
+}
+
+yk_setting_set yk_settings_merge(struct yk_settings *into, const struct yk_settings *from)
+{
+    yk_setting_set keys = yk_settings_newer(from, into);
+
+    yk_settings_copy(into, from, keys);
+    return keys;
+}
+
+uint64_t yk_setting_next_stamp(uint64_t highest_known, int64_t unix_ms)
+{
+    uint64_t stamp = highest_known < YK_STAMP_MAX ? highest_known + 1 : YK_STAMP_MAX;
+
+    return unix_ms > (int64_t)stamp && unix_ms <= (int64_t)YK_STAMP_MAX ? (uint64_t)unix_ms : stamp;
+}

@@ -1,0 +1,50 @@
+/* traits.h - the optional members of an announcement that describe a node's device and abilities
+ * (docs/protocol.md#traits). */
+#pragma once
+
+#include "core/wire/settings.h"
+
+#define YK_DEVICE_MAX 95 /* bytes of a device's address; a longer one is not announced */
+
+/* Kinds of media that a screen can decode. */
+enum yk_format {
+    YK_FORMAT_CHANNEL = 1 << 0, /* a Just Add Power channel */
+    YK_FORMAT_STREAM = 1 << 1   /* an MPEG transport stream */
+};
+typedef uint8_t yk_formats;
+
+/* The power state of a screen's display, as read back. */
+enum yk_display {
+    YK_DISPLAY_NONE, /* not announced: the display is not controlled */
+    YK_DISPLAY_ON,
+    YK_DISPLAY_OFF,
+    YK_DISPLAY_CHANGING,
+    YK_DISPLAY_UNKNOWN
+};
+
+/* A zeroed struct announces nothing. */
+struct yk_traits {
+    enum yk_display display;
+    yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
+    yk_setting_set can;   /* 0: the node is too old for settings */
+    struct yk_id showing; /* the fallback source, while the screen plays it */
+    /* host or host:port of the appliance that the node drives; "": none */
+    char device[YK_DEVICE_MAX + 1];
+};
+
+/* "" for YK_DISPLAY_NONE. */
+const char *yk_display_name(enum yk_display display);
+/* A name that this version does not know is YK_DISPLAY_UNKNOWN. */
+enum yk_display yk_display_find(struct yk_slice name);
+const char *yk_format_name(enum yk_format format);
+/* 0 for a name that this version does not know. */
+yk_formats yk_format_find(struct yk_slice name);
+
+/* Sets `device`. It stays empty if the address is too long or has other characters than printable
+ * ASCII without space, quote and backslash. */
+void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address);
+bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b);
+
+/* Write an array of names. */
+void yk_can_write(struct yk_json_writer *writer, yk_setting_set can);
+void yk_formats_write(struct yk_json_writer *writer, yk_formats formats);

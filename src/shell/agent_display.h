@@ -1,0 +1,22 @@
+/* agent_display.h - switches a screen's display as its `power` setting says. */
+#pragma once
+
+#include "core/node/node.h"
+#include "drivers/driver.h"
+
+struct yk_agent_node;
+
+struct yk_agent_display {
+    enum yk_power power;
+};
+
+/* Called when the driver is open and node->settings.loaded is read. */
+void yk_agent_display_open(struct yk_agent_node *node);
+/* Safe if yk_agent_display_open was never called. */
+void yk_agent_display_close(struct yk_agent_node *node);
+/* Called at the end of every yk_agent_pump, followed by the two functions below. */
+void yk_agent_display_update(struct yk_agent_node *node, const struct yk_node_view *view);
+/* Mutes and blanks the output as the power setting requires. */
+void yk_agent_display_adjust(const struct yk_agent_node *node, struct yk_presentation *output);
+/* Adds the display's part to what the driver has described. */
+void yk_agent_display_describe(const struct yk_agent_node *node, struct yk_driver_traits *out);

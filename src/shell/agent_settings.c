@@ -1,0 +1,154 @@
+#include "shell/agent_settings.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "config/settings_file.h"
+#include "service/log.h"
+#include "shell/agent_display.h"
+#include "shell/agent_internal.h"
+
+static void saved(void *owner, const char *cause)
+{
+    struct yk_agent_node *node = owner;
+    struct yk_agent_settings *settings = &node->settings;
+
+    settings->has_saved = true;
+    settings->saved_ok = cause[0] == '\0';
+    if (!settings->saved_ok && strcmp(settings->save_failure, cause) != 0) {
+        yk_log(YK_LOG_ERROR,
+               "%s: %s; new settings are not applied until its directory is writable and has free "
+               "space",
+               settings->saver.path, cause);
+    }
+    snprintf(settings->save_failure, sizeof settings->save_failure, "%s", cause);
+    settings->wake(node);
+}
+
+void yk_agent_settings_save(struct yk_agent_node *node, struct yk_slice text)
+{
+    yk_saver_save(&node->settings.saver, &node->agent->loop,
+                  strndup((const char *)text.data, text.size));
+}
+
+bool yk_agent_settings_next_input(struct yk_agent_node *node, struct yk_input *input)
+{
+    struct yk_agent_settings *settings = &node->settings;
+
+    if (settings->has_traits) {
+        settings->has_traits = false;
+        input->kind = YK_INPUT_TRAITS;
+        input->as.traits.traits = &settings->traits.traits;
+        input->as.traits.faults = settings->traits.faults;
+        return true;
+    }
+    if (settings->has_saved) {
+        settings->has_saved = false;
+        input->kind = YK_INPUT_SETTINGS_SAVED;
+        input->as.settings_saved.ok = settings->saved_ok;
+        return true;
+    }
+    return false;
+}
+
+static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
+                       bool is_first)
+{
+    struct yk_presentation *last = &node->settings.output;
+    struct yk_presentation output = {
+        .volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME) ? in_effect->volume
+                                                                         : YK_VOLUME_MAX,
+        .is_muted = in_effect->mute,
+        .rotate = in_effect->rotate,
+    };
+
+    yk_agent_display_adjust(node, &output);
+    if (node->host.ops->set_output != NULL &&
+        (is_first || output.volume != last->volume || output.is_muted != last->is_muted ||
+         output.is_blank != last->is_blank || output.rotate != last->rotate)) {
+        *last = output;
+        node->host.ops->set_output(node->host.self, &output);
+    }
+}
+
+/* A source that has only timed out may still be sending, so it remains usable. */
+static struct yk_slice fallback_media(const struct yk_node_view *view)
+{
+    const struct yk_id *fallback = &view->settings->fallback, *paired = &view->pairing->producer;
+    const struct yk_peer *peer = fallback->size > 0 ? yk_peers_find(view->peers, fallback) : NULL;
+
+    if (peer == NULL || paired->size == 0 || yk_id_equal(fallback, paired) ||
+        peer->presence == YK_PRESENCE_GONE || peer->role != YK_ROLE_PRODUCER ||
+        peer->kind != view->options->kind) {
+        return (struct yk_slice){NULL, 0};
+    }
+    return yk_peer_text(peer).media;
+}
+
+static void stand_by(struct yk_agent_node *node, const struct yk_node_view *view)
+{
+    struct yk_agent_settings *settings = &node->settings;
+    struct yk_slice media = fallback_media(view);
+
+    if (node->host.ops->stand_by == NULL ||
+        yk_slice_equal(media, (struct yk_slice){settings->fallback, settings->fallback_size})) {
+        return;
+    }
+    settings->fallback_size = media.size;
+    if (media.size > 0) {
+        memcpy(settings->fallback, media.data, media.size);
+    }
+    node->host.ops->stand_by(node->host.self, media);
+}
+
+static void collect_traits(struct yk_agent_node *node, const struct yk_settings *in_effect)
+{
+    struct yk_agent_settings *settings = &node->settings;
+    struct yk_driver_traits now = {0};
+
+    if (node->host.ops->describe != NULL) {
+        node->host.ops->describe(node->host.self, &now);
+    }
+    yk_agent_display_describe(node, &now);
+    now.traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
+    if (now.is_on_fallback) {
+        now.traits.showing = in_effect->fallback;
+    }
+    if (now.faults != settings->traits.faults ||
+        !yk_traits_equal(&now.traits, &settings->traits.traits)) {
+        settings->traits = now;
+        settings->has_traits = true;
+    }
+}
+
+void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_agent_node *node))
+{
+    struct yk_agent_settings *settings = &node->settings;
+    char path[PATH_MAX], cause[YK_CAUSE_MAX];
+
+    /* The configuration leaves room for a suffix, so nothing is cut. */
+    snprintf(path, sizeof path, "%.*s" YK_SETTINGS_SUFFIX,
+             (int)(sizeof path - sizeof YK_SETTINGS_SUFFIX), node->config->state_file);
+    settings->wake = wake;
+    yk_saver_init(&settings->saver, path, node, saved);
+    if (!yk_settings_file_load(path, &settings->loaded, cause)) {
+        yk_log(YK_LOG_WARNING,
+               "%s: %s; using default settings until other nodes resend them or you run yoke set",
+               path, cause);
+    }
+    yk_agent_display_open(node);
+    set_output(node, &settings->loaded, true);
+    collect_traits(node, &settings->loaded);
+}
+
+bool yk_agent_settings_apply(struct yk_agent_node *node)
+{
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    yk_agent_display_update(node, &view);
+    set_output(node, view.settings, false);
+    stand_by(node, &view);
+    collect_traits(node, view.settings);
+    return node->settings.has_traits;
+}

@@ -1,0 +1,32 @@
+/* agent_settings.h - loads and saves a node's settings, applies them to its driver and display,
+ * and collects the traits that the node announces. */
+#pragma once
+
+#include "base/file.h"
+#include "base/saver.h"
+#include "core/node/node.h"
+#include "drivers/driver.h"
+
+struct yk_agent_node;
+
+struct yk_agent_settings {
+    void (*wake)(struct yk_agent_node *node); /* yk_agent_pump; call it only from the loop */
+    struct yk_settings loaded;                /* at startup */
+    struct yk_saver saver;
+    char save_failure[YK_CAUSE_MAX]; /* why the last save failed; "" when it succeeded */
+    bool has_saved, saved_ok;        /* the end of a save, which the core has not been given yet */
+    bool has_traits;                 /* likewise for `traits` */
+    struct yk_driver_traits traits;
+    struct yk_presentation output; /* as the driver has it */
+    size_t fallback_size;
+    uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */
+};
+
+/* Loads the settings and gives the driver its output. Call when the driver is open. */
+void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_agent_node *node));
+/* Performs YK_EFFECT_SAVE_SETTINGS. */
+void yk_agent_settings_save(struct yk_agent_node *node, struct yk_slice text);
+/* True when an input waits for the core; it is then in `input`. */
+bool yk_agent_settings_next_input(struct yk_agent_node *node, struct yk_input *input);
+/* Applies the settings in effect. True when that has left an input for the core. */
+bool yk_agent_settings_apply(struct yk_agent_node *node);
