@@ -65,6 +65,7 @@ struct yk_presentation {
     uint8_t volume; /* 0 to YK_VOLUME_MAX */
     bool is_muted, is_blank;
     uint16_t rotate; /* degrees clockwise */
+    bool has_rotate; /* `rotate` was set, and is not just the default */
 };
 
 struct yk_driver_ops {

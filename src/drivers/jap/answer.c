@@ -142,6 +142,15 @@ static enum yk_jap_kind kind_of(const char *mode, const char *model)
     return strcmp(last, "RX") == 0 ? YK_JAP_DECODER : YK_JAP_KIND_UNKNOWN;
 }
 
+/* The status is free text without a published list, so any other text counts as healthy. */
+static enum yk_fault input_of(const char *status)
+{
+    if (starts(status, "No Video") || starts(status, "No Signal")) {
+        return YK_FAULT_NO_SIGNAL;
+    }
+    return starts(status, "Services Stopped") ? YK_FAULT_ENCODER_SILENT : YK_FAULT_NONE;
+}
+
 static void read_device(struct yk_jap_answer *answer, const json_t *data)
 {
     struct yk_jap_device *device = &answer->device;
@@ -155,7 +164,7 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
         return;
     }
     device->kind = kind_of(mode, model);
-    member_text(data, "status", device->status);
+    device->input = input_of(member_text(data, "status", device->status));
     member_text(json_object_get(data, "firmware"), "version", device->firmware);
     member_text(json_object_get(data, "network"), "mac", device->mac);
 }

@@ -2,6 +2,7 @@
  * a value, or in a reason that a person can understand. */
 #pragma once
 
+#include "core/wire/fault.h"
 #include "core/wire/types.h"
 
 #define YK_JAP_BODY_MAX 16384  /* bytes; the largest answer, to "details/device", is under 2 KiB */
@@ -39,6 +40,7 @@ enum yk_jap_kind { YK_JAP_KIND_UNKNOWN = 1, YK_JAP_DECODER, YK_JAP_ENCODER };
  * that are missing. */
 struct yk_jap_device {
     enum yk_jap_kind kind;
+    enum yk_fault input; /* what `status` says is wrong with an encoder's picture */
     char mode[YK_JAP_WORD_MAX];
     char model[YK_JAP_WORD_MAX];
     char firmware[YK_JAP_WORD_MAX];

@@ -5,6 +5,7 @@
 
 #include "base/module.h"
 #include "drivers/jap/client.h"
+#include "drivers/jap/controls.h"
 #include "drivers/jap/firmware.h"
 #include "drivers/jap/inspect.h"
 #include "drivers/jap/media.h"
@@ -13,6 +14,8 @@
 
 /* At a stop the device stays as it is. The driver waits only for a parking command in progress. */
 #define STOP_LIMIT_MS 1000
+/* A request of the controls that takes longer than this is abandoned when a switch waits. */
+#define CONTROL_GRACE YK_SECOND
 
 struct jap {
     struct yk_jap_settings settings;
@@ -21,8 +24,13 @@ struct jap {
     int announced; /* a producer's configured channel; -1: not configured */
     uint64_t generation;
     struct yk_jap_tuner tuner;
+    struct yk_jap_controls controls;
+    yk_time control_sent; /* when the controls' request in progress was sent; 0: there is none */
+    bool has_rotation;    /* the last output had one */
+    yk_faults faults;     /* as last described */
+    yk_setting_set can;
     struct yk_jap_client *client;            /* from open to close */
-    uv_timer_t timer;                        /* fires at the tuner's deadline */
+    uv_timer_t timer;                        /* fires when the next request is due */
     char known_as[2 * YK_JAP_WORD_MAX + 16]; /* model and firmware, as last logged */
     void (*closed)(void *host);
 };
@@ -56,7 +64,77 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
     return true;
 }
 
-/* ---- requests and reports of the tuner */
+/* ---- what the node announces about its device */
+
+static enum yk_jap_progress progress_of(const struct jap *self, enum yk_jap_control control)
+{
+    return self->controls.jobs[control].progress;
+}
+
+/* A decoder's health is included because there may be no route whose report would show it. */
+static yk_faults faults_of(const struct jap *self)
+{
+    yk_faults faults = self->site.role == YK_ROLE_CONSUMER ? YK_FAULT_BIT(self->tuner.health) : 0;
+
+    if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
+        faults |= YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED);
+    }
+    if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
+        faults |= YK_FAULT_BIT(YK_FAULT_ROTATE_FAILED);
+    }
+    if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
+        faults |= YK_FAULT_BIT(YK_FAULT_NO_OSD);
+    }
+    return faults;
+}
+
+static yk_setting_set abilities_of(const struct jap *self)
+{
+    yk_setting_set can = 0;
+
+    if (self->site.role == YK_ROLE_CONSUMER) {
+        can |= progress_of(self, YK_JAP_POWER) != YK_JAP_UNSUPPORTED
+                   ? YK_SETTING_BIT(YK_SETTING_POWER)
+                   : 0;
+        can |= progress_of(self, YK_JAP_ROTATE) != YK_JAP_UNSUPPORTED
+                   ? YK_SETTING_BIT(YK_SETTING_ROTATE)
+                   : 0;
+    }
+    return can;
+}
+
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    const struct jap *self = context;
+    struct yk_traits *traits = &out->traits;
+
+    if (self->settings.port == YK_JAP_PORT) {
+        snprintf(traits->device, sizeof traits->device, "%s", self->settings.host);
+    } else {
+        snprintf(traits->device, sizeof traits->device, "%s:%u", self->settings.host,
+                 self->settings.port);
+    }
+    if (self->site.role == YK_ROLE_CONSUMER) {
+        traits->decodes = YK_FORMAT_CHANNEL;
+        traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
+    }
+    traits->can = abilities_of(self);
+    out->faults = faults_of(self);
+}
+
+static void note_changes(struct jap *self)
+{
+    yk_faults faults = faults_of(self);
+    yk_setting_set can = abilities_of(self);
+
+    if (faults != self->faults || can != self->can) {
+        self->faults = faults;
+        self->can = can;
+        self->env.changed(self->env.host);
+    }
+}
+
+/* ---- requests and reports */
 
 static void answered(void *context, const struct yk_jap_answer *answer);
 
@@ -81,27 +159,73 @@ static void wait_until(struct jap *self, yk_time deadline)
     }
 }
 
-/* Sends the tuner's next request, passes on its report, and starts the timer for its deadline. */
-static void advance(struct jap *self)
+static void tune(struct jap *self, yk_time now)
 {
     struct yk_jap_answer failure;
     enum yk_jap_ask ask;
     uint16_t channel;
 
-    if (yk_jap_tuner_next(&self->tuner, uv_hrtime(), &ask, &channel)) {
-        if (ask == YK_JAP_ASK_SET) {
-            self->env.log(self->env.host, YK_LOG_INFO, "%s: set to channel %u", self->settings.host,
-                          channel);
-        }
-        if (!yk_jap_client_ask(self->client, ask, channel)) {
-            yk_jap_answer_fail(&failure, ask, YK_JAP_UNSENT, "could not be queried: out of memory");
-            yk_jap_tuner_answer(&self->tuner, &failure, uv_hrtime());
+    if (!yk_jap_tuner_next(&self->tuner, now, &ask, &channel)) {
+        return;
+    }
+    if (ask == YK_JAP_ASK_SET) {
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: set to channel %u", self->settings.host,
+                      channel);
+    }
+    if (!yk_jap_client_ask(self->client, ask, channel)) {
+        yk_jap_answer_fail(&failure, ask, YK_JAP_UNSENT, "could not be queried: out of memory");
+        yk_jap_tuner_answer(&self->tuner, &failure, now);
+    }
+}
+
+static void control(struct jap *self, yk_time now)
+{
+    char body[YK_JAP_COMMAND_MAX];
+    enum yk_jap_ask ask;
+
+    if (!yk_jap_controls_next(&self->controls, now, &ask, body)) {
+        return;
+    }
+    if (yk_jap_client_send(self->client, ask, body)) {
+        self->control_sent = now;
+    } else {
+        yk_jap_controls_answer(&self->controls,
+                               &(struct yk_jap_answer){.ask = ask, .fate = YK_JAP_UNSENT}, now);
+    }
+}
+
+static yk_time next_deadline(const struct jap *self)
+{
+    yk_time tuner = yk_jap_tuner_deadline(&self->tuner);
+    yk_time controls = yk_jap_controls_deadline(&self->controls);
+
+    if (self->control_sent != 0) {
+        return yk_jap_tuner_is_switching(&self->tuner) ? self->control_sent + CONTROL_GRACE
+                                                       : YK_TIME_NEVER;
+    }
+    return yk_jap_tuner_is_free(&self->tuner) && controls < tuner ? controls : tuner;
+}
+
+/* Sends the next request, one at a time and the tuner's first, and passes on what has changed. */
+static void advance(struct jap *self)
+{
+    yk_time now = uv_hrtime();
+
+    if (self->control_sent != 0 && now >= next_deadline(self)) {
+        yk_jap_client_cancel(self->client);
+        self->control_sent = 0;
+    }
+    if (self->control_sent == 0) {
+        tune(self, now);
+        if (yk_jap_tuner_is_free(&self->tuner)) {
+            control(self, now);
         }
     }
     if (self->tuner.event_log) {
         report(self);
     }
-    wait_until(self, yk_jap_tuner_deadline(&self->tuner));
+    note_changes(self);
+    wait_until(self, next_deadline(self));
 }
 
 static void due(uv_timer_t *timer)
@@ -109,7 +233,7 @@ static void due(uv_timer_t *timer)
     advance(timer->data);
 }
 
-static void log_device(struct jap *self, const struct yk_jap_device *device)
+static void note_model(struct jap *self, const struct yk_jap_device *device)
 {
     char text[sizeof self->known_as];
     char warning[YK_JAP_REASON_MAX];
@@ -119,9 +243,51 @@ static void log_device(struct jap *self, const struct yk_jap_device *device)
         return;
     }
     memcpy(self->known_as, text, sizeof text);
+    yk_jap_controls_new_model(&self->controls);
     self->env.log(self->env.host, YK_LOG_INFO, "%s: detected %s", self->settings.host, text);
     if (yk_jap_firmware_warning(device->firmware, warning)) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s", self->settings.host, warning);
+    }
+}
+
+static void control_answered(struct jap *self, const struct yk_jap_answer *answer)
+{
+    const char *what = answer->ask == YK_JAP_ASK_POWER ? "switching the TV"
+                       : answer->ask == YK_JAP_ASK_CEC ? "selecting the TV's input"
+                       : answer->ask == YK_JAP_ASK_OSD ? "on-screen text"
+                                                       : "rotation";
+
+    if (answer->is_unsupported) {
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s: this model does not support %s",
+                      self->settings.host, what);
+    } else if (answer->fate != YK_JAP_ANSWERED) {
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s failed: it %s", self->settings.host,
+                      what, answer->reason);
+    }
+    self->control_sent = 0;
+    yk_jap_controls_answer(&self->controls, answer, uv_hrtime());
+}
+
+static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
+{
+    enum yk_fault health = self->tuner.health;
+
+    if (answer->ask == YK_JAP_ASK_DEVICE && answer->fate == YK_JAP_ANSWERED) {
+        note_model(self, &answer->device);
+    }
+    if (answer->ask == YK_JAP_ASK_SET && answer->fate != YK_JAP_ANSWERED) {
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; verifying its channel",
+                      self->settings.host, answer->reason);
+    }
+    yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    /* With a route, the report is logged. */
+    if (self->tuner.goal != YK_JAP_LEAVE || self->tuner.health == health) {
+        return;
+    }
+    if (self->tuner.health != YK_FAULT_NONE) {
+        self->env.log(self->env.host, YK_LOG_WARNING, "%s", self->tuner.health_detail);
+    } else {
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: responds again", self->settings.host);
     }
 }
 
@@ -129,14 +295,11 @@ static void answered(void *context, const struct yk_jap_answer *answer)
 {
     struct jap *self = context;
 
-    if (answer->ask == YK_JAP_ASK_DEVICE && answer->fate == YK_JAP_ANSWERED) {
-        log_device(self, &answer->device);
+    if (self->control_sent != 0) {
+        control_answered(self, answer);
+    } else {
+        tuner_answered(self, answer);
     }
-    if (answer->ask == YK_JAP_ASK_SET && answer->fate != YK_JAP_ANSWERED) {
-        self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; verifying its channel",
-                      self->settings.host, answer->reason);
-    }
-    yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
     advance(self);
 }
 
@@ -152,6 +315,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
         return false;
     }
     yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, seed);
+    yk_jap_controls_init(&self->controls, self->settings.hdmi_input);
     self->client = yk_jap_client_open(env->loop, self->settings.host, self->settings.port, self,
                                       answered, why);
     if (self->client == NULL) {
@@ -159,6 +323,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     }
     uv_timer_init(env->loop, &self->timer);
     self->timer.data = self;
+    wait_until(self, next_deadline(self));
     return true;
 }
 
@@ -170,13 +335,13 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
 
     self->generation = generation;
     if (!yk_jap_media_read(&media, json, self->site.control_group, &why)) {
-        yk_jap_tuner_refuse(&self->tuner, why.text);
+        yk_jap_tuner_refuse(&self->tuner, why.text, uv_hrtime());
     } else if (self->site.role == YK_ROLE_CONSUMER &&
                media.channel == self->settings.park_channel) {
         yk_refuse(&why, YK_EXIT_CONFIG,
                   "media.channel: %u is this decoder's park_channel; change one of them",
                   media.channel);
-        yk_jap_tuner_refuse(&self->tuner, why.text);
+        yk_jap_tuner_refuse(&self->tuner, why.text, uv_hrtime());
     } else {
         yk_jap_tuner_tune(&self->tuner, &media, uv_hrtime());
     }
@@ -192,7 +357,7 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
         yk_jap_tuner_park(&self->tuner, self->settings.park_channel, uv_hrtime());
     } else {
         /* The next channel replaces this one, without a dark screen in between. */
-        yk_jap_tuner_leave(&self->tuner);
+        yk_jap_tuner_leave(&self->tuner, uv_hrtime());
     }
     advance(self);
 }
@@ -200,6 +365,43 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
 static void poll_driver(void *context)
 {
     report(context);
+}
+
+/* Only the name is shown: without a route the device shows its own image. */
+static bool say(void *context, const char *text, bool is_large)
+{
+    struct jap *self = context;
+
+    if (self->site.role != YK_ROLE_CONSUMER) {
+        return false;
+    }
+    yk_jap_controls_text(&self->controls, is_large ? text : "");
+    advance(self);
+    return is_large && progress_of(self, YK_JAP_TEXT) == YK_JAP_DONE;
+}
+
+static void set_power(void *context, bool is_on)
+{
+    struct jap *self = context;
+
+    if (self->site.role == YK_ROLE_CONSUMER) {
+        yk_jap_controls_power(&self->controls, is_on);
+        advance(self);
+    }
+}
+
+/* Without the setting, a rotation that was made on the device itself stays. */
+static void set_output(void *context, const struct yk_presentation *output)
+{
+    struct jap *self = context;
+    /* The setting also disappears when the model has refused it. */
+    bool is_reset = self->has_rotation && progress_of(self, YK_JAP_ROTATE) != YK_JAP_UNSUPPORTED;
+
+    if (self->site.role == YK_ROLE_CONSUMER && (output->has_rotate || is_reset)) {
+        self->has_rotation = output->has_rotate;
+        yk_jap_controls_rotate(&self->controls, output->rotate);
+        advance(self);
+    }
 }
 
 static void timer_closed(uv_handle_t *timer)
@@ -249,6 +451,10 @@ const struct yk_driver_ops yk_driver_jap = {
     .attach = attach,
     .detach = detach,
     .poll = poll_driver,
+    .say = say,
+    .describe = describe,
+    .set_output = set_output,
+    .set_power = set_power,
     .close = close_driver,
     .inspect = inspect,
     .discover = discover,

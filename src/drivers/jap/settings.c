@@ -7,6 +7,7 @@
 #include "drivers/jap/media.h"
 
 #define JSON_PATH "driver"
+#define HDMI_INPUT_MAX 15 /* one digit of a CEC physical address */
 
 static bool is_host_address(struct in_addr address)
 {
@@ -38,24 +39,35 @@ static bool parse_host(struct yk_jap_settings *settings, const json_t *config,
     return true;
 }
 
+/* Refuses a screen's member on a source. */
+static bool is_absent(const json_t *config, const char *name, struct yk_refusal *why)
+{
+    const json_t *member = json_object_get(config, name);
+
+    return member == NULL ||
+           yk_refuse(why, YK_EXIT_CONFIG, JSON_PATH ".%s: %s is not allowed on a source; remove it",
+                     name, YK_SHOWN(member));
+}
+
 bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *config,
                            enum yk_role role, struct yk_refusal *why)
 {
-    static const char *const known[] = {"type", "host", "port", "park_channel"};
-    json_int_t port = 80, park = YK_JAP_PARK_CHANNEL;
+    static const char *const known[] = {"type", "host", "port", "park_channel", "hdmi_input"};
+    json_int_t port = YK_JAP_PORT, park = YK_JAP_PARK_CHANNEL, input = 1;
 
     memset(settings, 0, sizeof *settings);
     if (!yk_members_check(config, JSON_PATH, known, sizeof known / sizeof known[0], why) ||
         !parse_host(settings, config, why) ||
         !yk_member_integer(config, JSON_PATH, "port", 1, UINT16_MAX, &port, why) ||
-        !yk_member_integer(config, JSON_PATH, "park_channel", 0, YK_JAP_CHANNEL_MAX, &park, why)) {
+        !yk_member_integer(config, JSON_PATH, "park_channel", 0, YK_JAP_CHANNEL_MAX, &park, why) ||
+        !yk_member_integer(config, JSON_PATH, "hdmi_input", 0, HDMI_INPUT_MAX, &input, why)) {
         return false;
     }
-    if (role == YK_ROLE_PRODUCER && json_object_get(config, "park_channel") != NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         JSON_PATH ".park_channel: %d is not allowed on a source; remove it",
-                         (int)park);
+    if (role == YK_ROLE_PRODUCER &&
+        !(is_absent(config, "park_channel", why) && is_absent(config, "hdmi_input", why))) {
+        return false;
     }
+    settings->hdmi_input = (uint8_t)input;
     settings->port = (uint16_t)port;
     settings->park_channel = (uint16_t)park;
     return true;

@@ -8,12 +8,14 @@
 #include "core/wire/protocol.h"
 #include "core/wire/types.h"
 
+#define YK_JAP_PORT 80
 #define YK_JAP_PARK_CHANNEL 9999 /* by default; normally no encoder uses it */
 
 struct yk_jap_settings {
     char host[INET_ADDRSTRLEN]; /* an IPv4 address, so that switching needs no name resolution */
     uint16_t port;
     uint16_t park_channel; /* used by consumers */
+    uint8_t hdmi_input;    /* the TV's input that a decoder is plugged into; 0: never select one */
 };
 
 bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *config,

@@ -9,20 +9,22 @@
 /* Returns 0.75 to 1.25 of the poll interval, from its own random generator (splitmix64). */
 static yk_time next_poll(struct yk_jap_tuner *tuner)
 {
+    bool is_idle = tuner->goal == YK_JAP_LEAVE && tuner->health == YK_FAULT_NONE;
+    yk_time interval = is_idle ? YK_JAP_IDLE_POLL : YK_JAP_POLL;
     uint64_t z = tuner->random += UINT64_C(0x9e3779b97f4a7c15);
 
     z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
     z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
     z ^= z >> 31;
-    return YK_JAP_POLL * 3 / 4 + z % (YK_JAP_POLL / 2);
+    return interval * 3 / 4 + z % (interval / 2);
 }
 
 static void watch(struct yk_jap_tuner *tuner, yk_time now)
 {
     tuner->step = YK_JAP_WATCH;
     tuner->due = now + next_poll(tuner);
-    if (tuner->role == YK_ROLE_PRODUCER && tuner->status == YK_REPORT_ACTIVE) {
-        tuner->known = !tuner->known; /* alternately polls the channel and the device's health */
+    if (tuner->role == YK_ROLE_PRODUCER) {
+        tuner->known = false; /* each poll starts with the description, which has the status */
     }
 }
 
@@ -48,7 +50,23 @@ static void failed(struct yk_jap_tuner *tuner, enum yk_jap_fate fate, yk_time no
     if (tuner->lost) {
         tuner->known = false; /* the next answer may come from another device, or after a restart */
     }
+    tuner->status_polls = 0;
     watch(tuner, now);
+}
+
+/* Records that the device cannot be used. Without a goal there is no route to report on. */
+__attribute__((format(printf, 3, 4))) static void
+set_health(struct yk_jap_tuner *tuner, enum yk_fault fault, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    vsnprintf(tuner->health_detail, sizeof tuner->health_detail, format, arguments);
+    va_end(arguments);
+    tuner->health = fault;
+    if (tuner->goal != YK_JAP_LEAVE) {
+        set_detail(tuner, YK_REPORT_ERROR, fault, "%s", tuner->health_detail);
+    }
 }
 
 /* Stores the goal with its description, "channel 7 (239.92.0.7)" or "park channel 9999". */
@@ -86,6 +104,13 @@ static bool is_under_way(const struct yk_jap_tuner *tuner, enum yk_jap_goal goal
     return tuner->goal == goal && tuner->want == channel && tuner->step != YK_JAP_WATCH;
 }
 
+/* True when the last report was that of a device on its channel, with or without an input. */
+static bool is_on_channel(const struct yk_jap_tuner *tuner)
+{
+    return tuner->status == YK_REPORT_ACTIVE ||
+           (tuner->input != YK_FAULT_NONE && tuner->fault == tuner->input);
+}
+
 static void reset_drift(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel)
 {
     if (tuner->goal != goal || tuner->want != channel) {
@@ -98,7 +123,7 @@ void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *me
 {
     bool same = tuner->goal == YK_JAP_TUNE && tuner->want == media->channel;
 
-    if (same && tuner->status == YK_REPORT_ACTIVE) {
+    if (same && is_on_channel(tuner)) {
         tuner->event_log = true;
         return;
     }
@@ -130,16 +155,18 @@ void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now
     tuner->event_log = false;
 }
 
-void yk_jap_tuner_leave(struct yk_jap_tuner *tuner)
+void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now)
 {
-    tuner->goal = YK_JAP_LEAVE;
-    tuner->step = YK_JAP_WATCH;
+    if (tuner->goal != YK_JAP_LEAVE) {
+        tuner->goal = YK_JAP_LEAVE;
+        watch(tuner, now);
+    }
     set_detail(tuner, YK_REPORT_IDLE, YK_FAULT_NONE, "%s", "");
 }
 
-void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason)
+void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason, yk_time now)
 {
-    yk_jap_tuner_leave(tuner);
+    yk_jap_tuner_leave(tuner, now);
     set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_BAD_MEDIA, "%s", reason);
 }
 
@@ -147,7 +174,19 @@ void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason)
 
 yk_time yk_jap_tuner_deadline(const struct yk_jap_tuner *tuner)
 {
-    return tuner->asked || tuner->goal == YK_JAP_LEAVE ? YK_TIME_NEVER : tuner->due;
+    bool is_stopped = tuner->goal == YK_JAP_LEAVE && tuner->role == YK_ROLE_PRODUCER;
+
+    return tuner->asked || is_stopped ? YK_TIME_NEVER : tuner->due;
+}
+
+bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner)
+{
+    return tuner->step != YK_JAP_WATCH;
+}
+
+bool yk_jap_tuner_is_free(const struct yk_jap_tuner *tuner)
+{
+    return tuner->known && !tuner->asked && !yk_jap_tuner_is_switching(tuner);
 }
 
 bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask *ask,
@@ -174,21 +213,67 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
 
 /* ---- answers */
 
+static void report_encoder(struct yk_jap_tuner *tuner, yk_time now)
+{
+    const struct yk_jap_device *device = &tuner->device;
+
+    if (tuner->is_input_changing) {
+        tuner->due = now + YK_JAP_INPUT_CONFIRM;
+    } else if (tuner->input == YK_FAULT_NO_SIGNAL) {
+        set_detail(tuner, YK_REPORT_ERROR, tuner->input,
+                   "%s: has no input signal (status %.60s); check its HDMI cable, and that the "
+                   "connected device is on",
+                   tuner->host, device->status);
+    } else if (tuner->input != YK_FAULT_NONE) {
+        set_detail(tuner, YK_REPORT_ERROR, tuner->input,
+                   "%s: is not sending (status %.60s); restart it", tuner->host, device->status);
+    } else {
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, status %s",
+                   device->model, tuner->what, device->status[0] != 0 ? device->status : "unknown");
+    }
+}
+
 static void arrived(struct yk_jap_tuner *tuner, yk_time now)
 {
-    tuner->lost = tuner->check = false;
+    tuner->lost = tuner->check = tuner->is_retrying = false;
     if (tuner->status != YK_REPORT_ACTIVE) {
         tuner->arrived = now;
     }
     watch(tuner, now);
     if (tuner->goal == YK_JAP_PARK) {
-        yk_jap_tuner_leave(tuner);
+        yk_jap_tuner_leave(tuner, now);
     } else if (tuner->role == YK_ROLE_PRODUCER) {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "encoder %s, %s, status %s",
-                   tuner->device.model, tuner->what,
-                   tuner->device.status[0] != 0 ? tuner->device.status : "unknown");
+        report_encoder(tuner, now);
     } else {
         set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, verified", tuner->what);
+    }
+}
+
+/* The first status counts at once; a change counts when it is read twice in a row. */
+static void note_input(struct yk_jap_tuner *tuner, enum yk_fault input)
+{
+    tuner->is_input_changing =
+        is_on_channel(tuner) && input != tuner->input && !tuner->is_input_changing;
+    if (!tuner->is_input_changing) {
+        tuner->input = input;
+    }
+}
+
+/* The device has described itself as the right type. Its channel is usually read next. */
+static void on_right_device(struct yk_jap_tuner *tuner, yk_time now)
+{
+    tuner->known = true;
+    tuner->due = now;
+    if (tuner->goal == YK_JAP_LEAVE) {
+        if (tuner->health == YK_FAULT_NONE && !tuner->is_retrying) {
+            watch(tuner, now);
+        }
+    } else if (tuner->role == YK_ROLE_PRODUCER) {
+        note_input(tuner, tuner->device.input);
+        if (tuner->step == YK_JAP_WATCH && tuner->status_polls > 0) {
+            tuner->status_polls--;
+            arrived(tuner, now);
+        }
     }
 }
 
@@ -199,23 +284,17 @@ static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *de
         tuner->role == YK_ROLE_CONSUMER ? "a screen needs a decoder" : "a source needs an encoder";
 
     tuner->device = *device;
-    if (device->kind == right && tuner->role == YK_ROLE_PRODUCER && tuner->step == YK_JAP_WATCH &&
-        tuner->status == YK_REPORT_ACTIVE) {
-        arrived(tuner, now); /* this was the poll of its health */
-        return;
-    }
-    tuner->known = device->kind == right;
-    if (tuner->known) {
-        tuner->due = now;
+    if (device->kind == right) {
+        on_right_device(tuner, now);
         return;
     }
     if (device->kind == YK_JAP_KIND_UNKNOWN) {
-        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
+        set_health(tuner, YK_FAULT_WRONG_DEVICE,
                    "%s: is neither a decoder nor an encoder (mode %.40s, model %.40s); %s",
                    tuner->host, device->mode[0] != 0 ? device->mode : "(none)",
                    device->model[0] != 0 ? device->model : "(none)", need);
     } else {
-        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_WRONG_DEVICE,
+        set_health(tuner, YK_FAULT_WRONG_DEVICE,
                    "%s: is %s (mode %.40s, model %.40s), but %s; check driver.host", tuner->host,
                    device->kind == YK_JAP_ENCODER ? "an encoder" : "a decoder", device->mode,
                    device->model, need);
@@ -304,7 +383,12 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
 
 static void on_channel(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
 {
-    if (channel == tuner->want && !(tuner->check && tuner->step == YK_JAP_CHECK)) {
+    tuner->health = YK_FAULT_NONE;
+    tuner->is_retrying = false;
+    if (tuner->goal == YK_JAP_LEAVE) {
+        watch(tuner, now);
+    } else if (channel == tuner->want && !(tuner->check && tuner->step == YK_JAP_CHECK)) {
+        tuner->status_polls = YK_JAP_CHANNEL_EVERY - 1;
         arrived(tuner, now);
     } else {
         found_elsewhere(tuner, channel, now);
@@ -318,15 +402,16 @@ static void on_command(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
     if (answer->fate == YK_JAP_INVALID) {
         tuner->check = true; /* until a later command is confirmed */
     }
-    tuner->due = now;
+    if (tuner->goal != YK_JAP_LEAVE) {
+        tuner->due = now;
+    }
     if (tuner->step != YK_JAP_SETTLE_DOWN) {
         return; /* the goal changed meanwhile */
     }
     tuner->settled = answer->fate == YK_JAP_REFUSED ? now : now + YK_JAP_SETTLE;
     snprintf(tuner->set_reason, sizeof tuner->set_reason, "%s", answer->reason);
     if (answer->fate == YK_JAP_UNSENT) {
-        set_detail(tuner, YK_REPORT_ERROR, YK_FAULT_DEVICE_OFFLINE, "%s: %s", tuner->host,
-                   answer->reason);
+        set_health(tuner, YK_FAULT_DEVICE_OFFLINE, "%s: %s", tuner->host, answer->reason);
         failed(tuner, answer->fate, now);
     }
 }
@@ -337,7 +422,15 @@ static void on_failure(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
         tuner->due = now + YK_JAP_READ_BACK;
         return;
     }
-    set_detail(tuner, YK_REPORT_ERROR,
+    /* A healthy device that accepted the connection is probably just slow. */
+    if (answer->fate == YK_JAP_INVALID && tuner->received != 0 && tuner->health == YK_FAULT_NONE &&
+        !tuner->is_retrying && tuner->step != YK_JAP_SETTLE_DOWN) {
+        tuner->is_retrying = true;
+        tuner->known = false;
+        tuner->due = now + YK_JAP_READ_BACK;
+        return;
+    }
+    set_health(tuner,
                answer->fate == YK_JAP_REFUSED ? YK_FAULT_DEVICE_REFUSED : YK_FAULT_DEVICE_OFFLINE,
                "%s: %s", tuner->host, answer->reason);
     failed(tuner, answer->fate, now);
@@ -352,9 +445,6 @@ void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer 
     }
     if (answer->ask == YK_JAP_ASK_SET) {
         on_command(tuner, answer, now);
-    } else if (tuner->goal == YK_JAP_LEAVE) {
-        /* There is no goal any more; remember only whether it is still the same device. */
-        tuner->known = tuner->known && answer->fate == YK_JAP_ANSWERED;
     } else if (answer->fate != YK_JAP_ANSWERED) {
         on_failure(tuner, answer, now);
     } else if (answer->ask == YK_JAP_ASK_DEVICE) {

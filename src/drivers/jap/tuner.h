@@ -9,7 +9,12 @@
 #include "drivers/jap/answer.h"
 #include "drivers/jap/media.h"
 
-#define YK_JAP_POLL (5 * YK_SECOND) /* between polls, plus or minus a quarter */
+#define YK_JAP_POLL (5 * YK_SECOND)       /* between polls, plus or minus a quarter */
+#define YK_JAP_IDLE_POLL (10 * YK_SECOND) /* the same for a healthy decoder without a route */
+#define YK_JAP_CHANNEL_EVERY 3 /* polls of an encoder's status for each one of its channel */
+/* A change of an encoder's input counts when it is still there after this time. HDMI drops out
+ * for a second or so whenever the resolution changes. */
+#define YK_JAP_INPUT_CONFIRM (2 * YK_SECOND)
 /* Until a new channel is read back; that can take up to 3 s. */
 #define YK_JAP_SETTLE (5 * YK_SECOND)
 #define YK_JAP_READ_BACK (500 * YK_MS) /* between reads during that time */
@@ -18,7 +23,7 @@
 #define YK_JAP_DETAIL_MAX YK_REPORT_DETAIL_MAX
 
 enum yk_jap_goal {
-    YK_JAP_LEAVE = 1, /* nothing may be sent to the device */
+    YK_JAP_LEAVE = 1, /* no command is sent; a decoder is only polled for its health */
     YK_JAP_TUNE,      /* consumer: switch to this channel; producer: only check that it is set */
     YK_JAP_PARK       /* switch to the parking channel, then LEAVE */
 };
@@ -43,6 +48,13 @@ struct yk_jap_tuner {
     bool known;       /* the device's type was checked, and contact was not lost since */
     yk_time received; /* time of its last answer */
     struct yk_jap_device device;
+    /* Why the device cannot be used, whatever the goal; it ends with the next complete poll. */
+    enum yk_fault health;
+    char health_detail[YK_JAP_DETAIL_MAX];
+    bool is_retrying;       /* a read failed once, which is not reported */
+    enum yk_fault input;    /* of an encoder, as confirmed */
+    bool is_input_changing; /* the last status differs from `input` */
+    unsigned status_polls;  /* of an encoder, that are left before its channel is read again */
     bool lost;       /* the last attempt got no answer: continue when the device answers again */
     bool check;      /* a command without an answer may still be executed later */
     yk_time settled; /* SETTLE_DOWN: time at which waiting ends */
@@ -65,9 +77,9 @@ void yk_jap_tuner_init(struct yk_jap_tuner *tuner, enum yk_role role, const char
  * the last one failed, and changes nothing if it is reached or in progress. */
 void yk_jap_tuner_tune(struct yk_jap_tuner *tuner, const struct yk_jap_media *media, yk_time now);
 void yk_jap_tuner_park(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now);
-void yk_jap_tuner_leave(struct yk_jap_tuner *tuner);
+void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now);
 /* Reports that the goal is impossible, for this reason. */
-void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason);
+void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
 
 /* Returns true when `ask` must be sent now, for ASK_SET with `channel`. The caller passes the
  * answer to yk_jap_tuner_answer. */
@@ -75,6 +87,11 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
                        uint16_t *channel);
 void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer,
                          yk_time now);
+/* True while a switch is in progress. */
+bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner);
+/* True when the device may be given other commands: it is the right type, it responds, and no
+ * switch or request is in progress. */
+bool yk_jap_tuner_is_free(const struct yk_jap_tuner *tuner);
 /* Returns when yk_jap_tuner_next must be called again, or YK_TIME_NEVER: only after an answer or
  * a new goal. */
 yk_time yk_jap_tuner_deadline(const struct yk_jap_tuner *tuner);

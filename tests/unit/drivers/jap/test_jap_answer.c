@@ -215,6 +215,27 @@ START_TEST(a_name_is_optional_text)
 }
 END_TEST
 
+START_TEST(only_known_status_texts_are_faults)
+{
+    static const struct {
+        const char *status;
+        enum yk_fault input;
+    } cases[] = {{"\"No Video from Source\"", YK_FAULT_NO_SIGNAL},
+                 {"\"no video from source.\"", YK_FAULT_NO_SIGNAL},
+                 {"\"Services Stopped\"", YK_FAULT_ENCODER_SILENT},
+                 {"\"Streaming Video\"", YK_FAULT_NONE},
+                 {"\"Waiting for Receiver\"", YK_FAULT_NONE},
+                 {"false", YK_FAULT_NONE}};
+    char body[96];
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        snprintf(body, sizeof body, "{\"data\":{\"status\":%s}}", cases[i].status);
+        read_answer(YK_JAP_ASK_DEVICE, 200, body);
+        ck_assert_msg(answer.device.input == cases[i].input, "%s", body);
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -230,6 +251,7 @@ int main(void)
         a_missing_feature_differs_from_a_failure,
         a_rotation_is_a_quarter_turn,
         a_name_is_optional_text,
+        only_known_status_texts_are_faults,
         NULL,
     };
 

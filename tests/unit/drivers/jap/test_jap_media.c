@@ -115,6 +115,7 @@ START_TEST(settings_have_defaults_and_bounds)
     ck_assert_str_eq(settings.host, "10.0.5.20");
     ck_assert_uint_eq(settings.port, 80);
     ck_assert_uint_eq(settings.park_channel, 9999);
+    ck_assert_uint_eq(settings.hdmi_input, 1);
     ck_assert_msg(yk_jap_settings_parse(&settings, all, YK_ROLE_CONSUMER, &why), "%s", why.text);
     ck_assert_uint_eq(settings.port, 8080);
     ck_assert_uint_eq(settings.park_channel, 0);
@@ -142,6 +143,7 @@ START_TEST(wrong_settings_are_refused_with_their_place)
         {"{\"type\":\"jap\",\"host\":\"10.0.5.20\",\"park_channel\":10000}", "driver.park_channel"},
         {"{\"type\":\"jap\",\"host\":\"10.0.5.20\",\"park_channel\":-1}", "driver.park_channel"},
         {"{\"type\":\"jap\",\"host\":\"10.0.5.20\",\"parkchannel\":1}", "driver.parkchannel"},
+        {"{\"type\":\"jap\",\"host\":\"10.0.5.20\",\"hdmi_input\":16}", "driver.hdmi_input"},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

@@ -13,14 +13,16 @@ enum happens {
     TUNE = 1, /* attach: `value` is the channel */
     UNPAIR,
     LEAVE,
-    DEVICE,  /* answer: the device has the type that the role needs */
-    CHANNEL, /* answer: the device is on channel `value` */
-    OK,      /* answer: the command succeeded */
+    DEVICE,   /* answer: the device has the type that the role needs */
+    NO_INPUT, /* the same from an encoder without a signal */
+    CHANNEL,  /* answer: the device is on channel `value` */
+    OK,       /* answer: the command succeeded */
     REFUSED,
     SPOILT,
     UNSENT,
-    LATER, /* `value` seconds pass */
-    WAIT   /* until the tuner's next request, which takes at least `value` ms */
+    LATER,     /* `value` seconds pass */
+    SUSPENDED, /* the same, and the next event comes before any request */
+    WAIT       /* until the tuner's next request, which takes at least `value` ms */
 };
 
 enum follows { NOTHING = 0, ASKS_DEVICE, ASKS_CHANNEL, SETS };
@@ -38,6 +40,7 @@ struct row {
 static struct yk_jap_tuner tuner;
 static yk_time now;
 static enum yk_jap_ask asked;
+static enum yk_fault input;
 
 static const char *name_of(enum yk_jap_ask ask)
 {
@@ -63,6 +66,7 @@ static void give(enum yk_jap_fate fate, unsigned channel, const char *reason)
     struct yk_jap_answer answer = {.ask = asked, .fate = fate, .channel = (uint16_t)channel};
 
     answer.device.kind = tuner.role == YK_ROLE_CONSUMER ? YK_JAP_DECODER : YK_JAP_ENCODER;
+    answer.device.input = input;
     snprintf(answer.device.model, sizeof answer.device.model, "\"3G\"");
     snprintf(answer.device.status, sizeof answer.device.status, "\"Fine\"");
     snprintf(answer.reason, sizeof answer.reason, "%s", reason);
@@ -80,9 +84,11 @@ static void happen(size_t number, const struct row *row)
         yk_jap_tuner_park(&tuner, PARK, now);
         break;
     case LEAVE:
-        yk_jap_tuner_leave(&tuner);
+        yk_jap_tuner_leave(&tuner, now);
         break;
     case DEVICE:
+    case NO_INPUT:
+        input = row->what == NO_INPUT ? YK_FAULT_NO_SIGNAL : YK_FAULT_NONE;
         ck_assert_int_eq(asked, YK_JAP_ASK_DEVICE);
         give(YK_JAP_ANSWERED, 0, "");
         break;
@@ -104,6 +110,7 @@ static void happen(size_t number, const struct row *row)
         give(YK_JAP_UNSENT, 0, "is away");
         break;
     case LATER:
+    case SUSPENDED:
         now += row->value * YK_SECOND;
         break;
     case WAIT:
@@ -156,7 +163,9 @@ static void run(const struct row *rows, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         happen(i, &rows[i]);
-        check_next(i, &rows[i]);
+        if (rows[i].what != SUSPENDED) {
+            check_next(i, &rows[i]);
+        }
         check_report(i, &rows[i]);
     }
 }
@@ -172,11 +181,15 @@ static void start(enum yk_role role)
 #define IDLE YK_REPORT_IDLE
 #define ERROR YK_REPORT_ERROR
 #define READ_BACK "channel 7 (239.92.0.7), verified"
-#define HISTORY(role, ...)                              \
+#define THEN(...)                                       \
     do {                                                \
         static const struct row rows[] = {__VA_ARGS__}; \
-        start(role);                                    \
         run(rows, sizeof rows / sizeof *rows);          \
+    } while (0)
+#define HISTORY(role, ...) \
+    do {                   \
+        start(role);       \
+        THEN(__VA_ARGS__); \
     } while (0)
 #define CONSUMER(...) HISTORY(YK_ROLE_CONSUMER, __VA_ARGS__)
 #define PRODUCER(...) HISTORY(YK_ROLE_PRODUCER, __VA_ARGS__)
@@ -187,6 +200,13 @@ static void start(enum yk_role role)
         {OK, 0, ASKS_CHANNEL, 0, 0, NULL},                                     \
     {                                                                          \
         CHANNEL, 7, NOTHING, 0, ACTIVE, READ_BACK                              \
+    }
+
+/* An encoder on channel 7. */
+#define SENDING                                                                      \
+    {TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL}, \
+    {                                                                                \
+        CHANNEL, 7, NOTHING, 0, ACTIVE, "status \"Fine\""                            \
     }
 
 START_TEST(only_what_is_read_back_is_active)
@@ -376,8 +396,8 @@ START_TEST(parking_says_nothing_before_it_is_read_back)
     CONSUMER(TUNED, {UNPAIR, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, SETS, PARK, 0, NULL},
              {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, NOTHING, 0, 0, NULL},
              {WAIT, 500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, PARK, NOTHING, 0, IDLE, ""});
-    /* After that the device is left alone. */
-    ck_assert_uint_eq(yk_jap_tuner_deadline(&tuner), YK_TIME_NEVER);
+    /* After that a remote control may change its channel. */
+    THEN({WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 5, NOTHING, 0, 0, ""});
 }
 END_TEST
 
@@ -432,9 +452,9 @@ START_TEST(another_wish_waits_for_the_question_under_way)
 }
 END_TEST
 
-START_TEST(a_device_that_is_left_is_neither_asked_nor_spoken_of)
+START_TEST(a_device_that_is_left_is_not_commanded_or_reported)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""});
+    PRODUCER(SENDING, {LEAVE, 0, NOTHING, 0, IDLE, ""});
     ck_assert_uint_eq(yk_jap_tuner_deadline(&tuner), YK_TIME_NEVER);
     CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {LEAVE, 0, NOTHING, 0, IDLE, ""},
              {UNSENT, 0, NOTHING, 0, 0, ""});
@@ -446,10 +466,10 @@ END_TEST
 
 START_TEST(who_was_not_heard_for_a_minute_is_asked_again_what_it_is)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {LATER, 50, NOTHING, 0, 0, NULL},
+    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 50, NOTHING, 0, 0, NULL},
              {TUNE, 8, ASKS_CHANNEL, 0, PENDING, NULL}, {CHANNEL, 7, SETS, 8, 0, NULL},
              {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL},
-             {LEAVE, 0, NOTHING, 0, IDLE, ""}, {LATER, 61, NOTHING, 0, 0, NULL},
+             {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 61, NOTHING, 0, 0, NULL},
              {TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL});
     /* A poll after a suspension: only a channel that was read makes it active. */
     CONSUMER(TUNED, {LATER, 70, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
@@ -501,7 +521,7 @@ END_TEST
 
 START_TEST(who_has_become_an_encoder_is_not_commanded)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {LATER, 61, NOTHING, 0, 0, NULL},
+    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 61, NOTHING, 0, 0, NULL},
              {TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL});
     answer_device(YK_JAP_ENCODER, "\"Transmitter\"");
     tuner.event_log = false;
@@ -511,7 +531,7 @@ END_TEST
 
 START_TEST(what_it_says_it_is_while_it_is_left_is_asked_again)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {LATER, 61, NOTHING, 0, 0, NULL},
+    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 61, NOTHING, 0, 0, NULL},
              {TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL}, {LEAVE, 0, NOTHING, 0, IDLE, ""});
     answer_device(YK_JAP_ENCODER, "\"Transmitter\"");
     run((const struct row[]){{TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}}, 1);
@@ -523,19 +543,87 @@ START_TEST(a_producer_sets_nothing)
     PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
              {CHANNEL, 9, NOTHING, 0, ERROR,
               "sends on channel 9, but channel 7 (239.92.0.7) is announced"},
-             {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 7, NOTHING, 0, ACTIVE, "encoder \"3G\", channel 7 (239.92.0.7), status"},
-             {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 9, NOTHING, 0, ERROR, "sends on"});
+             {WAIT, 3750, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+             {CHANNEL, 7, NOTHING, 0, ACTIVE, "encoder \"3G\", channel 7 (239.92.0.7), status"});
 }
 END_TEST
 
-START_TEST(a_producer_asks_for_channel_and_health_by_turns)
+#define POLLS                               \
+    {                                       \
+        WAIT, 3750, ASKS_DEVICE, 0, 0, NULL \
+    }
+#define CONFIRMS                            \
+    {                                       \
+        WAIT, 2000, ASKS_DEVICE, 0, 0, NULL \
+    }
+
+START_TEST(each_poll_of_an_encoder_reads_its_status_and_every_third_its_channel)
 {
-    PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
-             {CHANNEL, 7, NOTHING, 0, ACTIVE, "status \"Fine\""},
-             {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL},
-             {WAIT, 3750, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, NOTHING, 0, ACTIVE, NULL},
-             {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL});
+    PRODUCER(SENDING, POLLS, {DEVICE, 0, NOTHING, 0, ACTIVE, NULL}, POLLS,
+             {DEVICE, 0, NOTHING, 0, ACTIVE, NULL}, POLLS, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+             {CHANNEL, 9, NOTHING, 0, ERROR, "sends on"},
+             /* A good status does not hide the wrong channel. */
+             POLLS, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+             {CHANNEL, 9, NOTHING, 0, ERROR, "sends on"});
+}
+END_TEST
+
+START_TEST(a_change_of_the_input_counts_when_it_is_read_twice)
+{
+    PRODUCER(SENDING, POLLS, {NO_INPUT, 0, NOTHING, 0, 0, NULL});
+    ck_assert_uint_eq(yk_jap_tuner_deadline(&tuner), now + 2 * YK_SECOND);
+    THEN(CONFIRMS, {NO_INPUT, 0, NOTHING, 0, ERROR, HOST ": has no input signal"});
+    ck_assert_int_eq(tuner.fault, YK_FAULT_NO_SIGNAL);
+    /* The core's retry costs no request. */
+    THEN({TUNE, 7, NOTHING, 0, ERROR, "no input signal"}, POLLS,
+         {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 7, NOTHING, 0, 0, NULL}, CONFIRMS,
+         {DEVICE, 0, NOTHING, 0, ACTIVE, NULL});
+}
+END_TEST
+
+START_TEST(a_dropout_does_not_flap)
+{
+    PRODUCER(SENDING, POLLS, {NO_INPUT, 0, NOTHING, 0, 0, NULL}, CONFIRMS,
+             {DEVICE, 0, NOTHING, 0, ACTIVE, NULL});
+    PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}, {NO_INPUT, 0, ASKS_CHANNEL, 0, 0, NULL},
+             {CHANNEL, 7, NOTHING, 0, ERROR, "no input signal"}, POLLS,
+             {DEVICE, 0, NOTHING, 0, 0, NULL}, CONFIRMS,
+             {NO_INPUT, 0, NOTHING, 0, ERROR, "no input signal"});
+}
+END_TEST
+
+START_TEST(one_slow_answer_is_not_offline_but_two_are)
+{
+    CONSUMER(TUNED, {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {SPOILT, 0, NOTHING, 0, 0, NULL},
+             {WAIT, 500, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+             {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL}, {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
+             {SPOILT, 0, NOTHING, 0, 0, NULL}, {WAIT, 500, ASKS_DEVICE, 0, 0, NULL},
+             {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL}, {SPOILT, 0, NOTHING, 0, ERROR, "says nothing"});
+    ck_assert_int_eq(tuner.health, YK_FAULT_DEVICE_OFFLINE);
+}
+END_TEST
+
+START_TEST(a_decoder_that_was_never_paired_is_only_read)
+{
+    CONSUMER({LATER, 0, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, NOTHING, 0, 0, NULL},
+             {WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, NOTHING, 0, 0, NULL},
+             {WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {UNSENT, 0, NOTHING, 0, 0, NULL});
+    ck_assert_int_eq(tuner.health, YK_FAULT_DEVICE_OFFLINE);
+    ck_assert(!yk_jap_tuner_is_free(&tuner));
+    THEN(POLLS, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL});
+    ck_assert_int_eq(tuner.health, YK_FAULT_DEVICE_OFFLINE);
+    THEN({CHANNEL, 0, NOTHING, 0, 0, NULL});
+    ck_assert_int_eq(tuner.health, YK_FAULT_NONE);
+    ck_assert_int_eq(tuner.status, YK_REPORT_IDLE);
+    ck_assert(yk_jap_tuner_is_free(&tuner));
+}
+END_TEST
+
+START_TEST(a_switch_does_not_hide_that_the_device_is_offline)
+{
+    CONSUMER(TUNED, {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL}, {UNSENT, 0, NOTHING, 0, ERROR, "away"},
+             {LEAVE, 0, NOTHING, 0, IDLE, ""}, {TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL});
+    ck_assert_int_eq(tuner.health, YK_FAULT_DEVICE_OFFLINE);
 }
 END_TEST
 
@@ -563,10 +651,11 @@ END_TEST
 START_TEST(what_cannot_be_served_is_said_and_the_device_left_alone)
 {
     CONSUMER(TUNED);
-    yk_jap_tuner_refuse(&tuner, "media: no");
+    yk_jap_tuner_refuse(&tuner, "media: no", now);
     ck_assert_int_eq(tuner.status, YK_REPORT_ERROR);
     ck_assert_str_eq(tuner.detail, "media: no");
-    ck_assert_uint_eq(yk_jap_tuner_deadline(&tuner), YK_TIME_NEVER);
+    tuner.event_log = false;
+    THEN({WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, NOTHING, 0, 0, "media: no"});
 }
 END_TEST
 
@@ -594,7 +683,7 @@ int main(void)
         after_a_lost_command_being_there_is_no_proof_of_staying_there,
         a_lost_command_is_not_forgotten_over_one_that_was_never_sent,
         another_wish_waits_for_the_question_under_way,
-        a_device_that_is_left_is_neither_asked_nor_spoken_of,
+        a_device_that_is_left_is_not_commanded_or_reported,
         who_was_not_heard_for_a_minute_is_asked_again_what_it_is,
         contact_that_is_lost_while_it_is_left_is_lost_all_the_same,
         the_same_wish_disturbs_nothing_that_is_under_way,
@@ -602,7 +691,12 @@ int main(void)
         who_has_become_an_encoder_is_not_commanded,
         what_it_says_it_is_while_it_is_left_is_asked_again,
         a_producer_sets_nothing,
-        a_producer_asks_for_channel_and_health_by_turns,
+        each_poll_of_an_encoder_reads_its_status_and_every_third_its_channel,
+        a_change_of_the_input_counts_when_it_is_read_twice,
+        a_dropout_does_not_flap,
+        one_slow_answer_is_not_offline_but_two_are,
+        a_decoder_that_was_never_paired_is_only_read,
+        a_switch_does_not_hide_that_the_device_is_offline,
         polls_are_spread_by_a_quarter,
         what_cannot_be_served_is_said_and_the_device_left_alone,
         NULL,

@@ -1,0 +1,60 @@
+/* controls.h - decides which requests a decoder gets apart from its channel: the TV's power and
+ * input by CEC, rotation, and on-screen text. Like the tuner it has no I/O and no clock. The caller
+ * asks for a request only while the tuner is free. */
+#pragma once
+
+#include "drivers/jap/answer.h"
+
+#define YK_JAP_ATTEMPTS 4 /* of one command; the pauses between them are 1, 2 and 4 s */
+/* A TV that is still starting ignores the selection of its input, so that is sent twice. */
+#define YK_JAP_SELECT_AGAIN (10 * YK_SECOND)
+
+/* In the order of their priority. */
+enum yk_jap_control { YK_JAP_TEXT, YK_JAP_POWER, YK_JAP_ROTATE, YK_JAP_CONTROL_END };
+
+enum yk_jap_progress {
+    YK_JAP_UNUSED,
+    YK_JAP_WORKING, /* also while the device is offline */
+    YK_JAP_DONE,
+    YK_JAP_FAILED,     /* given up until the next value */
+    YK_JAP_UNSUPPORTED /* this model refused it */
+};
+
+struct yk_jap_job {
+    enum yk_jap_progress progress;
+    enum yk_jap_ask ask; /* WORKING: the next request */
+    yk_time due;
+    unsigned failures;
+    bool is_asked; /* the request in progress is for the current value */
+};
+
+struct yk_jap_controls {
+    struct yk_jap_job jobs[YK_JAP_CONTROL_END];
+    uint8_t hdmi_input;
+    bool is_on;
+    unsigned selections; /* of the input, that are still to be sent */
+    uint16_t degrees;
+    char text[YK_JAP_COMMAND_MAX - 64]; /* leaves room for the rest of the command */
+};
+
+void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input);
+
+/* Switches the TV, even if the last command was the same. */
+void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on);
+/* The device saves its rotation, so it is written only if it reads back differently. The same
+ * value again changes nothing. */
+void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees);
+/* Shows a text (UTF-8) on one line, without characters that a shell would interpret; "" removes
+ * it. The same text again changes nothing. */
+void yk_jap_controls_text(struct yk_jap_controls *controls, const char *text);
+/* The model or firmware has changed, so what it refused may work now. */
+void yk_jap_controls_new_model(struct yk_jap_controls *controls);
+
+/* Returns true when `ask` must be sent now with `body`. The caller passes the answer to
+ * yk_jap_controls_answer. If it abandons the request instead, that is repeated. */
+bool yk_jap_controls_next(struct yk_jap_controls *controls, yk_time now, enum yk_jap_ask *ask,
+                          char body[YK_JAP_COMMAND_MAX]);
+void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_jap_answer *answer,
+                            yk_time now);
+/* Returns when the next request is due, or YK_TIME_NEVER. */
+yk_time yk_jap_controls_deadline(const struct yk_jap_controls *controls);

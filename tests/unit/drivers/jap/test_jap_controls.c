@@ -1,0 +1,178 @@
+#include <string.h>
+
+#include "drivers/jap/controls.h"
+#include "lib/suite.h"
+
+static struct yk_jap_controls controls;
+static yk_time now;
+static enum yk_jap_ask asked;
+
+static void begin(uint8_t hdmi_input)
+{
+    now = 1000 * YK_SECOND;
+    yk_jap_controls_init(&controls, hdmi_input);
+}
+
+/* The next request is this one, and is due after exactly this time. */
+static void expect(unsigned seconds, enum yk_jap_ask ask, const char *expected)
+{
+    char body[YK_JAP_COMMAND_MAX];
+
+    now += seconds * YK_SECOND;
+    ck_assert(seconds == 0 || !yk_jap_controls_next(&controls, now - 1, &asked, body));
+    ck_assert(yk_jap_controls_next(&controls, now, &asked, body));
+    ck_assert_int_eq(asked, ask);
+    ck_assert_str_eq(body, expected);
+}
+
+static void give(struct yk_jap_answer answer)
+{
+    answer.ask = asked;
+    yk_jap_controls_answer(&controls, &answer, now);
+}
+
+static void succeed(uint16_t rotation)
+{
+    give((struct yk_jap_answer){.fate = YK_JAP_ANSWERED, .rotation = rotation});
+}
+
+static void refuse_as_unsupported(void)
+{
+    give((struct yk_jap_answer){.fate = YK_JAP_REFUSED, .is_unsupported = true});
+}
+
+static void expect_end(enum yk_jap_control control, enum yk_jap_progress progress)
+{
+    ck_assert_int_eq(controls.jobs[control].progress, progress);
+    ck_assert_uint_eq(yk_jap_controls_deadline(&controls), YK_TIME_NEVER);
+}
+
+START_TEST(on_selects_the_input_twice_and_off_does_not)
+{
+    begin(2);
+    expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
+    yk_jap_controls_power(&controls, true);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    succeed(0);
+    expect(0, YK_JAP_ASK_CEC, "\"EF 82 20 00\"");
+    succeed(0);
+    expect(10, YK_JAP_ASK_CEC, "\"EF 82 20 00\"");
+    succeed(0);
+    expect_end(YK_JAP_POWER, YK_JAP_DONE);
+    yk_jap_controls_power(&controls, false);
+    expect(0, YK_JAP_ASK_POWER, "off");
+    succeed(0);
+    expect_end(YK_JAP_POWER, YK_JAP_DONE);
+}
+END_TEST
+
+START_TEST(input_zero_is_never_selected)
+{
+    begin(0);
+    yk_jap_controls_power(&controls, true);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    succeed(0);
+    expect_end(YK_JAP_POWER, YK_JAP_DONE);
+}
+END_TEST
+
+START_TEST(an_answer_to_an_older_value_does_not_count)
+{
+    begin(1);
+    yk_jap_controls_power(&controls, true);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    yk_jap_controls_power(&controls, false);
+    succeed(0);
+    expect(0, YK_JAP_ASK_POWER, "off");
+}
+END_TEST
+
+START_TEST(retries_are_bounded_but_wait_for_an_unreachable_device)
+{
+    static const unsigned pauses[] = {2, 1, 2, 4};
+
+    begin(1);
+    yk_jap_controls_power(&controls, false);
+    for (unsigned i = 0; i < 10; i++) {
+        expect(i == 0 ? 0 : 2, YK_JAP_ASK_POWER, "off");
+        give((struct yk_jap_answer){.fate = YK_JAP_UNSENT});
+    }
+    for (size_t i = 0; i < sizeof pauses / sizeof *pauses; i++) {
+        expect(pauses[i], YK_JAP_ASK_POWER, "off");
+        give((struct yk_jap_answer){.fate = i % 2 == 0 ? YK_JAP_INVALID : YK_JAP_REFUSED});
+    }
+    expect_end(YK_JAP_POWER, YK_JAP_FAILED);
+}
+END_TEST
+
+START_TEST(a_model_without_cec_is_asked_once)
+{
+    begin(1);
+    yk_jap_controls_power(&controls, true);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    refuse_as_unsupported();
+    expect_end(YK_JAP_POWER, YK_JAP_UNSUPPORTED);
+    yk_jap_controls_new_model(&controls);
+    expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
+}
+END_TEST
+
+START_TEST(rotation_is_written_only_if_it_differs_and_is_read_back)
+{
+    begin(1);
+    yk_jap_controls_rotate(&controls, 90);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+    succeed(90);
+    yk_jap_controls_rotate(&controls, 90);
+    expect_end(YK_JAP_ROTATE, YK_JAP_DONE);
+    yk_jap_controls_rotate(&controls, 0);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+    for (int i = 1; i < YK_JAP_ATTEMPTS; i++) {
+        succeed(90);
+        expect(0, YK_JAP_ASK_ROTATE, "0");
+        succeed(0);
+        expect(1, YK_JAP_ASK_ROTATION, "");
+    }
+    succeed(90);
+    expect_end(YK_JAP_ROTATE, YK_JAP_FAILED);
+}
+END_TEST
+
+START_TEST(a_name_stays_text_and_is_removed)
+{
+    char longest[2 * YK_JAP_COMMAND_MAX], body[YK_JAP_COMMAND_MAX];
+
+    begin(1);
+    yk_jap_controls_text(&controls, "");
+    expect_end(YK_JAP_TEXT, YK_JAP_UNUSED);
+    yk_jap_controls_text(&controls, "-Bob's \"Caf\u00e9\" $(a);`b`\\\nbar-1");
+    expect(0, YK_JAP_ASK_OSD, "{\"string\":\"Bobs Caf\u00e9 ab - bar-1\",\"timeout\":600}");
+    succeed(0);
+    yk_jap_controls_text(&controls, "");
+    expect(0, YK_JAP_ASK_OSD, "{\"string\":\"\",\"timeout\":1}");
+    memset(longest, 'x', sizeof longest - 1);
+    longest[5] = longest[9] = '\n';
+    longest[sizeof longest - 1] = '\0';
+    yk_jap_controls_text(&controls, longest);
+    ck_assert(yk_jap_controls_next(&controls, now, &asked, body));
+    ck_assert_ptr_nonnull(strstr(body, "x\",\"timeout\":600}"));
+    refuse_as_unsupported();
+    expect_end(YK_JAP_TEXT, YK_JAP_UNSUPPORTED);
+    yk_jap_controls_text(&controls, "");
+    expect_end(YK_JAP_TEXT, YK_JAP_UNUSED);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {on_selects_the_input_twice_and_off_does_not,
+                                  input_zero_is_never_selected,
+                                  an_answer_to_an_older_value_does_not_count,
+                                  retries_are_bounded_but_wait_for_an_unreachable_device,
+                                  a_model_without_cec_is_asked_once,
+                                  rotation_is_written_only_if_it_differs_and_is_read_back,
+                                  a_name_stays_text_and_is_removed,
+                                  NULL};
+
+    return suite_main("jap controls", tests);
+}
