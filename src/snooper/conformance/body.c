@@ -219,6 +219,16 @@ bool yk_rule_identify_form(struct yk_rule_context *context)
            yk_rule_report(context, "seconds is not a number from 1 to %d", YK_IDENTIFY_SECONDS_MAX);
 }
 
+bool yk_rule_set_form(struct yk_rule_context *context)
+{
+    const struct yk_evt *evt = &context->received->frame.as.evt;
+    struct yk_settings settings;
+    struct yk_id screen;
+
+    return evt->event == YK_EVENT_SET && !yk_set_event_read(evt->detail, &screen, &settings) &&
+           yk_rule_report(context, "no node, or no setting that this version accepts");
+}
+
 bool yk_rule_ack_reason(struct yk_rule_context *context)
 {
     const struct yk_ack *ack = &context->received->frame.as.ack;

@@ -42,6 +42,7 @@ static const struct {
     [YK_RULE_EVENT] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_event},
     [YK_RULE_DROPS_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_drops_form},
     [YK_RULE_IDENTIFY_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_identify_form},
+    [YK_RULE_SET_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_set_form},
     [YK_RULE_ACK_REASON] = {YK_ASKED_ACCEPTED, YK_TYPE_ACK, yk_rule_ack_reason},
     [YK_RULE_EVIDENCE] = {YK_ASKED_ACCEPTED, YK_TYPE_ANN, yk_rule_evidence},
     [YK_RULE_MEDIA_BUDGET] = {YK_ASKED_ACCEPTED, YK_TYPE_ANN, yk_rule_media_budget},
@@ -75,8 +76,8 @@ const struct yk_rule_text *yk_rule_text(enum yk_rule rule)
 
 bool yk_rule_is_note(enum yk_rule rule)
 {
-    /* A newer sender may add events, and control 0.1 uses one author for its whole run. */
-    return rule == YK_RULE_EVENT || rule == YK_RULE_AUTHOR_REUSED;
+    /* A newer sender may add events and settings, and control 0.1 uses one author for its whole run. */
+    return rule == YK_RULE_EVENT || rule == YK_RULE_SET_FORM || rule == YK_RULE_AUTHOR_REUSED;
 }
 
 static size_t senders_memory(uint32_t tracked)

@@ -131,6 +131,17 @@ static void identify_as_it_should_be(void)
     conf_event(YK_EVENT_IDENTIFIED, "{}");
 }
 
+static void set_out_of_range(void)
+{
+    conf_event(YK_EVENT_SET, "{\"screen\":\"dec\",\"settings\":{\"volume\":[5,101]}}");
+}
+
+static void set_with_a_newer_key(void)
+{
+    conf_event(YK_EVENT_SET,
+               "{\"screen\":\"dec\",\"settings\":{\"tile\":[5,1],\"volume\":[5,40]}}");
+}
+
 static void applied_superseded(void)
 {
     conf_acknowledge("dec", 1, "op", true, YK_REASON_SUPERSEDED);
@@ -236,6 +247,7 @@ static const struct conf_case cases[YK_RULE_END] = {
     [YK_RULE_EVENT] = {unknown_event, known_event},
     [YK_RULE_DROPS_FORM] = {four_counters, five_counters},
     [YK_RULE_IDENTIFY_FORM] = {identify_for_too_long, identify_as_it_should_be},
+    [YK_RULE_SET_FORM] = {set_out_of_range, set_with_a_newer_key},
     [YK_RULE_ACK_REASON] = {both_odd_acks, refused_self_pair},
     [YK_RULE_EVIDENCE] = {odd_evidence, evidence},
     [YK_RULE_MEDIA_BUDGET] = {media_too_large, media_large},
