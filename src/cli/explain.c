@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "command/print.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/trouble.h"
 
 /* Counts the live nodes: those that can keep an intent for a consumer that is absent. */
@@ -294,6 +295,31 @@ void yk_explain_failed_producer(const struct yk_request *operation)
     }
 }
 
+void yk_explain_failed_device(const struct yk_request *operation)
+{
+    const struct yk_site *site = &operation->observer->site;
+    const struct yk_peer *consumer = yk_peers_find(&site->peers, &operation->consumer.id);
+    char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
+
+    if (consumer != NULL && (yk_faults_of(consumer) & YK_DEVICE_FAULTS) != 0 &&
+        yk_trouble_of(reason, site, consumer, operation->ended)) {
+        yk_print_error("%s: saved, but not switched until its device works: %s",
+                       yk_label(label, &site->peers, &operation->consumer.id), reason);
+    }
+}
+
+static void explain_cannot_decode(const struct yk_request *operation, const char *consumer)
+{
+    const struct yk_peers *peers = &operation->observer->site.peers;
+    const struct yk_peer *screen = yk_peers_find(peers, &operation->consumer.id);
+    const char *reason =
+        yk_decoding_refusal(screen != NULL ? screen->traits.decodes : 0,
+                            yk_formats_of(yk_peers_find(peers, &operation->producer.id)));
+
+    yk_print_error("%s: %s; its pairing is unchanged, choose another source (see yoke list)",
+                   consumer, reason != NULL ? reason : "cannot decode this source");
+}
+
 void yk_explain(const struct yk_request *operation, struct yk_context *context, int send_error)
 {
     char consumer[YK_LABEL_MAX];
@@ -312,6 +338,9 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
     case YK_OUTCOME_NOT_ACTIVE:
     case YK_OUTCOME_NOT_IDLE:
         explain_not_reached(operation, consumer);
+        break;
+    case YK_OUTCOME_CANNOT_DECODE:
+        explain_cannot_decode(operation, consumer);
         break;
     case YK_OUTCOME_EXHAUSTED:
         yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new ID "

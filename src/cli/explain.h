@@ -19,5 +19,7 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found);
 void yk_explain_absent_producer(const struct yk_request *operation);
 /* Warns if the producer reports a fault. */
 void yk_explain_failed_producer(const struct yk_request *operation);
+/* Warns if the pairing was saved, but the consumer's appliance is down. */
+void yk_explain_failed_device(const struct yk_request *operation);
 /* Prints the step that a running request has just reached. */
 void yk_explain_progress(const struct yk_request *operation);

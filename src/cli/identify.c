@@ -218,20 +218,45 @@ static bool print_screens(struct run *run, struct yk_refusal *why)
     return true;
 }
 
+static size_t count_unshown(const struct run *run, enum yk_unshown reason)
+{
+    const struct yk_peers *peers = &run->context->observer->site.peers;
+    const struct screen *screen = yk_table_oldest(&run->screens);
+    size_t count = 0;
+
+    for (; screen != NULL; screen = yk_table_next(&run->screens, screen)) {
+        count +=
+            !screen->is_shown && yk_unshown_of(yk_peers_find(peers, &screen->entry.id)) == reason;
+    }
+    return count;
+}
+
 /* Prints why not every screen shows its name. */
 static void explain(const struct run *run)
 {
+    static const char *const reasons[] = {
+        [YK_UNSHOWN_UNKNOWN] = "did not respond: they are offline, use neither the built-in player "
+                               "nor a Just Add Power receiver, run an older yoke, or have a clock "
+                               "offset of more than an hour; see yoke list",
+        [YK_UNSHOWN_OFFLINE] = "have a receiver that is offline; see yoke list",
+        [YK_UNSHOWN_UNSUPPORTED] = "have a receiver model that cannot show text; find them by "
+                                   "switching them to another source"};
+
     if (run->transmitter.error != 0) {
         yk_print_error("cannot send to %s: %s; check the cable and --interface",
                        yk_context_network(run->context), strerror(run->transmitter.error));
-    } else if (run->screens.count == 0) {
+        return;
+    }
+    if (run->screens.count == 0) {
         yk_print_error("no screens found");
         yk_context_explain_silence(run->context);
-    } else {
-        yk_print_error("%zu of %u screens did not respond: they are offline, do not use the "
-                       "built-in player (\"player\": \"screen\"), run an older yoke, or have a "
-                       "clock offset of more than an hour; see yoke list",
-                       run->silent, run->screens.count);
+    }
+    for (enum yk_unshown reason = 0; reason < sizeof reasons / sizeof *reasons; reason++) {
+        size_t count = count_unshown(run, reason);
+
+        if (count > 0) {
+            yk_print_error("%zu of %u screens %s", count, run->screens.count, reasons[reason]);
+        }
     }
 }
 
@@ -302,11 +327,12 @@ const struct yk_verb yk_verb_identify = {
     .about = "Displays each SCREEN's name over its video for one minute, and lists the screens\n"
              "that responded. SCREEN is a node ID or a unique display name. Without arguments,\n"
              "all screens are identified. Pairings are not changed.\n",
-    .exit_statuses = "  0   all selected screens show their names\n"
-                     "  64  invalid command line, or a SCREEN was not found or is not a screen\n"
-                     "  69  a screen did not respond, or no screens were found\n"
-                     "  70  internal error, or cannot write to standard output\n"
-                     "  77  a configuration or key file has unsafe permissions or ownership\n"
-                     "  78  configuration, key or network error\n",
+    .exit_statuses =
+        "  0   all selected screens show their names\n"
+        "  64  invalid command line, or a SCREEN was not found or is not a screen\n"
+        "  69  a screen did not respond or cannot show text, or no screens were found\n"
+        "  70  internal error, or cannot write to standard output\n"
+        "  77  a configuration or key file has unsafe permissions or ownership\n"
+        "  78  configuration, key or network error\n",
     .run = run_identify,
 };

@@ -54,6 +54,10 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
     if (roster.peers == NULL) {
         return false;
     }
+    if (!yk_problems_find(&roster.problems, peers)) {
+        free(roster.peers);
+        return yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
+    }
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
         roster.peers[roster.count++] = peer;
     }
@@ -62,6 +66,7 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
     roster.own_clock_is_wrong = clocks.peers > 1 && yk_clock_is_apart(clocks.ahead_ms);
     yk_writer(json)->roster(stdout, &roster);
     fflush(stdout);
+    yk_problems_free(&roster.problems);
     free(roster.peers);
     if (roster.count == 0) {
         yk_print_error("no nodes found");
@@ -172,7 +177,11 @@ const struct yk_verb yk_verb_list = {
     .about = "Lists all nodes with their state, their source and any faults. If an agent is\n"
              "running on this host, the result is immediate (one second if its stream is\n"
              "missing). Otherwise, or with --for, the command listens on the network. If no\n"
-             "nodes are found, the list is empty and a hint is printed to standard error.\n",
+             "nodes are found, the list is empty and a hint is printed to standard error.\n"
+             "\n"
+             "ADDRESS is the agent's host, and DEVICE the appliance that it controls. The list\n"
+             "ends with one line per problem: the node to check and the screens that it\n"
+             "affects. A TV that was switched off is marked, but not counted as a problem.\n",
     .exit_statuses = "  0   success, even if no nodes were found\n"
                      "  64  invalid command line\n"
                      "  70  internal error, or cannot write to standard output\n"

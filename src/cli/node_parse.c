@@ -1,6 +1,7 @@
 #include "cli/node_parse.h"
 
 #include <arpa/inet.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "core/site/clocks.h"
@@ -57,6 +58,48 @@ static void parse_faults(struct yk_ann *ann, const json_t *codes)
     }
 }
 
+static void parse_traits(struct yk_traits *traits, const json_t *object)
+{
+    const json_t *decodes = json_object_get(object, "decodes"),
+                 *can = json_object_get(object, "can");
+
+    yk_traits_set_device(traits, member_text(object, "device"));
+    for (size_t i = 0; i < json_array_size(decodes); i++) {
+        traits->decodes |= yk_format_find(text_of(json_array_get(decodes, i)));
+    }
+    for (size_t i = 0; i < json_array_size(can); i++) {
+        traits->can |=
+            YK_SETTING_BIT(yk_setting_find(text_of(json_array_get(can, i)))) & YK_SETTINGS_ALL;
+    }
+    if (json_is_string(json_object_get(object, "display"))) {
+        traits->display = yk_display_find(member_text(object, "display"));
+    }
+    if (!yk_id_parse(&traits->showing, member_text(object, "showing"))) {
+        traits->showing = (struct yk_id){0};
+    }
+}
+
+/* Reads [STAMP, VALUE]; null resets the key. An invalid entry is skipped. */
+static void parse_setting(struct yk_ann *ann, enum yk_setting key, const json_t *entry)
+{
+    json_int_t stamp = json_integer_value(json_array_get(entry, 0));
+    const json_t *value = json_array_get(entry, 1);
+    struct yk_slice text = text_of(value);
+    char digits[32];
+
+    if (json_is_boolean(value)) {
+        text = yk_slice_of(json_is_true(value) ? "on" : "off");
+    } else if (json_is_integer(value)) {
+        snprintf(digits, sizeof digits, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        text = yk_slice_of(digits);
+    }
+    if (stamp > 0 && (uint64_t)stamp <= YK_STAMP_MAX &&
+        yk_setting_parse(&ann->settings, key, text)) {
+        ann->settings.stamps[key] = (uint64_t)stamp;
+        ann->listed |= YK_SETTING_BIT(key);
+    }
+}
+
 /* An agent of this host is trusted, but its texts must keep the bounds of a frame. */
 static bool parse_announcement(struct yk_ann *ann, const json_t *object)
 {
@@ -73,6 +116,11 @@ static bool parse_announcement(struct yk_ann *ann, const json_t *object)
     ann->has_evidence = json_is_string(detail);
     ann->evidence = text_of(detail);
     parse_faults(ann, json_object_get(object, "faults"));
+    parse_traits(&ann->traits, object);
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        parse_setting(ann, key,
+                      json_object_get(json_object_get(object, "settings"), yk_setting_name(key)));
+    }
     return ann->name.size + ann->err.size + ann->evidence.size <= YK_FRAME_MAX &&
            ann->role != YK_ROLE_NONE && ann->kind != YK_KIND_NONE && ann->state != YK_STATE_NONE &&
            yk_utf8_valid(ann->name, &points) && points <= YK_NAME_MAX &&

@@ -147,6 +147,7 @@ static int exit_status(const struct yk_request *operation)
     case YK_OUTCOME_IDLE:
         return YK_EXIT_OK;
     case YK_OUTCOME_REFUSED:
+    case YK_OUTCOME_CANNOT_DECODE:
         return YK_EXIT_NO;
     case YK_OUTCOME_UNANSWERED:
         return YK_EXIT_UNANSWERED;
@@ -218,6 +219,11 @@ static int explain(struct run *run)
             more++;
         } else {
             yk_explain(&run->targets[i].operation, run->context, run->transmitter.error);
+        }
+    }
+    for (size_t i = 0; i < run->screens.count; i++) {
+        if (run->targets[i].operation.outcome == YK_OUTCOME_APPLIED) {
+            yk_explain_failed_device(&run->targets[i].operation);
         }
     }
     if (worst == YK_EXIT_OK && run->screens.count > 0) {
@@ -439,6 +445,9 @@ const struct yk_verb yk_verb_pair = {
              "Up to 1000 screens can be switched at once; one result is printed per screen. A\n"
              "quoted pattern such as 'bar-*' selects the known screens that have a matching ID\n"
              "and the same kind as the source.\n" BY_NAME WORST "\n"
+             "A screen that cannot decode the source, such as a Just Add Power receiver with an\n"
+             "IP stream, keeps its current source, and the exit status is 1.\n"
+             "\n"
              "An offline source can be paired and is shown when it returns. A source is\n"
              "unknown if it is neither online nor remembered and no screen is paired with it.\n"
              "An unknown source is paired with a warning; patterns then select screens, or USB\n"

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/site/resend.h"
+#include "diagnosis/decoding.h"
 
 static void report_progress(struct yk_request *operation, enum yk_progress_step what)
 {
@@ -186,6 +187,26 @@ static bool is_last_chance(const struct yk_request *operation, yk_time now)
     return operation->options.is_complete || now >= operation->learn_until;
 }
 
+/* True when the consumer decodes only some media, and nothing tells yet what the producer sends:
+ * neither its announcement, nor a screen of the same kind that shows it. */
+static bool is_format_open(const struct yk_request *operation)
+{
+    const struct yk_peers *peers = &operation->observer->site.peers;
+    const struct yk_peer *consumer = yk_peers_find(peers, &operation->consumer.id), *peer = NULL;
+
+    if (consumer == NULL || consumer->traits.decodes == 0 ||
+        yk_peers_find(peers, &operation->producer.id) != NULL) {
+        return false;
+    }
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        if (peer->state == YK_STATE_ACTIVE && peer->traits.decodes == consumer->traits.decodes &&
+            yk_id_equal(&peer->pairing.producer, &operation->producer.id)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Is ready when both nodes are known, or when the time to learn of nodes has ended. */
 static void learn(struct yk_request *operation, yk_time now)
 {
@@ -201,7 +222,8 @@ static void learn(struct yk_request *operation, yk_time now)
     if (is_pair && operation->phase == YK_PHASE_LEARN) {
         settled = settle(operation, producer, last_chance, now) && settled;
     }
-    if (!settled || operation->phase != YK_PHASE_LEARN) {
+    if (!settled || operation->phase != YK_PHASE_LEARN ||
+        (is_pair && !last_chance && is_format_open(operation))) {
         return;
     }
     if (is_pair && yk_id_equal(&consumer->id, &producer->id)) {
@@ -224,7 +246,17 @@ static void learn(struct yk_request *operation, yk_time now)
 
 void yk_request_release(struct yk_request *operation, yk_time now)
 {
+    const struct yk_peers *peers = &operation->observer->site.peers;
+
     report_nodes(operation, is_last_chance(operation, now));
+    if (operation->options.op == YK_OP_PAIR &&
+        !yk_can_decode(yk_peers_find(peers, &operation->consumer.id),
+                       yk_peers_find(peers, &operation->producer.id))) {
+        operation->producer_unconfirmed = false;
+        operation->progress_bits = 0;
+        finish(operation, YK_OUTCOME_CANNOT_DECODE, now);
+        return;
+    }
     author(operation, now);
 }
 
@@ -461,6 +493,7 @@ const char *yk_outcome_name(enum yk_outcome outcome)
         return "idle";
     case YK_OUTCOME_REFUSED:
     case YK_OUTCOME_EXHAUSTED:
+    case YK_OUTCOME_CANNOT_DECODE:
         return "refused";
     case YK_OUTCOME_UNANSWERED:
         return "unanswered";

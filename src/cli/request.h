@@ -19,8 +19,9 @@ enum yk_outcome {
     YK_OUTCOME_UNANSWERED,
     YK_OUTCOME_NOT_ACTIVE,
     YK_OUTCOME_NOT_IDLE,
-    YK_OUTCOME_EXHAUSTED,  /* the consumer's version counter has reached its maximum */
-    YK_OUTCOME_USAGE_ERROR /* the arguments make no valid request; nothing was sent */
+    YK_OUTCOME_EXHAUSTED,     /* the consumer's version counter has reached its maximum */
+    YK_OUTCOME_CANNOT_DECODE, /* the producer's media; nothing was sent */
+    YK_OUTCOME_USAGE_ERROR    /* the arguments make no valid request; nothing was sent */
 };
 
 enum yk_usage_error {

@@ -47,6 +47,19 @@ static bool received_both(const struct run *run)
             has_announced(run, yk_peers_find(peers, &consumer->pairing.producer)));
 }
 
+/* A problem may affect other screens, so all nodes are needed to count them. */
+static bool knows_enough(const struct run *run)
+{
+    const struct yk_peers *peers = &run->context->observer->site.peers;
+    struct yk_node_verdict verdict;
+
+    if (!run->is_exact || !received_both(run)) {
+        return false;
+    }
+    verdict = yk_verdict_of(peers, yk_peers_find(peers, &run->facts.consumer));
+    return run->context->is_complete || !yk_verdict_is_problem(&verdict);
+}
+
 /* Finds the node that `word` means: an id, known or not, or a name that exactly one node has.
  * Returns false while no node has this name. */
 static bool settle(struct run *run, const char *word)
@@ -73,7 +86,7 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
         return false;
     }
     settle(run, word);
-    while (yk_now() < until && !(run->is_exact && received_both(run))) {
+    while (yk_now() < until && !knows_enough(run)) {
         yk_context_listen(run->context, until, NULL, NULL);
         if (!run->is_exact) {
             settle(run, word);
@@ -159,6 +172,7 @@ static bool nobody_answers(const struct run *run)
 
 static int walk(struct run *run, const struct yk_options *options, struct yk_refusal *why)
 {
+    struct yk_problems problems = {0};
     bool whole;
 
     yk_local_learn(&run->local, run->context);
@@ -182,7 +196,13 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
     run->facts.newest = yk_observer_version(run->context->observer, &run->facts.consumer, NULL);
     run->facts.now = yk_now();
     whole = yk_path_check(&run->checks, &run->facts);
-    yk_writer(options->json)->checks(stdout, &run->facts.consumer, &run->checks);
+    /* A host with a problem of its own cannot judge the others. */
+    if (!run->checks.is_host_at_fault && !yk_problems_find(&problems, &run->facts.site->peers)) {
+        yk_print_error("out of memory");
+        return YK_EXIT_INTERNAL;
+    }
+    yk_writer(options->json)->checks(stdout, &run->facts.consumer, &run->checks, &problems);
+    yk_problems_free(&problems);
     return whole ? YK_EXIT_OK : YK_EXIT_NO;
 }
 
@@ -224,7 +244,8 @@ const struct yk_verb yk_verb_why = {
     .about = "Checks each step from the pairing to the picture: the screen's connection, key\n"
              "and clock; the saved pairing; the source's state, kind and media; the driver;\n"
              "and stream reception. Stops at the first failed check and suggests what to run\n"
-             "next.\n"
+             "next. It also names the node to check, counts the screens that it affects, and\n"
+             "says if the TV is off, muted or showing its fallback.\n"
              "\n"
              "Checks that cannot run on this host are marked \"?\". Run the command on the\n"
              "screen's host for the most complete result. It queries local agents, listens for\n"

@@ -8,6 +8,7 @@
 #include "cli/local.h"
 #include "cli/request.h"
 #include "diagnosis/path.h"
+#include "diagnosis/problems.h"
 
 /* All nodes that `yoke list` shows, sorted by id. */
 struct yk_roster {
@@ -15,6 +16,7 @@ struct yk_roster {
     const struct yk_local *local; /* what the agents of this host know; NULL: none was asked */
     const struct yk_peer **peers;
     size_t count;
+    struct yk_problems problems;
     yk_time now;
     bool own_clock_is_wrong; /* the clocks of several nodes agree on another time */
 };
@@ -28,7 +30,9 @@ struct yk_part {
 struct yk_writer {
     void (*result)(FILE *out, const struct yk_request *operation);
     void (*roster)(FILE *out, const struct yk_roster *roster);
-    void (*checks)(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks);
+    /* `problems` tells which other screens have the same cause. */
+    void (*checks)(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
+                   const struct yk_problems *problems);
     /* A screen that was asked to show its name, and whether it does. */
     void (*screen)(FILE *out, const struct yk_peers *peers, const struct yk_id *id, bool is_shown);
     void (*version)(FILE *out, const struct yk_part *parts, size_t count);

@@ -1,5 +1,6 @@
 /* JSON lines for programs. Members may be added but never renamed; unknown values are null. */
 #include "cli/writer.h"
+#include "diagnosis/decoding.h"
 #include "monitor/line.h"
 
 static void result(FILE *out, const struct yk_request *operation)
@@ -24,7 +25,10 @@ static void result(FILE *out, const struct yk_request *operation)
                  : operation->version_guessed ? "blind"
                                               : "known");
     yk_line_name(&line, "outcome", yk_outcome_name(operation->outcome));
-    yk_line_name(&line, "reason", yk_reason_name(operation->reason));
+    yk_line_name(&line, "reason",
+                 operation->outcome == YK_OUTCOME_CANNOT_DECODE
+                     ? YK_CANNOT_DECODE
+                     : yk_reason_name(operation->reason));
     yk_line_name(&line, "state", yk_state_name(operation->state));
     yk_line_text(&line, "err", operation->consumer_heard && operation->has_err,
                  (struct yk_slice){(const uint8_t *)operation->err, operation->err_size});
@@ -56,6 +60,26 @@ static void stream(struct yk_json_writer *line, const struct yk_stream_seen *see
     yk_json_close(line, '}');
 }
 
+/* The box to check, and how many screens it affects. */
+static void problem(struct yk_json_writer *line, const struct yk_problem *problem)
+{
+    const struct yk_peer *peer = problem != NULL ? problem->peer : NULL;
+
+    if (problem == NULL) {
+        yk_line_null(line, "problem");
+        return;
+    }
+    yk_json_key(line, "problem");
+    yk_json_open(line, '{');
+    yk_line_name(line, "id", problem->id.text);
+    yk_line_text(line, "name", peer != NULL,
+                 peer != NULL ? yk_peer_text(peer).name : yk_slice_of(""));
+    yk_line_name(line, "device", peer != NULL ? peer->traits.device : "");
+    yk_line_name(line, "code", yk_fault_info(problem->fault)->code);
+    yk_line_unsigned(line, "screens", problem->screen_count);
+    yk_json_close(line, '}');
+}
+
 static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
 {
     uint8_t bytes[YK_LINE_MAX];
@@ -72,6 +96,7 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     stream(&line,
            roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL);
     yk_line_verdict(&line, yk_verdict_of(&roster->context->observer->site.peers, peer));
+    problem(&line, yk_problem_of(&roster->problems, &peer->entry.id));
     yk_line_close(&line, out);
 }
 
@@ -83,7 +108,8 @@ static void roster(FILE *out, const struct yk_roster *roster)
 }
 
 /* Writes a line for each check and a last one with the result. */
-static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks)
+static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
+                   const struct yk_problems *problems)
 {
     const struct yk_check *last = &checks->checks[checks->count - 1];
     bool whole = last->verdict != YK_CHECK_BROKEN;
@@ -105,11 +131,18 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     yk_line_name(&line, "broken", whole ? "" : last->name);
     yk_line_name(&line, "next", whole ? "" : last->next);
     yk_line_verdict(&line, checks->verdict);
+    problem(&line, yk_problem_of(problems, consumer));
+    yk_line_name(&line, "off", yk_off_name(checks->verdict.off));
+    yk_line_bool(&line, "muted", checks->verdict.is_muted);
+    yk_line_name(&line, "showing", checks->verdict.fallback.text);
     yk_line_close(&line, out);
 }
 
 static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *id, bool is_shown)
 {
+    static const char *const reasons[] = {[YK_UNSHOWN_UNKNOWN] = "",
+                                          [YK_UNSHOWN_OFFLINE] = "device-offline",
+                                          [YK_UNSHOWN_UNSUPPORTED] = "no-osd"};
     const struct yk_peer *peer = yk_peers_find(peers, id);
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
@@ -119,6 +152,7 @@ static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *
     yk_line_text(&line, "name", peer != NULL,
                  peer != NULL ? yk_peer_text(peer).name : yk_slice_of(""));
     yk_line_bool(&line, "shown", is_shown);
+    yk_line_name(&line, "reason", is_shown ? "" : reasons[yk_unshown_of(peer)]);
     yk_line_close(&line, out);
 }
 

@@ -12,7 +12,7 @@
 #define MEDIA_COLUMNS 32 /* media can be as long as a frame: only the beginning is shown */
 #define CELL_MAX YK_ESCAPED_MAX(YK_NAME_BYTES_MAX)
 
-enum column { ID, ROLE, KIND, STATE, SHOWS, AGE, ADDRESS, NAME, COLUMN_COUNT };
+enum column { ID, ROLE, KIND, STATE, SHOWS, AGE, ADDRESS, DEVICE, NAME, COLUMN_COUNT };
 
 static const char *const titles[COLUMN_COUNT] = {
     [ID] = "ID",
@@ -23,6 +23,7 @@ static const char *const titles[COLUMN_COUNT] = {
     [AGE] = "SEEN",
     [NAME] = "NAME",
     [ADDRESS] = "ADDRESS",
+    [DEVICE] = "DEVICE",
 };
 
 /* One line of the table; its texts are escaped. */
@@ -71,6 +72,7 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
     }
     set_cell(row, AGE, yk_slice_of(yk_duration(age, roster->now - peer->last_ann)));
     set_cell(row, ADDRESS, yk_slice_of(address));
+    set_cell(row, DEVICE, yk_slice_of(peer->traits.device[0] != '\0' ? peer->traits.device : "-"));
     set_cell(row, NAME, text.name);
 }
 
@@ -83,6 +85,7 @@ static void widen(size_t widths[COLUMN_COUNT], const struct row *row)
     }
 }
 
+/* A column of width 0 is left out. */
 static void print_row(FILE *out, const size_t widths[COLUMN_COUNT], const struct row *row)
 {
     for (int column = 0; column < COLUMN_COUNT; column++) {
@@ -90,7 +93,9 @@ static void print_row(FILE *out, const size_t widths[COLUMN_COUNT], const struct
         size_t width = yk_columns(cell, strlen(cell));
         bool is_last = column + 1 == COLUMN_COUNT;
 
-        fprintf(out, "%s%*s", cell, is_last ? 0 : (int)(widths[column] - width + 2), "");
+        if (widths[column] > 0) {
+            fprintf(out, "%s%*s", cell, is_last ? 0 : (int)(widths[column] - width + 2), "");
+        }
     }
     fputc('\n', out);
 }
@@ -100,9 +105,14 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     char reason[YK_TROUBLE_MAX], here[INET_ADDRSTRLEN], there[INET_ADDRSTRLEN];
     const struct yk_site *site = &roster->context->observer->site;
     struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
+    struct yk_notes notes;
 
     if (yk_verdict_text(reason, site, peer, &verdict, roster->now)) {
         yk_print(out, "    %s [%s]", reason, yk_fault_info(verdict.fault)->code);
+    }
+    yk_notes_of(&notes, &site->peers, peer, &verdict);
+    for (size_t i = 0; i < notes.count; i++) {
+        yk_print(out, "    %s", notes.list[i].text);
     }
     if (yk_source_warning(reason, peer)) {
         yk_print(out, "    %s", reason);
@@ -137,13 +147,28 @@ static void print_clock(FILE *out, const struct yk_roster *roster, const struct 
     }
 }
 
+static void print_problems(FILE *out, const struct yk_problems *problems)
+{
+    char text[YK_PROBLEM_TEXT_MAX];
+
+    if (problems->count == 0) {
+        return;
+    }
+    yk_print(out, "%zu problem%s, %zu screen%s affected", problems->count,
+             problems->count == 1 ? "" : "s", problems->screen_count,
+             problems->screen_count == 1 ? "" : "s");
+    for (size_t i = 0; i < problems->count; i++) {
+        yk_print(out, "  check %s", yk_problem_text(text, problems, &problems->list[i]));
+    }
+}
+
 static void print_summary(FILE *out, const struct yk_roster *roster)
 {
     const struct yk_context *context = roster->context;
     size_t live = 0;
 
     for (size_t i = 0; i < roster->count; i++) {
-        live += roster->peers[i]->presence == YK_PRESENCE_LIVE;
+        live += !yk_is_offline(roster->peers[i]);
     }
     yk_print(out, "%zu of %zu nodes online at %s, %s%s", live, roster->count,
              yk_context_network(context), context->access.open ? "OPEN (not signed)" : "key ",
@@ -153,6 +178,7 @@ static void print_summary(FILE *out, const struct yk_roster *roster)
 static void roster(FILE *out, const struct yk_roster *roster)
 {
     size_t widths[COLUMN_COUNT] = {0};
+    bool has_devices = false;
     struct row row;
 
     if (roster->count > 0) {
@@ -163,6 +189,10 @@ static void roster(FILE *out, const struct yk_roster *roster)
         for (size_t i = 0; i < roster->count; i++) {
             fill(&row, roster, roster->peers[i]);
             widen(widths, &row);
+            has_devices = has_devices || roster->peers[i]->traits.device[0] != '\0';
+        }
+        if (!has_devices) {
+            widths[DEVICE] = 0;
         }
         for (int column = 0; column < COLUMN_COUNT; column++) {
             strcpy(row.cells[column], titles[column]);
@@ -175,6 +205,7 @@ static void roster(FILE *out, const struct yk_roster *roster)
         print_reasons(out, roster, roster->peers[i]);
         print_clock(out, roster, roster->peers[i]);
     }
+    print_problems(out, &roster->problems);
     print_summary(out, roster);
 }
 
@@ -219,6 +250,10 @@ static void result(FILE *out, const struct yk_request *operation)
         yk_print(out, "%s: %s returned %s for version %llu", outcome, consumer,
                  yk_reason_name(operation->reason), n);
         break;
+    case YK_OUTCOME_CANNOT_DECODE:
+        yk_print(out, "%s: %s cannot decode %s; nothing was sent", outcome, consumer,
+                 operation->producer.id.text);
+        break;
     case YK_OUTCOME_EXHAUSTED:
         yk_print(out, "%s: %s has reached the maximum pairing version; nothing was sent", outcome,
                  consumer);
@@ -252,8 +287,11 @@ static const char *check_label(const char *name)
     return name;
 }
 
-static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks)
+static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
+                   const struct yk_problems *problems)
 {
+    const struct yk_problem *problem = yk_problem_of(problems, consumer);
+    char text[YK_PROBLEM_TEXT_MAX];
     static const char *const marks[] = {
         [YK_CHECK_OK] = "ok", [YK_CHECK_BROKEN] = "BROKEN", [YK_CHECK_UNCHECKED] = "?"};
 
@@ -266,20 +304,30 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
                      check->verdict == YK_CHECK_BROKEN ? "next:" : "see:", check->next);
         }
     }
+    if (problem != NULL) {
+        yk_print(out, "check %s", yk_problem_text(text, problems, problem));
+    }
     if (checks->checks[checks->count - 1].verdict != YK_CHECK_BROKEN) {
-        yk_print(out, "%s: no problems found from this host", consumer->text);
+        yk_print(out, "%s: %sno problems found from this host", consumer->text,
+                 checks->verdict.off != YK_OFF_NO ? "the TV is off; " : "");
     } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
         const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
 
-        yk_print(out, "%s: %s [%s]", consumer->text, info->label, info->code);
+        yk_print(out, "%s: %s [%s]%s", consumer->text, info->label, info->code,
+                 checks->verdict.off != YK_OFF_NO ? "; the TV is off" : "");
     }
 }
 
 static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *id, bool is_shown)
 {
+    static const char *const reasons[] = {[YK_UNSHOWN_UNKNOWN] = "no answer:",
+                                          [YK_UNSHOWN_OFFLINE] = "offline:",
+                                          [YK_UNSHOWN_UNSUPPORTED] = "cannot show:"};
     char label[YK_LABEL_MAX];
 
-    yk_print(out, "%-13s %s", is_shown ? "shows it:" : "no answer:", yk_label(label, peers, id));
+    yk_print(out, "%-13s %s",
+             is_shown ? "shows it:" : reasons[yk_unshown_of(yk_peers_find(peers, id))],
+             yk_label(label, peers, id));
 }
 
 static void versions(FILE *out, const struct yk_part *parts, size_t count)

@@ -224,6 +224,42 @@ static bool check_version(struct yk_walk *walk)
            yk_walk_ok(walk, "saved", "version %" PRIu64 ", the latest known", own->n);
 }
 
+/* Comes before the route's checks, so that it is shown whichever of them fails. */
+static bool check_notes(struct yk_walk *walk)
+{
+    struct yk_notes notes;
+
+    yk_notes_of(&notes, walk->peers, walk->consumer, &walk->checks->verdict);
+    for (size_t i = 0; i < notes.count; i++) {
+        yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
+    }
+    return true;
+}
+
+/* Writes the step that helps when a node's appliance has a fault. */
+static void at_device(const struct yk_walk *walk, const struct yk_peer *peer, char *next)
+{
+    const struct yk_fault_info *info = yk_fault_info(yk_verdict_of(walk->peers, peer).fault);
+
+    snprintf(next, YK_CHECK_NEXT_MAX, "at %s (%s): %s", peer->entry.id.text, peer->traits.device,
+             info->remedy);
+}
+
+/* No pairing and no source would give a picture to a screen whose appliance is down. */
+static bool check_device(struct yk_walk *walk)
+{
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
+
+    if ((YK_FAULT_BIT(verdict->fault) & YK_DEVICE_FAULTS) == 0 ||
+        walk->consumer->traits.device[0] == '\0') {
+        return true;
+    }
+    yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
+    at_device(walk, walk->consumer, next);
+    return yk_walk_broken(walk, "driver", next, "%s", text);
+}
+
 static bool check_paired(struct yk_walk *walk)
 {
     const struct yk_id *producer = &walk->consumer->pairing.producer;
@@ -270,7 +306,11 @@ static bool check_source(struct yk_walk *walk)
                yk_walk_unchecked(walk, "source", "", "%s", text);
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
-    yk_walk_unit_command(walk, walk->producer, &verdict->node, "journalctl -n 20 -u", next);
+    if (walk->producer->traits.device[0] != '\0' && walk->producer->state == YK_STATE_ERROR) {
+        at_device(walk, walk->producer, next);
+    } else {
+        yk_walk_unit_command(walk, walk->producer, &verdict->node, "journalctl -n 20 -u", next);
+    }
     return yk_walk_broken(walk, "source", next, "%s", text);
 }
 
@@ -324,8 +364,9 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     return (!facts->is_here || check_host(&walk, is_own_fault)) &&
            check_received(&walk, consumer, &facts->consumer, "heard") && check_key(&walk) &&
            check_one_sender(&walk, consumer) && check_clock(&walk) && check_role(&walk) &&
-           check_version(&walk) && check_paired(&walk) && check_producer(&walk) &&
-           check_source(&walk) && check_media(&walk) && yk_walk_playback(&walk);
+           check_notes(&walk) && check_version(&walk) && check_device(&walk) &&
+           check_paired(&walk) && check_producer(&walk) && check_source(&walk) &&
+           check_media(&walk) && yk_walk_playback(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

@@ -28,6 +28,10 @@ static bool check_driver(struct yk_walk *walk)
     snprintf(journal, sizeof journal, "journalctl -n 20 -u 'yoke-*@%s.service'",
              walk->consumer->entry.id.text);
     yk_walk_at_node(walk, walk->consumer, next, journal);
+    if (walk->consumer->traits.device[0] != '\0') {
+        yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "journalctl -n 20 -u",
+                             next);
+    }
     if (verdict->owner == YK_BLAME_SOURCE) { /* the screen's log would not help */
         snprintf(next, sizeof next, "%s", yk_fault_info(verdict->fault)->remedy);
     }

@@ -72,6 +72,11 @@ void yk_walk_unit_command(const struct yk_walk *walk, const struct yk_peer *peer
 {
     char command[YK_CHECK_NEXT_MAX / 2];
 
-    snprintf(command, sizeof command, "%s yoke-agent@%s", verb, id->text);
+    if (peer != NULL && peer->traits.device[0] != '\0') {
+        snprintf(command, sizeof command,
+                 "%s yoke-appliances  # or yoke-agent@%s, if it has its own unit", verb, id->text);
+    } else {
+        snprintf(command, sizeof command, "%s yoke-agent@%s", verb, id->text);
+    }
     yk_walk_at_node(walk, peer, out, command);
 }

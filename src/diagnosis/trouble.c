@@ -4,6 +4,7 @@
 
 #include "base/duration.h"
 #include "base/refusal.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 
 const char *yk_presence_name(const struct yk_peer *peer)
@@ -21,7 +22,7 @@ const char *yk_presence_name(const struct yk_peer *peer)
 
 const char *yk_presence_label(const struct yk_peer *peer)
 {
-    return peer->presence == YK_PRESENCE_LIVE ? yk_state_name(peer->state) : "offline";
+    return yk_is_offline(peer) ? "offline" : yk_state_name(peer->state);
 }
 
 const char *yk_role_label(const struct yk_peer *peer)
@@ -197,6 +198,33 @@ static void describe_source(char *out, const struct yk_site *site, const struct 
     }
 }
 
+/* The node's own text is about its route, so it may not mention this fault. False when it does. */
+static bool describe_unmentioned(char *out, const struct yk_peers *peers,
+                                 const struct yk_peer *peer, enum yk_fault fault)
+{
+    const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
+    const struct yk_fault_info *info = yk_fault_info(fault);
+    char label[YK_LABEL_MAX];
+
+    if (fault == YK_FAULT_BAD_MEDIA && !yk_can_decode(peer, source)) {
+        snprintf(out, YK_TROUBLE_MAX, "cannot decode %s: %s",
+                 yk_label(label, peers, &peer->pairing.producer),
+                 yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));
+        return true;
+    }
+    if ((YK_FAULT_BIT(fault) & YK_DEVICE_FAULTS) != 0 && peer->state != YK_STATE_ERROR &&
+        peer->traits.device[0] != '\0') {
+        snprintf(out, YK_TROUBLE_MAX, "%s: %s; %s", peer->traits.device, info->detail,
+                 info->remedy);
+        return true;
+    }
+    if ((YK_FAULT_BIT(fault) & YK_DISPLAY_FAULTS) != 0) {
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+        return true;
+    }
+    return false;
+}
+
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now)
 {
@@ -205,6 +233,9 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
 
     if (verdict->fault == YK_FAULT_NONE) {
         return false;
+    }
+    if (!verdict->is_inherited && describe_unmentioned(out, &site->peers, peer, verdict->fault)) {
+        return true;
     }
     if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(out, site, source, now);

@@ -9,7 +9,7 @@
 
 /* The announced state of a live node; "lost" or "gone" for any other. */
 const char *yk_presence_name(const struct yk_peer *peer);
-/* The same for people: a node that is lost or gone is "offline". */
+/* The same for people: "offline" for a node that is lost or gone, or whose appliance is down. */
 const char *yk_presence_label(const struct yk_peer *peer);
 /* A node's role for people: "source", "screen" or "usb-port". */
 const char *yk_role_label(const struct yk_peer *peer);

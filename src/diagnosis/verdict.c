@@ -5,9 +5,7 @@
 #include "diagnosis/label.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
-#define BROKEN_SCREEN                                                                \
-    (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE) | \
-     YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+#define BROKEN_SCREEN (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_DEVICE_FAULTS)
 
 /* COMPATIBILITY: agents up to 9424c83 announce no codes. This is the only function that matches a
  * node's sentences. They are that release's: never update or extend them. */
@@ -135,7 +133,7 @@ struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source)
     if (fault == YK_FAULT_NONE || fault == YK_FAULT_NOT_READY) {
         return (struct yk_node_verdict){0};
     }
-    /* A label like "Device offline" would seem to be about the screen. */
+    /* A label like "Offline" would seem to be about the screen. */
     return inherit(yk_fault_info(fault)->owner == YK_BLAME_SOURCE ? fault : YK_FAULT_SOURCE_FAILED,
                    &source->entry.id);
 }
@@ -156,7 +154,7 @@ static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const st
     if (verdict.owner == YK_BLAME_SOURCE && source != NULL) {
         verdict.node = source->entry.id;
     }
-    if (peer->state == YK_STATE_ERROR) {
+    if (peer->state == YK_STATE_ERROR && verdict.impact != YK_IMPACT_OFFLINE) {
         verdict.impact = YK_IMPACT_FAILED;
     } else if (peer->state == YK_STATE_PENDING && verdict.impact == YK_IMPACT_DEGRADED) {
         verdict.impact = YK_IMPACT_WAITING;
@@ -185,7 +183,7 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     return verdict;
 }
 
-struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
+static struct yk_node_verdict find_fault(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     if (peer->presence != YK_PRESENCE_LIVE) {
         return yk_verdict_make(is_host_down(peers, peer) ? YK_FAULT_HOST_DOWN : YK_FAULT_OFFLINE,
@@ -196,6 +194,60 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
     }
     return peer->pairing.producer.size > 0 ? paired_verdict(peers, peer)
                                            : own_verdict(peers, peer, NULL);
+}
+
+enum yk_off yk_off_of(const struct yk_peer *peer)
+{
+    enum yk_power power =
+        yk_setting_in(peer->traits.can, YK_SETTING_POWER) ? peer->settings.power : YK_POWER_UNSET;
+
+    if (peer->traits.display == YK_DISPLAY_ON || (peer->faults & YK_DISPLAY_FAULTS) != 0) {
+        return YK_OFF_NO;
+    }
+    if (power == YK_POWER_OFF) {
+        return YK_OFF_BY_SETTING;
+    }
+    if (peer->traits.display != YK_DISPLAY_OFF) {
+        return YK_OFF_NO;
+    }
+    if (power == YK_POWER_AUTO && peer->pairing.producer.size == 0) {
+        return YK_OFF_BY_SETTING;
+    }
+    return peer->presence == YK_PRESENCE_LIVE ? YK_OFF_BY_REMOTE : YK_OFF_NO;
+}
+
+const char *yk_off_name(enum yk_off off)
+{
+    static const char *const names[] = {
+        [YK_OFF_NO] = "", [YK_OFF_BY_SETTING] = "setting", [YK_OFF_BY_REMOTE] = "remote"};
+
+    return names[off];
+}
+
+struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    struct yk_node_verdict verdict = find_fault(peers, peer);
+    const struct yk_settings *settings = &peer->settings;
+    yk_setting_set in_effect = settings->has_value & peer->traits.can;
+
+    verdict.off = yk_off_of(peer);
+    if (peer->presence == YK_PRESENCE_LIVE) {
+        verdict.is_muted = (yk_setting_in(in_effect, YK_SETTING_MUTE) && settings->mute) ||
+                           (yk_setting_in(in_effect, YK_SETTING_VOLUME) && settings->volume == 0);
+        verdict.fallback = peer->traits.showing;
+    }
+    return verdict;
+}
+
+bool yk_verdict_is_problem(const struct yk_node_verdict *verdict)
+{
+    return verdict->fault != YK_FAULT_NONE && verdict->off == YK_OFF_NO;
+}
+
+bool yk_is_offline(const struct yk_peer *peer)
+{
+    return peer->presence != YK_PRESENCE_LIVE ||
+           (peer->faults & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0;
 }
 
 const char *yk_fault_owner_name(enum yk_fault_owner owner)

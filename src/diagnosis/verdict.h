@@ -4,13 +4,28 @@
 
 #include "core/site/peers.h"
 
+/* Whether somebody has switched a screen's TV off. One that failed to switch is not "off". */
+enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
+
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and all other members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next four members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
     bool is_inherited;         /* it follows from the source's state, not from the node's own */
+    /* These three describe a screen with or without a fault. */
+    enum yk_off off;
+    bool is_muted;
+    struct yk_id fallback; /* the source that it shows instead of its own */
 };
+
+/* Faults of an appliance itself, which it has with or without a route. */
+#define YK_DEVICE_FAULTS                                                             \
+    (YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE) | YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | \
+     YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+/* The display may not be in the state that was set. */
+#define YK_DISPLAY_FAULTS \
+    (YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED) | YK_FAULT_BIT(YK_FAULT_DISPLAY_UNREACHABLE))
 
 /* A verdict's members in JSON, in the same form for every writer. */
 #define YK_VERDICT_MEMBERS 6
@@ -26,6 +41,13 @@ yk_faults yk_faults_of(const struct yk_peer *peer);
 
 /* `peer` need not be one of `peers`. */
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer);
+/* True when it should be counted or raise an alert: the fault of a TV that is off is only shown. */
+bool yk_verdict_is_problem(const struct yk_node_verdict *verdict);
+enum yk_off yk_off_of(const struct yk_peer *peer);
+/* "", "setting" or "remote". */
+const char *yk_off_name(enum yk_off off);
+/* True when the node is not live, or its appliance does not respond. */
+bool yk_is_offline(const struct yk_peer *peer);
 /* The verdict that every screen of this source inherits; healthy when `source` is NULL. */
 struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
 /* The verdict on a node without a current announcement. */

@@ -108,6 +108,25 @@ static void driver_status(struct yk_json_writer *line, bool there, struct yk_sli
     yk_json_close(line, '}');
 }
 
+static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
+{
+    yk_line_name(line, "device", peer->traits.device);
+    if (peer->traits.decodes != 0) {
+        yk_json_key(line, "decodes");
+        yk_formats_write(line, peer->traits.decodes);
+    } else {
+        yk_line_null(line, "decodes");
+    }
+    yk_json_key(line, "can");
+    yk_can_write(line, peer->traits.can);
+    yk_json_key(line, "settings");
+    yk_settings_write(line, &peer->settings, yk_settings_written(&peer->settings),
+                      YK_SETTINGS_FULL);
+    yk_line_name(line, "display", yk_display_name(peer->traits.display));
+    yk_line_name(line, "showing", peer->traits.showing.text);
+    yk_line_name(line, "off", yk_off_name(yk_off_of(peer)));
+}
+
 void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
                      const struct yk_peer_text *text, yk_time now)
 {
@@ -135,6 +154,7 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
     yk_line_name(line, "address", address);
     yk_line_name(line, "also_at", other);
     yk_line_name(line, "key", peer->key);
+    traits(line, peer);
 }
 
 void yk_line_node(struct yk_json_writer *line, const struct yk_peer *peer, yk_time now)

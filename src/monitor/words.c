@@ -47,6 +47,25 @@ static void add_version(struct words *words, const struct yk_version *version)
     add(words, " (%llu/%s)", (unsigned long long)version->n, version->author.text);
 }
 
+static void add_traits(struct words *words, const struct yk_ann *ann)
+{
+    yk_setting_set keys = ann->listed & ann->settings.has_value & ~YK_SETTING_BIT(YK_SETTING_NAME);
+    char settings[YK_FRAME_MAX];
+
+    if (ann->traits.device[0] != '\0') {
+        add(words, ", device %s", ann->traits.device);
+    }
+    if (keys != 0) {
+        add(words, ", %s", yk_settings_format(&ann->settings, keys, settings, sizeof settings));
+    }
+    if (ann->traits.display != YK_DISPLAY_NONE && ann->traits.display != YK_DISPLAY_UNKNOWN) {
+        add(words, ", display %s", yk_display_name(ann->traits.display));
+    }
+    if (ann->traits.showing.size > 0) {
+        add(words, ", on fallback %s", ann->traits.showing.text);
+    }
+}
+
 static void add_announcement(struct words *words, const struct yk_ann *ann)
 {
     char media[YK_MEDIA_TEXT_MAX];
@@ -61,6 +80,7 @@ static void add_announcement(struct words *words, const struct yk_ann *ann)
             ann->pairing.producer.size > 0 ? ann->pairing.producer.text : "nothing");
         add_version(words, &ann->pairing.version);
     }
+    add_traits(words, ann);
     add(words, ", \"");
     add_text(words, ann->name);
     add(words, "\"");

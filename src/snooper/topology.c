@@ -7,6 +7,7 @@
 #include "base/natural.h"
 #include "command/print.h"
 #include "diagnosis/media.h"
+#include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 #include "monitor/line.h"
 
@@ -77,7 +78,9 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
 {
     const struct yk_peers *peers = &topology->snoop->observer->site.peers;
     char label[YK_LABEL_MAX], media[YK_MEDIA_TEXT_MAX] = "", trouble[YK_TROUBLE_MAX];
+    struct yk_node_verdict verdict = yk_verdict_of(peers, peer);
     struct yk_peer_text text;
+    struct yk_notes notes;
 
     text = yk_peer_text(peer);
     if (peer->has_media) {
@@ -86,8 +89,12 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
     yk_print(out, "%s%s  %s %s  %s%s%s", before, yk_label(label, peers, &peer->entry.id),
              yk_kind_name(peer->kind), yk_role_label(peer), yk_presence_label(peer),
              media[0] != '\0' ? "  " : "", media);
-    if (yk_trouble_of(trouble, &topology->snoop->observer->site, peer, topology->now)) {
+    if (yk_verdict_text(trouble, &topology->snoop->observer->site, peer, &verdict, topology->now)) {
         yk_print(out, "        %s", trouble);
+    }
+    yk_notes_of(&notes, peers, peer, &verdict);
+    for (size_t i = 0; i < notes.count; i++) {
+        yk_print(out, "        %s", notes.list[i].text);
     }
 }
 

@@ -13,6 +13,37 @@ START_TEST(known_nodes_need_no_listening)
 }
 END_TEST
 
+static struct yk_frame screen_of(const char *id, yk_formats decodes, const char *producer)
+{
+    struct yk_frame frame = cli_consumer(id, "", YK_STATE_ACTIVE, producer, 6, "op-before");
+
+    frame.as.ann.traits.decodes = decodes;
+    return frame;
+}
+
+START_TEST(a_source_that_cannot_be_decoded_is_waited_for_and_never_sent)
+{
+    cli_rig_init(&pair.rig);
+    cli_hear(&pair.rig, screen_of("dec-1", YK_FORMAT_CHANNEL, "sky"));
+    cli_hear(&pair.rig, screen_of("dec-2", YK_FORMAT_STREAM, "enc-1"));
+    pair_start_pair("dec-1", "enc-1");
+    ck_assert_int_eq(pair_next(), YK_WANT_WAIT);
+    pair_hear(cli_producer("enc-1", "Lobby", YK_KIND_HDMI, PAIR_MEDIA));
+    PAIR_ENDS_AS(YK_OUTCOME_CANNOT_DECODE);
+    ck_assert_uint_eq(pair.operation.sent, 0);
+}
+END_TEST
+
+START_TEST(a_source_that_a_screen_of_the_same_kind_shows_is_not_waited_for)
+{
+    cli_rig_init(&pair.rig);
+    cli_hear(&pair.rig, screen_of("dec-1", YK_FORMAT_STREAM, "sky"));
+    cli_hear(&pair.rig, screen_of("dec-2", YK_FORMAT_STREAM, "enc-1"));
+    pair_start_pair("dec-1", "enc-1");
+    ck_assert_int_eq(pair_next(), YK_WANT_SEND);
+}
+END_TEST
+
 START_TEST(an_announcement_heard_ends_the_listening)
 {
     cli_rig_init(&pair.rig);
@@ -320,6 +351,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         known_nodes_need_no_listening,
+        a_source_that_cannot_be_decoded_is_waited_for_and_never_sent,
+        a_source_that_a_screen_of_the_same_kind_shows_is_not_waited_for,
         an_announcement_heard_ends_the_listening,
         a_consumer_not_heard_still_gets_the_intent,
         a_consumer_not_heard_of_a_known_version_is_not_blind,

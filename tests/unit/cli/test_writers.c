@@ -12,6 +12,10 @@
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
 
+#define NO_TRAITS                                                                   \
+    "\"device\":null,\"decodes\":null,\"can\":[],\"settings\":{},\"display\":null," \
+    "\"showing\":null,\"off\":null,"
+
 static struct cli_rig rig;
 static struct yk_context context;
 static char *printed;
@@ -37,7 +41,9 @@ static void print_roster(const struct yk_writer *writer)
         }
         peers[at] = peer;
     }
+    ck_assert(yk_problems_find(&roster.problems, &rig.observer.site.peers));
     writer->roster(out, &roster);
+    yk_problems_free(&roster.problems);
     fclose(out);
 }
 
@@ -72,11 +78,14 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"pairing\":{\"producer\":\"enc-1\",\"version\":[7,\"op-a\"]},\"media\":null,"
            "\"driver_status\":{\"detail\":\"joined\"},\"faults\":[\"driver-failed\"],"
            "\"live\":true,\"age_ms\":1250,"
-           "\"address\":\"10.0.0.1\",\"also_at\":null,\"key\":null,\"clock_ahead_ms\":null,"
+           "\"address\":\"10.0.0.1\",\"also_at\":null,\"key\":null," NO_TRAITS
+           "\"clock_ahead_ms\":null,"
            "\"stream\":null,\"verdict\":{\"code\":\"driver-failed\",\"owner\":\"screen\","
            "\"node\":\"dec-1\",\"label\":\"Failed\","
            "\"detail\":\"the driver reported an error\","
-           "\"remedy\":\"check the log of yoke-agent@ID\"}}\n");
+           "\"remedy\":\"check the log of yoke-agent@ID\"},"
+           "\"problem\":{\"id\":\"dec-1\",\"name\":\"Room 3\",\"device\":null,"
+           "\"code\":\"driver-failed\",\"screens\":1}}\n");
 }
 END_TEST
 
@@ -91,8 +100,8 @@ START_TEST(what_is_unknown_is_null_and_an_array_stays_an_array)
            "\"pairing\":{\"producer\":null,\"version\":[0,\"\"]},\"media\":null,"
            "\"driver_status\":null,\"faults\":[],"
            "\"live\":true,\"age_ms\":0,\"address\":null,\"also_at\":null,"
-           "\"key\":null,\"clock_ahead_ms\":null,"
-           "\"stream\":null,\"verdict\":null}\n");
+           "\"key\":null," NO_TRAITS "\"clock_ahead_ms\":null,"
+           "\"stream\":null,\"verdict\":null,\"problem\":null}\n");
 }
 END_TEST
 
@@ -167,6 +176,8 @@ START_TEST(the_table_is_aligned_by_display_columns_and_escaped)
            "    enc-9 is offline [source-offline]\n"
            "enc-lobby  source  hdmi  active   \u6a5f:5004         400 ms  "
            "10.0.0.1  \n"
+           "1 problem, 1 screen affected\n"
+           "  check enc-9: Offline; affects 1 screen: dec-1\n"
            "2 of 2 nodes online at 239.121.111.107:9753 on the default interface, key \n");
 }
 END_TEST
@@ -473,7 +484,7 @@ START_TEST(the_checks_of_a_source_have_different_labels)
     char shown[128] = "";
     FILE *stream = fmemopen(shown, sizeof shown, "w");
 
-    yk_writer(false)->checks(stream, &(struct yk_id){0}, &checks);
+    yk_writer(false)->checks(stream, &(struct yk_id){0}, &checks, &(struct yk_problems){0});
     fclose(stream);
     ck_assert_str_eq(shown, "ok      source    online\nBROKEN  health    dark\n");
 }

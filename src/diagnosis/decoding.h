@@ -1,0 +1,15 @@
+/* decoding.h - whether a screen can decode a source. What is not known is allowed. */
+#pragma once
+
+#include "core/site/peers.h"
+
+#define YK_CANNOT_DECODE "cannot-decode" /* the reason of a refused switch, in JSON */
+
+/* The formats that a source's media can be received in. 0 when `source` is NULL, or its media are
+ * missing or of another kind. */
+yk_formats yk_formats_of(const struct yk_peer *source);
+bool yk_formats_fit(yk_formats decodes, yk_formats source);
+/* Either may be NULL. */
+bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source);
+/* Why the formats do not fit, in a sentence without names; NULL when they do. */
+const char *yk_decoding_refusal(yk_formats decodes, yk_formats source);

@@ -1,0 +1,115 @@
+#include "diagnosis/notes.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "diagnosis/label.h"
+#include "media/playback.h"
+
+__attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
+                                                      const char *format, ...)
+{
+    va_list arguments;
+
+    if (notes->count == YK_NOTES_MAX) {
+        return;
+    }
+    notes->list[notes->count].topic = topic;
+    va_start(arguments, format);
+    vsnprintf(notes->list[notes->count++].text, YK_NOTE_MAX, format, arguments);
+    va_end(arguments);
+}
+
+static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum yk_off off)
+{
+    enum yk_display display = screen->traits.display;
+    bool is_live = screen->presence == YK_PRESENCE_LIVE;
+
+    if (off == YK_OFF_BY_REMOTE) {
+        add(notes, "display", "the TV is off: it was switched off at the TV or by remote control");
+    } else if (off == YK_OFF_BY_SETTING && screen->settings.power == YK_POWER_AUTO) {
+        add(notes, "display", "the TV is off until it has a source (power=auto)");
+    } else if (off == YK_OFF_BY_SETTING) {
+        add(notes, "display", "the TV is %s (power=off)",
+            !is_live || display == YK_DISPLAY_UNKNOWN ? "off, as far as is known"
+            : display == YK_DISPLAY_CHANGING          ? "switching off"
+                                                      : "off");
+    } else if (is_live && display == YK_DISPLAY_CHANGING) {
+        add(notes, "display", "the TV is switching on or off");
+    } else if (is_live && display == YK_DISPLAY_ON && screen->settings.power == YK_POWER_OFF) {
+        add(notes, "display", "the TV is on, although power=off is set");
+    }
+}
+
+/* A receiver offers these settings until its device has refused them. */
+static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
+{
+    const struct yk_traits *traits = &screen->traits;
+
+    if (traits->device[0] == '\0' || traits->decodes != YK_FORMAT_CHANNEL) {
+        return;
+    }
+    if (!yk_setting_in(traits->can, YK_SETTING_POWER)) {
+        add(notes, "display", "this receiver model cannot switch the TV on or off (no CEC)");
+    }
+    if (!yk_setting_in(traits->can, YK_SETTING_ROTATE)) {
+        add(notes, "display", "this receiver model cannot rotate the picture");
+    }
+}
+
+static bool is_of_playback(enum yk_fault fault)
+{
+    for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
+        if (yk_playback_find(feature, YK_FAULT_BIT(fault)) != YK_PLAYBACK_UNKNOWN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_warnings(struct yk_notes *notes, const struct yk_peer *screen)
+{
+    for (yk_faults faults = yk_faults_of(screen); faults != 0;) {
+        enum yk_fault fault = yk_faults_next(&faults);
+        const struct yk_fault_info *info = yk_fault_info(fault);
+
+        if (info->impact == YK_IMPACT_NONE && !is_of_playback(fault)) {
+            add(notes, "warning", "%s; %s [%s]", info->detail, info->remedy, info->code);
+        }
+    }
+}
+
+void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
+                 const struct yk_node_verdict *verdict)
+{
+    char label[YK_LABEL_MAX];
+
+    notes->count = 0;
+    if (peer->role != YK_ROLE_CONSUMER) {
+        return;
+    }
+    add_power(notes, peer, verdict->off);
+    if (peer->presence != YK_PRESENCE_LIVE) {
+        return;
+    }
+    if (verdict->fallback.size > 0) {
+        add(notes, "fallback", "showing the fallback %s until %s has a picture again",
+            yk_label(label, peers, &verdict->fallback), peer->pairing.producer.text);
+    }
+    if (verdict->is_muted) {
+        add(notes, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");
+    }
+    add_refusals(notes, peer);
+    add_warnings(notes, peer);
+}
+
+enum yk_unshown yk_unshown_of(const struct yk_peer *peer)
+{
+    yk_faults faults = peer != NULL && peer->presence == YK_PRESENCE_LIVE ? yk_faults_of(peer) : 0;
+
+    if ((faults & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0) {
+        return YK_UNSHOWN_OFFLINE;
+    }
+    return (faults & YK_FAULT_BIT(YK_FAULT_NO_OSD)) != 0 ? YK_UNSHOWN_UNSUPPORTED
+                                                         : YK_UNSHOWN_UNKNOWN;
+}

@@ -1,0 +1,25 @@
+/* notes.h - what people should know about a node besides its verdict: that its TV is off, that it
+ * is muted or shows its fallback, and its warnings. */
+#pragma once
+
+#include "diagnosis/verdict.h"
+
+#define YK_NOTES_MAX 8
+#define YK_NOTE_MAX 512 /* bytes */
+
+struct yk_notes {
+    size_t count;
+    struct yk_note {
+        const char *topic;      /* "display", "volume", "fallback" or "warning" */
+        char text[YK_NOTE_MAX]; /* not escaped */
+    } list[YK_NOTES_MAX];
+};
+
+/* Leaves out what yk_playback_warning and yk_source_warning (trouble.h) report. */
+void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
+                 const struct yk_node_verdict *verdict);
+
+/* Why a screen does not show its name when asked, as far as it announces that. */
+enum yk_unshown { YK_UNSHOWN_UNKNOWN, YK_UNSHOWN_OFFLINE, YK_UNSHOWN_UNSUPPORTED };
+/* `peer` may be NULL. */
+enum yk_unshown yk_unshown_of(const struct yk_peer *peer);

@@ -1,0 +1,164 @@
+#include "diagnosis/problems.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/natural.h"
+#include "base/refusal.h"
+
+#define SCREENS_NAMED_MAX 12
+
+/* A node with a problem, and its cause. */
+struct member {
+    const struct yk_peer *peer;
+    struct yk_problem cause;
+    uint8_t host[4]; /* the address of the cause if its whole host is down, else zero */
+};
+
+static struct member member_of(const struct yk_peers *peers, const struct yk_peer *peer,
+                               const struct yk_node_verdict *verdict)
+{
+    const struct yk_peer *cause = yk_peers_find(peers, &verdict->node);
+    enum yk_fault own = cause != NULL ? yk_verdict_of(peers, cause).fault : YK_FAULT_OFFLINE;
+    struct member member = {.peer = peer,
+                            .cause = {.id = verdict->node,
+                                      .peer = cause,
+                                      .fault = own != YK_FAULT_NONE ? own : verdict->fault}};
+
+    if (cause != NULL && own == YK_FAULT_HOST_DOWN) {
+        memcpy(member.host, cause->source.address.ip, sizeof member.host);
+    }
+    return member;
+}
+
+static int compare_causes(const struct member *a, const struct member *b)
+{
+    int order = memcmp(a->host, b->host, sizeof a->host);
+
+    return order != 0 || a->host[0] != 0 ? order : strcmp(a->cause.id.text, b->cause.id.text);
+}
+
+static int by_cause_and_id(const void *a, const void *b)
+{
+    const struct member *left = a, *right = b;
+    int order = compare_causes(left, right);
+
+    return order != 0 ? order
+                      : yk_natural_compare(left->peer->entry.id.text, right->peer->entry.id.text);
+}
+
+static int by_size_and_id(const void *a, const void *b)
+{
+    const struct yk_problem *left = a, *right = b;
+
+    if (left->screen_count != right->screen_count) {
+        return left->screen_count > right->screen_count ? -1 : 1;
+    }
+    return yk_natural_compare(left->id.text, right->id.text);
+}
+
+static void group(struct yk_problems *problems, struct member *members, size_t count)
+{
+    qsort(members, count, sizeof *members, by_cause_and_id);
+    for (size_t i = 0; i < count; i++) {
+        if (i == 0 || compare_causes(&members[i - 1], &members[i]) != 0) {
+            problems->list[problems->count] = members[i].cause;
+            problems->list[problems->count++].screens = problems->screens + problems->screen_count;
+        }
+        if (members[i].peer->role == YK_ROLE_CONSUMER) {
+            problems->screens[problems->screen_count++] = members[i].peer;
+            problems->list[problems->count - 1].screen_count++;
+        }
+    }
+    qsort(problems->list, problems->count, sizeof *problems->list, by_size_and_id);
+}
+
+bool yk_problems_find(struct yk_problems *problems, const struct yk_peers *peers)
+{
+    size_t most = peers->table.count + 1, count = 0;
+    struct member *members = calloc(most, sizeof *members);
+    const struct yk_peer *peer = NULL;
+
+    *problems = (struct yk_problems){.peers = peers,
+                                     .list = calloc(most, sizeof *problems->list),
+                                     .screens = calloc(most, sizeof(const struct yk_peer *))};
+    if (members == NULL || problems->list == NULL || problems->screens == NULL) {
+        free(members);
+        yk_problems_free(problems);
+        return false;
+    }
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        struct yk_node_verdict verdict = yk_verdict_of(peers, peer);
+
+        if (yk_verdict_is_problem(&verdict)) {
+            members[count++] = member_of(peers, peer, &verdict);
+        }
+    }
+    group(problems, members, count);
+    free(members);
+    return true;
+}
+
+void yk_problems_free(struct yk_problems *problems)
+{
+    free(problems->list);
+    free(problems->screens);
+    *problems = (struct yk_problems){0};
+}
+
+const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const struct yk_id *id)
+{
+    const struct yk_peer *peer = problems->count > 0 ? yk_peers_find(problems->peers, id) : NULL;
+
+    for (size_t i = 0; peer != NULL && i < problems->count; i++) {
+        const struct yk_problem *problem = &problems->list[i];
+        bool is_found = problem->peer == peer;
+
+        for (size_t j = 0; j < problem->screen_count && !is_found; j++) {
+            is_found = problem->screens[j] == peer;
+        }
+        if (is_found) {
+            return problem;
+        }
+    }
+    return NULL;
+}
+
+static void write_box(char *out, const struct yk_peers *peers, const struct yk_problem *problem)
+{
+    const struct yk_peer *peer = problem->peer;
+    char label[YK_LABEL_MAX];
+
+    if (peer != NULL && problem->fault == YK_FAULT_HOST_DOWN) {
+        const uint8_t *ip = peer->source.address.ip;
+
+        snprintf(out, YK_PROBLEM_TEXT_MAX, "the host %u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
+        return;
+    }
+    snprintf(out, YK_PROBLEM_TEXT_MAX, "%s", yk_label(label, peers, &problem->id));
+    if (peer != NULL && peer->traits.device[0] != '\0') {
+        /* The device of a stopped agent may be fine. */
+        yk_append(out, YK_PROBLEM_TEXT_MAX, " ",
+                  peer->presence == YK_PRESENCE_LIVE ? "at %s" : "(the agent for %s)",
+                  peer->traits.device);
+    }
+}
+
+const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_problems *problems,
+                            const struct yk_problem *problem)
+{
+    size_t count = problem->screen_count;
+
+    write_box(out, problems->peers, problem);
+    yk_append(out, YK_PROBLEM_TEXT_MAX, ": ", "%s; affects %zu screen%s",
+              yk_fault_info(problem->fault)->label, count, count == 1 ? "" : "s");
+    for (size_t i = 0; i < count && i < SCREENS_NAMED_MAX; i++) {
+        yk_append(out, YK_PROBLEM_TEXT_MAX, i == 0 ? ": " : ", ", "%s",
+                  problem->screens[i]->entry.id.text);
+    }
+    if (count > SCREENS_NAMED_MAX) {
+        yk_append(out, YK_PROBLEM_TEXT_MAX, " ", "and %zu more", count - SCREENS_NAMED_MAX);
+    }
+    return out;
+}
