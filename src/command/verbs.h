@@ -11,6 +11,7 @@ extern const struct yk_verb yk_verb_screen;
 extern const struct yk_verb yk_verb_snoop;
 extern const struct yk_verb yk_verb_pair;
 extern const struct yk_verb yk_verb_unpair;
+extern const struct yk_verb yk_verb_set;
 extern const struct yk_verb yk_verb_list;
 extern const struct yk_verb yk_verb_why;
 extern const struct yk_verb yk_verb_identify;

@@ -37,7 +37,7 @@ enum yk_topic yk_words_choose(struct yk_words *words, const struct yk_node_view 
     if (now < words->identify_until) {
         return YK_TOPIC_NAME;
     }
-    if (words->is_quiet || !words->has_player) {
+    if (words->is_quiet || !words->has_player || view->traits->showing.size > 0) {
         return YK_TOPIC_NOTHING;
     }
     if (view->pairing->producer.size == 0) {

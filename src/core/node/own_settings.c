@@ -13,7 +13,10 @@ bool yk_own_settings_offer(struct yk_own_settings *own, const struct yk_settings
     yk_setting_set newer = yk_settings_newer(offered, &own->wanted) & can;
 
     yk_settings_copy(&own->wanted, offered, newer);
-    own->is_dirty = own->is_dirty || newer != 0;
+    if (newer != 0) {
+        own->is_dirty = true;
+        own->retry_at = 0; /* somebody may just have repaired the disk */
+    }
     return !own->is_dirty && !own->is_saving;
 }
 

@@ -74,7 +74,8 @@ static void repair_when_allowed(struct yk_producer *producer, struct yk_outbox *
 void yk_producer_peer_damaged(struct yk_producer *producer, const struct yk_peer *peer,
                               struct yk_outbox *outbox)
 {
-    if (!yk_id_equal(&peer->pairing.producer, producer->id)) {
+    if (!yk_id_equal(&peer->pairing.producer, producer->id) &&
+        !yk_id_equal(&peer->traits.showing, producer->id)) {
         return;
     }
     producer->repair_deferred = true;

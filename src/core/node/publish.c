@@ -190,7 +190,9 @@ void yk_node_announce_by(struct yk_node *node, yk_time due)
 
 void yk_node_request_key_frame(struct yk_node *node)
 {
-    if (yk_node_is_consumer(node) && node->published.state == YK_STATE_ACTIVE) {
+    /* A screen with a fallback also changes streams while it is not active. */
+    if (yk_node_is_consumer(node) &&
+        (node->published.state == YK_STATE_ACTIVE || node->extras.settings.fallback.size > 0)) {
         node->wants_key_frame = true;
         yk_node_announce_by(node, node->outbox.now);
     }

@@ -203,15 +203,13 @@ const char *yk_settings_format(const struct yk_settings *settings, yk_setting_se
 
 /* ---- JSON */
 
-static void write_value(struct yk_json_writer *writer, const struct yk_settings *settings,
-                        enum yk_setting key, enum yk_settings_form form)
+void yk_setting_write(struct yk_json_writer *writer, const struct yk_settings *settings,
+                      enum yk_setting key)
 {
     char text[YK_SETTING_TEXT_MAX];
 
     if (!yk_setting_in(settings->has_value, key)) {
         yk_json_raw(writer, yk_slice_of("null"));
-    } else if (key == YK_SETTING_NAME && form == YK_SETTINGS_ANNOUNCED) {
-        yk_json_raw(writer, yk_slice_of("true"));
     } else if (keys_table[key].type == SWITCH) {
         yk_json_raw(writer, yk_slice_of(settings->mute ? "true" : "false"));
     } else if (keys_table[key].type == NUMBER) {
@@ -230,7 +228,12 @@ void yk_settings_write(struct yk_json_writer *writer, const struct yk_settings *
             yk_json_key(writer, keys_table[key].name);
             yk_json_open(writer, '[');
             yk_json_unsigned(writer, settings->stamps[key]);
-            write_value(writer, settings, key, form);
+            if (key == YK_SETTING_NAME && form == YK_SETTINGS_ANNOUNCED &&
+                settings->name[0] != '\0') {
+                yk_json_raw(writer, yk_slice_of("true"));
+            } else {
+                yk_setting_write(writer, settings, key);
+            }
             yk_json_close(writer, ']');
         }
     }
@@ -361,7 +364,7 @@ int yk_setting_compare(const struct yk_settings *a, const struct yk_settings *b,
         struct yk_json_writer writer;
 
         yk_json_writer_init(&writer, values[i], VALUE_MAX);
-        write_value(&writer, i == 0 ? a : b, key, YK_SETTINGS_FULL);
+        yk_setting_write(&writer, i == 0 ? a : b, key);
         assert(!writer.full);
     }
     return memcmp(values[0], values[1], VALUE_MAX);

@@ -76,6 +76,9 @@ uint64_t yk_setting_next_stamp(uint64_t highest_known, int64_t unix_ms);
 /* An announcement has the name in its own member, and `true` as the setting's value. */
 enum yk_settings_form { YK_SETTINGS_FULL, YK_SETTINGS_ANNOUNCED };
 
+/* Writes one value, without its stamp. */
+void yk_setting_write(struct yk_json_writer *writer, const struct yk_settings *settings,
+                      enum yk_setting key);
 /* Writes the object {"KEY": [STAMP, VALUE], ...} for these keys. */
 void yk_settings_write(struct yk_json_writer *writer, const struct yk_settings *settings,
                        yk_setting_set keys, enum yk_settings_form form);

@@ -5,7 +5,8 @@
 
 static struct yk_words words;
 static struct yk_pairing pairing;
-static struct yk_node_view view = {.pairing = &pairing};
+static struct yk_traits traits;
+static struct yk_node_view view = {.pairing = &pairing, .traits = &traits};
 
 static void begin(const char *driver)
 {

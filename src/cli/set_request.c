@@ -1,0 +1,82 @@
+#include "cli/set_request.h"
+
+#include "core/site/resend.h"
+
+/* Stops sending the keys that the node does not support. */
+static void drop_unsupported(struct yk_set_request *request, const struct yk_peer *peer)
+{
+    static const struct yk_settings none;
+
+    request->unsupported |=
+        yk_settings_written(&request->settings) & (yk_setting_set)~peer->traits.can;
+    yk_settings_copy(&request->settings, &none, request->unsupported);
+    if (yk_settings_written(&request->settings) == 0) {
+        request->outcome = peer->traits.can == 0 ? YK_SET_UPGRADE : YK_SET_UNSUPPORTED;
+    }
+}
+
+void yk_set_request_start(struct yk_set_request *request, const struct yk_id *node,
+                          const struct yk_peer *peer, const struct yk_settings *values,
+                          yk_setting_set keys, int64_t unix_ms)
+{
+    *request = (struct yk_set_request){.node = *node, .delay = YK_RESEND_MIN};
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        if (yk_setting_in(keys, key)) {
+            yk_setting_copy(&request->settings, values, key);
+            request->settings.stamps[key] =
+                yk_setting_next_stamp(peer != NULL ? peer->settings.stamps[key] : 0, unix_ms);
+        }
+    }
+}
+
+/* Ends the request once no key is newer than the node's own. */
+static void check_confirmed(struct yk_set_request *request, const struct yk_peer *peer)
+{
+    struct yk_settings same_age = request->settings;
+    yk_setting_set sent = yk_settings_written(&request->settings);
+
+    if (yk_settings_newer(&request->settings, &peer->settings) != 0) {
+        return;
+    }
+    memcpy(same_age.stamps, peer->settings.stamps, sizeof same_age.stamps);
+    request->superseded = sent & (yk_settings_newer(&same_age, &peer->settings) |
+                                  yk_settings_newer(&peer->settings, &same_age));
+    request->outcome = request->superseded != 0 ? YK_SET_SUPERSEDED : YK_SET_SAVED;
+}
+
+static void check_time(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
+{
+    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
+        if (now >= request->offline_until || now >= request->until) {
+            request->outcome = YK_SET_WAITING;
+        }
+    } else if (now >= request->until) {
+        request->outcome = (peer->faults & YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)) != 0
+                               ? YK_SET_NOT_SAVED
+                               : YK_SET_UNANSWERED;
+    }
+}
+
+bool yk_set_request_step(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
+{
+    if (request->outcome == YK_SET_RUNNING && peer != NULL) {
+        drop_unsupported(request, peer);
+    }
+    if (request->outcome == YK_SET_RUNNING && peer != NULL) {
+        check_confirmed(request, peer);
+    }
+    if (request->outcome == YK_SET_RUNNING && request->send_at != 0) { /* it was sent once */
+        check_time(request, peer, now);
+    }
+    if (request->outcome != YK_SET_RUNNING || now < request->send_at) {
+        return false;
+    }
+    request->send_at = now + request->delay;
+    request->delay = yk_resend_next(request->delay);
+    return true;
+}
+
+yk_time yk_set_request_deadline(const struct yk_set_request *request)
+{
+    return request->outcome == YK_SET_RUNNING ? request->send_at : YK_TIME_NEVER;
+}
