@@ -61,6 +61,8 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .state = view->state,
         .has_faults = true,
         .faults = view->faults,
+        .traits = *view->traits,
+        .settings = *view->settings,
         .presence = is_silent(facts) ? YK_PRESENCE_LOST : YK_PRESENCE_LIVE,
         .last_ann = is_silent(facts) ? facts->sent : facts->evidence.now,
         .has_err = view->err.size > 0,
