@@ -60,12 +60,14 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
                                                                          : YK_VOLUME_MAX,
         .is_muted = in_effect->mute,
         .rotate = in_effect->rotate,
+        .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
     };
 
     yk_agent_display_adjust(node, &output);
     if (node->host.ops->set_output != NULL &&
         (is_first || output.volume != last->volume || output.is_muted != last->is_muted ||
-         output.is_blank != last->is_blank || output.rotate != last->rotate)) {
+         output.is_blank != last->is_blank || output.rotate != last->rotate ||
+         output.has_rotate != last->has_rotate)) {
         *last = output;
         node->host.ops->set_output(node->host.self, &output);
     }
