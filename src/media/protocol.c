@@ -4,8 +4,10 @@
 
 #include "core/wire/json.h"
 
-static const char *const orders[YK_SCREEN_ORDER_END] = {
-    [YK_SCREEN_PLAY] = "play", [YK_SCREEN_STOP] = "stop", [YK_SCREEN_TEXT] = "text"};
+static const char *const orders[YK_SCREEN_ORDER_END] = {[YK_SCREEN_PLAY] = "play",
+                                                        [YK_SCREEN_STOP] = "stop",
+                                                        [YK_SCREEN_TEXT] = "text",
+                                                        [YK_SCREEN_OUTPUT] = "output"};
 
 static size_t finish(struct yk_json_writer *writer)
 {
@@ -25,12 +27,25 @@ static void write_text(struct yk_json_writer *writer, const char *name, const ch
     yk_json_string(writer, yk_slice_of(value));
 }
 
+static void write_output(struct yk_json_writer *writer, const struct yk_screen_output *output)
+{
+    write_number(writer, "blank", output->is_blank);
+    write_number(writer, "mute", output->is_muted);
+    write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);
+    write_number(writer, "rotate", output->rotate);
+    write_number(writer, "volume", output->volume);
+}
+
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out)
 {
     struct yk_json_writer writer;
 
     yk_json_writer_init(&writer, out, YK_SCREEN_MESSAGE_MAX);
     yk_json_open(&writer, '{');
+    if (request->order == YK_SCREEN_OUTPUT) {
+        write_output(&writer, &request->output);
+        return finish(&writer);
+    }
     if (request->order == YK_SCREEN_PLAY) {
         write_number(&writer, "generation", request->generation);
     }
@@ -73,6 +88,7 @@ size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
     struct yk_screen_facts fitted = *facts;
     size_t size;
 
+    fitted.revision = YK_SCREEN_REVISION;
     while ((size = write_facts(&fitted, out)) == 0 && fitted.trouble[0] != '\0') {
         fitted.trouble[strlen(fitted.trouble) / 2] = '\0';
     }
@@ -108,6 +124,17 @@ static bool is_object(struct yk_json *json, struct yk_slice message)
            json->tokens[0].type == YK_JSON_OBJECT;
 }
 
+static bool read_output(struct yk_screen_output *output, const struct yk_json *json)
+{
+    uint64_t volume = read_number(json, "volume"), rotate = read_number(json, "rotate");
+
+    *output = (struct yk_screen_output){.volume = (uint8_t)volume,
+                                        .is_muted = read_number(json, "mute") != 0,
+                                        .is_blank = read_number(json, "blank") != 0,
+                                        .rotate = (uint16_t)rotate};
+    return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;
+}
+
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
 {
     struct yk_json json;
@@ -123,6 +150,9 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
         if (strcmp(word, orders[order]) == 0) {
             request->order = order;
         }
+    }
+    if (request->order == YK_SCREEN_OUTPUT) {
+        return read_output(&request->output, &json);
     }
     request->generation = read_number(&json, "generation");
     program = read_number(&json, "program");

@@ -9,6 +9,7 @@
  *   {"generation":7,"hold_ms":200,"order":"play"}    the same, with the source's hold
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
+ *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
  *
  * The agent joins and leaves the group. It passes a UDP socket that is bound to group and port, with
  * IP_MULTICAST_ALL off and a large SO_RCVBUF, and shut down for writing. To leave, the agent uses
@@ -16,7 +17,7 @@
  *
  * The old picture stays until the first one of the new stream. When the agent disconnects, the picture goes on
  * while the group is joined, and stands still when it was left; the text goes. A player that dies or hangs is started again within
- * about a second, with the last order and text. The connection stays, and the facts report no picture until there is
+ * about a second, with the last orders. The connection stays, and the facts report no picture until there is
  * one. */
 #pragma once
 
@@ -32,7 +33,24 @@
 #define YK_SCREEN_TEXT_MAX 400       /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
-enum yk_screen_order { YK_SCREEN_PLAY = 1, YK_SCREEN_STOP, YK_SCREEN_TEXT, YK_SCREEN_ORDER_END };
+#define YK_SCREEN_REVISION_OUTPUT 1 /* the first that knows YK_SCREEN_OUTPUT */
+#define YK_SCREEN_REVISION 1
+#define YK_SCREEN_VOLUME_MAX 100
+
+enum yk_screen_order {
+    YK_SCREEN_PLAY = 1,
+    YK_SCREEN_STOP,
+    YK_SCREEN_TEXT,
+    YK_SCREEN_OUTPUT,
+    YK_SCREEN_ORDER_END
+};
+
+/* Volume and rotation apply on top of the player's own options. */
+struct yk_screen_output {
+    uint8_t volume; /* up to YK_SCREEN_VOLUME_MAX */
+    bool is_muted, is_blank;
+    uint16_t rotate; /* degrees clockwise: 0, 90, 180 or 270 */
+};
 
 /* What to play of a stream that has several programs or audio tracks, and when. */
 struct yk_screen_selection {
@@ -49,10 +67,11 @@ struct yk_screen_request {
     char text[YK_SCREEN_TEXT_MAX + 1];    /* TEXT: "" removes the last one */
     uint32_t ms;                          /* TEXT: how long; 0: until the next one */
     bool large;                           /* TEXT: to be read from far away */
+    struct yk_screen_output output;       /* OUTPUT */
 };
 
-/* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the
- * last ordered stream. An unknown number is 0, an unknown text "". */
+/* The facts, in the order of the message. All but `output`, `revision`, `starts` and `trouble` are
+ * about the last ordered stream. An unknown number is 0, an unknown text "". */
 #define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
     NUMBER(bytes)                        /* that came, of this stream */                          \
     TEXT(cause, 24)                      /* fault code of a missing or bad picture */             \
@@ -75,8 +94,9 @@ struct yk_screen_request {
     NUMBER(packets)    /* transport stream packets of the played tracks */                        \
     NUMBER(picture_ms) /* from the order to the first picture; 0: there was none */               \
     NUMBER(repaired)   /* transport stream packets that were lost and restored */                 \
-    TEXT(second_sender, 24) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
-    TEXT(sender, 24)        /* ADDRESS:PORT whose stream is shown */                              \
+    NUMBER(revision)   /* of this protocol; set by yk_screen_facts_write */                       \
+    TEXT(second_sender, 22) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
+    TEXT(sender, 22)        /* ADDRESS:PORT whose stream is shown */                              \
     NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \
     TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of media/playback.h */                           \
     NUMBER(starts)                    /* of the player, since this program runs */                \

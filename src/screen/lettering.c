@@ -16,9 +16,16 @@
 
 struct limits {
     unsigned size;   /* of the letters */
-    unsigned height; /* of the text */
+    unsigned tenths; /* of the area's height, for the text */
 };
-static const struct limits usual = {60, HEIGHT * 6 / 10}, large = {180, HEIGHT * 8 / 10};
+static const struct limits usual = {60, 6}, large = {180, 8};
+
+/* The screen as its viewer sees it. */
+struct area {
+    double width;
+    unsigned height; /* at most HEIGHT */
+    unsigned rotate;
+};
 
 struct page {
     char *out;
@@ -147,45 +154,56 @@ static bool fill(struct page *page, const char *text)
     return text != NULL;
 }
 
+/* libass does not turn the box behind a text, so a turned text gets a thick outline instead. */
+static int write_style(char *out, unsigned size, unsigned rotate)
+{
+    if (rotate == 0) {
+        return sprintf(out, "{\\an5\\q2\\fe-1\\fs%u\\shad%u}", size, size / 4);
+    }
+    return sprintf(out, "{\\an5\\q2\\fe-1\\fs%u\\frz-%u\\shad0\\4a&HFF&\\3c&H201810&\\bord%u}",
+                   size, rotate, size / 6);
+}
+
 /* Writes the text in lines of `width`. Returns their number; 0 when a word is too long. */
-static unsigned letter(char *out, const char *text, unsigned size, unsigned width, bool may_split)
+static unsigned letter(char *out, const char *text, const struct area *area, unsigned size,
+                       unsigned width, bool may_split)
 {
     struct page page = {.out = out, .width = width, .lines = 1, .may_split = may_split};
 
-    page.used = (size_t)sprintf(out, "{\\an5\\q2\\fe-1\\fs%u\\shad%u}", size, size / 4);
+    page.used = (size_t)write_style(out, size, area->rotate);
     return fill(&page, text) ? page.lines : 0;
 }
 
 /* Returns false when the text is too high, or a word too long. Otherwise its lines are made as
  * equal as possible: none has a single word. */
-static bool fits(char *out, const char *text, double aspect, unsigned size, unsigned height,
-                 bool may_split)
+static bool fits(char *out, const char *text, const struct area *area, unsigned size,
+                 unsigned height, bool may_split)
 {
-    unsigned width = (unsigned)(HEIGHT * aspect * WIDTH_SHARE * 100 / size);
-    unsigned lines = letter(out, text, size, width, may_split);
+    unsigned width = (unsigned)(area->width * WIDTH_SHARE * 100 / size);
+    unsigned lines = letter(out, text, area, size, width, may_split);
 
     if (lines == 0 || lines * size > height) {
         return false;
     }
-    while (width > NARROWEST && letter(out, text, size, width - width / 32, false) == lines) {
+    while (width > NARROWEST && letter(out, text, area, size, width - width / 32, false) == lines) {
         width -= width / 32;
     }
-    letter(out, text, size, width, may_split);
+    letter(out, text, area, size, width, may_split);
     return true;
 }
 
-static void write_headline(char *out, const char *text, double aspect, bool is_large)
+static void write_headline(char *out, const char *text, const struct area *area, bool is_large)
 {
     const struct limits *most = is_large ? &large : &usual;
-    unsigned size = most->size;
+    unsigned size = most->size, height = area->height * most->tenths / 10;
 
     /* A message stays on one line if slightly smaller type allows it. */
     for (unsigned smaller = size; !is_large && smaller >= ONE_LINE_MIN; smaller -= 2) {
-        if (fits(out, text, aspect, smaller, smaller, false)) {
+        if (fits(out, text, area, smaller, smaller, false)) {
             return;
         }
     }
-    while (size >= READABLE && !fits(out, text, aspect, size, most->height, false)) {
+    while (size >= READABLE && !fits(out, text, area, size, height, false)) {
         size -= size / 16;
     }
     if (size >= READABLE) {
@@ -193,25 +211,30 @@ static void write_headline(char *out, const char *text, double aspect, bool is_l
     }
     /* A word is too long: it is split. */
     size = most->size;
-    while (!fits(out, text, aspect, size, most->height, true) && size > SMALLEST) {
+    while (!fits(out, text, area, size, height, true) && size > SMALLEST) {
         size -= size / 16 + 1;
     }
 }
 
-void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect, bool is_large)
+void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect,
+                        uint16_t rotate, bool is_large)
 {
+    const struct area upright = {HEIGHT * aspect, HEIGHT, rotate};
+    const struct area sideways = {HEIGHT, aspect < 1 ? (unsigned)(HEIGHT * aspect) : HEIGHT,
+                                  rotate};
+    const struct area *area = rotate % 180 == 0 ? &upright : &sideways;
     const char *gap = is_large ? NULL : strstr(text, YK_SCREEN_SMALL_PRINT);
     char headline[YK_SCREEN_TEXT_MAX + 1];
     unsigned size = SMALL_PRINT;
 
     if (gap == NULL) {
-        write_headline(out, text, aspect, is_large);
+        write_headline(out, text, area, is_large);
         return;
     }
     snprintf(headline, sizeof headline, "%.*s", (int)(gap - text), text);
-    write_headline(out, headline, aspect, false);
+    write_headline(out, headline, area, false);
     out += strlen(out);
-    while (!fits(out, gap, aspect, size, HEIGHT * 3 / 10, true) && size > SMALLEST) {
+    while (!fits(out, gap, area, size, area->height * 3 / 10, true) && size > SMALLEST) {
         size--;
     }
 }

@@ -1,5 +1,6 @@
 #include "screen/loader.h"
 
+#include <assert.h>
 #include <math.h>
 #include <mpv/client.h>
 #include <stdio.h>
@@ -85,7 +86,20 @@ void yk_loader_overlay(mpv_handle *mpv, const char *events)
         .keys = (char *[]){GIVEN("name"), GIVEN("id"), GIVEN("format"), GIVEN("data")}};
     mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
 
-    mpv_command_node_async(mpv, YK_REPLY_OVERLAY, &command);
+    mpv_command_node_async(mpv, YK_REPLY_OTHER, &command);
+}
+
+/* A filter replaces the one with the same label. */
+void yk_loader_transpose(mpv_handle *mpv, uint16_t rotate)
+{
+    static const char *const filters[] = {"@turn", "@turn:lavfi=[transpose=clock]",
+                                          "@turn:lavfi=[hflip,vflip]",
+                                          "@turn:lavfi=[transpose=cclock]"};
+
+    assert(rotate < 360 && rotate % 90 == 0);
+    mpv_command_async(
+        mpv, YK_REPLY_OTHER,
+        (const char *[]){"vf", rotate == 0 ? "remove" : "add", filters[rotate / 90], NULL});
 }
 
 void yk_loader_set(mpv_handle *mpv, const char *property, const char *value)

@@ -5,7 +5,7 @@
 
 struct mpv_handle;
 
-#define YK_REPLY_OVERLAY 1 /* the user data of the reply to yk_loader_overlay */
+#define YK_REPLY_OTHER 1 /* the user data of the reply to a command that loads nothing */
 
 /* Both return true when a command was sent. Its reply has the user data 0. */
 bool yk_loader_image(struct mpv_handle *mpv, const char *url);
@@ -13,6 +13,8 @@ bool yk_loader_stream(struct mpv_handle *mpv, const char *url, bool has_whole_fr
                       struct yk_pace pace);
 /* Draws ASS events over the picture; NULL removes them. */
 void yk_loader_overlay(struct mpv_handle *mpv, const char *events);
+/* Turns the video clockwise in software, several times faster than "video-rotate" does there. */
+void yk_loader_transpose(struct mpv_handle *mpv, uint16_t rotate);
 void yk_loader_set(struct mpv_handle *mpv, const char *property, const char *value);
 /* Changes the pace of a loaded stream from `current`, which is updated. */
 void yk_loader_set_pace(struct mpv_handle *mpv, struct yk_pace *current, struct yk_pace pace);

@@ -43,7 +43,7 @@ struct parent {
     int player; /* its socket; -1: not running */
     int stream; /* the joined socket; -1: none */
     pid_t pid;
-    struct order show, text;
+    struct order output, show, text;
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
@@ -136,6 +136,14 @@ static pid_t fork_player(const char **arguments, int socket)
     return pid;
 }
 
+static void repeat(const struct parent *parent, const struct order *order, int stream)
+{
+    if (order->size > 0) {
+        (void)yk_screen_send(parent->player, (struct yk_slice){order->message, order->size},
+                             stream);
+    }
+}
+
 static void start_player(struct parent *parent)
 {
     int ends[2];
@@ -156,15 +164,9 @@ static void start_player(struct parent *parent)
     parent->starts++;
     parent->missed_heartbeats = 0;
     parent->allowed_heartbeats = STARTING_HEARTBEATS;
-    if (parent->show.size > 0) {
-        (void)yk_screen_send(parent->player,
-                             (struct yk_slice){parent->show.message, parent->show.size},
-                             parent->stream);
-    }
-    if (parent->text.size > 0) {
-        (void)yk_screen_send(parent->player,
-                             (struct yk_slice){parent->text.message, parent->text.size}, -1);
-    }
+    repeat(parent, &parent->output, -1); /* before the first sound or picture */
+    repeat(parent, &parent->show, parent->stream);
+    repeat(parent, &parent->text, -1);
 }
 
 /* Waits for its end and reports to the agent that there is no picture. Returns the exit status; -1
@@ -232,6 +234,8 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
     }
     if (request.order == YK_SCREEN_TEXT) {
         keep(&parent->text, message);
+    } else if (request.order == YK_SCREEN_OUTPUT) {
+        keep(&parent->output, message);
     } else {
         close_if_open(&parent->stream);
         parent->stream = stream;

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "screen/hardware.h"
-#include "screen/lettering.h"
 #include "screen/loader.h"
 #include "screen/reader.h"
 #include "screen/window.h"
@@ -20,8 +19,6 @@
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
 #define DELAY_SEEN_MAX 3.0             /* seconds */
 #define DELAY_SMOOTHING 8              /* values */
-
-#define ASPECT_ASSUMED (16.0 / 9)
 
 /* Properties that are read several times a second. The last answer shows that mpv's core works. */
 enum question {
@@ -80,7 +77,7 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
 {
     struct yk_decoder_support decoders = yk_hardware_decoders(DEVICES);
 
-    *picture = (struct yk_picture){.feed = feed, .logo = logo, .aspect = ASPECT_ASSUMED};
+    *picture = (struct yk_picture){.feed = feed, .logo = logo};
     picture->fallback = yk_fallback_plan(options, count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     picture->mpv = yk_window_open(options, count, decoders.has_v4l2, why);
@@ -96,6 +93,10 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
     picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
+    picture->draws_in_software = yk_window_draws_in_software(picture->mpv);
+    yk_overlay_init(&picture->overlay, picture->mpv);
+    mpv_get_property(picture->mpv, "volume", MPV_FORMAT_DOUBLE, &picture->full_volume);
+    mpv_get_property(picture->mpv, "video-rotate", MPV_FORMAT_INT64, &picture->own_rotation);
     mpv_get_property(picture->mpv, "audio-delay", MPV_FORMAT_DOUBLE, &picture->audio_delay);
     picture->audio_delay = picture->audio_delay > 0 ? picture->audio_delay : 0;
     mpv_observe_property(picture->mpv, ASK_POSITION, "time-pos", MPV_FORMAT_DOUBLE);
@@ -189,35 +190,24 @@ void yk_picture_drop_audio(struct yk_picture *picture)
     set_once(picture, &picture->has_dropped_audio, "file-local-options/aid", "no");
 }
 
-/* A black rectangle, larger than any screen. */
-#define DARKNESS \
-    "{\\an7\\pos(0,0)\\bord0\\shad0\\1c&H000000&\\p1}m -9 -9 l 9999 -9 l 9999 9999 l -9 9999"
-
-static void draw_text(struct yk_picture *picture)
+/* The servo sets mpv's "mute" for each stream, and mpv restores it after each. The volume is not
+ * touched by either, so muting uses that. */
+void yk_picture_set_output(struct yk_picture *picture, const struct yk_screen_output *output)
 {
-    char letters[YK_LETTERING_MAX] = DARKNESS;
+    double volume =
+        output->is_muted ? 0 : picture->full_volume * output->volume / YK_SCREEN_VOLUME_MAX;
+    int64_t rotate = (picture->own_rotation + output->rotate) % 360;
 
-    if (!picture->is_dark) {
-        yk_lettering_write(letters, picture->text, picture->aspect, picture->text_is_large);
+    mpv_set_property_async(picture->mpv, 0, "volume", MPV_FORMAT_DOUBLE, &volume);
+    if (output->rotate == picture->overlay.rotate) {
+        return;
     }
-    yk_loader_overlay(picture->mpv, picture->text[0] != '\0' || picture->is_dark ? letters : NULL);
-}
-
-void yk_picture_write(struct yk_picture *picture, const struct yk_screen_request *text, yk_time now)
-{
-    memcpy(picture->text, text->text, sizeof picture->text);
-    picture->text_is_large = text->large;
-    picture->text_until = text->ms == 0 ? YK_TIME_NEVER : now + text->ms * YK_MS;
-    draw_text(picture);
-}
-
-void yk_picture_darken(struct yk_picture *picture, bool is_dark)
-{
-    if (picture->is_dark != is_dark) {
-        picture->is_dark = is_dark;
-        yk_loader_set(picture->mpv, "stop-screensaver", is_dark ? "no" : "always");
-        draw_text(picture);
+    if (picture->draws_in_software) {
+        yk_loader_transpose(picture->mpv, output->rotate);
+    } else {
+        mpv_set_property_async(picture->mpv, 0, "video-rotate", MPV_FORMAT_INT64, &rotate);
     }
+    yk_overlay_set_rotation(&picture->overlay, output->rotate);
 }
 
 /* ---- events of mpv */
@@ -253,7 +243,9 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
     }
     picture->is_oversized |= strstr(message->text, "exceeds specified max pixel count") != NULL;
     picture->reports.has_underrun |= starts_with(message->text, "Audio device underrun");
-    if (message->log_level > MPV_LOG_LEVEL_ERROR) {
+    /* To turn a paused picture at once, mpv tries to seek. The next frame is turned anyway. */
+    if (message->log_level > MPV_LOG_LEVEL_ERROR || starts_with(message->text, "Cannot seek") ||
+        strstr(message->text, "--force-seekable") != NULL) {
         return;
     }
     if (starts_with(message->prefix, "ao") && picture->sound_error[0] == '\0') {
@@ -367,9 +359,8 @@ static void handle_number(struct yk_picture *picture, enum question question, do
         }
     } else if (question == ASK_HEIGHT) {
         picture->facts.height = is_current(picture) ? (uint64_t)number : 0;
-    } else if (question == ASK_ASPECT && number > 0 && number != picture->aspect) {
-        picture->aspect = number;
-        draw_text(picture);
+    } else if (question == ASK_ASPECT && number > 0) {
+        yk_overlay_set_aspect(&picture->overlay, number);
     } else if (question == ASK_SAMPLE_RATE) {
         progress->has_samples = number > 0;
     } else if (question == ASK_AUDIO_POSITION) {
@@ -426,7 +417,7 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
 
     switch (event->event_id) {
     case MPV_EVENT_COMMAND_REPLY:
-        if (event->reply_userdata == YK_REPLY_OVERLAY) {
+        if (event->reply_userdata == YK_REPLY_OTHER) {
             break;
         }
         /* If a stream ended before mpv knew the next one, mpv would go idle and show black. */
@@ -483,9 +474,7 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
 
 bool yk_picture_tick(struct yk_picture *picture, yk_time now)
 {
-    if (now >= picture->text_until) {
-        yk_picture_write(picture, &(struct yk_screen_request){.text = ""}, now);
-    }
+    yk_overlay_tick(&picture->overlay, now);
     if (picture->asked_at != 0) {
         return now - picture->asked_at < ANSWER_TIMEOUT;
     }

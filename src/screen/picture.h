@@ -6,6 +6,7 @@
 #include "base/refusal.h"
 #include "screen/fallback.h"
 #include "screen/feed.h"
+#include "screen/overlay.h"
 #include "screen/servo.h"
 
 struct mpv_event_log_message;
@@ -41,14 +42,13 @@ struct yk_picture {
     bool is_deinterlacing, has_dropped_audio;
     bool is_oversized; /* the decoder refused the frame size */
     double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
-    double aspect;     /* width of the screen, in its heights */
-    char text[YK_SCREEN_TEXT_MAX + 1];
-    bool text_is_large;
-    bool is_dark;
-    yk_time text_until; /* YK_TIME_NEVER: until the next text */
+    struct yk_overlay overlay;
+    bool draws_in_software;
 
     struct yk_preferences preferences; /* from the user's options for mpv */
     bool is_audio_disabled, is_muted;
+    double full_volume;
+    int64_t own_rotation;
     double audio_delay; /* seconds by which mpv plays the audio after the video; not below 0 */
     struct yk_fallback fallback;
     enum yk_playback_state software_cause; /* to report when mpv decodes in software */
@@ -76,11 +76,8 @@ void yk_picture_drop_audio(struct yk_picture *picture);
 void yk_picture_set_pace(struct yk_picture *picture, struct yk_pace pace);
 /* Shows the logo. */
 void yk_picture_stop(struct yk_picture *picture, yk_time now);
-/* Writes a text over the picture, as the order says. */
-void yk_picture_write(struct yk_picture *picture, const struct yk_screen_request *text,
-                      yk_time now);
-/* Covers picture and text with black, or uncovers them. */
-void yk_picture_darken(struct yk_picture *picture, bool is_dark);
+/* Sets volume and rotation, also of later streams. */
+void yk_picture_set_output(struct yk_picture *picture, const struct yk_screen_output *output);
 /* Handles the events of mpv. */
 void yk_picture_turn(struct yk_picture *picture, yk_time now);
 /* Handles one log message, for a caller that reads mpv's events itself. */

@@ -39,6 +39,7 @@ struct player {
     struct yk_servo servo;
     struct yk_damage damage;
     struct yk_output output;
+    bool is_blank;
 };
 
 /* ---- orders */
@@ -70,6 +71,16 @@ static void play(struct player *player, const struct yk_screen_request *request,
     } /* otherwise the loop notices the new stream */
 }
 
+static void set_output(struct player *player, const struct yk_screen_output *output)
+{
+    yk_picture_set_output(&player->picture, output);
+    player->is_blank = output->is_blank;
+    if (player->picture.overlay.cover != YK_COVER_IDLE) {
+        yk_overlay_set_cover(&player->picture.overlay,
+                             output->is_blank ? YK_COVER_BLANK : YK_COVER_NONE);
+    }
+}
+
 /* Returns false at the end of the connection. */
 static bool obey(struct player *player)
 {
@@ -91,7 +102,9 @@ static bool obey(struct player *player)
     if (request.order == YK_SCREEN_STOP) {
         play(player, &request, -1);
     } else if (request.order == YK_SCREEN_TEXT) {
-        yk_picture_write(&player->picture, &request, yk_now());
+        yk_overlay_write(&player->picture.overlay, &request, yk_now());
+    } else if (request.order == YK_SCREEN_OUTPUT) {
+        set_output(player, &request.output);
     }
     if (stream >= 0) {
         close(stream);
@@ -203,6 +216,10 @@ static void recover(struct player *player, const struct yk_supply *supply, yk_ti
     struct yk_recovery recovery =
         yk_watchdog_check(&player->watchdog, supply, &player->picture.progress, at);
 
+    if (player->is_blank) {
+        /* Drawing may be slow now: the cover costs time, and an output in standby is throttled. */
+        yk_watchdog_forget_slowness(&player->watchdog);
+    }
     yk_feed_recover(&player->feed, recovery);
     if (supply->has_audio_ended || recovery.reject_audio) {
         yk_picture_drop_audio(&player->picture);
@@ -242,10 +259,13 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
 /* The output stays on for pictures, and for somebody who looks for this screen. */
 static void save_output(struct player *player, const struct yk_screen_facts *facts, yk_time at)
 {
-    bool is_used = (facts->picture_ms != 0 && facts->still_ms < STILL_MS) ||
-                   (player->picture.text_is_large && player->picture.text[0] != '\0');
+    struct yk_overlay *overlay = &player->picture.overlay;
+    bool is_used = (facts->picture_ms != 0 && facts->still_ms < STILL_MS && !player->is_blank) ||
+                   yk_overlay_identifies(overlay);
 
-    yk_picture_darken(&player->picture, yk_output_turn(&player->output, is_used, at));
+    yk_overlay_set_cover(overlay, yk_output_turn(&player->output, is_used, at) ? YK_COVER_IDLE
+                                  : player->is_blank                           ? YK_COVER_BLANK
+                                                                               : YK_COVER_NONE);
 }
 
 /* ---- the loop */
@@ -281,7 +301,8 @@ static bool follow_stream(struct player *player, yk_time at)
     if (picture->reports.has_progress) {
         recover(player, &supply, at);
     }
-    return yk_damage_check(&player->damage, supply.wants_key_frame, at) ||
+    /* A keyframe costs all screens some quality, and nobody sees this one. */
+    return yk_damage_check(&player->damage, supply.wants_key_frame && !player->is_blank, at) ||
            (picture->is_seen && player->picture_ms == 0);
 }
 
@@ -418,7 +439,13 @@ static int run(int control, const struct yk_player_options *options)
     if (!files_are_shut) {
         complain(control, &files);
     }
-    yk_picture_stop(&player.picture, yk_now());
+    /* After a restart, the first order is the output, which applies to the logo too. */
+    if (!obey(&player)) {
+        return YK_EXIT_OK;
+    }
+    if (player.stream < 0) {
+        yk_picture_stop(&player.picture, yk_now());
+    }
     return go_on(&player);
 }
 

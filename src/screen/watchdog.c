@@ -180,6 +180,13 @@ bool yk_watchdog_is_slow(const struct yk_watchdog *watchdog, yk_time now)
     return now < watchdog->slow_until;
 }
 
+void yk_watchdog_forget_slowness(struct yk_watchdog *watchdog)
+{
+    watchdog->slow_until = 0;
+    watchdog->slow_periods = watchdog->dropping_periods = 0;
+    watchdog->busy = watchdog->played = watchdog->watched = watchdog->dropped = watchdog->late = 0;
+}
+
 bool yk_watchdog_is_undecodable(const struct yk_watchdog *watchdog, bool has_errors)
 {
     return !watchdog->stream.progress.has_frame &&

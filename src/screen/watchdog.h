@@ -50,5 +50,7 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
                                      const struct yk_progress *progress, yk_time now);
 /* True when the player has recently and repeatedly been slower than real time. */
 bool yk_watchdog_is_slow(const struct yk_watchdog *watchdog, yk_time now);
+/* Discards all evidence that the player is slow. */
+void yk_watchdog_forget_slowness(struct yk_watchdog *watchdog);
 /* True when frames arrive, but none comes out of the decoder. */
 bool yk_watchdog_is_undecodable(const struct yk_watchdog *watchdog, bool has_errors);

@@ -249,6 +249,11 @@ bool yk_window_is_enabled(mpv_handle *mpv, const char *property)
     return has_value(mpv, property, "yes");
 }
 
+bool yk_window_draws_in_software(mpv_handle *mpv)
+{
+    return has_value(mpv, "current-vo", "x11") || has_value(mpv, "current-vo", "drm");
+}
+
 struct yk_preferences yk_window_extract_preferences(mpv_handle *mpv)
 {
     struct yk_preferences preferences = {0};

@@ -21,5 +21,6 @@ struct mpv_handle *yk_window_open(const char *const *options, size_t count, bool
 /* True when a property of mpv is "no". */
 bool yk_window_is_disabled(struct mpv_handle *mpv, const char *property);
 bool yk_window_is_enabled(struct mpv_handle *mpv, const char *property);
+bool yk_window_draws_in_software(struct mpv_handle *mpv);
 /* mpv is given one audio track only, so the receiver takes over its options "aid" and "alang". */
 struct yk_preferences yk_window_extract_preferences(struct mpv_handle *mpv);

@@ -54,6 +54,22 @@ START_TEST(orders_are_read_whatever_else_they_say)
 }
 END_TEST
 
+START_TEST(an_output_is_read_back_unless_it_is_out_of_range)
+{
+    const char *text = "{\"blank\":1,\"mute\":0,\"order\":\"output\",\"rotate\":270,\"volume\":40}";
+    struct yk_screen_request request = read_request(text, true);
+
+    ck_assert(request.output.is_blank && !request.output.is_muted);
+    ck_assert_uint_eq(request.output.rotate, 270);
+    ck_assert_uint_eq(request.output.volume, 40);
+    is_message(yk_screen_request_write(&request, message), text);
+    read_request("{\"order\":\"output\",\"volume\":101}", false);
+    read_request("{\"order\":\"output\",\"volume\":256}", false);
+    read_request("{\"order\":\"output\",\"rotate\":45}", false);
+    read_request("{\"order\":\"output\",\"rotate\":360}", false);
+}
+END_TEST
+
 START_TEST(facts_are_read_as_they_were_written)
 {
     struct yk_screen_facts facts, read;
@@ -62,6 +78,7 @@ START_TEST(facts_are_read_as_they_were_written)
     memset(&facts, 0, sizeof facts); /* what is between the members, too */
     memset(&read, 0xff, sizeof read);
     facts.generation = 7;
+    facts.revision = YK_SCREEN_REVISION;
     facts.still_ms = 250;
     snprintf(facts.codec, sizeof facts.codec, "h264");
     size = yk_screen_facts_write(&facts, message);
@@ -142,6 +159,7 @@ int main(void)
 {
     const TTest *const tests[] = {orders_are_written_as_the_header_shows_them,
                                   orders_are_read_whatever_else_they_say,
+                                  an_output_is_read_back_unless_it_is_out_of_range,
                                   facts_are_read_as_they_were_written,
                                   the_longest_facts_fit,
                                   a_fact_is_plain_text,

@@ -15,7 +15,7 @@ static unsigned size_of(void)
 
 static const char *lines_of(const char *text, double aspect, bool is_large)
 {
-    yk_lettering_write(out, text, aspect, is_large);
+    yk_lettering_write(out, text, aspect, 0, is_large);
     return strchr(out, '}') + 1;
 }
 
@@ -61,6 +61,21 @@ START_TEST(a_long_text_is_broken_between_words)
 }
 END_TEST
 
+START_TEST(a_turned_text_fits_the_screen_as_its_viewer_sees_it)
+{
+    const char *text = "Main entrance signage player: Empty stream";
+
+    yk_lettering_write(out, text, WIDE, 180, false);
+    ck_assert_ptr_nonnull(strstr(out, "\\frz-180"));
+    ck_assert_uint_eq(count_lines(out), 1);
+    yk_lettering_write(out, text, WIDE, 90, false);
+    ck_assert_ptr_nonnull(strstr(out, "\\frz-90"));
+    ck_assert_uint_ge(count_lines(out), 2);
+    yk_lettering_write(out, "Main entrance signage player", 9.0 / 16, 270, true);
+    ck_assert_uint_le(size_of() * count_lines(out), 720 * 9 / 16);
+}
+END_TEST
+
 START_TEST(the_widest_and_longest_name_is_readable)
 {
     char name[65];
@@ -102,6 +117,8 @@ START_TEST(the_longest_texts_fit_into_the_buffer)
         text[sizeof text - 1] = '\0';
         lines_of(text, 0.01, i % 2 == 0);
         ck_assert_uint_lt(strlen(out), sizeof out);
+        yk_lettering_write(out, text, 0.01, 270, false);
+        ck_assert_uint_lt(strlen(out), sizeof out);
         lines_of(text, 100, true);
         ck_assert_uint_lt(strlen(out), sizeof out);
     }
@@ -113,6 +130,7 @@ int main(void)
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
                                   a_message_shrinks_to_stay_on_one_line,
                                   a_long_text_is_broken_between_words,
+                                  a_turned_text_fits_the_screen_as_its_viewer_sees_it,
                                   the_widest_and_longest_name_is_readable,
                                   chinese_may_be_broken_anywhere,
                                   a_text_contains_no_commands,
