@@ -91,6 +91,30 @@ static bool say(void *context, const char *text, bool is_large)
     return true;
 }
 
+static bool is_screen(const struct null *self)
+{
+    return self->env.site.role == YK_ROLE_CONSUMER && self->env.site.kind == YK_KIND_HDMI;
+}
+
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    if (is_screen(context)) {
+        out->traits.can = YK_SETTING_BIT(YK_SETTING_MUTE) | YK_SETTING_BIT(YK_SETTING_POWER) |
+                          YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME);
+    }
+}
+
+static void set_output(void *context, const struct yk_presentation *output)
+{
+    struct null *self = context;
+
+    if (is_screen(self)) {
+        self->env.log(self->env.host, YK_LOG_INFO, "output: volume %u%s, rotation %u%s",
+                      output->volume, output->is_muted ? ", muted" : "", output->rotate,
+                      output->is_blank ? ", blank" : "");
+    }
+}
+
 static void close_driver(void *context, void (*closed)(void *host))
 {
     struct null *self = context;
@@ -109,6 +133,8 @@ const struct yk_driver_ops yk_driver_null = {
     .poll = poll_driver,
     .refresh = refresh,
     .say = say,
+    .describe = describe,
+    .set_output = set_output,
     .close = close_driver,
     .free = free,
 };

@@ -80,16 +80,32 @@ START_TEST(what_an_encoder_or_a_screen_would_do_is_logged)
 }
 END_TEST
 
+START_TEST(only_a_screen_takes_settings)
+{
+    struct yk_driver_traits screen = {0}, source = {0};
+    struct driver_rig rig;
+
+    rig_open(&rig, &yk_driver_null, "{\"type\": \"null\"}", &rig_consumer);
+    yk_driver_null.describe(rig.self, &screen);
+    yk_driver_null.set_output(rig.self, &(struct yk_presentation){.volume = 40, .is_muted = true});
+    ck_assert_ptr_nonnull(strstr(rig.log, "output: volume 40, muted, rotation 0"));
+    rig_close(&rig);
+    rig_open(&rig, &yk_driver_null, "{\"type\": \"null\"}", &rig_producer);
+    yk_driver_null.describe(rig.self, &source);
+    rig_close(&rig);
+    ck_assert(yk_setting_in(screen.traits.can, YK_SETTING_POWER));
+    ck_assert(!yk_setting_in(screen.traits.can, YK_SETTING_FALLBACK));
+    ck_assert_uint_eq(source.traits.can, 0);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
-        any_media_is_active_at_once,
-        a_detach_is_confirmed_at_once,
-        a_poll_tells_what_is_there,
-        an_unknown_member_is_refused_with_its_place,
-        any_configured_media_will_do,
-        what_an_encoder_or_a_screen_would_do_is_logged,
-        NULL,
+        any_media_is_active_at_once,  a_detach_is_confirmed_at_once,
+        a_poll_tells_what_is_there,   an_unknown_member_is_refused_with_its_place,
+        any_configured_media_will_do, what_an_encoder_or_a_screen_would_do_is_logged,
+        only_a_screen_takes_settings, NULL,
     };
 
     return suite_main("null", tests);
