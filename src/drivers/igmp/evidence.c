@@ -65,6 +65,10 @@ bool yk_igmp_is_ending(const struct yk_igmp *self)
  * arrives. */
 static bool has_stream(const struct yk_igmp *self, yk_faults *faults, char text[YK_REFUSAL_MAX])
 {
+    if (self->screen != NULL && yk_igmp_standby_is_in_use(self->standby)) {
+        *faults = yk_igmp_standby_explain(self->standby, text);
+        return false;
+    }
     return self->screen != NULL ? yk_igmp_screen_shows(self->screen, faults, text)
                                 : yk_igmp_stream_arrives(self->arrival, faults, text);
 }

@@ -1,5 +1,5 @@
-/* igmp_internal.h - what the files of the igmp driver share: igmp.c establishes the route,
- * evidence.c reports what is there. */
+/* igmp_internal.h - what the files of the igmp driver share: igmp.c takes the shell's calls,
+ * route.c establishes the route, evidence.c reports what is there. */
 #pragma once
 
 #include "base/process.h"
@@ -9,6 +9,7 @@
 #include "drivers/igmp/membership.h"
 #include "drivers/igmp/screen.h"
 #include "drivers/igmp/settings.h"
+#include "drivers/igmp/standby.h"
 #include "media/multicast.h"
 
 struct yk_igmp {
@@ -25,6 +26,7 @@ struct yk_igmp {
     bool lacks_network;              /* the last attempt failed at the interface or the group */
     uint32_t carrier_changes;        /* of the interface, at the time of joining */
     struct yk_igmp_screen *screen;   /* NULL: yoke-screen is not the player */
+    struct yk_igmp_standby *standby; /* set with `screen` */
     struct yk_igmp_arrival *arrival; /* set while a group is joined for another player */
     struct yk_igmp_encoder *encoder; /* NULL: the process is not yoke-encoder */
     struct yk_process *process;      /* NULL: no process, not even one that is ending */
@@ -34,6 +36,14 @@ struct yk_igmp {
     enum yk_fault fault;             /* the code of `failure` */
     void (*closed)(void *host);      /* called when closed; NULL until close is called */
 };
+
+/* Establishes what is missing, leaves everything else alone, and reports the result. */
+void yk_igmp_converge(struct yk_igmp *self);
+void yk_igmp_release_route(struct yk_igmp *self);
+/* Renews the membership when that is due. True when the route has to be established again. */
+bool yk_igmp_needs_repair(struct yk_igmp *self);
+/* The callback of the screen, the standby and the arrival check. */
+void yk_igmp_stream_changed(void *self);
 
 /* Whether this route depends on an interface. */
 bool yk_igmp_needs_interface(const struct yk_igmp *self);

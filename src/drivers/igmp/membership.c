@@ -11,6 +11,7 @@
 
 #define KERNEL_LIST "/proc/net/igmp"     /* for this process's network namespace */
 #define RECEIVE_BUFFER (4 * 1024 * 1024) /* bytes; a key frame arrives all at once */
+#define UNREAD_MAX 16384                 /* datagrams; more than that buffer holds */
 #define LINE_MAX_BYTES 256               /* bytes; the kernel's lines have under 80 */
 /* Queriers ask every 125 s, and one of their queries may be missed here. */
 #define ASKED_MAX (255 * YK_SECOND)
@@ -126,6 +127,16 @@ bool yk_igmp_join(struct yk_igmp_membership *membership, struct in_addr group,
     membership->index = interface->index;
     membership->reported = yk_now();
     return true;
+}
+
+bool yk_igmp_discard(int socket)
+{
+    int count = 0;
+
+    while (socket >= 0 && count < UNREAD_MAX && recv(socket, NULL, 0, MSG_DONTWAIT) >= 0) {
+        count++;
+    }
+    return count > 0;
 }
 
 /* The list has a line "INDEX<tab>NAME ..." for each interface. The lines of its groups follow: each

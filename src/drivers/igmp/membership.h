@@ -30,6 +30,9 @@ void yk_igmp_leave(struct yk_igmp_membership *membership);
  * be joined again. */
 bool yk_igmp_renew(struct yk_igmp_membership *membership);
 
+/* Empties the socket of a membership, which may be -1. True if it held a datagram. */
+bool yk_igmp_discard(int socket);
+
 /* Checks with the kernel that the group is joined on that interface; false and `why` when it is
  * not. Also notes whether the kernel reports it. */
 bool yk_igmp_is_joined(struct yk_igmp_membership *membership, struct yk_refusal *why);

@@ -8,28 +8,45 @@
 
 #include "base/refusal.h"
 #include "core/wire/fault.h"
+#include "media/multicast.h"
 #include "media/protocol.h"
 #include "media/stream.h"
 
 struct yk_igmp_screen;
 
+/* What has become of the stream that the player was given last. */
+struct yk_igmp_progress {
+    bool has_player;
+    yk_time picture_at; /* loop time of its newest picture; 0: none */
+    bool is_unplayable; /* the player has found a reason why there is none */
+};
+
 /* Starts to connect to the player of this node. `changed` is called from the loop when the answer
- * of yk_igmp_screen_shows has changed, and `damaged` when the player asks for a key frame. NULL when there is no memory. */
+ * of yk_igmp_screen_shows or yk_igmp_screen_takes_output has changed, and
+ * `damaged` when the player asks for a key frame. NULL when there is no memory. */
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id, void *owner,
                                            void (*changed)(void *owner),
                                            void (*damaged)(void *owner));
 /* Disconnects; the player keeps its picture. The loop has to run once more, to free the memory. */
 void yk_igmp_screen_close(struct yk_igmp_screen *screen);
 
-/* Sets program and language for later calls of yk_igmp_screen_play. `screen` may be NULL. */
-void yk_igmp_screen_select(struct yk_igmp_screen *screen, struct yk_screen_selection selection);
 /* Shows the stream that `socket` receives. The socket must stay open until the next call of one of
  * these three functions. The first two do nothing when `screen` is NULL. */
-void yk_igmp_screen_play(struct yk_igmp_screen *screen, int socket);
+void yk_igmp_screen_play(struct yk_igmp_screen *screen, int socket,
+                         const struct yk_igmp_media *media);
 /* Call this before leaving the group: the last picture stays on the screen. */
 void yk_igmp_screen_hold(struct yk_igmp_screen *screen);
 /* Shows no stream, because the node is not paired. */
 void yk_igmp_screen_clear(struct yk_igmp_screen *screen);
+/* Shows the fallback's stream instead, until this is called with -1 and NULL. Meanwhile the three functions
+ * above only record what is to be shown afterwards. The socket must stay open until the next call. */
+void yk_igmp_screen_divert(struct yk_igmp_screen *screen, int socket,
+                           const struct yk_igmp_media *media);
+
+/* Applies from now on, also when the player comes later. */
+void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_output output);
+/* False if the last player that has reported is too old for that. */
+bool yk_igmp_screen_takes_output(const struct yk_igmp_screen *screen);
 
 /* Writes a text over the picture until the next call, also when the player comes later. True when
  * it has the text. */
@@ -38,5 +55,6 @@ bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is
 /* True while pictures are shown. `text` describes them, or says why there are none. */
 bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
                           char text[YK_REFUSAL_MAX]);
+struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen);
 /* Fills in what the player measures of the stream that it was given. */
 void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_seen *stream);

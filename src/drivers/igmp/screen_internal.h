@@ -1,0 +1,42 @@
+/* screen_internal.h - the state of screen.h. screen.c talks to the player, and screen_report.c
+ * interprets its facts. */
+#pragma once
+
+#include "drivers/igmp/screen.h"
+
+struct yk_igmp_stream {
+    int socket; /* -1: none */
+    struct yk_screen_selection selection;
+};
+
+struct yk_igmp_screen {
+    uv_loop_t *loop;
+    void *owner;
+    void (*changed)(void *owner);
+    void (*damaged)(void *owner);
+    struct yk_id node;
+    struct sockaddr_un address;
+    uv_timer_t timer;
+    uv_poll_t *connection;                  /* NULL: not connected */
+    int fd;                                 /* the connection's socket */
+    int error;                              /* why it is not connected */
+    struct yk_igmp_stream source, fallback; /* the player gets the fallback, if there is one */
+    bool is_clear;                          /* it gets no stream */
+    uint64_t generation;                    /* number of the last order to play */
+    struct yk_screen_request text;          /* the last one */
+    struct yk_screen_request output;        /* order 0: not set yet */
+    bool is_outdated; /* the last player that reported does not know that order */
+    struct yk_screen_facts facts;
+    uint64_t facts_at;                                  /* loop time in ms */
+    struct yk_screen_facts counted;                     /* at the end of the last period */
+    uint64_t counted_at;                                /* loop time in ms */
+    uint64_t lost_percent, datagrams_per_s, bits_per_s; /* in that period */
+    uint64_t shown_at;             /* loop time in ms when a picture was reported */
+    char reported[YK_REFUSAL_MAX]; /* the last text of yk_igmp_screen_shows */
+};
+
+static inline const struct yk_igmp_stream *
+yk_igmp_screen_stream(const struct yk_igmp_screen *screen)
+{
+    return screen->fallback.socket >= 0 ? &screen->fallback : &screen->source;
+}

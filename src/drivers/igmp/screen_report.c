@@ -1,0 +1,178 @@
+/* Turns the player's facts into faults, texts and measurements. */
+#include <stdio.h>
+#include <string.h>
+
+#include "drivers/igmp/arrival.h"
+#include "drivers/igmp/screen_internal.h"
+
+#define SILENT_MS 2000 /* without a datagram, until the stream counts as missing */
+#define STILL_MS 3000  /* without a new picture, until the picture counts as frozen */
+#define LOSS_STEP 5    /* percent; rounded, so that the reported text rarely changes */
+
+static yk_faults append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
+                                const char *state)
+{
+    enum yk_fault fault = yk_playback_fault(feature, yk_playback_parse(state));
+
+    if (fault != YK_FAULT_NONE) {
+        yk_append(text, YK_REFUSAL_MAX, ", ", "%s", yk_fault_info(fault)->detail);
+    }
+    return YK_FAULT_BIT(fault);
+}
+
+/* A player may report only faults of the stream. A code from a newer player is ignored. */
+static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
+{
+    const yk_faults allowed =
+        YK_FAULT_BIT(YK_FAULT_UNSUPPORTED_PAYLOAD) | YK_FAULT_BIT(YK_FAULT_EMPTY_STREAM) |
+        YK_FAULT_BIT(YK_FAULT_PROGRAM_MISSING) | YK_FAULT_BIT(YK_FAULT_SCRAMBLED) |
+        YK_FAULT_BIT(YK_FAULT_NO_VIDEO) | YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW) |
+        YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+    enum yk_fault fault = yk_fault_parse(yk_slice_of(facts->cause));
+
+    return (YK_FAULT_BIT(fault) & allowed) != 0 ? fault : YK_FAULT_NONE;
+}
+
+/* Returns false unless the stream arrives and the player knows why there is no picture. */
+static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *faults,
+                           char text[YK_REFUSAL_MAX])
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+    enum yk_fault cause = reported_cause(facts);
+
+    if (cause == YK_FAULT_NONE || facts->generation != screen->generation ||
+        facts->silent_ms >= SILENT_MS ||
+        (cause == YK_FAULT_DECODER_TOO_SLOW && facts->still_ms < STILL_MS)) {
+        return false;
+    }
+    *faults = YK_FAULT_BIT(cause);
+    snprintf(text, YK_REFUSAL_MAX, "%s", yk_fault_info(cause)->detail);
+    if (facts->cause_detail[0] != '\0') {
+        yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", facts->cause_detail);
+    }
+    return true;
+}
+
+/* COMPATIBILITY: control servers up to 9424c83 match "of its packets are lost" here, and the
+ * prefixes "no player at " and "screen: " below. */
+static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+    yk_faults faults = 0;
+    int used = facts->width == 0
+                   ? snprintf(text, YK_REFUSAL_MAX, "playing video")
+                   : snprintf(text, YK_REFUSAL_MAX, "playing %s video at %ux%u", facts->codec,
+                              (unsigned)facts->width, (unsigned)facts->height);
+
+    if (screen->lost_percent > 0) {
+        faults |= YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+        used += snprintf(
+            text + used, YK_REFUSAL_MAX - (size_t)used, ", up to %u %% of its packets are lost",
+            (unsigned)((screen->lost_percent + LOSS_STEP - 1) / LOSS_STEP * LOSS_STEP));
+    }
+    if (facts->second_sender[0] != 0) {
+        faults |= YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
+        snprintf(text + used, YK_REFUSAL_MAX - (size_t)used, ", %s sends to the same group",
+                 facts->second_sender);
+    }
+    if (reported_cause(facts) == YK_FAULT_DECODER_TOO_SLOW) {
+        faults |= YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW);
+        yk_append(text, YK_REFUSAL_MAX, ", ", "decoder too slow");
+    }
+    faults |= append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
+    return faults | append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
+}
+
+bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
+                          char text[YK_REFUSAL_MAX])
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+    const char *why = NULL;
+
+    if (screen->connection == NULL) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING);
+        snprintf(text, YK_REFUSAL_MAX,
+                 "no player at %s (%s); start yoke screen (under systemd: systemctl restart "
+                 "yoke-screen@%s)",
+                 screen->address.sun_path, strerror(screen->error), screen->node.text);
+        return false;
+    }
+    if (explain_stream(screen, faults, text)) {
+        return false;
+    }
+    if (facts->picture_ms == 0 && facts->trouble[0] != 0) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_FAILED);
+        snprintf(text, YK_REFUSAL_MAX, "screen: %s", facts->trouble);
+        return false;
+    }
+    *faults = YK_FAULT_BIT(YK_FAULT_NO_PICTURE);
+    if (facts->generation != screen->generation) {
+        why = "waiting for the player to open the stream";
+    } else if (facts->silent_ms >= SILENT_MS) {
+        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
+        why = yk_igmp_nothing_arrives;
+    } else if (facts->picture_ms == 0) {
+        *faults = YK_FAULT_BIT(facts->datagrams == 0 ? YK_FAULT_NO_STREAM : YK_FAULT_NO_PICTURE);
+        why = facts->datagrams == 0   ? "no stream received yet"
+              : facts->waiting_ms > 0 ? "receiving the stream, waiting for a keyframe"
+                                      : "receiving the stream, no frame decoded yet";
+    } else if (facts->still_ms >= STILL_MS) {
+        *faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
+        why = "receiving the stream, but the video is frozen; restart the source";
+    }
+    if (why != NULL) {
+        snprintf(text, YK_REFUSAL_MAX, "%s", why);
+        return false;
+    }
+    *faults = describe_picture(screen, text);
+    return true;
+}
+
+void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_seen *stream)
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+
+    if (screen->connection == NULL || yk_igmp_screen_stream(screen)->socket < 0 ||
+        facts->generation != screen->generation) {
+        return;
+    }
+    *stream = (struct yk_stream_seen){.is_known = true,
+                                      .arrives = facts->silent_ms < SILENT_MS,
+                                      .is_measured = true,
+                                      .bits_per_s = screen->bits_per_s,
+                                      .datagrams_per_s = screen->datagrams_per_s,
+                                      .decoder_errors = facts->decoder_errors,
+                                      .delay_ms = facts->delay_ms,
+                                      .dropped_frames = facts->dropped_frames,
+                                      .frame_rate = facts->frame_rate,
+                                      .height = facts->height,
+                                      .hold_ms = facts->hold_ms,
+                                      .key_frame_ms = facts->key_frame_ms,
+                                      .lost_packets = facts->lost,
+                                      .lost_percent = screen->lost_percent,
+                                      .repaired_packets = facts->repaired,
+                                      .width = facts->width};
+    yk_screen_fact_set(stream->second_sender, sizeof stream->second_sender, facts->second_sender);
+    yk_screen_fact_set(stream->decoder, sizeof stream->decoder, facts->decoder);
+    yk_screen_fact_set(stream->sound, sizeof stream->sound, facts->sound);
+    yk_playback_describe(stream->decoder_problem, YK_PLAYBACK_DECODING,
+                         yk_playback_parse(facts->decoding));
+    yk_playback_describe(stream->sound_problem, YK_PLAYBACK_SOUND, yk_playback_parse(facts->sound));
+}
+
+struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen)
+{
+    const struct yk_screen_facts *facts = &screen->facts;
+    struct yk_igmp_progress progress = {.has_player = screen->connection != NULL};
+    enum yk_fault cause = reported_cause(facts);
+
+    if (!progress.has_player || yk_igmp_screen_stream(screen)->socket < 0 ||
+        facts->generation != screen->generation) {
+        return progress;
+    }
+    if (facts->picture_ms != 0 && facts->still_ms < screen->facts_at) {
+        progress.picture_at = (screen->facts_at - facts->still_ms) * YK_MS;
+    }
+    progress.is_unplayable = cause != YK_FAULT_NONE && cause != YK_FAULT_DECODER_TOO_SLOW;
+    return progress;
+}
