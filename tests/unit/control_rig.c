@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "control/core/setting_values.h"
+
 #define EPOCH_NS (INT64_C(1800000000) * (int64_t)YK_SECOND)
 #define DELAY (2 * YK_MS) /* of a datagram */
 #define FLYING_MAX 1024
@@ -64,6 +66,22 @@ static struct yk_input report_of(const struct bar_node *node, uint64_t generatio
                                            YK_FAULT_BIT(node->fault)}};
 }
 
+static struct yk_input save_settings(struct bar_node *node, struct yk_slice text)
+{
+    json_t *entries = json_loadb((const char *)text.data, text.size, 0, NULL);
+
+    YK_EACH_SETTING (key, node->is_disk_full ? 0 : YK_SETTINGS_ALL) {
+        const json_t *entry = json_object_get(entries, yk_setting_name(key));
+
+        if (yk_setting_take(&node->settings, key, json_array_get(entry, 1))) {
+            node->settings.stamps[key] = (uint64_t)json_integer_value(json_array_get(entry, 0));
+        }
+    }
+    json_decref(entries);
+    return (struct yk_input){.kind = YK_INPUT_SETTINGS_SAVED,
+                             .as.settings_saved = {!node->is_disk_full}};
+}
+
 static void step_node(struct bar_node *node, struct yk_input input)
 {
     static struct yk_effects effects;
@@ -83,6 +101,8 @@ static void step_node(struct bar_node *node, struct yk_input input)
             if (bar.on_saved != NULL) {
                 bar.on_saved(node);
             }
+        } else if (effect->kind == YK_EFFECT_SAVE_SETTINGS) {
+            next[count++] = save_settings(node, effect->as.save_settings.text);
         } else if (effect->kind == YK_EFFECT_ATTACH || effect->kind == YK_EFFECT_DETACH ||
                    effect->kind == YK_EFFECT_POLL) {
             node->is_attached = effect->kind == YK_EFFECT_POLL ? node->is_attached
@@ -119,14 +139,52 @@ void bar_power(const char *id, bool on)
                                       .seed = dice_roll(&bar.dice)};
 
     snprintf(media, sizeof media, "{\"of\":\"%s\"}", id);
-    options.media = yk_slice_of(node->role == YK_ROLE_PRODUCER ? media : "");
+    options.media = yk_slice_of(node->role == YK_ROLE_CONSUMER ? ""
+                                : node->media != NULL          ? node->media
+                                                               : media);
     free(node->core);
     node->core = on ? yk_node_init(yk_allocate(yk_node_memory(options.tracked)), &options) : NULL;
     if (on) {
         step_node(node, (struct yk_input){.kind = YK_INPUT_START,
                                           .as.start = {.wall_ns = EPOCH_NS + (int64_t)bar.now,
-                                                       .state = node->disk}});
+                                                       .state = node->disk,
+                                                       .settings = &node->settings}});
+        bar_describe(id);
     }
+}
+
+void bar_describe(const char *id)
+{
+    struct bar_node *node = bar_node(id);
+
+    step_node(node, (struct yk_input){.kind = YK_INPUT_TRAITS,
+                                      .as.traits = {&node->traits, node->trait_faults}});
+}
+
+static void send_from_desk(struct yk_frame *frame)
+{
+    static unsigned count;
+    uint8_t bytes[YK_FRAME_MAX];
+
+    frame->origin = yk_id_from("cli-desk");
+    frame->seq = (uint64_t)EPOCH_NS + bar.now + ++count;
+    send_bytes((struct yk_slice){bytes, yk_frame_encode(frame, &open_mode, bytes)}, BAR_NODES + 1);
+}
+
+void bar_set(const char *id, enum yk_setting key, const char *value)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
+    struct yk_id screen = yk_id_from(id);
+    struct yk_settings settings = {0};
+    uint8_t detail[YK_FRAME_MAX];
+
+    if (!yk_setting_parse(&settings, key, yk_slice_of(value))) {
+        abort();
+    }
+    settings.stamps[key] = yk_setting_next_stamp(bar_node(id)->settings.stamps[key],
+                                                 (EPOCH_NS + (int64_t)bar.now) / (int64_t)YK_MS);
+    frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_write(&screen, &settings, detail)};
+    send_from_desk(&frame);
 }
 
 void bar_pair(const char *screen, const char *source)
@@ -134,18 +192,15 @@ void bar_pair(const char *screen, const char *source)
     static unsigned count;
     const struct bar_node *node = bar_node(screen);
     uint64_t saved = node->disk.pairing.version.n, sent = last_sent[node - bar.nodes].n;
-    struct yk_frame frame = {.type = YK_TYPE_INTENT,
-                             .origin = yk_id_from("cli-desk"),
-                             .seq = (uint64_t)EPOCH_NS + bar.now + ++count};
-    uint8_t bytes[YK_FRAME_MAX];
+    struct yk_frame frame = {.type = YK_TYPE_INTENT};
     char author[16];
 
-    snprintf(author, sizeof author, "op-%08x", count);
+    snprintf(author, sizeof author, "op-%08x", ++count);
     frame.as.intent = (struct yk_intent){YK_OP_PAIR,
                                          yk_id_from(screen),
                                          yk_id_from(source),
                                          {(saved > sent ? saved : sent) + 1, yk_id_from(author)}};
-    send_bytes((struct yk_slice){bytes, yk_frame_encode(&frame, &open_mode, bytes)}, BAR_NODES + 1);
+    send_from_desk(&frame);
 }
 
 /* ---- control */
@@ -159,6 +214,7 @@ static void send_for_control(struct yk_slice bytes)
                                   : NULL;
 
     send_bytes(bytes, BAR_NODES);
+    bar.set_events += frame.type == YK_TYPE_EVT && frame.as.evt.event == YK_EVENT_SET;
     if (last != NULL && yk_version_compare(last, &intent->version) != 0) {
         *last = intent->version;
         json_array_append_new(bar.intents,
@@ -445,6 +501,8 @@ void bar_open(uint64_t seed)
             .name = names[i][1],
             .role = i < BAR_SCREENS ? YK_ROLE_CONSUMER : YK_ROLE_PRODUCER,
             .kind = i == BAR_SCREENS - 1 || i == BAR_NODES - 1 ? YK_KIND_USB : YK_KIND_HDMI};
+        bar.nodes[i].traits.can =
+            i < BAR_SCREENS - 1 ? YK_SETTINGS_ALL : YK_SETTING_BIT(YK_SETTING_NAME);
         bar_power(names[i][0], true);
     }
     bar_control(true);

@@ -21,7 +21,12 @@ struct bar_node {
     struct yk_durable disk;
     enum yk_report driver; /* what it reports of an attachment; 0: active */
     enum yk_fault fault;
-    const char *evidence; /* of its driver, or NULL */
+    const char *evidence;    /* of its driver, or NULL */
+    const char *media;       /* of a source, as canonical JSON; NULL: of no known format */
+    struct yk_traits traits; /* at first every setting that its role has */
+    yk_faults trait_faults;
+    struct yk_settings settings; /* on its disk */
+    bool is_disk_full;           /* for settings */
     bool is_attached;
     bool is_deaf;
 };
@@ -39,6 +44,7 @@ struct bar {
     yk_time disk_time;          /* that a job takes */
     json_t *answers;            /* by ticket - 1: null, or the body with `status` */
     json_t *events;             /* [account, event] */
+    unsigned set_events;        /* that control has sent */
     json_t *intents;            /* "SCREEN>SOURCE" for each version that control wrote */
 
     /* Each may be NULL. */
@@ -58,6 +64,11 @@ struct bar_node *bar_node(const char *id);
 void bar_power(const char *id, bool on);
 /* Sends an intent as `yoke pair` does, from the origin cli-desk. */
 void bar_pair(const char *screen, const char *source);
+
+/* Sends one setting as `yoke set` does. */
+void bar_set(const char *id, enum yk_setting key, const char *value);
+/* Has a node announce its `traits` and `trait_faults`. */
+void bar_describe(const char *id);
 
 /* Kills control; starts it again with `on`. */
 void bar_control(bool on);

@@ -1,6 +1,6 @@
 /* control_trace.h - calls, answers and the state of control_rig.h as short texts, for tests that
  * read as traces. An answer is "SCREEN>SOURCE outcome" for each line, after "STATUS word" of an
- * error. */
+ * error. A line of settings is "SCREEN KEY=VALUE outcome". */
 #pragma once
 
 #include "base/refusal.h"
@@ -20,6 +20,20 @@
 
 static char trace[2048];
 
+static inline void trace_settings(json_t *settings)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach (settings, key, value) {
+        char *text = json_dumps(value, JSON_ENCODE_ANY);
+
+        yk_append(trace, sizeof trace, " ", "%s=%s", key,
+                  json_is_string(value) ? json_string_value(value) : text);
+        free(text);
+    }
+}
+
 static inline const char *trace_answer(const json_t *answer)
 {
     const json_t *lines = json_object_get(
@@ -36,8 +50,12 @@ static inline const char *trace_answer(const json_t *answer)
     json_array_foreach (lines, i, line) {
         const char *source = yk_text_of(line, "source"), *outcome = yk_text_of(line, "outcome");
 
-        yk_append(trace, sizeof trace, ", ", "%s>%s %s", yk_text_of(line, "screen"),
-                  source != NULL ? source : "",
+        yk_append(trace, sizeof trace, ", ", "%s", yk_text_of(line, "screen"));
+        if (json_object_get(line, "set") == NULL) {
+            yk_append(trace, sizeof trace, "", ">%s", source != NULL ? source : "");
+        }
+        trace_settings(json_object_get(line, "set"));
+        yk_append(trace, sizeof trace, " ", "%s",
                   yk_text_is(outcome, "refused") ? yk_text_of(line, "reason") : outcome);
     }
     return trace[0] != 0 ? trace : json_object_size(answer) > 0 ? "ok" : "no answer";

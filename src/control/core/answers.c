@@ -4,7 +4,11 @@
 
 #include "control/core/author.h"
 #include "control/core/colours.h"
+#include "control/core/name_sync.h"
+#include "control/core/replacing.h"
 #include "control/core/route.h"
+#include "control/core/setting_sender.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
@@ -27,25 +31,33 @@ static const struct yk_operation *find_operation(const struct yk_control *contro
 
 /* ---- a screen has a new pairing */
 
-/* Returns the line of a switch that no call waits for. Screens that one sender switches together
+/* Returns the switch for a change that no call waits for. Screens that one sender changes together
  * share a row. It owns `who`. */
-static struct yk_switch_line *add_heard(struct yk_control *control, const struct yk_device *screen,
-                                        struct yk_id source, json_t *who)
+static struct yk_switch *switch_for_heard(struct yk_control *control,
+                                          const struct yk_device *screen, json_t *who)
 {
     struct yk_switch *request = control->switches;
-    struct yk_switch_line *line;
 
     while (request != NULL && request->next != NULL) {
         request = request->next;
     }
     if (request == NULL || request->is_answered || yk_switch_find(request, screen) != NULL ||
+        yk_switch_find_settings(request, screen) != NULL ||
         request->request < screen->position.request ||
         !yk_text_is(yk_text_of(request->row, "sender"), yk_text_of(who, "sender"))) {
         request = yk_switch_new(control, who, "switch");
         yk_switch_keep(request);
     }
     json_decref(who);
-    line = yk_switch_add(request, screen, source);
+    return request;
+}
+
+static struct yk_switch_line *add_heard(struct yk_control *control, const struct yk_device *screen,
+                                        struct yk_id source, json_t *who)
+{
+    struct yk_switch_line *line =
+        yk_switch_add(switch_for_heard(control, screen, who), screen, source);
+
     yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
     return line;
 }
@@ -56,6 +68,7 @@ static void move_to(struct yk_device *screen, struct yk_position position)
 
     position.before = stays ? screen->position.before : screen->position.source;
     position.has_before = !stays || screen->position.has_before;
+    position.is_before_unset = stays ? screen->position.is_before_unset : screen->position.is_unset;
     screen->position = position;
 }
 
@@ -76,10 +89,11 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
         yk_switch_hold(&screen->sent, line);
     }
     asked->version.n = 0;
-    line->before = screen->position.source;
+    yk_switch_note_before(line, screen);
     line->send_at = YK_TIME_NEVER;
     if (line->restores) {
         screen->position = line->wanted;
+        screen->position.is_unset = false;
     } else {
         move_to(screen, line->wanted);
     }
@@ -225,6 +239,7 @@ static void on_pairing(struct yk_control *control, struct yk_device *screen,
             screen->version.n > screen->last_counter ? screen->version.n : screen->last_counter;
         screen->version = peer->pairing.version;
         move_to(screen, (struct yk_position){.source = peer->pairing.producer,
+                                             .is_unset = screen->version.n == 0,
                                              .request = yk_control_next_request(control)});
         yk_switch_hold(&screen->sent, screen->asked.version.n != 0 ? screen->sent : NULL);
         yk_device_changed(control, screen);
@@ -266,6 +281,68 @@ static void note_facts(struct yk_control *control, struct yk_device *device,
     }
 }
 
+static void note_traits(struct yk_control *control, struct yk_device *device,
+                        const struct yk_peer *peer)
+{
+    yk_formats formats =
+        peer->role == YK_ROLE_CONSUMER ? peer->traits.decodes : yk_formats_of(peer);
+
+    if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
+        formats = device->formats;
+    }
+    if (!device->has_traits || formats != device->formats ||
+        !yk_traits_equal(&device->traits, &peer->traits)) {
+        device->has_traits = true;
+        device->traits = peer->traits;
+        device->formats = formats;
+        yk_device_changed(control, device);
+    }
+}
+
+/* An agent that tries its appliance again is pending, which says nothing new. */
+static void note_appliance(struct yk_control *control, struct yk_device *device,
+                           const struct yk_peer *peer)
+{
+    bool is_unplugged = (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0 ||
+                        (device->is_unplugged && peer->state == YK_STATE_PENDING);
+
+    if (device->checksum == 0 || (!is_unplugged && peer->state != YK_STATE_PENDING)) {
+        device->played = peer->pairing.producer;
+    }
+    if (is_unplugged != device->is_unplugged) {
+        device->is_unplugged = is_unplugged;
+        yk_record_show(control, "devices", yk_device_id(device));
+    }
+}
+
+/* Settings that were changed past control are logged, as such switches are. */
+static void note_settings(struct yk_control *control, struct yk_device *device,
+                          const struct yk_peer *peer, bool is_known)
+{
+    const struct yk_setting_state *state = &device->setting_state;
+    struct yk_settings earlier = state->confirmed;
+    yk_setting_set keys = yk_settings_announced(control, device, peer) & YK_LINE_SETTINGS;
+    struct yk_switch_line *line;
+
+    if (keys == 0 || !is_known || device->role != YK_ROLE_CONSUMER) {
+        return;
+    }
+    line = yk_switch_add_settings(
+        switch_for_heard(control, device,
+                         json_pack("{s:s, s:s}", "surface", "network", "sender",
+                                   state->sender.size > 0 ? state->sender.text : "unknown")),
+        device);
+    *line->set = (struct yk_line_settings){
+        .values = state->confirmed, .earlier = earlier, .keys = keys, .has_earlier = true};
+    YK_EACH_SETTING (key, keys) {
+        device->setting_state.origins[key].request = line->of->request;
+    }
+    if (yk_lock_against(control, device, NULL) != NULL) {
+        json_object_set(line->of->row, "past_lock", json_true());
+    }
+    yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
+}
+
 void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer)
 {
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
@@ -274,19 +351,28 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     json_int_t checksum = yk_checksum(
         yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence),
         faults);
+    bool is_known = device != NULL && device->has_traits;
 
+    if (peer->traits.can == 0) {
+        control->old_node_heard_at = control->now;
+    }
     if (device == NULL) {
-        device = yk_device_add(control, &peer->entry.id);
-        if (device == NULL) {
+        if (yk_stays_replaced(control, peer) ||
+            (device = yk_device_add(control, &peer->entry.id)) == NULL) {
             return;
         }
         device->version = peer->pairing.version;
         device->position.source = peer->pairing.producer;
+        device->position.is_unset = device->version.n == 0;
     }
     note_facts(control, device, peer);
+    note_traits(control, device, peer);
+    note_appliance(control, device, peer);
     if (device->role == YK_ROLE_CONSUMER) {
         on_pairing(control, device, peer);
     }
+    note_settings(control, device, peer, is_known);
+    yk_name_sync(control, device);
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;
@@ -337,6 +423,8 @@ void yk_answers_receive(struct yk_control *control, const struct yk_frame *frame
         yk_answers_announced(control, peer);
     } else if (frame->type == YK_TYPE_ACK && device != NULL) {
         on_ack(control, device, &frame->as.ack);
+    } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_SET) {
+        yk_settings_overhear(control, frame);
     } else if (frame->type == YK_TYPE_INTENT) {
         on_intent(control, &frame->as.intent);
         if (device == NULL) {

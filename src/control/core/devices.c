@@ -109,6 +109,16 @@ bool yk_device_is_live(const struct yk_control *control, const struct yk_device 
     return yk_peers_is_live(&control->observer.site.peers, &device->entry.id);
 }
 
+/* An older agent announces no traits, but only an appliance is switched to a channel. */
+bool yk_is_foreign_route(const struct yk_control *control, const struct yk_device *screen,
+                         const struct yk_position *position, const struct yk_id *other)
+{
+    const struct yk_device *source = yk_table_find(&control->devices, other);
+    yk_formats formats = screen->formats != 0 || source == NULL ? screen->formats : source->formats;
+
+    return position->is_unset && (screen->traits.device[0] != 0 || formats == YK_FORMAT_CHANNEL);
+}
+
 bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked)
 {
     return asked->version.n != 0 && control->now < asked->until;
@@ -123,9 +133,10 @@ const char *yk_role_word(enum yk_role role)
 
 json_t *yk_position_write(const struct yk_position *position)
 {
-    return json_pack("[s, s?, I, I, I]", position->source.text,
+    return json_pack("[s, s?, I, I, I, b, b]", position->source.text,
                      position->has_before ? position->before.text : NULL, position->request,
-                     position->panel, position->others);
+                     position->panel, position->others, position->is_unset,
+                     position->is_before_unset);
 }
 
 struct yk_position yk_position_read(const json_t *written)
@@ -137,7 +148,9 @@ struct yk_position yk_position_read(const json_t *written)
                                 .has_before = before != NULL,
                                 .request = json_integer_value(json_array_get(written, 2)),
                                 .panel = json_integer_value(json_array_get(written, 3)),
-                                .others = json_integer_value(json_array_get(written, 4))};
+                                .others = json_integer_value(json_array_get(written, 4)),
+                                .is_unset = json_is_true(json_array_get(written, 5)),
+                                .is_before_unset = json_is_true(json_array_get(written, 6))};
 }
 
 static json_t *write_pairing(const struct yk_version *version, const struct yk_position *position)
@@ -173,6 +186,14 @@ static json_t *write_asked(const struct yk_control *control, const struct yk_ask
     return written;
 }
 
+static json_t *write_traits(const struct yk_device *device)
+{
+    return device->has_traits
+               ? json_pack("{s:o, s:o, s:s}", "can", yk_keys_value(device->traits.can), "formats",
+                           yk_formats_value(device->formats), "device", device->traits.device)
+               : NULL;
+}
+
 json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device)
 {
     json_t *record = write_pairing(&device->version, &device->position);
@@ -182,6 +203,9 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
                           yk_kind_name(device->kind), "name", device->announced_name, "asked",
                           write_asked(control, &device->asked), "foreign",
                           write_asked(control, &device->foreign)));
+    json_object_update_new(record,
+                           json_pack("{s:o*, s:o*}", "traits", write_traits(device), "settings",
+                                     yk_setting_state_write(control, &device->setting_state)));
     return record;
 }
 
@@ -204,20 +228,33 @@ static void read_asked(struct yk_control *control, struct yk_asked *asked, const
     asked->until = control->now + (left < YK_INTENT_CACHE_TTL ? left : YK_INTENT_CACHE_TTL);
 }
 
+static void read_traits(struct yk_device *device, const json_t *written)
+{
+    device->has_traits = written != NULL;
+    device->traits.can = yk_keys_from(json_object_get(written, "can"));
+    device->formats = yk_formats_from(json_object_get(written, "formats"));
+    yk_traits_set_device(&device->traits, slice_of(written, "device"));
+}
+
 void yk_device_read(struct yk_control *control, const char *id, const json_t *record)
 {
     struct yk_device *device = yk_device_find(control, id), kept = {.entry.id = yk_id_from(id)};
+    bool is_new = device == NULL;
 
     read_pairing(control, &kept.version, &kept.position, record);
-    if (device == NULL) {
+    kept.position.is_unset = kept.version.n == 0;
+    if (is_new) {
         if (kept.entry.id.size == 0 || (device = yk_device_add(control, &kept.entry.id)) == NULL) {
             return;
         }
         device->role = yk_role_from_string(slice_of(record, "role"));
         device->kind = yk_kind_from_string(slice_of(record, "kind"));
         yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
-    } else if (yk_version_compare(&kept.version, &device->version) != 0 ||
-               device->last_counter != 0 || device->foreign.version.n != 0) {
+        read_traits(device, json_object_get(record, "traits"));
+    }
+    yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
+    if (!is_new && (yk_version_compare(&kept.version, &device->version) != 0 ||
+                    device->last_counter != 0 || device->foreign.version.n != 0)) {
         /* It was switched while the store was away: no undo may go back past that. */
         device->position.request = device->position.others = device->asked.position.others =
             yk_control_next_request(control);

@@ -2,7 +2,7 @@
  * peer (core/site/peers.h); here is what outlasts that, and a restart. */
 #pragma once
 
-#include "control/core/state.h"
+#include "control/core/setting_state.h"
 #include "diagnosis/verdict.h"
 
 /* What a screen shows, and how that came about. */
@@ -10,6 +10,8 @@ struct yk_position {
     struct yk_id source; /* "none": nothing */
     struct yk_id before; /* for "previous" */
     bool has_before;
+    /* The screen was never paired, so an appliance shows whatever it was tuned to. */
+    bool is_unset, is_before_unset;
     json_int_t request; /* that changed the source last; an undo puts the earlier one back */
     json_int_t panel;   /* of that request (yk_call.panel); 0: it did not come through control */
     json_int_t others;  /* the last request before it that was not of this panel */
@@ -34,6 +36,15 @@ struct yk_device {
     json_int_t checksum;    /* of what it announced last; 0: nothing since the start */
     yk_time checksum_since; /* or since another node changed its verdict */
     enum yk_fault fault;    /* its verdict when it was last published */
+
+    /* As last announced, also while it is offline. */
+    bool has_traits; /* false: it was not heard since control keeps them */
+    struct yk_traits traits;
+    yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
+    struct yk_setting_state setting_state;
+
+    bool is_unplugged;   /* its agent runs, but its appliance does not respond */
+    struct yk_id played; /* the source with which a screen last worked */
 
     /* From the records, by yk_devices_index. */
     const json_t *settings;
@@ -64,6 +75,10 @@ void yk_device_changed(struct yk_control *control, const struct yk_device *devic
 const char *yk_device_id(const struct yk_device *device);
 const char *yk_device_name(const struct yk_device *device);
 bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device);
+/* True when this position stands for a channel that yoke did not set, and so cannot restore.
+ * `other` is a source that the screen is switched to or from. */
+bool yk_is_foreign_route(const struct yk_control *control, const struct yk_device *screen,
+                         const struct yk_position *position, const struct yk_id *other);
 /* True while the intent may still reach its screen. */
 bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked);
 /* "screen" or "source". */

@@ -2,6 +2,7 @@
 #include "control/core/handlers.h"
 #include "control/core/name_check.h"
 #include "control/core/names.h"
+#include "control/core/setting_lines.h"
 #include "control/core/views.h"
 
 /* ---- salvos */
@@ -39,6 +40,7 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
     json_object_set_new(salvo, "lines", json_deep_copy(given));
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
         const char *word = yk_text_of(line, "source");
+        const json_t *set = json_object_get(line, "set");
         const struct yk_device *source = NULL;
 
         if (json_object_set_new(line, "screen", keep_screens(call, yk_text_of(line, "screen"))) !=
@@ -48,6 +50,11 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
         }
         if (source != NULL) {
             json_object_set_new(line, "source", json_string(yk_device_id(source)));
+        }
+        if (set != NULL &&
+            json_object_set_new(line, "set",
+                                yk_keep_settings(call, yk_text_of(line, "screen"), set)) != 0) {
+            return false;
         }
     }
     return true;
@@ -59,10 +66,13 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
     const char *id;
 
     json_object_foreach (screens, id, value) {
+        const struct yk_device *screen = yk_device_find(call->control, id);
+
         json_array_append_new(
             lines,
-            json_pack("{s:s, s:o}", "screen", id, "source",
-                      yk_text_value(yk_device_find(call->control, id)->position.source.text)));
+            json_pack("{s:s, s:o, s:o*}", "screen", id, "source",
+                      yk_text_value(screen->position.source.text), "set",
+                      yk_flag_of(call->body, "settings") ? yk_record_settings(screen) : NULL));
     }
     json_object_set_new(salvo, "lines", lines);
     json_decref(screens);
@@ -100,8 +110,12 @@ void yk_put_salvo(struct yk_call *call)
     }
     good = check_keeper(call, salvo);
     if (words != NULL) {
-        good = good && yk_call_check(call, call->body, "record:l ask:b name:s place:in") &&
+        good = good &&
+               yk_call_check(call, call->body, "record:l settings:b ask:b name:s place:in") &&
                record_lines(call, salvo, words);
+    } else if (good && json_object_get(call->body, "settings") != NULL) {
+        good = yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "settings: only valid with \"record\"; a line takes \"set\"");
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
     }

@@ -1,6 +1,7 @@
 #include "control/core/events.h"
 
 #include "control/core/record_types.h"
+#include "control/core/spares.h"
 #include "control/core/views.h"
 
 static void send_change(const struct yk_rights *rights, const char *what, json_t *object)
@@ -131,6 +132,9 @@ void yk_events_send(struct yk_control *control)
 
     if (json_object_size(control->changed) == 0 && json_array_size(control->new_rows) == 0) {
         return;
+    }
+    if (json_object_size(control->audiences) > 0) {
+        yk_spares_review(control);
     }
     json_object_foreach (json_object_get(control->changed, "sessions"), digest, value) {
         if (yk_record(control, "sessions", digest) == NULL) {

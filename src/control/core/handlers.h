@@ -8,9 +8,11 @@
 /* switching.c */
 void yk_post_switch(struct yk_call *call);
 void yk_run_salvo(struct yk_call *call);
-void yk_post_identify(struct yk_call *call);
 /* Refuses a list that does not have the form of a switch's lines. */
 bool yk_check_lines(struct yk_call *call, const json_t *lines);
+
+/* identify.c */
+void yk_post_identify(struct yk_call *call);
 
 /* undo.c */
 void yk_post_undo(struct yk_call *call);
@@ -38,6 +40,9 @@ void yk_put_source(struct yk_call *call);
 /* For the core's own call: gives numbers to the devices that have none. */
 void yk_give_numbers(struct yk_call *call);
 
+/* device_list.c */
+void yk_put_devices(struct yk_call *call);
+
 /* reading.c */
 void yk_get_state(struct yk_call *call);
 /* Only says whether the caller may have them; they are the shell's. */
@@ -48,6 +53,8 @@ void yk_get_log(struct yk_call *call);
 /* record_calls.c */
 /* Answers with what the call names in its table, or refuses it as unknown. */
 void yk_get_record(struct yk_call *call);
+/* The same after an edit, which may have deleted it. */
+void yk_answer_record(struct yk_call *call, json_t *result);
 /* True when there is such a record, and the account sees it; else the call is refused. */
 bool yk_check_record(struct yk_call *call);
 /* Has the call's changes kept and logged as an edit, and then answers with what it names. */

@@ -86,12 +86,18 @@ static void update_labels(struct yk_matrix *matrix, enum yk_column column,
     }
 }
 
+/* An unplugged appliance keeps its route until it is back, as an offline screen does. */
+static const char *confirmed_source(const struct yk_device *screen)
+{
+    return screen->is_unplugged ? screen->played.text : screen->position.source.text;
+}
+
 static void update_output(struct yk_matrix *matrix, const struct yk_rights *rights, unsigned output,
                           const struct yk_device *screen)
 {
     const json_t *lock = yk_record(matrix->control, "locks", yk_device_id(screen));
     const struct yk_device *source =
-        screen != NULL ? yk_device_find(matrix->control, screen->position.source.text) : NULL;
+        screen != NULL ? yk_device_find(matrix->control, confirmed_source(screen)) : NULL;
 
     set(matrix, YK_COLUMN_LOCKS, output, checksum(0, yk_text_of(lock, "by")));
     set(matrix, YK_COLUMN_ROUTES, output,

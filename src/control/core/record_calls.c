@@ -33,7 +33,7 @@ bool yk_check_record(struct yk_call *call)
                   "near", near));
 }
 
-static void answer_record(struct yk_call *call, json_t *result)
+void yk_answer_record(struct yk_call *call, json_t *result)
 {
     const char *type = yk_view_type(&call->rights, call->table, call->name);
 
@@ -46,7 +46,7 @@ static void answer_record(struct yk_call *call, json_t *result)
 void yk_get_record(struct yk_call *call)
 {
     if (yk_check_record(call)) {
-        answer_record(call, NULL);
+        yk_answer_record(call, NULL);
     }
 }
 
@@ -84,5 +84,5 @@ void yk_keep_edit(struct yk_call *call)
                         json_sprintf("%.*s %s: %s", (int)strlen(call->table) - 1, call->table,
                                      call->name, json_is_null(record) ? "removed" : members));
     json_object_set_new(call->row, "action", json_string(edit_action(call, record)));
-    call->then = answer_record;
+    call->then = yk_answer_record;
 }

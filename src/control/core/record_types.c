@@ -20,6 +20,9 @@ const struct yk_record_type yk_record_types[] = {
     {"links", .is_saved = false},
     {"tries", .is_saved = false},
     {"names", .is_saved = false},
+    {"replaced", .is_saved = true},
+    {"sliders", .is_saved = false},
+    {"spares", .is_saved = false},
     {NULL, .is_saved = true},
 };
 

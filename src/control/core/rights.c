@@ -108,6 +108,7 @@ static bool is_within(const struct yk_rights *rights, const json_t *salvo, bool 
         const char *screen = yk_text_of(line, "screen");
 
         if (is_anothers(rights, screen) || is_anothers(rights, yk_text_of(line, "source")) ||
+            is_anothers(rights, yk_text_of(json_object_get(line, "set"), "fallback")) ||
             (yk_is_pattern(screen) && !may_have_patterns)) {
             return false;
         }

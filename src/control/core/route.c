@@ -1,6 +1,7 @@
 #include "control/core/route.h"
 
 #include "control/core/author.h"
+#include "control/core/setting_sender.h"
 #include "core/site/resend.h"
 
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
@@ -41,6 +42,7 @@ struct yk_position yk_position_after(const struct yk_position *shown,
         .source = source,
         .before = stays ? shown->before : shown->source,
         .has_before = !stays || shown->has_before,
+        .is_before_unset = stays ? shown->is_before_unset : shown->is_unset,
         /* a follower may come after a newer request */
         .request = request->request > goal->request ? request->request : goal->request + 1,
         .panel = request->panel,
@@ -71,6 +73,7 @@ static void choose_position(struct yk_switch_line *line, const struct yk_device 
     if (!line->restores) {
         line->wanted =
             is_again ? *goal : yk_position_after(shown, goal, line->wanted.source, line->of);
+        line->wanted.is_unset = false;
         yk_switch_remember(line, is_again ? NULL : goal);
     }
 }
@@ -288,6 +291,7 @@ void yk_routes_advance(struct yk_control *control)
     for (void *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
         yk_route_advance(control, at);
+        yk_settings_advance(control, at);
     }
 }
 

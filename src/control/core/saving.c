@@ -5,6 +5,7 @@
 #include "control/core/handlers.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
+#include "control/core/setting_sender.h"
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
 #define SLOW (10 * YK_SECOND)       /* a job that takes longer has hung */
@@ -86,6 +87,7 @@ static void forget_device(struct yk_control *control, struct yk_device *device)
     if (device != NULL) {
         yk_route_supersede(&device->sent, "an admin");
         yk_route_supersede(&device->queued, "an admin");
+        yk_settings_abandon(device);
         yk_table_remove(&control->devices, device);
     }
 }

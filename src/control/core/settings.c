@@ -2,7 +2,9 @@
 #include "control/core/colours.h"
 #include "control/core/handlers.h"
 #include "control/core/name_check.h"
+#include "control/core/name_sync.h"
 #include "control/core/names.h"
+#include "control/core/replacing.h"
 
 #define NOTE_MAX 200 /* characters */
 
@@ -32,88 +34,6 @@ static struct yk_device *find_other(struct yk_call *call, const struct yk_device
     return *at;
 }
 
-/* ---- a device that is gone */
-
-/* Returns the new lines of a salvo. A screen's own lines go, or it would be there twice. */
-static json_t *hand_over_lines(const json_t *lines, const struct yk_device *gone,
-                               const char *successor)
-{
-    json_t *made = json_array(), *line;
-    size_t i;
-
-    json_array_foreach (lines, i, line) {
-        if (!yk_text_is(yk_text_of(line, "screen"), successor)) {
-            line = json_copy(line);
-            json_array_append_new(made, line);
-            if (yk_text_is(yk_text_of(line, yk_role_word(gone->role)), yk_device_id(gone))) {
-                json_object_set_new(line, yk_role_word(gone->role), json_string(successor));
-            }
-        }
-    }
-    return made;
-}
-
-static void hand_over_lists(struct yk_call *call, const struct yk_device *gone,
-                            const char *successor)
-{
-    const char *id = yk_device_id(gone), *word = yk_role_word(gone->role), *name;
-    const char *members = gone->role == YK_ROLE_CONSUMER ? "screens" : "sources";
-    json_t *record, *line;
-    size_t i;
-
-    json_object_foreach (yk_records(call->control, "rooms"), name, record) {
-        const json_t *ids = json_object_get(record, members);
-
-        if (yk_list_has(ids, id) || yk_list_has(ids, successor)) {
-            json_object_set_new(yk_call_edit(call, "rooms", name), members,
-                                yk_list_replace(ids, id, successor));
-        }
-    }
-    json_object_foreach (yk_records(call->control, "salvos"), name, record) {
-        json_array_foreach (json_object_get(record, "lines"), i, line) {
-            if (successor != NULL && yk_text_is(yk_text_of(line, word), id)) {
-                json_object_set_new(
-                    yk_call_edit(call, "salvos", name), "lines",
-                    hand_over_lines(json_object_get(record, "lines"), gone, successor));
-                break;
-            }
-        }
-    }
-}
-
-/* Forgets a device. `successor` gets its place instead of its own; NULL: nobody does. */
-static bool hand_over(struct yk_call *call, const struct yk_device *gone, const char *successor)
-{
-    const char *id = yk_device_id(gone),
-               *link = gone->role == YK_ROLE_CONSUMER ? "follows" : "belongs";
-
-    if (yk_device_is_live(call->control, gone) || call->control->now < call->control->heard_at) {
-        return yk_call_refuse(
-            call, YK_ERROR_SYNTAX,
-            "%s may still be online; turn it off and wait until it is shown as offline", id);
-    }
-    hand_over_lists(call, gone, successor);
-    for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
-        const char *linked = yk_text_of((*at)->settings, link);
-
-        if (yk_text_is(linked, id) || yk_text_is(linked, successor)) {
-            set(call, *at, link, yk_text_is(linked, id) ? yk_text_value(successor) : NULL);
-        }
-    }
-    if (successor != NULL) {
-        yk_call_put(call, "settings", successor,
-                    json_deep_copy(yk_call_edit(call, "settings", id)));
-        if (yk_record(call->control, "locks", id) != NULL) {
-            yk_call_put(call, "locks", successor,
-                        json_deep_copy(yk_record(call->control, "locks", id)));
-        }
-    }
-    yk_call_put(call, "settings", id, NULL);
-    yk_call_put(call, "locks", id, NULL);
-    yk_call_put(call, "devices", id, NULL);
-    return true;
-}
-
 static bool replace(struct yk_call *call, const struct yk_device *device, const char *word)
 {
     const struct yk_device *gone = yk_call_device(call, word, device->role);
@@ -125,7 +45,7 @@ static bool replace(struct yk_call *call, const struct yk_device *device, const 
            (gone->kind == device->kind ||
             yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
                            "%s: the replacement must be of the same kind (HDMI or USB)", word)) &&
-           hand_over(call, gone, yk_device_id(device));
+           yk_hand_over(call, gone, device);
 }
 
 /* ---- numbers */
@@ -136,7 +56,7 @@ static bool set_number(struct yk_call *call, const struct yk_device *device, jso
     json_int_t number;
 
     if (json_is_null(value)) {
-        return yk_call_check(call, call->body, "number:in") && hand_over(call, device, NULL);
+        return yk_call_check(call, call->body, "number:in") && yk_hand_over(call, device, NULL);
     }
     if (device->kind != YK_KIND_HDMI) {
         return yk_call_refuse(
@@ -228,6 +148,22 @@ static bool set_link(struct yk_call *call, const struct yk_device *device, const
 
 /* ---- the calls */
 
+/* A form that sends the stored name again has not renamed anything. */
+static bool set_name(struct yk_call *call, const struct yk_device *device, const char *text)
+{
+    json_t *name = NULL, *stored;
+
+    if (text != NULL && text[0] != 0 && (name = yk_check_device_name(call, device, text)) == NULL) {
+        return false;
+    }
+    stored = json_object_get(yk_call_edit(call, "settings", yk_device_id(device)), "name");
+    if (name != stored && !json_equal(name, stored)) {
+        yk_name_give(call, device, json_string_value(name));
+    }
+    json_decref(name);
+    return true;
+}
+
 static bool set_member(struct yk_call *call, const struct yk_device *device, const char *member,
                        json_t *value)
 {
@@ -238,7 +174,7 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
     }
     if (yk_text_is(member, "everywhere")) {
         if (json_is_true(value)) {
-            hand_over_lists(call, device, NULL); /* it leaves its rooms */
+            yk_hand_over_rooms(call, device, NULL); /* it leaves its rooms */
         }
         set(call, device, "was_in_room", json_is_true(value) ? NULL : json_true());
         return true;
@@ -246,14 +182,22 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {
         return set_link(call, device, member);
     }
-    if (yk_text_is(member, "name") && text != NULL && text[0] != 0) {
-        json_t *name = yk_check_device_name(call, device, text);
-
-        set(call, device, member, name);
-        return name != NULL;
+    if (yk_text_is(member, "name")) {
+        return set_name(call, device, text);
     }
     set(call, device, member, yk_text_is(text, "") ? NULL : json_incref(value));
     return yk_text_is(text, "") || yk_call_check_text(call, member, text, NOTE_MAX);
+}
+
+static void after_put(struct yk_call *call, json_t *result)
+{
+    struct yk_device *device = yk_device_find(call->control, call->name);
+
+    yk_hand_over_finish(call);
+    if (device != NULL) {
+        yk_name_sync(call->control, device);
+    }
+    yk_answer_record(call, result);
 }
 
 static void put_device(struct yk_call *call, enum yk_role role)
@@ -274,6 +218,7 @@ static void put_device(struct yk_call *call, enum yk_role role)
     }
     strcpy(call->name, yk_device_id(device));
     yk_keep_edit(call);
+    call->then = after_put;
 }
 
 void yk_put_screen(struct yk_call *call)

@@ -2,7 +2,9 @@
  *
  * A record is a JSON object with a key in a table. Those that people make are on the disk before
  * they count (yk_call_put):
- *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival
+ *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
+ *             name_stamp (see name_sync.h)
+ *   replaced  ID: device; see yk_stays_replaced
  *   sites     settings: name
  *   rooms     NAME: screens, sources, place
  *   salvos    NAME: lines, ask, place
@@ -12,12 +14,14 @@
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
  * Those that switches make count at once, and are saved soon after:
  *   devices   ID: a struct yk_device
- *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}
+ *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}, settings
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
  *   tries     ADDRESS: see passwords.c
  *   names     INDEX: see name_index.c
+ *   sliders   PANEL: see yk_slider_continue
+ *   spares    see spares.c
  * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. One
  * that had ended when it was loaded is `held`: it does not count, but is kept until the nodes
  * confirm the clock, and counts again if the clock is set back. */
@@ -45,6 +49,7 @@ struct yk_control {
     yk_time now;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
+    yk_time old_node_heard_at; /* the last announcement of a node that is too old for settings */
     struct yk_node_clocks clocks;
     json_t *site;
     json_t *notes; /* {WORD: text}: what is wrong now */

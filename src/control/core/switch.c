@@ -2,24 +2,14 @@
 
 #include <stdlib.h>
 
+#include "control/core/switch_results.h"
+#include "diagnosis/decoding.h"
+
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
 #define REPORT_DELAY (100 * YK_MS) /* so that sixty screens make one change of a row */
 #define TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define UNDO_A_PANEL_MAX 20
 #define UNDO_MAX 2000
-
-const char *yk_result_name(enum yk_result result)
-{
-    static const char *const words[] = {
-        [YK_RESULT_OPEN] = "unanswered",       [YK_RESULT_SAVED] = "saved",
-        [YK_RESULT_ACTIVE] = "active",         [YK_RESULT_PENDING] = "pending",
-        [YK_RESULT_ERROR] = "error",           [YK_RESULT_REFUSED] = "refused",
-        [YK_RESULT_SUPERSEDED] = "superseded", [YK_RESULT_WAITING] = "waiting",
-        [YK_RESULT_UNANSWERED] = "unanswered", [YK_RESULT_LOCKED] = "locked",
-        [YK_RESULT_FORBIDDEN] = "forbidden"};
-
-    return words[result];
-}
 
 struct yk_switch *yk_switch_new(struct yk_control *control, json_t *who, const char *what)
 {
@@ -45,7 +35,13 @@ void yk_switch_free(struct yk_switch *request)
         if (screen != NULL && screen->sent == line) {
             screen->sent = NULL;
         }
+        YK_EACH_SETTING (key, screen != NULL && line->set != NULL ? line->set->open : 0) {
+            if (screen->setting_state.lines[key] == line) {
+                screen->setting_state.lines[key] = NULL;
+            }
+        }
         next = line->next;
+        free(line->set);
         json_decref(line->more);
         free(line);
     }
@@ -62,19 +58,33 @@ static size_t bucket_of(const struct yk_device *screen)
     return (size_t)(yk_checksum(0, yk_slice_of(yk_device_id(screen))) / 2 % YK_SWITCH_BUCKETS);
 }
 
-struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_device *screen,
-                                     struct yk_id source)
+static struct yk_switch_line *find(const struct yk_switch *request, const struct yk_device *screen,
+                                   bool has_settings)
+{
+    struct yk_switch_line *line = request->buckets[bucket_of(screen)];
+
+    while (line != NULL && ((line->set != NULL) != has_settings ||
+                            !yk_id_equal(&line->screen, &screen->entry.id))) {
+        line = line->next_in_bucket;
+    }
+    return line;
+}
+
+/* It owns `set`. */
+static struct yk_switch_line *add(struct yk_switch *request, const struct yk_device *screen,
+                                  struct yk_id source, struct yk_line_settings *set)
 {
     struct yk_switch_line *line = yk_allocate(sizeof *line);
 
     line->of = request;
     line->wanted.source = source;
+    line->set = set;
     line->send_at = YK_TIME_NEVER;
     if (screen != NULL) {
         line->screen = screen->entry.id;
-        line->before = screen->position.source;
+        yk_switch_note_before(line, screen);
     }
-    if (screen != NULL && yk_switch_find(request, screen) == NULL) {
+    if (screen != NULL && find(request, screen, set != NULL) == NULL) {
         line->next_in_bucket = request->buckets[bucket_of(screen)];
         request->buckets[bucket_of(screen)] = line;
     }
@@ -84,15 +94,52 @@ struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_
     return line;
 }
 
+void yk_switch_note_before(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    line->before = screen->position.source;
+    line->is_before_unknown =
+        line->set == NULL &&
+        yk_is_foreign_route(line->of->control, screen, &screen->position, &line->wanted.source);
+}
+
+struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_device *screen,
+                                     struct yk_id source)
+{
+    return add(request, screen, source, NULL);
+}
+
 struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
                                       const struct yk_device *screen)
 {
-    struct yk_switch_line *line = request->buckets[bucket_of(screen)];
+    return find(request, screen, false);
+}
 
-    while (line != NULL && !yk_id_equal(&line->screen, &screen->entry.id)) {
-        line = line->next_in_bucket;
+struct yk_switch_line *yk_switch_add_settings(struct yk_switch *request,
+                                              const struct yk_device *screen)
+{
+    return add(request, screen, screen->position.source,
+               yk_allocate(sizeof(struct yk_line_settings)));
+}
+
+struct yk_switch_line *yk_switch_find_settings(const struct yk_switch *request,
+                                               const struct yk_device *screen)
+{
+    return find(request, screen, true);
+}
+
+struct yk_switch_line *yk_switch_split(struct yk_switch_line *line, yk_setting_set keys)
+{
+    struct yk_switch_line *part = line;
+
+    if (keys != line->set->keys) {
+        part =
+            yk_switch_add_settings(line->of, yk_device_find(line->of->control, line->screen.text));
+        yk_settings_copy(&part->set->values, &line->set->values, keys);
+        part->set->keys = keys;
+        line->set->keys &= (yk_setting_set)~keys;
     }
-    return line;
+    part->set->has_earlier = false;
+    return part;
 }
 
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line)
@@ -104,22 +151,6 @@ void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line)
         line->of->held++;
     }
     *place = line;
-}
-
-/* A switch to a source that does not work is saved, but gives no picture. */
-static void add_source_verdict(const struct yk_switch_line *line, json_t *result)
-{
-    const struct yk_id *id = &line->wanted.source;
-    const struct yk_peer *source = yk_peers_find(&line->of->control->observer.site.peers, id);
-    struct yk_node_verdict verdict =
-        source == NULL && id->size > 0
-            ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
-            : yk_verdict_from_source(source);
-
-    if (line->result >= YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR &&
-        verdict.fault != YK_FAULT_NONE) {
-        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
-    }
 }
 
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
@@ -141,7 +172,7 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
     line->more = text != NULL ? json_pack("{s:o}", "text", text) : NULL;
     if (result == YK_RESULT_ACTIVE && line->more == NULL) {
         line->more = json_object();
-        add_source_verdict(line, line->more);
+        yk_result_add_source_verdict(line, line->more);
     }
     yk_switch_changed(request);
 }
@@ -172,66 +203,79 @@ json_t *yk_lock_text(const struct yk_control *control, const json_t *lock)
                         reason != NULL ? ": " : "", reason != NULL ? reason : "");
 }
 
+static struct yk_objection refusal(const char *reason, json_t *text)
+{
+    return (struct yk_objection){YK_RESULT_REFUSED, reason, text};
+}
+
+struct yk_objection yk_source_objection(const struct yk_rights *rights,
+                                        const struct yk_device *screen, const struct yk_id *id)
+{
+    const struct yk_device *source = yk_device_find(rights->control, id->text);
+    const char *why;
+
+    if (id->size == 0) {
+        return (struct yk_objection){.text = NULL};
+    }
+    if (!yk_is_offered(rights, screen, source)) {
+        return (struct yk_objection){YK_RESULT_FORBIDDEN, NULL,
+                                     json_sprintf("%s is not available in this room", id->text)};
+    }
+    if (source == NULL || source->role != YK_ROLE_PRODUCER) {
+        return refusal("unknown", json_sprintf("source %s does not exist", id->text));
+    }
+    if (source->kind != screen->kind) {
+        return refusal("kind-mismatch", json_sprintf("requires a source of kind %s, but %s is %s",
+                                                     yk_kind_name(screen->kind), id->text,
+                                                     yk_kind_name(source->kind)));
+    }
+    why = yk_decoding_refusal(screen->formats, source->formats);
+    return refusal(YK_CANNOT_DECODE,
+                   why != NULL ? json_sprintf("cannot show %s: %s", yk_device_name(source), why)
+                               : NULL);
+}
+
+static struct yk_objection pairing_objection(const struct yk_switch_line *line,
+                                             const struct yk_rights *rights,
+                                             const struct yk_device *screen)
+{
+    if (yk_is_foreign_route(rights->control, screen, &line->wanted, &screen->position.source)) {
+        return refusal(
+            "no-previous",
+            json_string(
+                "not changed, because its earlier channel was not set by yoke; choose a source"));
+    }
+    return yk_source_objection(rights, screen, &line->wanted.source);
+}
+
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights)
 {
     const struct yk_control *control = rights->control;
     const struct yk_device *screen = yk_device_find(control, line->screen.text);
-    const struct yk_device *source = yk_device_find(control, line->wanted.source.text);
     const json_t *lock =
         line->of->passes_locks ? NULL : yk_lock_against(control, screen, line->of->row);
+    struct yk_objection objection = line->set == NULL ? pairing_objection(line, rights, screen)
+                                                      : (struct yk_objection){.text = NULL};
+    bool is_admitted = false;
 
     if (rights->rank < YK_RANK_STAFF || !yk_sees_device(rights, screen)) {
         line->before = line->wanted.source =
             yk_id_from(NULL); /* nor may the account learn what it showed */
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
                          json_sprintf("%s is not allowed to switch this screen", rights->account));
-    } else if (!yk_is_offered(rights, screen, source)) {
-        yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
-                         json_sprintf("%s is not available in this room", yk_device_id(source)));
-    } else if (lock != NULL) {
+    } else if (lock != NULL && objection.result != YK_RESULT_FORBIDDEN) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
     } else if (!line->is_follower && yk_flag_of(line->of->spared, line->screen.text)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("changed since the scheduled time"));
-    } else if (line->wanted.source.size > 0 &&
-               (source == NULL || source->role != YK_ROLE_PRODUCER)) {
-        yk_switch_decide(line, YK_RESULT_REFUSED, "unknown",
-                         json_sprintf("source %s does not exist", line->wanted.source.text));
-    } else if (source != NULL && source->kind != screen->kind) {
-        yk_switch_decide(line, YK_RESULT_REFUSED, "kind-mismatch",
-                         json_sprintf("requires a source of kind %s, but %s is %s",
-                                      yk_kind_name(screen->kind), yk_device_id(source),
-                                      yk_kind_name(source->kind)));
+    } else if (objection.text != NULL) {
+        yk_switch_decide(line, objection.result, objection.reason, json_incref(objection.text));
     } else {
-        return true;
+        is_admitted = true;
     }
-    return false;
-}
-
-json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
-{
-    json_t *results = json_array();
-
-    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-        yk_time end = line->result == YK_RESULT_OPEN ? request->control->now : line->decided_at;
-        enum yk_result outcome = line->result == YK_RESULT_OPEN && line->superseded_at != 0
-                                     ? YK_RESULT_SUPERSEDED
-                                     : line->result;
-        json_t *result = json_pack(
-            "{s:s, s:o, s:o, s:s, s:s?, s:n, s:I, s:o*}", "screen", line->screen.text, "source",
-            yk_text_value(line->wanted.source.text), "before", yk_text_value(line->before.text),
-            "outcome", yk_result_name(outcome), "reason", line->reason, "text", "elapsed_ms",
-            (json_int_t)((end - request->started) / YK_MS), "follower",
-            line->is_follower ? json_true() : NULL);
-
-        json_object_update(result, line->more);
-        if (has_open || line->result != YK_RESULT_OPEN) {
-            json_array_append(results, result);
-        }
-        json_decref(result);
-    }
-    return results;
+    json_decref(objection.text);
+    return is_admitted;
 }
 
 /* ---- undo */
@@ -272,26 +316,39 @@ const char *yk_switch_next_undo(struct yk_control *control, json_int_t panel)
     return last;
 }
 
-void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position)
+json_t *yk_switch_undo_record(const struct yk_switch *request)
+{
+    return request->is_undoable ? yk_record(request->control, "undo", YK_KEY_OF(request->request))
+                                : NULL;
+}
+
+void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, json_t *way_back)
 {
     struct yk_control *control = line->of->control;
     const char *key = YK_KEY_OF(line->of->request);
-    json_t *record = yk_record(control, "undo", key), *lines;
+    json_t *record = yk_switch_undo_record(line->of);
 
-    if (!line->of->is_undoable || (record == NULL && (position == NULL || line->is_follower))) {
+    if (!line->of->is_undoable || (record == NULL && (way_back == NULL || line->is_follower))) {
+        json_decref(way_back);
         return;
     }
     record = record != NULL ? record : begin_undo(control, key, line->of->panel);
-    lines = yk_object_in(record, line->is_follower ? "followers" : "lines");
     yk_record_save(control, "undo", key);
-    if (position != NULL) {
-        json_object_set_new(
-            lines, line->screen.text,
-            json_pack("[s, o]", line->wanted.source.text, yk_position_write(position)));
-    } else if (json_object_del(lines, line->screen.text) == 0 &&
-               json_object_size(json_object_get(record, "lines")) == 0) {
+    if (way_back != NULL) {
+        json_object_set_new(yk_object_in(record, member), line->screen.text, way_back);
+    } else if (json_object_del(json_object_get(record, member), line->screen.text) == 0 &&
+               json_object_size(json_object_get(record, "lines")) == 0 &&
+               json_object_size(json_object_get(record, "settings")) == 0) {
         yk_record_drop(control, "undo", key);
     }
+}
+
+void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position)
+{
+    yk_switch_keep_undo(line, line->is_follower ? "followers" : "lines",
+                        position != NULL ? json_pack("[s, o]", line->wanted.source.text,
+                                                     yk_position_write(position))
+                                         : NULL);
 }
 
 /* ---- answer and log */
@@ -353,21 +410,11 @@ static void count_outcomes(const struct yk_switch *request, const json_t *result
     }
 }
 
-/* The answer is about acknowledgments, however far the first screens have got meanwhile. */
 static void answer(struct yk_switch *request)
 {
     struct yk_call call = {.control = request->control, .ticket = request->ticket};
-    json_t *results = yk_switch_results(request, true);
-    size_t i = 0;
+    json_t *results = yk_switch_answer_results(request);
 
-    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next, i++) {
-        add_source_verdict(line, json_array_get(results, i));
-        if (!request->is_dry && line->result > YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR) {
-            json_object_update_new(
-                json_array_get(results, i),
-                json_pack("{s:s, s:n}", "outcome", yk_result_name(YK_RESULT_SAVED), "text"));
-        }
-    }
     count_outcomes(request, results);
     yk_call_answer(&call, "switch",
                    json_pack("{s:o, s:o, s:b}", "request",
@@ -382,16 +429,17 @@ static void publish(struct yk_switch *request)
 {
     struct yk_control *control = request->control;
     json_t *row = json_copy(request->row);
+    bool is_logged = !request->is_dry && !request->is_continued;
 
     json_object_set_new(row, "lines", yk_switch_results(request, true));
     request->report_at = YK_TIME_NEVER;
     if (!request->is_answered && (request->open == 0 || control->is_stopping)) {
         answer(request);
     }
-    if (!request->is_dry) {
+    if (is_logged) {
         yk_control_log(control, row);
     }
-    if (!request->is_dry && request->is_answered) {
+    if (is_logged && request->is_answered) {
         json_array_append(control->new_rows, row);
     }
     json_decref(row);

@@ -20,6 +20,18 @@ enum yk_result {
     YK_RESULT_FORBIDDEN
 };
 
+/* What a line sets, if it is not for a pairing. */
+struct yk_line_settings {
+    struct yk_settings values;
+    struct yk_settings earlier; /* before it is sent, an undo has there what it takes back */
+    struct yk_setting_origin origins[YK_SETTING_END]; /* if its line `restores` */
+    yk_setting_set keys;
+    yk_setting_set named;      /* given for the screen itself, not for a pattern */
+    yk_setting_set open;       /* sent and not confirmed */
+    yk_setting_set overridden; /* by a later change, before they were confirmed */
+    bool has_earlier;          /* it was sent */
+};
+
 struct yk_switch_line {
     struct yk_switch_line *next;
     struct yk_switch_line *next_in_bucket;
@@ -29,6 +41,8 @@ struct yk_switch_line {
     struct yk_position wanted; /* only its source, until it is submitted or `restores` */
     bool restores;             /* an undo: `wanted` is as it was once */
     bool is_named, is_follower;
+    bool is_before_unknown;       /* see yk_is_foreign_route */
+    struct yk_line_settings *set; /* NULL: the line is for a pairing */
 
     enum yk_result result;
     const char *reason; /* a word that lasts; NULL: none */
@@ -50,6 +64,7 @@ struct yk_switch {
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
     bool passes_locks;
+    bool is_continued;   /* a later step of the same slider has taken over its row */
     json_t *spared;      /* {SCREEN: true} of those that it must not change; may be NULL */
     json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */
     json_int_t undoes;   /* the request that it takes back; 0: none */
@@ -79,18 +94,32 @@ struct yk_switch_line *yk_switch_add(struct yk_switch *request, const struct yk_
                                      struct yk_id source);
 struct yk_switch_line *yk_switch_find(const struct yk_switch *request,
                                       const struct yk_device *screen);
-/* Returns the new list of its lines, as the API shows them; `has_open`: also those without a
- * result. */
-json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
-const char *yk_result_name(enum yk_result result);
+/* Sets what the line switches away from. */
+void yk_switch_note_before(struct yk_switch_line *line, const struct yk_device *screen);
+/* Add and find a line of settings, which starts without keys. */
+struct yk_switch_line *yk_switch_add_settings(struct yk_switch *request,
+                                              const struct yk_device *screen);
+struct yk_switch_line *yk_switch_find_settings(const struct yk_switch *request,
+                                               const struct yk_device *screen);
+/* Moves keys that will not be set to a new line, and returns that for the caller to decide. The
+ * line itself is returned if it has no other keys. */
+struct yk_switch_line *yk_switch_split(struct yk_switch_line *line, yk_setting_set keys);
 
 /* Sets the result of a line. It owns `text`, a string or NULL. */
 void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const char *reason,
                       json_t *text);
 /* Schedules an update of its log row. */
 void yk_switch_changed(struct yk_switch *request);
-/* Decides that a line is forbidden, locked or of the wrong kind, and returns false; or true: it may
- * go. */
+/* Why a screen cannot get a source. */
+struct yk_objection {
+    enum yk_result result;
+    const char *reason;
+    json_t *text; /* new; NULL: there is no objection */
+};
+struct yk_objection yk_source_objection(const struct yk_rights *rights,
+                                        const struct yk_device *screen, const struct yk_id *source);
+/* Decides that a line is forbidden, locked or has a source that does not fit, and returns false; or
+ * true: it may go. Every line passes here just before it is sent. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
 /* Makes a screen's `sent` or `queued` point to this line, or NULL. */
 void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
@@ -98,6 +127,10 @@ void yk_switch_hold(struct yk_switch_line **place, struct yk_switch_line *line);
 /* Returns the key of the undo record that a panel takes back next, or NULL. */
 const char *yk_switch_next_undo(struct yk_control *control, json_int_t panel);
 
+/* The request's undo record; NULL: it has none. */
+json_t *yk_switch_undo_record(const struct yk_switch *request);
+/* Stores what takes a line back in this member of the undo record, and owns it; NULL removes it. */
+void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, json_t *way_back);
 /* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after
  * all. */
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position);

@@ -4,23 +4,25 @@
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
-#include "core/wire/identify_event.h"
+#include "control/core/setting_lines.h"
+#include "control/core/setting_sender.h"
+#include "control/core/setting_undo.h"
+#include "control/core/switch_results.h"
 
 #define TIMEOUT_MAX_MS 60000
 #define MATCHES_MAX 10000 /* of all words of a request together */
-#define IDENTIFY_SECONDS 60
-#define IDENTIFY_COPIES 2
 
 /* A switch while its lines are made. */
 struct making {
     struct yk_call *call;
     struct yk_switch *request;
+    bool is_stored;  /* the lines come from a preset or from the core, not from the caller */
     bool is_lenient; /* what is unknown gets a line, and stops nothing */
     bool is_named;   /* the words that are read now name one screen each */
     size_t matches;
 };
 
-static bool check_network(struct yk_call *call)
+bool yk_check_network(struct yk_call *call)
 {
     const char *problem = yk_text_of(call->control->notes, "network");
 
@@ -41,7 +43,7 @@ static void refuse_until(struct yk_call *call, yk_time end)
 
 bool yk_switch_check_ready(struct yk_call *call)
 {
-    if (!yk_flag_of(call->body, "dry") && !check_network(call)) {
+    if (!yk_flag_of(call->body, "dry") && !yk_check_network(call)) {
         return false;
     }
     if (yk_switches_are_many(call->control)) {
@@ -72,15 +74,28 @@ void yk_switch_release(struct yk_call *call, struct yk_switch *request)
 {
     request->ticket = call->ticket;
     call->ticket = 0;
+    if (!request->is_dry) {
+        yk_slider_continue(request);
+    }
     yk_switch_keep(request);
     for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-        if (line->result == YK_RESULT_OPEN) {
+        if (line->result == YK_RESULT_OPEN && line->set == NULL) {
             yk_route_submit(line);
+        }
+    }
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->result == YK_RESULT_OPEN && line->set != NULL) {
+            yk_settings_submit(line);
         }
     }
 }
 
 /* ---- from words to lines */
+
+static bool has_pairing(const json_t *line)
+{
+    return json_object_get(line, "source") != NULL || yk_flag_of(line, "previous");
+}
 
 bool yk_check_lines(struct yk_call *call, const json_t *lines)
 {
@@ -88,14 +103,17 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
     size_t i;
 
     json_array_foreach (lines, i, line) {
-        if (!yk_call_check_item(call, "lines", i, line, "screen:s source:sn previous:b")) {
+        json_t *set = json_object_get(line, "set");
+
+        if (!yk_call_check_item(call, "lines", i, line, "screen:s source:sn previous:b set:o") ||
+            (set != NULL && !yk_check_settings(call, i, set))) {
             return false;
         }
-        if (json_object_get(line, "screen") == NULL ||
-            (json_object_get(line, "source") != NULL) == yk_flag_of(line, "previous")) {
+        if (json_object_get(line, "screen") == NULL || (!has_pairing(line) && set == NULL) ||
+            (json_object_get(line, "source") != NULL && yk_flag_of(line, "previous"))) {
             return yk_call_refuse(call, YK_ERROR_SYNTAX,
                                   "line %zu: requires \"screen\" and either \"source\" (null for "
-                                  "none) or \"previous\": true",
+                                  "none) or \"previous\": true, or \"set\"",
                                   i + 1);
         }
         if (!yk_call_check_word(call, yk_text_of(line, "screen"))) {
@@ -117,6 +135,13 @@ struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
     return line;
 }
 
+static bool count_match(struct making *making)
+{
+    return ++making->matches <= MATCHES_MAX ||
+           yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
+                          "too many overlapping patterns; use fewer");
+}
+
 static bool add_screen(struct making *making, const struct yk_device *screen,
                        const struct yk_device *source, bool goes_back)
 {
@@ -124,9 +149,8 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     struct yk_id wanted = goes_back ? goal->before : yk_id_from(yk_device_id(source));
     struct yk_switch_line *line = yk_switch_find(making->request, screen);
 
-    if (++making->matches > MATCHES_MAX) {
-        return yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
-                              "too many overlapping patterns; use fewer");
+    if (!count_match(making)) {
+        return false;
     }
     if (line != NULL) {
         return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
@@ -137,6 +161,7 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
+    line->wanted.is_unset = goes_back && goal->is_before_unset;
     if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous", json_string("no previous source"));
     }
@@ -175,23 +200,85 @@ static bool add_line(struct making *making, const json_t *given)
     return good;
 }
 
-/* Named screens come first: they are no part of the patterns beside them. */
-static bool add_lines(struct making *making, const json_t *lines, bool are_named)
+static bool add_screen_settings(struct making *making, const struct yk_device *screen,
+                                const struct yk_settings *values, yk_setting_set keys)
+{
+    yk_setting_set conflicts =
+        yk_add_settings(making->request, screen, values, keys, making->is_named);
+    char names[YK_SETTING_NAMES_MAX];
+
+    return count_match(making) &&
+           (conflicts == 0 ||
+            yk_call_refuse(making->call, YK_ERROR_TWICE,
+                           "%s is assigned two different values for %s; list it once, by name",
+                           yk_device_id(screen), yk_setting_names(names, conflicts)));
+}
+
+static bool add_settings_line(struct making *making, const json_t *given)
+{
+    const struct yk_rights *rights = &making->call->rights;
+    const char *word = yk_text_of(given, "screen");
+    struct yk_settings values = {0};
+    json_t *problem = NULL, *ids = NULL;
+    yk_setting_set keys =
+        yk_read_settings(rights, json_object_get(given, "set"), &values, &problem);
+    bool good = true;
+
+    if (problem != NULL && making->is_stored) { /* a deleted fallback gets a line of its own */
+        json_decref(problem);
+        problem = NULL;
+    }
+    if (problem == NULL) {
+        ids = yk_name_screens(rights, word, YK_KIND_HDMI, &problem);
+    }
+    if (problem != NULL && !making->is_lenient) {
+        return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);
+    }
+    if (problem != NULL && !has_pairing(given)) {
+        struct yk_switch_line *line = yk_switch_add_unknown(
+            making->request, NULL, word, NULL, json_incref(json_object_get(problem, "text")));
+
+        json_object_set_new(line->more, "set", yk_settings_value(&values, keys));
+    }
+    for (size_t i = 0; good && i < json_array_size(ids); i++) {
+        good = add_screen_settings(
+            making, yk_device_find(rights->control, json_string_value(json_array_get(ids, i))),
+            &values, keys);
+    }
+    json_decref(ids);
+    json_decref(problem);
+    return good;
+}
+
+static bool add_pass(struct making *making, const json_t *lines, bool are_settings, bool are_named)
 {
     const json_t *line;
     size_t i;
 
     making->is_named = are_named;
     json_array_foreach (lines, i, line) {
-        if (yk_names_one(&making->call->rights, yk_text_of(line, "screen")) == are_named &&
-            !add_line(making, line)) {
+        if ((are_settings ? json_object_get(line, "set") != NULL : has_pairing(line)) &&
+            yk_names_one(&making->call->rights, yk_text_of(line, "screen")) == are_named &&
+            !(are_settings ? add_settings_line : add_line)(making, line)) {
             return false;
         }
     }
     return true;
 }
 
-/* Without `partial`, one line that may not go stops all. */
+/* Named screens come first: they are no part of the patterns beside them. */
+static bool add_lines(struct making *making, const json_t *lines)
+{
+    if (!add_pass(making, lines, false, true) || !add_pass(making, lines, false, false) ||
+        !add_pass(making, lines, true, true) || !add_pass(making, lines, true, false)) {
+        return false;
+    }
+    yk_admit_settings(making->request, &making->call->rights);
+    return true;
+}
+
+/* Without `partial`, one line that may not go stops all. A setting that a screen cannot take does
+ * not: settings never decide a pairing. */
 static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 {
     static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
@@ -200,7 +287,8 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-            if (yk_text_is(line->reason != NULL ? line->reason : yk_result_name(line->result),
+            if ((line->set == NULL || line->result != YK_RESULT_REFUSED) &&
+                yk_text_is(line->reason != NULL ? line->reason : yk_result_name(line->result),
                            yk_error_name(order[i]))) {
                 json_t *more = json_copy(line->more);
 
@@ -217,7 +305,9 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 
 static void run_lines(struct yk_call *call, const struct yk_run *run)
 {
-    struct making making = {.call = call, .is_lenient = run->preset != NULL && run->is_partial};
+    bool is_stored = run->preset != NULL || call->refusal != NULL;
+    struct making making = {
+        .call = call, .is_stored = is_stored, .is_lenient = is_stored && run->is_partial};
     struct yk_switch *request;
 
     if (!yk_check_lines(call, run->lines) ||
@@ -232,8 +322,7 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     if (run->preset != NULL) {
         json_object_set_new(request->row, "salvo", json_string(run->preset));
     }
-    if (add_lines(&making, run->lines, true) && add_lines(&making, run->lines, false) &&
-        (run->is_partial || check_whole(call, request))) {
+    if (add_lines(&making, run->lines) && (run->is_partial || check_whole(call, request))) {
         yk_switch_release(call, request);
     } else {
         yk_switch_free(request);
@@ -269,7 +358,8 @@ void yk_post_switch(struct yk_call *call)
     }
     lines = json_array();
     json_array_foreach (json_object_get(call->body, "screens"), i, screen) {
-        json_array_append_new(lines, json_pack("{s:O, s:O*, s:O*}", "screen", screen, "source",
+        json_array_append_new(lines, json_pack("{s:O, s:O*, s:O*, s:O*}", "screen", screen, "set",
+                                               json_object_get(call->body, "set"), "source",
                                                json_object_get(call->body, "source"), "previous",
                                                json_object_get(call->body, "previous")));
     }
@@ -288,48 +378,4 @@ void yk_run_salvo(struct yk_call *call)
 
         run_lines(call, &run);
     }
-}
-
-/* ---- identify */
-
-static void send_identify(struct yk_control *control, const struct yk_id *screens, size_t count)
-{
-    uint8_t detail[YK_FRAME_MAX];
-    struct yk_frame frame = {
-        .type = YK_TYPE_EVT,
-        .as.evt = {
-            .event = YK_EVENT_IDENTIFY,
-            .detail = {detail, yk_identify_write(screens, count, IDENTIFY_SECONDS, detail)}}};
-
-    for (int i = 0; i < IDENTIFY_COPIES; i++) {
-        yk_control_send(control, &frame);
-    }
-}
-
-void yk_post_identify(struct yk_call *call)
-{
-    json_t *all = json_pack("[s]", "*"), *words = json_object_get(call->body, "screens"),
-           *asked = json_array(), *value;
-    json_t *screens = check_network(call)
-                          ? yk_call_screens(call, words != NULL ? words : all, YK_KIND_HDMI)
-                          : NULL;
-    struct yk_id batch[YK_IDENTIFY_SCREENS_MAX];
-    size_t count = 0;
-    const char *id;
-
-    json_object_foreach (screens, id, value) {
-        batch[count++] = yk_id_from(id);
-        json_array_append_new(asked, json_string(id));
-        if (count == YK_IDENTIFY_SCREENS_MAX ||
-            json_array_size(asked) == json_object_size(screens)) {
-            send_identify(call->control, batch, count);
-            count = 0;
-        }
-    }
-    if (screens != NULL) {
-        yk_call_answer(call, "identify", json_pack("{s:O}", "asked", asked));
-    }
-    json_decref(asked);
-    json_decref(screens);
-    json_decref(all);
 }

@@ -20,6 +20,8 @@ struct yk_run {
 json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, uint64_t ticket,
                    const struct yk_run *run);
 
+/* Refuses the call if no frame could be sent now. */
+bool yk_check_network(struct yk_call *call);
 /* Refuses the call if no switch could be sent now. */
 bool yk_switch_check_ready(struct yk_call *call);
 /* Returns the call's switch, without lines; NULL: the call was refused. */

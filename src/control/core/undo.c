@@ -3,12 +3,16 @@
 
 #include "control/core/handlers.h"
 #include "control/core/route.h"
+#include "control/core/setting_lines.h"
+#include "control/core/setting_undo.h"
+#include "control/core/switch_results.h"
 #include "control/core/switching.h"
 #include "control/core/views.h"
 
 /* Adds the line that takes a screen from `source` back to `before`. NULL: it stays. */
 static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
-                                           const char *id, const char *source, struct yk_id before)
+                                           const char *id, const char *source,
+                                           const struct yk_position *before)
 {
     const struct yk_device *screen = yk_device_find(call->control, id);
     struct yk_id switched_to = yk_id_from(source);
@@ -16,19 +20,27 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     struct yk_switch_line *line;
 
     if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
-        yk_switch_add_unknown(undo, NULL, id, before.text,
+        yk_switch_add_unknown(undo, NULL, id, before->source.text,
                               json_string("this screen no longer exists"));
         return NULL;
     }
-    line = yk_switch_add(undo, screen, before);
+    line = yk_switch_add(undo, screen, before->source);
+    line->wanted.is_unset = before->is_unset;
     goal = yk_route_goal(call->control, screen);
     /* Somebody else's undo leaves an older request there. */
     if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
-        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before)) {
+        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before->source)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
     }
     return line->result == YK_RESULT_OPEN ? line : NULL;
+}
+
+static void release(struct yk_call *call, struct yk_switch *undo)
+{
+    yk_admit_settings(undo, &call->rights);
+    yk_undo_spare_settings(undo);
+    yk_switch_release(call, undo);
 }
 
 static void undo_last(struct yk_call *call)
@@ -48,16 +60,17 @@ static void undo_last(struct yk_call *call)
         undo->followers = json_incref(json_object_get(record, "followers"));
         json_object_foreach (json_object_get(record, "lines"), id, way) {
             struct yk_position before = yk_position_read(json_array_get(way, 1));
-            struct yk_switch_line *line = add_way_back(
-                call, undo, id, json_string_value(json_array_get(way, 0)), before.source);
+            struct yk_switch_line *line =
+                add_way_back(call, undo, id, json_string_value(json_array_get(way, 0)), &before);
 
             if (line != NULL) {
                 line->wanted = before;
                 line->restores = true;
             }
         }
+        yk_undo_settings(undo, json_object_get(record, "settings"));
         yk_record_drop(call->control, "undo", last);
-        yk_switch_release(call, undo);
+        release(call, undo);
     }
 }
 
@@ -88,13 +101,18 @@ static void undo_logged(struct yk_call *call, json_t *result)
     } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
         undo->undoes = yk_integer_of(row, "request");
         json_array_foreach (json_object_get(row, "lines"), i, line) {
-            if (has_switched(line)) {
+            const struct yk_position before = {.source = yk_id_from(yk_text_of(line, "before")),
+                                               .is_unset = yk_flag_of(line, "before_unknown")};
+
+            if (json_object_get(line, "set") != NULL) {
+                yk_undo_logged_settings(undo, line);
+            } else if (has_switched(line)) {
                 add_way_back(call, undo, yk_text_of(line, "screen"), yk_text_of(line, "source"),
-                             yk_id_from(yk_text_of(line, "before")));
+                             &before);
             }
         }
         if (undo->lines != NULL) {
-            yk_switch_release(call, undo);
+            release(call, undo);
         } else {
             yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
                            "that request did not change any screen");

@@ -4,6 +4,7 @@
 #include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
+#include "control/core/spares.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
@@ -129,6 +130,45 @@ static const char *linked(const struct yk_rights *rights, const struct yk_device
     return yk_sees_device(rights, yk_device_find(rights->control, id)) ? id : NULL;
 }
 
+static json_t *view_warnings(const struct yk_peer *peer)
+{
+    json_t *warnings = json_array();
+    bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
+
+    for (yk_faults faults = is_live ? yk_faults_of(peer) : 0; faults != 0;) {
+        struct yk_node_verdict warning =
+            yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
+
+        if (warning.fault != YK_FAULT_NONE && warning.impact == YK_IMPACT_NONE) {
+            json_array_append_new(warnings, yk_verdict_value(&warning));
+        }
+    }
+    return warnings;
+}
+
+static json_t *view_traits(const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_setting_state *state = &device->setting_state;
+    bool is_live = yk_device_is_live(rights->control, device);
+    json_t *view = json_pack(
+        "{s:o, s:o, s:o, s:b, s:o, s:o}", "device", yk_text_value(device->traits.device), "can",
+        yk_keys_value(device->traits.can), device->role == YK_ROLE_CONSUMER ? "decodes" : "formats",
+        yk_formats_value(device->formats), "replaceable",
+        yk_is_replaceable(rights->control, device), "spares", yk_spares_for(rights, device),
+        "asked_settings", yk_settings_value(&state->newest, state->asked));
+
+    if (device->role == YK_ROLE_CONSUMER) {
+        json_object_update_new(
+            view,
+            json_pack(
+                "{s:o, s:o, s:o}", "settings",
+                yk_settings_value(&state->confirmed, state->confirmed.has_value & YK_LINE_SETTINGS),
+                "display", yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
+                "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+    }
+    return view;
+}
+
 static json_t *view_device(const struct yk_rights *rights, const struct yk_device *device)
 {
     const struct yk_control *control = rights->control;
@@ -150,6 +190,11 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
     json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
     json_object_set_new(view, "faults", view_faults(peer));
+    json_object_set_new(view, "warnings", view_warnings(peer));
+    json_object_update_new(view, view_traits(rights, device));
+    if (device->role == YK_ROLE_CONSUMER) {
+        json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict.off)));
+    }
     if (device->role != YK_ROLE_CONSUMER) {
         json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
         json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));

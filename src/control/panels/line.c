@@ -1,5 +1,6 @@
 /* The line protocol for control systems and scripts (docs/reference/panel-protocols.md#line-protocol). A request
  * is answered when all before it are, and it has one of `reply`, `status` and `watch`. */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "base/charset.h"
@@ -9,7 +10,7 @@
 
 #define DIGITS "0123456789"
 #define BLANKS " \t"
-#define WORDS_MAX 3
+#define WORDS_MAX 4
 #define TEXT_MAX 512 /* bytes of an error's text */
 #define NO_LINE_ENDING "last request ignored because it has no line ending; terminate it with LF"
 
@@ -209,6 +210,26 @@ static void run_route(const struct command *command)
     }
 }
 
+/* The core checks the key and the value. */
+static void run_set(const struct command *command)
+{
+    const struct word *value = &command->words[3];
+    const char *screen = resolve(command, 1, YK_ROLE_CONSUMER), *text = value->text;
+    char key[YK_PANEL_LINE_MAX] = "";
+
+    for (size_t i = 0; command->words[2].text[i] != 0; i++) {
+        key[i] = (char)tolower((unsigned char)command->words[2].text[i]);
+    }
+    if (screen != NULL && yk_text_is(key, "fallback") && value->is_number) {
+        text = strtoul(text, NULL, 10) == 0 ? "" : resolve(command, 3, YK_ROLE_PRODUCER);
+    }
+    if (screen != NULL && text != NULL) {
+        yk_panel_call(command->panel, request_of(command, "SET"), "POST", "/switch", NULL,
+                      json_pack("{s:[s], s:{s:s}, s:b}", "screens", screen, "set", key, text,
+                                "partial", true));
+    }
+}
+
 static void run_salvo(const struct command *command)
 {
     yk_panel_call(command->panel, request_of(command, "SALVO"), "POST", "/salvos/#/run",
@@ -274,7 +295,7 @@ static const struct {
 } verbs[] = {
     {"ROUTE", 3, 3, run_route},   {"SALVO", 2, 2, run_salvo},   {"LOCK", 2, 3, run_lock},
     {"UNLOCK", 2, 3, run_unlock}, {"STATUS", 2, 2, run_status}, {"PING", 1, 1, run_ping},
-    {"WATCH", 1, 1, run_watch},
+    {"WATCH", 1, 1, run_watch},   {"SET", 4, 4, run_set},
 };
 
 /* ---- what is received */
@@ -325,11 +346,12 @@ static void run_command(struct yk_panel *panel, const char *text)
             return;
         }
     }
-    reply(panel, error_reply("syntax",
-                             "invalid command; use ROUTE screen source, SALVO name, LOCK screen "
-                             "minutes, UNLOCK screen, STATUS screen, PING or WATCH, and put "
-                             "names that contain spaces in straight double quotes",
-                             ""));
+    reply(panel,
+          error_reply("syntax",
+                      "invalid command; use ROUTE screen source, SET screen key value, SALVO name, "
+                      "LOCK screen minutes, UNLOCK screen, STATUS screen, PING or WATCH, and put "
+                      "names that contain spaces in straight double quotes",
+                      ""));
 }
 
 static void run_line(struct yk_panel *panel, const char *line)

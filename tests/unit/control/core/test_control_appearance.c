@@ -44,8 +44,8 @@ START_TEST(a_replacement_inherits_the_colour)
     bar_pass(BATCH_TIME);
     trace_switch_off("sat");
     CALL("root PUT /sources/news {'replaces':'sat'}", "ok");
-    STATE("root", "sources", "id", "keys news pc");
-    STATE("root", "sources", "colour", "4 3 2");
+    STATE("root", "sources", "id", "keys pc news");
+    STATE("root", "sources", "colour", "4 2 3");
 }
 END_TEST
 

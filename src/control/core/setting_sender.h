@@ -1,0 +1,22 @@
+/* setting_sender.h - brings settings to a node. Only its announcement confirms them. All that is
+ * unconfirmed travels in one event, so the traffic does not grow with the rate of requests. */
+#pragma once
+
+#include "control/core/switch.h"
+
+/* Sends the settings of an admitted line with new stamps. In a dry run it only gets the result that
+ * would come. */
+void yk_settings_submit(struct yk_switch_line *line);
+/* Sends values that no line waits for, with the stamps that they have. */
+void yk_settings_ask(struct yk_control *control, struct yk_device *device,
+                     const struct yk_settings *values);
+/* Does what is due. */
+void yk_settings_advance(struct yk_control *control, struct yk_device *device);
+/* Gives up all that was asked of a device that is being removed. */
+void yk_settings_abandon(struct yk_device *device);
+
+/* Handles a `set` event of another sender. */
+void yk_settings_overhear(struct yk_control *control, const struct yk_frame *frame);
+/* Handles an announcement. Returns the keys that it confirms for a sender other than control. */
+yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_device *device,
+                                     const struct yk_peer *peer);
