@@ -24,7 +24,7 @@ static bool check_member(struct yk_call *call, size_t index, const char *name, c
         json_string_length(value) <= YK_NAME_BYTES_MAX) {
         return true; /* it may be a name */
     }
-    return yk_setting_take(&scratch, key, value) ||
+    return yk_setting_from_value(&scratch, key, value) ||
            yk_call_refuse(call, YK_ERROR_SYNTAX, "line %zu: %s: invalid value %s; expected %s",
                           index + 1, name, YK_SHOWN(value), yk_setting_values(key));
 }
@@ -47,7 +47,7 @@ bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
 yk_setting_set yk_read_settings(const struct yk_rights *rights, const json_t *set,
                                 struct yk_settings *values, json_t **problem)
 {
-    yk_setting_set keys = yk_settings_take(values, set);
+    yk_setting_set keys = yk_settings_from_value(values, set);
     const char *word = yk_text_of(set, yk_setting_name(YK_SETTING_FALLBACK));
     const struct yk_device *source = word != NULL && word[0] != 0
                                          ? yk_name_device(rights, word, YK_ROLE_PRODUCER, problem)

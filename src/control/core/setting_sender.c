@@ -160,7 +160,7 @@ static void send_now(const struct yk_control *control, struct yk_setting_state *
 }
 
 /* While copies are going out, new values wait for the next one, or for the node's answer. */
-static void take_on(struct yk_control *control, struct yk_device *device,
+static void enqueue(struct yk_control *control, struct yk_device *device,
                     const struct yk_settings *values, yk_setting_set keys)
 {
     struct yk_setting_state *state = &device->setting_state;
@@ -180,7 +180,7 @@ static void take_on(struct yk_control *control, struct yk_device *device,
 void yk_settings_ask(struct yk_control *control, struct yk_device *device,
                      const struct yk_settings *values)
 {
-    take_on(control, device, values, yk_settings_written(values));
+    enqueue(control, device, values, yk_settings_written(values));
     yk_settings_advance(control, device);
 }
 
@@ -216,7 +216,7 @@ void yk_settings_submit(struct yk_switch_line *line)
     YK_EACH_SETTING (key, set->keys) {
         set->values.stamps[key] = yk_setting_next_stamp(state->newest.stamps[key], unix_ms);
     }
-    take_on(control, screen, &set->values, set->keys);
+    enqueue(control, screen, &set->values, set->keys);
     YK_EACH_SETTING (key, set->keys) {
         state->origins[key] = line->restores
                                   ? set->origins[key]

@@ -45,7 +45,8 @@ static struct yk_settings read_value(const json_t *entry, enum yk_setting key)
     struct yk_settings settings = {0};
     uint64_t stamp = (uint64_t)yk_integer_of(entry, "stamp");
 
-    if (stamp <= YK_STAMP_MAX && yk_setting_take(&settings, key, json_object_get(entry, "value"))) {
+    if (stamp <= YK_STAMP_MAX &&
+        yk_setting_from_value(&settings, key, json_object_get(entry, "value"))) {
         settings.stamps[key] = stamp;
     }
     return settings;

@@ -17,7 +17,7 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
         const json_t *first = json_object_get(kept, yk_setting_name(key)); /* step of a slider */
         struct yk_setting_origin origin = state->origins[key];
 
-        if (yk_setting_take(&set->earlier, key, json_object_get(first, "was"))) {
+        if (yk_setting_from_value(&set->earlier, key, json_object_get(first, "was"))) {
             origin = (struct yk_setting_origin){yk_integer_of(first, "request"),
                                                 yk_integer_of(first, "panel")};
         }
@@ -45,7 +45,7 @@ static struct yk_switch_line *add_way_back(struct yk_switch *undo, const struct 
     struct yk_switch_line *line;
 
     if (screen == NULL || screen->role != YK_ROLE_CONSUMER || json_equal(value, was) ||
-        !yk_setting_take(&from, key, value) || !yk_setting_take(&to, key, was)) {
+        !yk_setting_from_value(&from, key, value) || !yk_setting_from_value(&to, key, was)) {
         return NULL;
     }
     /* Unset power leaves a display as it is, which would be off. */
@@ -158,7 +158,7 @@ static void forget_idle_sliders(json_t *sliders, json_int_t now_ms)
     }
 }
 
-static void take_over(struct yk_switch *request, const json_t *slider)
+static void continue_slider(struct yk_switch *request, const json_t *slider)
 {
     request->request = yk_integer_of(slider, "request");
     json_object_set(request->row, "request", json_object_get(slider, "request"));
@@ -180,7 +180,7 @@ void yk_slider_continue(struct yk_switch *request)
         json_object_del(sliders, panel);
     } else if (yk_integer_of(slider, "screens") == screens) {
         json_object_set_new(slider, "step_ms", json_integer(now_ms));
-        take_over(request, slider);
+        continue_slider(request, slider);
     } else {
         json_object_set_new(sliders, panel,
                             json_pack("{s:I, s:I, s:O, s:I, s:I}", "screens", screens, "request",

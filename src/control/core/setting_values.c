@@ -23,7 +23,7 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
                                   : yk_text_value(yk_setting_format(settings, key, text));
 }
 
-bool yk_setting_take(struct yk_settings *settings, enum yk_setting key, const json_t *value)
+bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value)
 {
     const char *text = json_is_null(value) ? "" : json_string_value(value);
     char digits[24];
@@ -55,12 +55,12 @@ json_t *yk_settings_value(const struct yk_settings *settings, yk_setting_set key
     return object;
 }
 
-yk_setting_set yk_settings_take(struct yk_settings *settings, const json_t *object)
+yk_setting_set yk_settings_from_value(struct yk_settings *settings, const json_t *object)
 {
     yk_setting_set keys = 0;
 
     YK_EACH_SETTING (key, YK_SETTINGS_ALL) {
-        if (yk_setting_take(settings, key, json_object_get(object, yk_setting_name(key)))) {
+        if (yk_setting_from_value(settings, key, json_object_get(object, yk_setting_name(key)))) {
             keys |= YK_SETTING_BIT(key);
         }
     }

@@ -19,7 +19,7 @@
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
 /* Takes such a value, or its text as on the command line. False, and nothing is changed, when it
  * is not valid for the key. */
-bool yk_setting_take(struct yk_settings *settings, enum yk_setting key, const json_t *value);
+bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value);
 /* Compares the values, but not the stamps. */
 bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,
                         enum yk_setting key);
@@ -27,7 +27,7 @@ bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b
 /* Returns the new object {KEY: value}. */
 json_t *yk_settings_value(const struct yk_settings *settings, yk_setting_set keys);
 /* Takes the valid members of such an object, and returns their keys. */
-yk_setting_set yk_settings_take(struct yk_settings *settings, const json_t *object);
+yk_setting_set yk_settings_from_value(struct yk_settings *settings, const json_t *object);
 
 /* Writes "mute, volume" and returns `out`. */
 #define YK_SETTING_NAMES_MAX 64
