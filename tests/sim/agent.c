@@ -62,6 +62,9 @@ static void perform(struct world *world, struct agent *agent, const struct step 
         case YK_EFFECT_PERSIST:
             begin_save(world, agent, effect);
             break;
+        case YK_EFFECT_SAVE_SETTINGS:
+            settings_save(world, agent, effect->as.save_settings.text);
+            break;
         case YK_EFFECT_ATTACH:
             host_attach(world, agent, effect->as.attach.generation, effect->as.attach.media);
             break;
@@ -73,7 +76,6 @@ static void perform(struct world *world, struct agent *agent, const struct step 
             break;
         case YK_EFFECT_REFRESH:
         case YK_EFFECT_IDENTIFY:
-        case YK_EFFECT_SAVE_SETTINGS:
         case YK_EFFECT_EVENT:
             break;
         case YK_EFFECT_STOPPED:
@@ -409,9 +411,13 @@ void agent_pump(struct world *world, struct agent *agent)
     }
     pumping = true;
     while (agent->up && !is_stalled(world, agent)) {
+        struct yk_input input;
+
         keys_read(world, agent);
         if (agent->save_ended) {
             give_save(world, agent);
+        } else if (settings_next_input(agent, &input)) {
+            step(world, agent, &input, NULL);
         } else if (!give_one(world, agent)) {
             break;
         }
@@ -507,6 +513,8 @@ void agent_boot(struct world *world, struct agent *agent)
     input.as.start.wall_ns = clock_wall(&agent->clock, world->now);
     agent->past_ahead = agent->stamped_ms > input.as.start.wall_ns / (int64_t)YK_MS;
     input.as.start.state = agent->disk.seen;
+    input.as.start.settings = &agent->settings.seen;
+    agent->settings.traits_wait = agent->settings.traits.can != 0;
     if (input.as.start.wall_ns > agent->disk.seen_at) {
         input.as.start.state_age = (yk_time)(input.as.start.wall_ns - agent->disk.seen_at);
     }
@@ -533,6 +541,7 @@ void agent_kill(struct world *world, struct agent *agent, bool power_cut)
     }
     disk_interrupt(&agent->disk, power_cut,
                    (enum plan_left)dice_below(&agent->dice, PLAN_LEFT_END));
+    settings_interrupt(agent, power_cut);
     backend_orphan(&agent->backend, false, power_cut);
     agent->stop_waits = agent->wall_waits = agent->media_waits = false;
     agent->return_waits = agent->save_ended = false;

@@ -46,6 +46,7 @@ extern const struct checker check_key_frames;
 extern const struct checker check_bounds;
 extern const struct checker check_converge;
 extern const struct checker check_observer;
+extern const struct checker check_settings;
 
 struct checks *checks_make(const struct world *world);
 void checks_free(struct checks *checks);

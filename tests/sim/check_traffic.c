@@ -94,7 +94,8 @@ static void events_encode(struct world *world, const struct agent *agent, const 
         const struct yk_effect *effect = &step->effects->list[i];
 
         logged += effect->kind == YK_EFFECT_EVENT && effect->as.event.event < YK_NOTE_PEER_NEW;
-        said += step->sent[i] != NULL && step->sent[i]->frame.type == YK_TYPE_EVT;
+        said += step->sent[i] != NULL && step->sent[i]->frame.type == YK_TYPE_EVT &&
+                step->sent[i]->frame.as.evt.event != YK_EVENT_SET; /* logged as a note */
     }
     check_that(world, logged == said || step->after->seq_left == 0, "encodes", agent,
                "%u events in the log and %u sent", logged, said);

@@ -106,5 +106,8 @@ uint64_t digest_of(const struct agent *agent)
     mix(&digest, view->generation);
     mix_peers(&digest, view->peers);
     mix_intents(&digest, view->intents);
+    mix_bytes(&digest, view->settings->stamps, sizeof view->settings->stamps);
+    mix(&digest, view->settings_cache->table.count);
+    mix(&digest, view->settings_cache->resend_count);
     return digest;
 }

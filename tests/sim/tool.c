@@ -1,4 +1,4 @@
-/* Simulates the frames of `yoke pair` and `yoke unpair`. */
+/* Simulates the frames of `yoke pair`, `yoke unpair` and `yoke set`. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -182,12 +182,33 @@ static void send_intent(struct world *world, struct tool *tool)
     tool->tries++;
 }
 
+static void send_settings(struct world *world, struct tool *tool)
+{
+    const struct agent *host = &world->agents[tool->host];
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .origin = tool->id, .seq = ++tool->seq};
+    uint8_t detail[YK_FRAME_MAX], bytes[YK_FRAME_MAX];
+    struct sent *sent;
+
+    frame.ts_ms = clock_wall(&host->clock, world->now) / (int64_t)YK_MS;
+    frame.as.evt.event = YK_EVENT_SET;
+    frame.as.evt.detail = (struct yk_slice){
+        detail, yk_set_event_write(&tool->intent.consumer, &tool->settings, detail)};
+    sent = sent_make(&host->keys, tool->number, ++world->sent_count,
+                     (struct yk_slice){bytes, yk_frame_encode(&frame, &host->keys.auth, bytes)});
+    check_that(world, sent != NULL, "encodes", NULL, "a set event does not fit a frame");
+    network_send(world, sent);
+    archive_add(&world->archive, sent);
+    sent_release(sent);
+}
+
 static void author(struct world *world, struct tool *tool)
 {
     int64_t wall = clock_wall(&world->agents[tool->host].clock, world->now);
 
     tool->intent.version.n = tool->known_n < YK_INT_MAX ? tool->known_n + 1 : YK_INT_MAX;
     tool->seq = wall > 0 ? (uint64_t)wall : 1;
+    tool->has_settings = settings_draw(world, &tool->dice, &world->agents[tool->host],
+                                       &world->agents[tool->consumer], &tool->settings);
     tool->phase = TOOL_SENDS;
     tool->wait = RETRY_MIN;
     tool->give_up_at = world->now + GIVES_UP;
@@ -220,6 +241,9 @@ void tool_go_on(struct world *world, struct tool *tool)
     if (tool->floods > 0 ? tool->tries >= tool->floods : world->now >= tool->give_up_at) {
         tool->phase = TOOL_DONE;
         return;
+    }
+    if (tool->has_settings && tool->floods == 0) {
+        send_settings(world, tool);
     }
     send_intent(world, tool);
     tool->wait = tool->floods > 0 ? YK_MS : tool->wait;

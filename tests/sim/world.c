@@ -110,6 +110,7 @@ static void cast(struct world *world, struct agent *agent, uint32_t number)
     agent->disk.durable_at = agent->disk.seen_at = CLOCK_EPOCH_NS;
     agent->backend.dice = dice_of(world->plan.seed, 5000 + number);
     agent->tick_for = YK_TIME_NEVER;
+    settings_init(world, agent);
 }
 
 static void *get(size_t count, size_t size)
@@ -254,6 +255,9 @@ static void happen(struct world *world, const struct happening *happening)
         break;
     case HAPPENS_SAVED:
         saved(world, agent_of(world, happening), happening->token);
+        break;
+    case HAPPENS_SETTINGS_SAVED:
+        settings_saved(world, agent_of(world, happening), happening->token);
         break;
     case HAPPENS_DRIVER:
         backend_end(world, agent_of(world, happening), happening->token);

@@ -12,6 +12,7 @@
 #include "sim/host.h"
 #include "sim/keys.h"
 #include "sim/plan.h"
+#include "sim/settings.h"
 
 #define SIM_OTHER_KEY "somebody else's key"
 #define WORLD_BUCKETS 256
@@ -22,6 +23,7 @@ enum happening_kind {
     HAPPENS_ARRIVAL = 1, /* `who` is the endpoint */
     HAPPENS_TICK,
     HAPPENS_SAVED,
+    HAPPENS_SETTINGS_SAVED,
     HAPPENS_DRIVER,
     HAPPENS_TOOL,
     HAPPENS_BOOT,
@@ -52,6 +54,7 @@ struct agent {
     struct host host;
     struct backend backend;
     struct keys keys;
+    struct sim_settings settings;
     struct dice dice;
 
     bool up;       /* the process runs */
@@ -104,6 +107,8 @@ struct tool {
     enum tool_phase phase;
     unsigned care; /* bits of PLAN_BLIND and the others */
     struct yk_intent intent;
+    bool has_settings; /* it sends these with each intent */
+    struct yk_settings settings;
     uint64_t known_n, seq;
     uint64_t act_at, give_up_at, wait;
     unsigned tries;

@@ -22,18 +22,20 @@ struct rig {
     yk_time now;
     int64_t wall_ns; /* at now 0 */
     struct yk_durable disk;
-    yk_time state_age;       /* at the next start */
-    bool is_offline;         /* at the next start */
-    struct yk_durable asked; /* of the save that is open */
-    uint64_t request;        /* of the save that is open; 0: none */
-    bool hold_saves;         /* else each save succeeds at once */
-    uint64_t generation;     /* last one the driver was given */
-    bool answer_detach;      /* the driver confirms each release at once (the default) */
+    struct yk_settings settings; /* at the next start */
+    yk_time state_age;           /* at the next start */
+    bool is_offline;             /* at the next start */
+    struct yk_durable asked;     /* of the save that is open */
+    uint64_t request;            /* of the save that is open; 0: none */
+    bool hold_saves;             /* else each save succeeds at once */
+    uint64_t generation;         /* last one the driver was given */
+    bool answer_detach;          /* the driver confirms each release at once (the default) */
     uint64_t peer_seq;
     uint8_t peer_ip; /* last byte of the address that others' frames come from */
     bool stopped;
     yk_faults faults;    /* of the driver's next reports */
     yk_faults announced; /* in the last announcement */
+    struct yk_ann last;  /* the last announcement; its slices are not valid */
     unsigned polls;
     unsigned key_frame_requests; /* in its announcements */
     char trace[16384];
@@ -62,6 +64,8 @@ void rig_report_for(struct rig *rig, uint64_t generation, enum yk_report status,
 void rig_media(struct rig *rig, const char *media);
 void rig_identified(struct rig *rig); /* its screen shows its name */
 void rig_damage(struct rig *rig);     /* loss has damaged its picture */
+void rig_traits(struct rig *rig, const struct yk_traits *traits, yk_faults faults);
+void rig_settings_saved(struct rig *rig, bool ok);
 void rig_stop(struct rig *rig);
 void rig_return(struct rig *rig); /* of the network */
 /* The clock is set, so many nanoseconds later (or earlier); the node notices it. */

@@ -1,0 +1,407 @@
+/* A node saves, announces and resends settings (docs/protocol.md#settings). */
+#include "core/node/producer.h"
+#include "lib/suite.h"
+#include "unit/rig.h"
+
+#define VOLUME YK_SETTING_BIT(YK_SETTING_VOLUME)
+#define POWER YK_SETTING_BIT(YK_SETTING_POWER)
+#define NAME YK_SETTING_BIT(YK_SETTING_NAME)
+#define NOT_SAVED YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)
+#define X_16 "xxxxxxxxxxxxxxxx"
+#define X_64 X_16 X_16 X_16 X_16
+
+static struct rig rig;
+
+static struct yk_node_view view(void)
+{
+    struct yk_node_view seen;
+
+    yk_node_view(rig.node, &seen);
+    return seen;
+}
+
+static void start_screen(yk_setting_set can)
+{
+    rig_start_consumer(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = can}, 0);
+    rig_pass(&rig, YK_SECOND / 2);
+    rig_forget(&rig);
+}
+
+static void hear_set(const char *screen, const char *object)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
+    char detail[YK_FRAME_MAX];
+
+    snprintf(detail, sizeof detail, "{\"screen\":\"%s\",\"settings\":%s}", screen, object);
+    frame.as.evt.detail = yk_slice_of(detail);
+    rig_hear(&rig, "cli-1", &frame);
+}
+
+/* Another screen announces itself, with volume 40 unless its stamp is 0. */
+static void hear_screen(const char *id, struct yk_ann ann, uint64_t volume_stamp)
+{
+    struct yk_frame frame = {.type = YK_TYPE_ANN};
+
+    ann.role = YK_ROLE_CONSUMER;
+    ann.kind = YK_KIND_HDMI;
+    ann.state = YK_STATE_PENDING;
+    if (volume_stamp != 0) {
+        ann.listed |= VOLUME;
+        ann.settings = (struct yk_settings){
+            .stamps[YK_SETTING_VOLUME] = volume_stamp, .has_value = VOLUME, .volume = 40};
+    }
+    frame.as.ann = ann;
+    rig_hear(&rig, id, &frame);
+}
+
+static const struct yk_ann able = {.traits.can = VOLUME | POWER};
+
+static unsigned resends_within(yk_time duration)
+{
+    rig_forget(&rig);
+    rig_pass(&rig, duration);
+    return rig_count(&rig, "evt set");
+}
+
+START_TEST(settings_are_saved_before_they_are_in_effect_or_announced)
+{
+    start_screen(VOLUME | POWER);
+    hear_set("dec-1", "{\"mute\":[5,true],\"volume\":[5,40]}");
+    rig_expect(&rig, "save settings {\"volume\":[5,40]}\n");
+    hear_set("dec-1", "{\"volume\":[5,40]}");
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert(rig.last.listed == 0 && view().settings->has_value == 0);
+    rig_forget(&rig);
+    rig_settings_saved(&rig, true);
+    rig_expect(&rig, "note settings-applied\nann idle never\n");
+    ck_assert(rig.last.listed == VOLUME && rig.last.settings.volume == 40);
+    ck_assert_int_eq(view().settings->volume, 40);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_slider_causes_one_save_at_a_time_and_the_newest_wins)
+{
+    start_screen(VOLUME | POWER);
+    hear_set("dec-1", "{\"volume\":[5,10]}");
+    hear_set("dec-1", "{\"volume\":[8,30]}");
+    hear_set("dec-1", "{\"power\":[2,\"on\"],\"volume\":[7,20]}");
+    rig_expect(&rig, "save settings {\"volume\":[5,10]}\n");
+    rig_settings_saved(&rig, true);
+    rig_expect_has(&rig, "save settings {\"power\":[2,\"on\"],\"volume\":[8,30]}\n");
+    ck_assert_int_eq(rig.last.settings.volume, 10);
+    rig_settings_saved(&rig, true);
+    ck_assert_int_eq(rig.last.settings.volume, 30);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(an_event_that_changes_nothing_gets_an_early_announcement)
+{
+    start_screen(VOLUME);
+    hear_set("dec-1", "{\"volume\":[\"x\",40]}");
+    rig_expect(&rig, "");
+    hear_set("dec-1", "{\"power\":[5,\"off\"]}");
+    hear_set("dec-1", "{\"power\":[5,\"off\"]}");
+    rig_expect(&rig, "ann idle never\n");
+    rig_settings_saved(&rig, true); /* none is running */
+    ck_assert_int_eq(view().settings->has_value, 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_failed_save_is_reported_and_retried_with_backoff)
+{
+    static const unsigned delays_s[] = {1, 2, 4, 8, 16, 30, 30};
+
+    start_screen(VOLUME);
+    hear_set("dec-1", "{\"volume\":[5,40]}");
+    for (size_t i = 0; i < sizeof delays_s / sizeof *delays_s; i++) {
+        rig_settings_saved(&rig, false);
+        rig_forget(&rig);
+        hear_set("dec-1", "{\"volume\":[5,40]}");
+        rig_pass(&rig, delays_s[i] * YK_SECOND - YK_MS);
+        rig_expect_not(&rig, "save settings");
+        ck_assert(rig.announced == NOT_SAVED && rig.last.listed == 0);
+        rig_pass(&rig, YK_MS);
+        rig_expect_has(&rig, "save settings");
+    }
+    rig_settings_saved(&rig, false);
+    rig_forget(&rig);
+    hear_set("dec-1", "{\"volume\":[6,41]}");
+    rig_expect_has(&rig, "save settings {\"volume\":[6,41]}");
+    rig_settings_saved(&rig, true);
+    ck_assert(rig.announced == 0 && rig.last.settings.volume == 41);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_blocked_save_of_settings_does_not_delay_a_pairing)
+{
+    start_screen(VOLUME);
+    hear_set("dec-1", "{\"volume\":[5,40]}");
+    rig_intent(&rig, "dec-1", "enc-1", 7, "op-a");
+    rig_expect_has(&rig, "ack 7/op-a applied");
+    hear_set("dec-1", "{\"volume\":[6,41]}");
+    rig.answer_detach = false;
+    rig_stop(&rig);
+    rig_forget(&rig);
+    rig_settings_saved(&rig, true);
+    rig_expect_not(&rig, "save settings"); /* a stop starts no save */
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(saved_settings_count_only_while_the_node_supports_them)
+{
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.settings = (struct yk_settings){.stamps = {[YK_SETTING_VOLUME] = 3, [YK_SETTING_NAME] = 2},
+                                        .has_value = VOLUME | NAME,
+                                        .volume = 9,
+                                        .name = "Bar"};
+    rig_start(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, YK_FAULT_BIT(YK_FAULT_SOUND_BUSY));
+    rig_pass(&rig, YK_SECOND);
+    ck_assert(rig.last.listed == NAME && rig.announced == YK_FAULT_BIT(YK_FAULT_SOUND_BUSY));
+    ck_assert_str_eq(rig.last.settings.name, "Bar");
+    hear_set("dec-1", "{\"name\":[4,null]}");
+    rig_expect_has(&rig, "save settings {\"name\":[4,null],\"volume\":[3,9]}");
+    rig_settings_saved(&rig, true);
+    ck_assert(yk_slice_equal(view().options->name, yk_slice_of("under test")));
+    rig_fini(&rig);
+}
+END_TEST
+
+/* The longest ID, pairing, name, error text, traits and settings. */
+static void start_widest(void)
+{
+    static char name[YK_NAME_MAX + 1];
+    struct yk_traits traits = {.can = YK_SETTINGS_ALL,
+                               .display = YK_DISPLAY_CHANGING,
+                               .decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM,
+                               .showing = {64, X_64},
+                               .device = X_64 X_16};
+
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    memset(name, 1, YK_NAME_MAX);
+    rig.options.name = yk_slice_of(name);
+    rig.options.id = traits.showing;
+    rig.disk.pairing =
+        (struct yk_pairing){{63, X_16 X_16 X_16 "xxxxxxxxxxxxxxx"}, {YK_INT_MAX, {64, X_64}}};
+    rig.settings = (struct yk_settings){.has_value = YK_SETTINGS_ALL & ~NAME & ~POWER,
+                                        .fallback = {64, X_64},
+                                        .rotate = 270,
+                                        .volume = 100};
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        rig.settings.stamps[key] = key == YK_SETTING_POWER ? 0 : YK_STAMP_MAX;
+    }
+    rig_start(&rig);
+    rig_traits(&rig, &traits, 0);
+}
+
+START_TEST(the_widest_announcement_keeps_can_and_lists_every_setting_in_turn)
+{
+    yk_setting_set listed = 0;
+
+    start_widest();
+    for (int i = 0; i < 20 * YK_SETTING_END; i++) {
+        rig_pass(&rig, YK_SECOND / 4);
+        ck_assert(rig.last.traits.can == YK_SETTINGS_ALL && rig.last.is_partial);
+        ck_assert_int_eq(yk_settings_newer(&rig.settings, &rig.last.settings) & rig.last.listed, 0);
+        listed |= rig.last.listed;
+        rig_forget(&rig);
+    }
+    ck_assert_int_eq(listed, YK_SETTINGS_ALL);
+    hear_set(X_64, "{\"power\":[5,\"off\"]}");
+    rig_settings_saved(&rig, true);
+    ck_assert_int_eq(rig.last.settings.power, YK_POWER_OFF); /* the confirmation comes first */
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_source_whose_media_leave_no_room_keeps_its_media_and_its_name)
+{
+    char media[800];
+
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig.settings =
+        (struct yk_settings){.stamps[YK_SETTING_NAME] = 2, .has_value = NAME, .name = X_64};
+    rig_start(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, 0);
+    rig_pass(&rig, YK_SECOND);
+    ck_assert_str_eq(rig.last.settings.name, X_64);
+    snprintf(media, sizeof media, "{\"z\":\"%0790d\"}", 0);
+    rig_media(&rig, media);
+    ck_assert_uint_eq(rig.last.media.size, strlen(media));
+    ck_assert(rig.last.traits.can == 0 && rig.last.name.size == strlen("under test"));
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_screen_that_returns_gets_what_it_missed_and_supports)
+{
+    rig_start_consumer(&rig);
+    hear_set("tv", "{\"mute\":[5,true],\"power\":[5,\"off\"],\"volume\":[5,40]}");
+    ck_assert_uint_eq(resends_within(10 * YK_SECOND), 0);
+    hear_screen("tv", (struct yk_ann){0}, 0); /* too old */
+    ck_assert_uint_eq(resends_within(10 * YK_SECOND), 0);
+    hear_screen("tv", able, 5);
+    hear_screen("tv", able, 5);
+    ck_assert_uint_eq(resends_within(YK_REISSUE_MIN - 1), 0);
+    ck_assert_uint_eq(resends_within(10 * YK_SECOND), 1);
+    rig_expect_has(
+        &rig,
+        "evt set {\"screen\":\"tv\",\"settings\":{\"power\":[5,\"off\"]}}\nnote settings-resent");
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_lost_file_is_restored_from_announcements_for_a_day)
+{
+    rig_start_consumer(&rig);
+    hear_screen("tv", able, 5);
+    for (int hour = 0; hour < 47; hour++) {
+        resends_within(YK_HOUR / 8);
+        rig.now += YK_HOUR * 7 / 8;
+        hear_screen("tv", able, hour < 24 ? 5 : 0);
+        ck_assert_uint_eq(resends_within(2 * YK_SECOND), hour >= 24);
+    }
+    rig.now += YK_HOUR;
+    resends_within(YK_SECOND);
+    hear_screen("tv", able, 0);
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_resend_is_suppressed_key_by_key)
+{
+    rig_start_consumer(&rig);
+    hear_set("tv", "{\"power\":[5,\"off\"],\"volume\":[5,40]}");
+    hear_screen("tv", able, 0);
+    hear_set("tv", "{\"power\":[5,\"off\"],\"volume\":[4,10]}");
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 1);
+    rig_expect_has(&rig, "\"settings\":{\"volume\":[5,40]}}");
+    hear_screen("tv", able, 0);
+    hear_set("tv", "{\"power\":[6,\"on\"]}");
+    hear_screen("tv", (struct yk_ann){.traits.can = VOLUME | POWER, .is_partial = true}, 5);
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_partial_announcement_says_nothing_of_the_other_keys)
+{
+    struct yk_ann partial = {.traits.can = VOLUME | POWER, .is_partial = true, .listed = POWER};
+    struct yk_id tv = {2, "tv"};
+
+    rig_start_consumer(&rig);
+    hear_screen("tv", able, 5);
+    hear_screen("tv", partial, 0);
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 0);
+    ck_assert_int_eq(yk_peers_find(view().peers, &tv)->settings.volume, 40);
+    partial.listed = VOLUME;
+    hear_screen("tv", partial, 0);
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 1);
+    ck_assert_int_eq(yk_peers_find(view().peers, &tv)->settings.has_value, 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(the_cache_and_the_waiting_resends_are_bounded)
+{
+    char id[16];
+
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.options.tracked = 100;
+    rig_start(&rig);
+    for (int i = 0; i < 110; i++) {
+        snprintf(id, sizeof id, "tv-%d", i);
+        hear_set(id, "{\"volume\":[5,40]}");
+    }
+    ck_assert_uint_eq(view().settings_cache->table.count, 100);
+    for (int i = 0; i < 90; i++) {
+        snprintf(id, sizeof id, "tv-%d", i);
+        hear_screen(id, able, 0);
+    }
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), YK_SETTINGS_RESENDS_MAX);
+    rig_expect_not(&rig, "\"tv-9\"");
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_fallback_source_sends_key_frames_for_a_screen_that_begins_to_show_it)
+{
+    struct yk_ann ann = {.traits.showing = {5, "enc-1"}, .pairing = {{5, "enc-2"}, {1, {1, "a"}}}};
+
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig_start(&rig);
+    rig_forget(&rig);
+    hear_screen("tv", ann, 0);
+    rig_expect_has(&rig, "refresh");
+    rig_pass(&rig, YK_KEY_FRAME_FALLBACK_WAIT + YK_KEY_FRAME_APART);
+    rig_forget(&rig);
+    hear_screen("tv", ann, 0);
+    rig_expect_not(&rig, "refresh");
+    ann.wants_key_frame = true;
+    hear_screen("tv", ann, 0);
+    rig_expect_has(&rig, "refresh");
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(the_paired_source_sends_key_frames_when_the_fallback_ends)
+{
+    struct yk_ann ann = {.traits.showing = {5, "enc-2"}, .pairing = {{5, "enc-1"}, {1, {1, "a"}}}};
+
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig_start(&rig);
+    for (int i = 0; i < 20; i++) {
+        hear_screen("tv", ann, 0);
+        rig_pass(&rig, 2 * YK_SECOND);
+    }
+    rig_expect_not(&rig, "refresh");
+    ann.traits.showing = (struct yk_id){0};
+    hear_screen("tv", ann, 0);
+    rig_expect_has(&rig, "refresh");
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_screen_with_a_fallback_requests_key_frames_in_any_state)
+{
+    start_screen(YK_SETTINGS_ALL);
+    hear_set("dec-1", "{\"fallback\":[5,\"enc-2\"]}");
+    rig_settings_saved(&rig, true);
+    rig_damage(&rig);
+    rig_pass(&rig, YK_SECOND);
+    ck_assert_uint_eq(rig.key_frame_requests, 1);
+    rig_fini(&rig);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        settings_are_saved_before_they_are_in_effect_or_announced,
+        a_slider_causes_one_save_at_a_time_and_the_newest_wins,
+        an_event_that_changes_nothing_gets_an_early_announcement,
+        a_failed_save_is_reported_and_retried_with_backoff,
+        a_blocked_save_of_settings_does_not_delay_a_pairing,
+        saved_settings_count_only_while_the_node_supports_them,
+        the_widest_announcement_keeps_can_and_lists_every_setting_in_turn,
+        a_source_whose_media_leave_no_room_keeps_its_media_and_its_name,
+        a_screen_that_returns_gets_what_it_missed_and_supports,
+        a_lost_file_is_restored_from_announcements_for_a_day,
+        a_resend_is_suppressed_key_by_key,
+        a_partial_announcement_says_nothing_of_the_other_keys,
+        the_cache_and_the_waiting_resends_are_bounded,
+        a_fallback_source_sends_key_frames_for_a_screen_that_begins_to_show_it,
+        the_paired_source_sends_key_frames_when_the_fallback_ends,
+        a_screen_with_a_fallback_requests_key_frames_in_any_state,
+        NULL,
+    };
+
+    return suite_main("node_settings", tests);
+}
