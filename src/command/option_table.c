@@ -263,6 +263,8 @@ static const struct yk_option rows[] = {
     {YK_TAKES_SALVO, "--list", NULL, "list the presets and their contents", FLAG(list)},
     {YK_TAKES_SALVO, "--record", NULL,
      "save the current sources of the SCREENs (default: all) as NAME", FLAG(records)},
+    {YK_TAKES_SALVO, "--settings", NULL, "with --record: also save power, volume and mute",
+     FLAG(with_settings)},
     {YK_TAKES_LOCK, "--minutes", "N", "lock duration, 1 to 1440 (default: 30)",
      SET(YK_VALUE_TEXT, set_minutes)},
     {YK_TAKES_LOCK, "--reason", "TEXT", "reason shown to other users", TEXT(reason)},

@@ -105,7 +105,7 @@ struct yk_options {
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *since, *rooms;
-    bool off, previous, list, records, remove, end, follow;
+    bool off, previous, list, records, with_settings, remove, end, follow;
     bool link, make_certificate, password, token;
     uint32_t minutes;
     int role; /* its place in yk_roles, from 1 */

@@ -165,6 +165,24 @@ json_t *yk_client_words(const struct yk_options *options, size_t first)
     return words;
 }
 
+void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
+{
+    const char *key;
+    json_t *value;
+
+    json_object_foreach (settings, key, value) {
+        const char *text = json_is_boolean(value) ? (json_is_true(value) ? "on" : "off")
+                                                  : yk_client_text(settings, key, "");
+
+        if (json_is_integer(value)) {
+            yk_append(out, YK_REFUSAL_MAX, " ", "%s=%" JSON_INTEGER_FORMAT, key,
+                      json_integer_value(value));
+        } else {
+            yk_append(out, YK_REFUSAL_MAX, " ", "%s=%s", key, text);
+        }
+    }
+}
+
 const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
 {
     const char *text = yk_client_text(line, "text", NULL),
@@ -172,18 +190,20 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
     const json_t *verdict = json_object_get(line, "verdict");
 
     snprintf(out, YK_REFUSAL_MAX, "%s", yk_client_text(line, "screen", ""));
-    if (json_object_get(line, "source") != NULL && strcmp(outcome, "forbidden") != 0 &&
-        strcmp(outcome, "refused") != 0) {
+    if (json_object_get(line, "set") != NULL) {
+        yk_client_append_settings(out, json_object_get(line, "set"));
+    } else if (json_object_get(line, "source") != NULL && strcmp(outcome, "forbidden") != 0 &&
+               strcmp(outcome, "refused") != 0) {
         yk_append(out, YK_REFUSAL_MAX, " ", "%sto %s",
                   json_object_get(line, "follower") != NULL ? "follows " : "",
                   yk_client_text(line, "source", "no source"));
     }
-    if (text != NULL) {
-        yk_append(out, YK_REFUSAL_MAX, ": ", "%s", text);
-    }
     if (verdict != NULL) {
-        yk_append(out, YK_REFUSAL_MAX, ", but ", "%s; %s", yk_client_text(verdict, "detail", ""),
+        yk_append(out, YK_REFUSAL_MAX, strcmp(outcome, "waiting") == 0 ? ": " : ", but ", "%s; %s",
+                  text != NULL ? text : yk_client_text(verdict, "detail", ""),
                   yk_client_text(verdict, "remedy", ""));
+    } else if (text != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, ": ", "%s", text);
     }
     return out;
 }

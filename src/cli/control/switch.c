@@ -1,5 +1,6 @@
 /* switch, undo and salvo: the verbs that have control switch screens. */
 #include "cli/control/client.h"
+#include "cli/control/results.h"
 #include "command/print.h"
 #include "command/verbs.h"
 
@@ -7,53 +8,14 @@
     YK_CLIENT_EXIT_STATUSES("all screens acknowledged", ", or a screen did not respond", \
                             YK_CLIENT_EXIT_LOCKED)
 
-static const struct outcome {
-    const char *word, *in_dry_run;
-    enum yk_exit status;
-} outcomes[] = {
-    {"saved", "will switch", YK_EXIT_OK},
-    {"active", "there already", YK_EXIT_OK},
-    {"pending", "", YK_EXIT_OK},
-    {"error", "", YK_EXIT_OK},
-    {"locked", "will stay", YK_EXIT_NOT_YET},
-    {"waiting", "will wait", YK_EXIT_UNANSWERED},
-    {"unanswered", "will stay", YK_EXIT_UNANSWERED},
-    {NULL, "will stay", YK_EXIT_NO},
-};
-
-/* Makes a call whose answer has a line for each screen. Mixed reasons are a plain refusal. */
+/* Makes a call whose answer has a line for each screen. */
 static int run_switching(const struct yk_options *options, const char *path, json_t *body)
 {
     int status = YK_EXIT_OK;
-    json_t *answer = yk_client_call(options, "POST", path, body, &status), *line;
-    const char *last_lock = "";
-    char text[YK_REFUSAL_MAX];
-    size_t i;
+    json_t *answer = yk_client_call(options, "POST", path, body, &status);
 
-    json_array_foreach (json_object_get(answer, "results"), i, line) {
-        const char *word = yk_client_text(line, "outcome", "");
-        const struct outcome *outcome = outcomes;
-
-        while (outcome->word != NULL && strcmp(outcome->word, word) != 0) {
-            outcome++;
-        }
-        if (outcome->status != YK_EXIT_OK) {
-            status = status == YK_EXIT_OK || status == (int)outcome->status ? (int)outcome->status
-                                                                            : YK_EXIT_NO;
-        }
-        if (!options->json) {
-            yk_print(stdout, "%s: %s", options->dry_run ? outcome->in_dry_run : word,
-                     yk_client_line(text, line));
-        }
-    }
-    fflush(stdout);
-    json_array_foreach (json_object_get(answer, "results"), i, line) {
-        if (json_object_get(line, "by") != NULL &&
-            strcmp(last_lock, yk_client_text(line, "text", "")) != 0) {
-            last_lock = yk_client_text(line, "text", "");
-            yk_print_error("%s; its owner or an admin can run: yoke lock %s --end", last_lock,
-                           yk_client_text(line, "screen", ""));
-        }
+    if (answer != NULL) {
+        status = yk_results_report(options, json_object_get(answer, "results"));
     }
     json_decref(answer);
     return status;
@@ -86,10 +48,16 @@ static void print_salvo(const json_t *salvo)
     yk_print(stdout, "%s%s", yk_client_text(salvo, "name", ""),
              json_object_get(salvo, "gone") != NULL ? ": removed" : "");
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
-        yk_print(stdout, "    %s to %s", yk_client_text(line, "screen", ""),
-                 yk_client_text(line, "source",
-                                json_object_get(line, "source") != NULL ? "no source"
-                                                                        : "the previous source"));
+        const json_t *source = json_object_get(line, "source");
+        char text[YK_REFUSAL_MAX] = "";
+
+        if (source != NULL || json_is_true(json_object_get(line, "previous"))) {
+            yk_append(text, sizeof text, "", "to %s",
+                      yk_client_text(line, "source",
+                                     source != NULL ? "no source" : "the previous source"));
+        }
+        yk_client_append_settings(text, json_object_get(line, "set"));
+        yk_print(stdout, "    %s %s", yk_client_text(line, "screen", ""), text);
     }
 }
 
@@ -119,8 +87,9 @@ static int run_salvo(const struct yk_options *options)
 
     if (options->list + options->records + options->remove + options->dry_run > 1 ||
         options->list != (options->word_count == 0) ||
-        (!options->records && options->word_count > 1)) {
-        return yk_client_usage("NAME [--dry], --list, --record NAME [SCREEN...], NAME --remove");
+        (!options->records && (options->word_count > 1 || options->with_settings))) {
+        return yk_client_usage(
+            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings], NAME --remove");
     }
     if (options->list) {
         return list_salvos(options);
@@ -134,7 +103,8 @@ static int run_salvo(const struct yk_options *options)
     answer = options->remove
                  ? yk_client_call(options, "DELETE", path, NULL, &status)
                  : yk_client_call(options, "PUT", path,
-                                  json_pack("{s:o}", "record",
+                                  json_pack("{s:o*, s:o}", "settings",
+                                            options->with_settings ? json_true() : NULL, "record",
                                             options->word_count > 1 ? yk_client_words(options, 1)
                                                                     : json_pack("[s]", "*")),
                                   &status);
@@ -182,9 +152,9 @@ const struct yk_verb yk_verb_preset = {
     .needs_none = true,
     .takes = YK_TAKES_SALVO | YK_TAKES_JSON,
     .summary = "run, record or list presets",
-    .about = "Runs a preset, a saved list of screens and their sources. All screens switch at\n"
-             "the same time, and one result is printed per screen. To schedule a preset, run\n"
-             "this command from cron or a systemd timer.\n",
+    .about = "Runs a preset, a saved list of screens with their sources and settings. All\n"
+             "screens switch at the same time, and one result is printed per screen, and one\n"
+             "for its settings. To run a preset at set times, use \"yoke schedule\".\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_salvo,
 };
