@@ -10,6 +10,7 @@
 #include "cli/transmit.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 
 struct run {
@@ -100,6 +101,22 @@ static bool find_nodes(struct run *run)
 
 /* ---- values that depend on the site */
 
+static bool all_can_decode(const struct run *run, const struct yk_peer *source)
+{
+    for (size_t i = 0; i < run->count; i++) {
+        const struct yk_peer *screen = yk_peers_find(run->peers, &run->requests[i].node);
+
+        if (screen != NULL && yk_setting_in(screen->traits.can, YK_SETTING_FALLBACK) &&
+            !yk_can_decode(screen, source)) {
+            yk_print_error("fallback=%s: %s cannot show it: %s", source->entry.id.text,
+                           screen->entry.id.text,
+                           yk_decoding_refusal(screen->traits.decodes, yk_formats_of(source)));
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool find_fallback(struct run *run)
 {
     struct yk_settings *values = &run->words.values;
@@ -116,7 +133,7 @@ static bool find_fallback(struct run *run)
                        yk_label(label, run->peers, &values->fallback));
         return false;
     }
-    return true;
+    return all_can_decode(run, source);
 }
 
 /* Two nodes of one role with the same name could no longer be addressed by it. */

@@ -1,0 +1,56 @@
+"""Nodes and tools of release 9424c83 in a site that uses settings."""
+
+import json
+
+import agent
+import case
+import history
+from case import equal, exits, true
+from lab import command
+
+
+def released_yoke(lab):
+    release = next(folder.name for folder in history.recorded() if folder.name.startswith("9424c83"))
+    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke_*.deb")), lab.dir / "release"])
+    programs = next((lab.dir / "release").rglob("yoke-agent")).parent
+    command(["cp", "--remove-destination", lab.dir / "release/usr/bin/yoke", programs / "released"])
+    return programs / "released"
+
+
+def start_with(program, node):
+    current, agent.YOKE = agent.YOKE, program
+    try:
+        return node.start()
+    finally:
+        agent.YOKE = current
+
+
+def test_old_nodes_and_tools_keep_working(lab):
+    old_yoke = released_yoke(lab)
+    old_source = start_with(old_yoke, case.encoder(lab, "old-source", start=False))
+    old_screen = start_with(old_yoke, case.decoder(lab, "old-screen", start=False))
+    source, screen = case.encoder(lab, "source", media=case.OTHER_MEDIA), case.decoder(lab, "screen")
+    for node in (old_source, old_screen, source):
+        case.wait_both(node, screen)
+    case.wait_both(old_screen, source)
+    true("can" not in old_screen.status()["self"], "the release's agent is running")
+
+    name = "\N{TELEVISION}" * 64
+    done = exits(screen.yoke("set", "screen", "old-screen", "power=on", "volume=40", "mute=on", "rotate=90", "--json"), 1, "set")
+    equal([line["outcome"] for line in done.json()], ["saved", "upgrade"], "outcomes")
+    exits(screen.yoke("set", "screen", f"name={name}"), 0, "the longest name")
+
+    def old_tool(*words):
+        done = old_screen.host.call([old_yoke, *words, "--config", old_screen.config_file, "--json"])
+        equal(done.returncode, 0, f"the release's {words[0]}: {done.stderr}")
+        return [json.loads(line) for line in done.stdout.splitlines()]
+
+    old_tool("pair", "screen", "old-source", "--wait", "active")
+    case.pair(screen, "old-screen", "source")
+    true(name in [line.get("name") for line in old_tool("list")], "the release lists the new name")
+    equal(screen.status()["self"]["settings"]["volume"][1], 40, "a switch by the release keeps the settings")
+    for node in (old_source, old_screen):
+        equal({reason: count for reason, count in case.drops(node).items() if reason != "dup" and count}, {}, "drops")
+
+    screen.stop()
+    start_with(old_yoke, screen).wait_shows("old-source")  # a downgrade ignores the settings file
