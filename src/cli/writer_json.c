@@ -152,7 +152,9 @@ static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *
     yk_line_text(&line, "name", peer != NULL,
                  peer != NULL ? yk_peer_text(peer).name : yk_slice_of(""));
     yk_line_bool(&line, "shown", is_shown);
-    yk_line_name(&line, "reason", is_shown ? "" : reasons[yk_unshown_of(peer)]);
+    if (!is_shown) {
+        yk_line_name(&line, "reason", reasons[yk_unshown_of(peer)]);
+    }
     yk_line_close(&line, out);
 }
 

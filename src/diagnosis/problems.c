@@ -113,7 +113,9 @@ const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const
 
     for (size_t i = 0; peer != NULL && i < problems->count; i++) {
         const struct yk_problem *problem = &problems->list[i];
-        bool is_found = problem->peer == peer;
+        bool is_found = problem->peer == peer ||
+                        (problem->fault == YK_FAULT_HOST_DOWN &&
+                         peer->presence == YK_PRESENCE_LOST && yk_same_host(problem->peer, peer));
 
         for (size_t j = 0; j < problem->screen_count && !is_found; j++) {
             is_found = problem->screens[j] == peer;

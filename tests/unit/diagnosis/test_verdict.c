@@ -1,5 +1,8 @@
 #include <string.h>
 
+#include "diagnosis/decoding.h"
+#include "diagnosis/notes.h"
+#include "diagnosis/problems.h"
 #include "diagnosis/verdict.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
@@ -154,12 +157,152 @@ START_TEST(a_host_is_down_while_all_its_nodes_are_silent)
 }
 END_TEST
 
+static const struct yk_peer *peer_of(const char *node)
+{
+    struct yk_id id = cli_id(node);
+
+    return yk_peers_find(&rig.observer.site.peers, &id);
+}
+
+static struct yk_frame with_power(struct yk_frame frame, const char *power, enum yk_display display)
+{
+    struct yk_ann *ann = &frame.as.ann;
+
+    ann->traits = (struct yk_traits){.can = YK_SETTINGS_ALL, .display = display};
+    ck_assert(yk_setting_parse(&ann->settings, YK_SETTING_POWER, yk_slice_of(power)));
+    return frame;
+}
+
+static void expect_note(size_t index, const char *words)
+{
+    struct yk_node_verdict found = verdict("tv");
+    struct yk_notes notes;
+
+    yk_notes_of(&notes, &rig.observer.site.peers, peer_of("tv"), &found);
+    ck_assert_uint_gt(notes.count, index);
+    ck_assert_msg(strstr(notes.list[index].text, words) != NULL, "%s", notes.list[index].text);
+}
+
+START_TEST(a_tv_that_is_off_keeps_its_fault_but_is_no_problem)
+{
+    static const struct {
+        const char *power;
+        enum yk_display display;
+        enum yk_fault fault;
+        enum yk_off off;
+        const char *note;
+    } cases[] = {
+        {"off", YK_DISPLAY_OFF, YK_FAULT_NONE, YK_OFF_BY_SETTING, "is off (power=off)"},
+        {"off", YK_DISPLAY_UNKNOWN, YK_FAULT_NONE, YK_OFF_BY_SETTING, "as far as is known"},
+        {"off", YK_DISPLAY_ON, YK_FAULT_NONE, YK_OFF_NO, "is on, although"},
+        {"off", YK_DISPLAY_UNKNOWN, YK_FAULT_DISPLAY_NOT_SWITCHED, YK_OFF_NO, NULL},
+        {"on", YK_DISPLAY_OFF, YK_FAULT_NONE, YK_OFF_BY_REMOTE, "remote control"},
+        {"auto", YK_DISPLAY_OFF, YK_FAULT_NONE, YK_OFF_BY_REMOTE, "remote control"},
+        {"on", YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED, YK_OFF_NO, NULL},
+        {"", YK_DISPLAY_UNKNOWN, YK_FAULT_NONE, YK_OFF_NO, NULL},
+    };
+
+    begin();
+    report(saying(source(), YK_STATE_ERROR, ""), YK_FAULT_NO_SIGNAL);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct yk_node_verdict found;
+
+        report(with_power(screen(), cases[i].power, cases[i].display), cases[i].fault);
+        found = verdict("tv");
+        ck_assert_msg(found.off == cases[i].off && found.fault == YK_FAULT_NO_SIGNAL, "case %zu",
+                      i);
+        ck_assert(yk_verdict_is_problem(&found) == (cases[i].off == YK_OFF_NO));
+        if (cases[i].note != NULL) {
+            expect_note(0, cases[i].note);
+        }
+    }
+    cli_hear(&rig, with_power(cli_consumer("tv", "", YK_STATE_IDLE, NULL, 2, "op"), "auto",
+                              YK_DISPLAY_OFF));
+    expect_note(0, "power=auto");
+    cli_hear(&rig, with_power(screen(), "on", YK_DISPLAY_OFF));
+    cli_hear(&rig, cli_bye("tv"));
+    ck_assert_int_eq(verdict("tv").off, YK_OFF_NO);
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_fallback_does_not_hide_the_fault)
+{
+    struct yk_frame frame = with_power(saying(screen(), YK_STATE_PENDING, ""), "", YK_DISPLAY_NONE);
+    struct yk_node_verdict found;
+
+    begin();
+    frame.as.ann.traits.showing = cli_id("signage");
+    ck_assert(yk_setting_parse(&frame.as.ann.settings, YK_SETTING_MUTE, yk_slice_of("on")));
+    report(frame, YK_FAULT_NO_STREAM);
+    found = verdict("tv");
+    ck_assert(found.fault == YK_FAULT_NO_STREAM && yk_verdict_is_problem(&found));
+    expect_note(0, "showing the fallback signage until sky");
+    expect_note(1, "muted");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(only_formats_that_are_known_to_differ_are_refused)
+{
+    static const struct {
+        const char *media;
+        bool by_receiver, by_player;
+    } cases[] = {{"{\"channel\":7,\"group\":\"239.92.0.7\"}", true, false},
+                 {"{\"group\":\"239.10.0.5\",\"port\":5004}", false, true},
+                 {"{\"channel\":7,\"group\":\"239.92.0.7\",\"port\":5004}", true, true},
+                 {"{\"busids\":[],\"host\":\"10.0.0.1\",\"port\":3240}", true, true}};
+
+    begin();
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        yk_formats formats;
+
+        cli_hear(&rig, cli_producer("sky", "", YK_KIND_HDMI, cases[i].media));
+        formats = yk_formats_of(peer_of("sky"));
+        ck_assert(yk_formats_fit(YK_FORMAT_CHANNEL, formats) == cases[i].by_receiver);
+        ck_assert((yk_decoding_refusal(YK_FORMAT_STREAM, formats) == NULL) == cases[i].by_player);
+        ck_assert(yk_can_decode(peer_of("tv"), peer_of("sky")));
+    }
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_host_that_is_down_is_one_problem)
+{
+    struct yk_problems problems;
+    char id[16], text[YK_PROBLEM_TEXT_MAX];
+
+    begin();
+    rig.now += YK_PEER_TIMEOUT;
+    yk_peers_expire_all(&rig.observer.site.peers, rig.now);
+    rig.from.ip[3] = 2;
+    for (int i = 1; i <= 13; i++) {
+        snprintf(id, sizeof id, "b-%d", i);
+        cli_hear(&rig, cli_consumer(id, "", YK_STATE_PENDING, "sky", 1, "op"));
+    }
+    ck_assert(yk_problems_find(&problems, &rig.observer.site.peers));
+    ck_assert_uint_eq(problems.count, 1);
+    ck_assert_str_eq(
+        yk_problem_text(text, &problems, &problems.list[0]),
+        "the host 10.0.0.1: Offline; affects 14 screens: b-1, b-2, b-3, b-4, b-5, b-6, "
+        "b-7, b-8, b-9, b-10, b-11, b-12 and 2 more");
+    ck_assert_ptr_eq(yk_problem_of(&problems, &peer_of("tv")->entry.id), &problems.list[0]);
+    yk_problems_free(&problems);
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {rewording_a_sentence_changes_no_verdict,
                                   agents_without_codes_are_understood,
                                   a_screen_inherits_the_fault_of_its_source,
-                                  a_host_is_down_while_all_its_nodes_are_silent, NULL};
+                                  a_host_is_down_while_all_its_nodes_are_silent,
+                                  a_tv_that_is_off_keeps_its_fault_but_is_no_problem,
+                                  a_fallback_does_not_hide_the_fault,
+                                  only_formats_that_are_known_to_differ_are_refused,
+                                  a_host_that_is_down_is_one_problem,
+                                  NULL};
 
     return suite_main("verdict", tests);
 }

@@ -1,0 +1,61 @@
+/* What an agent writes about a node is what a tool reads. */
+#include "cli/node_parse.h"
+#include "lib/suite.h"
+#include "monitor/line.h"
+#include "unit/cli_rig.h"
+
+static void parse_again(struct yk_node_parsed *parsed, struct yk_frame frame)
+{
+    static struct cli_rig rig;
+    uint8_t bytes[YK_LINE_MAX];
+    struct yk_json_writer line;
+    json_t *object;
+
+    cli_rig_init(&rig);
+    cli_hear(&rig, frame);
+    yk_line_open(&line, bytes, sizeof bytes, "node");
+    yk_line_node(&line, yk_peers_find(&rig.observer.site.peers, &frame.origin), rig.now);
+    yk_json_close(&line, '}');
+    object = json_loadb((const char *)bytes, line.size, 0, NULL);
+    ck_assert(yk_node_parse(parsed, object));
+    ck_assert(yk_traits_equal(&parsed->frame.as.ann.traits, &frame.as.ann.traits));
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        ck_assert_msg(
+            yk_setting_compare(&parsed->frame.as.ann.settings, &frame.as.ann.settings, key) == 0,
+            "%s", yk_setting_name(key));
+    }
+    json_decref(object);
+    cli_rig_fini(&rig);
+}
+
+START_TEST(traits_and_settings_keep_their_values_and_stamps)
+{
+    static const char *const values[][YK_SETTING_END] = {
+        {"signage", "on", "Caf\u00e9 \"1\"", "auto", "270", "100"},
+        {"", "off", "", "off", "0", "0"},
+        {"", "", "", "", "", ""}};
+    struct yk_frame frame = cli_consumer("tv", "", YK_STATE_IDLE, NULL, 0, "");
+    struct yk_ann *ann = &frame.as.ann;
+    struct yk_node_parsed parsed;
+
+    parse_again(&parsed, frame);
+    ck_assert_uint_eq(parsed.frame.as.ann.listed, 0);
+    ann->traits = (struct yk_traits){YK_DISPLAY_CHANGING, YK_FORMAT_CHANNEL, YK_SETTINGS_ALL,
+                                     cli_id("signage"), "10.0.5.20:8080"};
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+            ck_assert(yk_setting_parse(&ann->settings, key, yk_slice_of(values[i][key])));
+            ann->settings.stamps[key] = YK_STAMP_MAX - key;
+        }
+        parse_again(&parsed, frame);
+        ck_assert_uint_eq(parsed.frame.as.ann.listed, YK_SETTINGS_ALL);
+    }
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {traits_and_settings_keep_their_values_and_stamps, NULL};
+
+    return suite_main("node parse", tests);
+}
