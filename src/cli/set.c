@@ -1,13 +1,17 @@
 /* set: changes or shows the settings of screens (docs/operate/settings.md). */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "cli/control/set.h"
 #include "cli/explain.h"
 #include "cli/local.h"
 #include "cli/screens.h"
 #include "cli/set_print.h"
 #include "cli/set_words.h"
 #include "cli/transmit.h"
+#include "command/place.h"
 #include "command/print.h"
 #include "command/verbs.h"
 #include "diagnosis/decoding.h"
@@ -248,6 +252,40 @@ static int set(struct run *run, struct yk_refusal *why)
     return words->keys != 0 ? send_all(run) : show_all(run);
 }
 
+/* True for a user who was given no key and cannot read this host's, on a host with control. */
+static bool needs_control(const struct yk_options *options)
+{
+    struct yk_options quiet = *options;
+    struct yk_access site;
+    struct yk_refusal why;
+    bool has_key;
+
+    if (geteuid() == 0 || options->config != NULL || options->network_option != NULL ||
+        (access(YK_CONTROL_SOCKET, F_OK) != 0 && errno != EACCES)) {
+        return false;
+    }
+    quiet.may_lack_key = true;
+    has_key = yk_access_read(&site, &quiet, &why) && !site.open;
+    yk_auth_fini(&site.auth);
+    return !has_key;
+}
+
+static int run_words(struct run *run, struct yk_refusal *why)
+{
+    int status;
+
+    if (needs_control(run->options)) {
+        return yk_control_set(&run->words, run->options);
+    }
+    run->context = yk_context_open(run->options, why);
+    if (run->context == NULL) {
+        return (int)why->exit;
+    }
+    status = set(run, why);
+    yk_context_close(run->context);
+    return status;
+}
+
 static int run_set(const struct yk_options *options)
 {
     struct yk_refusal why = {.exit = YK_EXIT_OK};
@@ -256,11 +294,7 @@ static int run_set(const struct yk_options *options)
 
     if (run != NULL && yk_set_words_read(&run->words, options->words, options->word_count, &why)) {
         run->options = options;
-        run->context = yk_context_open(options, &why);
-        if (run->context != NULL) {
-            status = set(run, &why);
-            yk_context_close(run->context);
-        }
+        status = run_words(run, &why);
     }
     if (why.exit != YK_EXIT_OK) {
         yk_print_error("%s", why.text);
