@@ -54,13 +54,17 @@ const struct yk_verb yk_verb_agent = {
     .summary = "run the agent for a screen or source",
     .about = "Runs the agent for one screen or source in the foreground and logs to standard\n"
              "error. SIGTERM or SIGINT shuts it down cleanly; SIGHUP reloads the\n"
-             "configuration. Options may be abbreviated to any unambiguous prefix.\n",
+             "configuration. Options may be abbreviated to any unambiguous prefix.\n"
+             "\n"
+             "If FILE is a folder, one process runs every ID.json in it (drivers jap and null).\n"
+             "A bad file stops only its own node. --check then checks all files, and\n"
+             "--commission creates the missing state files.\n",
     .exit_statuses =
         "  0   success\n"
         "  64  invalid command line\n"
         "  70  internal error\n"
         "  73  a file cannot be created, or --commission found an existing state file\n"
-        "  75  another agent is using the state file, or a temporary failure; try again\n"
+        "  75  another agent is using the state file or folder, or a temporary failure\n"
         "  77  a configuration, key or state file has unsafe permissions or ownership\n"
         "  78  invalid configuration, key or state\n",
 };

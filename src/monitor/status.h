@@ -23,7 +23,14 @@
  *     null},
  *   warnings: an array of strings for the operator,
  *   findings: the same texts with their causes and nodes: [{"cause": a slug of
- *     diagnosis/causes.def, "node": an id, or null for this host, "text"}]. */
+ *     diagnosis/causes.def, "node": an id, or null for this host, "text"}].
+ *
+ * A process that runs a folder of nodes describes one of them as `self`, lists the others in `nodes`
+ * even while the network is down, and adds:
+ *   folder: its path,
+ *   members: the running nodes, [{"id", "retry_ms"}],
+ *   `member` in each finding that concerns one node only: its id. The cause "agent" means that its
+ *     file was refused. */
 #pragma once
 
 #include <jansson.h>
@@ -33,6 +40,7 @@
 #include "base/refusal.h"
 #include "core/wire/types.h"
 
+#define YK_STATUS_FOLDER_MARK '@' /* begins the name of a folder's socket */
 #define YK_STATUS_READERS_MAX 64  /* connections at one time; further ones are closed at once */
 #define YK_STATUS_A_USER_MAX 48   /* of these for one user, ... */
 #define YK_STATUS_A_PROCESS_MAX 4 /* ... and for one process, so that nobody can block all others */

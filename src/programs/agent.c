@@ -1,5 +1,6 @@
 /* yoke-agent: the program that `yoke agent` runs. */
 #include <signal.h>
+#include <sys/stat.h>
 
 #include "base/descriptors.h"
 #include "command/print.h"
@@ -13,6 +14,7 @@ static int run(const struct yk_options *options)
                                            .commission = options->commission,
                                            .device = options->device,
                                            .log_level = options->log_level};
+    struct stat facts;
 
     if (options->config == NULL) {
         yk_print_error("--config: missing; specify the agent's configuration with --config FILE");
@@ -26,7 +28,8 @@ static int run(const struct yk_options *options)
         yk_print_error("--device requires --check; specify both");
         return YK_EXIT_USAGE;
     }
-    return yk_start(&start);
+    return stat(options->config, &facts) == 0 && S_ISDIR(facts.st_mode) ? yk_start_folder(&start)
+                                                                        : yk_start(&start);
 }
 
 int main(int argc, char **argv)

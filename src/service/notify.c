@@ -154,30 +154,28 @@ static void write_route(char *out, size_t capacity, const struct yk_node_view *v
     }
 }
 
-/* Writes the node's state in one line, with `problem` first unless it is "". The line is escaped,
- * so that a driver's text cannot end it early. */
-static void write_line(char out[YK_NOTIFY_MAX], const struct yk_node_view *view,
-                       const char *problem)
+void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
+                      const char *problem, yk_time now)
 {
-    char raw[YK_NOTIFY_MAX], route[YK_ID_MAX + 32], cause[YK_NOTIFY_MAX] = "";
+    char line[YK_NOTIFY_MAX], route[YK_ID_MAX + 32], cause[YK_NOTIFY_MAX] = "";
     const char *before = problem[0] != '\0' ? "; " : "";
 
     write_route(route, sizeof route, view);
     if (view->err.size > 0) {
         snprintf(cause, sizeof cause, ": %.*s", (int)view->err.size, (const char *)view->err.data);
     }
-    snprintf(raw, sizeof raw, "%s%s%s%s, %u nodes online%s", problem, before,
+    snprintf(line, sizeof line, "%s%s%s%s, %u nodes online%s", problem, before,
              yk_state_name(view->state), route, view->peers->live_count, cause);
-    yk_escape(out, YK_NOTIFY_MAX, raw, strlen(raw));
+    yk_notify_status_text(notify, line, now);
 }
 
-void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
-                      const char *problem, yk_time now)
+/* The line is escaped, so that a driver's text cannot end it early. */
+void yk_notify_status_text(struct yk_notify *notify, const char *line, yk_time now)
 {
-    char line[YK_NOTIFY_MAX], text[sizeof notify->status];
+    char escaped[YK_NOTIFY_MAX], text[sizeof notify->status];
 
-    write_line(line, view, problem);
-    snprintf(text, sizeof text, "STATUS=%s", line);
+    yk_escape(escaped, sizeof escaped, line, strlen(line));
+    snprintf(text, sizeof text, "STATUS=%s", escaped);
     if (notify->fd < 0 || strcmp(notify->status, text) == 0) {
         return;
     }

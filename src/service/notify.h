@@ -50,3 +50,4 @@ bool yk_notify_wants_status(const struct yk_notify *notify, yk_time now);
  * from the last one. */
 void yk_notify_status(struct yk_notify *notify, const struct yk_node_view *view,
                       const char *problem, yk_time now);
+void yk_notify_status_text(struct yk_notify *notify, const char *line, yk_time now);

@@ -10,6 +10,8 @@
 #define YK_STOP_MARGIN (500 * YK_MS)
 #define YK_STOP_LIMIT (2 * YK_SECOND)
 
+struct yk_node_set;
+
 /* What the start has read and checked; everything is borrowed while the agent runs. */
 struct yk_agent_args {
     const struct yk_config *config;
@@ -19,6 +21,8 @@ struct yk_agent_args {
     bool level_is_held;
     struct yk_durable state; /* as loaded while the lease is held */
     yk_time state_age;       /* yk_statefile_age */
+    /* NULL: a single node. Otherwise the members above describe the folder's first accepted file. */
+    struct yk_node_set *folder;
 };
 
 /* Fills the core's options from the configuration. */

@@ -20,9 +20,26 @@ void yk_agent_node_options(struct yk_node_options *options, const struct yk_conf
     };
 }
 
+static void init_sharing(struct yk_agent_node *node)
+{
+    const struct yk_agent_args *args = node->agent->args;
+    const struct yk_config *config = node->config;
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    node->drops = view.drops;
+    node->filter =
+        (struct yk_filter_node){.id = config->id, .role = config->site.role, .peers = view.peers};
+    if (args->folder != NULL) {
+        node->log = (struct yk_log_source){.name = node->filter.id.text,
+                                           .level = args->level_is_held ? 0 : config->log_level,
+                                           .limit = &node->log_limit};
+    }
+}
+
 struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_config *config,
-                                        const struct yk_durable *state, yk_time state_age,
-                                        struct yk_refusal *why)
+                                        const char *path, const struct yk_durable *state,
+                                        yk_time state_age, struct yk_refusal *why)
 {
     struct yk_node_options options;
     struct yk_agent_node *node;
@@ -47,6 +64,8 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
     node->state = *state;
     node->state_age = state_age;
     node->core = yk_node_init(memory, &options);
+    yk_reload_init(&node->reload, path, config, agent->args->level_is_held);
+    init_sharing(node);
     return node;
 }
 
@@ -73,12 +92,13 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
     uv_loop_t *loop = &node->agent->loop;
 
     yk_hook_open(&node->hook, loop);
+    node->hook.log = &node->log;
     uv_timer_init(loop, &node->timer);
     node->timer.data = node;
     yk_agent_words_open(node);
     yk_saver_init(&node->saver, config->state_file, node, yk_agent_saved);
     if (!yk_driver_host_open(&node->host, config->driver, config->driver_self, &config->site, loop,
-                             node, yk_agent_reported, why)) {
+                             &node->log, node, yk_agent_reported, why)) {
         return false;
     }
     node->host.is_paired = is_paired;
@@ -96,6 +116,7 @@ void yk_agent_node_close(struct yk_agent_node *node)
 
 void yk_agent_node_free(struct yk_agent_node *node)
 {
+    yk_reload_fini(&node->reload);
     free(node->core);
     free(node);
 }

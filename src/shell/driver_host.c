@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "core/wire/json.h"
-#include "service/log.h"
 
 /* Any report with the generation of the last call answers it. Reports of older generations are
  * ignored: they describe a route that has been replaced. */
@@ -79,7 +78,7 @@ __attribute__((format(printf, 3, 4))) static void log_line(void *host_, enum yk_
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    yk_log_kind(level, format, "driver %s: %s", host->ops->name, text);
+    yk_log_kind_from(host->log, level, format, "driver %s: %s", host->ops->name, text);
 }
 
 static void woken(uv_async_t *wake)
@@ -94,7 +93,8 @@ static void woken(uv_async_t *wake)
 }
 
 bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops *ops, void *self,
-                         const struct yk_driver_facts *site, uv_loop_t *loop, void *owner,
+                         const struct yk_driver_facts *site, uv_loop_t *loop,
+                         const struct yk_log_source *log, void *owner,
                          void (*reported)(void *owner), struct yk_refusal *why)
 {
     struct yk_driver_env env = {.site = *site,
@@ -111,6 +111,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
     memset(host, 0, sizeof *host);
     host->ops = ops;
     host->self = self;
+    host->log = log;
     host->owner = owner;
     host->reported = reported;
     error = uv_async_init(loop, &host->wake, woken);

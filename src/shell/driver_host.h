@@ -8,6 +8,7 @@
 
 #include "core/wire/types.h"
 #include "drivers/driver.h"
+#include "service/log.h"
 
 /* A copy of one report. */
 struct yk_host_report {
@@ -21,6 +22,7 @@ struct yk_host_report {
 struct yk_driver_host {
     const struct yk_driver_ops *ops;
     void *self;
+    const struct yk_log_source *log;
     void *owner;
     void (*reported)(void *owner); /* a report or new media can be fetched */
     uv_async_t wake;               /* lets the loop deliver a report that was made inside a call */
@@ -53,7 +55,8 @@ struct yk_driver_host {
 /* Opens the driver. `self` is the result of its parse and remains the caller's. `reported` is
  * called from the loop. */
 bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops *ops, void *self,
-                         const struct yk_driver_facts *site, uv_loop_t *loop, void *owner,
+                         const struct yk_driver_facts *site, uv_loop_t *loop,
+                         const struct yk_log_source *log, void *owner,
                          void (*reported)(void *owner), struct yk_refusal *why);
 
 /* Perform the core's effects of these names. */

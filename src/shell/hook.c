@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/members.h"
-#include "service/log.h"
 
 /* The variables in the command's environment. */
 enum variable { ID, ROLE, KIND, STATE, FORMER_STATE, PRODUCER, VARIABLE_COUNT };
@@ -17,8 +16,8 @@ static void report_failure(struct yk_hook *hook, const char *text)
 {
     if (strcmp(hook->failure, text) != 0) {
         snprintf(hook->failure, sizeof hook->failure, "%.*s", (int)sizeof hook->failure - 1, text);
-        yk_log(YK_LOG_WARNING, "on_change: %s; check the command (the pairing is not affected)",
-               text);
+        yk_log_from(hook->log, YK_LOG_WARNING,
+                    "on_change: %s; check the command (the pairing is not affected)", text);
     }
 }
 
@@ -49,7 +48,7 @@ static void on_output(void *owner, enum yk_process_event event, const char *text
     struct yk_hook *hook = owner;
 
     if (event == YK_PROCESS_OUTPUT) {
-        yk_log_kind(YK_LOG_INFO, "on_change output", "on_change output: %s", text);
+        yk_log_kind_from(hook->log, YK_LOG_INFO, "on_change output", "on_change output: %s", text);
     } else if (event == YK_PROCESS_OVERDUE) {
         yk_process_abandon(hook->process);
     } else if (event == YK_PROCESS_ENDED) {

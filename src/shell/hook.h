@@ -10,12 +10,14 @@
 #include "base/process.h"
 #include "config/config.h"
 #include "core/node/node.h"
+#include "service/log.h"
 
 #define YK_HOOK_SECONDS 10 /* after that the command is ended */
 
 struct yk_hook {
     uv_loop_t *loop;
-    struct yk_process *process; /* NULL: no command is running */
+    const struct yk_log_source *log; /* may be set after yk_hook_open */
+    struct yk_process *process;      /* NULL: no command is running */
     bool closing;
     struct {
         bool given;

@@ -6,7 +6,6 @@
 #include "base/fence.h"
 #include "base/members.h"
 #include "config/key.h"
-#include "service/log.h"
 
 /* Top-level members whose changes take effect without a restart. */
 static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change"};
@@ -48,14 +47,16 @@ static bool is_live(const char *name)
     return false;
 }
 
-static void log_left(const char *json_path)
+static void log_left(const struct yk_log_source *log, const char *json_path)
 {
-    yk_log(YK_LOG_WARNING,
-           "%s: changing this setting requires a restart; keeping the current value", json_path);
+    yk_log_from(log, YK_LOG_WARNING,
+                "%s: changing this setting requires a restart; keeping the current value",
+                json_path);
 }
 
 /* Logs members that have changed; objects are compared one level down. */
-static void compare(const char *json_path, const char *name, const json_t *old, const json_t *new)
+static void compare(const struct yk_log_source *log, const char *json_path, const char *name,
+                    const json_t *old, const json_t *new)
 {
     char full[YK_JSON_PATH_MAX];
     const char *inner;
@@ -66,33 +67,32 @@ static void compare(const char *json_path, const char *name, const json_t *old, 
         return;
     }
     if (json_path[0] != 0 || !json_is_object(old) || !json_is_object(new)) {
-        log_left(full);
+        log_left(log, full);
         return;
     }
     json_object_foreach ((json_t *)new, inner, member) {
-        compare(name, inner, json_object_get(old, inner), member);
+        compare(log, name, inner, json_object_get(old, inner), member);
     }
     json_object_foreach ((json_t *)old, inner, member) {
         if (json_object_get(new, inner) == NULL) {
-            compare(name, inner, member, NULL);
+            compare(log, name, inner, member, NULL);
         }
     }
 }
 
-/* Logs the changes that need a restart, and adopts the others. */
-static void adopt_document(struct yk_reload *reload, json_t *fresh)
+void yk_reload_adopt(struct yk_reload *reload, json_t *fresh, const struct yk_log_source *log)
 {
     const char *name;
     json_t *member;
 
     json_object_foreach (fresh, name, member) {
         if (!is_live(name)) {
-            compare("", name, json_object_get(reload->in_force, name), member);
+            compare(log, "", name, json_object_get(reload->in_force, name), member);
         }
     }
     json_object_foreach (reload->in_force, name, member) {
         if (!is_live(name) && json_object_get(fresh, name) == NULL) {
-            compare("", name, member, NULL);
+            compare(log, "", name, member, NULL);
         }
     }
     for (size_t i = 0; i < sizeof live / sizeof *live; i++) {
@@ -103,6 +103,7 @@ static void adopt_document(struct yk_reload *reload, json_t *fresh)
             json_object_del(reload->in_force, live[i]);
         }
     }
+    fence_files(reload);
 }
 
 static void warn(const char *line)
@@ -115,26 +116,38 @@ static const char *name_of(const struct yk_key *key, const char *otherwise)
     return key->set ? key->fingerprint : otherwise;
 }
 
-static bool adopt(struct yk_reload *reload, struct yk_config *config, struct yk_auth *auth,
-                  struct yk_refusal *why)
+bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct yk_refusal *why)
 {
     struct yk_auth fresh;
 
-    yk_legacy_warn_others(&config->legacy, warn);
     if (!yk_config_load_keys(config, &fresh, warn, why)) {
         return false;
     }
     yk_key_guard(auth, warn);
     *auth = fresh;
     yk_auth_fini(&fresh);
-    if (!reload->level_is_held) {
-        yk_log_set_level(config->log_level);
-    }
-    adopt_document(reload, config->document);
-    fence_files(reload);
+    return true;
+}
+
+void yk_reload_log_done(const struct yk_auth *auth)
+{
     yk_log(YK_LOG_INFO, "configuration reloaded: key %s, second key %s%s",
            name_of(&auth->key, "OPEN"), name_of(&auth->next, "none"),
            auth->key.set ? "" : "; anyone on this network can switch screens");
+}
+
+static bool adopt(struct yk_reload *reload, struct yk_config *config, struct yk_auth *auth,
+                  struct yk_refusal *why)
+{
+    yk_legacy_warn_others(&config->legacy, warn);
+    if (!yk_reload_keys(config, auth, why)) {
+        return false;
+    }
+    if (!reload->level_is_held) {
+        yk_log_set_level(config->log_level);
+    }
+    yk_reload_adopt(reload, config->document, NULL);
+    yk_reload_log_done(auth);
     return true;
 }
 

@@ -4,6 +4,7 @@
 
 #include "config/config.h"
 #include "core/wire/auth.h"
+#include "service/log.h"
 
 struct yk_reload {
     const char *path;   /* path of the configuration, borrowed; NULL: no file to read */
@@ -18,3 +19,9 @@ void yk_reload_fini(struct yk_reload *reload);
 /* Loads the file's keys into `auth` and sets its log level; logs the result. Returns false, with
  * nothing changed, when the file or a key that it names cannot be used. */
 bool yk_reload(struct yk_reload *reload, struct yk_auth *auth);
+
+/* The steps of yk_reload, for nodes that share their keys. */
+bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct yk_refusal *why);
+/* Logs the changes in `fresh` that need a restart, and adopts the others. */
+void yk_reload_adopt(struct yk_reload *reload, json_t *fresh, const struct yk_log_source *log);
+void yk_reload_log_done(const struct yk_auth *auth);

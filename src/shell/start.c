@@ -16,6 +16,7 @@
 #include "media/source_kind.h"
 #include "service/log.h"
 #include "shell/agent.h"
+#include "shell/node_checks.h"
 #include "shell/status_describe.h"
 #include "shell/telemetry.h"
 
@@ -35,27 +36,7 @@ static int refuse(const struct yk_refusal *why)
     return (int)why->exit;
 }
 
-static bool check_fit(const struct yk_config *config, const struct yk_auth *auth, const char *path,
-                      struct yk_refusal *why)
-{
-    const char *longest = config->driver->longest_media == NULL
-                              ? NULL
-                              : config->driver->longest_media(config->driver_self);
-    struct yk_node_options options;
-    size_t over;
-
-    yk_agent_node_options(&options, config, auth);
-    if (longest != NULL) {
-        options.media = yk_slice_of(longest);
-    }
-    return yk_node_fits(&options, &over) ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: media: exceeds the frame size by %zu bytes; shorten media or node.name",
-                     path, over);
-}
-
-/* Warns at every start, also for a check, that there is no key. */
-static void log_open(const struct yk_config *config)
+void yk_start_warn_if_open(const struct yk_config *config)
 {
     if (config->psk_file[0] == 0) {
         yk_start_print_error("OPEN: no psk_file is configured, so anyone on this network can "
@@ -71,7 +52,7 @@ static void print_fact(const char *line)
     printf("%s\n", escaped);
 }
 
-static bool check_device(const struct yk_config *config, struct yk_refusal *why)
+bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why)
 {
     if (config->driver->inspect == NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,
@@ -79,32 +60,6 @@ static bool check_device(const struct yk_config *config, struct yk_refusal *why)
                          config->driver->name);
     }
     return config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why);
-}
-
-/* A relative state may exist in a working directory that is unknown here, and commissioning would
- * shadow it. */
-static bool load_state(const struct yk_config *config, struct yk_durable *state,
-                       struct yk_refusal *why)
-{
-    if (config->legacy.state_not_found) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "state_file %s: no state there or in the working directory; if this node "
-                         "has run before, set state_file to the absolute path of its state; for a "
-                         "new node, see yoke agent --help",
-                         config->state_file);
-    }
-    return yk_statefile_load(config->state_file, state, why);
-}
-
-static bool check_state(const struct yk_config *config, struct yk_refusal *why)
-{
-    struct yk_durable state;
-    bool good;
-
-    yk_owner_begin();
-    good = load_state(config, &state, why);
-    yk_owner_end();
-    return good;
 }
 
 /* `from`: the file that names it, when that is not the configuration. */
@@ -158,13 +113,15 @@ static void check_path(const char *path)
     }
 }
 
-/* Prints what the configuration names and this host does not have: a missing interface or program,
- * or a state file that cannot be replaced. */
-static void check_host(const struct yk_config *config)
+void yk_start_check_network(const struct yk_config *config)
+{
+    check_interface(config->network.interface, config->interface_from);
+}
+
+void yk_start_check_host(const struct yk_config *config)
 {
     const json_t *driver = json_object_get(config->document, "driver");
 
-    check_interface(config->network.interface, config->interface_from);
     check_interface(json_string_value(json_object_get(driver, "interface")), NULL);
     yk_owner_begin();
     check_program("driver.command", json_object_get(driver, "command"));
@@ -175,12 +132,14 @@ static void check_host(const struct yk_config *config)
 
 static int check(const struct yk_config *config, const struct yk_auth *auth, bool device)
 {
+    struct yk_durable state;
     struct yk_refusal why;
 
-    if (!check_state(config, &why)) {
+    if (!yk_node_check_state(config, &state, &why)) {
         return refuse(&why);
     }
-    check_host(config);
+    yk_start_check_network(config);
+    yk_start_check_host(config);
     printf("%s: ok\nkey: %s%s%s\n", config->id.text, auth->key.set ? auth->key.fingerprint : "OPEN",
            config->key_from != NULL ? ", from " : "",
            config->key_from != NULL ? config->key_from : "");
@@ -194,14 +153,14 @@ static int check(const struct yk_config *config, const struct yk_auth *auth, boo
     if (config->driver->survey != NULL) {
         config->driver->survey(config->driver_self, print_fact);
     }
-    if (device && !check_device(config, &why)) {
+    if (device && !yk_start_check_device(config, &why)) {
         fflush(stdout); /* print the facts before the refusal */
         return refuse(&why);
     }
     return YK_EXIT_OK;
 }
 
-static int commission(const struct yk_config *config)
+int yk_start_commission(const struct yk_config *config)
 {
     char line[YK_REFUSAL_MAX];
     struct yk_refusal why;
@@ -219,22 +178,6 @@ static int commission(const struct yk_config *config)
     return YK_EXIT_OK;
 }
 
-/* Checks the state, takes the lease, and then loads the state. The first check refuses an
- * unusable state before the lock file is created; only the second result counts, because no
- * other agent can write the file any more. */
-static bool acquire_state(const struct yk_config *config, struct yk_durable *state, int *lease,
-                          struct yk_refusal *why)
-{
-    if (!load_state(config, state, why)) {
-        return false;
-    }
-    *lease = yk_lease_acquire(config->state_file, why);
-    if (*lease < 0) {
-        return false;
-    }
-    return yk_statefile_load(config->state_file, state, why);
-}
-
 static int run(const struct yk_config *config, struct yk_auth *auth,
                const struct yk_start_options *options)
 {
@@ -245,13 +188,8 @@ static int run(const struct yk_config *config, struct yk_auth *auth,
     struct yk_refusal why;
     int lease = -1;
     int status;
-    bool taken;
 
-    yk_owner_begin();
-    taken = acquire_state(config, &args.state, &lease, &why);
-    args.state_age = yk_statefile_age(config->state_file);
-    yk_owner_end();
-    if (!taken) {
+    if (!yk_node_acquire_state(config, &args.state, &args.state_age, &lease, &why)) {
         status = refuse(&why);
     } else {
         yk_log_init(options->log_level != 0 ? options->log_level : config->log_level);
@@ -279,7 +217,7 @@ static int start_configured(const struct yk_config *config, const struct yk_star
     if (!yk_config_load_keys(config, auth, yk_start_print_error, &why)) {
         return refuse(&why);
     }
-    if (!check_fit(config, auth, options->config, &why)) {
+    if (!yk_node_check_fit(config, auth, options->config, &why)) {
         status = refuse(&why);
     } else if (options->check) {
         status = check(config, auth, options->device);
@@ -317,10 +255,11 @@ int yk_start(const struct yk_start_options *options)
     if (!yk_config_load(&config, options->config, YK_SITE_FILE, &why)) {
         return refuse(&why);
     }
-    log_open(&config);
+    yk_start_warn_if_open(&config);
     warn_of_exposed_password(&config, options->config);
     yk_legacy_warn_others(&config.legacy, yk_start_print_error);
-    status = options->commission ? commission(&config) : start_configured(&config, options);
+    status =
+        options->commission ? yk_start_commission(&config) : start_configured(&config, options);
     yk_config_fini(&config);
     return status;
 }

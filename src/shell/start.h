@@ -3,7 +3,7 @@
 
 #include <stdbool.h>
 
-#include "drivers/driver.h"
+#include "config/config.h"
 
 struct yk_start_options {
     const char *config;
@@ -18,3 +18,15 @@ int yk_start(const struct yk_start_options *options);
 
 /* Prints one line to standard error, escaped for terminals. */
 void yk_start_print_error(const char *text);
+
+/* The same as yk_start, when options->config is a folder of node files. */
+int yk_start_folder(const struct yk_start_options *options);
+
+/* Steps that both share. They print their own warnings. */
+void yk_start_warn_if_open(const struct yk_config *config);
+void yk_start_check_network(const struct yk_config *config);
+/* Warns of a missing interface or program, or a state file that cannot be replaced. */
+void yk_start_check_host(const struct yk_config *config);
+bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why);
+/* Returns the exit status. */
+int yk_start_commission(const struct yk_config *config);

@@ -208,7 +208,7 @@ void yk_status_see(struct yk_status_facts *facts, const struct yk_node_view *vie
     evidence->receive_buffer = facts->socket->granted;
 }
 
-static json_t *retry_ms(const struct yk_node_view *view, yk_time now)
+json_t *yk_status_retry_ms(const struct yk_node_view *view, yk_time now)
 {
     yk_time at = view->retry_at;
 
@@ -223,18 +223,22 @@ json_t *yk_status_describe(const struct yk_node_view *view, const struct yk_stat
     char group[16];
 
     write_ip(group, facts->network->group);
-    status = json_pack(
-        "{s:i,s:s,s:s,s:i,s:I,s:s,s:s,s:s,s:i,s:s,s:o,s:I,s:o,s:I,s:I,s:i,s:o,s:o,s:o}", "v", 1,
-        "type", "status", "id", view->options->id.text, "pid", (int)getpid(), "user",
-        (json_int_t)yk_owner_of_commands(), "version", YK_VERSION, "commit", yk_build_commit,
-        "group", group, "port", (int)facts->network->port, "interface", facts->network->interface,
-        "key", string_or_null(facts->auth->key.fingerprint), "up_ms",
-        (json_int_t)((now - facts->started) / YK_MS), "retry_ms", retry_ms(view, now), "seq_bound",
-        (json_int_t)view->seq_bound, "kernel_drops", (json_int_t)facts->socket->kernel_drops,
-        "receive_buffer", facts->socket->granted, "drops", describe_drops(view->drops), "self",
-        describe_self(view, facts), "querier", describe_querier(&facts->querier));
+    status =
+        json_pack("{s:i,s:s,s:s,s:i,s:I,s:s,s:s,s:s,s:i,s:s,s:o,s:I,s:o,s:I,s:I,s:i,s:o,s:o,s:o}",
+                  "v", 1, "type", "status", "id", view->options->id.text, "pid", (int)getpid(),
+                  "user", (json_int_t)yk_owner_of_commands(), "version", YK_VERSION, "commit",
+                  yk_build_commit, "group", group, "port", (int)facts->network->port, "interface",
+                  facts->network->interface, "key", string_or_null(facts->auth->key.fingerprint),
+                  "up_ms", (json_int_t)((now - facts->started) / YK_MS), "retry_ms",
+                  yk_status_retry_ms(view, now), "seq_bound", (json_int_t)view->seq_bound,
+                  "kernel_drops", (json_int_t)facts->socket->kernel_drops, "receive_buffer",
+                  facts->socket->granted, "drops", describe_drops(view->drops), "self",
+                  describe_self(view, facts), "querier", describe_querier(&facts->querier));
     if (status != NULL) {
         add_findings(status, &facts->evidence);
+    }
+    if (status != NULL && facts->folder != NULL) {
+        yk_status_folder_extend(facts->folder, status);
     }
     return status;
 }

@@ -6,6 +6,7 @@
 #include "core/node/node.h"
 #include "diagnosis/diagnosis.h"
 #include "net/socket.h"
+#include "shell/status_folder.h"
 
 /* What the status needs besides the node's own view; all pointers are borrowed for the call. */
 struct yk_status_facts {
@@ -16,7 +17,8 @@ struct yk_status_facts {
     yk_time sent;    /* last successful send, or the start if there was none */
     struct yk_querier_seen querier;
     struct yk_stream_seen stream;
-    struct yk_evidence evidence; /* `querier` and `stream` point to those above */
+    struct yk_evidence evidence;           /* `querier` and `stream` point to those above */
+    const struct yk_status_folder *folder; /* NULL: the process runs a single node */
 };
 
 /* Fills in the evidence that comes from the view; the caller fills in the rest. */
@@ -30,10 +32,12 @@ bool yk_status_write(const struct yk_node_view *view, const struct yk_status_fac
                      FILE *out);
 /* Writes the members of an object without its braces. */
 bool yk_status_put_members(const json_t *object, FILE *out);
-/* Writes the `most` most recently received peers, with `before` in front of the first and commas
- * between them. Returns how many were left out. */
-size_t yk_status_put_peers(const struct yk_peers *peers, yk_time now, size_t most,
-                           const char *before, FILE *out);
+/* Writes the other nodes of the process and the `most` most recently received peers, with `before`
+ * in front of the first and commas between them. Returns how many were left out. */
+size_t yk_status_put_peers(const struct yk_node_view *view, const struct yk_status_facts *facts,
+                           size_t most, const char *before, FILE *out);
+/* Returns the time until the driver is called again, or JSON null. */
+json_t *yk_status_retry_ms(const struct yk_node_view *view, yk_time now);
 
 /* Worst-case memory, in bytes, while answers wait for slow readers. */
 size_t yk_status_memory(uint32_t tracked);

@@ -23,18 +23,36 @@ static void put_peer(const struct yk_peer *peer, yk_time now, FILE *out)
     yk_line_put(&part, out);
 }
 
-size_t yk_status_put_peers(const struct yk_peers *peers, yk_time now, size_t most,
-                           const char *before, FILE *out)
+static bool is_in_process(const struct yk_node_view *view, const struct yk_status_folder *folder,
+                          const struct yk_id *id)
 {
-    size_t count = peers->table.count, skipped = count > most ? count - most : 0;
+    return folder != NULL &&
+           (yk_id_equal(id, &view->options->id) || yk_status_folder_has_other(folder, id));
+}
+
+size_t yk_status_put_peers(const struct yk_node_view *view, const struct yk_status_facts *facts,
+                           size_t most, const char *before, FILE *out)
+{
+    const struct yk_status_folder *folder = facts->folder;
+    size_t count = view->peers->table.count, oldest = count > most ? count - most : 0, skipped = 0;
     const struct yk_peer *peer = NULL;
 
-    for (size_t i = 0; (peer = yk_peers_next(peers, peer)) != NULL; i++) {
-        if (i >= skipped) {
-            fputs(before, out);
-            put_peer(peer, now, out);
-            before = ",";
+    for (size_t i = 0; (peer = yk_peers_next(view->peers, peer)) != NULL; i++) {
+        if (is_in_process(view, folder, &peer->entry.id)) {
+            continue;
         }
+        if (i < oldest) {
+            skipped++;
+            continue;
+        }
+        fputs(before, out);
+        put_peer(peer, facts->evidence.now, out);
+        before = ",";
+    }
+    for (size_t i = 0; folder != NULL && i < folder->other_count; i++) {
+        fputs(before, out);
+        put_peer(&folder->others[i], facts->evidence.now, out);
+        before = ",";
     }
     return skipped;
 }
@@ -86,7 +104,7 @@ bool yk_status_write(const struct yk_node_view *view, const struct yk_status_fac
     good = status != NULL && yk_status_put_members(status, out);
     json_decref(status);
     fputs(",\"nodes\":[", out);
-    yk_status_put_peers(view->peers, facts->evidence.now, SIZE_MAX, "", out);
+    yk_status_put_peers(view, facts, SIZE_MAX, "", out);
     fputs("],\"intents\":[", out);
     put_intents(view->intents, out);
     fputs("]}", out);

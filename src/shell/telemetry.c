@@ -74,40 +74,58 @@ static bool write_state(const struct yk_node_view *view, const struct yk_status_
     fputs(",\"nodes\":[{", out);
     good = good && yk_status_put_members(json_object_get(status, "self"), out);
     fputc('}', out);
-    left_out =
-        yk_status_put_peers(view->peers, facts->evidence.now, YK_TELEMETRY_NODES_MAX, ",", out);
+    left_out = yk_status_put_peers(view, facts, YK_TELEMETRY_NODES_MAX, ",", out);
     fprintf(out, "],\"nodes_left_out\":%zu}", left_out);
     json_decref(state);
     json_decref(status);
     return good;
 }
 
-static void write_self(const struct yk_node_view *view, FILE *out)
+static void write_info(const struct yk_peer *node, FILE *out)
 {
-    const struct yk_node_options *self = view->options;
-    const struct yk_id *producer = &view->pairing->producer;
-    struct yk_label labels[] = {{"id", yk_slice_of(self->id.text)},
-                                {"role", yk_slice_of(yk_role_name(self->role))},
-                                {"kind", yk_slice_of(yk_kind_name(self->kind))},
-                                {"name", self->name},
+    const struct yk_id *producer = &node->pairing.producer;
+    struct yk_label labels[] = {{"id", yk_slice_of(node->entry.id.text)},
+                                {"role", yk_slice_of(yk_role_name(node->role))},
+                                {"kind", yk_slice_of(yk_kind_name(node->kind))},
+                                {"name", yk_peer_text(node).name},
                                 {"producer", yk_slice_of(producer->text)}};
 
-    yk_metric(out, "yoke_node_info", "gauge", "Node identity; always 1.");
     yk_sample(out, "yoke_node_info", labels, producer->size > 0 ? 5 : 4, 1);
-    yk_metric(out, "yoke_node_state", "gauge", YK_METRICS_STATE_HELP);
-    yk_metrics_state(out, &self->id, view->state);
 }
 
-static void write_verdict(const struct yk_node_view *view, const struct yk_status_facts *facts,
-                          FILE *out)
+static const struct yk_peer *node_at(const struct yk_peer *self,
+                                     const struct yk_status_folder *folder, size_t index)
 {
+    return index == 0 ? self : &folder->others[index - 1];
+}
+
+/* Writes the metrics that have a sample for each node of the process. */
+static void write_nodes(const struct yk_node_view *view, const struct yk_status_facts *facts,
+                        FILE *out)
+{
+    const struct yk_status_folder *folder = facts->folder;
+    size_t count = 1 + (folder != NULL ? folder->other_count : 0);
     struct yk_peer self;
 
     yk_status_self(&self, view, facts);
+    yk_metric(out, "yoke_node_info", "gauge", "Node identity; always 1.");
+    for (size_t i = 0; i < count; i++) {
+        write_info(node_at(&self, folder, i), out);
+    }
+    yk_metric(out, "yoke_node_state", "gauge", YK_METRICS_STATE_HELP);
+    for (size_t i = 0; i < count; i++) {
+        const struct yk_peer *node = node_at(&self, folder, i);
+
+        yk_metrics_state(out, &node->entry.id, node->state);
+    }
     yk_metric(out, "yoke_node_verdict", "gauge", YK_METRICS_VERDICT_HELP);
-    yk_metrics_verdict(out, view->peers, &self);
+    for (size_t i = 0; i < count; i++) {
+        yk_metrics_verdict(out, view->peers, node_at(&self, folder, i));
+    }
     yk_metric(out, "yoke_node_fault", "gauge", YK_METRICS_FAULT_HELP);
-    yk_metrics_faults(out, &self);
+    for (size_t i = 0; i < count; i++) {
+        yk_metrics_faults(out, node_at(&self, folder, i));
+    }
 }
 
 static void write_stream(const struct yk_stream_seen *stream, FILE *out)
@@ -124,20 +142,31 @@ static void write_stream(const struct yk_stream_seen *stream, FILE *out)
     }
 }
 
+/* For a folder, each value is that of its worst node. */
 static void write_health(const struct yk_node_view *view, const struct yk_status_facts *facts,
                          FILE *out)
 {
+    const struct yk_status_folder alone = {.has_save_failure =
+                                               facts->evidence.save_failure[0] != '\0',
+                                           .has_id_conflict = view->id_conflict,
+                                           .has_clock_ahead = view->clock_ahead,
+                                           .least_seq_left = view->seq_left};
+    const struct yk_status_folder *all = facts->folder != NULL ? facts->folder : &alone;
+
     yk_metrics_network(out, facts->evidence.network_problem);
     yk_metric_value(out, "yoke_state_saved", "gauge",
-                    "Whether the last save of the state succeeded.",
-                    facts->evidence.save_failure[0] == '\0' ? 1 : 0);
+                    "Whether the last save of the state succeeded.", all->has_save_failure ? 0 : 1);
     yk_metric_value(out, "yoke_id_conflict", "gauge",
-                    "Whether another node is using this node's ID.", view->id_conflict ? 1 : 0);
+                    "Whether another node is using this node's ID.", all->has_id_conflict ? 1 : 0);
     yk_metric_value(out, "yoke_clock_ahead", "gauge",
                     "Whether this node's sequence numbers are too far ahead of the clock.",
-                    view->clock_ahead ? 1 : 0);
+                    all->has_clock_ahead ? 1 : 0);
     yk_metric_value(out, "yoke_sequence_left", "gauge", "Reserved sequence numbers not yet used.",
-                    view->seq_left);
+                    all->least_seq_left);
+    if (facts->folder != NULL) {
+        yk_metric_value(out, "yoke_nodes_not_started", "gauge",
+                        "Node files in the folder that were refused.", all->refused);
+    }
 }
 
 static void write_metrics(const struct yk_node_view *view, const struct yk_status_facts *facts,
@@ -147,8 +176,7 @@ static void write_metrics(const struct yk_node_view *view, const struct yk_statu
     yk_metric(out, "yoke_uptime_seconds", "gauge", "Time since the process started.");
     yk_sample_seconds(out, "yoke_uptime_seconds", NULL, 0, facts->evidence.now - facts->started);
     yk_metrics_frames(out, view->accepted, view->drops, facts->socket->kernel_drops);
-    write_self(view, out);
-    write_verdict(view, facts, out);
+    write_nodes(view, facts, out);
     write_health(view, facts, out);
     write_stream(&facts->stream, out);
     yk_metrics_nodes(out, view->peers);
@@ -163,9 +191,8 @@ static bool make_state(void *owner, FILE *out, struct yk_http_making *making)
     struct yk_status_facts facts;
     struct yk_node_view view;
 
-    telemetry->look(telemetry->owner, &view, &facts);
     making->done = true;
-    return write_state(&view, &facts, out);
+    return telemetry->look(telemetry->owner, &view, &facts) && write_state(&view, &facts, out);
 }
 
 static bool make_metrics(void *owner, FILE *out, struct yk_http_making *making)
@@ -175,7 +202,9 @@ static bool make_metrics(void *owner, FILE *out, struct yk_http_making *making)
     struct yk_status_facts facts;
     struct yk_node_view view;
 
-    telemetry->look(telemetry->owner, &view, &facts);
+    if (!telemetry->look(telemetry->owner, &view, &facts)) {
+        return false;
+    }
     write_metrics(&view, &facts, &counts, out);
     making->done = true;
     return true;
@@ -199,7 +228,7 @@ static void readable(uv_poll_t *poll, int status, int events)
 
 bool yk_telemetry_open(struct yk_telemetry *telemetry, uv_loop_t *loop,
                        const struct yk_config *config, void *owner,
-                       void (*look)(void *owner, struct yk_node_view *view,
+                       bool (*look)(void *owner, struct yk_node_view *view,
                                     struct yk_status_facts *facts),
                        struct yk_refusal *why)
 {

@@ -18,7 +18,7 @@ struct yk_telemetry {
     struct yk_http *http; /* NULL: not open */
     uv_poll_t readable;
     void *owner;
-    void (*look)(void *owner, struct yk_node_view *view, struct yk_status_facts *facts);
+    bool (*look)(void *owner, struct yk_node_view *view, struct yk_status_facts *facts);
 };
 
 /* Opens the address in `config`, which must outlive it. `look` fills in the current state, valid
@@ -26,7 +26,7 @@ struct yk_telemetry {
  * and nothing is open. */
 bool yk_telemetry_open(struct yk_telemetry *telemetry, uv_loop_t *loop,
                        const struct yk_config *config, void *owner,
-                       void (*look)(void *owner, struct yk_node_view *view,
+                       bool (*look)(void *owner, struct yk_node_view *view,
                                     struct yk_status_facts *facts),
                        struct yk_refusal *why);
 /* Closes it; may be called when it is not open. */

@@ -110,7 +110,8 @@ static void open_host(void)
     struct yk_refusal why;
 
     ck_assert_int_eq(uv_loop_init(&loop), 0);
-    ck_assert(yk_driver_host_open(&host, &fake_driver, NULL, &site, &loop, &loop, reported, &why));
+    ck_assert(
+        yk_driver_host_open(&host, &fake_driver, NULL, &site, &loop, NULL, &loop, reported, &why));
 }
 
 static void attach(uint64_t generation, const char *media)

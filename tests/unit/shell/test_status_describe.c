@@ -291,7 +291,10 @@ START_TEST(a_bounded_list_has_who_was_heard_last)
         hear_from(id, &ann, NOW + i * YK_SECOND);
     }
     yk_node_view(node, &view);
-    ck_assert_uint_eq(yk_status_put_peers(view.peers, NOW + 4 * YK_SECOND, 2, "[", out), 1);
+    ck_assert_uint_eq(
+        yk_status_put_peers(&view, &(struct yk_status_facts){.evidence.now = NOW + 4 * YK_SECOND},
+                            2, "[", out),
+        1);
     fputc(']', out);
     nodes = parse(out, &text, &size);
     ck_assert_uint_eq(json_array_size(nodes), 2);

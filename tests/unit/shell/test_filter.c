@@ -1,0 +1,219 @@
+#include "shell/filter.h"
+
+#include "core/site/clocks.h"
+#include "lib/suite.h"
+
+#define TRACKED 64
+
+struct member {
+    struct yk_filter_node node;
+    struct yk_peers peers;
+};
+
+static struct yk_auth auth; /* open mode */
+static struct yk_filter filter;
+static struct member tv, sky;
+static uint8_t bytes[YK_FRAME_MAX];
+
+static struct yk_id id_of(const char *text)
+{
+    struct yk_id id = {0};
+
+    ck_assert(text[0] == '\0' || yk_id_parse(&id, yk_slice_of(text)));
+    return id;
+}
+
+static void init_member(struct member *member, const char *id, enum yk_role role)
+{
+    yk_peers_init(&member->peers, calloc(1, yk_peers_memory(TRACKED)), TRACKED, 1);
+    member->node = (struct yk_filter_node){.id = id_of(id), .role = role, .peers = &member->peers};
+}
+
+static void init(void)
+{
+    init_member(&tv, "tv", YK_ROLE_CONSUMER);
+    init_member(&sky, "sky", YK_ROLE_PRODUCER);
+}
+
+/* Delivers the frame as the agent does, and tells whether the member got it. */
+static bool passes(struct member *member, const char *origin, struct yk_frame frame,
+                   enum yk_drop drop)
+{
+    struct yk_peer_change change;
+    size_t size;
+
+    frame.origin = id_of(origin);
+    frame.seq = 1;
+    size = yk_frame_encode(&frame, &auth, bytes);
+    ck_assert(yk_filter_read(&filter, (struct yk_slice){bytes, size}, drop));
+    if (!yk_filter_passes(&filter, &member->node)) {
+        return false;
+    }
+    if (frame.type == YK_TYPE_ANN) {
+        yk_peers_announce(&member->peers, &frame.origin, &frame.as.ann,
+                          (char[YK_FINGERPRINT_SIZE]){0}, YK_SECOND, &change);
+    }
+    return true;
+}
+
+static bool gets(struct member *member, const char *origin, struct yk_frame frame)
+{
+    return passes(member, origin, frame, YK_DROP_NONE);
+}
+
+static struct yk_frame producer(void)
+{
+    return (struct yk_frame){
+        .type = YK_TYPE_ANN,
+        .as.ann = {.role = YK_ROLE_PRODUCER, .kind = YK_KIND_HDMI, .state = YK_STATE_ACTIVE}};
+}
+
+static struct yk_frame consumer(const char *paired, const char *showing)
+{
+    struct yk_frame frame = producer();
+
+    frame.as.ann.role = YK_ROLE_CONSUMER;
+    frame.as.ann.pairing =
+        (struct yk_pairing){.producer = id_of(paired), .version = {.n = 1, .author = id_of("op")}};
+    frame.as.ann.traits.showing = id_of(showing);
+    return frame;
+}
+
+static struct yk_frame intent(const char *screen)
+{
+    return (struct yk_frame){.type = YK_TYPE_INTENT,
+                             .as.intent = {.op = YK_OP_PAIR,
+                                           .consumer = id_of(screen),
+                                           .producer = id_of("sky"),
+                                           .version = {.n = 1, .author = id_of("op")}}};
+}
+
+static struct yk_frame event(enum yk_event kind, const char *detail)
+{
+    return (struct yk_frame){.type = YK_TYPE_EVT,
+                             .as.evt = {.event = kind, .detail = yk_slice_of(detail)}};
+}
+
+#define SET(screen) \
+    event(YK_EVENT_SET, "{\"screen\":\"" screen "\",\"settings\":{\"volume\":[1,9]}}")
+#define BYE ((struct yk_frame){.type = YK_TYPE_BYE})
+
+START_TEST(everybody_hears_producers_come_and_go)
+{
+    init();
+    ck_assert(!gets(&tv, "cam", BYE));
+    ck_assert(gets(&tv, "cam", producer()));
+    ck_assert(gets(&sky, "cam", producer()));
+    ck_assert(gets(&tv, "cam", BYE));
+}
+END_TEST
+
+START_TEST(a_consumer_hears_another_only_if_it_is_paired_with_that_id)
+{
+    init();
+    ck_assert(!gets(&tv, "bar", consumer("sky", "")));
+    tv.node.source = id_of("bar");
+    ck_assert(gets(&tv, "bar", consumer("sky", "")));
+}
+END_TEST
+
+START_TEST(a_producer_hears_its_consumers_until_they_have_left)
+{
+    init();
+    ck_assert(!gets(&sky, "bar", consumer("cam", "")));
+    ck_assert(gets(&sky, "bar", consumer("sky", "")));
+    ck_assert(gets(&sky, "bar", BYE));
+    ck_assert(gets(&sky, "bar", consumer("cam", "")));
+    ck_assert(!gets(&sky, "bar", consumer("cam", "")));
+    ck_assert(gets(&sky, "bar", consumer("cam", "sky")));
+    ck_assert(gets(&sky, "bar", consumer("", "")));
+    ck_assert(!gets(&sky, "bar", consumer("", "")));
+}
+END_TEST
+
+START_TEST(a_node_that_compares_clocks_hears_enough_peers_for_that)
+{
+    char id[16];
+
+    init();
+    tv.node.is_comparing_clocks = true;
+    for (int i = 0; i <= YK_CLOCK_PEERS; i++) {
+        snprintf(id, sizeof id, "bar-%d", i);
+        ck_assert_int_eq(gets(&tv, id, consumer("", "")), i < YK_CLOCK_PEERS);
+    }
+}
+END_TEST
+
+START_TEST(an_intent_reaches_its_consumer_only)
+{
+    init();
+    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert(!gets(&tv, "op", intent("bar")));
+    ck_assert(!gets(&sky, "op", intent("tv")));
+}
+END_TEST
+
+START_TEST(a_setting_reaches_its_target_and_those_who_could_resend_it)
+{
+    init();
+    ck_assert(gets(&tv, "op", SET("tv")));
+    ck_assert(!gets(&tv, "op", event(YK_EVENT_SET, "{}")));
+    ck_assert(gets(&sky, "op", SET("sky")));
+    ck_assert(!gets(&tv, "op", SET("cam")));
+    ck_assert(gets(&tv, "cam", producer()));
+    ck_assert(gets(&tv, "op", SET("cam")));
+}
+END_TEST
+
+START_TEST(of_the_other_events_only_identify_passes)
+{
+    init();
+    ck_assert(gets(&tv, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
+    ck_assert(!gets(&sky, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
+    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert(!gets(&tv, "bar", event(YK_EVENT_MEDIA_UP, "{}")));
+}
+END_TEST
+
+START_TEST(a_replay_reaches_only_the_node_whose_id_it_has)
+{
+    init();
+    ck_assert(!passes(&tv, "sky", producer(), YK_DROP_STALE));
+    ck_assert(!passes(&tv, "op", intent("tv"), YK_DROP_DUP));
+    ck_assert(passes(&sky, "sky", producer(), YK_DROP_STALE));
+    ck_assert(gets(&tv, "tv", event(YK_EVENT_MEDIA_UP, "{}")));
+}
+END_TEST
+
+START_TEST(an_unverified_datagram_reaches_nobody)
+{
+    struct yk_frame frame = producer();
+    struct yk_slice datagram = {bytes, 0};
+
+    frame.origin = id_of("cam");
+    frame.seq = 1;
+    datagram.size = yk_frame_encode(&frame, &auth, bytes);
+    for (enum yk_drop drop = YK_DROP_NONE; drop <= YK_DROP_END; drop++) {
+        ck_assert_int_eq(yk_filter_read(&filter, datagram, drop),
+                         drop == YK_DROP_NONE || drop == YK_DROP_STALE || drop == YK_DROP_DUP);
+    }
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        everybody_hears_producers_come_and_go,
+        a_consumer_hears_another_only_if_it_is_paired_with_that_id,
+        a_producer_hears_its_consumers_until_they_have_left,
+        a_node_that_compares_clocks_hears_enough_peers_for_that,
+        an_intent_reaches_its_consumer_only,
+        a_setting_reaches_its_target_and_those_who_could_resend_it,
+        of_the_other_events_only_identify_passes,
+        a_replay_reaches_only_the_node_whose_id_it_has,
+        an_unverified_datagram_reaches_nobody,
+        NULL,
+    };
+
+    return suite_main("filter", tests);
+}
