@@ -8,10 +8,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "base/name.h"
 #include "cli/arrival.h"
+#include "cli/local_status.h"
 #include "cli/node_parse.h"
-#include "command/print.h"
 #include "monitor/status.h"
 
 #define SOCKET_ENDING ".sock"
@@ -80,30 +79,6 @@ static void add_report(struct reports *reports, const json_t *object)
     }
 }
 
-static void add_findings(struct yk_local *local, const json_t *status)
-{
-    const json_t *list = json_object_get(status, "findings");
-    const char *agent = json_string_value(json_object_get(status, "id"));
-
-    for (size_t i = 0; i < json_array_size(list) && local->finding_count < YK_LOCAL_FINDINGS_MAX;
-         i++) {
-        const json_t *object = json_array_get(list, i);
-        const char *cause = json_string_value(json_object_get(object, "cause"));
-        const char *node = json_string_value(json_object_get(object, "node"));
-        const char *text = json_string_value(json_object_get(object, "text"));
-        struct yk_local_finding *finding = &local->findings[local->finding_count];
-
-        if (cause == NULL || text == NULL) {
-            continue;
-        }
-        yk_id_parse(&finding->agent, yk_slice_of(agent != NULL ? agent : ""));
-        yk_id_parse(&finding->finding.node, yk_slice_of(node != NULL ? node : ""));
-        finding->finding.cause = yk_cause_parse(cause);
-        snprintf(finding->finding.text, sizeof finding->finding.text, "%s", text);
-        local->finding_count++;
-    }
-}
-
 static void adopt_interface(struct yk_context *context, const json_t *status)
 {
     const char *interface = json_string_value(json_object_get(status, "interface"));
@@ -128,76 +103,15 @@ static void learn_intents(struct yk_context *context, const json_t *status, yk_t
     }
 }
 
-static void copy_text(char *out, size_t capacity, const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-
-    snprintf(out, capacity, "%s", text != NULL ? text : "");
-}
-
-static yk_time read_time(const json_t *object, const char *name)
-{
-    json_int_t ms = json_integer_value(json_object_get(object, name));
-
-    return ms > 0 ? yk_time_of_ms((uint64_t)ms) : 0;
-}
-
-static void read_querier(struct yk_querier_seen *seen, const json_t *querier)
-{
-    const json_t *received = json_object_get(querier, "heard");
-
-    seen->known = json_is_object(querier);
-    seen->received = json_is_object(received);
-    copy_text(seen->interface, sizeof seen->interface, querier, "interface");
-    copy_text(seen->unheard, sizeof seen->unheard, querier, "unheard");
-    copy_text(seen->address, sizeof seen->address, received, "address");
-    seen->listened = read_time(querier, "listened_ms");
-    seen->version = (int)json_integer_value(json_object_get(received, "version"));
-    seen->age = read_time(received, "age_ms");
-}
-
-static void read_stream(struct yk_stream_seen *seen, const json_t *stream)
-{
-    seen->is_known = json_is_object(stream);
-    seen->arrives = json_is_true(json_object_get(stream, "arrives"));
-    seen->is_measured = json_object_get(stream, "bits_per_s") != NULL;
-#define NUMBER(name, help) \
-    seen->name = (uint64_t)json_integer_value(json_object_get(stream, #name));
-    YK_STREAM_NUMBERS(NUMBER)
-#undef NUMBER
-#define TEXT(name, size) copy_text(seen->name, size, stream, #name);
-    YK_STREAM_TEXTS(TEXT)
-#undef TEXT
-    copy_text(seen->second_sender, sizeof seen->second_sender, stream, "second_sender");
-}
-
-/* `list` has room: at most YK_LOCAL_AGENTS_MAX agents are asked. */
-static void add_agent(struct yk_local *local, const json_t *status)
-{
-    struct yk_local_agent *agent = &local->list[local->agents++];
-    const char *id = json_string_value(json_object_get(status, "id"));
-    const json_t *retry = json_object_get(status, "retry_ms");
-    const json_t *user = json_object_get(status, "user");
-
-    yk_id_parse(&agent->id, yk_slice_of(id != NULL ? id : ""));
-    copy_text(agent->version, sizeof agent->version, status, "version");
-    copy_text(agent->commit, sizeof agent->commit, status, "commit");
-    read_querier(&agent->querier, json_object_get(status, "querier"));
-    read_stream(&agent->stream, json_object_get(json_object_get(status, "self"), "stream"));
-    agent->user = json_is_integer(user) ? (uid_t)json_integer_value(user) : YK_ANY_USER;
-    agent->retry_ms = json_is_integer(retry) ? json_integer_value(retry) : -1;
-}
-
 static void handle_status(struct yk_local *local, struct yk_context *context,
                           struct reports *reports, const json_t *status, yk_time now)
 {
     const json_t *nodes = json_object_get(status, "nodes");
-    yk_time up = read_time(status, "up_ms");
 
-    add_agent(local, status);
-    local->up_longest = up > local->up_longest ? up : local->up_longest;
+    if (!yk_local_add_process(local, status, context->about)) {
+        return;
+    }
     adopt_interface(context, status);
-    add_findings(local, status);
     add_report(reports, json_object_get(status, "self"));
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         add_report(reports, json_array_get(nodes, i));
@@ -255,7 +169,9 @@ static void add_silent(struct yk_local *local, const char *path, bool is_full)
 {
     struct yk_local_finding *finding = &local->findings[local->finding_count];
     const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
-    struct yk_slice text = {(const uint8_t *)name, strlen(name)};
+    bool is_folder = name[0] == YK_STATUS_FOLDER_MARK;
+    struct yk_slice text = yk_slice_of(name + is_folder);
+    char unit[sizeof "yoke-agent@" + YK_ID_MAX] = YK_APPLIANCE_UNIT;
     struct yk_id agent;
 
     if (local->finding_count == YK_LOCAL_FINDINGS_MAX) {
@@ -267,14 +183,17 @@ static void add_silent(struct yk_local *local, const char *path, bool is_full)
     if (!yk_id_parse(&agent, text)) {
         return;
     }
+    if (!is_folder) {
+        snprintf(unit, sizeof unit, "yoke-agent@%s", agent.text);
+    }
     finding->agent = agent;
     finding->finding.cause = is_full ? YK_CAUSE_STATUS_SOCKET : YK_CAUSE_AGENT;
     snprintf(finding->finding.text, sizeof finding->finding.text,
              is_full ? "cannot connect to %s: all connection slots are in use (see \"ss -xp\"), or "
-                       "the agent is hung; check \"systemctl status yoke-agent@%s\""
+                       "the agent is hung; check \"systemctl status %s\""
                      : "no response on %s: the agent is hung or suspended; run \"systemctl restart "
-                       "yoke-agent@%s\"",
-             path, agent.text);
+                       "%s\"",
+             path, unit);
     local->finding_count++;
 }
 
@@ -360,25 +279,6 @@ static int agent_ifindex(const struct yk_context *context, const json_t *status)
                            json_string_value(json_is_string(address) ? address : interface));
 }
 
-static bool is_called(const json_t *node, const char *word)
-{
-    const char *id = json_string_value(json_object_get(node, "id"));
-    const char *name = json_string_value(json_object_get(node, "name"));
-
-    return (id != NULL && yk_name_equal(id, word)) || (name != NULL && yk_name_equal(name, word));
-}
-
-static bool knows(const json_t *status, const char *word)
-{
-    const json_t *nodes = json_object_get(status, "nodes");
-    bool found = word != NULL && is_called(json_object_get(status, "self"), word);
-
-    for (size_t i = 0; word != NULL && !found && i < json_array_size(nodes); i++) {
-        found = is_called(json_array_get(nodes, i), word);
-    }
-    return found;
-}
-
 /* Keeps the agents of one network: that of the given interface, else that of an agent which knows
  * the node on the command line, else that of the site's file, else that of the first agent. */
 static void keep_one_network(const struct yk_context *context, struct answers *answers)
@@ -386,7 +286,8 @@ static void keep_one_network(const struct yk_context *context, struct answers *a
     size_t kept = 0, first = 0;
     int ifindex;
 
-    while (first < answers->count && !knows(answers->list[first], context->about)) {
+    while (first < answers->count &&
+           yk_local_find_called(answers->list[first], context->about) == NULL) {
         first++;
     }
     if (context->access.interface_given ||
@@ -429,7 +330,7 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     struct reports reports = {.list = NULL};
     yk_time now;
 
-    memset(local, 0, sizeof *local);
+    memset(local, 0, offsetof(struct yk_local, list));
     ask_all(&answers, context, yk_now() + YK_LOCAL_BUDGET);
     now = yk_now();
     keep_ours(context, &answers);
@@ -447,47 +348,4 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
         json_decref(answers.list[i]);
     }
     context->is_complete = local->agents > 0 && local->up_longest >= YK_LISTEN_TIME;
-}
-
-const struct yk_stream_seen *yk_local_stream_of(const struct yk_local *local,
-                                                const struct yk_id *node)
-{
-    for (unsigned i = 0; i < local->agents; i++) {
-        if (yk_id_equal(&local->list[i].id, node)) {
-            return &local->list[i].stream;
-        }
-    }
-    return NULL;
-}
-
-void yk_local_print_versions(const struct yk_local *local, FILE *out)
-{
-    for (unsigned i = 0; i < local->agents; i++) {
-        const struct yk_local_agent *agent = &local->list[i];
-
-        yk_print(out, "agent %s on this host: yoke %s, commit %s", agent->id.text, agent->version,
-                 agent->commit);
-    }
-}
-
-void yk_local_print_findings(const struct yk_local *local)
-{
-    for (size_t i = 0; i < local->finding_count; i++) {
-        const struct yk_local_finding *finding = &local->findings[i];
-
-        if (finding->finding.cause != YK_CAUSE_OPEN) {
-            yk_print_error("agent %s: %s", finding->agent.text, finding->finding.text);
-        }
-    }
-}
-
-void yk_local_findings_of(const struct yk_local *local, const struct yk_id *agent,
-                          struct yk_findings *findings)
-{
-    findings->count = 0;
-    for (size_t i = 0; i < local->finding_count && findings->count < YK_FINDINGS_MAX; i++) {
-        if (yk_id_equal(&local->findings[i].agent, agent)) {
-            findings->list[findings->count++] = local->findings[i].finding;
-        }
-    }
 }

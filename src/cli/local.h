@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cli/context.h"
+#include "config/folder.h"
 #include "diagnosis/diagnosis.h"
 
 #define YK_LOCAL_AGENTS_MAX 64         /* the most status sockets that are asked */
@@ -11,31 +12,43 @@
 #define YK_LOCAL_PAUSE (10 * YK_MS)    /* wait before a busy agent is asked again */
 #define YK_LOCAL_BUDGET (1500 * YK_MS) /* time for all agents; after that no other is asked */
 #define YK_LOCAL_VERSION_MAX 64        /* bytes of a version's text, with its end */
-#define YK_LOCAL_FINDINGS_MAX 32       /* the most findings that are kept, of all agents together */
+#define YK_LOCAL_FINDINGS_MAX 64       /* the most findings that are kept, of all agents together */
+#define YK_LOCAL_NODES_MAX (YK_LOCAL_AGENTS_MAX + YK_FOLDER_NODES_MAX)
 
-/* One agent of this host. */
+/* One agent process of this host. */
+struct yk_local_process {
+    char name[128];                     /* its node's id, or its folder */
+    char version[YK_LOCAL_VERSION_MAX]; /* the yoke version that it runs; "": unknown */
+    char commit[YK_LOCAL_VERSION_MAX];
+};
+
+/* One node that runs on this host. */
 struct yk_local_agent {
     struct yk_id id;
+    const struct yk_local_process *process;
     struct yk_querier_seen querier;
     struct yk_stream_seen stream;
     int64_t retry_ms; /* time until it asks its driver again; negative: no retry is due */
     uid_t user;       /* as whom its player runs; YK_ANY_USER: unknown */
-    char version[YK_LOCAL_VERSION_MAX]; /* the yoke version that it runs; "": unknown */
-    char commit[YK_LOCAL_VERSION_MAX];
 };
 
 /* A problem that an agent reports. */
 struct yk_local_finding {
     struct yk_id agent;
+    const struct yk_local_process *folder; /* not NULL: it concerns all nodes of this process */
     struct yk_finding finding; /* its cause is YK_CAUSE_NONE: the name is unknown here */
 };
 
+/* Has pointers into itself, so it must not be copied. */
 struct yk_local {
-    unsigned agents; /* agents that use our group and our key */
-    struct yk_local_agent list[YK_LOCAL_AGENTS_MAX];
+    unsigned agents; /* nodes that use our group and our key */
+    unsigned process_count;
+    struct yk_local_process processes[YK_LOCAL_AGENTS_MAX];
     yk_time up_longest; /* how long the oldest of them has run, nanoseconds */
     size_t finding_count;
+    unsigned findings_left_out; /* of a folder's nodes; never of the node on the command line */
     struct yk_local_finding findings[YK_LOCAL_FINDINGS_MAX];
+    struct yk_local_agent list[YK_LOCAL_NODES_MAX]; /* last: only the used part is written */
 };
 
 /* Asks the agents of this host. Those in one network that use our group, port and key fill
@@ -44,7 +57,7 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context);
 /* Returns what an agent of this host knows of its stream; NULL for another node. */
 const struct yk_stream_seen *yk_local_stream_of(const struct yk_local *local,
                                                 const struct yk_id *node);
-/* Prints a line for each agent with the yoke version that it runs. */
+/* Prints one line with the yoke versions that the agents run. */
 void yk_local_print_versions(const struct yk_local *local, FILE *out);
 /* Prints the findings on standard error, except that the site has no key, which the tool has
  * printed itself. */

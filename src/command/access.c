@@ -8,6 +8,7 @@
 
 #include "command/print.h"
 #include "config/config_site.h"
+#include "config/folder.h"
 #include "config/key.h"
 
 #define CONFIGURATIONS "/etc/yoke/*.json"
@@ -25,6 +26,7 @@ static const char *first_configuration(glob_t *found)
         return NULL;
     }
     glob(CONFIGURATIONS, 0, NULL, found);
+    glob(YK_APPLIANCE_FOLDER "/*.json", GLOB_APPEND, NULL, found);
     for (size_t i = 0; i < found->gl_pathc; i++) {
         if (access(found->gl_pathv[i], R_OK) == 0) {
             return found->gl_pathv[i];
@@ -80,16 +82,21 @@ static bool read_network(struct yk_access *access, const struct yk_options *opti
                          struct yk_refusal *why)
 {
     const char *path = options->config;
+    struct yk_folder_list folder = {0};
+    struct yk_refusal ignored;
     glob_t found = {0};
     bool good;
 
     if (path == NULL && options->network_option == NULL) {
         path = first_configuration(&found);
+    } else if (path != NULL && yk_folder_list(&folder, path, &ignored) && folder.count > 0) {
+        path = folder.paths[0]; /* the nodes of a folder share network and key */
     }
     good = (options->psk_file == NULL ||
             yk_key_load(&access->auth, options->psk_file, "", yk_access_warn, why)) &&
            read_config(access, options, path, why);
     globfree(&found);
+    yk_folder_list_free(&folder);
     set_given(access, options);
     return good;
 }
