@@ -64,7 +64,7 @@ PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
 SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 
-ARCHIVED := base core service media net drivers diagnosis screen config monitor command shell cli control snooper setup
+ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c loader.c output.c picture.c reader.c window.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
@@ -72,7 +72,7 @@ sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 # One way down: each archive needs only those after it.
-LIBS = $(foreach name,command monitor config diagnosis drivers net media service core base,$(BUILD)/lib$(name).a)
+LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
 
 include src/page/page.mk
 include tests/fuzz/fuzz.mk
@@ -147,6 +147,8 @@ pictures: ## take and check screenshots of the web UI, in build/pictures
 	$(Q)BUILD=$(BUILD) tests/browser/pictures
 
 $(BUILD)/browser/node_modules: tests/browser/package.json tests/browser/package-lock.json
+$(BUILD)/pjlink/node_modules: tests/venue/pjlink/package.json tests/venue/pjlink/package-lock.json
+$(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules:
 	@mkdir -p $(@D)
 	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 
@@ -157,7 +159,8 @@ control-test: ## test the control server's API and panel protocols with third-pa
 
 venue-test: ## test appliance racks, screen settings, displays, schedules and alerts with real programs
 	$(Q)tools/deps control-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)tools/deps venue-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
 
 demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
@@ -166,7 +169,7 @@ demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are install
 	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
 
-lab: ## test USB/IP, link loss and power cuts in virtual machines
+lab: ## test USB/IP, CEC, link loss and power cuts in virtual machines
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run

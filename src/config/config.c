@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/un.h>
 
+#include "base/command_member.h"
 #include "base/file.h"
 #include "base/members.h"
 #include "base/nearest.h"
@@ -19,9 +20,9 @@
 /* Room that the state file's path needs for ".lock" or the suffix of a temporary file. */
 #define STATE_SUFFIX_MAX 32
 
-static const char *const top_members[] = {"node",   "network",    "psk_file",  "psk_file_next",
-                                          "limits", "state_file", "log_level", "status_socket",
-                                          "driver", "media",      "on_change", "telemetry"};
+static const char *const top_members[] = {
+    "node",          "network", "psk_file", "psk_file_next", "limits",    "state_file", "log_level",
+    "status_socket", "driver",  "media",    "on_change",     "telemetry", "display"};
 static const char *const node_members[] = {"id", "name", "role", "kind"};
 static const char *const limits_members[] = {"tracked"};
 static const char *const telemetry_members[] = {"listen", "names"};
@@ -235,14 +236,28 @@ static bool set_driver(struct yk_config *config, const json_t *root, struct yk_r
     return config->driver_self != NULL;
 }
 
+static bool set_display(struct yk_config *config, const json_t *root, struct yk_refusal *why)
+{
+    const json_t *display = json_object_get(root, "display");
+
+    if (display != NULL &&
+        (config->site.role != YK_ROLE_CONSUMER || config->site.kind != YK_KIND_HDMI)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "display: only a screen (role \"consumer\", kind \"hdmi\") controls a "
+                         "display; remove it");
+    }
+    return yk_display_settings_parse(&config->display, display, why);
+}
+
 static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *why)
 {
     return yk_members_check(root, "", top_members, COUNT(top_members), why) &&
-           yk_hook_check(json_object_get(root, "on_change"), why) && set_node(config, root, why) &&
-           yk_config_set_network(config, root, why) && yk_config_set_keys(config, root, why) &&
-           set_state_file(config, root, why) && set_status_socket(config, root, why) &&
-           set_limits(config, root, why) && set_telemetry(config, root, why) &&
-           set_driver(config, root, why) &&
+           yk_command_check(json_object_get(root, "on_change"), "on_change", why) &&
+           set_node(config, root, why) && yk_config_set_network(config, root, why) &&
+           yk_config_set_keys(config, root, why) && set_state_file(config, root, why) &&
+           set_status_socket(config, root, why) && set_limits(config, root, why) &&
+           set_telemetry(config, root, why) && set_driver(config, root, why) &&
+           set_display(config, root, why) &&
            yk_config_set_media(config, json_object_get(root, "media"), why);
 }
 
@@ -283,32 +298,4 @@ void yk_config_fini(struct yk_config *config)
     }
     json_decref(config->document);
     config->document = NULL;
-}
-
-bool yk_hook_check(const json_t *command, struct yk_refusal *why)
-{
-    size_t count = json_array_size(command);
-
-    if (command == NULL) {
-        return true;
-    }
-    if (count < 1 || count > YK_HOOK_WORDS_MAX) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "on_change: %s is not a command; use an array of 1 to %d strings, "
-                         "starting with the program",
-                         YK_SHOWN(command), YK_HOOK_WORDS_MAX);
-    }
-    for (size_t i = 0; i < count; i++) {
-        const json_t *word = json_array_get(command, i);
-        size_t size = json_string_length(word);
-
-        if (!json_is_string(word) || size > YK_HOOK_WORD_BYTES_MAX || (i == 0 && size == 0) ||
-            strlen(json_string_value(word)) != size) {
-            return yk_refuse(
-                why, YK_EXIT_CONFIG,
-                "on_change[%zu]: %s is not a valid argument; use a string of at most %d bytes", i,
-                YK_SHOWN(word), YK_HOOK_WORD_BYTES_MAX);
-        }
-    }
-    return true;
 }

@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "base/command_member.h"
 #include "base/endpoint.h"
 #include "base/hostname.h"
 #include "base/interface.h"
@@ -10,6 +11,7 @@
 #include "config/config_paths.h"
 #include "core/wire/auth.h"
 #include "core/wire/types.h"
+#include "display/settings.h"
 #include "drivers/driver.h"
 #include "net/network.h"
 
@@ -41,6 +43,7 @@ struct yk_config {
     uint8_t media[YK_FRAME_MAX]; /* canonical JSON object */
     size_t media_size;           /* 0: null */
     json_t *document;            /* the whole file */
+    struct yk_display_settings display;
     struct yk_legacy_paths legacy;
 };
 
@@ -69,7 +72,4 @@ bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,
  * id. */
 bool yk_config_id_of(const char *path, struct yk_id *id);
 
-#define YK_HOOK_WORDS_MAX 32
-#define YK_HOOK_WORD_BYTES_MAX 1024
-/* Refuses a value that is not a valid command. */
-bool yk_hook_check(const json_t *command, struct yk_refusal *why);
+#define YK_HOOK_WORDS_MAX YK_COMMAND_WORDS_MAX

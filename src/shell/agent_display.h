@@ -5,15 +5,20 @@
 #include "drivers/driver.h"
 
 struct yk_agent_node;
+struct yk_display_control;
 
 struct yk_agent_display {
-    enum yk_power power;
+    json_t *config;                     /* the "display" member in effect; NULL: none */
+    struct yk_display_control *control; /* NULL until `power` is set for the first time */
+    bool is_open;
 };
 
 /* Called when the driver is open and node->settings.loaded is read. */
 void yk_agent_display_open(struct yk_agent_node *node);
 /* Safe if yk_agent_display_open was never called. */
 void yk_agent_display_close(struct yk_agent_node *node);
+/* Adopts the "display" member of a reloaded, valid configuration. Switches nothing. */
+void yk_agent_display_reload(struct yk_agent_node *node, const json_t *document);
 /* Called at the end of every yk_agent_pump, followed by the two functions below. */
 void yk_agent_display_update(struct yk_agent_node *node, const struct yk_node_view *view);
 /* Mutes and blanks the output as the power setting requires. */

@@ -1,0 +1,158 @@
+/* Requests run in a worker with their own descriptor. The loop keeps a second one, to answer the TV
+ * at any time. */
+#include "display/cec.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "display/cec_bus.h"
+#include "display/cec_follower.h"
+
+struct listener {
+    uv_poll_t poll;
+    int fd;
+};
+
+struct cec {
+    struct yk_display_worker worker;
+    struct yk_cec_bus bus; /* the worker's */
+    struct yk_cec_follower follower;
+    struct listener *listener; /* NULL: the device is not open */
+    char device[PATH_MAX];
+};
+
+static void free_listener(uv_handle_t *poll)
+{
+    struct listener *listener = (struct listener *)poll;
+
+    close(listener->fd);
+    free(listener);
+}
+
+static void stop_listening(struct cec *self)
+{
+    if (self->listener != NULL) {
+        uv_close((uv_handle_t *)&self->listener->poll, free_listener);
+        self->listener = NULL;
+    }
+}
+
+static void answer(struct cec *self, const struct cec_msg *message)
+{
+    int fd = self->listener->fd;
+    struct cec_log_addrs addresses;
+    struct cec_msg reply;
+
+    if (ioctl(fd, CEC_ADAP_G_PHYS_ADDR, &self->follower.physical) == 0 &&
+        ioctl(fd, CEC_ADAP_G_LOG_ADDRS, &addresses) == 0 && addresses.log_addr_mask != 0) {
+        self->follower.logical = addresses.log_addr[0];
+        if (yk_cec_follow(&self->follower, message, &reply)) {
+            (void)ioctl(fd, CEC_TRANSMIT, &reply); /* the TV asks again if it is lost */
+        }
+    }
+}
+
+static void on_readable(uv_poll_t *poll, int status, int events)
+{
+    struct cec *self = poll->data;
+    struct cec_msg message = {0};
+    struct cec_event event;
+    bool is_hint = status != 0;
+
+    if (status != 0) {
+        stop_listening(self); /* unplugged; the next request opens it again */
+    } else if ((events & UV_PRIORITIZED) != 0) {
+        is_hint = ioctl(self->listener->fd, CEC_DQEVENT, &event) == 0 &&
+                  (event.flags & CEC_EVENT_FL_INITIAL_STATE) == 0;
+    } else if (ioctl(self->listener->fd, CEC_RECEIVE, &message) == 0 && message.sequence == 0) {
+        answer(self, &message);
+        is_hint = yk_cec_hints_at_power(&message);
+    }
+    if (is_hint) {
+        self->worker.env.notice(self->worker.env.owner);
+    }
+}
+
+/* A failure is left to the request, which reports it. */
+static void start_listening(struct cec *self)
+{
+    uint32_t mode = CEC_MODE_INITIATOR | CEC_MODE_FOLLOWER;
+    struct yk_display_result ignored;
+    int fd = yk_cec_open(self->device, &ignored);
+    struct listener *listener = fd >= 0 ? malloc(sizeof *listener) : NULL;
+
+    if (listener == NULL || ioctl(fd, CEC_S_MODE, &mode) != 0 ||
+        uv_poll_init(self->worker.env.loop, &listener->poll, fd) != 0) {
+        free(listener);
+        if (fd >= 0) {
+            close(fd);
+        }
+        return;
+    }
+    listener->fd = fd;
+    listener->poll.data = self;
+    self->listener = listener;
+    uv_poll_start(&listener->poll, UV_READABLE | UV_PRIORITIZED, on_readable);
+}
+
+static void run(void *context)
+{
+    yk_cec_perform(&((struct cec *)context)->bus);
+}
+
+static void *open_cec(const struct yk_display_settings *settings, const struct yk_display_env *env)
+{
+    struct cec *self = calloc(1, sizeof *self);
+
+    if (self != NULL) {
+        self->worker =
+            (struct yk_display_worker){.env = *env, .self = self, .run = run, .release = free};
+        snprintf(self->device, sizeof self->device, "%s", settings->cec.device);
+        self->bus = (struct yk_cec_bus){.worker = &self->worker,
+                                        .device = self->device,
+                                        .configured_address = settings->cec.address};
+    }
+    return self;
+}
+
+static void start(void *context, enum yk_display_request request)
+{
+    struct cec *self = context;
+
+    if (self->listener == NULL && self->worker.env.notice != NULL) {
+        start_listening(self);
+    }
+    if (request != YK_REQUEST_READ) {
+        self->follower.is_active = request == YK_REQUEST_ON || request == YK_REQUEST_SELECT;
+    }
+    yk_display_worker_start(&self->worker, request);
+}
+
+static void close_cec(void *context)
+{
+    struct cec *self = context;
+
+    stop_listening(self);
+    yk_display_worker_close(&self->worker);
+}
+
+static bool survey(const struct yk_display_settings *settings, struct yk_display_result *result)
+{
+    int fd = yk_cec_open(settings->cec.device, result);
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return fd >= 0;
+}
+
+const struct yk_display_ops yk_display_cec = {
+    .advice = "enable CEC and its power control in the TV's menu, and disable its eco standby",
+    .open = open_cec,
+    .start = start,
+    .close = close_cec,
+    .survey = survey};

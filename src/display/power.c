@@ -1,0 +1,395 @@
+#include "display/power.h"
+
+#include <assert.h>
+
+/* One lost request is normal: a projector serves one client at a time. */
+#define CONCLUSIVE_MISSES 2
+/* A display that acknowledges commands but reports no state gets this many, a grace time apart. */
+#define BLIND_COMMANDS 2
+
+static yk_time earlier(yk_time a, yk_time b)
+{
+    return a < b ? a : b;
+}
+
+static bool order_equal(const struct yk_power_order *a, const struct yk_power_order *b)
+{
+    return a->power == b->power && a->stamp == b->stamp && a->pairing == b->pairing &&
+           a->is_paired == b->is_paired;
+}
+
+bool yk_power_mark_equal(const struct yk_power_mark *a, const struct yk_power_mark *b)
+{
+    return order_equal(&a->order, &b->order) && a->is_confirmed == b->is_confirmed;
+}
+
+static bool is_at_target(const struct yk_power_machine *machine)
+{
+    return machine->attempt.target != YK_POWER_UNSET &&
+           machine->reading ==
+               (machine->attempt.target == YK_POWER_ON ? YK_READING_ON : YK_READING_OFF);
+}
+
+static bool is_approaching(const struct yk_power_machine *machine)
+{
+    return machine->reading == (machine->attempt.target == YK_POWER_ON ? YK_READING_TURNING_ON
+                                                                       : YK_READING_TURNING_OFF);
+}
+
+static bool is_opposed(const struct yk_power_machine *machine)
+{
+    return machine->reading != YK_READING_UNKNOWN && !is_at_target(machine) &&
+           !is_approaching(machine);
+}
+
+static bool is_unreachable(const struct yk_power_machine *machine)
+{
+    return machine->error == YK_FAULT_DISPLAY_UNREACHABLE && machine->errors >= CONCLUSIVE_MISSES;
+}
+
+/* Many displays stop answering in standby. */
+static bool is_asleep(const struct yk_power_machine *machine)
+{
+    return machine->silences >= CONCLUSIVE_MISSES && machine->attempt.target == YK_POWER_OFF &&
+           (machine->attempt.accepted > 0 || machine->attempt.has_reacted);
+}
+
+/* ---- orders */
+
+void yk_power_init(struct yk_power_machine *machine, const struct yk_power_mark *mark,
+                   uint64_t seed)
+{
+    *machine = (struct yk_power_machine){
+        .rng = {seed}, .mark = *mark, .off_at = YK_TIME_NEVER, .next_at = YK_TIME_NEVER};
+}
+
+static void forget_display(struct yk_power_machine *machine)
+{
+    machine->reading = YK_READING_UNKNOWN;
+    machine->error = YK_FAULT_NONE;
+    machine->errors = machine->silences = 0;
+}
+
+static void watch_from(struct yk_power_machine *machine, yk_time at)
+{
+    if (machine->attempt.phase == YK_POWER_WATCHING) {
+        machine->next_at =
+            machine->can_read && machine->order.power != YK_POWER_UNSET ? at : YK_TIME_NEVER;
+    }
+}
+
+void yk_power_connect(struct yk_power_machine *machine, bool can_read, yk_time now)
+{
+    machine->can_read = can_read;
+    if (machine->in_flight != YK_REQUEST_NONE) {
+        machine->in_flight = YK_REQUEST_NONE;
+        machine->next_at = machine->is_stale ? machine->next_at : now;
+    }
+    if (!can_read && machine->attempt.phase == YK_POWER_SELECTING) {
+        machine->attempt.phase = YK_POWER_WATCHING;
+    }
+    forget_display(machine);
+    watch_from(machine, now);
+}
+
+static void begin(struct yk_power_machine *machine, enum yk_power target, yk_time now)
+{
+    const struct yk_power_attempt *last = &machine->attempt;
+    bool reverses =
+        last->phase == YK_POWER_SWITCHING && last->commands > 0 && last->target != target;
+    yk_time trusted_at = reverses ? last->commanded_at + YK_POWER_RETRY : last->trusted_at;
+    bool wakes = target == YK_POWER_ON && machine->reading != YK_READING_ON;
+    /* A display that went silent after "off" cannot acknowledge another one. */
+    unsigned accepted = target == YK_POWER_OFF && is_asleep(machine);
+
+    machine->attempt = (struct yk_power_attempt){.order = machine->order,
+                                                 .target = target,
+                                                 .accepted = accepted,
+                                                 .phase = YK_POWER_SWITCHING,
+                                                 .started_at = now,
+                                                 .trusted_at = trusted_at};
+    machine->is_stale = true;
+    machine->error = YK_FAULT_NONE;
+    machine->errors = machine->silences = 0;
+    machine->next_at = now + (wakes ? yk_rng_between(&machine->rng, 0, YK_POWER_SPREAD) : 0);
+}
+
+/* An earlier run of the agent has carried the order out. */
+static void resume(struct yk_power_machine *machine, enum yk_power target, yk_time now)
+{
+    machine->attempt = (struct yk_power_attempt){.order = machine->order,
+                                                 .target = target,
+                                                 .accepted = 1,
+                                                 .has_reacted = machine->mark.is_confirmed};
+    watch_from(machine, now);
+}
+
+bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order *order, yk_time now)
+{
+    bool is_auto = order->power == YK_POWER_AUTO;
+    struct yk_power_order fresh = {order->power, order->stamp, is_auto ? order->pairing : 0,
+                                   is_auto && order->is_paired};
+    enum yk_power target =
+        fresh.power == YK_POWER_ON || fresh.is_paired ? YK_POWER_ON : YK_POWER_OFF;
+
+    if (order_equal(&machine->order, &fresh)) {
+        return false;
+    }
+    machine->order = fresh;
+    machine->off_at = YK_TIME_NEVER;
+    if (fresh.power == YK_POWER_UNSET) {
+        machine->attempt = (struct yk_power_attempt){0};
+        machine->is_stale = true;
+        forget_display(machine);
+        watch_from(machine, YK_TIME_NEVER);
+    } else if (order_equal(&machine->mark.order, &fresh)) {
+        resume(machine, target, now);
+    } else if (is_auto && !fresh.is_paired) {
+        machine->off_at = now + YK_POWER_AUTO_DELAY;
+        watch_from(machine, now);
+    } else {
+        begin(machine, target, now);
+    }
+    return true;
+}
+
+/* ---- requests */
+
+static void set_mark(struct yk_power_machine *machine)
+{
+    machine->mark = (struct yk_power_mark){machine->attempt.order, machine->attempt.has_reacted};
+}
+
+static void end_attempt(struct yk_power_machine *machine, bool is_overdue, yk_time now)
+{
+    machine->attempt.phase = YK_POWER_WATCHING;
+    machine->attempt.is_overdue = is_overdue;
+    set_mark(machine);
+    watch_from(machine, now + (is_approaching(machine) ? YK_POWER_CHECK : YK_POWER_POLL));
+}
+
+/* After a command that was not accepted: 2, 4, 8, then 10 s. */
+static yk_time backoff(const struct yk_power_attempt *attempt)
+{
+    return attempt->commands >= 1 && attempt->commands <= 3
+               ? YK_POWER_CHECK << (attempt->commands - 1)
+               : YK_POWER_RETRY;
+}
+
+static bool is_command_due(const struct yk_power_machine *machine, yk_time now)
+{
+    const struct yk_power_attempt *attempt = &machine->attempt;
+    yk_time waited = now - attempt->commanded_at;
+
+    if (attempt->commands == 0 || !machine->can_read) {
+        return true;
+    }
+    if (attempt->has_reacted || is_at_target(machine)) {
+        return false;
+    }
+    if (!attempt->is_last_accepted) {
+        return waited >= backoff(attempt);
+    }
+    return machine->reading != YK_READING_UNKNOWN
+               ? waited >= YK_POWER_RETRY
+               : waited >= YK_POWER_GRACE && attempt->accepted < BLIND_COMMANDS;
+}
+
+static enum yk_display_request choose(struct yk_power_machine *machine, yk_time now)
+{
+    struct yk_power_attempt *attempt = &machine->attempt;
+
+    if (attempt->phase == YK_POWER_SELECTING) {
+        return YK_REQUEST_SELECT;
+    }
+    if (attempt->phase == YK_POWER_WATCHING || !is_command_due(machine, now)) {
+        return YK_REQUEST_READ;
+    }
+    attempt->commands++;
+    attempt->commanded_at = now;
+    attempt->is_last_accepted = false;
+    return attempt->target == YK_POWER_ON ? YK_REQUEST_ON : YK_REQUEST_OFF;
+}
+
+static yk_time limit_of(const struct yk_power_attempt *attempt)
+{
+    return attempt->phase != YK_POWER_WATCHING ? attempt->started_at + YK_POWER_LIMIT
+                                               : YK_TIME_NEVER;
+}
+
+enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time now)
+{
+    if (now >= machine->off_at) {
+        machine->off_at = YK_TIME_NEVER;
+        begin(machine, YK_POWER_OFF, now);
+    }
+    if (now >= limit_of(&machine->attempt)) {
+        end_attempt(machine, true, now);
+    }
+    if (machine->in_flight != YK_REQUEST_NONE || now < machine->next_at) {
+        return YK_REQUEST_NONE;
+    }
+    assert(machine->order.power != YK_POWER_UNSET);
+    machine->in_flight = choose(machine, now);
+    machine->is_stale = false;
+    return machine->in_flight;
+}
+
+yk_time yk_power_deadline(const struct yk_power_machine *machine)
+{
+    return earlier(earlier(machine->off_at, limit_of(&machine->attempt)),
+                   machine->in_flight == YK_REQUEST_NONE ? machine->next_at : YK_TIME_NEVER);
+}
+
+void yk_power_notice(struct yk_power_machine *machine, yk_time now)
+{
+    yk_time rested_at = machine->finished_at + YK_POWER_CHECK;
+
+    watch_from(machine, earlier(machine->next_at, rested_at > now ? rested_at : now));
+}
+
+/* ---- results */
+
+static void record(struct yk_power_machine *machine, const struct yk_display_result *result)
+{
+    bool is_refusal = result->fault == YK_FAULT_DISPLAY_NOT_SWITCHED;
+    bool is_silent =
+        result->reading == YK_READING_UNKNOWN &&
+        (result->fault == YK_FAULT_NONE || result->fault == YK_FAULT_DISPLAY_UNREACHABLE);
+
+    machine->silences = is_silent ? machine->silences + 1 : 0;
+    machine->attempt.is_overdue |= is_refusal;
+    machine->error = is_refusal ? YK_FAULT_NONE : result->fault;
+    machine->errors = machine->error != YK_FAULT_NONE ? machine->errors + 1 : 0;
+    if (machine->attempt.phase != YK_POWER_WATCHING ||
+        machine->error != YK_FAULT_DISPLAY_UNREACHABLE || is_unreachable(machine)) {
+        machine->reading = result->reading;
+    }
+}
+
+static void after_watching(struct yk_power_machine *machine, yk_time now)
+{
+    struct yk_power_attempt *attempt = &machine->attempt;
+    bool is_first_error =
+        machine->error == YK_FAULT_DISPLAY_UNREACHABLE && !is_unreachable(machine);
+
+    if (is_at_target(machine)) {
+        attempt->is_overdue = attempt->lacks_input;
+        attempt->has_reacted = true;
+        set_mark(machine);
+    }
+    if (machine->reading == YK_READING_TURNING_ON || machine->reading == YK_READING_TURNING_OFF) {
+        watch_from(machine, now + YK_POWER_RETRY);
+    } else {
+        watch_from(machine, now + (is_first_error ? YK_POWER_CHECK : YK_POWER_POLL));
+    }
+}
+
+static void after_switching(struct yk_power_machine *machine, yk_time now)
+{
+    struct yk_power_attempt *attempt = &machine->attempt;
+    bool is_trusted = now >= attempt->trusted_at;
+    bool is_overridden = attempt->has_reacted && is_opposed(machine);
+
+    attempt->has_reacted |=
+        is_asleep(machine) || (is_trusted && (is_at_target(machine) || is_approaching(machine)));
+    if (attempt->accepted > 0 || attempt->has_reacted) {
+        set_mark(machine);
+    }
+    if (is_trusted && is_at_target(machine) && attempt->target == YK_POWER_ON) {
+        attempt->phase = YK_POWER_SELECTING;
+        attempt->lacks_input = true;
+        attempt->is_overdue = false;
+        machine->next_at = now;
+    } else if ((is_trusted && is_at_target(machine)) || is_overridden || is_asleep(machine) ||
+               (!machine->can_read && attempt->accepted > 0)) {
+        end_attempt(machine, false, now);
+    } else {
+        bool only_retries = !attempt->is_last_accepted && machine->reading == YK_READING_UNKNOWN;
+
+        attempt->is_overdue |= now >= attempt->started_at + YK_POWER_GRACE && !attempt->has_reacted;
+        machine->next_at = now + (only_retries ? backoff(attempt) : YK_POWER_CHECK);
+    }
+}
+
+static void after_selecting(struct yk_power_machine *machine, bool is_accepted, yk_time now)
+{
+    if (is_accepted || is_opposed(machine)) {
+        machine->attempt.lacks_input = false;
+        end_attempt(machine, false, now);
+    } else {
+        machine->next_at = now + (machine->attempt.is_overdue ? YK_POWER_RETRY : YK_POWER_CHECK);
+    }
+}
+
+void yk_power_done(struct yk_power_machine *machine, const struct yk_display_result *result,
+                   yk_time now)
+{
+    enum yk_display_request request = machine->in_flight;
+
+    assert(request != YK_REQUEST_NONE);
+    machine->in_flight = YK_REQUEST_NONE;
+    machine->finished_at = now;
+    if (machine->is_stale) {
+        return;
+    }
+    record(machine, result);
+    if (request == YK_REQUEST_ON || request == YK_REQUEST_OFF) {
+        machine->attempt.is_last_accepted = result->is_accepted;
+        machine->attempt.accepted += result->is_accepted;
+    }
+    switch (machine->attempt.phase) {
+    case YK_POWER_WATCHING:
+        after_watching(machine, now);
+        break;
+    case YK_POWER_SWITCHING:
+        after_switching(machine, now);
+        break;
+    case YK_POWER_SELECTING:
+        after_selecting(machine, result->is_accepted, now);
+        break;
+    }
+}
+
+/* ---- what is announced */
+
+enum yk_fault yk_power_fault(const struct yk_power_machine *machine)
+{
+    const struct yk_power_attempt *attempt = &machine->attempt;
+    /* A TV may be deaf while it starts. */
+    bool is_starting =
+        attempt->phase == YK_POWER_SWITCHING && attempt->accepted > 0 && !attempt->is_overdue;
+
+    if (is_unreachable(machine) && !is_asleep(machine) && !is_starting) {
+        return YK_FAULT_DISPLAY_UNREACHABLE;
+    }
+    if (machine->error != YK_FAULT_NONE && machine->error != YK_FAULT_DISPLAY_UNREACHABLE) {
+        return machine->error;
+    }
+    return attempt->is_overdue && !is_asleep(machine) ? YK_FAULT_DISPLAY_NOT_SWITCHED
+                                                      : YK_FAULT_NONE;
+}
+
+enum yk_display yk_power_state(const struct yk_power_machine *machine)
+{
+    static const enum yk_display states[] = {[YK_READING_UNKNOWN] = YK_DISPLAY_UNKNOWN,
+                                             [YK_READING_ON] = YK_DISPLAY_ON,
+                                             [YK_READING_OFF] = YK_DISPLAY_OFF,
+                                             [YK_READING_TURNING_ON] = YK_DISPLAY_CHANGING,
+                                             [YK_READING_TURNING_OFF] = YK_DISPLAY_CHANGING};
+
+    if (machine->order.power == YK_POWER_UNSET) {
+        return YK_DISPLAY_NONE;
+    }
+    if (machine->attempt.phase == YK_POWER_SWITCHING && !is_at_target(machine) &&
+        yk_power_fault(machine) == YK_FAULT_NONE) {
+        return YK_DISPLAY_CHANGING;
+    }
+    return states[machine->reading];
+}
+
+bool yk_power_is_off(const struct yk_power_machine *machine)
+{
+    return machine->attempt.target == YK_POWER_OFF &&
+           !(machine->attempt.has_reacted && machine->reading == YK_READING_ON);
+}

@@ -1,0 +1,85 @@
+/* power.h - decides when a display is switched and when it is read. No I/O, no clock (ADR 50).
+ *
+ * Each new order starts one attempt: SWITCHING until the state is read back, then SELECTING the
+ * input. Outside an attempt the display is only read, so a remote control has the last word. */
+#pragma once
+
+#include "core/node/rng.h"
+#include "core/wire/settings.h"
+#include "core/wire/traits.h"
+#include "display/request.h"
+
+#define YK_POWER_SPREAD (3 * YK_SECOND)      /* longest random delay before switching on */
+#define YK_POWER_CHECK (2 * YK_SECOND)       /* between reads during an attempt */
+#define YK_POWER_RETRY (10 * YK_SECOND)      /* between commands that had no effect */
+#define YK_POWER_GRACE (30 * YK_SECOND)      /* until no reaction is a fault */
+#define YK_POWER_LIMIT (120 * YK_SECOND)     /* of an attempt */
+#define YK_POWER_POLL (30 * YK_SECOND)       /* between reads at other times */
+#define YK_POWER_AUTO_DELAY (60 * YK_SECOND) /* auto: from unpairing to off */
+
+/* The power setting, and the pairing that "auto" follows. */
+struct yk_power_order {
+    enum yk_power power;
+    uint64_t stamp;
+    uint64_t pairing; /* the counter of its version */
+    bool is_paired;
+};
+
+/* The last order that was carried out. It outlives the agent, but not the boot. */
+struct yk_power_mark {
+    struct yk_power_order order;
+    bool is_confirmed; /* the display was seen to follow it */
+};
+
+enum yk_power_phase { YK_POWER_WATCHING, YK_POWER_SWITCHING, YK_POWER_SELECTING };
+
+struct yk_power_attempt {
+    struct yk_power_order order;
+    enum yk_power target; /* ON or OFF; UNSET before the first attempt */
+    enum yk_power_phase phase;
+    yk_time started_at, commanded_at;
+    yk_time trusted_at; /* until then, readings may still reflect the previous attempt */
+    unsigned commands, accepted;
+    bool is_last_accepted;
+    bool has_reacted; /* the display was read at the target, or on its way there */
+    bool lacks_input; /* it is on, and our input is not selected yet */
+    bool is_overdue;
+};
+
+struct yk_power_machine {
+    struct yk_rng rng;
+    bool can_read;
+    struct yk_power_order order;
+    struct yk_power_mark mark;
+    struct yk_power_attempt attempt;
+    yk_time off_at, next_at, finished_at;
+    enum yk_display_request in_flight;
+    bool is_stale; /* the request in flight belongs to an earlier order */
+    enum yk_display_reading reading;
+    enum yk_fault error; /* of the last request */
+    unsigned errors;     /* consecutive */
+    unsigned silences;   /* consecutive results without a state or a definite failure */
+};
+
+/* `mark` is zeroed after a boot. */
+void yk_power_init(struct yk_power_machine *machine, const struct yk_power_mark *mark,
+                   uint64_t seed);
+/* The type of control was chosen or replaced. A request in flight will not be answered. */
+void yk_power_connect(struct yk_power_machine *machine, bool can_read, yk_time now);
+/* Passes the current order. Returns true if it is a new one. */
+bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order *order,
+                  yk_time now);
+/* Returns the request to start now, or NONE. Each is answered by one yk_power_done. */
+enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time now);
+void yk_power_done(struct yk_power_machine *machine, const struct yk_display_result *result,
+                   yk_time now);
+/* The display hinted at a change: reads it soon. */
+void yk_power_notice(struct yk_power_machine *machine, yk_time now);
+/* When yk_power_next has to be called; YK_TIME_NEVER if only another input can change anything. */
+yk_time yk_power_deadline(const struct yk_power_machine *machine);
+
+enum yk_display yk_power_state(const struct yk_power_machine *machine);
+enum yk_fault yk_power_fault(const struct yk_power_machine *machine);
+/* True while the screen is meant to be off and nobody has switched the display on again. */
+bool yk_power_is_off(const struct yk_power_machine *machine);
+bool yk_power_mark_equal(const struct yk_power_mark *a, const struct yk_power_mark *b);

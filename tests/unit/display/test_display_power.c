@@ -1,0 +1,317 @@
+#include "display/power.h"
+
+#include "lib/suite.h"
+#include "unit/power_rig.h"
+
+#define SECONDS(n) ((n)*YK_SECOND)
+#define OPEN(...) power_rig_open(&rig, (struct power_model){__VA_ARGS__}, true, 1)
+#define EXPECT(state, fault)                                     \
+    do {                                                         \
+        ck_assert_int_eq(yk_power_state(&rig.machine), (state)); \
+        ck_assert_int_eq(yk_power_fault(&rig.machine), (fault)); \
+    } while (0)
+
+static struct power_rig rig;
+
+static void set_and_run(enum yk_power power, yk_time duration)
+{
+    power_rig_set(&rig, power);
+    power_rig_run(&rig, duration);
+}
+
+START_TEST(unset_power_touches_nothing)
+{
+    OPEN(0);
+    power_rig_pair(&rig, true);
+    yk_power_notice(&rig.machine, rig.now);
+    ck_assert_uint_eq(yk_power_deadline(&rig.machine), YK_TIME_NEVER);
+    EXPECT(YK_DISPLAY_NONE, YK_FAULT_NONE);
+
+    rig.model.broken = YK_FAULT_DISPLAY_PASSWORD;
+    set_and_run(YK_POWER_OFF, SECONDS(5));
+    power_rig_set(&rig, YK_POWER_UNSET);
+    ck_assert_uint_eq(yk_power_deadline(&rig.machine), YK_TIME_NEVER);
+    ck_assert(!yk_power_is_off(&rig.machine));
+    EXPECT(YK_DISPLAY_NONE, YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(on_waits_for_the_warm_up_and_then_selects_the_input)
+{
+    OPEN(.transition = SECONDS(50));
+    set_and_run(YK_POWER_ON, SECONDS(45));
+    EXPECT(YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+    power_rig_run(&rig, SECONDS(15));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+    ck_assert(rig.has_input);
+    ck_assert_uint_eq(power_rig_commands(&rig), 2);
+}
+END_TEST
+
+START_TEST(on_is_repeated_until_the_cool_down_has_ended)
+{
+    OPEN(.transition = SECONDS(25));
+    rig.is_on = true;
+    set_and_run(YK_POWER_OFF, SECONDS(1));
+    set_and_run(YK_POWER_ON, SECONDS(70));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+    ck_assert(rig.has_input);
+}
+END_TEST
+
+START_TEST(a_reading_from_before_a_reversed_command_does_not_confirm)
+{
+    OPEN(.ignores = true); /* as while it boots */
+    set_and_run(YK_POWER_ON, SECONDS(4));
+    set_and_run(YK_POWER_OFF, SECONDS(1));
+    rig.model.ignores = false;
+    power_rig_press(&rig, true); /* the first command takes effect */
+    power_rig_run(&rig, SECONDS(20));
+    ck_assert(!rig.is_on);
+}
+END_TEST
+
+START_TEST(off_mutes_at_once_and_until_somebody_switches_on)
+{
+    OPEN(0);
+    rig.is_on = true;
+    power_rig_set(&rig, YK_POWER_OFF);
+    ck_assert(yk_power_is_off(&rig.machine));
+    power_rig_run(&rig, SECONDS(1));
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_NONE);
+    power_rig_press(&rig, true);
+    power_rig_run(&rig, YK_POWER_POLL);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+    ck_assert(!yk_power_is_off(&rig.machine));
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, YK_HOUR);
+    ck_assert(!yk_power_is_off(&rig.machine));
+    ck_assert_uint_eq(power_rig_commands(&rig), 1);
+}
+END_TEST
+
+START_TEST(a_display_that_ignores_off_stays_muted)
+{
+    OPEN(.ignores = true);
+    rig.is_on = true;
+    set_and_run(YK_POWER_OFF, YK_HOUR);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    ck_assert(yk_power_is_off(&rig.machine));
+}
+END_TEST
+
+START_TEST(each_stamp_and_each_boot_acts_but_a_restart_does_not)
+{
+    OPEN(0);
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    power_rig_press(&rig, false);
+    power_rig_pair(&rig, true);
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_NONE);
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    ck_assert(rig.is_on);
+    power_rig_press(&rig, false);
+    power_rig_restart(&rig, true);
+    power_rig_run(&rig, SECONDS(5));
+    ck_assert(rig.is_on);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 3);
+}
+END_TEST
+
+START_TEST(a_restart_before_the_command_was_delivered_does_not_lose_it)
+{
+    OPEN(.broken = YK_FAULT_DISPLAY_UNREACHABLE);
+    set_and_run(YK_POWER_ON, SECONDS(20));
+    rig.model.broken = YK_FAULT_NONE;
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, SECONDS(5));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(auto_follows_each_pairing_and_switches_off_after_a_minute)
+{
+    OPEN(0);
+    power_rig_set(&rig, YK_POWER_AUTO);
+    power_rig_pair(&rig, true);
+    power_rig_run(&rig, SECONDS(5));
+    power_rig_press(&rig, false);
+    power_rig_pair(&rig, true);
+    power_rig_run(&rig, SECONDS(5));
+    ck_assert(rig.is_on);
+    power_rig_pair(&rig, false);
+    power_rig_run(&rig, SECONDS(59));
+    power_rig_pair(&rig, true);
+    power_rig_run(&rig, YK_HOUR);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_OFF], 0);
+    power_rig_pair(&rig, false);
+    power_rig_run(&rig, SECONDS(59));
+    ck_assert(rig.is_on && !yk_power_is_off(&rig.machine));
+    power_rig_run(&rig, SECONDS(1));
+    ck_assert(!rig.is_on && yk_power_is_off(&rig.machine));
+}
+END_TEST
+
+START_TEST(a_display_that_ignores_commands_gets_them_for_two_minutes)
+{
+    yk_time began;
+
+    OPEN(.ignores = true);
+    began = rig.now;
+    set_and_run(YK_POWER_ON, SECONDS(29));
+    EXPECT(YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+    power_rig_run(&rig, SECONDS(4));
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    power_rig_run(&rig, YK_HOUR);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 12);
+    ck_assert_uint_lt(rig.last_at[YK_REQUEST_ON] - began, SECONDS(120));
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    power_rig_press(&rig, true);
+    power_rig_run(&rig, YK_POWER_POLL);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(a_remote_control_ends_an_attempt)
+{
+    OPEN(.transition = SECONDS(20));
+    set_and_run(YK_POWER_ON, SECONDS(10));
+    power_rig_press(&rig, false);
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_NONE);
+    ck_assert_uint_eq(power_rig_commands(&rig), 1);
+}
+END_TEST
+
+START_TEST(a_display_that_reports_nothing_is_unknown_and_gets_two_commands)
+{
+    OPEN(.is_mute = true);
+    set_and_run(YK_POWER_ON, YK_HOUR);
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    ck_assert_uint_eq(power_rig_commands(&rig), 2);
+}
+END_TEST
+
+START_TEST(silence_after_off_is_no_fault)
+{
+    OPEN(.sleeps = true);
+    rig.is_on = true;
+    set_and_run(YK_POWER_OFF, SECONDS(5));
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    set_and_run(YK_POWER_OFF, YK_HOUR); /* a second "Close" */
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(failures_are_reported_and_a_late_return_is_not_switched)
+{
+    static const enum yk_fault faults[] = {YK_FAULT_DISPLAY_UNREACHABLE, YK_FAULT_DISPLAY_PASSWORD,
+                                           YK_FAULT_DISPLAY_CONTROL_FAILED};
+
+    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
+        OPEN(.broken = faults[i]);
+        set_and_run(YK_POWER_ON, SECONDS(6));
+        EXPECT(YK_DISPLAY_UNKNOWN, faults[i]);
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert_uint_le(power_rig_commands(&rig), 14);
+        rig.model.broken = YK_FAULT_NONE;
+        power_rig_run(&rig, YK_POWER_POLL);
+        EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    }
+}
+END_TEST
+
+START_TEST(a_refused_input_stays_a_fault_although_the_display_is_on)
+{
+    OPEN(.refuses_input = true);
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
+    rig.model.refuses_input = false;
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+}
+END_TEST
+
+START_TEST(without_read_back_one_accepted_command_is_all)
+{
+    power_rig_open(&rig, (struct power_model){.broken = YK_FAULT_DISPLAY_CONTROL_FAILED}, false, 1);
+    set_and_run(YK_POWER_OFF, SECONDS(1));
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_DISPLAY_CONTROL_FAILED);
+    rig.model.broken = YK_FAULT_NONE;
+    power_rig_run(&rig, SECONDS(2));
+    EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_OFF], 2);
+    ck_assert_uint_eq(yk_power_deadline(&rig.machine), YK_TIME_NEVER);
+}
+END_TEST
+
+START_TEST(hints_bring_a_read_forward_but_cannot_flood_the_display)
+{
+    unsigned reads;
+
+    OPEN(0);
+    set_and_run(YK_POWER_ON, SECONDS(10));
+    power_rig_press(&rig, false);
+    reads = rig.counts[YK_REQUEST_READ];
+    for (int i = 0; i < 100; i++) {
+        yk_power_notice(&rig.machine, rig.now);
+        power_rig_run(&rig, 99 * YK_MS);
+        EXPECT(YK_DISPLAY_OFF, YK_FAULT_NONE);
+    }
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_READ] - reads, 5);
+}
+END_TEST
+
+START_TEST(sixty_displays_wake_spread_over_three_seconds)
+{
+    unsigned in_second[3] = {0};
+
+    for (uint64_t seed = 0; seed < 60; seed++) {
+        yk_time began;
+
+        power_rig_open(&rig, (struct power_model){0}, true, seed);
+        began = rig.now;
+        set_and_run(YK_POWER_ON, SECONDS(3));
+        ck_assert(rig.is_on);
+        in_second[(rig.last_at[YK_REQUEST_ON] - began - 1) / YK_SECOND]++;
+    }
+    for (size_t i = 0; i < 3; i++) {
+        ck_assert_uint_ge(in_second[i], 10);
+    }
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        unset_power_touches_nothing,
+        on_waits_for_the_warm_up_and_then_selects_the_input,
+        on_is_repeated_until_the_cool_down_has_ended,
+        a_reading_from_before_a_reversed_command_does_not_confirm,
+        off_mutes_at_once_and_until_somebody_switches_on,
+        a_display_that_ignores_off_stays_muted,
+        each_stamp_and_each_boot_acts_but_a_restart_does_not,
+        a_restart_before_the_command_was_delivered_does_not_lose_it,
+        auto_follows_each_pairing_and_switches_off_after_a_minute,
+        a_display_that_ignores_commands_gets_them_for_two_minutes,
+        a_remote_control_ends_an_attempt,
+        a_display_that_reports_nothing_is_unknown_and_gets_two_commands,
+        silence_after_off_is_no_fault,
+        failures_are_reported_and_a_late_return_is_not_switched,
+        a_refused_input_stays_a_fault_although_the_display_is_on,
+        without_read_back_one_accepted_command_is_all,
+        hints_bring_a_read_forward_but_cannot_flood_the_display,
+        sixty_displays_wake_spread_over_three_seconds,
+        NULL,
+    };
+
+    return suite_main("display power", tests);
+}
