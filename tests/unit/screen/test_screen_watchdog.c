@@ -133,6 +133,20 @@ START_TEST(a_slow_decoder_is_reported_until_it_keeps_up)
 }
 END_TEST
 
+START_TEST(slow_drawing_of_a_blank_screen_leaves_no_fault)
+{
+    progress.decoded_rate = 60;
+    dropped_per_step = 5;
+    run(6, 1, 1, 1);
+    ck_assert(yk_watchdog_is_slow(&watchdog, now));
+    for (int i = 0; i < 30; i++) {
+        yk_watchdog_forget_slowness(&watchdog);
+        run(1, 1, 1, 1);
+        ck_assert(!yk_watchdog_is_slow(&watchdog, now));
+    }
+}
+END_TEST
+
 START_TEST(one_stall_is_not_a_slow_decoder)
 {
     run(5, 1, 1, 1);
@@ -153,6 +167,7 @@ int main(void)
                                   live_video_that_stays_behind_is_restarted_and_reported,
                                   dropped_frames_are_reported_unless_the_display_is_slower,
                                   a_slow_decoder_is_reported_until_it_keeps_up,
+                                  slow_drawing_of_a_blank_screen_leaves_no_fault,
                                   one_stall_is_not_a_slow_decoder,
                                   NULL};
 
