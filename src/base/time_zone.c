@@ -8,7 +8,7 @@
 
 #include "base/nearest.h"
 
-#define ZONE_MAX 64 /* bytes of a name, with its terminator; the longest has 32 */
+#define ZONE_MAX YK_TIME_ZONE_NAME_MAX
 
 /* Reads the next name from a line "Z NAME ..." or "L TARGET NAME". */
 static bool next_zone(FILE *list, char zone[ZONE_MAX])
@@ -54,16 +54,31 @@ static bool is_nearer(const char *name, const char *zone, const char *best)
     return strcmp(old, candidate) != 0 && yk_nearest(wanted, cities, 2) == candidate;
 }
 
-static bool is_offset(const char *name)
+bool yk_time_zone_is_offset(const char *name)
 {
     return fnmatch("[-+][01][0-9]:[0-5][0-9]", name, 0) == 0;
+}
+
+bool yk_time_zone_find(const char *name, const char *list, char exact[YK_TIME_ZONE_NAME_MAX])
+{
+    FILE *file = fopen(list, "re");
+    bool is_found = false;
+
+    if (file == NULL) {
+        return false;
+    }
+    while (!is_found && next_zone(file, exact)) {
+        is_found = strcasecmp(name, exact) == 0;
+    }
+    (void)fclose(file);
+    return is_found;
 }
 
 bool yk_time_zone_check(const char *name, const char *list, const char *place,
                         struct yk_refusal *why)
 {
     char zone[ZONE_MAX], best[ZONE_MAX] = "";
-    bool is_known = is_offset(name);
+    bool is_known = yk_time_zone_is_offset(name);
     FILE *file = fopen(list, "re");
 
     if (file == NULL) {

@@ -6,6 +6,12 @@
 #include "base/refusal.h"
 
 #define YK_TIME_ZONE_LIST "/usr/share/zoneinfo/tzdata.zi"
+#define YK_TIME_ZONE_NAME_MAX 64 /* bytes, with the terminator; the longest name has 32 */
+
+/* True for a fixed offset like "+01:00". */
+bool yk_time_zone_is_offset(const char *name);
+/* Writes the zone or link of `list` that is called `name` in any case. False: there is none. */
+bool yk_time_zone_find(const char *name, const char *list, char exact[YK_TIME_ZONE_NAME_MAX]);
 
 /* False and `why`, with the most similar name, if `list` (zic input, as in YK_TIME_ZONE_LIST) has
  * no zone or link called `name`. As in browsers, case does not matter, and "+01:00" is valid. True

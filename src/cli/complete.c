@@ -192,6 +192,12 @@ static int print_value(const struct yk_options *options, enum yk_value value)
     case YK_VALUE_ACCOUNT:
         print_controlled("/accounts", "accounts");
         break;
+    case YK_VALUE_SCHEDULE:
+        print_controlled("/schedules", "schedules");
+        break;
+    case YK_VALUE_PRESET:
+        print_controlled("/state", "salvos");
+        break;
     case YK_VALUE_OWN_NODE:
         print_own_nodes();
         break;

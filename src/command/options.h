@@ -41,7 +41,9 @@ enum yk_takes {
     YK_TAKES_SALVO = 1 << 17,
     YK_TAKES_LOCK = 1 << 18,
     YK_TAKES_LOG = 1 << 19,
-    YK_TAKES_ACCOUNT = 1 << 20
+    YK_TAKES_ACCOUNT = 1 << 20,
+    YK_TAKES_SCHEDULE = 1 << 21,
+    YK_TAKES_ALERT = 1 << 22
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -55,11 +57,13 @@ enum yk_value {
     YK_VALUE_NODE,     /* another consumer, or the producer */
     YK_VALUE_OWN_NODE, /* one that has a file in /etc/yoke */
     YK_VALUE_ADD_KIND, /* one of yk_add_kinds */
-    YK_VALUE_SCREEN,   /* this and the next three: as control knows them */
+    YK_VALUE_SCREEN,   /* this and the next five: as control knows them */
     YK_VALUE_SOURCE,
     YK_VALUE_SALVO,
     YK_VALUE_ACCOUNT,
-    YK_VALUE_CHOICE /* one of the option's choices */
+    YK_VALUE_SCHEDULE,
+    YK_VALUE_PRESET, /* as the value of an option */
+    YK_VALUE_CHOICE  /* one of the option's choices */
 };
 
 enum yk_topology_form {
@@ -107,6 +111,8 @@ struct yk_options {
     const char *backup, *to, *reason, *screen, *since, *rooms;
     bool off, previous, list, records, with_settings, remove, end, follow;
     bool link, make_certificate, password, token;
+    const char *preset, *on, *at;
+    bool enable, disable, test;
     uint32_t minutes;
     int role; /* its place in yk_roles, from 1 */
 

@@ -26,3 +26,5 @@ extern const struct yk_verb yk_verb_salvo;
 extern const struct yk_verb yk_verb_lock;
 extern const struct yk_verb yk_verb_log;
 extern const struct yk_verb yk_verb_account;
+extern const struct yk_verb yk_verb_schedule;
+extern const struct yk_verb yk_verb_alert;

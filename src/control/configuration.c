@@ -104,7 +104,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
                          struct yk_refusal *why)
 {
     static const char *const top[] = {"site", "network", "psk_file", "psk_file_next", "database",
-                                      "log",  "http",    "videohub", "line"};
+                                      "log",  "http",    "videohub", "line",          "alerts"};
     static const char *const of_site[] = {"name", "time_zone"}, *const of_log[] = {"days", "rows"};
     const json_t *site = json_object_get(root, "site"), *log = json_object_get(root, "log");
     const char *text;
@@ -122,6 +122,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
            yk_member_integer(log, "log", "rows", 1, 1000000, &config->log_rows, why) &&
            yk_panel_settings_read(&config->videohub, root, "videohub", why) &&
            yk_panel_settings_read(&config->line, root, "line", why) &&
+           yk_alert_config_read(&config->alerts, json_object_get(root, "alerts"), why) &&
            yk_config_set_path(root, "database", YK_PATH_MAX - 64, config->database, why) &&
            read_web(&config->web, json_object_get(root, "http"), why) &&
            yk_config_set_network(&config->shared, root, why) &&

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/config.h"
+#include "control/alerting.h"
 #include "control/panels/settings.h"
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
@@ -26,6 +27,7 @@ struct yk_control_config {
     char database[YK_PATH_MAX];
     json_int_t log_days, log_rows;
     struct yk_panel_settings videohub, line;
+    struct yk_alert_config alerts;
     json_t *document; /* the caller releases it, also after a failure */
 };
 

@@ -14,6 +14,7 @@
 #include "control/panels/server.h"
 #include "control/store.h"
 #include "control/web.h"
+#include "control/zone_file.h"
 #include "net/group.h"
 #include "service/log.h"
 #include "service/notify.h"
@@ -22,6 +23,7 @@
 #define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 #define BACKUP_INTERVAL YK_HOUR
+#define ZONE_INTERVAL (60 * YK_SECOND) /* between looks at the time zone's file */
 
 struct service {
     struct yk_control *core;
@@ -33,6 +35,9 @@ struct service {
     struct yk_wall_watch wall;
     struct yk_notify notify;
     struct yk_monitoring monitoring;
+    struct yk_alerting alerting;
+    struct yk_zone_file zone_file;
+    yk_time zone_at;
     json_t *held; /* frames that wait until the nodes have joined the group again */
     yk_time eager_until;
     bool has_stopped; /* the core has saved all; no frame may give it more to save */
@@ -154,6 +159,17 @@ static void begin_hashing(struct service *service, const json_t *job)
     yk_work_begin(&service->hashing, &service->loop, service, hash_password, on_hashed);
 }
 
+static void on_posted(void *owner, const struct yk_webhook_result *result)
+{
+    struct service *service = owner;
+
+    if (!service->has_stopped) {
+        step(service,
+             &(struct yk_control_input){.kind = YK_CONTROL_POSTED,
+                                        .as.posted = {result->problem, result->is_permanent}});
+    }
+}
+
 static void send_frame(struct service *service, const json_t *bytes)
 {
     int error = yk_socket_send(
@@ -200,6 +216,9 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             service->store.now = yk_clock_read(service->core);
             yk_work_begin(&service->work, &service->loop, service, do_job, on_job_done);
             break;
+        case YK_CONTROL_POST:
+            yk_alerting_post(&service->alerting, effect->json);
+            break;
         case YK_CONTROL_NOTE:
             yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
             break;
@@ -235,9 +254,23 @@ static void on_readable(void *service)
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
 }
 
+static void set_zone(struct service *service)
+{
+    step(service,
+         &(struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = &service->zone_file.zone});
+}
+
 static void on_due(uv_timer_t *timer)
 {
-    step(timer->data, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
+    struct service *service = timer->data;
+
+    if (yk_now() >= service->zone_at) {
+        service->zone_at = yk_now() + ZONE_INTERVAL;
+        if (yk_zone_file_update(&service->zone_file)) {
+            set_zone(service);
+        }
+    }
+    step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
     yk_log_flush(yk_now());
 }
 
@@ -329,9 +362,21 @@ static void check_time_zone(struct service *service, const json_t *site)
     }
 }
 
+static void open_alerting(struct service *service, const struct yk_alert_config *config)
+{
+    struct yk_refusal why;
+
+    service->alerting = (struct yk_alerting){
+        .config = config, .loop = &service->loop, .owner = service, .posted = on_posted};
+    if (!yk_alerting_load(&service->alerting, &why)) {
+        warn(service, "alerts", why.text);
+    }
+}
+
 static void close_all(struct service *service)
 {
     yk_notify_stopping(&service->notify);
+    yk_alerting_cancel(&service->alerting);
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);
@@ -361,8 +406,10 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     struct yk_control_options options = {.auth = auth,
                                          .host = host,
                                          .site = json_object_get(config->document, "site"),
-                                         .tracked = YK_TRACKED_DEFAULT};
+                                         .tracked = YK_TRACKED_DEFAULT,
+                                         .alert_after = config->alerts.after};
 
+    yk_zone_file_open(&service.zone_file, yk_text_of(options.site, "time_zone"));
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
         !yk_random(options.author_secret, sizeof options.author_secret, why) ||
@@ -385,6 +432,8 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_notify_ready(&service.notify);
     yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
+    open_alerting(&service, &config->alerts);
+    set_zone(&service);
     on_network(&service);
     check_time_zone(&service, options.site);
     yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);

@@ -28,6 +28,11 @@ def go_well_and_badly(control, boss):
             (anna, "POST", "/switch", {"screens": ["*"], "source": "sat", **PATIENT}, 200),
             (anna, "PUT", "/salvos/a%2Fb", {"record": ["*"], "ask": True}, 200),
             (anna, "POST", "/undo", PATIENT, 200),
+            (anna, "PUT", "/schedules/open", {"salvo": "a/b", "days": ["mon"], "times": ["10:00"], "enabled": False}, 200),
+            (anna, "PUT", "/schedules/open", {"salvo": "nothing"}, 404),
+            *((anna, *call.split(), None, 200) for call in ("GET /schedules", "GET /schedules/open", "DELETE /schedules/open")),
+            (boss, "GET", "/alerts", None, 200),
+            (boss, "POST", "/alerts/test", {}, 200),
             (anna, "POST", "/identify", {}, 200),
             (anna, "PUT", "/locks", {"screens": ["tv"], "reason": "the final"}, 200),
             (boss, "PUT", "/locks", {"screens": ["tv"]}, 409),
@@ -93,7 +98,7 @@ def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
     for call, operation in zip(each_call(), api.OPERATIONS.values()):
         names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
                  else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])
-        equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("valid fields: ")[1].split(", ")), set(names), call)
+        equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("valid fields: ")[1].split(", ")), set(names or ["none"]), call)
 
 
 def test_a_stream_continues_from_a_state_or_says_what_it_missed(lab):

@@ -254,6 +254,8 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_EVENT) {
             json_array_append_new(
                 bar.events, json_pack("[O, o?]", effect->account, json_deep_copy(effect->json)));
+        } else if (effect->kind == YK_CONTROL_POST) {
+            bar.on_post(effect->json);
         } else if (effect->kind == YK_CONTROL_HASH) {
             assert(hash == NULL);
             hash = json_sprintf("hash of %s", yk_text_of(effect->json, "password"));
@@ -339,7 +341,8 @@ void bar_control(bool on)
                                                .tracked = 64,
                                                .origin_seed = seed,
                                                .author_secret = {seed},
-                                               .wall = {control_wall_ns(), bar.now}};
+                                               .wall = {control_wall_ns(), bar.now},
+                                               .alert_after = bar.alert_after};
 
     if (bar.control != NULL) {
         yk_control_free(bar.control);
@@ -348,6 +351,9 @@ void bar_control(bool on)
     json_decref(hash);
     job = hash = NULL;
     bar.control = on ? yk_control_new(&options) : NULL;
+    if (on && bar.zone != NULL) {
+        bar_step((struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = bar.zone});
+    }
 }
 
 void bar_step_clock(int64_t seconds)
@@ -407,7 +413,8 @@ uint64_t bar_call(const char *format, ...)
 static void deliver(const struct flying *flying)
 {
     struct yk_slice bytes = {flying->bytes, flying->size};
-    struct yk_address from = {{10, 0, 0, (uint8_t)(1 + flying->sender)}, 9753};
+    uint8_t host = flying->sender < BAR_NODES ? bar.nodes[flying->sender].host : 0;
+    struct yk_address from = {{10, 0, 0, host != 0 ? host : (uint8_t)(1 + flying->sender)}, 9753};
 
     for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
         if (node->core != NULL && !node->is_deaf && !dice_chance(&bar.dice, bar.loss)) {

@@ -29,11 +29,14 @@ struct bar_node {
     bool is_disk_full;           /* for settings */
     bool is_attached;
     bool is_deaf;
+    uint8_t host; /* the last byte of its address; 0: one of its own */
 };
 
 struct bar {
     yk_time now;
-    int64_t clock_ahead_ns; /* of control's host */
+    int64_t clock_ahead_ns;     /* of control's host */
+    yk_time alert_after;        /* for the next start of control */
+    const struct yk_zone *zone; /* likewise; NULL: UTC */
     struct dice dice;
     unsigned loss; /* per mille, for each receiver */
     struct bar_node nodes[BAR_NODES];
@@ -53,6 +56,7 @@ struct bar {
     void (*on_heard)(const struct yk_frame *frame);    /* control receives a frame */
     void (*on_saved)(const struct bar_node *node);
     void (*on_answer)(uint64_t ticket, const json_t *answer);
+    void (*on_post)(json_t *message); /* to the webhook; borrowed */
 };
 extern struct bar bar;
 

@@ -88,7 +88,8 @@ static void print_head(const json_t *row)
                *summary = yk_client_text(row, "summary", NULL),
                *detail = yk_client_text(row, "salvo", yk_client_text(row, "text", NULL));
     json_int_t ahead_ms = json_integer_value(json_object_get(row, "clock_ahead_ms"));
-    char when[96] = "", distance[YK_DURATION_MAX];
+    const char *schedule = yk_client_text(row, "schedule", NULL);
+    char when[96] = "", distance[YK_DURATION_MAX], scheduled[YK_REFUSAL_MAX] = "";
     struct tm parts;
 
     if (localtime_r(&seconds, &parts) != NULL) {
@@ -104,6 +105,12 @@ static void print_head(const json_t *row)
         detail = NULL;
     } else if (strcmp(what, "salvo") == 0) {
         what = "preset";
+    }
+    if (summary == NULL && schedule != NULL) {
+        yk_append(scheduled, sizeof scheduled, "", "%s (schedule %s%s)",
+                  detail != NULL ? detail : "", schedule,
+                  json_is_true(json_object_get(row, "late")) ? ", late" : "");
+        detail = scheduled;
     }
     yk_print(stdout, "%s  %s%s%s: %s%s%s%s", when,
              yk_client_text(row, "account", yk_client_text(row, "sender", "control")),

@@ -3,10 +3,12 @@
 #include <stdlib.h>
 
 #include "base/name.h"
+#include "control/core/alerts.h"
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
 #include "control/core/record_types.h"
+#include "control/core/schedule_calls.h"
 #include "control/core/sessions.h"
 #include "control/core/site_settings.h"
 #include "control/core/views.h"
@@ -48,6 +50,13 @@ static const struct yk_api_row rows[] = {
      "lines:a record:l settings:b ask:b name:s place:in create:b"},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
+    {"GET", "/schedules", YK_RANK_VIEWER, MEMORY, yk_get_schedules, NULL, ""},
+    {"GET", "/schedules/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "schedules", ""},
+    {"PUT", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_put_schedule, "schedules",
+     "salvo:s days:ln date:sn times:l enabled:b name:s create:b"},
+    {"DELETE", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_delete_schedule, "schedules", ""},
+    {"GET", "/alerts", YK_RANK_ADMIN, MEMORY, yk_get_alerts, NULL, ""},
+    {"POST", "/alerts/test", YK_RANK_ADMIN, MEMORY, yk_post_alert_test, NULL, ""},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},
     {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
      "screens:l sources:l place:in name:s create:b"},

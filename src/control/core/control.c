@@ -2,12 +2,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "control/core/alerts.h"
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/events.h"
 #include "control/core/passwords.h"
 #include "control/core/route.h"
 #include "control/core/saving.h"
+#include "control/core/scheduler.h"
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
  * (docs/protocol.md#sequence-numbers). A new origin begins at the clock. */
@@ -55,6 +57,8 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->changed = json_object();
     control->new_rows = json_array();
     control->audiences = json_object();
+    control->scheduler = yk_scheduler_new();
+    control->alerts = yk_alerts_new(options->alert_after);
     return control;
 }
 
@@ -91,6 +95,8 @@ void yk_control_free(struct yk_control *control)
     }
     json_decref(control->outcomes);
     json_decref(control->leaders);
+    yk_alerts_free(control->alerts);
+    free(control->scheduler);
     free(control->order);
     free(control->memory);
     free(control);
@@ -135,6 +141,7 @@ static void on_wall(struct yk_control *control, int64_t wall_ns)
     yk_records_shift(control, control->records, step_ms);
     yk_records_shift(control, control->served != NULL ? control->served->changes : NULL, step_ms);
     yk_clock_reset(control);
+    yk_scheduler_wake(control);
     yk_records_expire(control);
     yk_save_soon(control); /* so that the store notices a jump */
     if (control->seq > yk_wall_at(&control->observer.site.receiver.wall, control->now)) {
@@ -198,6 +205,12 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
     case YK_CONTROL_STORED:
         yk_saving_ended(control, input->as.stored.problem, input->as.stored.result);
         break;
+    case YK_CONTROL_POSTED:
+        yk_alerts_posted(control, input->as.posted.problem, input->as.posted.is_permanent);
+        break;
+    case YK_CONTROL_ZONE:
+        yk_scheduler_set_zone(control, input->as.zone);
+        break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
         break;
@@ -210,7 +223,11 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     clear_effects(control);
     control->now = input->now > control->now ? input->now : control->now;
     on_input(control, input);
+    yk_scheduler_advance(control);
+    yk_alerts_advance(control);
     yk_saving_advance(control);
+    yk_scheduler_collect(control);
+    yk_alerts_post(control);
     yk_events_send(control);
     if (control->is_stopping && control->job == NULL && control->hashing == 0) {
         yk_control_emit(control, YK_CONTROL_STOPPED, NULL);

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "control/core/zone.h"
 #include "core/site/observer.h"
 
 #define YK_CONTROL_ROOT "root"     /* the account that is always an admin */
@@ -26,6 +27,7 @@ struct yk_control_options {
     uint64_t origin_seed;       /* another one at each start */
     uint64_t author_secret[2];  /* random at each start; see author.h */
     struct yk_wall wall;        /* now */
+    yk_time alert_after;        /* how long a problem lasts before its alert; 0: no alerts */
 };
 
 /* Who calls, as the surface has established it. All are UTF-8. */
@@ -49,6 +51,8 @@ enum yk_control_input_kind {
     YK_CONTROL_UNWATCH, /* a stream of this account has ended */
     YK_CONTROL_STORED,  /* the job of YK_CONTROL_STORE has ended */
     YK_CONTROL_HASHED,  /* the job of YK_CONTROL_HASH has ended */
+    YK_CONTROL_POSTED,  /* the job of YK_CONTROL_POST has ended */
+    YK_CONTROL_ZONE,    /* the rules of the time zone for schedules; UTC until then */
     YK_CONTROL_STOP     /* save what is left; YK_CONTROL_STOPPED follows */
 };
 
@@ -83,6 +87,11 @@ struct yk_control_input {
             const char *problem; /* why nothing was written or loaded; "": it was */
             json_t *result;      /* of "load" or "query"; NULL: none could be had */
         } stored;
+        struct {
+            const char *problem; /* why it was not delivered; "": it was */
+            bool is_permanent;
+        } posted;
+        const struct yk_zone *zone;
     } as;
 };
 
@@ -102,6 +111,7 @@ enum yk_control_effect_kind {
     YK_CONTROL_SIGNED_OUT, /* the streams with this `json` have to end */
     YK_CONTROL_HASH,     /* hash `password` with the salt of `like`, or a new one; one at a time */
     YK_CONTROL_STORE,    /* do this job; one at a time */
+    YK_CONTROL_POST,     /* post `json` to the webhook; one at a time */
     YK_CONTROL_NOTE,     /* a string for the local log */
     YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
     YK_CONTROL_OBSERVED, /* for monitoring: the observer has reported `change` */

@@ -39,12 +39,13 @@ static void answer_state(struct yk_call *call)
     yk_clock_annotate(call->control, site);
     yk_call_answer(
         call, "state",
-        json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site, "rooms",
-                  list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
-                  "sources", list_of(rights, "devices", "source"), "salvos",
-                  list_of(rights, "salvos", "salvo"), "locks", list_of(rights, "locks", "lock"),
-                  "surfaces", list_of(rights, "surfaces", "surface"), "notes",
-                  yk_view_notes(rights)));
+        json_pack(
+            "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site, "rooms",
+            list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
+            "sources", list_of(rights, "devices", "source"), "salvos",
+            list_of(rights, "salvos", "salvo"), "schedules",
+            list_of(rights, "schedules", "schedule"), "locks", list_of(rights, "locks", "lock"),
+            "surfaces", list_of(rights, "surfaces", "surface"), "notes", yk_view_notes(rights)));
 }
 
 static bool check_all_rooms(struct yk_call *call)

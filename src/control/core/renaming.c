@@ -2,6 +2,7 @@
 #include "control/core/handlers.h"
 #include "control/core/name_check.h"
 #include "control/core/names.h"
+#include "control/core/schedule.h"
 
 /* Accounts keep their rights, and salvos their lines. */
 static void follow_room(struct yk_call *call, const char *name)
@@ -85,6 +86,7 @@ bool yk_rename(struct yk_call *call)
     } else if (yk_text_is(call->table, "accounts")) {
         follow_account(call, name);
     }
+    yk_schedules_follow(call, name);
     yk_call_put(call, call->table, name, json_incref(yk_call_edit(call, call->table, call->name)));
     yk_call_put(call, call->table, call->name, NULL);
     strcpy(call->name, name);

@@ -5,6 +5,7 @@
 #include "control/core/handlers.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
+#include "control/core/scheduler.h"
 #include "control/core/setting_sender.h"
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
@@ -154,6 +155,7 @@ static void load(struct yk_control *control, const json_t *result)
     yk_records_shift(control, records, 0); /* the clock may be behind after a boot */
     yk_records_hold(control, records);
     apply(control, records);
+    yk_scheduler_loaded(control);
 }
 
 static void serve(struct yk_call *call, const char *problem, json_t *result)

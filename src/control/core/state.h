@@ -15,6 +15,7 @@
  * Those that switches make count at once, and are saved soon after:
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}, settings
+ * See schedule.h, alerts.h, alert_queue.h and alert_survey.h for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
@@ -68,6 +69,9 @@ struct yk_control {
     json_t *outcomes;      /* see yk_control_outcomes */
     struct yk_call *calls; /* that wait for the store, oldest first */
     uint64_t hashing;      /* the ticket of the call whose password is being hashed; 0: none */
+
+    struct yk_scheduler *scheduler;
+    struct yk_alerts *alerts;
 
     /* See saving.h. */
     bool is_loaded, is_stopping;

@@ -4,6 +4,8 @@
 #include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
+#include "control/core/schedule.h"
+#include "control/core/scheduler_state.h"
 #include "control/core/spares.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -20,6 +22,8 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
         return yk_has_room(rights, key);
     case YK_VISIBLE_WITH_LINES:
         return yk_sees_salvo(rights, record);
+    case YK_VISIBLE_WITH_PRESET:
+        return yk_sees_schedule(rights, record);
     case YK_VISIBLE_TO_OWNER:
         return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
                yk_text_is(key, rights->account);
@@ -220,6 +224,8 @@ json_t *yk_site_settings(const struct yk_control *control)
     json_t *view = json_copy(control->site);
 
     json_object_update(view, yk_record(control, YK_SITE_TABLE, YK_SITE_RECORD));
+    json_object_set_new(view, "schedule_time_zone",
+                        yk_text_value(yk_scheduler_zone(control)->name));
     return view;
 }
 
@@ -257,6 +263,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         return with_key(type, key, view_account(record));
     case YK_VIEW_AS_SITE:
         return with_key(type, key, yk_site_settings(rights->control));
+    case YK_VIEW_AS_SCHEDULE:
+        return with_key(type, key, yk_schedule_view(rights, key));
     case YK_VIEW_AS_STORED:
         break;
     }
@@ -344,6 +352,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
     json_object_set_new(view, "lines", lines);
     if (yk_view_type(rights, "salvos", yk_text_of(row, "salvo")) == NULL) {
         json_object_del(view, "salvo");
+        json_object_del(view, "schedule");
     }
     return view;
 }

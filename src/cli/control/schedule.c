@@ -1,0 +1,218 @@
+/* schedule: lists and edits the schedules of the control server. */
+#include <string.h>
+#include <strings.h>
+
+#include "cli/control/client.h"
+#include "command/print.h"
+#include "command/verbs.h"
+
+#define WEEKDAYS 7
+#define SEPARATORS ", "
+
+static const char *const weekdays[WEEKDAYS] = {"monday", "tuesday",  "wednesday", "thursday",
+                                               "friday", "saturday", "sunday"};
+
+/* ---- printing */
+
+static void join(char out[YK_REFUSAL_MAX], const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        yk_append(out, YK_REFUSAL_MAX, ", ", "%s", json_string_value(json_array_get(list, i)));
+    }
+}
+
+static void print_schedule(const json_t *schedule)
+{
+    const json_t *days = json_object_get(schedule, "days");
+    const json_t *last = json_object_get(schedule, "last");
+    const char *next = yk_client_text(schedule, "next_local", NULL);
+    const char *problem = yk_client_text(schedule, "problem", NULL);
+    char on[YK_REFUSAL_MAX] = "";
+    char at[YK_REFUSAL_MAX] = "";
+
+    if (json_is_true(json_object_get(schedule, "gone"))) {
+        yk_print(stdout, "%s: removed", yk_client_text(schedule, "name", ""));
+        return;
+    }
+    join(on, days);
+    join(at, json_object_get(schedule, "times"));
+    yk_print(stdout, "%s: preset %s, %s%s at %s, as %s", yk_client_text(schedule, "name", ""),
+             yk_client_text(schedule, "salvo", ""), json_array_size(days) < WEEKDAYS ? "on " : "",
+             json_array_size(days) < WEEKDAYS ? yk_client_text(schedule, "date", on) : "daily", at,
+             yk_client_text(schedule, "owner", ""));
+    if (next != NULL) {
+        yk_print(stdout, "    next: %s (%s)", next, yk_client_text(schedule, "time_zone", ""));
+    } else {
+        yk_print(stdout, "    next: none%s",
+                 json_is_true(json_object_get(schedule, "enabled")) ? "" : " (disabled)");
+    }
+    if (json_is_object(last)) {
+        yk_print(stdout, "    last: %s, %s: %s", yk_client_text(last, "due_local", ""),
+                 yk_client_text(last, "result", ""), yk_client_text(last, "text", ""));
+    }
+    if (problem != NULL) {
+        yk_print(stdout, "    problem: %s", problem);
+    }
+}
+
+static void print_answer(const json_t *answer)
+{
+    const json_t *schedules = json_object_get(answer, "schedules");
+
+    if (schedules == NULL) {
+        print_schedule(answer);
+    } else if (json_array_size(schedules) == 0) {
+        yk_print(stdout, "no schedules; add one with: yoke schedule NAME --preset PRESET --on "
+                         "daily --at HH:MM");
+    }
+    for (size_t i = 0; i < json_array_size(schedules); i++) {
+        print_schedule(json_array_get(schedules, i));
+    }
+    yk_client_print_notes(answer);
+}
+
+/* ---- the request; the server checks dates and times */
+
+/* Returns -1 unless the text is a weekday, or three or more letters of one. */
+static int find_weekday(const char *text, size_t size)
+{
+    for (int day = 0; day < WEEKDAYS && size >= 3; day++) {
+        if (strncasecmp(text, weekdays[day], size) == 0) {
+            return day;
+        }
+    }
+    return -1;
+}
+
+/* Adds a weekday or a range such as "fri-sun", which may wrap. False: it is neither. */
+static bool add_days(json_t *days, const char *text, size_t size)
+{
+    const char *dash = memchr(text, '-', size);
+    int day = find_weekday(text, dash != NULL ? (size_t)(dash - text) : size);
+    int last = dash != NULL ? find_weekday(dash + 1, size - (size_t)(dash + 1 - text)) : day;
+
+    for (; day >= 0 && last >= 0; day = (day + 1) % WEEKDAYS) {
+        json_array_append_new(days, json_stringn(weekdays[day], 3));
+        if (day == last) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool set_days(json_t *body, const char *given)
+{
+    const char *list = strcasecmp(given, "daily") == 0 ? "mon-sun" : given;
+    json_t *days = json_array();
+
+    json_object_set_new(body, "days", days);
+    for (const char *at = list; *(at += strspn(at, SEPARATORS)) != 0;) {
+        size_t size = strcspn(at, SEPARATORS);
+
+        if (!add_days(days, at, size)) {
+            yk_print_error("--on: \"%.*s\" is not a weekday; examples: daily, mon-fri, sat,sun, "
+                           "2026-12-31",
+                           (int)size, at);
+            return false;
+        }
+        at += size;
+    }
+    return true;
+}
+
+/* Takes over `text`, a string that is NULL if it was not UTF-8. */
+static bool set_text(json_t *body, const char *member, json_t *text)
+{
+    if (text == NULL) {
+        yk_print_error("an argument is not valid UTF-8; set the terminal's encoding to UTF-8");
+        return false;
+    }
+    if (member != NULL) {
+        json_object_set_new(body, member, text);
+    } else {
+        json_array_append_new(body, text);
+    }
+    return true;
+}
+
+static bool set_times(json_t *body, const char *list)
+{
+    json_t *times = json_array();
+
+    json_object_set_new(body, "times", times);
+    for (const char *at = list; *(at += strspn(at, SEPARATORS)) != 0;) {
+        size_t size = strcspn(at, SEPARATORS);
+
+        if (!set_text(times, NULL, json_stringn(at, size))) {
+            return false;
+        }
+        at += size;
+    }
+    return true;
+}
+
+/* Prints what is wrong, if anything. */
+static bool fill_body(json_t *body, const struct yk_options *options)
+{
+    const char *on = options->on;
+
+    if (options->enable || options->disable) {
+        json_object_set_new(body, "enabled", json_boolean(options->enable));
+    }
+    return (options->preset == NULL || set_text(body, "salvo", json_string(options->preset))) &&
+           (on == NULL || (on[0] >= '0' && on[0] <= '9' ? set_text(body, "date", json_string(on))
+                                                        : set_days(body, on))) &&
+           (options->at == NULL || set_times(body, options->at)) &&
+           (options->name == NULL || set_text(body, "name", json_string(options->name)));
+}
+
+static int run_schedule(const struct yk_options *options)
+{
+    char path[YK_CLIENT_PATH_MAX] = "/schedules";
+    json_t *body = json_object();
+    bool is_valid = fill_body(body, options);
+    bool changes = json_object_size(body) > 0;
+    int status = YK_EXIT_USAGE;
+
+    if (is_valid && ((size_t)changes + options->remove > options->word_count ||
+                     (options->enable && options->disable))) {
+        yk_client_usage("no arguments, NAME [--preset PRESET] [--on DAYS] [--at TIMES] [--enable | "
+                        "--disable] [--rename NEW], NAME --remove");
+    } else if (is_valid) {
+        const char *method = options->remove ? "DELETE" : "GET";
+
+        yk_client_append(path, "/", options->words[0]);
+
+        json_t *answer = yk_client_call(options, changes ? "PUT" : method, path,
+                                        changes ? json_incref(body) : NULL, &status);
+
+        if (answer != NULL && !options->json) {
+            print_answer(answer);
+        }
+        json_decref(answer);
+    }
+    json_decref(body);
+    return status;
+}
+
+const struct yk_verb yk_verb_schedule = {
+    .name = "schedule",
+    .words = "[NAME]",
+    .word_values = {YK_VALUE_SCHEDULE},
+    .needs_none = true,
+    .takes = YK_TAKES_SCHEDULE | YK_TAKES_JSON,
+    .summary = "run presets at set times",
+    .about = "Lists all schedules with their next run and last result, or shows, creates or\n"
+             "modifies one. Omitted settings keep their values. Times are in the site's time\n"
+             "zone, and belong to their calendar day: Friday night's 01:00 is on Saturday.\n"
+             "\n"
+             "  yoke schedule opening --preset Open --on mon-sat --at 10:30\n"
+             "  yoke schedule closing --preset Close --on daily --at 01:00\n"
+             "  yoke schedule final --preset Match --on 2030-07-21 --at 19:45\n"
+             "\n"
+             "A schedule runs with the rights of the account that last changed it, and skips\n"
+             "locked screens. After an outage, runs that are up to 12 h late are caught up in\n"
+             "order, except on screens that somebody has changed since.\n",
+    .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", ""),
+    .run = run_schedule,
+};

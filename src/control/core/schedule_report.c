@@ -1,0 +1,166 @@
+#include "control/core/schedule_report.h"
+
+#include "control/core/scheduler_state.h"
+#include "control/core/switch.h"
+#include "control/core/switch_results.h"
+
+/* Returns the schedule's new `last`. */
+static json_t *set_last(struct yk_control *control, const struct yk_schedule *schedule,
+                        yk_local_time due, enum yk_run_result result, json_t *text)
+{
+    int64_t due_ms = yk_zone_instant(yk_scheduler_zone(control), due);
+    json_t *last =
+        json_pack("{s:f, s:s, s:f, s:n, s:s, s:o}", "due", (double)due_ms / 1000, "due_local",
+                  YK_LOCAL_TEXT(due), "time", (double)yk_control_wall_ms(control) / 1000, "request",
+                  "result", yk_run_result_name(result), "text", text);
+
+    json_object_set_new(yk_schedule_save_progress(control, schedule), "last", last);
+    yk_record_show(control, YK_SCHEDULES, schedule->name);
+    return last;
+}
+
+void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due, enum yk_run_result result, json_t *text)
+{
+    json_t *last = set_last(control, schedule, due, result, text);
+    json_t *summary = json_sprintf("schedule %s did not run at %s: %s", schedule->name,
+                                   YK_LOCAL_TEXT(due), json_string_value(text));
+    json_t *members =
+        json_pack("{s:s?, s:s, s:s, s:s?, s:O, s:O, s:O}", "account", schedule->owner, "surface",
+                  "schedule", "schedule", schedule->name, "salvo", schedule->salvo, "due",
+                  json_object_get(last, "due"), "text", summary, "summary", summary);
+    json_t *row = yk_row_new(control, members, "schedule");
+
+    json_object_set(last, "request", json_object_get(row, "request"));
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+    yk_control_emit(control, YK_CONTROL_NOTE, summary);
+    json_decref(members);
+}
+
+void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due)
+{
+    set_last(control, schedule, due, YK_RUN_RUNNING, json_string("waiting for the screens"));
+}
+
+/* ---- the result of a run */
+
+/* What became of a screen. Of its several results, the last in this order counts. */
+enum fate { DONE, CHANGED, OFFLINE, LOCKED, UNANSWERED, FORBIDDEN, REFUSED, FATES };
+
+static enum fate fate_of(const char *outcome)
+{
+    static const struct {
+        enum yk_result result;
+        enum fate fate;
+    } fates[] = {{YK_RESULT_SAVED, DONE},      {YK_RESULT_SUPERSEDED, CHANGED},
+                 {YK_RESULT_WAITING, OFFLINE}, {YK_RESULT_UNANSWERED, UNANSWERED},
+                 {YK_RESULT_LOCKED, LOCKED},   {YK_RESULT_FORBIDDEN, FORBIDDEN}};
+
+    for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
+        if (yk_text_is(outcome, yk_result_name(fates[i].result))) {
+            return fates[i].fate;
+        }
+    }
+    return REFUSED;
+}
+
+/* Counts the screens by fate, and returns their number. */
+static size_t count_fates(const json_t *results, size_t counts[FATES])
+{
+    json_t *screens = json_object();
+    const char *screen = NULL;
+    json_t *item = NULL;
+    size_t i = 0;
+
+    json_array_foreach (results, i, item) {
+        enum fate fate = fate_of(yk_text_of(item, "outcome"));
+
+        screen = yk_text_of(item, "screen");
+        if (fate >= yk_integer_of(screens, screen)) {
+            json_object_set_new(screens, screen, json_integer(fate));
+        }
+    }
+    json_object_foreach (screens, screen, item) {
+        counts[json_integer_value(item)]++;
+    }
+
+    size_t total = json_object_size(screens);
+
+    json_decref(screens);
+    return total;
+}
+
+static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
+{
+    static const char *const words[FATES] = {
+        [CHANGED] = "changed since",  [OFFLINE] = "offline",       [LOCKED] = "locked",
+        [UNANSWERED] = "no response", [FORBIDDEN] = "not allowed", [REFUSED] = "refused"};
+    size_t counts[FATES] = {0};
+    size_t total = count_fates(results, counts);
+    const char *separator = "; ";
+
+    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", counts[DONE], total,
+              total == 1 ? "" : "s");
+    for (enum fate fate = CHANGED; fate < FATES; fate++) {
+        if (counts[fate] > 0) {
+            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", counts[fate], words[fate]);
+            separator = ", ";
+        }
+    }
+    if (total > 0 && (counts[DONE] == total || counts[CHANGED] == total)) {
+        return counts[DONE] == total ? YK_RUN_OK : YK_RUN_SKIPPED;
+    }
+    return counts[DONE] + counts[CHANGED] + counts[OFFLINE] > 0 ? YK_RUN_PARTIAL : YK_RUN_FAILED;
+}
+
+void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer)
+{
+    char text[YK_REFUSAL_MAX] = "";
+    enum yk_run_result result = summarize(json_object_get(answer, "results"), text);
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        if (yk_integer_of(record, "serial") != serial) {
+            continue;
+        }
+
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        json_t *last = json_object_get(yk_schedule_save_progress(control, &schedule), "last");
+
+        json_object_update_new(last, json_pack("{s:O?, s:s, s:s}", "request",
+                                               json_object_get(answer, "request"), "result",
+                                               yk_run_result_name(result), "text", text));
+        yk_record_show(control, YK_SCHEDULES, name);
+        /* The journal is then the only place that keeps it. */
+        if (json_object_get(control->notes, "database") != NULL) {
+            yk_control_emit(control, YK_CONTROL_NOTE,
+                            json_sprintf("schedule %s ran (%s), but the database cannot record it",
+                                         name, text));
+        }
+    }
+}
+
+void yk_report_problems(struct yk_control *control)
+{
+    const char *name = NULL;
+    json_t *record = NULL;
+    bool has_problem = false;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        json_t *problem = has_problem ? NULL : yk_schedule_problem(control, &schedule);
+
+        has_problem = has_problem || problem != NULL;
+        json_decref(problem);
+    }
+    /* Every account sees the notes, so this one names nothing. */
+    yk_control_note(control, "schedules",
+                    has_problem
+                        ? "a schedule is delayed or cannot run; see the schedules in Setup, "
+                          "or run \"yoke schedule\""
+                        : "");
+}

@@ -1,0 +1,142 @@
+#include "control/zone_file.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/time_zone.h"
+
+#define ZONE_FOLDER "/usr/share/zoneinfo/"
+#define HOST_ZONE "/etc/localtime"
+#define DAY_S INT64_C(86400)
+#define FIRST_S INT64_C(1577836800)                                   /* 2020 */
+#define LAST_S (sizeof(time_t) > 4 ? INT64_C(4102444800) : INT32_MAX) /* 2100 */
+#define STEP_S (4 * DAY_S) /* no offset in the database lasts less than a week */
+
+static int32_t offset_at(int64_t unix_s)
+{
+    time_t seconds = (time_t)unix_s;
+    struct tm parts;
+
+    return localtime_r(&seconds, &parts) != NULL ? (int32_t)parts.tm_gmtoff : 0;
+}
+
+/* The first second after `before` that has another offset; `after` has one. */
+static int64_t find_change(int64_t before, int64_t after)
+{
+    int32_t offset = offset_at(before);
+
+    while (after - before > 1) {
+        int64_t middle = before + (after - before) / 2;
+
+        *(offset_at(middle) == offset ? &before : &after) = middle;
+    }
+    return after;
+}
+
+static void read_rules(struct yk_zone_file *file)
+{
+    struct yk_zone *zone = &file->zone;
+
+    /* The C library reads a zone's file again only after TZ has changed. Once the variable exists,
+     * this replaces one pointer, which other threads tolerate. */
+    setenv("TZ", "<-00>0", 1);
+    tzset();
+    setenv("TZ", file->tz, 1);
+    tzset();
+    zone->periods[0] = (struct yk_zone_period){.offset_s = offset_at(FIRST_S)};
+    zone->count = 1;
+    for (int64_t at = FIRST_S; at + STEP_S < LAST_S && zone->count < YK_ZONE_PERIODS_MAX;
+         at += STEP_S) {
+        int32_t offset = offset_at(at + STEP_S);
+
+        if (offset != zone->periods[zone->count - 1].offset_s) {
+            zone->periods[zone->count++] =
+                (struct yk_zone_period){find_change(at, at + STEP_S), offset};
+        }
+    }
+}
+
+static void set_name(struct yk_zone *zone, const char *name)
+{
+    zone->name[0] = 0;
+    yk_append(zone->name, sizeof zone->name, "", "%s", name);
+}
+
+static void name_host_zone(struct yk_zone *zone)
+{
+    char target[PATH_MAX];
+    ssize_t size = readlink(HOST_ZONE, target, sizeof target - 1);
+
+    target[size > 0 ? size : 0] = 0;
+
+    const char *folder = strstr(target, "zoneinfo/");
+
+    set_name(zone, folder != NULL                 ? folder + strlen("zoneinfo/")
+                   : access(HOST_ZONE, F_OK) == 0 ? HOST_ZONE
+                                                  : "UTC");
+}
+
+static struct stat facts_of(const struct yk_zone_file *file)
+{
+    struct stat facts;
+
+    return file->tz[0] == ':' && stat(file->tz + 1, &facts) == 0 ? facts : (struct stat){0};
+}
+
+static void load(struct yk_zone_file *file)
+{
+    file->facts = facts_of(file);
+    if (file->is_host_zone) {
+        name_host_zone(&file->zone);
+    }
+    /* Without its file, the C library would silently use UTC. */
+    if (file->tz[0] == 0 ||
+        (file->tz[0] == ':' && !file->is_host_zone && !S_ISREG(file->facts.st_mode))) {
+        file->zone.count = 0;
+    } else {
+        read_rules(file);
+    }
+}
+
+void yk_zone_file_open(struct yk_zone_file *file, const char *name)
+{
+    const char *inherited = getenv("TZ");
+    char exact[YK_TIME_ZONE_NAME_MAX];
+
+    *file = (struct yk_zone_file){0};
+    if (name == NULL && inherited != NULL && inherited[0] != 0) {
+        set_name(&file->zone, inherited + (inherited[0] == ':'));
+        yk_append(file->tz, sizeof file->tz, "", "%s", file->zone.name);
+    } else if (name == NULL) {
+        file->is_host_zone = true;
+        yk_append(file->tz, sizeof file->tz, "", ":" HOST_ZONE);
+    } else if (yk_time_zone_is_offset(name)) { /* TZ counts westward */
+        set_name(&file->zone, name);
+        yk_append(file->tz, sizeof file->tz, "", "<%.3s%s>%c%s", name, name + 4,
+                  name[0] == '+' ? '-' : '+', name + 1);
+    } else if (yk_time_zone_find(name, YK_TIME_ZONE_LIST, exact)) {
+        set_name(&file->zone, exact);
+        yk_append(file->tz, sizeof file->tz, "", ":" ZONE_FOLDER "%s", exact);
+    } else {
+        set_name(&file->zone, name);
+    }
+    if (file->tz[0] != 0) {
+        setenv("TZ", file->tz, 1);
+    }
+    load(file);
+}
+
+bool yk_zone_file_update(struct yk_zone_file *file)
+{
+    struct stat facts = facts_of(file);
+
+    if (facts.st_ino == file->facts.st_ino && facts.st_dev == file->facts.st_dev &&
+        facts.st_mtime == file->facts.st_mtime) {
+        return false;
+    }
+    load(file);
+    return true;
+}

@@ -1,0 +1,21 @@
+/* zone_file.h - reads the rules of the site's time zone from the system's tz database. */
+#pragma once
+
+#include <stdbool.h>
+#include <sys/stat.h>
+
+#include "control/core/zone.h"
+
+struct yk_zone_file {
+    char tz[YK_ZONE_NAME_SIZE + 32]; /* the zone, as a value of TZ; "": it is unknown */
+    bool is_host_zone;
+    struct stat facts; /* of its file, when it was read */
+    struct yk_zone zone;
+};
+
+/* Reads the zone `name`, a value of site.time_zone; NULL: the host's. This sets TZ for the process,
+ * so it must be called before there are threads. */
+void yk_zone_file_open(struct yk_zone_file *file, const char *name);
+/* Reads it again if its file has changed: the host has another zone, or tzdata was upgraded.
+ * Returns true if it did. */
+bool yk_zone_file_update(struct yk_zone_file *file);

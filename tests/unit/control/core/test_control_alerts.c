@@ -1,0 +1,262 @@
+/* One cause is one alert, with one end; and a failing webhook costs nothing but messages. */
+#include "control/core/alert_queue.h"
+#include "control/core/alert_text.h"
+#include "unit/schedule_trace.h"
+
+#define AFTER (10 * YK_SECOND)
+#define NOTICED (YK_PEER_TIMEOUT + AFTER + 3 * YK_SECOND)
+/* The messages since the last look: "EVENT CODE NODES / SCREENS". */
+#define POSTED(wanted) ck_assert_str_eq(list_posts(), wanted)
+
+static json_t *posts;
+static size_t posts_seen, posts_ended;
+static const char *webhook_problem;
+
+static void on_post(json_t *message)
+{
+    ck_assert_uint_eq(json_array_size(posts), posts_ended);
+    json_array_append_new(posts, json_deep_copy(message));
+}
+
+static void end_post(bool is_permanent)
+{
+    posts_ended++;
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_POSTED,
+                                       .as.posted = {webhook_problem, is_permanent}});
+}
+
+static void pass(yk_time time)
+{
+    for (yk_time until = bar.now + time; bar.now < until; bar_pass(YK_SECOND)) {
+        while (posts_ended < json_array_size(posts)) {
+            end_post(false);
+        }
+    }
+}
+
+static const char *list_posts(void)
+{
+    static char text[1024];
+
+    for (text[0] = 0; posts_seen < json_array_size(posts); posts_seen++) {
+        const json_t *message = json_array_get(posts, posts_seen);
+        const json_t *alert = json_object_get(message, "alert");
+
+        yk_append(text, sizeof text, ", ", "%s %s %s", yk_text_of(message, "event"),
+                  yk_text_of(alert, "code"), trace_members(json_object_get(alert, "nodes"), "id"));
+        yk_append(text, sizeof text, " / ", "%s",
+                  trace_members(json_object_get(alert, "screens"), "id"));
+    }
+    return text;
+}
+
+static const char *last_text(void)
+{
+    return yk_text_of(json_array_get(posts, json_array_size(posts) - 1), "text");
+}
+
+/* The Bar's TVs show sat, and share a host. */
+static void open_site(void)
+{
+    trace_open();
+    posts = json_array();
+    webhook_problem = "";
+    bar.on_post = on_post;
+    bar.alert_after = AFTER;
+    bar_node("tv-1")->host = bar_node("tv-2")->host = bar_node("tv-10")->host = 1;
+    CALL(SWITCH("anna", "tv-*", "sat"), "tv-1>sat saved, tv-2>sat saved, tv-10>sat saved");
+    bar_pass(YK_SECOND);
+    bar_control(true);
+    pass(SETTLED);
+}
+
+static void power_tvs(bool on)
+{
+    bar_power("tv-1", on);
+    bar_power("tv-2", on);
+    bar_power("tv-10", on);
+}
+
+START_TEST(a_dead_source_is_one_alert_with_its_screens_also_across_a_restart)
+{
+    open_site();
+    bar_power("sat", false);
+    pass(AFTER);
+    bar_power("sat", true); /* too short */
+    pass(NOTICED);
+    POSTED("");
+    bar_power("sat", false);
+    pass(NOTICED);
+    POSTED("problem offline sat / tv-1 tv-2 tv-10");
+    MENTIONS(last_text(),
+             "yoke: source Satellite: offline; affects 3 screens (TV 1, TV 2, TV 10); check its");
+    ck_assert_ptr_null(json_object_get(json_array_get(posts, 0), "type"));
+    bar_control(true);
+    pass(2 * NOTICED);
+    bar_power("sat", true); /* flapping ends nothing */
+    bar_power("sat", false);
+    pass(2 * NOTICED);
+    POSTED("");
+    ck_assert_uint_eq(json_array_size(trace_get("root GET /alerts", "alerts")), 1);
+    bar_control(false);
+    bar_power("sat", true);
+    bar_control(true);
+    pass(NOTICED);
+    POSTED("resolved offline sat / tv-1 tv-2 tv-10");
+    ck_assert_str_eq(last_text(), "yoke: resolved: source Satellite: offline");
+}
+END_TEST
+
+START_TEST(a_dead_host_is_one_alert_also_when_it_died_while_control_was_down)
+{
+    open_site();
+    power_tvs(false);
+    pass(NOTICED);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    MENTIONS(last_text(), "host 10.0.0.1 is offline, with TV 1, TV 2, TV 10; check the host's");
+    power_tvs(true);
+    pass(NOTICED);
+    POSTED("resolved host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    power_tvs(false);
+    bar_control(true);
+    pass(NOTICED);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    bar_power("tv-1", true);
+    bar_power("tv-2", true);
+    pass(NOTICED);
+    POSTED("resolved host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10, problem offline tv-10 / tv-10");
+    MENTIONS(yk_text_of(json_array_get(posts, 3), "text"), "1 of 3 devices still has a problem");
+}
+END_TEST
+
+START_TEST(tvs_that_were_switched_off_raise_nothing_until_they_should_be_on)
+{
+    open_site();
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1','tv-2'],'set':{'power':'off'}}"));
+    bar_power("tv-1", false); /* its player gets its power from the TV */
+    pass(NOTICED);
+    bar_control(true);
+    pass(NOTICED);
+    POSTED("");
+    bar_power("sat", false);
+    pass(NOTICED);
+    POSTED("problem offline sat / tv-10");
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'set':{'power':'on'}}"));
+    pass(NOTICED);
+    POSTED("problem offline tv-1 / tv-1");
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'set':{'power':'off'}}"));
+    pass(NOTICED);
+    POSTED(""); /* switching it off has not repaired it */
+}
+END_TEST
+
+START_TEST(a_dead_network_is_one_alert)
+{
+    open_site();
+    bar.loss = 1000;
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 1);
+    MENTIONS(list_posts(), "problem all-offline ");
+    MENTIONS(last_text(), "and 1 more; affects 5 screens");
+    bar.loss = 0;
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 2);
+}
+END_TEST
+
+START_TEST(a_failing_webhook_gets_bounded_retries_and_keeps_the_order)
+{
+    open_site();
+    webhook_problem = "it is down";
+    bar_power("pc", false);
+    pass(NOTICED);
+    bar_power("pc", true);
+    pass(NOTICED);
+    STATE("root", "notes", "what", "open alerts");
+    ck_assert_str_eq(json_string_value(trace_get("root GET /alerts", "problem")),
+                     "alerts are not delivered: it is down");
+    webhook_problem = "";
+    list_posts();
+    bar_control(true);
+    pass(SETTLED);
+    POSTED("problem offline pc / , resolved offline pc / ");
+
+    size_t before = json_array_size(posts);
+
+    webhook_problem = "it is down";
+    bar_power("pc", false);
+    pass(NOTICED);
+    for (int i = 0; i < 2 * YK_ALERT_ATTEMPTS_MAX; i++) {
+        bar.now += YK_HOUR / 4;
+        pass(2 * YK_SECOND);
+    }
+    ck_assert_uint_eq(json_array_size(posts) - before, YK_ALERT_ATTEMPTS_MAX);
+    MENTIONS(json_string_value(trace_get("root GET /alerts", "problem")), "(1 dropped)");
+}
+END_TEST
+
+START_TEST(a_webhook_that_hangs_fills_only_its_queue)
+{
+    struct yk_alert_queue queue = {0};
+
+    open_site();
+    bar_power("pc", false);
+    bar_pass(NOTICED);
+    CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news saved");
+    for (int i = 0; i < YK_ALERT_QUEUE_MAX; i++) {
+        yk_alert_queue_add(bar.control, &queue, "problem", "text", NULL);
+    }
+    ck_assert_uint_eq(queue.dropped, 1);
+    ck_assert_int_eq(json_integer_value(trace_get("root GET /alerts", "queued")),
+                     YK_ALERT_QUEUE_MAX);
+    pass(YK_SECOND); /* the message that hung was the one that was dropped */
+    ck_assert_uint_eq(json_array_size(posts), YK_ALERT_QUEUE_MAX + 1);
+}
+END_TEST
+
+START_TEST(a_test_alert_is_answered_with_its_result)
+{
+    trace_open();
+    MENTIONS(json_string_value(trace_get("root POST /alerts/test", "text")), "alerts are off");
+    open_site();
+    CALL("marc POST /alerts/test", "403 forbidden");
+    CALL("marc GET /alerts", "403 forbidden");
+
+    uint64_t ticket = bar_call("root POST /alerts/test");
+
+    CALL("root POST /alerts/test", "429 wait");
+    webhook_problem = "HTTP 404";
+    end_post(true);
+    ck_assert_str_eq(yk_text_of(bar_wait(ticket), "text"), "HTTP 404");
+    webhook_problem = "";
+    ticket = bar_call("root POST /alerts/test");
+    end_post(false);
+    ck_assert(yk_flag_of(bar_wait(ticket), "delivered"));
+    ck_assert_uint_eq(json_array_size(posts), 2);
+}
+END_TEST
+
+START_TEST(names_stay_text_in_a_chat)
+{
+    json_t *text = yk_chat_text("<!channel>", "@all [a](b) yoke-agent@ID Caf\u00e9");
+
+    ck_assert_str_eq(json_string_value(text),
+                     "\u2039!channel\u203a: @\u200ball [a]\u200b(b) yoke-agent@ID Caf\u00e9");
+    json_decref(text);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
+                                  a_dead_host_is_one_alert_also_when_it_died_while_control_was_down,
+                                  tvs_that_were_switched_off_raise_nothing_until_they_should_be_on,
+                                  a_dead_network_is_one_alert,
+                                  a_failing_webhook_gets_bounded_retries_and_keeps_the_order,
+                                  a_webhook_that_hangs_fills_only_its_queue,
+                                  a_test_alert_is_answered_with_its_result,
+                                  names_stay_text_in_a_chat,
+                                  NULL};
+
+    return suite_main("control alerts", tests);
+}

@@ -1,0 +1,172 @@
+/* Editing schedules: what is accepted, who may, and what follows other records. */
+#include "unit/schedule_trace.h"
+
+#define PROBLEM(name) json_string_value(SCHEDULE(name, "problem"))
+
+START_TEST(a_schedule_is_normalized_shown_and_logged)
+{
+    trace_open_venue();
+    trace_set_zone("Europe/Berlin");
+    CALL("anna GET /events", "ok");
+    CALL("marc PUT /schedules/s {'salvo':'open','days':['Sunday','mon','sun'],"
+         "'times':['18:00','9:30','09:30']}",
+         "ok");
+    ck_assert_str_eq(trace_members(SCHEDULE("s", "days"), NULL), "mon sun");
+    ck_assert_str_eq(trace_members(SCHEDULE("s", "times"), NULL), "09:30 18:00");
+    STATE("anna", "schedules", "salvo", "Open");
+    STATE("anna", "schedules", "next_local", "2027-01-17 09:30");
+    STATE("anna", "schedules", "next", "1800174600.0");
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"), "created schedule s");
+    CALL("marc PUT /schedules/s {'date':'2027-01-15','name':'once'}", "ok");
+    STATE("anna", "schedules", "days", "-");
+    STATE("anna", "schedules", "next_local", "2027-01-15 09:30");
+    trace_reach("2027-01-15T08:30Z");
+    RAN("once@08:30");
+
+    const json_t *shown = NULL;
+
+    for (size_t i = 0; i < json_array_size(bar.events); i++) {
+        const json_t *event = json_array_get(json_array_get(bar.events, i), 1);
+
+        shown =
+            json_object_get(event, "schedule") != NULL ? json_object_get(event, "schedule") : shown;
+    }
+    ck_assert_str_eq(yk_text_of(shown, "next_local"), "2027-01-15 18:00");
+    ck_assert_str_eq(yk_text_of(json_object_get(shown, "last"), "text"), "3 of 3 screens");
+    trace_reach("2027-01-15T17:00Z");
+    STATE("anna", "schedules", "next", "-");
+    CALL("marc DELETE /schedules/once", "ok");
+    ck_assert_uint_eq(
+        json_object_size(json_object_get(json_object_get(bar.disk, "records"), "schedule_runs")),
+        0);
+}
+END_TEST
+
+START_TEST(bad_input_is_refused_with_its_place_and_changes_nothing)
+{
+    static const char *const cases[][2] = {
+        {"'times':['24:00']", "times: \"24:00\" is not a time of day"},
+        {"'times':[]", "at least one time"},
+        {"'days':['mo']", "days: \"mo\" is not a weekday"},
+        {"'days':[]", "at least one day"},
+        {"'date':'2027-02-30'", "not a valid date"},
+        {"'date':'2027-01-14'", "in the past at the given time; it is now 2027-01-15 08:00 in UTC"},
+        {"'date':'2072-01-14'", "more than 10 years ahead"},
+        {"'date':'2027-02-01','days':['mon']", "not both"},
+        {"'salvo':'Opne'", "Opne: unknown preset"},
+        {"'name':'Close'", "already in use"},
+    };
+
+    trace_open_venue();
+    trace_add_schedules();
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        MENTIONS(
+            yk_text_of(bar_wait(bar_call("root PUT /schedules/open {%s}", cases[i][0])), "text"),
+            cases[i][1]);
+    }
+    MENTIONS(json_string_value(trace_get("root PUT /schedules/opne {'enabled':false}", "text")),
+             "there is no schedule opne yet");
+    STATE("root", "schedules", "next_local", "2027-01-16 01:00 2027-01-15 10:00");
+    STATE("root", "schedules", "owner", "marc marc");
+}
+END_TEST
+
+START_TEST(a_schedule_does_only_what_its_owner_could_do_by_hand)
+{
+    trace_open_venue();
+    CALL("root PUT /accounts/till {'role':'staff'}", "ok");
+    CALL("root PUT /salvos/All {'lines':[{'screen':'*','source':'pc'}]}", "ok");
+    CALL("root PUT /salvos/Patio {'lines':[{'screen':'patio','source':'pc'}]}", "ok");
+    CALL("till PUT /schedules/s {'salvo':'All','times':['09:00']," DAILY "}", "403 forbidden");
+    CALL("anna PUT /schedules/s {'salvo':'Patio','times':['09:00']," DAILY "}", "404 unknown");
+    CALL("anna PUT /schedules/s {'salvo':'All','times':['09:00']," DAILY "}", "ok");
+    CALL("root PUT /schedules/all {'salvo':'All','times':['23:00']," DAILY "}", "ok");
+    CALL("root PUT /schedules/patio {'salvo':'Patio','times':['23:00']," DAILY "}", "ok");
+    STATE("anna", "schedules", "may_edit", "false true");
+    CALL("anna PUT /schedules/all {'enabled':false}", "403 forbidden");
+    CALL("anna DELETE /schedules/all", "403 forbidden");
+    CALL("anna DELETE /schedules/patio", "404 unknown");
+    CALL("anna PUT /schedules/patio {'salvo':'All','times':['09:00']," DAILY "}", "403 forbidden");
+    CALL("anna PUT /locks {'screens':['tv-1'],'minutes':120}", "ok");
+    CALL("marc PUT /locks {'screens':['tv-2'],'minutes':120}", "ok");
+    trace_reach("2027-01-15T09:00Z");
+    SENT("tv-10>pc");
+    ck_assert_str_eq(LAST("s", "result"), "partial");
+    ck_assert_str_eq(LAST("s", "text"), "1 of 3 screens; 2 locked");
+    CALL("marc PUT /schedules/all {'enabled':false}", "ok");
+    CALL("marc PUT /schedules/patio {'times':['22:00']}", "ok");
+    STATE("root", "schedules", "owner", "root marc anna");
+}
+END_TEST
+
+START_TEST(it_follows_renames_and_says_what_was_deleted)
+{
+    trace_open_venue();
+    trace_add_schedules();
+    CALL("root PUT /salvos/Open {'name':'Morning'}", "ok");
+    CALL("root PUT /accounts/marc {'name':'marcus'}", "ok");
+    trace_reach("2027-01-15T10:00Z");
+    RAN("open@10:00");
+    CALL("marcus PUT /schedules/open {'name':'morning'}", "ok");
+    CALL("root DELETE /salvos/Close", "ok");
+    MENTIONS(PROBLEM("close"), "preset Close was deleted");
+    trace_reach("2027-01-16T01:00Z");
+    RAN("close!");
+    STATE("root", "notes", "what", "open schedules");
+    ck_assert_str_eq(LAST("close", "result"), "failed");
+    MENTIONS(yk_text_of(NEWEST_ROW("root"), "summary"),
+             "schedule close did not run at 2027-01-16 01:00: preset Close was deleted");
+    CALL("root DELETE /schedules/close", "ok");
+    CALL("root PUT /accounts/marcus {'role':'staff'}", "ok");
+    MENTIONS(PROBLEM("morning"), "marcus may no longer");
+    CALL("root DELETE /accounts/marcus", "ok");
+    trace_reach("2027-01-16T10:00Z");
+    RAN("morning!");
+    MENTIONS(PROBLEM("morning"), "marcus no longer has an account");
+    CALL("anna PUT /schedules/morning {'enabled':true}", "ok");
+    trace_reach("2027-01-17T10:00Z");
+    RAN("morning@10:00");
+    STATE("root", "notes", "what", "open");
+}
+END_TEST
+
+START_TEST(what_was_due_before_an_edit_is_not_caught_up)
+{
+    trace_open_venue();
+    trace_add_schedules();
+    CALL("marc PUT /schedules/open {'enabled':false}", "ok");
+    STATE("root", "schedules", "next_local", "2027-01-16 01:00 -");
+    trace_reach("2027-01-15T11:00Z");
+    CALL("marc PUT /schedules/open {'enabled':true}", "ok");
+    CALL("marc PUT /schedules/close {'times':['10:30']}", "ok");
+    trace_restart();
+    RAN("");
+    STATE("root", "schedules", "next_local", "2027-01-16 10:30 2027-01-16 10:00");
+}
+END_TEST
+
+START_TEST(nothing_runs_in_an_unknown_zone)
+{
+    trace_open_venue();
+    trace_add_schedules();
+    trace_set_zone("Europe/Lisboa");
+    trace_reach("2027-01-15T10:00Z");
+    RAN("");
+    MENTIONS(PROBLEM("open"), "unknown time zone Europe/Lisboa");
+    trace_set_zone("Europe/Lisbon");
+    RAN("open@10:00");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_schedule_is_normalized_shown_and_logged,
+                                  bad_input_is_refused_with_its_place_and_changes_nothing,
+                                  a_schedule_does_only_what_its_owner_could_do_by_hand,
+                                  it_follows_renames_and_says_what_was_deleted,
+                                  what_was_due_before_an_edit_is_not_caught_up,
+                                  nothing_runs_in_an_unknown_zone,
+                                  NULL};
+
+    return suite_main("control schedules", tests);
+}

@@ -1,0 +1,94 @@
+/* Time zones from the system's tz database, and local times in them. */
+#include "base/timestamp.h"
+#include "control/core/calendar.h"
+#include "control/zone_file.h"
+#include "lib/suite.h"
+
+static struct yk_zone_file file;
+
+static int64_t utc(const char *text)
+{
+    int64_t unix_ms = 0;
+
+    ck_assert(yk_timestamp_parse(text, &unix_ms));
+    return unix_ms;
+}
+
+static yk_local_time local(const char *date, const char *time)
+{
+    return yk_date_parse(date) * YK_DAY_MINUTES + yk_time_of_day_parse(time);
+}
+
+START_TEST(a_local_time_has_one_instant_also_when_it_is_skipped_or_repeated)
+{
+    static const struct {
+        const char *zone, *date, *time, *instant;
+    } cases[] = {
+        {"Europe/Berlin", "2027-03-28", "01:59", "2027-03-28T00:59Z"},
+        {"Europe/Berlin", "2027-03-28", "02:30", "2027-03-28T01:00Z"}, /* skipped */
+        {"Europe/Berlin", "2027-03-28", "03:01", "2027-03-28T01:01Z"},
+        {"Europe/Berlin", "2027-10-31", "02:30", "2027-10-31T00:30Z"}, /* repeated */
+        {"Europe/Berlin", "2027-10-31", "03:00", "2027-10-31T02:00Z"},
+        {"europe/BERLIN", "2037-07-01", "12:00", "2037-07-01T10:00Z"},
+        {"America/New_York", "2027-03-14", "02:00", "2027-03-14T07:00Z"},
+        {"America/Santiago", "2024-09-08", "00:30", "2024-09-08T04:00Z"},    /* no midnight */
+        {"Australia/Lord_Howe", "2027-10-03", "02:15", "2027-10-02T15:30Z"}, /* half an hour */
+        {"Asia/Kathmandu", "2027-01-01", "00:00", "2026-12-31T18:15Z"},
+        {"+05:30", "2027-01-01", "12:00", "2027-01-01T06:30Z"},
+        {"-03:00", "2027-01-01", "12:00", "2027-01-01T15:00Z"},
+        {"UTC", "2027-01-01", "12:00", "2027-01-01T12:00Z"},
+    };
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        yk_local_time wanted = local(cases[i].date, cases[i].time);
+        int64_t instant = utc(cases[i].instant);
+
+        yk_zone_file_open(&file, cases[i].zone);
+        ck_assert_msg(yk_zone_instant(&file.zone, wanted) == instant, "case %zu", i);
+        ck_assert_int_ge(yk_zone_reached(&file.zone, instant), wanted);
+        ck_assert_int_lt(yk_zone_reached(&file.zone, instant - 1), wanted);
+        ck_assert(!yk_zone_file_update(&file));
+    }
+}
+END_TEST
+
+START_TEST(local_time_stands_still_in_a_repeated_hour)
+{
+    yk_zone_file_open(&file, "europe/berlin");
+    ck_assert_str_eq(file.zone.name, "Europe/Berlin");
+    ck_assert_str_eq(YK_LOCAL_TEXT(yk_zone_reached(&file.zone, utc("2027-10-31T01:30Z"))),
+                     "2027-10-31 02:59");
+}
+END_TEST
+
+START_TEST(an_unknown_zone_is_not_taken_for_utc)
+{
+    static const char *const names[] = {"Europe/Lisboa", "Europe", "../../../etc/passwd", "UTC+1"};
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        yk_zone_file_open(&file, names[i]);
+        ck_assert_uint_eq(file.zone.count, 0);
+        ck_assert_str_eq(file.zone.name, names[i]);
+    }
+}
+END_TEST
+
+START_TEST(without_a_setting_the_zone_is_that_of_the_process)
+{
+    setenv("TZ", "Asia/Tokyo", 1);
+    yk_zone_file_open(&file, NULL);
+    ck_assert_str_eq(file.zone.name, "Asia/Tokyo");
+    ck_assert_str_eq(YK_LOCAL_TEXT(yk_zone_reached(&file.zone, utc("2028-02-28T15:00Z"))),
+                     "2028-02-29 00:00");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {a_local_time_has_one_instant_also_when_it_is_skipped_or_repeated,
+                                  local_time_stands_still_in_a_repeated_hour,
+                                  an_unknown_zone_is_not_taken_for_utc,
+                                  without_a_setting_the_zone_is_that_of_the_process, NULL};
+
+    return suite_main("time zones", tests);
+}
