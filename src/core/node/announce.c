@@ -123,6 +123,10 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->has_faults = status->faults != 0 || status->err_size + status->evidence_size > 0;
     ann->faults = status->faults;
     ann->traits = extras->traits;
+    /* The driver's report arrives one input before its traits. */
+    if (ann->state == YK_STATE_ACTIVE || ann->pairing.producer.size == 0) {
+        ann->traits.showing = (struct yk_id){0};
+    }
     ann->settings = extras->settings;
     ann->listed = yk_settings_written(&extras->settings);
     if (!fits(&frame, outbox)) {

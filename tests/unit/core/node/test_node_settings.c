@@ -381,6 +381,20 @@ START_TEST(a_screen_with_a_fallback_requests_key_frames_in_any_state)
 }
 END_TEST
 
+START_TEST(only_a_paired_screen_without_its_picture_announces_a_fallback)
+{
+    rig_start_paired(&rig);
+    rig_traits(&rig, &(struct yk_traits){.showing = {5, "enc-2"}}, 0);
+    rig_report(&rig, YK_REPORT_PENDING, "no stream");
+    ck_assert_str_eq(rig.last.traits.showing.text, "enc-2");
+    rig_report(&rig, YK_REPORT_ACTIVE, "video");
+    ck_assert_str_eq(rig.last.traits.showing.text, "");
+    rig_intent(&rig, "dec-1", NULL, 8, "op-a");
+    ck_assert_str_eq(rig.last.traits.showing.text, "");
+    rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -400,6 +414,7 @@ int main(void)
         a_fallback_source_sends_key_frames_for_a_screen_that_begins_to_show_it,
         the_paired_source_sends_key_frames_when_the_fallback_ends,
         a_screen_with_a_fallback_requests_key_frames_in_any_state,
+        only_a_paired_screen_without_its_picture_announces_a_fallback,
         NULL,
     };
 
