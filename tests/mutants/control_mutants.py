@@ -28,18 +28,24 @@ CONTROL_MUTANTS = [
     Mutant("token-sets-a-password", "sessions.c", "return call->is_remote &&", "return false &&"),
     Mutant("guesses-are-not-limited", "passwords.c", "if (left_s > 0) {", "if (false) {"),
     # locks
-    Mutant("lock-does-not-stop-a-switch", "switch.c", "} else if (lock != NULL) {", "} else if (false) {"),
+    Mutant("lock-does-not-stop-a-switch", "switch.c", "} else if (lock != NULL && objection.result != YK_RESULT_FORBIDDEN) {", "} else if (false) {"),
     Mutant("lock-stops-its-owner", "rights.c", "YK_LOCK_OWNER(who)) ? NULL : lock;", "YK_LOCK_OWNER(who)) ? lock : lock;"),
     Mutant("operator-ends-any-lock", "locks.c", "call->rights.rank == YK_RANK_ADMIN ||", "true ||"),
     Mutant("unlock-needs-no-reason", "locks.c", "} else if (reason == NULL) {", "} else if (false) {"),
     # switching
-    Mutant("kinds-need-not-match", "switch.c", "source != NULL && source->kind != screen->kind", "false"),
+    Mutant("kinds-need-not-match", "switch.c", "source->kind != screen->kind", "false"),
     Mutant("version-is-not-raised", "route.c", "screen, n + 1)", "screen, n > 0 ? n : 1)"),
     Mutant("intent-is-sent-once", "route.c", "goes_on ? control->now + line->pause : YK_TIME_NEVER", "YK_TIME_NEVER"),
     Mutant("undo-overrides-a-later-switch", "route.c", "is_switched_since(line->of, screen)) {", "false) {"),
     Mutant("dry-run-switches", "route.c", "if (line->of->is_dry) {", "if (false) {"),
     Mutant("offline-screen-is-not-promised", "route.c", "if (peers->live_count > 0) {", "if (false) {"),
     Mutant("control-ignores-its-pause", "control.c", "    yk_peers_resume(peers, yk_peers_deadline(peers), control->now);\n", ""),
+    Mutant("any-source-can-be-decoded", "switch.c", "yk_decoding_refusal(screen->formats, source->formats)", "NULL"),
+    Mutant("undo-darkens-an-appliance", "devices.c", "return position->is_unset &&", "return false &&"),
+    # settings
+    Mutant("staff-rotates", "setting_lines.c", "rights->rank == YK_RANK_ADMIN ?", "true ?"),
+    Mutant("any-announcement-confirms", "setting_sender.c", "ours = state->asked & current", "ours = state->asked"),
+    Mutant("undo-overrides-a-later-setting", "setting_undo.c", "state->origins[key].panel != undo->panel", "false"),
     # saving
     Mutant("unsaved-edit-takes-effect", "saving.c", "call->query != NULL ? result == NULL : problem[0] != 0", "false"),
     Mutant("failed-save-is-not-retried", "saving.c", "        save_again(control);\n", ""),

@@ -82,12 +82,21 @@ static struct yk_input save_settings(struct bar_node *node, struct yk_slice text
                              .as.settings_saved = {!node->is_disk_full}};
 }
 
+static struct yk_input traits_of(const struct bar_node *node)
+{
+    return (struct yk_input){.kind = YK_INPUT_TRAITS,
+                             .as.traits = {&node->traits, node->trait_faults}};
+}
+
 static void step_node(struct bar_node *node, struct yk_input input)
 {
     static struct yk_effects effects;
-    struct yk_input next[YK_EFFECTS_MAX];
+    struct yk_input next[YK_EFFECTS_MAX + 1];
     size_t count = 0;
 
+    if (input.kind == YK_INPUT_START) { /* as in the agent, they come before its first save ends */
+        next[count++] = traits_of(node);
+    }
     input.now = bar.now;
     yk_node_step(node->core, &input, &effects);
     for (const struct yk_effect *effect = effects.list; effect < effects.list + effects.count;
@@ -149,16 +158,12 @@ void bar_power(const char *id, bool on)
                                           .as.start = {.wall_ns = EPOCH_NS + (int64_t)bar.now,
                                                        .state = node->disk,
                                                        .settings = &node->settings}});
-        bar_describe(id);
     }
 }
 
 void bar_describe(const char *id)
 {
-    struct bar_node *node = bar_node(id);
-
-    step_node(node, (struct yk_input){.kind = YK_INPUT_TRAITS,
-                                      .as.traits = {&node->traits, node->trait_faults}});
+    step_node(bar_node(id), traits_of(bar_node(id)));
 }
 
 static void send_from_desk(struct yk_frame *frame)

@@ -425,6 +425,10 @@ void yk_answers_receive(struct yk_control *control, const struct yk_frame *frame
         on_ack(control, device, &frame->as.ack);
     } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_SET) {
         yk_settings_overhear(control, frame);
+    } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_IDENTIFIED &&
+               device != NULL) {
+        device->identified_ms = yk_control_wall_ms(control);
+        yk_record_show(control, "devices", yk_device_id(device));
     } else if (frame->type == YK_TYPE_INTENT) {
         on_intent(control, &frame->as.intent);
         if (device == NULL) {

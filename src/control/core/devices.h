@@ -54,6 +54,8 @@ struct yk_device {
     struct yk_version version; /* that it has confirmed */
     struct yk_position position;
     yk_time confirmed_at;
+    json_int_t
+        identified_ms;       /* when it last confirmed that it shows its name; 0: not in this run */
     uint64_t last_counter;   /* of the versions that we wrote */
     struct yk_asked asked;   /* our last one */
     struct yk_asked foreign; /* the newest one that was sent past control */

@@ -60,23 +60,34 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
     return true;
 }
 
+/* An appliance that yoke has never tuned is recorded without a source: "none" would darken it. */
 static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *words)
 {
-    json_t *screens = yk_call_screens(call, words, YK_KIND_HDMI), *lines = json_array(), *value;
+    json_t *screens = yk_call_screens(call, words, YK_KIND_HDMI), *lines, *value;
     const char *id;
 
+    if (screens == NULL) {
+        return false;
+    }
+    lines = json_array();
     json_object_foreach (screens, id, value) {
         const struct yk_device *screen = yk_device_find(call->control, id);
+        const struct yk_position *shown = &screen->position;
+        json_t *source = yk_is_foreign_route(call->control, screen, shown, &shown->source)
+                             ? NULL
+                             : yk_text_value(shown->source.text);
+        json_t *set = yk_flag_of(call->body, "settings") ? yk_record_settings(screen) : NULL;
 
-        json_array_append_new(
-            lines,
-            json_pack("{s:s, s:o, s:o*}", "screen", id, "source",
-                      yk_text_value(screen->position.source.text), "set",
-                      yk_flag_of(call->body, "settings") ? yk_record_settings(screen) : NULL));
+        if (source != NULL || set != NULL) {
+            json_array_append_new(
+                lines, json_pack("{s:s, s:o*, s:o*}", "screen", id, "source", source, "set", set));
+        }
     }
     json_object_set_new(salvo, "lines", lines);
     json_decref(screens);
-    return json_array_size(lines) > 0;
+    return json_array_size(lines) > 0 ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "nothing to record; switch these screens to a source first");
 }
 
 static bool check_keeper(struct yk_call *call, const json_t *salvo)

@@ -198,6 +198,10 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_update_new(view, view_traits(rights, device));
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict.off)));
+        json_object_set_new(view, "identified",
+                            device->identified_ms != 0
+                                ? json_real((double)device->identified_ms / 1000)
+                                : json_null());
     }
     if (device->role != YK_ROLE_CONSUMER) {
         json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));

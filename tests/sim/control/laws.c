@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "control/core/switch.h"
+#include "setting_laws.h"
 
 #define EVENTS_MAX 4096 /* of one screen */
 
@@ -25,7 +26,7 @@ static struct screen {
     struct yk_pairing saved[EVENTS_MAX];
     size_t event_count, saved_count;
     const char *owner;
-    yk_time locked_until;
+    yk_time locked_at, locked_until;
 } screens[BAR_SCREENS];
 
 static struct {
@@ -36,7 +37,7 @@ static struct {
     json_t *operations; /* {AUTHOR: [screen, counter, source]} of all runs */
     json_t *sequences;  /* {ORIGIN: the last sequence number} */
     unsigned run;
-    unsigned saved, stopped, undone, follows;
+    unsigned saved, stopped, undone, follows, settings;
 } laws;
 
 static void print_events(const struct screen *screen)
@@ -64,6 +65,11 @@ static void require(bool holds, const char *law, const char *screen)
                (double)bar.now / 1e9, laws.seed);
         exit(1);
     }
+}
+
+static void require_none(const char *broken_law, const char *screen)
+{
+    require(broken_law == NULL, broken_law, screen);
 }
 
 static struct screen *screen_of(const char *id)
@@ -94,6 +100,7 @@ static void add_event(const struct yk_intent *intent, json_int_t request, json_i
 
 static void on_heard(const struct yk_frame *frame)
 {
+    setting_laws_heard(frame);
     if (frame->type == YK_TYPE_ACK && frame->as.ack.reason == YK_REASON_SUPERSEDED) {
         struct screen *screen = screen_of(frame->origin.text);
 
@@ -172,6 +179,25 @@ static bool is_retry(const struct yk_intent *intent)
     return is_same;
 }
 
+/* A lock stops the requests that come after it. */
+static void check_settings(const struct yk_frame *frame)
+{
+    struct yk_id id = {0};
+    const char *broken_law = setting_laws_sent(frame, &id);
+
+    require_none(broken_law, id.text);
+    YK_EACH_SETTING (key, id.size > 0 ? YK_SETTINGS_ALL : 0) {
+        const struct yk_switch_line *line =
+            yk_device_find(bar.control, id.text)->setting_state.lines[key];
+        const struct screen *screen = screen_of(id.text);
+
+        require(line == NULL || line->sent_at <= screen->locked_at ||
+                    line->sent_at >= screen->locked_until ||
+                    yk_text_is(screen->owner, line->of->account),
+                "nobody-passes-a-lock", id.text);
+    }
+}
+
 static void on_sent(const struct yk_frame *frame)
 {
     const char *origin = frame->origin.text;
@@ -179,6 +205,7 @@ static void on_sent(const struct yk_frame *frame)
     require((json_int_t)frame->seq > yk_integer_of(laws.sequences, origin),
             "sequence-numbers-increase", origin);
     json_object_set_new(laws.sequences, origin, json_integer((json_int_t)frame->seq));
+    check_settings(frame);
     if (frame->type == YK_TYPE_INTENT) {
         require(is_retry(&frame->as.intent), "a-retry-repeats-its-intent",
                 frame->as.intent.consumer.text);
@@ -261,13 +288,19 @@ static void on_answer(uint64_t ticket, const json_t *answer)
     size_t i;
 
     json_array_foreach (request != 0 ? json_object_get(answer, "results") : NULL, i, line) {
-        check_result(request, line);
+        if (json_object_get(line, "set") == NULL) {
+            check_result(request, line);
+        } else {
+            require_none(setting_laws_result(line), yk_text_of(line, "screen"));
+            laws.settings += yk_text_is(yk_text_of(line, "outcome"), "saved");
+        }
     }
     json_array_foreach (
         yk_text_is(yk_text_of(answer, "type"), "locks") ? json_object_get(answer, "locks") : NULL,
         i, line) {
         struct screen *screen = screen_of(yk_text_of(line, "screen"));
 
+        screen->locked_at = bar.now;
         screen->owner = yk_text_of(line, "by");
         screen->locked_until = yk_text_is(yk_text_of(line, "outcome"), "locked")
                                    ? bar.now + 59 * YK_SECOND
@@ -289,6 +322,7 @@ void laws_begin(uint64_t seed)
     json_decref(laws.operations);
     json_decref(laws.sequences);
     memset(&laws, 0, sizeof laws);
+    setting_laws_begin();
     laws.seed = seed;
     laws.refused = json_object();
     laws.operations = json_object();
@@ -342,8 +376,9 @@ const char *laws_end(void)
                     yk_text_is(yk_text_of(screen, "look"), "ok") &&
                     json_object_get(screen, "asked") == json_null(),
                 "the-state-is-true", yk_text_of(screen, "id"));
+        require_none(setting_laws_end(screen), yk_text_of(screen, "id"));
     }
-    snprintf(counts, sizeof counts, "saved=%u refused=%u undone=%u followed=%u", laws.saved,
-             laws.stopped, laws.undone, laws.follows);
+    snprintf(counts, sizeof counts, "saved=%u refused=%u undone=%u followed=%u settings=%u",
+             laws.saved, laws.stopped, laws.undone, laws.follows, laws.settings);
     return counts;
 }

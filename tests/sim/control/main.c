@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "laws.h"
+#include "setting_laws.h"
 
 #define ACTIONS 600
 #define ONE_OF(...)    \
@@ -15,6 +16,24 @@
 static struct dice dice;
 static yk_time disk_failed_at, disk_sound_at,
     stepped_at; /* between the first two it may lack something */
+
+static void press_settings(const char *who, const char *screens, const char *to, const char *how)
+{
+    unsigned volume = who[0] == 'v'   ? VOLUME_OF_VIEWER
+                      : who[0] == 'a' ? VOLUME_OF_ROOM_OPERATOR
+                                      : 20 + (unsigned)dice_below(&dice, 5);
+    int rotation = who[0] == 'r' ? ROTATION_OF_ADMIN : ROTATION_OF_OTHERS;
+    const char *power = ONE_OF("'on'", "'off'", "null");
+
+    if (dice_chance(&dice, 500)) {
+        bar_call("%s POST /switch {'screens':['%s'],'set':{'volume':%u},%s}", who, screens, volume,
+                 how);
+    } else {
+        bar_call(
+            "%s POST /switch {'screens':['%s'],%s,'set':{'volume':%u,'rotate':%d,'power':%s},%s}",
+            who, screens, to, volume, rotation, power, how);
+    }
+}
 
 static void press(void)
 {
@@ -26,7 +45,9 @@ static void press(void)
                              "'timeout_ms':20");
     uint64_t luck = dice_below(&dice, 100);
 
-    if (luck < 58) {
+    if (luck < 14) {
+        press_settings(who, screens, to, how);
+    } else if (luck < 58) {
         bar_call("%s POST /switch {'screens':['%s'],%s,%s}", who, screens, to, how);
     } else if (luck < 88) {
         bar_call("%s POST /undo", who);
@@ -35,7 +56,7 @@ static void press(void)
     } else if (luck < 96) {
         bar_call("%s DELETE /locks/* {'reason':'enough'}", who);
     } else if (luck < 98) {
-        bar_call("%s PUT /salvos/one {'record':['%s']}", who, screens);
+        bar_call("%s PUT /salvos/one {'record':['%s'],'settings':true}", who, screens);
     } else {
         bar_call("%s POST /salvos/one/run {%s}", who, how);
     }
@@ -73,7 +94,9 @@ static void disturb(void)
     const char *screen = ONE_OF("tv-1", "tv-2", "patio");
     uint64_t luck = dice_below(&dice, 100);
 
-    if (luck < 30) {
+    if (luck < 5) {
+        bar_set(screen, YK_SETTING_VOLUME, ONE_OF("30", "31", ""));
+    } else if (luck < 30) {
         bar_pair(screen, ONE_OF("sat", "news", "pc"));
     } else if (luck < 60) {
         bar_power(node->id, node->core == NULL || dice_chance(&dice, 600));

@@ -1,0 +1,320 @@
+/* Appliances in control: what they can decode, when they are unplugged, their replacement, and
+ * the call that an import makes. */
+#include "control/core/matrix.h"
+#include "unit/control_trace.h"
+
+#define CHANNEL(number) "{\"channel\":" #number ",\"group\":\"239.92.0." #number "\"}"
+#define RESULTS(call, member, wanted) \
+    ck_assert_str_eq(trace_members(trace_get(call, "results"), member), wanted)
+#define DEVICES(items) "root PUT /devices {'devices':[" items "]}"
+#define SCREEN(id, more) "{'id':'" id "','role':'screen'," more "}"
+
+static void make_appliance(const char *id, const char *address, const char *media)
+{
+    struct bar_node *node = bar_node(id);
+
+    yk_traits_set_device(&node->traits, yk_slice_of(address));
+    node->traits.decodes = media == NULL ? YK_FORMAT_CHANNEL : 0;
+    node->media = media;
+    bar_power(id, true);
+}
+
+/* tv-1 and patio are receivers, sat and news transmitters. pc streams, and tv-2 plays streams. */
+static void open_rack(void)
+{
+    trace_open();
+    make_appliance("tv-1", "10.0.5.1", NULL);
+    make_appliance("patio", "10.0.5.2", NULL);
+    make_appliance("sat", "10.0.5.3", CHANNEL(1));
+    make_appliance("news", "10.0.5.4", CHANNEL(2));
+    bar_node("pc")->media = "{\"group\":\"239.10.0.5\",\"port\":5004}";
+    bar_node("tv-2")->traits.decodes = YK_FORMAT_STREAM;
+    bar_power("pc", true);
+    bar_power("tv-2", true);
+    bar_pass(15 * YK_SECOND);
+}
+
+static void plug(const char *id, bool is_plugged)
+{
+    struct bar_node *node = bar_node(id);
+
+    node->driver = is_plugged ? 0 : YK_REPORT_ERROR;
+    node->fault = is_plugged ? YK_FAULT_NONE : YK_FAULT_DEVICE_OFFLINE;
+    bar_power(id, true);
+    bar_pass(5 * YK_SECOND);
+}
+
+static const char *spares_of(const char *list, const char *id)
+{
+    const json_t *device;
+    size_t i;
+
+    json_array_foreach (trace_get("root GET /state", list), i, device) {
+        if (yk_text_is(yk_text_of(device, "id"), id)) {
+            return trace_members(json_object_get(device, "spares"), NULL);
+        }
+    }
+    return "gone";
+}
+
+START_TEST(no_path_sends_a_source_that_a_screen_cannot_decode)
+{
+    open_rack();
+    STATE("anna", "screens", "decodes", "[\"channel\"] [\"stream\"] -");
+    STATE("anna", "sources", "formats", "- [\"channel\"] [\"stream\"] [\"channel\"]");
+    STATE("anna", "screens", "device", "10.0.5.1 - -");
+    CALL("anna POST /switch {'screens':['*'],'source':'pc'}",
+         "409 cannot-decode, tv-1>pc cannot-decode");
+    CALL(SWITCH("anna", "*", "sat"), "tv-1>sat saved, tv-2>sat cannot-decode, tv-10>sat saved");
+    CALL("root PUT /salvos/pc {'lines':[{'screen':'tv-1','source':'pc','set':{'fallback':'pc'}}]}",
+         "ok");
+    CALL("root POST /salvos/pc/run {'partial':true}",
+         "tv-1>pc cannot-decode, tv-1 fallback=pc cannot-decode");
+    CALL("root PUT /screens/tv-1 {'follows':'tv-10'}", "ok");
+    CALL(SWITCH("anna", "tv-10", "pc"), "tv-10>pc saved, tv-1>pc cannot-decode");
+    SENT("tv-1>sat tv-10>sat tv-10>pc");
+    bar_pair("tv-1", "pc");
+    bar_pass(YK_SECOND);
+    CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news saved");
+    CALL("anna POST /switch {'screens':['tv-1'],'previous':true,'partial':true}",
+         "tv-1>pc cannot-decode");
+    CALL("anna POST /undo", "tv-1>pc cannot-decode");
+    SHOWS("tv-1", "news");
+}
+END_TEST
+
+START_TEST(formats_are_remembered_while_both_are_offline)
+{
+    open_rack();
+    bar_power("tv-1", false);
+    bar_power("pc", false);
+    bar_control(true);
+    bar_pass(10 * YK_SECOND);
+    RESULTS(SWITCH("anna", "tv-1", "pc"), "text",
+            "cannot show PC: a Just Add Power receiver can show only Just Add Power transmitters");
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat waiting");
+}
+END_TEST
+
+START_TEST(nothing_goes_back_to_a_channel_that_yoke_did_not_set)
+{
+    json_int_t request;
+
+    open_rack();
+    CALL("anna PUT /salvos/now {'record':['tv-1']}", "400 syntax");
+    ck_assert_str_eq(
+        trace_members(trace_get("anna PUT /salvos/now {'record':['tv-1','tv-2']}", "lines"),
+                      "screen"),
+        "tv-2");
+    request = json_integer_value(trace_get(SWITCH("anna", "tv-1", "sat"), "request"));
+    bar_pass(YK_SECOND);
+    bar_control(true);
+    CALL("anna POST /switch {'screens':['tv-1'],'previous':true}",
+         "409 no-previous, tv-1> no-previous");
+    ANSWER(bar_call("anna POST /undo {'request':%lld}", request), "tv-1> no-previous");
+    CALL("anna POST /undo", "tv-1> no-previous");
+    SHOWS("tv-1", "sat");
+    CALL("anna POST /switch {'screens':['tv-1'],'source':null}", "tv-1> saved");
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    CALL("anna POST /undo", "tv-1> saved");
+    CALL("root POST /switch {'screens':['patio'],'source':null}", "patio> saved");
+}
+END_TEST
+
+START_TEST(that_holds_for_a_follower_and_for_an_older_agent)
+{
+    open_rack();
+    CALL(SWITCH("anna", "tv-10", "sat"), "tv-10>sat saved");
+    CALL("anna POST /undo", "tv-10> no-previous");
+    open_rack();
+    bar_node("tv-10")->traits.decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM;
+    bar_describe("tv-10");
+    CALL("root PUT /screens/tv-1 {'follows':'tv-10'}", "ok");
+    CALL(SWITCH("anna", "tv-10", "sat"), "tv-10>sat saved, tv-1>sat saved");
+    CALL("anna POST /undo", "tv-10> saved, tv-1> no-previous");
+}
+END_TEST
+
+START_TEST(an_unplugged_receiver_is_waiting_and_keeps_its_route_on_panels)
+{
+    static struct yk_matrix matrix = {.account = "marc"};
+
+    open_rack();
+    matrix.control = bar.control;
+    CALL("root PUT /screens/tv-1 {'number':1}", "ok");
+    CALL("root PUT /sources/sat {'number':1}", "ok");
+    CALL("root PUT /sources/news {'number':2}", "ok");
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_pass(YK_SECOND);
+    plug("tv-1", false);
+    CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news waiting");
+    RESULTS("anna POST /switch {'screens':['tv-1'],'set':{'power':'on'}}", "text",
+            "the device at 10.0.5.1 is offline; the change applies when it reconnects");
+    yk_matrix_update(&matrix);
+    ck_assert_uint_eq(yk_matrix_input(&matrix, 0), 1);
+    plug("tv-1", true);
+    yk_matrix_update(&matrix);
+    ck_assert_uint_eq(yk_matrix_input(&matrix, 0), 2);
+}
+END_TEST
+
+START_TEST(the_answer_names_a_failed_transmitter)
+{
+    open_rack();
+    plug("sat", false);
+    RESULTS(SWITCH("anna", "tv-1", "sat"), "text",
+            "Satellite at 10.0.5.3: the device does not respond, or its response is invalid");
+    bar_node("sat")->fault = YK_FAULT_NO_SIGNAL;
+    bar_power("sat", true);
+    bar_pass(YK_SECOND);
+    RESULTS(SWITCH("anna", "tv-1", "sat"), "text",
+            "Satellite at 10.0.5.3: the source's input has no signal");
+}
+END_TEST
+
+START_TEST(a_spare_receiver_gets_all_that_the_dead_one_had)
+{
+    open_rack();
+    CALL("root PUT /screens/tv-1 {'number':9}", "ok");
+    CALL("root PUT /salvos/day {'lines':[{'screen':'tv-1','source':'news'}]}", "ok");
+    CALL("root POST /switch {'screens':['tv-1'],'source':'sat','set':{'rotate':90}}",
+         "tv-1>sat saved, tv-1 rotate=90 saved");
+    CALL("marc PUT /locks {'screens':['tv-1']}", "ok");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "400 syntax");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "");
+    plug("tv-1", false);
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "patio");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "ok");
+    bar_pass(YK_SECOND);
+    SHOWS("patio", "sat");
+    ck_assert_uint_eq(bar_node("patio")->settings.rotate, 90);
+    ck_assert_str_eq(bar_node("patio")->settings.name, "TV 1");
+    STATE("anna", "screens", "id", "patio tv-2 tv-10");
+    STATE("anna", "screens", "number", "9 3 4");
+    CALL("marc POST /salvos/day/run", "patio>news saved");
+    CALL(SWITCH("anna", "TV 1", "sat"), "patio>sat locked");
+    bar_control(true);
+    plug("tv-1", false);
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "gone");
+    plug("tv-1", true);
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "");
+    STATE("anna", "screens", "id", "patio tv-2 tv-10");
+}
+END_TEST
+
+START_TEST(a_spare_transmitter_gets_the_screens_of_the_dead_one)
+{
+    open_rack();
+    CALL("root PUT /salvos/day "
+         "{'lines':[{'screen':'patio','source':'sat','set':{'fallback':'sat'}}]}",
+         "ok");
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    CALL("root POST /switch {'screens':['tv-10'],'set':{'fallback':'sat'}}",
+         "tv-10 fallback=sat saved");
+    CALL("anna PUT /locks {'screens':['tv-1']}", "ok");
+    plug("sat", false);
+    ck_assert_str_eq(spares_of("sources", "sat"), "news");
+    CALL("root PUT /sources/news {'replaces':'sat'}", "ok");
+    bar_pass(10 * YK_SECOND);
+    ck_assert_str_eq(trace_answer(NEWEST_ROW("root")),
+                     "tv-1>news active, tv-10 fallback=news saved");
+    STATE("root", "sources", "name", "Keys PC Satellite");
+    STATE("root", "sources", "look", "ok ok ok");
+    STATE("anna", "screens", "look", "ok ok ok");
+    CALL("root POST /salvos/day/run", "patio>news saved, patio fallback=news saved");
+}
+END_TEST
+
+START_TEST(a_stream_learns_of_a_new_spare)
+{
+    const json_t *screen;
+
+    open_rack();
+    trace_switch_off("patio");
+    trace_switch_off("tv-1");
+    CALL("root GET /events", "ok");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "");
+    json_array_clear(bar.events);
+    bar_power("patio", true);
+    bar_pass(YK_SECOND);
+    screen = json_object_get(json_array_get(json_array_get(bar.events, 1), 1), "screen");
+    ck_assert_str_eq(yk_text_of(screen, "id"), "tv-1");
+    ck_assert_str_eq(trace_members(json_object_get(screen, "spares"), NULL), "patio");
+}
+END_TEST
+
+START_TEST(an_import_sets_rooms_and_numbers_and_can_be_repeated)
+{
+    static const char call[] = DEVICES(SCREEN("tv-1", "'room':' deck ','number':4") "," SCREEN(
+        "tv-10",
+        "'room':'Deck'") "," SCREEN("tv-2",
+                                    "'room':'bar','number':2") "," SCREEN("tv-99",
+                                                                          "'room':'Deck','number':"
+                                                                          "7") ","
+                                                                               "{'id':'sat','role':"
+                                                                               "'source','room':'"
+                                                                               "Deck','number':7}");
+
+    open_rack();
+    ck_assert_int_eq(json_integer_value(trace_get(call, "changed")), 5);
+    bar_pass(YK_SECOND);
+    ck_assert_int_eq(json_integer_value(trace_get(call, "changed")), 0);
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated rooms and numbers of 5 devices");
+    bar_control(true);
+    STATE("root", "screens", "id", "patio seat tv-1 tv-2 tv-10 tv-99");
+    STATE("root", "screens", "number", "1 - 4 2 3 7");
+    STATE("root", "screens", "room", "- - deck Bar deck deck");
+    STATE("root", "rooms", "sources", "[] [\"sat\"]");
+}
+END_TEST
+
+START_TEST(an_import_lists_all_problems_and_changes_nothing)
+{
+    const json_t *problems;
+    json_t *before;
+
+    open_rack();
+    before = json_deep_copy(bar.disk);
+    problems = trace_get(
+        DEVICES(SCREEN("tv-1", "'room':'Deck','number':1") "," SCREEN("new", "'number':8") "," SCREEN("tv-2", "'number':8,'room':''") "," SCREEN(
+            "new",
+            "'number':9") "," SCREEN("sat",
+                                     "'number':9") "," SCREEN("a b",
+                                                              "'number':9") "," SCREEN("seat",
+                                                                                       "'number':"
+                                                                                       "10") "," SCREEN("tv-10",
+                                                                                                        "'number':0") ",{'id':'x'},{}"),
+        "problems");
+    ck_assert_str_eq(trace_members(problems, "index"), "0 2 2 3 4 5 6 7 8 9");
+    ck_assert_str_eq(trace_members(problems, "member"),
+                     "number room number id role id number number role id");
+    CALL("root PUT /devices {'dry':true,'devices':[" SCREEN("new", "'room':'Deck'") "]}", "ok");
+    CALL("marc PUT /devices {'devices':[]}", "403 forbidden");
+    bar.disk_problem = "full";
+    CALL(DEVICES(SCREEN("new", "'room':'Deck'")), "503 database");
+    STATE("root", "screens", "room", "- - Bar Bar Bar");
+    ck_assert(json_equal(before, bar.disk));
+    json_decref(before);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        no_path_sends_a_source_that_a_screen_cannot_decode,
+        formats_are_remembered_while_both_are_offline,
+        nothing_goes_back_to_a_channel_that_yoke_did_not_set,
+        that_holds_for_a_follower_and_for_an_older_agent,
+        an_unplugged_receiver_is_waiting_and_keeps_its_route_on_panels,
+        the_answer_names_a_failed_transmitter,
+        a_spare_receiver_gets_all_that_the_dead_one_had,
+        a_spare_transmitter_gets_the_screens_of_the_dead_one,
+        a_stream_learns_of_a_new_spare,
+        an_import_sets_rooms_and_numbers_and_can_be_repeated,
+        an_import_lists_all_problems_and_changes_nothing,
+        NULL,
+    };
+
+    return suite_main("control appliances", tests);
+}
