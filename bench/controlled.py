@@ -1,5 +1,6 @@
 """What control costs: one click beside `yoke pair`, sixty screens, a panel's switch, and its rest among a thousand nodes."""
 
+import argparse
 import concurrent.futures
 import statistics
 import tempfile
@@ -45,6 +46,29 @@ def wall(args):
             case.equal(set(running.switch(["*"], sources[number % 2]).values()), {"saved"}, "outcomes")
             times.append(1000 * (time.monotonic() - start))
     say("control-wall", screens=SCREENS, ms=statistics.median(times), most_ms=max(times), wanted_ms=200)
+
+
+def settings(args: argparse.Namespace) -> None:
+    """A setting and a switch in turns, for the same sixty real agents, until the last one has confirmed."""
+    tempfile.tempdir, usual = "/dev/shm", tempfile.tempdir
+    with Lab() as lab:
+        tempfile.tempdir = usual
+        running, samples = Control(lab.host("office")).start(), Samples()
+        sources = [case.encoder(lab, name, running.host, media={"of": name}).id for name in ("sat", "pc")]
+        running.wait_heard(*sources, *(one.id for one in many_screens(lab.host("wall"), SCREENS)))
+
+        def time_ms(change: dict[str, object]) -> float:
+            time.sleep(0.5)  # nobody clicks faster
+            start = time.monotonic()
+            answer = running.call("POST", "/switch", {"screens": ["*"], "timeout_ms": 60000, **change})
+            elapsed_ms = 1000 * (time.monotonic() - start)
+            case.equal([line["outcome"] for line in answer["results"]], ["saved"] * SCREENS, "outcomes")
+            return elapsed_ms
+
+        for number in range(4 * args.rounds):
+            samples.add({"switch": time_ms({"source": sources[number % 2]}), "setting": time_ms({"set": {"volume": number % 100}})})
+    say("control-settings", screens=SCREENS, ms=samples.median("setting"), switch_ms=samples.median("switch"),
+        of_switch=samples.ratio("setting", "switch"), wanted=1.5)
 
 
 def panels(args):
@@ -105,5 +129,5 @@ def at_rest(args):
 
 
 def control(args):
-    for figure in (click, wall, panels, under_load, at_rest):
+    for figure in (click, wall, settings, panels, under_load, at_rest):
         figure(args)

@@ -47,6 +47,7 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/screens/tv", {"name": "TV\n\nevent: missed"}, 400),
             (boss, "PUT", "/screens/tv", {"replaces": "seat"}, 409),
             (anna, "PUT", "/sources/sat", {"note": "Rovers v United"}, 200),
+            (boss, "PUT", "/devices", {"devices": [{"id": "tv", "role": "screen", "room": "Bar"}]}, 200),
             (boss, "PUT", "/site", {"name": "The Crown"}, 200),
             (boss, "PUT", "/sources/sat", {"belongs": "news"}, 409),
             (boss, "PUT", "/accounts/den", {"role": "viewer", "token": True}, 200),
