@@ -71,5 +71,3 @@ bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,
 /* Reads the node's id from the name of its file, /etc/yoke/ID.json. False when that is not an
  * id. */
 bool yk_config_id_of(const char *path, struct yk_id *id);
-
-#define YK_HOOK_WORDS_MAX YK_COMMAND_WORDS_MAX

@@ -1,32 +1,62 @@
 /* Starts and reloads the nodes of a folder. */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "shell/agent_internal.h"
 
 #define RETRY_MS 2000
-#define TRACKED_FILTERED 512 /* a node behind the filter hears little more than the producers */
-#define REFUSALS_LOGGED 100  /* at one time */
+/* Table sizes behind the filter. A consumer follows three producers at most; a producer hears the
+ * other producers and its own consumers. */
+#define TRACKED_CONSUMER YK_TRACKED_MIN
+#define TRACKED_PRODUCER 512
+#define REFUSALS_LOGGED 100 /* at one time */
 
 static void warn(const char *line)
 {
     yk_log(YK_LOG_WARNING, "%s", line);
 }
 
+bool yk_agent_folder_open(struct yk_agent *agent, struct yk_refusal *why)
+{
+    uint32_t tracked = agent->args->config->tracked;
+    uint64_t seed;
+
+    agent->sharing = yk_new(sizeof *agent->sharing + yk_filter_memory(tracked), why);
+    if (agent->sharing == NULL || !yk_random(&seed, sizeof seed, why)) {
+        return false;
+    }
+    yk_filter_init(&agent->sharing->filter, agent->sharing->filter_memory, tracked, seed);
+    return true;
+}
+
+static void add_node(struct yk_agent *agent, struct yk_agent_node *node)
+{
+    struct yk_agent_sharing *sharing = agent->sharing;
+    struct yk_agent_node *last =
+        sharing->count > 0 ? sharing->nodes[sharing->count - 1].owner : agent->nodes;
+    struct yk_node_view view;
+
+    assert(sharing->count < YK_FOLDER_NODES_MAX);
+    yk_node_view(node->core, &view);
+    last->next = node;
+    node->filtered = &sharing->nodes[sharing->count++];
+    *node->filtered = (struct yk_filter_node){.owner = node,
+                                              .id = node->config->id,
+                                              .role = node->config->site.role,
+                                              .peers = view.peers};
+}
+
 static void start_file(struct yk_agent *agent, struct yk_node_file *file)
 {
-    struct yk_agent_node *node, **end = &agent->nodes;
+    struct yk_agent_node *node;
     struct yk_refusal why;
 
-    if (file->config->tracked > TRACKED_FILTERED) {
-        file->config->tracked = TRACKED_FILTERED;
-    }
+    file->config->tracked =
+        file->config->site.role == YK_ROLE_CONSUMER ? TRACKED_CONSUMER : TRACKED_PRODUCER;
     yk_legacy_warn_others(&file->config->legacy, warn);
     node = yk_agent_node_new(agent, file->config, file->path, &file->state, file->state_age, &why);
     if (node != NULL && yk_agent_node_open(node, &why)) {
-        while (*end != NULL) {
-            end = &(*end)->next;
-        }
-        *end = node;
+        add_node(agent, node);
         file->phase = YK_NODE_FILE_RUNNING;
         yk_agent_start_node(node);
         return;
@@ -142,6 +172,7 @@ static void adopt(struct yk_agent_node *node, const struct yk_config *config)
         yk_log_from(&log, YK_LOG_WARNING, "%s; until then it uses their key", why.text);
     }
     yk_reload_adopt(&node->reload, config->document, &log);
+    yk_agent_display_reload(node, node->reload.in_force);
     if (!args->level_is_held) {
         node->log.level = config->log_level;
         if (node == node->agent->nodes) {
@@ -162,6 +193,7 @@ static bool reload_running(struct yk_agent *agent, const struct fresh_files *fre
     if (!yk_reload_keys(shared, agent->args->auth, why)) {
         return false;
     }
+    yk_filter_forget_frames(&agent->sharing->filter);
     yk_shared_config_set_keys(&agent->args->folder->shared, shared);
     for (size_t i = 0; i < fresh->count; i++) {
         adopt(fresh->nodes[i], fresh->configs[i]);

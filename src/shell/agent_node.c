@@ -1,5 +1,5 @@
 /* Creates, opens and closes one node of an agent. */
-#include <stdlib.h>
+#include <sys/mman.h>
 
 #include "base/handle.h"
 #include "shell/agent_internal.h"
@@ -28,10 +28,8 @@ static void init_sharing(struct yk_agent_node *node)
 
     yk_node_view(node->core, &view);
     node->drops = view.drops;
-    node->filter =
-        (struct yk_filter_node){.id = config->id, .role = config->site.role, .peers = view.peers};
     if (args->folder != NULL) {
-        node->log = (struct yk_log_source){.name = node->filter.id.text,
+        node->log = (struct yk_log_source){.name = config->id.text,
                                            .level = args->level_is_held ? 0 : config->log_level,
                                            .limit = &node->log_limit};
     }
@@ -42,28 +40,27 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
                                         yk_time state_age, struct yk_refusal *why)
 {
     struct yk_node_options options;
+    size_t size = yk_aligned(sizeof(struct yk_agent_node)) + yk_node_memory(config->tracked);
     struct yk_agent_node *node;
-    void *memory;
 
     yk_agent_node_options(&options, config, agent->args->auth);
     if (!yk_random(&options.seed, sizeof options.seed, why)) {
         return NULL;
     }
-    node = calloc(1, sizeof *node);
-    memory = calloc(1, yk_node_memory(config->tracked));
-    if (node == NULL || memory == NULL) {
-        free(node);
-        free(memory);
+    /* Unlike calloc, which may clear reused memory, this leaves unused table entries untouched. */
+    node = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (node == MAP_FAILED) {
         yk_refuse(why, YK_EXIT_INTERNAL,
                   "limits.tracked: not enough memory for %u nodes; lower the limit",
                   config->tracked);
         return NULL;
     }
+    node->size = size;
     node->agent = agent;
     node->config = config;
     node->state = *state;
     node->state_age = state_age;
-    node->core = yk_node_init(memory, &options);
+    node->core = yk_node_init((uint8_t *)node + yk_aligned(sizeof *node), &options);
     yk_reload_init(&node->reload, path, config, agent->args->level_is_held);
     init_sharing(node);
     return node;
@@ -117,6 +114,5 @@ void yk_agent_node_close(struct yk_agent_node *node)
 void yk_agent_node_free(struct yk_agent_node *node)
 {
     yk_reload_fini(&node->reload);
-    free(node->core);
-    free(node);
+    munmap(node, node->size);
 }

@@ -24,7 +24,9 @@ static void on_report(void *host_, uint64_t generation, enum yk_report status, y
         text.size <= sizeof report->detail ? text.size : yk_utf8_cut(text, sizeof report->detail);
     memcpy(report->detail, text.data, report->detail_size);
     host->has_report = true;
-    uv_async_send(&host->wake);
+    if (!host->is_watched) {
+        uv_async_send(&host->wake);
+    }
 }
 
 static void on_media(void *host_, const char *media)

@@ -1,56 +1,133 @@
 #include "shell/filter.h"
 
-#include "core/site/clocks.h"
+#include <string.h>
 
-bool yk_filter_read(struct yk_filter *filter, struct yk_slice bytes, enum yk_drop drop)
+size_t yk_filter_memory(uint32_t tracked)
+{
+    return yk_table_memory(tracked, sizeof(struct yk_announced));
+}
+
+void yk_filter_init(struct yk_filter *filter, void *memory, uint32_t tracked, uint64_t hash_seed)
+{
+    yk_table_init(&filter->announced, memory, tracked, sizeof(struct yk_announced), hash_seed);
+}
+
+void yk_filter_forget_frames(struct yk_filter *filter)
+{
+    for (struct yk_announced *record = yk_table_oldest(&filter->announced); record != NULL;
+         record = yk_table_next(&filter->announced, record)) {
+        record->size = 0;
+    }
+}
+
+static struct yk_announced *newest_record(struct yk_table *table, const struct yk_id *id)
+{
+    struct yk_announced *record = yk_table_find(table, id);
+
+    if (record != NULL) {
+        yk_table_touch(table, record);
+        return record;
+    }
+    if (table->count == table->capacity) {
+        yk_table_remove(table, yk_table_eviction_candidate(table));
+    }
+    return yk_table_add(table, id);
+}
+
+static void read_announcement(struct yk_filter *filter, struct yk_slice bytes,
+                              struct yk_address from, yk_time now)
+{
+    const struct yk_ann *ann = &filter->frame.as.ann;
+    struct yk_announced *record = newest_record(&filter->announced, &filter->frame.origin);
+
+    filter->was_paired = record->paired;
+    filter->was_showing = record->showing;
+    record->paired = ann->role == YK_ROLE_CONSUMER ? ann->pairing.producer : (struct yk_id){0};
+    record->showing = ann->traits.showing;
+    record->at = now;
+    record->from = from;
+    record->size = ann->role == YK_ROLE_PRODUCER ? bytes.size : 0;
+    memcpy(record->bytes, bytes.data, record->size);
+}
+
+/* An older announcement would make a dead producer look alive for too long. */
+static void read_intent(struct yk_filter *filter, yk_time now)
+{
+    const struct yk_intent *intent = &filter->frame.as.intent;
+    const struct yk_announced *record = yk_table_find(&filter->announced, &intent->producer);
+
+    filter->target = intent->consumer;
+    filter->producer.size = 0;
+    if (record != NULL && now - record->at <= YK_LISTEN_TIME) {
+        filter->producer = *record;
+    }
+}
+
+/* After a bye, the sender's announcement is wrong. After any other frame that a consumer may have
+ * received, it would count as a replay. */
+static void withdraw_announcement(struct yk_filter *filter)
 {
     const struct yk_frame *frame = &filter->frame;
+    struct yk_announced *record = yk_table_find(&filter->announced, &frame->origin);
+
+    if (record != NULL &&
+        (frame->type == YK_TYPE_BYE || filter->target.size > 0 ||
+         (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_IDENTIFY))) {
+        record->size = 0;
+    }
+}
+
+bool yk_filter_read(struct yk_filter *filter, struct yk_slice bytes, struct yk_address from,
+                    enum yk_drop drop, yk_time now)
+{
+    struct yk_frame *frame = &filter->frame;
     struct yk_settings settings;
 
     if (!yk_drop_is_verified(drop) ||
-        yk_frame_read_envelope(&filter->decoder, bytes, YK_PATH_AUTO, &filter->frame) !=
-            YK_DROP_NONE ||
-        !yk_frame_read_body(&filter->decoder, &filter->frame)) {
+        yk_frame_read_envelope(&filter->decoder, bytes, YK_PATH_AUTO, frame) != YK_DROP_NONE ||
+        !yk_frame_read_body(&filter->decoder, frame)) {
         return false;
     }
     filter->is_accepted = drop == YK_DROP_NONE;
+    if (!filter->is_accepted) {
+        return true;
+    }
+    if (frame->type == YK_TYPE_ANN) {
+        read_announcement(filter, bytes, from, now);
+        return true;
+    }
     if (frame->type == YK_TYPE_INTENT) {
-        filter->target = frame->as.intent.consumer;
+        read_intent(filter, now);
     } else if (frame->type != YK_TYPE_EVT || frame->as.evt.event != YK_EVENT_SET ||
                !yk_set_event_read(frame->as.evt.detail, &filter->target, &settings)) {
         filter->target = (struct yk_id){0};
     }
+    withdraw_announcement(filter);
     return true;
 }
 
-static bool uses(const struct yk_pairing *pairing, const struct yk_traits *traits,
-                 const struct yk_id *producer)
+static bool follows(const struct yk_filter_node *consumer, const struct yk_id *producer)
 {
-    return yk_id_equal(&pairing->producer, producer) || yk_id_equal(&traits->showing, producer);
+    return yk_id_equal(producer, &consumer->source) || yk_id_equal(producer, &consumer->fallback) ||
+           yk_id_equal(producer, &consumer->requested);
 }
 
-/* A producer follows its consumers, up to the announcement in which they have left it. */
-static bool is_consumer_of(const struct yk_frame *frame, const struct yk_filter_node *producer)
+/* A producer hears the other producers, to detect equal media. It hears its consumers up to the
+ * announcement in which they have left it. */
+static bool needs_announcement(const struct yk_filter *filter, const struct yk_filter_node *node)
 {
-    const struct yk_peer *known;
+    const struct yk_ann *ann = &filter->frame.as.ann;
 
-    if (uses(&frame->as.ann.pairing, &frame->as.ann.traits, &producer->id)) {
+    if (node->is_comparing_clocks && node->peers->table.count < YK_FILTER_CLOCK_PEERS) {
         return true;
     }
-    known = yk_peers_find(producer->peers, &frame->origin);
-    return known != NULL && uses(&known->pairing, &known->traits, &producer->id);
-}
-
-/* Consumers must know every producer before an intent names it. Producers check each other for
- * equal media. */
-static bool needs_announcement(const struct yk_frame *frame, const struct yk_filter_node *node)
-{
-    if (frame->as.ann.role == YK_ROLE_PRODUCER ||
-        (node->is_comparing_clocks && node->peers->table.count < YK_CLOCK_PEERS)) {
-        return true;
+    if (node->role == YK_ROLE_CONSUMER) {
+        return follows(node, &filter->frame.origin);
     }
-    return node->role == YK_ROLE_PRODUCER ? is_consumer_of(frame, node)
-                                          : yk_id_equal(&frame->origin, &node->source);
+    return ann->role == YK_ROLE_PRODUCER || yk_id_equal(&ann->pairing.producer, &node->id) ||
+           yk_id_equal(&ann->traits.showing, &node->id) ||
+           yk_id_equal(&filter->was_paired, &node->id) ||
+           yk_id_equal(&filter->was_showing, &node->id);
 }
 
 /* A node resends the settings of the peers that it hears, unless another node was faster. So it
@@ -76,7 +153,7 @@ bool yk_filter_passes(const struct yk_filter *filter, const struct yk_filter_nod
     }
     switch (frame->type) {
     case YK_TYPE_ANN:
-        return needs_announcement(frame, node);
+        return needs_announcement(filter, node);
     case YK_TYPE_BYE:
         return yk_peers_find(node->peers, &frame->origin) != NULL;
     case YK_TYPE_INTENT:
@@ -89,4 +166,19 @@ bool yk_filter_passes(const struct yk_filter *filter, const struct yk_filter_nod
         break;
     }
     return false;
+}
+
+const struct yk_announced *yk_filter_introduce(const struct yk_filter *filter,
+                                               struct yk_filter_node *node)
+{
+    const struct yk_id *producer = &filter->frame.as.intent.producer;
+    bool is_new;
+
+    if (!filter->is_accepted || filter->frame.type != YK_TYPE_INTENT ||
+        node->role != YK_ROLE_CONSUMER || !yk_id_equal(&filter->target, &node->id)) {
+        return NULL;
+    }
+    is_new = !follows(node, producer);
+    node->requested = *producer;
+    return is_new && filter->producer.size > 0 ? &filter->producer : NULL;
 }

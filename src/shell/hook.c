@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/command_member.h"
 #include "base/members.h"
 
 /* The variables in the command's environment. */
@@ -95,7 +96,7 @@ static void start(struct yk_hook *hook, const json_t *command, const struct yk_n
 {
     const struct yk_spawn_how how = {
         .named = true, .leaves = true, .keep = -1, .limit_ms = YK_HOOK_SECONDS * 1000};
-    const char *words[YK_HOOK_WORDS_MAX + 1] = {NULL};
+    const char *words[YK_COMMAND_WORDS_MAX + 1] = {NULL};
     struct yk_refusal why;
 
     for (size_t i = 0; i < json_array_size(command); i++) {

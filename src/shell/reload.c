@@ -8,7 +8,8 @@
 #include "config/key.h"
 
 /* Top-level members whose changes take effect without a restart. */
-static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change"};
+static const char *const live[] = {"psk_file", "psk_file_next", "log_level", "on_change",
+                                   "display"};
 
 /* Denies the stream process access to the current keys, the state and this configuration. */
 static void fence_files(const struct yk_reload *reload)
@@ -18,6 +19,8 @@ static void fence_files(const struct yk_reload *reload)
         json_string_value(json_object_get(reload->in_force, "state_file")),
         json_string_value(json_object_get(reload->in_force, "psk_file")),
         json_string_value(json_object_get(reload->in_force, "psk_file_next")),
+        json_string_value(
+            json_object_get(json_object_get(reload->in_force, "display"), "password_file")),
     };
 
     yk_fence_close(YK_STATUS_DIRECTORY, files, sizeof files / sizeof *files);

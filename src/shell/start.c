@@ -16,6 +16,7 @@
 #include "media/source_kind.h"
 #include "service/log.h"
 #include "shell/agent.h"
+#include "shell/display_check.h"
 #include "shell/node_checks.h"
 #include "shell/status_describe.h"
 #include "shell/telemetry.h"
@@ -52,14 +53,21 @@ static void print_fact(const char *line)
     printf("%s\n", escaped);
 }
 
+bool yk_start_has_device(const struct yk_config *config)
+{
+    return config->driver->inspect != NULL || yk_display_has_device(config);
+}
+
 bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why)
 {
-    if (config->driver->inspect == NULL) {
+    if (!yk_start_has_device(config)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "--device: driver %s has no device to query; omit the option",
                          config->driver->name);
     }
-    return config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why);
+    return (config->driver->inspect == NULL ||
+            config->driver->inspect(config->driver_self, print_fact, yk_start_print_error, why)) &&
+           (!yk_display_has_device(config) || yk_display_check_device(config, print_fact, why));
 }
 
 /* `from`: the file that names it, when that is not the configuration. */
@@ -128,6 +136,7 @@ void yk_start_check_host(const struct yk_config *config)
     check_program("on_change", json_object_get(config->document, "on_change"));
     check_path(config->state_file);
     yk_owner_end();
+    yk_display_check_host(config, yk_start_print_error);
 }
 
 static int check(const struct yk_config *config, const struct yk_auth *auth, bool device)

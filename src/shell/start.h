@@ -27,6 +27,7 @@ void yk_start_warn_if_open(const struct yk_config *config);
 void yk_start_check_network(const struct yk_config *config);
 /* Warns of a missing interface or program, or a state file that cannot be replaced. */
 void yk_start_check_host(const struct yk_config *config);
+bool yk_start_has_device(const struct yk_config *config);
 bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why);
 /* Returns the exit status. */
 int yk_start_commission(const struct yk_config *config);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "base/owner.h"
+#include "config/config_site.h"
 #include "config/guard.h"
 #include "service/log.h"
 #include "shell/agent.h"
@@ -56,8 +57,9 @@ static int check(struct yk_node_set *set, const struct yk_auth *auth, bool asks_
         }
         yk_legacy_warn_others(&file->config->legacy, yk_start_print_error);
         yk_start_check_host(file->config);
-        if (asks_devices && file->config->driver->inspect != NULL &&
+        if (asks_devices && yk_start_has_device(file->config) &&
             !yk_start_check_device(file->config, &why)) {
+            yk_config_refuse_in(file->path, &why);
             yk_node_file_refuse(file, &why);
         } else {
             printf("%s: ok\n", file->id.text);

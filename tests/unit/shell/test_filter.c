@@ -1,6 +1,5 @@
 #include "shell/filter.h"
 
-#include "core/site/clocks.h"
 #include "lib/suite.h"
 
 #define TRACKED 64
@@ -14,6 +13,9 @@ static struct yk_auth auth; /* open mode */
 static struct yk_filter filter;
 static struct member tv, sky;
 static uint8_t bytes[YK_FRAME_MAX];
+static const struct yk_address from = {{10, 0, 0, 7}, 9753};
+static yk_time now = YK_SECOND;
+static const struct yk_announced *introduced; /* with the last frame */
 
 static struct yk_id id_of(const char *text)
 {
@@ -31,6 +33,7 @@ static void init_member(struct member *member, const char *id, enum yk_role role
 
 static void init(void)
 {
+    yk_filter_init(&filter, calloc(1, yk_filter_memory(TRACKED)), TRACKED, 1);
     init_member(&tv, "tv", YK_ROLE_CONSUMER);
     init_member(&sky, "sky", YK_ROLE_PRODUCER);
 }
@@ -45,10 +48,12 @@ static bool passes(struct member *member, const char *origin, struct yk_frame fr
     frame.origin = id_of(origin);
     frame.seq = 1;
     size = yk_frame_encode(&frame, &auth, bytes);
-    ck_assert(yk_filter_read(&filter, (struct yk_slice){bytes, size}, drop));
+    ck_assert(yk_filter_read(&filter, (struct yk_slice){bytes, size}, from, drop, now));
     if (!yk_filter_passes(&filter, &member->node)) {
+        introduced = NULL;
         return false;
     }
+    introduced = yk_filter_introduce(&filter, &member->node);
     if (frame.type == YK_TYPE_ANN) {
         yk_peers_announce(&member->peers, &frame.origin, &frame.as.ann,
                           (char[YK_FINGERPRINT_SIZE]){0}, YK_SECOND, &change);
@@ -98,22 +103,70 @@ static struct yk_frame event(enum yk_event kind, const char *detail)
     event(YK_EVENT_SET, "{\"screen\":\"" screen "\",\"settings\":{\"volume\":[1,9]}}")
 #define BYE ((struct yk_frame){.type = YK_TYPE_BYE})
 
-START_TEST(everybody_hears_producers_come_and_go)
+START_TEST(a_consumer_hears_only_its_source_and_its_fallback)
 {
     init();
+    ck_assert(!gets(&tv, "cam", producer()));
     ck_assert(!gets(&tv, "cam", BYE));
+    ck_assert(!gets(&tv, "bar", consumer("sky", "")));
+    tv.node.source = id_of("bar");
+    tv.node.fallback = id_of("cam");
+    ck_assert(gets(&tv, "bar", consumer("sky", ""))); /* it must learn that this is no source */
     ck_assert(gets(&tv, "cam", producer()));
-    ck_assert(gets(&sky, "cam", producer()));
     ck_assert(gets(&tv, "cam", BYE));
+    ck_assert(gets(&sky, "cam", producer()));
 }
 END_TEST
 
-START_TEST(a_consumer_hears_another_only_if_it_is_paired_with_that_id)
+START_TEST(an_intent_brings_the_last_announcement_of_its_producer)
+{
+    uint8_t announcement[YK_FRAME_MAX];
+
+    init();
+    ck_assert(!gets(&tv, "sky", producer()));
+    memcpy(announcement, bytes, sizeof bytes);
+    ck_assert(!gets(&tv, "sky", event(YK_EVENT_MEDIA_UP, "{}")));
+    now += YK_LISTEN_TIME;
+    ck_assert(gets(&tv, "sky", intent("tv"))); /* a re-issue by the producer itself */
+    ck_assert_ptr_nonnull(introduced);
+    ck_assert_mem_eq(introduced->bytes, announcement, introduced->size);
+    ck_assert_int_eq(introduced->bytes[introduced->size - 1], '}');
+    ck_assert_mem_eq(introduced->from.ip, from.ip, sizeof from.ip);
+    ck_assert(gets(&tv, "sky", producer())); /* even before the pairing is saved */
+    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert_ptr_null(introduced);
+}
+END_TEST
+
+static void assert_not_introduced(void)
+{
+    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert_ptr_null(introduced);
+    tv.node.requested = id_of("");
+    ck_assert(!gets(&tv, "sky", producer()));
+}
+
+START_TEST(an_outdated_announcement_is_never_delivered)
 {
     init();
-    ck_assert(!gets(&tv, "bar", consumer("sky", "")));
-    tv.node.source = id_of("bar");
-    ck_assert(gets(&tv, "bar", consumer("sky", "")));
+    assert_not_introduced();
+    now += YK_LISTEN_TIME + 1;
+    assert_not_introduced();
+    gets(&tv, "sky", BYE);
+    assert_not_introduced();
+    gets(&tv, "sky", consumer("", ""));
+    assert_not_introduced();
+    gets(&tv, "sky", SET("tv"));
+    assert_not_introduced();
+    yk_filter_forget_frames(&filter);
+    assert_not_introduced();
+    for (int i = 0; i < TRACKED; i++) {
+        char id[16];
+
+        snprintf(id, sizeof id, "cam-%d", i);
+        gets(&tv, id, producer());
+    }
+    assert_not_introduced();
 }
 END_TEST
 
@@ -137,9 +190,9 @@ START_TEST(a_node_that_compares_clocks_hears_enough_peers_for_that)
 
     init();
     tv.node.is_comparing_clocks = true;
-    for (int i = 0; i <= YK_CLOCK_PEERS; i++) {
+    for (int i = 0; i <= YK_FILTER_CLOCK_PEERS; i++) {
         snprintf(id, sizeof id, "bar-%d", i);
-        ck_assert_int_eq(gets(&tv, id, consumer("", "")), i < YK_CLOCK_PEERS);
+        ck_assert_int_eq(gets(&tv, id, consumer("", "")), i < YK_FILTER_CLOCK_PEERS);
     }
 }
 END_TEST
@@ -159,9 +212,9 @@ START_TEST(a_setting_reaches_its_target_and_those_who_could_resend_it)
     ck_assert(gets(&tv, "op", SET("tv")));
     ck_assert(!gets(&tv, "op", event(YK_EVENT_SET, "{}")));
     ck_assert(gets(&sky, "op", SET("sky")));
-    ck_assert(!gets(&tv, "op", SET("cam")));
-    ck_assert(gets(&tv, "cam", producer()));
-    ck_assert(gets(&tv, "op", SET("cam")));
+    ck_assert(!gets(&sky, "op", SET("cam")));
+    ck_assert(gets(&sky, "cam", producer()));
+    ck_assert(gets(&sky, "op", SET("cam")));
 }
 END_TEST
 
@@ -178,6 +231,7 @@ END_TEST
 START_TEST(a_replay_reaches_only_the_node_whose_id_it_has)
 {
     init();
+    tv.node.source = id_of("sky");
     ck_assert(!passes(&tv, "sky", producer(), YK_DROP_STALE));
     ck_assert(!passes(&tv, "op", intent("tv"), YK_DROP_DUP));
     ck_assert(passes(&sky, "sky", producer(), YK_DROP_STALE));
@@ -190,11 +244,12 @@ START_TEST(an_unverified_datagram_reaches_nobody)
     struct yk_frame frame = producer();
     struct yk_slice datagram = {bytes, 0};
 
+    init();
     frame.origin = id_of("cam");
     frame.seq = 1;
     datagram.size = yk_frame_encode(&frame, &auth, bytes);
     for (enum yk_drop drop = YK_DROP_NONE; drop <= YK_DROP_END; drop++) {
-        ck_assert_int_eq(yk_filter_read(&filter, datagram, drop),
+        ck_assert_int_eq(yk_filter_read(&filter, datagram, from, drop, now),
                          drop == YK_DROP_NONE || drop == YK_DROP_STALE || drop == YK_DROP_DUP);
     }
 }
@@ -203,8 +258,9 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
-        everybody_hears_producers_come_and_go,
-        a_consumer_hears_another_only_if_it_is_paired_with_that_id,
+        a_consumer_hears_only_its_source_and_its_fallback,
+        an_intent_brings_the_last_announcement_of_its_producer,
+        an_outdated_announcement_is_never_delivered,
         a_producer_hears_its_consumers_until_they_have_left,
         a_node_that_compares_clocks_hears_enough_peers_for_that,
         an_intent_reaches_its_consumer_only,
