@@ -55,7 +55,7 @@ TIME64 = $(if $(filter arm%-gnueabihf,$(MACHINE)),-D_FILE_OFFSET_BITS=64 $(TIME_
 $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
-$(BUILD)/drivers/jap/%.o: FOLDER_PKGS = libcurl
+$(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
@@ -86,7 +86,7 @@ include tests/upgrade/upgrade.mk
 
 PROGRAMS := $(BUILD)/yoke $(BUILD)/yoke-add $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
-MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so
+MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
 UNIT_SOURCES := $(sort $(shell find tests/unit -name 'test_*.c'))
 UNIT_TESTS := $(patsubst %.c,$(BUILD)/tests/%,$(notdir $(UNIT_SOURCES)))
@@ -275,6 +275,7 @@ $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libc
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
+$(eval $(call module,webhook,webhook,libcurl))
 $(eval $(call module,player,screen,mpv libseccomp xcb xcb-dpms))
 $(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
 

@@ -5,8 +5,8 @@
 
 #include "base/refusal.h"
 #include "base/work.h"
-#include "control/webhook.h"
 #include "core/wire/types.h"
+#include "webhook/webhook.h"
 
 #define YK_WEBHOOK_URL_MAX 2048
 

@@ -1,4 +1,7 @@
 /* Time zones from the system's tz database, and local times in them. */
+#include <unistd.h>
+
+#include "base/refusal.h"
 #include "base/timestamp.h"
 #include "control/core/calendar.h"
 #include "control/zone_file.h"
@@ -83,12 +86,37 @@ START_TEST(without_a_setting_the_zone_is_that_of_the_process)
 }
 END_TEST
 
+START_TEST(a_zone_is_read_again_when_its_file_is_replaced)
+{
+    char folder[] = "/tmp/yoke-zone-XXXXXX";
+    char path[sizeof folder + sizeof "/localtime"] = "";
+
+    yk_append(path, sizeof path, "", "%s/localtime", mkdtemp(folder));
+    ck_assert_int_eq(symlink("/usr/share/zoneinfo/Asia/Tokyo", path), 0);
+    yk_zone_file_open(&file, "UTC");
+    file.tz[0] = 0;
+    yk_append(file.tz, sizeof file.tz, "", ":%s", path);
+    ck_assert(yk_zone_file_update(&file));
+    ck_assert_int_eq(file.zone.periods[0].offset_s, 32400);
+    unlink(path);
+    ck_assert_int_eq(symlink("/usr/share/zoneinfo/Asia/Dubai", path), 0);
+    ck_assert(yk_zone_file_update(&file));
+    ck_assert_int_eq(file.zone.periods[0].offset_s, 14400);
+    unlink(path);
+    rmdir(folder);
+    ck_assert(yk_zone_file_update(&file));
+    ck_assert_uint_eq(file.zone.count, 0);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_local_time_has_one_instant_also_when_it_is_skipped_or_repeated,
                                   local_time_stands_still_in_a_repeated_hour,
                                   an_unknown_zone_is_not_taken_for_utc,
-                                  without_a_setting_the_zone_is_that_of_the_process, NULL};
+                                  without_a_setting_the_zone_is_that_of_the_process,
+                                  a_zone_is_read_again_when_its_file_is_replaced,
+                                  NULL};
 
     return suite_main("time zones", tests);
 }

@@ -59,7 +59,9 @@ static const char *last_text(void)
 static void open_site(void)
 {
     trace_open();
+    json_decref(posts);
     posts = json_array();
+    posts_seen = posts_ended = 0;
     webhook_problem = "";
     bar.on_post = on_post;
     bar.alert_after = AFTER;
