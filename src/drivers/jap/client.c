@@ -1,11 +1,11 @@
 #include "drivers/jap/client.h"
 
-#include <curl/curl.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
+
+#include "drivers/jap/transport.h"
 
 #define URL_MAX 96
 #define CHANNEL_TEXT_MAX 8
@@ -16,22 +16,20 @@
 #define BROKEN "returned a malformed response" WHEN_IT_LASTS
 
 struct yk_jap_client {
-    uv_loop_t *loop;
     void *owner;
     void (*answered)(void *owner, const struct yk_jap_answer *answer);
     void (*closed)(void *owner);
     char address[32]; /* "10.0.5.20:80" */
-    CURLM *multi;
-    uv_timer_t timer; /* for curl's timeouts */
-    /* The request in progress; `easy` is NULL when there is none. */
-    CURL *easy;
+    struct yk_jap_transport *transport;
+    uv_idle_t closing; /* never started: closing it defers the end to the loop */
+    /* The request in progress; its `easy` is NULL when there is none. */
+    struct yk_jap_transfer transfer;
     struct curl_slist *headers, *json_headers;
     enum yk_jap_ask ask;
     char command[YK_JAP_COMMAND_MAX];
     size_t header_size, body_size;
-    bool overflow;  /* headers or body exceeded their limit */
-    bool has_bytes; /* seen on the socket; curl 8 reports nothing before a whole line */
-    uint8_t body[YK_JAP_BODY_MAX];
+    bool overflow; /* headers or body exceeded their limit */
+    uint8_t *body; /* YK_JAP_BODY_MAX bytes, only during a request */
 };
 
 static const char *const paths[YK_JAP_ASK_END] = {
@@ -67,7 +65,7 @@ static size_t handle_body(char *data, size_t size, size_t count, void *context)
     struct yk_jap_client *client = context;
 
     size *= count;
-    if (size > sizeof client->body - client->body_size) {
+    if (size > YK_JAP_BODY_MAX - client->body_size) {
         client->overflow = true;
         return 0;
     }
@@ -82,7 +80,7 @@ static void fail_connect(const struct yk_jap_client *client, struct yk_jap_answe
 {
     long number = 0;
 
-    curl_easy_getinfo(client->easy, CURLINFO_OS_ERRNO, &number);
+    curl_easy_getinfo(client->transfer.easy, CURLINFO_OS_ERRNO, &number);
     if (number == ECONNREFUSED) {
         yk_jap_answer_fail(
             answer, client->ask, YK_JAP_UNSENT,
@@ -98,15 +96,15 @@ static bool is_answering(const struct yk_jap_client *client)
 {
     curl_off_t first_byte = 0;
 
-    curl_easy_getinfo(client->easy, CURLINFO_STARTTRANSFER_TIME_T, &first_byte);
-    return first_byte != 0 || client->has_bytes;
+    curl_easy_getinfo(client->transfer.easy, CURLINFO_STARTTRANSFER_TIME_T, &first_byte);
+    return first_byte != 0 || client->transfer.has_bytes;
 }
 
 static void fail_late(const struct yk_jap_client *client, struct yk_jap_answer *answer)
 {
     curl_off_t connected = 0;
 
-    curl_easy_getinfo(client->easy, CURLINFO_CONNECT_TIME_T, &connected);
+    curl_easy_getinfo(client->transfer.easy, CURLINFO_CONNECT_TIME_T, &connected);
     if (connected == 0) {
         yk_jap_answer_fail(answer, client->ask, YK_JAP_UNSENT,
                            "cannot be reached within %d s; check its power, cable and address",
@@ -161,19 +159,22 @@ static void fail(const struct yk_jap_client *client, CURLcode code, struct yk_ja
 
 void yk_jap_client_cancel(struct yk_jap_client *client)
 {
-    if (client->easy != NULL) {
-        curl_multi_remove_handle(client->multi, client->easy);
-        curl_easy_cleanup(client->easy);
-        client->easy = NULL;
+    if (client->transfer.easy != NULL) {
+        yk_jap_transport_stop(client->transport, &client->transfer);
+        curl_easy_cleanup(client->transfer.easy);
+        client->transfer.easy = NULL;
     }
+    free(client->body);
+    client->body = NULL;
 }
 
-static void finish(struct yk_jap_client *client, CURLcode code)
+static void finish(void *context, CURLcode code)
 {
+    struct yk_jap_client *client = context;
     struct yk_jap_answer answer;
     long status = 0;
 
-    curl_easy_getinfo(client->easy, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(client->transfer.easy, CURLINFO_RESPONSE_CODE, &status);
     if (code == CURLE_OK) {
         yk_jap_answer_read(&answer, client->ask, status,
                            (struct yk_slice){client->body, client->body_size});
@@ -182,93 +183,6 @@ static void finish(struct yk_jap_client *client, CURLcode code)
     }
     yk_jap_client_cancel(client);
     client->answered(client->owner, &answer);
-}
-
-/* ---- curl in the loop */
-
-static void handle_finished(struct yk_jap_client *client)
-{
-    int left;
-    const CURLMsg *message = curl_multi_info_read(client->multi, &left);
-
-    if (message != NULL && message->msg == CURLMSG_DONE) {
-        finish(client, message->data.result);
-    }
-}
-
-static void poll_closed(uv_handle_t *poll)
-{
-    free(poll);
-}
-
-static void socket_ready(uv_poll_t *poll, int status, int events)
-{
-    struct yk_jap_client *client = poll->data;
-    int flags = status < 0 ? CURL_CSELECT_ERR : 0;
-    uv_os_fd_t fd = -1;
-    int running, waiting;
-
-    flags |= (events & UV_READABLE) != 0 ? CURL_CSELECT_IN : 0;
-    flags |= (events & UV_WRITABLE) != 0 ? CURL_CSELECT_OUT : 0;
-    uv_fileno((uv_handle_t *)poll, &fd);
-    if (ioctl(fd, FIONREAD, &waiting) == 0 && waiting > 0) {
-        client->has_bytes = true;
-    }
-    curl_multi_socket_action(client->multi, fd, flags, &running);
-    handle_finished(client);
-}
-
-/* Curl calls this to have one of its sockets watched; `watched` is our handle for that socket. */
-static int watch_socket(CURL *easy, curl_socket_t socket, int what, void *context, void *watched)
-{
-    struct yk_jap_client *client = context;
-    uv_poll_t *poll = watched;
-
-    (void)easy;
-    if (what == CURL_POLL_REMOVE) {
-        if (poll != NULL) {
-            curl_multi_assign(client->multi, socket, NULL);
-            uv_close((uv_handle_t *)poll, poll_closed);
-        }
-        return 0;
-    }
-    if (poll == NULL) {
-        poll = malloc(sizeof *poll);
-        if (poll == NULL || uv_poll_init_socket(client->loop, poll, socket) != 0) {
-            free(poll);
-            return -1;
-        }
-        poll->data = client;
-        curl_multi_assign(client->multi, socket, poll);
-    }
-    uv_poll_start(poll,
-                  ((what & CURL_POLL_IN) != 0 ? UV_READABLE : 0) |
-                      ((what & CURL_POLL_OUT) != 0 ? UV_WRITABLE : 0),
-                  socket_ready);
-    return 0;
-}
-
-static void timer_due(uv_timer_t *timer)
-{
-    struct yk_jap_client *client = timer->data;
-    int running;
-
-    curl_multi_socket_action(client->multi, CURL_SOCKET_TIMEOUT, 0, &running);
-    handle_finished(client);
-}
-
-static int set_timer(CURLM *multi, long ms, void *context)
-{
-    struct yk_jap_client *client = context;
-
-    (void)multi;
-    if (ms < 0) {
-        uv_timer_stop(&client->timer);
-    } else {
-        /* At least 1 ms later: curl must not be called from inside its own callback. */
-        uv_timer_start(&client->timer, timer_due, ms > 0 ? (uint64_t)ms : 1, 0);
-    }
-    return 0;
 }
 
 /* ---- sending a request */
@@ -295,7 +209,7 @@ static void set_options(struct yk_jap_client *client, const char *body)
 {
     bool is_json = body[0] == '{' || body[0] == '"';
     char url[URL_MAX];
-    CURL *easy = client->easy;
+    CURL *easy = client->transfer.easy;
 
     snprintf(url, sizeof url, "http://%s/cgi-bin/api/%s", client->address, paths[client->ask]);
     curl_easy_setopt(easy, CURLOPT_URL, url);
@@ -305,6 +219,7 @@ static void set_options(struct yk_jap_client *client, const char *body)
     curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     curl_easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
     curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+    curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L); /* or each request scans all addresses */
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)YK_JAP_CONNECT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)YK_JAP_TOTAL_MS);
@@ -331,17 +246,26 @@ bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const
 {
     client->ask = ask;
     client->header_size = client->body_size = 0;
-    client->overflow = client->has_bytes = false;
-    client->easy = curl_easy_init();
-    if (client->easy != NULL) {
+    client->overflow = false;
+    client->body = malloc(YK_JAP_BODY_MAX);
+    client->transfer.easy = client->body != NULL ? curl_easy_init() : NULL;
+    if (client->transfer.easy != NULL) {
         set_options(client, body);
-        if (curl_multi_add_handle(client->multi, client->easy) == CURLM_OK) {
+        if (yk_jap_transport_start(client->transport, &client->transfer)) {
             return true;
         }
-        curl_easy_cleanup(client->easy);
-        client->easy = NULL;
     }
+    yk_jap_client_cancel(client);
     return false;
+}
+
+static void free_client(struct yk_jap_client *client)
+{
+    if (client != NULL) {
+        curl_slist_free_all(client->headers);
+        curl_slist_free_all(client->json_headers);
+        free(client);
+    }
 }
 
 struct yk_jap_client *
@@ -351,54 +275,42 @@ yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner
 {
     struct yk_jap_client *client = calloc(1, sizeof *client);
 
-    if (client == NULL || curl_global_init(CURL_GLOBAL_NOTHING) != CURLE_OK) {
-        free(client);
+    if (client == NULL || (client->headers = make_headers("Content-Type: text/plain")) == NULL ||
+        (client->json_headers = make_headers("Content-Type: application/json")) == NULL ||
+        (client->transport = yk_jap_transport_acquire(loop)) == NULL) {
+        free_client(client);
         yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
         return NULL;
     }
-    client->multi = curl_multi_init();
-    client->headers = make_headers("Content-Type: text/plain");
-    client->json_headers = make_headers("Content-Type: application/json");
-    if (client->multi == NULL || client->headers == NULL || client->json_headers == NULL) {
-        curl_multi_cleanup(client->multi);
-        curl_slist_free_all(client->headers);
-        curl_slist_free_all(client->json_headers);
-        curl_global_cleanup();
-        free(client);
-        yk_refuse(why, YK_EXIT_INTERNAL, "driver: out of memory");
-        return NULL;
-    }
-    client->loop = loop;
     client->owner = owner;
     client->answered = answered;
+    client->transfer = (struct yk_jap_transfer){.owner = client, .done = finish};
     snprintf(client->address, sizeof client->address, "%s:%u", host, port);
-    uv_timer_init(loop, &client->timer);
-    client->timer.data = client;
-    curl_multi_setopt(client->multi, CURLMOPT_SOCKETFUNCTION, watch_socket);
-    curl_multi_setopt(client->multi, CURLMOPT_SOCKETDATA, client);
-    curl_multi_setopt(client->multi, CURLMOPT_TIMERFUNCTION, set_timer);
-    curl_multi_setopt(client->multi, CURLMOPT_TIMERDATA, client);
+    uv_idle_init(loop, &client->closing);
+    client->closing.data = client;
     return client;
 }
 
-static void timer_closed(uv_handle_t *timer)
+static void released(void *context)
 {
-    struct yk_jap_client *client = timer->data;
+    struct yk_jap_client *client = context;
     void (*closed)(void *owner) = client->closed;
     void *owner = client->owner;
 
-    free(client);
+    free_client(client);
     closed(owner);
+}
+
+static void release(uv_handle_t *closing)
+{
+    struct yk_jap_client *client = closing->data;
+
+    yk_jap_transport_release(client->transport, client, released);
 }
 
 void yk_jap_client_close(struct yk_jap_client *client, void (*closed)(void *owner))
 {
     client->closed = closed;
     yk_jap_client_cancel(client);
-    /* Its callbacks still use the timer, which is closed below. */
-    curl_multi_cleanup(client->multi);
-    curl_slist_free_all(client->headers);
-    curl_slist_free_all(client->json_headers);
-    curl_global_cleanup();
-    uv_close((uv_handle_t *)&client->timer, timer_closed);
+    uv_close((uv_handle_t *)&client->closing, release);
 }

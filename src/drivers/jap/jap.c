@@ -27,8 +27,7 @@ struct jap {
     struct yk_jap_controls controls;
     yk_time control_sent; /* when the controls' request in progress was sent; 0: there is none */
     bool has_rotation;    /* the last output had one */
-    yk_faults faults;     /* as last described */
-    yk_setting_set can;
+    struct yk_driver_traits described;       /* kept ready, because the shell asks very often */
     struct yk_jap_client *client;            /* from open to close */
     uv_timer_t timer;                        /* fires when the next request is due */
     char known_as[2 * YK_JAP_WORD_MAX + 16]; /* model and firmware, as last logged */
@@ -103,10 +102,9 @@ static yk_setting_set abilities_of(const struct jap *self)
     return can;
 }
 
-static void describe(void *context, struct yk_driver_traits *out)
+static void describe_device(struct jap *self)
 {
-    const struct jap *self = context;
-    struct yk_traits *traits = &out->traits;
+    struct yk_traits *traits = &self->described.traits;
 
     if (self->settings.port == YK_JAP_PORT) {
         snprintf(traits->device, sizeof traits->device, "%s", self->settings.host);
@@ -119,7 +117,11 @@ static void describe(void *context, struct yk_driver_traits *out)
         traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
     }
     traits->can = abilities_of(self);
-    out->faults = faults_of(self);
+}
+
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    *out = ((const struct jap *)context)->described;
 }
 
 static void note_changes(struct jap *self)
@@ -127,9 +129,9 @@ static void note_changes(struct jap *self)
     yk_faults faults = faults_of(self);
     yk_setting_set can = abilities_of(self);
 
-    if (faults != self->faults || can != self->can) {
-        self->faults = faults;
-        self->can = can;
+    if (faults != self->described.faults || can != self->described.traits.can) {
+        self->described.faults = faults;
+        self->described.traits.can = can;
         self->env.changed(self->env.host);
     }
 }
@@ -221,10 +223,10 @@ static void advance(struct jap *self)
             control(self, now);
         }
     }
+    note_changes(self);
     if (self->tuner.event_log) {
         report(self);
     }
-    note_changes(self);
     wait_until(self, next_deadline(self));
 }
 
@@ -316,6 +318,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     }
     yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, seed);
     yk_jap_controls_init(&self->controls, self->settings.hdmi_input);
+    describe_device(self);
     self->client = yk_jap_client_open(env->loop, self->settings.host, self->settings.port, self,
                                       answered, why);
     if (self->client == NULL) {
