@@ -239,8 +239,7 @@ static void explain(const struct run *run)
                                "nor a Just Add Power receiver, run an older yoke, or have a clock "
                                "offset of more than an hour; see yoke list",
         [YK_UNSHOWN_OFFLINE] = "have a receiver that is offline; see yoke list",
-        [YK_UNSHOWN_UNSUPPORTED] = "have a receiver model that cannot show text; find them by "
-                                   "switching them to another source"};
+        [YK_UNSHOWN_UNSUPPORTED] = "have a receiver model that cannot show text"};
 
     if (run->transmitter.error != 0) {
         yk_print_error("cannot send to %s: %s; check the cable and --interface",
