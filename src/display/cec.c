@@ -56,21 +56,34 @@ static void answer(struct cec *self, const struct cec_msg *message)
     }
 }
 
+/* Returns false if the adapter is gone. Its descriptor then remains ready for ever. */
+static bool receive(struct cec *self, int events, bool *is_hint)
+{
+    struct cec_msg message = {0};
+    struct cec_event event;
+
+    if ((events & UV_PRIORITIZED) != 0) {
+        if (ioctl(self->listener->fd, CEC_DQEVENT, &event) != 0) {
+            return errno == EAGAIN || errno == EINTR;
+        }
+        *is_hint = (event.flags & CEC_EVENT_FL_INITIAL_STATE) == 0;
+    } else if (ioctl(self->listener->fd, CEC_RECEIVE, &message) != 0) {
+        return errno == EAGAIN || errno == EINTR;
+    } else if (message.sequence == 0) { /* not the result of an answer */
+        answer(self, &message);
+        *is_hint = yk_cec_hints_at_power(&message);
+    }
+    return true;
+}
+
 static void on_readable(uv_poll_t *poll, int status, int events)
 {
     struct cec *self = poll->data;
-    struct cec_msg message = {0};
-    struct cec_event event;
-    bool is_hint = status != 0;
+    bool is_hint = false;
 
-    if (status != 0) {
-        stop_listening(self); /* unplugged; the next request opens it again */
-    } else if ((events & UV_PRIORITIZED) != 0) {
-        is_hint = ioctl(self->listener->fd, CEC_DQEVENT, &event) == 0 &&
-                  (event.flags & CEC_EVENT_FL_INITIAL_STATE) == 0;
-    } else if (ioctl(self->listener->fd, CEC_RECEIVE, &message) == 0 && message.sequence == 0) {
-        answer(self, &message);
-        is_hint = yk_cec_hints_at_power(&message);
+    if (status != 0 || !receive(self, events, &is_hint)) {
+        stop_listening(self); /* the next request opens it again */
+        is_hint = true;
     }
     if (is_hint) {
         self->worker.env.notice(self->worker.env.owner);
