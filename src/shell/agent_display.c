@@ -50,10 +50,11 @@ static void save_mark(struct yk_display_control *control)
     error = yk_power_mark_save(&control->saved_mark, control->mark_path);
     yk_owner_end();
     if (error != 0) {
-        yk_log(YK_LOG_WARNING,
-               "display: cannot write %s: %s; until that directory is writable, restarting the "
-               "agent switches the display again",
-               control->mark_path, strerror(error));
+        yk_log_from(
+            &control->node->log, YK_LOG_WARNING,
+            "display: cannot write %s: %s; until that directory is writable, restarting the "
+            "agent switches the display again",
+            control->mark_path, strerror(error));
     }
 }
 
@@ -64,22 +65,24 @@ static void log_changes(struct yk_display_control *control)
     enum yk_fault fault = yk_power_fault(machine);
 
     if (machine->reading != control->logged_reading && machine->reading != YK_READING_UNKNOWN) {
-        yk_log(YK_LOG_INFO, "display: reports that it is %s", reading);
+        yk_log_from(&control->node->log, YK_LOG_INFO, "display: reports that it is %s", reading);
     }
     control->logged_reading = machine->reading;
     if (fault == control->logged_fault) {
         return;
     }
     if (fault == YK_FAULT_NONE) {
-        yk_log(YK_LOG_INFO, "display: %s is cleared", yk_fault_info(control->logged_fault)->code);
+        yk_log_from(&control->node->log, YK_LOG_INFO, "display: %s is cleared",
+                    yk_fault_info(control->logged_fault)->code);
     } else if (control->cause[0] != 0) {
-        yk_log(YK_LOG_WARNING, "display: %s", control->cause);
+        yk_log_from(&control->node->log, YK_LOG_WARNING, "display: %s", control->cause);
     } else {
-        yk_log(YK_LOG_WARNING, "display: has not %s (its state is %s); %s",
-               machine->attempt.lacks_input             ? "selected the input"
-               : machine->attempt.target == YK_POWER_ON ? "switched on"
-                                                        : "switched off",
-               reading, control->ops->advice);
+        yk_log_from(&control->node->log, YK_LOG_WARNING,
+                    "display: has not %s (its state is %s); %s",
+                    machine->attempt.lacks_input             ? "selected the input"
+                    : machine->attempt.target == YK_POWER_ON ? "switched on"
+                                                             : "switched off",
+                    reading, control->ops->advice);
     }
     control->logged_fault = fault;
 }
@@ -186,7 +189,7 @@ static struct yk_display_control *new_control(struct yk_agent_node *node)
         yk_random(&seed, sizeof seed, &why) ? yk_new(sizeof *control, &why) : NULL;
 
     if (control == NULL) {
-        yk_log(YK_LOG_ERROR, "display: %s", why.text);
+        yk_log_from(&node->log, YK_LOG_ERROR, "display: %s", why.text);
         return NULL;
     }
     control->node = node;
