@@ -1,5 +1,6 @@
 #include "display/pjlink_auth.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
@@ -23,7 +24,11 @@ const char *yk_pjlink_password_parse(char password[YK_PJLINK_PASSWORD_MAX + 1],
     const uint8_t *text = content.data + skipped;
     size_t size = content.size - skipped;
 
-    while (size > 0 && (text[size - 1] == '\n' || text[size - 1] == '\r')) {
+    while (size > 0 && isspace(text[size - 1])) {
+        size--;
+    }
+    while (size > 0 && isspace(text[0])) {
+        text++;
         size--;
     }
     if (size == 0) {
@@ -33,9 +38,6 @@ const char *yk_pjlink_password_parse(char password[YK_PJLINK_PASSWORD_MAX + 1],
         if (text[i] < ' ' || text[i] > '~') {
             return "has several lines, or characters other than printable ASCII";
         }
-    }
-    if (text[0] == ' ' || text[size - 1] == ' ') {
-        return "has a leading or trailing space";
     }
     if (size > YK_PJLINK_PASSWORD_MAX) {
         return "is longer than PJLink's 32 characters";

@@ -7,8 +7,8 @@
 #define YK_PJLINK_NONCE_SIZE 16
 #define YK_PJLINK_PROOF_MAX (2 * YK_PJLINK_NONCE_SIZE + 64 + 1)
 
-/* Takes the password out of a file's content, without a byte order mark and line endings. Returns
- * NULL, or what is wrong with it. */
+/* Takes the password out of a file's content, without a byte order mark and the white space
+ * around it. Returns NULL, or what is wrong with it. */
 const char *yk_pjlink_password_parse(char password[YK_PJLINK_PASSWORD_MAX + 1],
                                      struct yk_slice content);
 /* The same from a file, which others must not be able to read. The caller wipes `password`. */

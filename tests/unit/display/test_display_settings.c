@@ -90,11 +90,11 @@ END_TEST
 
 START_TEST(a_password_file_is_read_as_editors_save_it)
 {
-    static const char *const good[] = {"abc", "abc\n", "abc\r\n\r\n",
+    static const char *const good[] = {"abc", "abc\n", " abc \r\n \r\n",
                                        "\xef\xbb\xbf"
                                        "abc\r\n"};
     static const char *const bad[][2] = {{"\n", "is empty"},
-                                         {"abc \n", "space"},
+
                                          {"abc\ndef\n", "several lines"},
                                          {"\xff\xfe"
                                           "a",
