@@ -1,0 +1,45 @@
+"""What the tests of display control share: a screen with a "display", and its announced state."""
+
+import signal
+from typing import Any
+
+import case
+from agent import Agent
+from lab import Host, Lab, wait_for
+
+
+def screen(lab: Lab, display: dict[str, object] | None, node_id: str = "tv", host: Host | None = None) -> Agent:
+    """A running screen with the null driver."""
+    made: Agent = case.decoder(lab, node_id, host, more={"display": display} if display else {})
+    return made
+
+
+def set_power(made: Agent, value: str) -> None:
+    case.exits(made.yoke("set", made.id, f"power={value}", "--timeout", "40"), 0, f"power={value}")
+
+
+def wait_display(made: Agent, state: str | None, *faults: str) -> dict[str, Any]:
+    """Waits until the screen announces this state of its display and exactly these faults."""
+    def matches(status: dict[str, Any]) -> bool:
+        own = status["self"]
+        return (own.get("display"), own["faults"]) == (state, list(faults))
+    return made.wait_status(f"display {state}, faults {faults}", matches, 60)["self"]
+
+
+def output(made: Agent) -> str:
+    """The null driver's last output settings."""
+    return made.process.log().rsplit("output: ", 1)[1].splitlines()[0]
+
+
+def reload(made: Agent) -> None:
+    before = made.process.log().count("configuration reloaded")
+    made.write_config()
+    made.process.signal(signal.SIGHUP)
+    wait_for("the reload", lambda: made.process.log().count("configuration reloaded") > before)
+
+
+def reboot(made: Agent) -> None:
+    """Of a boot, the agent notices only that /run is empty."""
+    made.kill()
+    made.host.run(["sh", "-c", "rm /run/yoke/*"])
+    made.start()

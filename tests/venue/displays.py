@@ -1,0 +1,108 @@
+"""Display control by command, appliance and blanking; projectors.py has PJLink, tests/lab/cec.py CEC."""
+
+import signal
+
+import case
+from appliance import Appliance
+from display_site import output, reload, screen, set_power, wait_display
+from lab import Lab, wait_for
+
+
+def test_commands_switch_and_a_status_command_reads_back(lab: Lab) -> None:
+    state = lab.dir / "state"
+    state.write_text("off\n")
+    tv = screen(lab, {"type": "command", "on": ["sh", "-c", f"echo ON >{state}"], "off": ["sh", "-c", f"echo off >{state}"]})
+    set_power(tv, "on")
+    wait_for("the command ran", lambda: state.read_text() == "ON\n")
+    wait_display(tv, "unknown")
+    tv.config["display"]["status"] = ["cat", str(state)]
+    reload(tv)
+    wait_display(tv, "on")
+    set_power(tv, "off")
+    wait_display(tv, "off")
+
+    state.write_text("on\n")  # with the remote control; the reload saves waiting for the next read
+    reload(tv)
+    wait_display(tv, "on")
+    case.equal(output(tv), "volume 100, rotation 0", "the output of a TV that somebody switched on")
+    state.write_text("standby\n")
+    reload(tv)
+    wait_display(tv, "unknown", "display-control-failed")
+    tv.process.wait_log('printed "standby"; its last line must be')
+    set_power(tv, "")
+    wait_display(tv, None)
+
+
+def test_a_command_that_fails_is_reported_and_retried(lab: Lab) -> None:
+    cable = lab.dir / "cable"
+    tv = screen(lab, {"type": "command", "on": ["/absent/tv"], "off": ["ls", str(cable)]})
+    case.true('"/absent/tv" cannot be started; install' in case.run_agent(tv, "--check").err, "--check names it")
+    set_power(tv, "off")
+    case.equal(wait_display(tv, "unknown", "display-control-failed")["state"], "idle", "the node's state")
+    tv.process.wait_log('the "off" command failed with exit status 2: ls: cannot access')
+    cable.touch()
+    wait_display(tv, "unknown")
+    set_power(tv, "on")
+    tv.process.wait_log('the "on" command cannot be started: No such file')
+
+
+def test_a_command_that_hangs_is_killed_and_delays_no_switch(lab: Lab) -> None:
+    hang = ["sh", "-c", f"mkdir {lab.dir}/started && exec sleep 600; true"]
+    tv, enc = screen(lab, {"type": "command", "on": hang, "off": hang}), case.encoder(lab)
+    case.wait_both(enc, tv)
+    set_power(tv, "off")
+    wait_for("the command runs", (lab.dir / "started").exists)
+    case.pair(tv, "tv", "enc")
+    tv.process.wait_log('the "off" command timed out after 10 s and was killed')
+    case.equal(wait_display(tv, "unknown")["state"], "active", "the node's state after the retry")
+
+
+def test_a_missing_or_wrong_cec_device_is_a_fault(lab: Lab) -> None:
+    for number, (device, cause) in enumerate(((lab.dir / "cec0", "most PCs need a USB CEC adapter"),
+                                              (lab.dir, "is not a CEC device"))):
+        tv = screen(lab, {"type": "cec", "device": str(device)}, f"tv-{number}")
+        case.true(cause in case.exits(case.run_agent(tv, "--check"), 0, "--check").err, "--check names the cause")
+        set_power(tv, "off")
+        wait_display(tv, "unknown", "display-control-failed")
+        tv.process.wait_log(cause)
+
+
+def test_without_display_control_off_blanks_and_auto_ends_that_with_a_pairing(lab: Lab) -> None:
+    tv, enc = screen(lab, None), case.encoder(lab)
+    case.wait_both(enc, tv)
+    set_power(tv, "off")
+    wait_display(tv, "unknown")
+    tv.stop()
+    tv.start()
+    case.equal(tv.process.log().count("output: "), 1, "changes of the output after a restart")
+    set_power(tv, "auto")
+    case.equal(output(tv), "volume 100, muted, rotation 0, blank", "the output while unpaired")
+    case.pair(tv, "tv", "enc")
+    case.equal(output(tv), "volume 100, rotation 0", "the output while paired")
+
+
+def test_an_appliance_switches_its_tv_once_per_stamp(lab: Lab) -> None:
+    device = Appliance(lab.host("receiver"), role="decoder", port=80)
+    tv = case.decoder(lab, "tv", driver={"type": "jap", "host": device.address})
+    set_power(tv, "on")
+    wait_for("the TV is on", lambda: device.tv == "on")
+    wait_display(tv, "unknown")
+    set_power(tv, "off")
+    wait_for("the TV is off", lambda: device.tv == "off")
+    tv.stop()
+    device.tv = "on"  # with the remote control
+    tv.start().wait_state("idle")
+    wait_display(tv, "unknown")
+    case.equal(device.tv, "on", "the TV after a restart")
+
+
+def test_only_a_screen_has_a_display_and_a_bad_reload_changes_nothing(lab: Lab) -> None:
+    source = case.encoder(lab, start=False, more={"display": {"type": "cec"}})
+    case.refused(case.run_agent(source, "--check"), 78, "display: only a screen")
+    tv = screen(lab, {"type": "command", "on": ["true"], "off": ["touch", str(lab.dir / "off")]})
+    tv.config["display"] = {"type": "pjlink"}
+    tv.write_config()
+    tv.process.signal(signal.SIGHUP)
+    tv.process.wait_log("display.host: missing")
+    set_power(tv, "off")
+    wait_for("the old command ran", (lab.dir / "off").exists)
