@@ -170,6 +170,25 @@ static bool nobody_answers(const struct run *run)
            yk_site_refused(site, &run->facts.consumer, yk_now()) == NULL;
 }
 
+/* A source that is not heard may belong to an agent of this host, which knows why. */
+static void print_source_findings(const struct run *run)
+{
+    const struct yk_peers *peers = &run->facts.site->peers;
+    const struct yk_node_verdict *verdict = &run->checks.verdict;
+    struct yk_findings findings;
+
+    if (!verdict->is_inherited || yk_peers_is_live(peers, &verdict->node)) {
+        return;
+    }
+    yk_local_findings_of(&run->local, &verdict->node, &findings);
+    fflush(stdout);
+    for (size_t i = 0; i < findings.count; i++) {
+        if (findings.list[i].cause == YK_CAUSE_AGENT) {
+            yk_print_error("agent %s: %s", verdict->node.text, findings.list[i].text);
+        }
+    }
+}
+
 static int walk(struct run *run, const struct yk_options *options, struct yk_refusal *why)
 {
     struct yk_problems problems = {0};
@@ -203,6 +222,7 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
     }
     yk_writer(options->json)->checks(stdout, &run->facts.consumer, &run->checks, &problems);
     yk_problems_free(&problems);
+    print_source_findings(run);
     return whole ? YK_EXIT_OK : YK_EXIT_NO;
 }
 

@@ -90,6 +90,15 @@ def test_every_dark_tv_is_counted_and_the_box_to_check_is_named(lab: Lab) -> Non
     equal(max(device.busiest for device in devices.values()), 1, "requests at a time")
 
 
+def test_why_quotes_the_error_in_a_sources_file(lab: Lab) -> None:
+    folder = Folder(lab.host("server"))
+    folder.add_source("sky-1", driver={"type": "jap", "host": "nowhere"})
+    folder.add_screen("tv-1", "sky-1")
+    folder.start()
+    folder.wait("tv-1 waits", lambda nodes: nodes.get("tv-1", {}).get("state") == "pending")
+    has(exits(folder.yoke("why", "tv-1"), 1, "why"), "check sky-1: Offline; affects 1 screen", 'driver.host: "nowhere"')
+
+
 def start_room(lab: Lab) -> tuple[Folder, appliance.Appliance, appliance.Appliance]:
     """A transmitter and two of its receivers, of which tv-2 is a basic model. Returns the first two devices."""
     host = lab.host("server")
