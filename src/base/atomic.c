@@ -40,12 +40,24 @@ static int make_temporary(struct attempt *attempt)
     return attempt->fd < 0 ? errno : 0;
 }
 
+static int copy_permissions(const struct attempt *attempt)
+{
+    struct stat facts;
+
+    return fstatat(attempt->directory, attempt->base, &facts, AT_SYMLINK_NOFOLLOW) == 0 &&
+                   fchown(attempt->fd, facts.st_uid, facts.st_gid) == 0 &&
+                   fchmod(attempt->fd, facts.st_mode & 0666) == 0
+               ? 0
+               : errno;
+}
+
 static int fill(struct attempt *attempt, const void *data, size_t size, enum yk_atomic_mode mode)
 {
     int error;
 
     attempt->step = "setting the file's owner";
-    error = yk_file_give_to_owner(attempt->fd, attempt->directory);
+    error = mode == YK_ATOMIC_EDIT ? copy_permissions(attempt)
+                                   : yk_file_give_to_owner(attempt->fd, attempt->directory);
     /* A save must not fail because root has lost the right to change the owner: a file that
      * root owns is safe too. */
     if (error != 0 && mode != YK_ATOMIC_REPLACE) {
@@ -96,7 +108,7 @@ static int rename_over(struct attempt *attempt, enum yk_atomic_mode mode)
 {
     int error = 0;
 
-    if (mode != YK_ATOMIC_REPLACE) {
+    if (mode != YK_ATOMIC_REPLACE && mode != YK_ATOMIC_EDIT) {
         attempt->step = "linking the new file";
         return create_name(attempt);
     }

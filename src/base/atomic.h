@@ -10,7 +10,8 @@ enum yk_atomic_mode {
      * to the directory's owner */
     YK_ATOMIC_CREATE,
     YK_ATOMIC_CREATE_PUBLIC, /* the same, and everybody may read the file: mode 0644 */
-    YK_ATOMIC_REPLACE        /* replaces a regular file, if there is one */
+    YK_ATOMIC_REPLACE,       /* replaces a regular file, if there is one */
+    YK_ATOMIC_EDIT           /* replaces a regular file, and keeps its owner, group and mode */
 };
 
 /* Writes a temporary file in the same directory, syncs it, renames it to `path` and syncs the

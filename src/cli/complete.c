@@ -11,6 +11,7 @@
 #include "cli/control/client.h"
 #include "cli/local.h"
 #include "command/print.h"
+#include "config/folder.h"
 #include "config/site_file.h"
 
 #define WORDS_MAX 256 /* words of a command line; a longer one is not completed */
@@ -119,6 +120,7 @@ static void print_own_nodes(void)
     struct yk_id id;
 
     glob(YK_SITE_FOLDER "/*.json", 0, NULL, &found);
+    glob(YK_APPLIANCE_FOLDER "/*.json", GLOB_APPEND, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         if (yk_config_id_of(found.gl_pathv[i], &id) && !yk_site_file_reserves(id.text)) {
             puts(id.text);

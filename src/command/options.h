@@ -43,7 +43,8 @@ enum yk_takes {
     YK_TAKES_LOG = 1 << 19,
     YK_TAKES_ACCOUNT = 1 << 20,
     YK_TAKES_SCHEDULE = 1 << 21,
-    YK_TAKES_ALERT = 1 << 22
+    YK_TAKES_ALERT = 1 << 22,
+    YK_TAKES_REPLACE = 1 << 23
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -105,6 +106,7 @@ struct yk_options {
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host;
     const char *size, *frame_rate, *seconds, *audio, *program, *language;
+    const char *csv, *room;
     bool no_service;
 
     /* control, and the verbs that call it; NULL and 0: not given */

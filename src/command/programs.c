@@ -1,4 +1,4 @@
-/* add, agent, control, screen and snoop: verbs that separate programs run. */
+/* add, scan, replace, agent, control, screen and snoop: verbs that separate programs run. */
 #include "command/verbs.h"
 
 const struct yk_verb yk_verb_add = {
@@ -22,7 +22,8 @@ const struct yk_verb yk_verb_add = {
              "  yoke add source tv-1 --stream udp://@239.10.0.5:5004 --program 2\n"
              "  yoke add usb-port seat-1\n"
              "  yoke add usb-device kvm-1 --device 046d:c31c\n"
-             "  yoke add appliance wall-1 --host 10.0.5.20\n"
+             "  yoke add appliance wall-1 --host 10.0.5.20 --room Bar\n"
+             "  yoke add --csv site.csv\n"
              "\n"
              "--from accepts rtsp://, srt:// and http(s):// URLs. \"--from -\" reads the URL\n"
              "from standard input, which keeps a password out of ps and the shell history.\n"
@@ -31,6 +32,12 @@ const struct yk_verb yk_verb_add = {
              "rtp:// URLs, and SENDER@GROUP:PORT for source-specific multicast.\n"
              "\n"
              "For an appliance (Just Add Power), role and channel are read from the device.\n"
+             "A receiver keeps its picture and is paired with the transmitter on its channel.\n"
+             "\n"
+             "--csv replaces KIND and ID. It adds all appliances in the file to\n"
+             "/etc/yoke/appliances, or none if a row has an error. The columns are id, host,\n"
+             "and optionally name, role, channel, room and number; \"yoke scan\" writes such a\n"
+             "file. Importing again updates existing nodes in place and never removes one.\n"
              "\n"
              "A host without a site key listens for 3 s and creates a new site if it finds\n"
              "none. If a site exists, run \"yoke join\" first.\n",
@@ -39,10 +46,62 @@ const struct yk_verb yk_verb_add = {
         "  64  invalid command line\n"
         "  69  the node did not come online and was removed\n"
         "  70  internal error, or cannot write to standard output\n"
-        "  73  the ID, name or stream is in use, or a file cannot be created\n"
+        "  73  the ID, name, address or stream is in use, or a file cannot be created\n"
         "  75  added but not working yet, or interrupted and rolled back\n"
         "  77  a configuration or key file has unsafe permissions or ownership\n"
-        "  78  invalid value, or a missing prerequisite: key, device, clock, systemd\n",
+        "  78  invalid value or CSV file, or a missing key, device, clock or systemd\n",
+};
+
+const struct yk_verb yk_verb_scan = {
+    .name = "scan",
+    .program = "yoke-scan",
+    .words = "NETWORK",
+    .word_values = {YK_VALUE_TEXT},
+    .takes = YK_TAKES_JSON,
+    .summary = "list Just Add Power appliances as CSV",
+    .about = "Queries port 80 of each address in NETWORK, and prints the appliances as CSV for\n"
+             "\"yoke add --csv\". NETWORK is one address or a range of at most a /22. The scan\n"
+             "only reads: it sends GET requests, uses no proxy and follows no redirects.\n"
+             "\n"
+             "  yoke scan 10.0.5.0/24 >site.csv\n"
+             "\n"
+             "IDs and names come from the devices, or from their nodes on this host. Old\n"
+             "firmware, Flexible mode and transmitters that share a channel are reported on\n"
+             "standard error and in the column \"problem\", with the remedy.\n",
+    .exit_statuses = "  0   at least one appliance was found\n"
+                     "  64  invalid command line or range\n"
+                     "  69  no appliance was found\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  75  the module yoke-jap.so cannot be loaded\n",
+};
+
+const struct yk_verb yk_verb_replace = {
+    .name = "replace",
+    .program = "yoke-replace",
+    .words = "ID",
+    .word_values = {YK_VALUE_OWN_NODE},
+    .takes = YK_TAKES_REPLACE | YK_TAKES_DRY_RUN,
+    .summary = "replace a failed appliance with a new device",
+    .about = "Moves a local node to another Just Add Power device and restarts its agent. The\n"
+             "node keeps its ID, name, room, number, presets, settings and route. Must be run\n"
+             "as root.\n"
+             "\n"
+             "  yoke replace bar-2 --host 10.0.5.61\n"
+             "\n"
+             "The new device must have the same role. A receiver is tuned to the node's\n"
+             "source. A transmitter keeps its own channel, and its screens follow.\n"
+             "\n"
+             "If the address belongs to a spare node on this host, that node is removed. A\n"
+             "spare is not in use, and is in no room or preset.\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  64  invalid command line, or no such appliance on this host\n"
+        "  69  the node did not come online, and the change was rolled back\n"
+        "  70  internal error, or cannot write to standard output\n"
+        "  73  the address or channel is in use, or a file cannot be changed\n"
+        "  75  replaced but not working yet, or interrupted and rolled back\n"
+        "  77  a configuration or key file has unsafe permissions or ownership\n"
+        "  78  the new device does not respond or has another role, or systemd failed\n",
 };
 
 const struct yk_verb yk_verb_agent = {

@@ -3,8 +3,10 @@
 
 #include "command/options.h"
 
-/* Add, agent, control, screen and snoop have no `run` here: their programs set it. */
+/* Add, scan, replace, agent, control, screen and snoop have no `run` here: their programs set it. */
 extern const struct yk_verb yk_verb_add;
+extern const struct yk_verb yk_verb_scan;
+extern const struct yk_verb yk_verb_replace;
 extern const struct yk_verb yk_verb_agent;
 extern const struct yk_verb yk_verb_control;
 extern const struct yk_verb yk_verb_screen;

@@ -12,6 +12,7 @@
 #include "core/wire/report.h"
 #include "core/wire/traits.h"
 #include "core/wire/types.h"
+#include "drivers/probe.h"
 #include "media/stream.h"
 
 /* Facts about the driver's node that do not change. */
@@ -45,12 +46,6 @@ struct yk_driver_env {
     /* Writes one line to the local log. */
     __attribute__((format(printf, 3, 4))) void (*log)(void *host, enum yk_log_level level,
                                                       const char *format, ...);
-};
-
-/* What an appliance says of itself. */
-struct yk_device_facts {
-    enum yk_role role;
-    uint16_t channel;
 };
 
 /* What a driver adds to its node's announcements. */
@@ -129,9 +124,10 @@ struct yk_driver_ops {
      * False and `why` when the device cannot be used. NULL in a driver without a device. */
     bool (*inspect)(void *self, void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why);
-    /* For "yoke add", like `inspect`: asks the device what it is, whatever role `parse` was
-     * given. */
-    bool (*discover)(void *self, struct yk_device_facts *facts, struct yk_refusal *why);
+    /* For the setup commands, without `parse`: queries many devices at once, and changes nothing.
+     * False and `why` on a local error. NULL in a driver without devices. */
+    bool (*probe)(struct yk_probe *probes, size_t count, yk_probe_progress *progress,
+                  struct yk_refusal *why);
 };
 
 /* Returns the driver with this name (driver.type) for nodes of that role, or NULL and `why` when

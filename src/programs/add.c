@@ -21,12 +21,17 @@ static void hide_urls(int argc, char **argv)
     }
 }
 
+static int run(const struct yk_options *options)
+{
+    return options->csv != NULL ? yk_import(options) : yk_add(options);
+}
+
 int main(int argc, char **argv)
 {
     struct yk_verb verb = yk_verb_add;
 
     hide_urls(argc, argv);
-    verb.run = yk_add;
+    verb.run = run;
     yk_descriptors_fill();
     yk_signals_unblock();
     signal(SIGPIPE, SIG_IGN); /* a closed pipe must not end it half way */

@@ -3,19 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/owner.h"
-#include "base/path_owner.h"
 #include "base/redact.h"
-#include "cli/local.h"
 #include "command/print.h"
 #include "config/guard.h"
-#include "config/key.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/trouble.h"
 #include "media/url.h"
+#include "setup/address.h"
+#include "setup/adopt.h"
+#include "setup/await.h"
+#include "setup/placement.h"
 #include "setup/setup.h"
 #include "setup/survey.h"
 
-#define HEARD_LIMIT (15 * YK_SECOND) /* from the start of its service; usual is under a second */
+#define FILE_TEXT_MAX (2 * YK_PATH_MAX)
 
 struct adding {
     const struct yk_options *options;
@@ -24,27 +25,11 @@ struct adding {
     struct yk_context *context;
     struct yk_config config;    /* the draft, as its agent will read it */
     const struct yk_peer *peer; /* the node, once it is heard */
+    struct yk_pairing pairing;  /* what a receiver shows already */
+    struct yk_placements room;
 };
 
 /* ---- before anything is changed */
-
-static bool check_host(const struct yk_options *options, struct yk_refusal *why)
-{
-    uid_t owner;
-
-    if (yk_path_owner(YK_SITE_FOLDER, &owner)) {
-        (void)yk_owner_set(owner); /* what is there is read with the owner's rights */
-    }
-    return yk_site_file_check(YK_SITE_FOLDER, why) &&
-           (options->no_service || yk_has_systemd() ||
-            yk_refuse(why, YK_EXIT_CONFIG,
-                      "add: systemd is not running; use --no-service to create only the files"));
-}
-
-static void ignore(const char *line)
-{
-    (void)line;
-}
 
 static bool check_draft(struct adding *adding, struct yk_refusal *why)
 {
@@ -60,8 +45,71 @@ static bool check_draft(struct adding *adding, struct yk_refusal *why)
             "%s: state file of an earlier node exists; choose another ID or remove the file",
             config->state_file);
     }
-    return config->driver->inspect == NULL ||
-           config->driver->inspect(config->driver_self, ignore, yk_access_warn, why);
+    return true;
+}
+
+static bool check_address(const struct yk_draft *draft, const struct yk_inventory *inventory,
+                          struct yk_refusal *why)
+{
+    const struct yk_endpoint *address = &draft->appliance.address;
+    const struct yk_known_node *holder = yk_inventory_find_address(inventory, address);
+
+    if (holder != NULL && holder->is_offline && strcmp(holder->id.text, draft->id) != 0) {
+        yk_known_node_warn_offline(holder);
+    }
+    return holder == NULL || holder->is_offline ||
+           yk_refuse(
+               why, YK_EXIT_CANNOT_MAKE,
+               "--host: %s already belongs to %s; check the address, or remove that node first",
+               YK_ADDRESS_TEXT(address), YK_KNOWN_LABEL(holder));
+}
+
+/* A receiver adopts the transmitter on its channel; a transmitter must be alone on its own. */
+static bool check_channel(struct adding *adding, const struct yk_inventory *inventory,
+                          struct yk_refusal *why)
+{
+    const struct yk_probe *device = &adding->draft.appliance;
+    const struct yk_known_node *source = yk_inventory_find_channel(inventory, device->channel);
+    struct yk_id id;
+
+    if (source == NULL) {
+        return true;
+    }
+    if (device->role == YK_ROLE_CONSUMER) {
+        yk_id_parse(&id, yk_slice_of(adding->draft.id));
+        return yk_adopt_pairing(&adding->pairing, adding->context, &id, &source->id, why);
+    }
+    return source->is_offline ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: already uses channel %d; change one transmitter in its web interface",
+                     YK_KNOWN_LABEL(source), device->channel);
+}
+
+static bool check_appliance(struct adding *adding, struct yk_refusal *why)
+{
+    struct yk_inventory inventory = {0};
+    bool good =
+        adding->draft.appliance.role == YK_ROLE_NONE ||
+        (yk_inventory_lock(why) &&
+         yk_inventory_load(&inventory, &adding->context->observer->site.peers, why) &&
+         check_address(&adding->draft, &inventory, why) && check_channel(adding, &inventory, why));
+
+    yk_inventory_free(&inventory);
+    return good;
+}
+
+static bool check_room(struct adding *adding, struct yk_refusal *why)
+{
+    const struct yk_draft *draft = &adding->draft;
+
+    if (draft->room[0] == '\0') {
+        return true;
+    }
+    yk_placements_open(&adding->room);
+    yk_placements_add(&adding->room, (struct yk_placement){.id = draft->id,
+                                                           .role = adding->config.site.role,
+                                                           .room = draft->room});
+    return yk_placements_check(&adding->room, NULL, NULL, why);
 }
 
 /* The output of a dry run ends up in logs and bug reports. */
@@ -80,7 +128,7 @@ static void redact_url(json_t *driver)
 static bool make_plan(struct adding *adding, struct yk_refusal *why)
 {
     const struct yk_draft *draft = &adding->draft;
-    char text[sizeof adding->plan.steps[0].with];
+    char text[FILE_TEXT_MAX];
     /* What a device calls itself must not control the terminal. */
     size_t flags = JSON_INDENT(2) | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
     bool has_url = draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK;
@@ -95,7 +143,8 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     }
     strcpy(text + size, "\n");
     yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
-    yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file);
+    yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file)
+        ->pairing = adding->pairing;
     if (!adding->options->no_service) {
         yk_service_add(&adding->plan, draft->id, &draft->service);
     }
@@ -104,23 +153,20 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
 
 static bool prepare(struct adding *adding, struct yk_refusal *why)
 {
-    if (!check_host(adding->options, why) || !yk_draft_make(&adding->draft, adding->options, why)) {
+    if (!yk_survey_check_host(adding->options, why) ||
+        !yk_draft_make(&adding->draft, adding->options, why)) {
         return false;
     }
     if (!adding->options->no_service && !yk_service_check_units(&adding->draft.service, why)) {
         return false;
     }
-    adding->context = yk_survey_open(&adding->draft, &adding->plan, adding->options, why);
-    return adding->context != NULL && yk_survey(adding->context, &adding->draft, why) &&
-           check_draft(adding, why) && make_plan(adding, why);
+    adding->context = yk_survey_open(adding->draft.document, &adding->plan, adding->options, why);
+    return adding->context != NULL && yk_survey_site(adding->context, why) &&
+           check_appliance(adding, why) && yk_survey_fit(adding->context, &adding->draft, why) &&
+           check_draft(adding, why) && check_room(adding, why) && make_plan(adding, why);
 }
 
 /* ---- afterwards */
-
-static bool has_begun_site(const struct adding *adding)
-{
-    return adding->plan.steps[0].kind == YK_STEP_SITE;
-}
 
 static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
 {
@@ -139,39 +185,19 @@ static bool is_starting(const struct yk_peer *peer)
                             peer->state != YK_STATE_ERROR);
 }
 
-/* Its agent may know why. */
-static bool refuse_unheard(struct adding *adding, struct yk_refusal *why)
-{
-    static struct yk_local local;
-    const char *cause = "check this host's firewall";
-    struct yk_findings findings;
-
-    yk_local_learn(&local, adding->context);
-    yk_local_findings_of(&local, &adding->config.id, &findings);
-    for (size_t i = 0; i < findings.count; i++) {
-        if (findings.list[i].cause >= YK_CAUSE_NETWORK &&
-            findings.list[i].cause <= YK_CAUSE_SAVING) {
-            cause = findings.list[i].text;
-        }
-    }
-    return yk_refuse(why, YK_EXIT_UNANSWERED, "%s: did not come online and was removed; %s",
-                     adding->draft.id, cause);
-}
-
 static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
 {
-    yk_time until = yk_now() + HEARD_LIMIT;
+    yk_time until = yk_now() + YK_ONLINE_LIMIT;
 
-    if (has_begun_site(adding) &&
-        !yk_key_load(&adding->context->access.auth, YK_SITE_KEY, "", yk_access_warn, why)) {
-        return false;
-    }
     yk_peers_pin(&adding->context->observer->site.peers, &adding->config.id);
     yk_progress("%s: started; waiting until it is ready", adding->draft.id);
     while (is_starting(adding->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
         yk_context_listen(adding->context, until, adding, on_frame);
     }
-    return yk_plan_may_go_on(why) && (adding->peer != NULL || refuse_unheard(adding, why));
+    return yk_plan_may_go_on(why) &&
+           (adding->peer != NULL ||
+            yk_refuse(why, YK_EXIT_UNANSWERED, "%s: did not come online and was removed; %s",
+                      adding->draft.id, yk_await_explain(adding->context, &adding->config.id)));
 }
 
 /* Returns the node to suggest for a pairing; NULL: there is none. A screen that shows something is
@@ -181,8 +207,11 @@ static const char *find_partner(const struct adding *adding)
     const struct yk_peer *peer = NULL;
 
     while ((peer = yk_peers_next_live(&adding->context->observer->site.peers, peer)) != NULL) {
+        bool is_screen = peer->role == YK_ROLE_CONSUMER;
+
         if (peer->kind == adding->peer->kind && peer->role != adding->peer->role &&
-            peer->pairing.producer.size == 0) {
+            peer->pairing.producer.size == 0 &&
+            yk_can_decode(is_screen ? peer : adding->peer, is_screen ? adding->peer : peer)) {
             return peer->entry.id.text;
         }
     }
@@ -200,7 +229,7 @@ static void print_next(const struct adding *adding)
             "next, in a terminal of the desktop %s and in its autostart: xhost +si:localuser:%s",
             draft->service.display, draft->service.has_screen ? "yoke-screen" : "yoke");
     }
-    if (has_begun_site(adding)) {
+    if (yk_plan_begins_site(&adding->plan)) {
         yk_print(stdout, "next, for each other host: yoke invite");
     } else if (adding->peer->role == YK_ROLE_CONSUMER) {
         yk_print(stdout, "next: yoke pair %s %s", draft->id, partner != NULL ? partner : "SOURCE");
@@ -215,17 +244,22 @@ static int report_started(const struct adding *adding)
     const struct yk_peer *peer = adding->peer;
     char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
 
-    yk_print(stdout, "added: %s is online %s%s", yk_label(label, &site->peers, &peer->entry.id),
+    yk_label(label, &site->peers, &peer->entry.id);
+    if (adding->pairing.producer.size > 0 && peer->state != YK_STATE_ERROR) {
+        yk_print(stdout, "added: %s is online",
+                 label); /* pending until its source next announces */
+        return YK_EXIT_OK;
+    }
+    yk_print(stdout, "added: %s is online %s%s", label,
              peer->state == YK_STATE_ERROR ? "but " : "and ",
              peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
     if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
         yk_print(stdout, "    %s", trouble);
     }
-    print_next(adding);
     return is_starting(peer) || peer->state == YK_STATE_ERROR ? YK_EXIT_NOT_YET : YK_EXIT_OK;
 }
 
-static int report_written(const struct yk_draft *draft)
+static void print_next_without_service(const struct yk_draft *draft)
 {
     const struct yk_service *service = &draft->service;
     char display[32] = "";
@@ -233,7 +267,6 @@ static int report_written(const struct yk_draft *draft)
     if (service->display != NULL) {
         snprintf(display, sizeof display, "DISPLAY=%s ", service->display);
     }
-    yk_print(stdout, "added: %s (not started)", draft->id);
     if (service->module != NULL) {
         yk_print(stdout, "next, at each boot: modprobe %s", service->module);
     }
@@ -247,7 +280,52 @@ static int report_written(const struct yk_draft *draft)
         yk_print(stdout, "next, as that USER: %syoke screen --config /run/yoke-screen/%s.json",
                  display, draft->id);
     }
-    return YK_EXIT_OK;
+}
+
+static void adopt_routes(struct adding *adding)
+{
+    const struct yk_draft *draft = &adding->draft;
+
+    if (draft->appliance.role == YK_ROLE_PRODUCER) {
+        yk_adopt_waiting(adding->context);
+    } else if (adding->pairing.producer.size > 0) {
+        yk_print(stdout, "adopted: %s is showing %s", draft->id, adding->pairing.producer.text);
+    } else if (draft->appliance.role == YK_ROLE_CONSUMER) {
+        yk_adopt_warn_unknown(draft->id, draft->appliance.channel);
+    }
+}
+
+/* False if the control server has failed to store the room. */
+static bool set_room(const struct adding *adding)
+{
+    struct yk_refusal why;
+
+    if (adding->room.count > 0 && adding->room.state == NULL) {
+        yk_print_error("warning: --room was not applied, because no control server runs on this "
+                       "host; set the room in the Setup tab");
+    } else if (!yk_placements_save(&adding->room, &why)) {
+        yk_print_error("--room was not applied: %s; set the room in the Setup tab", why.text);
+        return false;
+    }
+    return true;
+}
+
+static int finish(struct adding *adding)
+{
+    int status = YK_EXIT_OK;
+
+    if (adding->options->no_service) {
+        yk_print(stdout, "added: %s (not started)", adding->draft.id);
+    } else {
+        status = report_started(adding);
+    }
+    adopt_routes(adding);
+    if (adding->options->no_service) {
+        print_next_without_service(&adding->draft);
+    } else if (adding->pairing.producer.size == 0) {
+        print_next(adding);
+    }
+    return set_room(adding) ? status : YK_EXIT_NOT_YET;
 }
 
 static int add(struct adding *adding)
@@ -261,17 +339,17 @@ static int add(struct adding *adding)
         yk_plan_print(plan);
         return YK_EXIT_OK;
     }
-    if (!good || !yk_plan_run(plan, &why) ||
+    if (!good || !yk_plan_run(plan, &why) || !yk_survey_load_new_key(adding->context, plan, &why) ||
         (!options->no_service && !wait_for_node(adding, &why))) {
         yk_print_error("%s", why.text);
         yk_plan_undo(plan);
         return (int)why.exit;
     }
-    if (has_begun_site(adding)) {
+    if (yk_plan_begins_site(&adding->plan)) {
         yk_print(stdout, "new site: key %s, %s", plan->site.fingerprint,
                  yk_access_network(&plan->site.network));
     }
-    return options->no_service ? report_written(&adding->draft) : report_started(adding);
+    return finish(adding);
 }
 
 int yk_add(const struct yk_options *options)
@@ -283,6 +361,8 @@ int yk_add(const struct yk_options *options)
     adding.options = options;
     status = add(&adding);
     yk_config_fini(&adding.config);
+    yk_placements_free(&adding.room);
+    yk_plan_free(&adding.plan);
     if (adding.context != NULL) {
         yk_context_close(adding.context);
     }

@@ -7,14 +7,16 @@
 #include "base/file.h"
 #include "base/module.h"
 #include "base/redact.h"
+#include "config/folder.h"
+#include "setup/appliance.h"
 #include "setup/ask.h"
+#include "setup/cell.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
 #define KINDS "screen, source, usb-port, usb-device or appliance"
 #define X_SOCKETS "/tmp/.X11-unix/X"
 #define DISPLAY_MAX 16
-#define JAP_GROUPS "239.92" /* how they come from the factory */
 
 static bool need_package(bool is_there, const char *package, struct yk_refusal *why)
 {
@@ -129,36 +131,25 @@ static bool make_usb_device(struct yk_draft *draft, const struct yk_options *opt
 static bool make_appliance(struct yk_draft *draft, const struct yk_options *options,
                            struct yk_refusal *why)
 {
-    const struct yk_driver_facts facts = {
-        .role = YK_ROLE_CONSUMER, .kind = YK_KIND_HDMI, .node_id = draft->id};
-    const struct yk_driver_ops *driver = yk_driver_find("jap", facts.role, why);
+    struct yk_probe *device = &draft->appliance;
     const char *host = options->host;
-    struct yk_device_facts device;
-    void *self;
-    bool good;
 
-    if (driver == NULL ||
-        !yk_ask(&host, "IPv4 address", NULL, "the address, such as --host 10.0.5.20", why) ||
-        !yk_answer_store(draft->driver, "host", host, why) ||
-        (self = driver->parse(draft->driver, &facts, why)) == NULL) {
+    if (!yk_ask(&host, "IPv4 address", NULL, "the address, such as --host 10.0.5.20", why) ||
+        !yk_appliance_parse_host(&device->address, host, why) || !yk_appliance_probe(device, why)) {
         return false;
     }
-    good = driver->discover(self, &device, why);
-    driver->free(self);
-    if (good && device.role == YK_ROLE_PRODUCER) {
-        json_object_set_new(draft->document, "media",
-                            json_pack("{s:i, s:o}", "channel", device.channel, "group",
-                                      json_sprintf(JAP_GROUPS ".%d.%d", device.channel / 100,
-                                                   device.channel % 100)));
+    yk_appliance_set_address(draft->document, &device->address);
+    if (device->role == YK_ROLE_PRODUCER) {
+        yk_appliance_set_channel(draft->document, device->channel);
     }
-    return good && yk_answer_store(draft->node, "role", yk_role_name(device.role), why);
+    return yk_answer_store(draft->node, "role", yk_role_name(device->role), why);
 }
 
 /* ---- all kinds */
 
 static const struct recipe {
     const char *role, *kind, *driver;
-    const char *options; /* which it takes of those in check_options */
+    const char *options; /* which it takes of those in find_option_outside */
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
     [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display", make_screen},
@@ -171,8 +162,8 @@ static const struct recipe {
     [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host", make_appliance},
 };
 
-static bool check_options(const struct recipe *recipe, const char *kind,
-                          const struct yk_options *options, struct yk_refusal *why)
+/* Returns the first option that was given and is not in `allowed`; NULL: there is none. */
+static const char *find_option_outside(const char *allowed, const struct yk_options *options)
 {
     const char *const given[][2] = {
         {"--from", options->from},       {"--stream", options->stream},
@@ -183,13 +174,28 @@ static bool check_options(const struct recipe *recipe, const char *kind,
         {"--host", options->host}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
-        if (given[i][1] != NULL && strstr(recipe->options, given[i][0]) == NULL) {
-            return yk_refuse(why, YK_EXIT_USAGE,
-                             "%s: yoke add %s has no such option; see yoke add --help", given[i][0],
-                             kind);
+        if (given[i][1] != NULL && strstr(allowed, given[i][0]) == NULL) {
+            return given[i][0];
         }
     }
-    return true;
+    return NULL;
+}
+
+const char *yk_draft_first_option(const struct yk_options *options)
+{
+    return options->name != NULL   ? "--name"
+           : options->room != NULL ? "--room"
+                                   : find_option_outside("", options);
+}
+
+static bool check_options(const struct recipe *recipe, const char *kind,
+                          const struct yk_options *options, struct yk_refusal *why)
+{
+    const char *option = find_option_outside(recipe->options, options);
+
+    return option == NULL ||
+           yk_refuse(why, YK_EXIT_USAGE, "%s: yoke add %s has no such option; see yoke add --help",
+                     option, kind);
 }
 
 static const struct yk_choice *find_kind(const char *word)
@@ -224,18 +230,28 @@ static const struct recipe *choose_recipe(const struct yk_options *options, stru
 static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
                       struct yk_refusal *why)
 {
+    char in_folder[YK_PATH_MAX];
+
     draft->id = options->words[1];
     if (!yk_ask_checked(&draft->id, "Node ID (such as lobby-1)", NULL,
                         "the ID after the kind, such as lobby-1", yk_service_check_id, why)) {
         return false;
     }
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
-    return !yk_file_is_there(draft->file) ||
+    snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", draft->id);
+    return (!yk_file_is_there(draft->file) && !yk_file_is_there(in_folder)) ||
            yk_refuse(
                why, YK_EXIT_CANNOT_MAKE,
                "%s: node already exists on this host; choose another ID, or run \"yoke remove "
                "%s\" first",
                draft->id, draft->id);
+}
+
+static bool read_room(struct yk_draft *draft, const char *room, struct yk_refusal *why)
+{
+    const char *problem = room != NULL ? yk_cell_read_room(draft->room, room) : NULL;
+
+    return problem == NULL || yk_refuse(why, YK_EXIT_USAGE, "--room: \"%.80s\" %s", room, problem);
 }
 
 bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why)
@@ -244,7 +260,8 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     const char *name = options->name;
 
     /* A person who typed the id knows the command, and did not want a name. */
-    if (recipe == NULL || !choose_id(draft, options, why) ||
+    if (recipe == NULL || !read_room(draft, options->room, why) ||
+        !choose_id(draft, options, why) ||
         (options->words[1] == NULL && !yk_ask(&name, "Display name", draft->id, "--name", why))) {
         return false;
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "command/options.h"
+#include "drivers/probe.h"
 #include "media/source_kind.h"
 #include "setup/service.h"
 
@@ -13,7 +14,12 @@ struct yk_draft {
     struct yk_service service;
     const struct yk_source_kind *source; /* NULL: it does not run yoke-encoder */
     bool needs_group;                    /* it sends a stream, and nobody said where to */
+    struct yk_probe appliance;           /* zeroed for other kinds of nodes */
+    char room[YK_NAME_BYTES_MAX + 1];    /* "": none */
 };
+
+/* Returns the name of the first given option that describes a single node; NULL: there is none. */
+const char *yk_draft_first_option(const struct yk_options *options);
 
 /* Makes the draft from the command line, from answers at the terminal, and from the devices
  * themselves. Changes nothing. False and `why` when this host cannot have such a node. */

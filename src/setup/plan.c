@@ -1,6 +1,5 @@
 #include "setup/plan.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
@@ -14,24 +13,60 @@
 #include "base/process.h"
 #include "command/print.h"
 #include "config/store.h"
+#include "setup/memory.h"
 
 #define COMMAND_WORDS_MAX 8
 #define COMMAND_LIMIT_MS 120000 /* systemd itself gives up on a start after 90 s */
 
 static volatile sig_atomic_t is_interrupted;
 
-void yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind, const char *with, const char *format,
-                 ...)
+struct yk_step *yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind, const char *with,
+                            const char *format, ...)
 {
-    struct yk_step *step = &plan->steps[plan->count++];
+    char what[YK_PATH_MAX];
     va_list arguments;
 
-    assert(plan->count <= YK_STEPS_MAX);
-    step->kind = kind;
-    snprintf(step->with, sizeof step->with, "%s", with);
     va_start(arguments, format);
-    vsnprintf(step->what, sizeof step->what, format, arguments);
+    vsnprintf(what, sizeof what, format, arguments);
     va_end(arguments);
+    plan->steps = yk_array_grow(plan->steps, plan->count, sizeof *plan->steps);
+    plan->steps[plan->count] = (struct yk_step){
+        .kind = kind, .what = yk_checked(strdup(what)), .with = yk_checked(strdup(with))};
+    return &plan->steps[plan->count++];
+}
+
+void yk_plan_free(struct yk_plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        free(plan->steps[i].what);
+        free(plan->steps[i].with);
+        free(plan->steps[i].before);
+    }
+    free(plan->steps);
+    *plan = (struct yk_plan){0};
+}
+
+bool yk_plan_begins_site(const struct yk_plan *plan)
+{
+    return plan->count > 0 && plan->steps[0].kind == YK_STEP_SITE;
+}
+
+static void print_private_file(const char *path, const char *text)
+{
+    printf("(umask 077; cat >%s) <<'END'\n%sEND\n", path, text);
+    yk_print(stdout, "chown -h --reference=" YK_STATE_DIRECTORY " %s", path);
+}
+
+static void print_state(const struct yk_step *step)
+{
+    char text[YK_STATE_MAX + sizeof "\n"];
+
+    if (step->pairing.version.n == 0) {
+        yk_print(stdout, "yoke agent --config %s --commission", step->with);
+        return;
+    }
+    strcpy(text + yk_statefile_encode(&(struct yk_durable){.pairing = step->pairing}, text), "\n");
+    print_private_file(step->what, text);
 }
 
 void yk_plan_print(const struct yk_plan *plan)
@@ -42,16 +77,17 @@ void yk_plan_print(const struct yk_plan *plan)
             yk_print(stdout, "yoke keygen --interface %s", plan->site.network.interface);
             break;
         case YK_STEP_FILE:
+        case YK_STEP_EDIT:
             printf("cat >%s <<'END'\n%sEND\n", step->what, step->with);
             break;
         case YK_STEP_SECRET:
-            printf("(umask 077; cat >%s) <<'END'\n%sEND\n", step->what, step->with);
-            yk_print(stdout, "chown -h --reference=" YK_STATE_DIRECTORY " %s", step->what);
+            print_private_file(step->what, step->with);
             break;
         case YK_STEP_STATE:
-            yk_print(stdout, "yoke agent --config %s --commission", step->with);
+            print_state(step);
             break;
         case YK_STEP_FOLDER:
+        case YK_STEP_SUBFOLDER:
             yk_print(stdout, "mkdir %s", step->what);
             break;
         case YK_STEP_LINK:
@@ -60,8 +96,10 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_RUN:
             yk_print(stdout, "%s", step->what);
             break;
+        case YK_STEP_ON_UNDO:
+            break;
         case YK_STEP_FORGET:
-            yk_print(stdout, "rm -f %s{,.lock,.usbip}", step->what);
+            yk_print(stdout, "rm -f %s{,.lock,.settings,.usbip}", step->what);
             break;
         case YK_STEP_DELETE:
             yk_print(stdout, "rm -d %s", step->what);
@@ -167,11 +205,58 @@ static bool write_secret(const char *path, const char *text, struct yk_refusal *
     return was_made(path, error, why);
 }
 
-/* With the lock and the journal that its agent has made beside it. */
+static bool edit_file(const char *path, const char *text, struct yk_refusal *why)
+{
+    const char *part;
+    int error = yk_atomic_write(path, text, strlen(text), YK_ATOMIC_EDIT, &part);
+
+    return error == 0 || yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                                   "%s: cannot be changed: %s: %s; check that it is a regular file "
+                                   "on a writable disk with free space",
+                                   path, part, strerror(error));
+}
+
+/* Uses a descriptor, because the folder's owner could put a link in its place. */
+static bool make_subfolder(const char *path, struct yk_refusal *why)
+{
+    struct stat parent;
+    int fd = -1, error = 0;
+
+    if (stat(YK_SITE_FOLDER, &parent) != 0 || mkdir(path, 0755) != 0) {
+        return was_made(path, errno, why);
+    }
+    if ((fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)) < 0 ||
+        fchown(fd, parent.st_uid, parent.st_gid) != 0 || fchmod(fd, parent.st_mode & 0777) != 0) {
+        error = errno;
+        rmdir(path);
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return was_made(path, error, why);
+}
+
+/* The file appears with its pairing, so that an interruption cannot separate the two. */
+static bool make_state(const struct yk_step *step, struct yk_refusal *why)
+{
+    const struct yk_durable state = {.pairing = step->pairing};
+    char text[YK_STATE_MAX];
+    const char *part;
+
+    if (step->pairing.version.n == 0) {
+        return yk_statefile_commission(step->what, why);
+    }
+    return was_made(step->what,
+                    yk_atomic_write(step->what, text, yk_statefile_encode(&state, text),
+                                    YK_ATOMIC_CREATE, &part),
+                    why);
+}
+
+/* With the lock, the settings and the journal that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {".usbip", ".lock", ""};
-    char path[YK_PATH_MAX + 8];
+    static const char *const endings[] = {".usbip", ".settings", ".lock", ""};
+    char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 
     for (size_t i = 0; i < sizeof endings / sizeof *endings && good; i++) {
@@ -209,8 +294,14 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
                         why);
     case YK_STEP_SECRET:
         return write_secret(step->what, step->with, why);
+    case YK_STEP_EDIT:
+        return edit_file(step->what, step->with, why);
     case YK_STEP_STATE:
-        return yk_statefile_commission(step->what, why);
+        return make_state(step, why);
+    case YK_STEP_SUBFOLDER:
+        return make_subfolder(step->what, why);
+    case YK_STEP_ON_UNDO:
+        return true;
     case YK_STEP_FOLDER:
         return was_made(step->what, mkdir(step->what, 0755) == 0 ? 0 : errno, why);
     case YK_STEP_LINK:
@@ -238,8 +329,13 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
     case YK_STEP_FILE:
     case YK_STEP_SECRET:
     case YK_STEP_FOLDER:
+    case YK_STEP_SUBFOLDER:
     case YK_STEP_LINK:
         return remove_path(step->what, why);
+    case YK_STEP_EDIT:
+        return edit_file(step->what, step->before, why);
+    case YK_STEP_ON_UNDO:
+        return run_command(step->what, why);
     case YK_STEP_RUN:
         return step->with[0] == 0 || run_command(step->with, why);
     case YK_STEP_FORGET:

@@ -4,37 +4,43 @@
 #include "base/file.h"
 #include "config/site_file.h"
 
-#define YK_STEPS_MAX 24
-
 enum yk_step_kind {
-    YK_STEP_SITE = 1, /* begins `site` of the plan: its key and its file */
-    YK_STEP_FILE,     /* makes the file `what` with the content `with` */
-    YK_STEP_SECRET,   /* the same, but only the agent may read it */
-    YK_STEP_STATE,    /* commissions the configuration `with`: makes its state file `what` */
-    YK_STEP_FOLDER,   /* makes the folder `what` */
-    YK_STEP_LINK,     /* makes `what` a link to `with` */
-    YK_STEP_RUN,      /* runs the command `what`; the command `with` undoes it, unless it is "" */
-    YK_STEP_FORGET,   /* removes the state file `what` for good, unless an agent uses it */
-    YK_STEP_DELETE    /* removes the file or empty folder `what` for good */
+    YK_STEP_SITE = 1,  /* begins `site` of the plan: its key and its file */
+    YK_STEP_FILE,      /* makes the file `what` with the content `with` */
+    YK_STEP_SECRET,    /* the same, but only the agent may read it */
+    YK_STEP_EDIT,      /* replaces the content `before` of the file `what` by `with` */
+    YK_STEP_STATE,     /* commissions the configuration `with`: makes its state file `what` */
+    YK_STEP_FOLDER,    /* makes the folder `what` */
+    YK_STEP_SUBFOLDER, /* the same in YK_SITE_FOLDER, with its owner, group and mode */
+    YK_STEP_LINK,      /* makes `what` a link to `with` */
+    YK_STEP_RUN,       /* runs the command `what`; the command `with` undoes it, unless it is "" */
+    YK_STEP_ON_UNDO,   /* does nothing; the command `what` runs when the plan is undone */
+    YK_STEP_FORGET,    /* removes the state file `what` for good, unless an agent uses it */
+    YK_STEP_DELETE     /* removes the file or empty folder `what` for good */
 };
 
 struct yk_step {
     enum yk_step_kind kind;
     /* The words of a command are separated by blanks; no shell reads them. One after "; " may
      * fail. */
-    char what[YK_PATH_MAX];
-    char with[2 * YK_PATH_MAX];
+    char *what, *with;
+    char *before;              /* of YK_STEP_EDIT; the plan frees it */
+    struct yk_pairing pairing; /* of YK_STEP_STATE: the node's first one */
 };
 
 struct yk_plan {
     struct yk_site_file site;
     size_t count, done;
-    struct yk_step steps[YK_STEPS_MAX];
+    struct yk_step *steps;
 };
 
-/* Appends a step; `format` makes its `what`. */
-__attribute__((format(printf, 4, 5))) void yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind,
-                                                       const char *with, const char *format, ...);
+/* Appends a step; `format` makes its `what`. The result is valid until the next call. */
+__attribute__((format(printf, 4, 5))) struct yk_step *yk_plan_add(struct yk_plan *plan,
+                                                                  enum yk_step_kind kind,
+                                                                  const char *with,
+                                                                  const char *format, ...);
+void yk_plan_free(struct yk_plan *plan);
+bool yk_plan_begins_site(const struct yk_plan *plan);
 
 /* Prints the steps as commands of a shell. */
 void yk_plan_print(const struct yk_plan *plan);

@@ -1,9 +1,13 @@
 /* remove: stops a node of this host, and removes its files. */
+#include "setup/remove.h"
+
 #include "base/owner.h"
 #include "command/print.h"
 #include "config/config_defaults.h"
 #include "config/config_site.h"
+#include "config/folder.h"
 #include "config/store.h"
+#include "setup/inventory.h"
 #include "setup/service.h"
 #include "setup/setup.h"
 
@@ -24,43 +28,82 @@ static void find_state(char state[YK_PATH_MAX], const char *file, const char *id
     json_decref(root);
 }
 
-static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *why)
+static void forget_node(struct yk_plan *plan, const char *file, const char *id)
 {
-    char file[YK_PATH_MAX], state[YK_PATH_MAX];
+    char state[YK_PATH_MAX];
 
-    if (!yk_service_check_id(id, why) || !yk_site_file_check(YK_SITE_FOLDER, why)) {
-        return false;
-    }
-    snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
-    if (!yk_file_is_there(file) && !yk_service_is_enabled(id)) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "%s: no such node on this host; run the command on the node's host (see \"yoke list\")",
-            id);
-    }
     find_state(state, file, id);
-    yk_service_remove(plan, id);
     if (yk_file_is_there(state)) {
         yk_plan_add(plan, YK_STEP_FORGET, "", "%s", state);
     }
     yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file); /* last: until then this can be run again */
-    return true;
+}
+
+/* The other appliances keep their picture while their agent is stopped. */
+static void forget_in_folder(struct yk_plan *plan, const char *file, const char *id)
+{
+    char unit[YK_UNIT_MAX];
+    bool is_managed = yk_service_find_unit(unit, file);
+
+    if (is_managed) {
+        yk_service_begin_change(plan, unit);
+        yk_plan_add(plan, YK_STEP_RUN, "", "systemctl stop %s", unit);
+    }
+    forget_node(plan, file, id);
+    if (is_managed) {
+        yk_plan_add(plan, YK_STEP_RUN, "", "systemctl start %s", unit);
+    }
+}
+
+static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *why)
+{
+    char file[YK_PATH_MAX], in_folder[YK_PATH_MAX];
+
+    snprintf(file, sizeof file, YK_SITE_FOLDER "/%s.json", id);
+    snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", id);
+    if (yk_file_is_there(file) || yk_service_is_enabled(id)) {
+        yk_service_remove(plan, id);
+        if (yk_file_is_there(in_folder)) { /* the two share their state */
+            yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file);
+        } else {
+            forget_node(plan, file, id);
+        }
+    }
+    if (yk_file_is_there(in_folder)) {
+        forget_in_folder(plan, in_folder, id);
+    }
+    return plan->count > 0 || yk_refuse(why, YK_EXIT_USAGE,
+                                        "%s: no such node on this host; run the command on the "
+                                        "node's host (see \"yoke list\")",
+                                        id);
+}
+
+bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
+{
+    struct yk_plan plan = {0};
+    bool good = make_plan(&plan, id, why) && (is_dry_run || yk_plan_run(&plan, why));
+
+    if (!good) {
+        yk_plan_undo(&plan);
+    } else if (is_dry_run) {
+        yk_plan_print(&plan);
+    }
+    yk_plan_free(&plan);
+    return good;
 }
 
 static int run_remove(const struct yk_options *options)
 {
-    static struct yk_plan plan; /* too large for the stack */
+    const char *id = options->words[0];
     struct yk_refusal why;
 
-    if (!make_plan(&plan, options->words[0], &why) ||
-        (!options->dry_run && !yk_plan_run(&plan, &why))) {
+    if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
+        !yk_inventory_lock(&why) || !yk_remove_node(id, options->dry_run, &why)) {
         yk_print_error("%s", why.text);
         return (int)why.exit;
     }
-    if (options->dry_run) {
-        yk_plan_print(&plan);
-    } else {
-        yk_print(stdout, "removed: %s; this host remains in the site", options->words[0]);
+    if (!options->dry_run) {
+        yk_print(stdout, "removed: %s; this host remains in the site", id);
         puts("next: if the site has a control server, press Remove in its Setup tab, or the node "
              "stays listed");
     }
@@ -76,7 +119,10 @@ const struct yk_verb yk_verb_remove = {
     .about = "Reverts \"yoke add\": stops and disables the node's services, and removes its\n"
              "configuration and state. The site key and your own drop-ins are kept.\n"
              "For one day, other hosts list the node as offline and restore its pairing to\n"
-             "a new node with the same ID.\n",
+             "a new node with the same ID.\n"
+             "\n"
+             "For a node in /etc/yoke/appliances, the agent of that folder is restarted. All\n"
+             "appliances keep their picture, including the one that is removed.\n",
     .exit_statuses = "  0   success\n"
                      "  64  invalid command line, or no such node on this host\n"
                      "  70  internal error, or cannot write to standard output\n"

@@ -1,7 +1,9 @@
 #include "setup/service.h"
-#include "base/redact.h"
 
 #include <string.h>
+
+#include "base/redact.h"
+#include "config/folder.h"
 
 #ifndef YK_SHAREDIR
 #error "YK_SHAREDIR: where the folder of the drop-ins is installed"
@@ -20,12 +22,20 @@ bool yk_has_systemd(void)
     return yk_file_is_there("/run/systemd/system");
 }
 
-bool yk_service_is_enabled(const char *id)
+static bool is_unit_enabled(const char *unit)
 {
     char path[TEXT_MAX];
 
-    snprintf(path, sizeof path, UNITS "/multi-user.target.wants/yoke-agent@%s.service", id);
+    snprintf(path, sizeof path, UNITS "/multi-user.target.wants/%s", unit);
     return yk_file_is_there(path);
+}
+
+bool yk_service_is_enabled(const char *id)
+{
+    char unit[YK_UNIT_MAX];
+
+    snprintf(unit, sizeof unit, "yoke-agent@%s.service", id);
+    return is_unit_enabled(unit);
 }
 
 bool yk_service_check_id(const char *id, struct yk_refusal *why)
@@ -50,7 +60,7 @@ static bool has_unit_file(const char *unit)
     char path[TEXT_MAX];
 
     for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
-        snprintf(path, sizeof path, "%s/systemd/system/%s@.service", roots[i], unit);
+        snprintf(path, sizeof path, "%s/systemd/system/%s.service", roots[i], unit);
         if (yk_file_is_there(path)) {
             return true;
         }
@@ -62,15 +72,15 @@ static bool check_unit(const char *unit, struct yk_refusal *why)
 {
     return has_unit_file(unit) ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s@.service: not in systemd's search path; install the package, or run the "
+                     "%s.service: not in systemd's search path; install the package, or run the "
                      "commands that \"make install\" prints",
                      unit);
 }
 
 bool yk_service_check_units(const struct yk_service *service, struct yk_refusal *why)
 {
-    return check_unit("yoke-agent", why) &&
-           (!service->has_screen || check_unit("yoke-screen", why));
+    return check_unit("yoke-agent@", why) &&
+           (!service->has_screen || check_unit("yoke-screen@", why));
 }
 
 static void add_drop_ins(struct yk_plan *plan, const char *unit, const char *id,
@@ -123,7 +133,8 @@ static void remove_unit(struct yk_plan *plan, const char *unit, const char *id)
     static const char *const names[] = {OWN, LINKED, ""};
     char path[TEXT_MAX];
 
-    if (yk_has_systemd() && has_unit_file(unit)) {
+    snprintf(path, sizeof path, "%s@", unit);
+    if (yk_has_systemd() && has_unit_file(path)) {
         yk_plan_add(plan, YK_STEP_RUN, "", STOP, unit, id, unit, id);
     }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -138,4 +149,48 @@ void yk_service_remove(struct yk_plan *plan, const char *id)
 {
     remove_unit(plan, "yoke-agent", id);
     remove_unit(plan, "yoke-screen", id);
+}
+
+/* ---- agents whose files change */
+
+bool yk_service_find_unit(char unit[YK_UNIT_MAX], const char *file)
+{
+    struct yk_id id = {0};
+
+    if (strncmp(file, YK_APPLIANCE_FOLDER "/", strlen(YK_APPLIANCE_FOLDER "/")) == 0) {
+        strcpy(unit, YK_APPLIANCE_UNIT);
+    } else {
+        yk_config_id_of(file, &id);
+        snprintf(unit, YK_UNIT_MAX, "yoke-agent@%s.service", id.text);
+    }
+    return yk_has_systemd() && is_unit_enabled(unit);
+}
+
+bool yk_service_check_folder_unit(struct yk_refusal *why)
+{
+    char name[] = YK_APPLIANCE_UNIT;
+
+    name[strcspn(name, ".")] = '\0';
+    return check_unit(name, why);
+}
+
+void yk_service_begin_change(struct yk_plan *plan, const char *unit)
+{
+    yk_plan_add(plan, YK_STEP_ON_UNDO, "", "systemctl start %s", unit);
+}
+
+void yk_service_end_change(struct yk_plan *plan, const char *unit, const char *verb)
+{
+    char undo[TEXT_MAX];
+
+    snprintf(undo, sizeof undo, "systemctl stop %s; systemctl reset-failed %s", unit, unit);
+    yk_plan_add(plan, YK_STEP_RUN, undo, "systemctl %s %s", verb, unit);
+}
+
+void yk_service_enable_folder(struct yk_plan *plan)
+{
+    if (!is_unit_enabled(YK_APPLIANCE_UNIT)) {
+        yk_plan_add(plan, YK_STEP_RUN, "systemctl disable " YK_APPLIANCE_UNIT,
+                    "systemctl enable " YK_APPLIANCE_UNIT);
+    }
 }

@@ -24,3 +24,19 @@ bool yk_service_check_units(const struct yk_service *service, struct yk_refusal 
 void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_service *service);
 /* Appends the steps that stop them, and remove what yk_service_add made. */
 void yk_service_remove(struct yk_plan *plan, const char *id);
+
+/* ---- agents whose files change */
+
+#define YK_UNIT_MAX 128
+
+/* Writes the name of the unit that runs this node file. True if systemd starts it at each boot. */
+bool yk_service_find_unit(char unit[YK_UNIT_MAX], const char *file);
+/* Fails when the unit of the appliance folder is not in systemd's search path. */
+bool yk_service_check_folder_unit(struct yk_refusal *why);
+
+/* These two surround the steps that change a unit's files, so that an undo stops the unit, restores
+ * the files and starts it again. `verb` is "restart" or "reload-or-restart". */
+void yk_service_begin_change(struct yk_plan *plan, const char *unit);
+void yk_service_end_change(struct yk_plan *plan, const char *unit, const char *verb);
+/* Appends the step that enables the unit of the appliance folder, unless it is enabled. */
+void yk_service_enable_folder(struct yk_plan *plan);

@@ -1,4 +1,4 @@
-/* setup.h - the verbs that make a node on this host, and remove one. */
+/* setup.h - the verbs that find, make, change and remove the nodes of this host. */
 #pragma once
 
 #include "command/options.h"
@@ -6,5 +6,9 @@
 /* Runs `yoke add` and returns its exit status. It needs the drivers, so it is a program of its
  * own. */
 int yk_add(const struct yk_options *options);
+/* The same for `yoke add --csv`, `yoke replace` and `yoke scan`. */
+int yk_import(const struct yk_options *options);
+int yk_replace(const struct yk_options *options);
+int yk_scan(const struct yk_options *options);
 
 extern const struct yk_verb yk_verb_remove;

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "base/name.h"
+#include "base/owner.h"
+#include "base/path_owner.h"
 #include "cli/local.h"
 #include "command/print.h"
 #include "config/key.h"
@@ -15,6 +17,19 @@
 #define GROUPS (250 * 250) /* 239.10.1.1 to 239.10.250.250 */
 
 /* ---- the network and key of this host */
+
+bool yk_survey_check_host(const struct yk_options *options, struct yk_refusal *why)
+{
+    uid_t owner;
+
+    if (yk_path_owner(YK_SITE_FOLDER, &owner)) {
+        (void)yk_owner_set(owner); /* what is there is read with the owner's rights */
+    }
+    return yk_site_file_check(YK_SITE_FOLDER, why) &&
+           (options->no_service || yk_has_systemd() ||
+            yk_refuse(why, YK_EXIT_CONFIG,
+                      "add: systemd is not running; use --no-service to create only the files"));
+}
 
 static bool begins_site(const struct yk_context *context)
 {
@@ -41,26 +56,25 @@ static bool choose_interface(struct yk_network *network, struct yk_refusal *why)
 }
 
 /* A host that was set up without a site's file says both in the file of each node. */
-static void copy_site(struct yk_draft *draft, const struct yk_access *access)
+static void copy_site(json_t *document, const struct yk_access *access)
 {
     const struct yk_network *network = &access->network;
     char group[INET_ADDRSTRLEN];
 
     inet_ntop(AF_INET, network->group, group, sizeof group);
-    json_object_update_new(draft->document,
-                           json_pack("{s:{s:s, s:i, s:s}, s:s}", "network", "group", group, "port",
-                                     network->port, "interface", network->interface, "psk_file",
-                                     access->psk_file));
+    json_object_update_new(document, json_pack("{s:{s:s, s:i, s:s}, s:s}", "network", "group",
+                                               group, "port", network->port, "interface",
+                                               network->interface, "psk_file", access->psk_file));
 }
 
-static bool settle_site(struct yk_context *context, struct yk_draft *draft, struct yk_plan *plan,
+static bool settle_site(struct yk_context *context, json_t *document, struct yk_plan *plan,
                         struct yk_refusal *why)
 {
     struct yk_access *access = &context->access;
 
     if (yk_file_is_there(YK_SITE_FILE)) {
         if (access->interface_given) {
-            json_object_set_new(draft->document, "network",
+            json_object_set_new(document, "network",
                                 json_pack("{s:s}", "interface", access->network.interface));
         }
         return true;
@@ -80,12 +94,12 @@ static bool settle_site(struct yk_context *context, struct yk_draft *draft, stru
         plan->site = (struct yk_site_file){.folder = YK_SITE_FOLDER, .network = access->network};
         yk_plan_add(plan, YK_STEP_SITE, "", YK_SITE_FILE);
     } else {
-        copy_site(draft, access);
+        copy_site(document, access);
     }
     return true;
 }
 
-struct yk_context *yk_survey_open(struct yk_draft *draft, struct yk_plan *plan,
+struct yk_context *yk_survey_open(json_t *document, struct yk_plan *plan,
                                   const struct yk_options *options, struct yk_refusal *why)
 {
     struct yk_options of_host = {.network = options->network,
@@ -94,11 +108,18 @@ struct yk_context *yk_survey_open(struct yk_draft *draft, struct yk_plan *plan,
     struct yk_context *context = yk_context_open(&of_host, why);
 
     if (context != NULL &&
-        (!settle_site(context, draft, plan, why) || !yk_context_join(context, why))) {
+        (!settle_site(context, document, plan, why) || !yk_context_join(context, why))) {
         yk_context_close(context);
         return NULL;
     }
     return context;
+}
+
+bool yk_survey_load_new_key(struct yk_context *context, const struct yk_plan *plan,
+                            struct yk_refusal *why)
+{
+    return !yk_plan_begins_site(plan) ||
+           yk_key_load(&context->access.auth, YK_SITE_KEY, "", yk_access_warn, why);
 }
 
 /* ---- what is heard */
@@ -138,15 +159,26 @@ static bool check_silence(struct yk_context *context, struct yk_refusal *why)
     return true;
 }
 
-static void learn_site(struct yk_context *context)
+/* An agent that rejects the frames of other hosts does not know the site. */
+static bool rejects_others(const struct yk_local *local)
+{
+    for (size_t i = 0; i < local->finding_count; i++) {
+        enum yk_cause cause = local->findings[i].finding.cause;
+
+        if (cause != YK_CAUSE_ALONE && yk_cause_explains_silence(cause)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void yk_survey_learn(struct yk_context *context)
 {
     static struct yk_local local;
     yk_time until = yk_now() + YK_LISTEN_DEFAULT;
 
     yk_local_learn(&local, context);
-    /* An agent that hears nobody may be refusing everybody. */
-    while ((!context->is_complete || context->observer->site.peers.live_count <= local.agents) &&
-           yk_now() < until) {
+    while ((!context->is_complete || rejects_others(&local)) && yk_now() < until) {
         yk_context_listen(context, until, NULL, NULL);
     }
 }
@@ -170,6 +202,16 @@ static bool check_findings(struct yk_context *context, struct yk_refusal *why)
         }
     }
     return true;
+}
+
+bool yk_survey_site(struct yk_context *context, struct yk_refusal *why)
+{
+    if (!begins_site(context)) {
+        yk_survey_learn(context);
+    } else if (!check_silence(context, why)) {
+        return false;
+    }
+    return check_findings(context, why);
 }
 
 static bool is_called(const struct yk_peer *peer, const char *word)
@@ -261,18 +303,12 @@ static void choose_group(const struct yk_peers *peers, struct yk_draft *draft)
                         json_pack("{s:s, s:i}", "group", text, "port", STREAM_PORT));
 }
 
-bool yk_survey(struct yk_context *context, struct yk_draft *draft, struct yk_refusal *why)
+bool yk_survey_fit(struct yk_context *context, struct yk_draft *draft, struct yk_refusal *why)
 {
     const struct yk_peers *peers = &context->observer->site.peers;
 
-    if (!begins_site(context)) {
-        learn_site(context);
-    } else if (!check_silence(context, why)) {
-        return false;
-    }
     if (draft->needs_group) {
         choose_group(peers, draft);
     }
-    return check_findings(context, why) && check_names(peers, draft, why) &&
-           check_media(peers, draft, why);
+    return check_names(peers, draft, why) && check_media(peers, draft, why);
 }

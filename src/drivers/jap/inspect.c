@@ -143,24 +143,6 @@ static bool begin_inspection(struct inspection *inspection, const struct yk_jap_
     return inspection->client != NULL;
 }
 
-bool yk_jap_discover(const struct yk_jap_settings *settings, struct yk_device_facts *facts,
-                     struct yk_refusal *why)
-{
-    struct inspection inspection;
-    const struct yk_jap_answer *answer = &inspection.answer;
-
-    if (!begin_inspection(&inspection, settings, why)) {
-        return false;
-    }
-    if (ask(&inspection, YK_JAP_ASK_DEVICE)->fate == YK_JAP_ANSWERED) {
-        facts->role = answer->device.kind == YK_JAP_ENCODER ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER;
-        facts->channel = ask(&inspection, YK_JAP_ASK_CHANNEL)->channel;
-    }
-    end_inspection(&inspection);
-    return answer->fate == YK_JAP_ANSWERED ||
-           yk_refuse(why, YK_EXIT_CONFIG, "--host: %s %s", settings->host, answer->reason);
-}
-
 bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, int announced,
                     void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why)

@@ -11,8 +11,3 @@
 bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, int announced,
                     void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why);
-
-/* Asks whether the device is an encoder, and for its channel. False and `why` when it does not
- * answer. */
-bool yk_jap_discover(const struct yk_jap_settings *settings, struct yk_device_facts *facts,
-                     struct yk_refusal *why);

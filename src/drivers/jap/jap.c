@@ -9,6 +9,7 @@
 #include "drivers/jap/firmware.h"
 #include "drivers/jap/inspect.h"
 #include "drivers/jap/media.h"
+#include "drivers/jap/probe.h"
 #include "drivers/jap/settings.h"
 #include "drivers/jap/tuner.h"
 
@@ -438,13 +439,6 @@ static bool inspect(void *context, void (*fact)(const char *line), void (*warn)(
     return yk_jap_inspect(&self->settings, self->site.role, self->announced, fact, warn, why);
 }
 
-static bool discover(void *context, struct yk_device_facts *facts, struct yk_refusal *why)
-{
-    struct jap *self = context;
-
-    return yk_jap_discover(&self->settings, facts, why);
-}
-
 const struct yk_driver_ops yk_driver_jap = {
     .name = "jap",
     .stop_limit_ms = STOP_LIMIT_MS,
@@ -460,7 +454,7 @@ const struct yk_driver_ops yk_driver_jap = {
     .set_power = set_power,
     .close = close_driver,
     .inspect = inspect,
-    .discover = discover,
+    .probe = yk_jap_probe,
     .free = free,
 };
 YK_MODULE(yk_driver_jap);

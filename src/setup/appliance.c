@@ -1,0 +1,102 @@
+#include "setup/appliance.h"
+
+#include <arpa/inet.h>
+#include <unistd.h>
+
+#include "base/redact.h"
+#include "command/print.h"
+#include "drivers/driver.h"
+#include "setup/address.h"
+
+#define CHANNELS_PER_OCTET 100
+#define ERASE_LINE "\r\033[K"
+
+static void show_progress(size_t done, size_t count)
+{
+    if (count > 1 && isatty(STDERR_FILENO)) {
+        fprintf(stderr, done < count ? ERASE_LINE "yoke: %zu of %zu" : ERASE_LINE, done, count);
+    }
+}
+
+bool yk_appliance_probe_all(struct yk_probe *probes, size_t count, struct yk_refusal *why)
+{
+    const struct yk_driver_ops *driver = yk_driver_find("jap", YK_ROLE_CONSUMER, why);
+
+    return driver != NULL && driver->probe(probes, count, show_progress, why);
+}
+
+bool yk_appliance_parse_host(struct yk_endpoint *address, const char *host, struct yk_refusal *why)
+{
+    const char *problem = yk_address_parse(address, host);
+
+    return problem == NULL ||
+           yk_refuse(why, YK_EXIT_CONFIG, "--host: \"%.80s\" %s", YK_REDACTED(host), problem);
+}
+
+bool yk_appliance_probe(struct yk_probe *probe, struct yk_refusal *why)
+{
+    if (!yk_appliance_probe_all(probe, 1, why)) {
+        return false;
+    }
+    if (probe->outcome != YK_PROBE_USABLE) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "--host: %s %s", YK_ADDRESS_TEXT(&probe->address),
+                         probe->problem);
+    }
+    if (probe->problem[0] != '\0') {
+        yk_print_error("warning: %s %s", YK_ADDRESS_TEXT(&probe->address), probe->problem);
+    }
+    return true;
+}
+
+const char *yk_appliance_noun(enum yk_role role)
+{
+    return role == YK_ROLE_PRODUCER ? "transmitter" : "receiver";
+}
+
+const char *yk_appliance_role_word(enum yk_role role)
+{
+    return role == YK_ROLE_PRODUCER ? "source" : "screen";
+}
+
+/* Owns `value`. */
+static bool set_member(json_t *object, const char *member, json_t *value)
+{
+    bool differs = !json_equal(json_object_get(object, member), value);
+
+    json_object_set_new(object, member, value);
+    return differs;
+}
+
+bool yk_appliance_set_address(json_t *document, const struct yk_endpoint *address)
+{
+    json_t *driver = json_object_get(document, "driver");
+    char host[INET_ADDRSTRLEN];
+    bool differs;
+
+    inet_ntop(AF_INET, address->ip, host, sizeof host);
+    differs = set_member(driver, "host", json_string(host));
+    if (address->port != YK_APPLIANCE_PORT || json_object_get(driver, "port") != NULL) {
+        differs |= set_member(driver, "port", json_integer(address->port));
+    }
+    return differs;
+}
+
+bool yk_appliance_set_channel(json_t *document, int channel)
+{
+    json_t *media = json_object_get(document, "media");
+    const char *old_group = json_string_value(json_object_get(media, "group"));
+    uint8_t group[4] = {239, 92}; /* the factory's prefix, unless the file has another */
+    bool differs;
+
+    if (old_group != NULL) {
+        inet_pton(AF_INET, old_group, group);
+    }
+    if (!json_is_object(media)) {
+        json_object_set_new(document, "media", media = json_object());
+    }
+    differs = set_member(media, "channel", json_integer(channel));
+    differs |= set_member(media, "group",
+                          json_sprintf("%d.%d.%d.%d", group[0], group[1],
+                                       channel / CHANNELS_PER_OCTET, channel % CHANNELS_PER_OCTET));
+    return differs;
+}

@@ -1,0 +1,25 @@
+/* appliance.h - queries appliances, and describes them in node files. */
+#pragma once
+
+#include <jansson.h>
+
+#include "drivers/probe.h"
+
+#define YK_DEFAULT_PARK_CHANNEL 9999
+
+/* Fills in the probes, and shows a counter on a terminal. False and `why` on a local error. */
+bool yk_appliance_probe_all(struct yk_probe *probes, size_t count, struct yk_refusal *why);
+/* Reads the value of --host. */
+bool yk_appliance_parse_host(struct yk_endpoint *address, const char *host, struct yk_refusal *why);
+/* Probes the address in `probe`, and prints a warning if there is one. False and `why` unless the
+ * device is usable. */
+bool yk_appliance_probe(struct yk_probe *probe, struct yk_refusal *why);
+
+/* "receiver" or "transmitter". */
+const char *yk_appliance_noun(enum yk_role role);
+/* "screen" or "source". */
+const char *yk_appliance_role_word(enum yk_role role);
+
+/* Each changes the document of a node file only if the value differs, and returns true then. */
+bool yk_appliance_set_address(json_t *document, const struct yk_endpoint *address);
+bool yk_appliance_set_channel(json_t *document, int channel);

@@ -1,0 +1,81 @@
+#include "setup/await.h"
+
+#include "cli/local.h"
+#include "setup/memory.h"
+#include "setup/plan.h"
+
+#define LIMIT_PER_NODE (50 * YK_MS) /* each saves its state before it announces itself */
+
+struct waiting {
+    const struct yk_id *ids;
+    bool *is_online;
+    size_t count;
+    int64_t since_ms;
+};
+
+static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
+{
+    struct waiting *waiting = owner;
+
+    (void)now;
+    for (size_t i = 0; i < waiting->count; i++) {
+        if (!yk_id_equal(&frame->origin, &waiting->ids[i])) {
+            continue;
+        }
+        if (frame->type == YK_TYPE_BYE) { /* the announcements so far were the old agent's */
+            waiting->is_online[i] = false;
+        } else if (frame->type == YK_TYPE_ANN && frame->ts_ms >= waiting->since_ms) {
+            waiting->is_online[i] = true;
+        }
+    }
+}
+
+/* Returns the index of the first node that is not online; `count` if there is none. */
+static size_t find_missing(const struct waiting *waiting)
+{
+    size_t i = 0;
+
+    while (i < waiting->count && waiting->is_online[i]) {
+        i++;
+    }
+    return i;
+}
+
+bool yk_await_online(struct yk_context *context, const struct yk_id *ids, size_t count,
+                     int64_t since_ns, struct yk_refusal *why)
+{
+    struct waiting waiting = {ids, yk_array_new(count, sizeof(bool)), count,
+                              since_ns / (int64_t)YK_MS};
+    yk_time until = yk_now() + YK_ONLINE_LIMIT + count * LIMIT_PER_NODE;
+    size_t missing;
+
+    while (yk_now() < until && yk_context_listen(context, 0, &waiting, on_frame) > 0) {
+        /* reads what arrived during the restart */
+    }
+    while (find_missing(&waiting) < count && yk_now() < until && yk_plan_may_go_on(why)) {
+        yk_context_listen(context, until, &waiting, on_frame);
+    }
+    missing = find_missing(&waiting);
+    free(waiting.is_online);
+    return yk_plan_may_go_on(why) &&
+           (missing == count ||
+            yk_refuse(why, YK_EXIT_UNANSWERED,
+                      "%s: did not come online, so the changes were rolled back; %s",
+                      ids[missing].text, yk_await_explain(context, &ids[missing])));
+}
+
+const char *yk_await_explain(struct yk_context *context, const struct yk_id *id)
+{
+    static struct yk_local local; /* too large for the stack */
+    static struct yk_findings findings;
+    const char *text = "check this host's firewall";
+
+    yk_local_learn(&local, context);
+    yk_local_findings_of(&local, id, &findings);
+    for (size_t i = 0; i < findings.count; i++) {
+        if (findings.list[i].cause >= YK_CAUSE_AGENT && findings.list[i].cause <= YK_CAUSE_SAVING) {
+            text = findings.list[i].text;
+        }
+    }
+    return text;
+}

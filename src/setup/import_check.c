@@ -1,0 +1,281 @@
+#include "setup/import_check.h"
+
+#include "base/name.h"
+#include "command/print.h"
+#include "setup/address.h"
+#include "setup/appliance.h"
+#include "setup/memory.h"
+
+/* ---- a row and its node */
+
+static void find_node(struct yk_import_item *item, struct yk_roster *roster,
+                      struct yk_inventory *inventory)
+{
+    const struct yk_roster_row *row = item->row;
+    struct yk_known_node *node = yk_inventory_find_id(inventory, row->id.text);
+
+    if (row->id.size == 0) {
+        return;
+    }
+    if (node == NULL || node->is_offline) { /* this host may be replacing a dead one */
+        item->place = YK_IMPORT_NEW;
+    } else if (node->file != NULL && node->role == YK_ROLE_NONE) {
+        yk_roster_refuse(roster, row, YK_FIELD_ID, "%s is invalid; repair or remove that file",
+                         node->file);
+    } else if (node->file != NULL && node->address.port == 0) {
+        yk_roster_refuse(roster, row, YK_FIELD_ID,
+                         "%s exists and is not an appliance; choose another ID",
+                         YK_KNOWN_LABEL(node));
+    } else if (node->file == NULL && !yk_address_equal(&node->address, &row->address)) {
+        yk_roster_refuse(roster, row, YK_FIELD_ID,
+                         "%s exists already; choose another ID, or change the node on its host",
+                         YK_KNOWN_LABEL(node));
+    } else {
+        item->place = node->file != NULL ? YK_IMPORT_LOCAL : YK_IMPORT_ELSEWHERE;
+        item->node = node;
+        item->role = node->role;
+        item->channel = node->channel;
+    }
+    if (node != NULL && (item->node != NULL || node->is_offline)) {
+        node->is_excluded = true;
+    }
+}
+
+static bool keeps_address(const struct yk_import_item *item)
+{
+    return item->node != NULL && yk_address_equal(&item->node->address, &item->row->address);
+}
+
+/* ---- a row and its device */
+
+static void check_channel(const struct yk_import_item *item, struct yk_roster *roster)
+{
+    const struct yk_roster_row *row = item->row;
+
+    if (row->channel == YK_NO_CHANNEL || row->channel == item->channel) {
+        return;
+    }
+    if (item->role == YK_ROLE_PRODUCER) {
+        yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
+                         "the transmitter is on channel %d, not %d; correct the cell, or change "
+                         "the channel in the device's web interface",
+                         item->channel, row->channel);
+    } else if (item->place == YK_IMPORT_NEW) {
+        yk_print_error("warning: row %zu: %s stays on channel %d, not %d; an import never switches "
+                       "a screen",
+                       row->line, row->id.text, item->channel, row->channel);
+    }
+}
+
+/* One dead TV must not block changes to the others, so a known device need not respond. */
+static void check_device(struct yk_import_item *item, struct yk_roster *roster,
+                         const struct yk_probe *probe)
+{
+    const struct yk_roster_row *row = item->row;
+    const char *address = YK_ADDRESS_TEXT(&row->address);
+
+    if (probe->outcome != YK_PROBE_USABLE && !keeps_address(item)) {
+        yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s %s", address, probe->problem);
+        return;
+    }
+    if (probe->problem[0] != '\0') {
+        yk_print_error("warning: row %zu: %s %s", row->line, address, probe->problem);
+    }
+    if (probe->outcome == YK_PROBE_USABLE && item->node != NULL && probe->role != item->role) {
+        yk_roster_refuse(
+            roster, row, YK_FIELD_HOST, "%s is a %s, but %s is a %s; check the address", address,
+            yk_appliance_noun(probe->role), row->id.text, yk_appliance_role_word(item->role));
+        return;
+    }
+    if (probe->outcome == YK_PROBE_USABLE) {
+        item->role = probe->role;
+        item->channel = probe->channel;
+    }
+    if (row->role != YK_ROLE_NONE && row->role != item->role) {
+        yk_roster_refuse(roster, row, YK_FIELD_ROLE,
+                         "%s is a %s, so it cannot be a %s; correct the role or the address",
+                         address, yk_appliance_noun(item->role), yk_appliance_role_word(row->role));
+    } else {
+        check_channel(item, roster);
+    }
+}
+
+/* ---- a row and the other rows */
+
+/* Names as yk_name_fold compares them. */
+struct keys {
+    char *id, *name;
+};
+
+static const char *final_name(const struct yk_import_item *item)
+{
+    return item->row->name[0] != '\0' || item->node == NULL ? item->row->name : item->node->name;
+}
+
+static bool changes_name(const struct yk_import_item *item)
+{
+    return item->node == NULL || strcmp(final_name(item), item->node->name) != 0;
+}
+
+/* As in the control server, each room may have its own "TV 1". */
+static bool may_share_name(const struct yk_import_item *a, const struct yk_import_item *b)
+{
+    return (!changes_name(a) && !changes_name(b)) ||
+           (a->role != YK_ROLE_PRODUCER && b->role != YK_ROLE_PRODUCER && a->row->room[0] != '\0' &&
+            b->row->room[0] != '\0' && !yk_name_equal(a->row->room, b->row->room));
+}
+
+static bool is_same_key(const char *a, const char *b)
+{
+    return a[0] != '\0' && strcmp(a, b) == 0;
+}
+
+static void compare_names(struct yk_roster *roster, const struct yk_import_item *items,
+                          const struct keys *keys, size_t at, size_t other)
+{
+    const struct yk_roster_row *row = items[at].row;
+    size_t line = items[other].row->line;
+
+    if (is_same_key(keys[at].id, keys[other].id)) {
+        if (other < at) {
+            yk_roster_refuse(roster, row, YK_FIELD_ID, "%s is also in row %zu; use each ID once",
+                             row->id.text, line);
+        }
+    } else if (is_same_key(keys[at].name, keys[other].id)) {
+        yk_roster_refuse(roster, row, YK_FIELD_NAME,
+                         "\"%s\" is the ID in row %zu; choose another name", final_name(&items[at]),
+                         line);
+    } else if (other < at && is_same_key(keys[at].name, keys[other].name) &&
+               !may_share_name(&items[at], &items[other])) {
+        yk_roster_refuse(roster, row, YK_FIELD_NAME,
+                         "\"%s\" is also the name in row %zu; only screens in different rooms can "
+                         "share a name",
+                         final_name(&items[at]), line);
+    }
+}
+
+/* The role is only a claim while the device cannot be read. */
+static enum yk_role likely_role(const struct yk_import_item *item)
+{
+    return item->role != YK_ROLE_NONE ? item->role : item->row->role;
+}
+
+static void compare_devices(struct yk_roster *roster, const struct yk_import_item *item,
+                            const struct yk_import_item *earlier)
+{
+    const struct yk_roster_row *row = item->row;
+    size_t line = earlier->row->line;
+
+    if (yk_address_equal(&row->address, &earlier->row->address)) {
+        yk_roster_refuse(roster, row, YK_FIELD_HOST, "%s is also in row %zu; list each device once",
+                         YK_ADDRESS_TEXT(&row->address), line);
+    } else if (item->role == YK_ROLE_PRODUCER && earlier->role == YK_ROLE_PRODUCER &&
+               item->channel == earlier->channel) {
+        yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
+                         "the transmitter in row %zu also uses channel %d; change one in its web "
+                         "interface",
+                         line, item->channel);
+    }
+    if (row->number != 0 && row->number == earlier->row->number &&
+        likely_role(item) != YK_ROLE_NONE && likely_role(item) == likely_role(earlier)) {
+        yk_roster_refuse(roster, row, YK_FIELD_NUMBER,
+                         "%d is also the number of the %s in row %zu; use each number once",
+                         row->number, yk_appliance_role_word(likely_role(item)), line);
+    }
+}
+
+static void compare_rows(struct yk_roster *roster, const struct yk_import_item *items)
+{
+    struct keys *keys = yk_array_new(roster->count, sizeof *keys);
+
+    for (size_t i = 0; i < roster->count; i++) {
+        keys[i] =
+            (struct keys){yk_name_fold(items[i].row->id.text), yk_name_fold(final_name(&items[i]))};
+    }
+    for (size_t i = 0; i < roster->count; i++) {
+        for (size_t j = 0; j < roster->count; j++) {
+            compare_names(roster, items, keys, i, j);
+            if (j < i) {
+                compare_devices(roster, &items[i], &items[j]);
+            }
+        }
+    }
+    for (size_t i = 0; i < roster->count; i++) {
+        free(keys[i].id);
+        free(keys[i].name);
+    }
+    free(keys);
+}
+
+/* ---- a row and the nodes that are not in the file */
+
+static void check_address(const struct yk_import_item *item, struct yk_roster *roster,
+                          const struct yk_inventory *inventory)
+{
+    const struct yk_known_node *other = yk_inventory_find_address(inventory, &item->row->address);
+
+    if (other != NULL && other->is_offline) {
+        yk_known_node_warn_offline(other);
+    } else if (other != NULL && strcmp(other->id.text, item->row->id.text) != 0) {
+        yk_roster_refuse(roster, item->row, YK_FIELD_HOST,
+                         "%s already belongs to %s; use that ID, or remove that node first",
+                         YK_ADDRESS_TEXT(&other->address), YK_KNOWN_LABEL(other));
+    }
+}
+
+static void check_unused(const struct yk_import_item *item, struct yk_roster *roster,
+                         const struct yk_inventory *inventory)
+{
+    const struct yk_roster_row *row = item->row;
+    const struct yk_known_node *other;
+
+    if (item->place == YK_IMPORT_NEW &&
+        (other = yk_inventory_find_name(inventory, row->id.text)) != NULL && !other->is_offline) {
+        yk_roster_refuse(roster, row, YK_FIELD_ID, "%s looks like %s; choose another ID",
+                         row->id.text, YK_KNOWN_LABEL(other));
+    }
+    if (row->name[0] != '\0' && changes_name(item) &&
+        (other = yk_inventory_find_name(inventory, row->name)) != NULL && !other->is_offline) {
+        yk_roster_refuse(roster, row, YK_FIELD_NAME, "\"%s\" is used by %s; choose another name",
+                         row->name, YK_KNOWN_LABEL(other));
+    }
+    if (item->role == YK_ROLE_PRODUCER &&
+        (other = yk_inventory_find_channel(inventory, item->channel)) != NULL &&
+        !other->is_offline && !yk_address_equal(&other->address, &row->address)) {
+        yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
+                         "%s also uses channel %d; change one transmitter in its web interface",
+                         YK_KNOWN_LABEL(other), item->channel);
+    }
+}
+
+void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
+                     const struct yk_probe *probes, struct yk_inventory *inventory)
+{
+    for (size_t i = 0; i < roster->count; i++) {
+        items[i] = (struct yk_import_item){.row = &roster->rows[i], .channel = YK_NO_CHANNEL};
+        find_node(&items[i], roster, inventory);
+    }
+    for (size_t i = 0; i < roster->count; i++) {
+        if (items[i].row->address.port != 0) {
+            check_address(&items[i], roster, inventory);
+            check_device(&items[i], roster, &probes[i]);
+        }
+        if (items[i].place == YK_IMPORT_NEW || items[i].place == YK_IMPORT_LOCAL) {
+            check_unused(&items[i], roster, inventory);
+        }
+    }
+    compare_rows(roster, items);
+}
+
+const struct yk_id *yk_import_find_source(const struct yk_import_item *items, size_t count,
+                                          const struct yk_inventory *inventory, int channel)
+{
+    const struct yk_known_node *node = yk_inventory_find_channel(inventory, channel);
+
+    for (size_t i = 0; i < count; i++) {
+        if (items[i].role == YK_ROLE_PRODUCER && items[i].channel == channel) {
+            return &items[i].row->id;
+        }
+    }
+    return node != NULL ? &node->id : NULL;
+}

@@ -1,0 +1,31 @@
+/* import_check.h - compares the rows of a spreadsheet with their devices, with each other and with
+ * the nodes that exist. No I/O except for warnings. */
+#pragma once
+
+#include "setup/inventory.h"
+#include "setup/roster.h"
+
+enum yk_import_place {
+    YK_IMPORT_INVALID,  /* the row names no usable node */
+    YK_IMPORT_NEW,      /* it is added to the appliance folder */
+    YK_IMPORT_LOCAL,    /* it has a file on this host */
+    YK_IMPORT_ELSEWHERE /* another host runs it, so only its room and number apply */
+};
+
+/* What one row means. */
+struct yk_import_item {
+    const struct yk_roster_row *row;
+    enum yk_import_place place;
+    const struct yk_known_node *node; /* NULL for a new one */
+    enum yk_role role;
+    int channel; /* as the device reports it, else as configured, else YK_NO_CHANNEL */
+};
+
+/* Fills one item for each row, and records all errors in `roster`. `probes` has the result for
+ * each row's address. Nodes that a row names become excluded in `inventory`. */
+void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
+                     const struct yk_probe *probes, struct yk_inventory *inventory);
+
+/* Returns the transmitter that uses a channel after the import; NULL: none is known. */
+const struct yk_id *yk_import_find_source(const struct yk_import_item *items, size_t count,
+                                          const struct yk_inventory *inventory, int channel);

@@ -1,0 +1,236 @@
+#include "setup/inventory.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/file.h>
+
+#include "base/file.h"
+#include "base/name.h"
+#include "command/print.h"
+#include "config/config_defaults.h"
+#include "config/config_site.h"
+#include "config/folder.h"
+#include "config/site_file.h"
+#include "setup/address.h"
+#include "setup/memory.h"
+
+bool yk_inventory_lock(struct yk_refusal *why)
+{
+    int fd = open(YK_SITE_FOLDER, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    if (fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) == 0) {
+        return true;
+    }
+    if (fd >= 0 && errno == EWOULDBLOCK) {
+        yk_print_error("waiting for another yoke command that is changing " YK_SITE_FOLDER);
+    }
+    return (fd >= 0 && flock(fd, LOCK_EX) == 0) ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     YK_SITE_FOLDER ": cannot be locked: %s; put it on a local file system",
+                     strerror(errno));
+}
+
+/* ---- loading */
+
+static const char *text_of(const json_t *object, const char *member)
+{
+    const char *text = json_string_value(json_object_get(object, member));
+
+    return text != NULL ? text : "";
+}
+
+static int channel_of(const json_t *media)
+{
+    const json_t *channel = json_object_get(media, "channel");
+    json_int_t value = json_integer_value(channel);
+
+    return json_is_integer(channel) && value >= 0 && value <= UINT16_MAX ? (int)value
+                                                                         : YK_NO_CHANNEL;
+}
+
+static struct yk_known_node *add_node(struct yk_inventory *inventory)
+{
+    inventory->nodes = yk_array_grow(inventory->nodes, inventory->count, sizeof *inventory->nodes);
+    return &inventory->nodes[inventory->count++];
+}
+
+static void read_document(struct yk_known_node *node, const json_t *root)
+{
+    const json_t *member = json_object_get(root, "node"), *driver = json_object_get(root, "driver");
+    json_int_t port = json_integer_value(json_object_get(driver, "port"));
+    struct yk_id id;
+
+    if (yk_id_parse(&id, yk_slice_of(text_of(member, "id")))) {
+        node->id = id;
+    }
+    snprintf(node->name, sizeof node->name, "%s", text_of(member, "name"));
+    node->role = (enum yk_role)yk_role_from_string(yk_slice_of(text_of(member, "role")));
+    node->channel = channel_of(json_object_get(root, "media"));
+    node->state_file = yk_checked(strdup(text_of(root, "state_file")));
+    if (strcmp(text_of(driver, "type"), "jap") == 0 &&
+        yk_address_parse(&node->address, text_of(driver, "host")) == NULL && port > 0 &&
+        port <= UINT16_MAX) {
+        node->address.port = (uint16_t)port;
+    }
+}
+
+static void add_file(struct yk_inventory *inventory, const char *file, bool is_in_folder)
+{
+    struct yk_legacy_paths *legacy = yk_array_new(1, sizeof *legacy);
+    struct yk_known_node *node = add_node(inventory);
+    struct yk_refusal ignored; /* an invalid file still reserves its ID */
+    json_t *root = yk_config_read_node(file, legacy, &ignored);
+
+    yk_config_id_of(file, &node->id);
+    node->file = yk_checked(strdup(file));
+    node->is_in_folder = is_in_folder;
+    yk_config_add_own(root, file);
+    read_document(node, root);
+    json_decref(root);
+    free(legacy);
+}
+
+static bool add_folder(struct yk_inventory *inventory, const char *folder, struct yk_refusal *why)
+{
+    bool is_in_folder = strcmp(folder, YK_APPLIANCE_FOLDER) == 0;
+    struct yk_folder_list list;
+    struct yk_id id;
+
+    if (!yk_file_is_there(folder)) {
+        return true;
+    }
+    if (!yk_folder_list(&list, folder, why)) {
+        return false;
+    }
+    for (size_t i = 0; i < list.count; i++) {
+        if (yk_config_id_of(list.paths[i], &id) && !yk_site_file_reserves(id.text)) {
+            add_file(inventory, list.paths[i], is_in_folder);
+        }
+    }
+    yk_folder_list_free(&list);
+    return true;
+}
+
+void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer)
+{
+    struct yk_peer_text text = yk_peer_text(peer);
+    json_t *media = json_loadb((const char *)text.media.data, text.media.size, 0, NULL);
+
+    *node = (struct yk_known_node){.id = peer->entry.id,
+                                   .role = peer->role,
+                                   .channel = channel_of(media),
+                                   .is_offline = peer->presence != YK_PRESENCE_LIVE};
+    yk_plain(node->name, sizeof node->name, text.name);
+    memcpy(node->host, peer->source.address.ip, sizeof node->host);
+    yk_address_parse(&node->address, peer->traits.device);
+    json_decref(media);
+}
+
+bool yk_inventory_load(struct yk_inventory *inventory, const struct yk_peers *peers,
+                       struct yk_refusal *why)
+{
+    const struct yk_peer *peer = NULL;
+
+    *inventory = (struct yk_inventory){0};
+    if (!add_folder(inventory, YK_APPLIANCE_FOLDER, why) ||
+        !add_folder(inventory, YK_SITE_FOLDER, why)) {
+        return false;
+    }
+    while (peers != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
+        if (peer->presence != YK_PRESENCE_GONE &&
+            yk_inventory_find_id(inventory, peer->entry.id.text) == NULL) {
+            yk_known_node_from_peer(add_node(inventory), peer);
+        }
+    }
+    return true;
+}
+
+void yk_inventory_free(struct yk_inventory *inventory)
+{
+    for (size_t i = 0; i < inventory->count; i++) {
+        free(inventory->nodes[i].file);
+        free(inventory->nodes[i].state_file);
+    }
+    free(inventory->nodes);
+    *inventory = (struct yk_inventory){0};
+}
+
+/* ---- searching */
+
+static struct yk_known_node *find(const struct yk_inventory *inventory, const void *key,
+                                  bool (*matches)(const struct yk_known_node *, const void *))
+{
+    struct yk_known_node *found = NULL;
+
+    for (size_t i = 0; i < inventory->count && (found == NULL || found->is_offline); i++) {
+        if (matches(&inventory->nodes[i], key)) {
+            found = &inventory->nodes[i];
+        }
+    }
+    return found;
+}
+
+static bool has_id(const struct yk_known_node *node, const void *id)
+{
+    return strcmp(node->id.text, id) == 0;
+}
+
+static bool has_address(const struct yk_known_node *node, const void *address)
+{
+    return !node->is_excluded && yk_address_equal(&node->address, address);
+}
+
+static bool has_channel(const struct yk_known_node *node, const void *channel)
+{
+    return !node->is_excluded && node->role == YK_ROLE_PRODUCER && node->channel != YK_NO_CHANNEL &&
+           node->channel == *(const int *)channel;
+}
+
+static bool has_name(const struct yk_known_node *node, const void *name)
+{
+    return !node->is_excluded && (yk_name_equal(node->id.text, name) ||
+                                  (node->name[0] != '\0' && yk_name_equal(node->name, name)));
+}
+
+struct yk_known_node *yk_inventory_find_id(const struct yk_inventory *inventory, const char *id)
+{
+    return find(inventory, id, has_id);
+}
+
+struct yk_known_node *yk_inventory_find_address(const struct yk_inventory *inventory,
+                                                const struct yk_endpoint *address)
+{
+    return find(inventory, address, has_address);
+}
+
+struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inventory, int channel)
+{
+    return find(inventory, &channel, has_channel);
+}
+
+struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventory, const char *name)
+{
+    return find(inventory, name, has_name);
+}
+
+/* ---- messages */
+
+const char *yk_known_node_label(char out[YK_KNOWN_LABEL_MAX], const struct yk_known_node *node)
+{
+    snprintf(out, YK_KNOWN_LABEL_MAX, "%s", node->id.text);
+    if (node->name[0] != '\0' && strcmp(node->name, node->id.text) != 0) {
+        yk_append(out, YK_KNOWN_LABEL_MAX, " ", "\"%s\"", node->name);
+    }
+    if (node->file == NULL) {
+        yk_append(out, YK_KNOWN_LABEL_MAX, " ", "on %u.%u.%u.%u", node->host[0], node->host[1],
+                  node->host[2], node->host[3]);
+    }
+    return out;
+}
+
+void yk_known_node_warn_offline(const struct yk_known_node *holder)
+{
+    yk_print_error("warning: %s also belongs to %s, which is offline; remove that node if its host "
+                   "returns, or both will control the device",
+                   YK_ADDRESS_TEXT(&holder->address), YK_KNOWN_LABEL(holder));
+}

@@ -1,0 +1,53 @@
+/* inventory.h - the nodes that exist already: those with a file on this host, running or not, and
+ * those that other hosts announce. */
+#pragma once
+
+#include "core/site/peers.h"
+#include "drivers/probe.h"
+
+struct yk_known_node {
+    struct yk_id id;
+    char name[YK_NAME_BYTES_MAX + 1]; /* "": none */
+    enum yk_role role;                /* YK_ROLE_NONE: its file is invalid */
+    struct yk_endpoint address;       /* of its appliance; zeroed: it has none */
+    int channel;                      /* of a transmitter, or YK_NO_CHANNEL */
+    char *file, *state_file;          /* NULL: it runs on another host */
+    uint8_t host[4];                  /* of that other host */
+    bool is_in_folder;
+    bool is_offline;  /* that other host has stopped announcing it */
+    bool is_excluded; /* set by the caller: the searches below skip it, except by ID */
+};
+
+struct yk_inventory {
+    size_t count;
+    struct yk_known_node *nodes;
+};
+
+/* Waits until no other command changes this host's appliances, and keeps them locked until the
+ * process ends. */
+bool yk_inventory_lock(struct yk_refusal *why);
+
+/* Reads the node files of this host, then adds the other `peers`, which may be NULL. False and
+ * `why` if a folder cannot be read. The caller frees the inventory in either case. */
+bool yk_inventory_load(struct yk_inventory *inventory, const struct yk_peers *peers,
+                       struct yk_refusal *why);
+void yk_inventory_free(struct yk_inventory *inventory);
+
+/* Each returns NULL if no node matches, and prefers nodes that are not offline. */
+struct yk_known_node *yk_inventory_find_id(const struct yk_inventory *inventory, const char *id);
+struct yk_known_node *yk_inventory_find_address(const struct yk_inventory *inventory,
+                                                const struct yk_endpoint *address);
+struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inventory, int channel);
+/* Matches IDs and names that look alike. */
+struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventory,
+                                             const char *name);
+
+/* Reads what a node announces into `node`. */
+void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer);
+
+#define YK_KNOWN_LABEL_MAX (YK_ID_MAX + YK_NAME_BYTES_MAX + 32)
+/* Writes a text like bar-1 "Bar 1" on 10.0.9.12, and returns `out`. */
+const char *yk_known_node_label(char out[YK_KNOWN_LABEL_MAX], const struct yk_known_node *node);
+#define YK_KNOWN_LABEL(node) yk_known_node_label((char[YK_KNOWN_LABEL_MAX]){0}, node)
+/* Warns that the offline `holder` of an address would compete with its new node. */
+void yk_known_node_warn_offline(const struct yk_known_node *holder);

@@ -1,0 +1,13 @@
+/* sheet_text.h - converts a file that a spreadsheet program saved to plain UTF-8. */
+#pragma once
+
+#include "base/refusal.h"
+#include "core/wire/types.h"
+
+#define YK_SHEET_BYTES_MAX (16 * 1024 * 1024) /* a million empty rows fit */
+
+/* Returns new text whose lines all end with LF. Reads UTF-8, UTF-16, UTF-32 and Windows-1252. NULL
+ * and `why`, which starts with `file`, if the bytes are not text. */
+char *yk_sheet_text_decode(struct yk_slice bytes, const char *file, struct yk_refusal *why);
+/* The same for a file or pipe; "-" is standard input. */
+char *yk_sheet_text_read(const char *file, struct yk_refusal *why);
