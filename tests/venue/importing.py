@@ -1,0 +1,178 @@
+"""yoke scan and yoke add --csv, against a rack of fake appliances."""
+
+import csv
+import io
+import json
+
+import agent
+from appliance import Appliance, Request
+from appliance_rack import Rack
+from case import equal, exits, refused, true
+from installer import Installer, assert_only_read
+from lab import Lab, wait_for
+
+SMALL = ("id,name,host,room,number\nsky,Sky,10.78.0.1,,1\nnews,News,10.78.0.2,,2\n"
+         "bar-1,Bar 1,10.78.0.3,Bar,7\nbar-2,Bar 2,10.78.0.4,bar,8\n")
+
+
+class Latin1Appliance(Appliance):
+    """Returns its name in the encoding in which it was entered."""
+
+    def _obey(self, request: Request, name: str | None) -> tuple[int, bytes]:
+        status, body = super()._obey(request, name)
+        return status, json.dumps(json.loads(body), ensure_ascii=False).encode("latin-1")
+
+
+def small_bar(lab: Lab, *, has_key: bool = True) -> tuple[Installer, Rack]:
+    """The devices of SMALL."""
+    server = Installer(lab, has_key=has_key)
+    rack = Rack(lab.host("rack"))
+    for role, channel in (("encoder", 1), ("encoder", 2), ("decoder", 1), ("decoder", 2)):
+        rack.add(role=role, channel=channel)
+    return server, rack
+
+
+def rows_of(text: str) -> list[dict[str, str]]:
+    return list(csv.DictReader(io.StringIO(text.removeprefix("\ufeff"))))
+
+
+def test_two_commands_set_up_48_devices_and_no_tv_changes(lab: Lab) -> None:
+    server = Installer(lab, has_key=False)
+    rack = Rack(lab.host("rack"))
+    for number in range(8):
+        rack.encoder(channel=number, name=f"Sky {number}")
+    for number in range(40):
+        rack.decoder(channel=number % 8, name=f"Bar TV {number}")
+    sheet = server.succeed("scan", "10.78.0.0/24").out
+    before = server.snapshot()
+    true('would add: bar-tv-9 "Bar TV 9", screen at 10.78.0.18, showing sky-1' in server.add_sheet(sheet, "--dry-run").out, "the preview")
+    equal((server.snapshot(), server.systemd.commands), (before, []), "after a dry run")
+    done = server.add_sheet(sheet)
+    true("new site" in done.out and "48 added, 0 updated, 0 unchanged" in done.out and not done.err, repr(done))
+    server.wait_showing({f"bar-tv-{number}": f"sky-{number % 8}" for number in range(40)})
+    assert_only_read(rack)
+    equal(server.succeed("scan", "10.78.0.0/24").out, sheet, "a second scan")
+    true("0 added, 0 updated, 48 unchanged" in server.add_sheet(sheet).out, "a second import")
+    equal(server.systemd.unit().starts, 1, "starts of the agent")
+
+
+def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
+    server = Installer(lab)
+    rack = Rack(lab.host("rack"))
+    rack.decoder(firmware="B1.2.1")
+    rack.decoder(flexible=True)
+    rack.encoder(channel=5)
+    rack.encoder(channel=5)
+    redirecting, web_page = rack.decoder(), rack.decoder()
+    broadcast, outside = rack.decoder(), rack.decoder()
+    redirecting.trouble("redirect")
+    web_page.trouble("html")
+    proxy = {"http_proxy": f"http://{outside.address}", "ALL_PROXY": f"http://{outside.address}"}
+    done = exits(server.yoke("scan", "10.78.0.0/29", "--json", env=proxy), 0, "scan")
+    equal([(line["host"], line["old_firmware"], line["flexible"], line["channel"]) for line in done.json()],
+          [("10.78.0.1", True, False, 0), ("10.78.0.2", False, True, None), ("10.78.0.3", False, False, 5), ("10.78.0.4", False, False, 5)], "devices")
+    for text in ("minimum is B2.1.0", "channel mode basic", "10.78.0.3 uses the same channel as 10.78.0.4", "not listed: 10.78.0.6"):
+        true(text in done.err, f"{text} in {done.err}")
+    equal((broadcast.requests, outside.requests, len(redirecting.requests)), ([], [], 1), "requests that must not be sent")
+    assert_only_read(rack)
+    refused(server.yoke("scan", "10.78.1.0/30"), 69, "no appliance")
+    for words, text in (((), "missing argument"), (("10.78.0.0/21",), "/22"), (("10.78.0.9/24",), "ambiguous"), (("rack",), "IPv4")):
+        refused(server.yoke("scan", *words), 64, text)
+
+
+def test_device_names_stay_text_and_come_back_unchanged(lab: Lab) -> None:
+    server = Installer(lab)
+    rack = Rack(lab.host("rack"))
+    names = ["=1+1", "+44 Bar", "-5", "@home", "\tTab\tbed", "'=quoted", "'Til dawn", '55" TV; left, top', "電視"]
+    for name in (*names, "Same", "Same"):
+        rack.decoder(channel=9999, name=name)
+    Latin1Appliance(rack.host, address="10.78.0.14", port=80, channel=9999, name="Café")
+    sheet = server.succeed("scan", "10.78.0.0/28").out
+    rows = rows_of(sheet)
+    equal([cell for row in rows for cell in row.values() if cell.startswith(("=", "+", "-", "@", "\t"))], [], "formulas")
+    server.add_sheet(sheet, "--no-service")
+    equal([server.config(row["id"])["node"].get("name") for row in rows], [*names, None, None, "Café"], "names")
+
+
+def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    rack.decoder(flexible=True)
+    rack.encoder(channel=1)
+    before = server.snapshot()
+    done = server.yoke("add", "--csv", server.write_sheet(
+        "Site survey\n\nHost;ID;Role;Channel\n10.78.0.1;sky;tx;1\n10.78.0.2;news;tx;9\n10.78.0.3;bar 1\n10.78.0.4;bar-2;source\n"
+        "10.78.0.5;bar-3\n10.78.0.6;copy\n10.78.0.99;off\nhttp://10.78.0.001/;SKY\n"))
+    equal((done.exit, [line.split(": ")[2] for line in done.err.splitlines()]),
+          (78, ["row 5, column D (channel)", "row 6, column B (id)", "row 7, column C (role)", "row 8, column A (host)", "row 9, column D (channel)",
+                "row 10, column A (host)", "row 11, column A (host)", "row 11, column B (id)", "row 11, column D (channel)",
+                "9 errors; nothing was changed"]), done.err)
+    refused(server.yoke("add", "--csv", server.write_sheet(b"PK\3\4\0\0")), 78, ".xlsx", "save it as CSV")
+    refused(server.yoke("add", "appliance", "--csv", server.write_sheet(SMALL)), 64, "--csv")
+    equal((server.snapshot(), server.systemd.commands), (before, []), "the host")
+
+
+def test_a_second_import_updates_and_keeps_everything_else(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    server.succeed("add", "appliance", "bar-2", "--host", "10.78.0.4")
+    true("no control server runs" in server.add_sheet(SMALL).err, "rooms without a server")
+    server.wait_showing({"bar-1": "sky", "bar-2": "news"})
+    equal((server.file("bar-2").parent, server.config("bar-2")["node"]["name"]), (server.box.etc, "Bar 2"), "updated where it was")
+    assert_only_read(rack)
+
+    server.succeed("pair", "bar-1", "news", "--wait", "active")
+    edited = {**server.config("bar-1"), "log_level": "debug"}
+    edited["driver"]["park_channel"] = 42
+    server.file("bar-1").write_text(json.dumps(edited))
+    server.file("bar-1").chmod(0o640)
+    rack.devices[3].close()
+    done = server.add_sheet("id,host,name,channel\nbar-1,10.78.0.3,Front,1\nbar-2,10.78.0.4,,\n")
+    true("0 added, 1 updated, 1 unchanged" in done.out and "10.78.0.4" in done.err, repr(done))
+    edited["node"]["name"] = "Front"
+    equal((server.config("bar-1"), server.file("bar-1").stat().st_mode & 0o777), (edited, 0o640), "the edited file")
+    server.wait_showing({"bar-1": "news"})
+    equal((sorted(server.nodes()), rack.devices[2].commands()), (["bar-1", "bar-2", "news", "sky"], [2]), "nodes and switches")
+
+
+def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    control = server.start_control()
+    done = server.add_sheet(SMALL.replace("10.78.0.1,,", "10.78.0.1,Rack,"))
+    true("sky is not assigned to the room Rack" in done.err, done.err)
+    equal({one["id"]: (one.get("room"), one["number"]) for one in control.devices().values()},
+          {"sky": (None, 1), "news": (None, 2), "bar-1": ("Bar", 7), "bar-2": ("Bar", 8)}, "rooms and numbers")
+    control.wait_heard("bar-1", "bar-2")
+    for screen in ("bar-1", "bar-2"):
+        control.call("PUT", f"/screens/{screen}", {"name": f"Renamed {screen}"})
+    wait_for("the nodes have their names", lambda: all(server.nodes()[one]["name"].startswith("Renamed") for one in ("bar-1", "bar-2")))
+    server.add_sheet(SMALL.replace("Bar 1,10.78.0.3,Bar", "Door,10.78.0.3,Patio"))
+    wait_for("only the name that changed in the file wins", lambda: [(one["name"], one["room"]) for key, one in sorted(control.devices().items()) if "bar" in key]
+             == [("Door", "Patio"), ("Renamed bar-2", "Bar")], explain=control.devices)
+    rack.decoder()
+    refused(server.yoke("add", "--csv", server.write_sheet("id,host,number\nbar-3,10.78.0.5,7\n")), 78, "row 2, column C (number)", "bar-1")
+    server.succeed("add", "appliance", "bar-3", "--host", "10.78.0.5", "--room", "patio")
+    equal(control.devices()["bar-3"]["room"], "Patio", "--room")
+
+
+def test_a_failure_rolls_all_rows_back(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    server.add_sheet("id,host\nsky,10.78.0.1\nbar-1,10.78.0.3\n")
+    before = server.snapshot()
+    server.systemd.before_command = lambda line: "Job failed" if line.startswith("restart") else None
+    refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "Job failed")
+    equal(server.snapshot(), before, "the files")
+    server.wait_showing({"bar-1": "sky"})
+    assert_only_read(rack)
+
+
+def test_an_import_that_was_killed_can_be_run_again(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    server.add_sheet("id,host\nsky,10.78.0.1\n")
+    importing = server.host.spawn("import", [agent.YOKE, "add", "--csv", server.write_sheet(SMALL)], server.systemd.env)
+    server.systemd.before_command = lambda _: f"killed with {importing.kill()}"
+    equal(importing.wait(), -9, "the first run")
+    server.systemd.before_command = lambda _: None
+    (server.box.state / "bar-2.json").unlink()  # as if it had been killed between the two files of a node
+    server.add_sheet(SMALL)
+    server.wait_showing({"bar-1": "sky", "bar-2": "news"})
+    equal(server.nodes()["sky"]["name"], "Sky", "the name that the first run had only written")
+    assert_only_read(rack)
