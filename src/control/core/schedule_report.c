@@ -48,9 +48,15 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
 /* ---- the result of a run */
 
 /* What became of a screen. Of its several results, the last in this order counts. */
-enum fate { DONE, CHANGED, OFFLINE, LOCKED, UNANSWERED, FORBIDDEN, REFUSED, FATES };
+enum fate { DONE, CHANGED, OFFLINE, NO_SOURCE, LOCKED, UNANSWERED, FORBIDDEN, REFUSED, FATES };
 
-static enum fate fate_of(const char *outcome)
+struct tally {
+    size_t total, screens[FATES];
+    bool has_effect;     /* something was saved, will be, or was left alone on purpose */
+    const char *refusal; /* the first one's text; borrowed */
+};
+
+static enum fate fate_of(const json_t *result)
 {
     static const struct {
         enum yk_result result;
@@ -58,62 +64,74 @@ static enum fate fate_of(const char *outcome)
     } fates[] = {{YK_RESULT_SAVED, DONE},      {YK_RESULT_SUPERSEDED, CHANGED},
                  {YK_RESULT_WAITING, OFFLINE}, {YK_RESULT_UNANSWERED, UNANSWERED},
                  {YK_RESULT_LOCKED, LOCKED},   {YK_RESULT_FORBIDDEN, FORBIDDEN}};
+    bool has_verdict = json_is_object(json_object_get(result, "verdict"));
 
     for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
-        if (yk_text_is(outcome, yk_result_name(fates[i].result))) {
-            return fates[i].fate;
+        if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(fates[i].result))) {
+            return fates[i].fate == DONE && has_verdict ? NO_SOURCE : fates[i].fate;
         }
     }
     return REFUSED;
 }
 
-/* Counts the screens by fate, and returns their number. */
-static size_t count_fates(const json_t *results, size_t counts[FATES])
+static struct tally count_fates(const json_t *results)
 {
+    struct tally tally = {0};
     json_t *screens = json_object();
     const char *screen = NULL;
     json_t *item = NULL;
     size_t i = 0;
 
     json_array_foreach (results, i, item) {
-        enum fate fate = fate_of(yk_text_of(item, "outcome"));
+        enum fate fate = fate_of(item);
 
         screen = yk_text_of(item, "screen");
+        tally.has_effect = tally.has_effect || fate <= NO_SOURCE;
+        if (fate == REFUSED && tally.refusal == NULL) {
+            tally.refusal = yk_text_of(item, "text");
+        }
         if (fate >= yk_integer_of(screens, screen)) {
             json_object_set_new(screens, screen, json_integer(fate));
         }
     }
     json_object_foreach (screens, screen, item) {
-        counts[json_integer_value(item)]++;
+        tally.screens[json_integer_value(item)]++;
+        tally.total++;
     }
-
-    size_t total = json_object_size(screens);
-
     json_decref(screens);
-    return total;
+    return tally;
 }
 
 static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
 {
-    static const char *const words[FATES] = {
-        [CHANGED] = "changed since",  [OFFLINE] = "offline",       [LOCKED] = "locked",
-        [UNANSWERED] = "no response", [FORBIDDEN] = "not allowed", [REFUSED] = "refused"};
-    size_t counts[FATES] = {0};
-    size_t total = count_fates(results, counts);
+    static const char *const words[FATES] = {[CHANGED] = "changed since",
+                                             [OFFLINE] = "offline",
+                                             [NO_SOURCE] = "with a failed source",
+                                             [LOCKED] = "locked",
+                                             [UNANSWERED] = "no response",
+                                             [FORBIDDEN] = "not allowed",
+                                             [REFUSED] = "refused"};
+    struct tally tally = count_fates(results);
     const char *separator = "; ";
 
-    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", counts[DONE], total,
-              total == 1 ? "" : "s");
+    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", tally.screens[DONE], tally.total,
+              tally.total == 1 ? "" : "s");
     for (enum fate fate = CHANGED; fate < FATES; fate++) {
-        if (counts[fate] > 0) {
-            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", counts[fate], words[fate]);
+        if (tally.screens[fate] > 0) {
+            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", tally.screens[fate], words[fate]);
             separator = ", ";
         }
     }
-    if (total > 0 && (counts[DONE] == total || counts[CHANGED] == total)) {
-        return counts[DONE] == total ? YK_RUN_OK : YK_RUN_SKIPPED;
+    if (tally.refusal != NULL) {
+        yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", tally.refusal);
     }
-    return counts[DONE] + counts[CHANGED] + counts[OFFLINE] > 0 ? YK_RUN_PARTIAL : YK_RUN_FAILED;
+    if (!tally.has_effect) {
+        return YK_RUN_FAILED;
+    }
+    if (tally.screens[CHANGED] == tally.total) {
+        return YK_RUN_SKIPPED;
+    }
+    return tally.screens[DONE] == tally.total ? YK_RUN_OK : YK_RUN_PARTIAL;
 }
 
 void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer)
@@ -131,9 +149,9 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const json_
         struct yk_schedule schedule = yk_schedule_read(control, name);
         json_t *last = json_object_get(yk_schedule_save_progress(control, &schedule), "last");
 
-        json_object_update_new(last, json_pack("{s:O?, s:s, s:s}", "request",
-                                               json_object_get(answer, "request"), "result",
-                                               yk_run_result_name(result), "text", text));
+        json_object_update_new(
+            last, json_pack("{s:O?, s:s, s:o}", "request", json_object_get(answer, "request"),
+                            "result", yk_run_result_name(result), "text", yk_text_value(text)));
         yk_record_show(control, YK_SCHEDULES, name);
         /* The journal is then the only place that keeps it. */
         if (json_object_get(control->notes, "database") != NULL) {
@@ -159,8 +177,7 @@ void yk_report_problems(struct yk_control *control)
     }
     /* Every account sees the notes, so this one names nothing. */
     yk_control_note(control, "schedules",
-                    has_problem
-                        ? "a schedule is delayed or cannot run; see the schedules in Setup, "
-                          "or run \"yoke schedule\""
-                        : "");
+                    has_problem ? "a schedule is delayed or cannot run; see Schedules on the "
+                                  "Presets tab, or run \"yoke schedule\""
+                                : "");
 }

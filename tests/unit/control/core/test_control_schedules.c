@@ -145,6 +145,29 @@ START_TEST(what_was_due_before_an_edit_is_not_caught_up)
 }
 END_TEST
 
+START_TEST(a_run_is_ok_only_with_a_working_source_and_all_its_settings)
+{
+    trace_open_venue();
+    CALL("root PUT /salvos/Close "
+         "{'lines':[{'screen':'room:Bar','source':'news','set':{'mute':true}}]}",
+         "ok");
+    trace_add_schedules();
+    trace_switch_off("sat");
+    trace_reach("2027-01-15T10:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "partial");
+    ck_assert_str_eq(LAST("open", "text"), "0 of 3 screens; 3 with a failed source");
+    bar_node("tv-1")->traits.can &= ~YK_SETTING_BIT(YK_SETTING_MUTE);
+    bar_describe("tv-1");
+    trace_reach("2027-01-16T01:00Z");
+    ck_assert_str_eq(LAST("close", "text"), "2 of 3 screens; 1 refused (does not support mute)");
+    SHOWS("tv-1", "news");
+    trace_leap("2027-01-16T09:50Z");
+    CALL("marc PUT /locks {'screens':['*']}", "ok");
+    trace_reach("2027-01-16T10:00Z");
+    ck_assert_str_eq(LAST("open", "result"), "failed");
+}
+END_TEST
+
 START_TEST(nothing_runs_in_an_unknown_zone)
 {
     trace_open_venue();
@@ -165,6 +188,7 @@ int main(void)
                                   a_schedule_does_only_what_its_owner_could_do_by_hand,
                                   it_follows_renames_and_says_what_was_deleted,
                                   what_was_due_before_an_edit_is_not_caught_up,
+                                  a_run_is_ok_only_with_a_working_source_and_all_its_settings,
                                   nothing_runs_in_an_unknown_zone,
                                   NULL};
 
