@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "control/core/setting_values.h"
+#include "control_disk.h"
 
 #define EPOCH_NS (INT64_C(1800000000) * (int64_t)YK_SECOND)
 #define DELAY (2 * YK_MS) /* of a datagram */
@@ -272,50 +273,10 @@ void bar_step(struct yk_control_input input)
     }
 }
 
-static void write_disk(json_t *records, json_t *log)
-{
-    const char *table, *key;
-    json_t *keys, *value;
-
-    json_object_foreach (json_object_get(job, "records"), table, keys) {
-        json_object_foreach (keys, key, value) {
-            json_object_set(yk_object_in(records, table), key, value);
-            json_object_del(json_is_null(value) ? json_object_get(records, table) : NULL, key);
-        }
-    }
-    json_object_foreach (json_object_get(job, "log"), key, value) {
-        json_int_t request = yk_integer_of(value, "request");
-        size_t place = 0;
-
-        while (yk_integer_of(json_array_get(log, place), "request") > request) {
-            place++;
-        }
-        (yk_integer_of(json_array_get(log, place), "request") == request
-             ? json_array_set_new
-             : json_array_insert_new)(log, place, json_incref(value));
-    }
-}
-
-/* Of a query it knows `request` alone; tests/netns has the real database. */
 static void end_job(void)
 {
-    json_t *records = json_object_get(bar.disk, "records"), *log = json_object_get(bar.disk, "log"),
-           *result = NULL, *row;
-    const json_t *query = json_object_get(job, "query"),
-                 *request = json_object_get(query, "request");
-    size_t i;
+    json_t *result = disk_run(bar.disk, job, bar.disk_problem[0] == 0);
 
-    if (bar.disk_problem[0] == 0) {
-        write_disk(records, log);
-        result = json_pack("{s:o*, s:I, s:[]}", "records",
-                           yk_flag_of(job, "load") ? json_deep_copy(records) : NULL, "last",
-                           yk_integer_of(json_array_get(log, 0), "request"), "rows");
-    }
-    json_array_foreach (query != NULL ? log : NULL, i, row) {
-        if (request == NULL || json_equal(request, json_object_get(row, "request"))) {
-            json_array_append(json_object_get(result, "rows"), row);
-        }
-    }
     json_decref(job);
     job = NULL;
     bar_step((struct yk_control_input){.kind = YK_CONTROL_STORED,

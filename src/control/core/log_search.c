@@ -215,6 +215,20 @@ static bool is_hidden(const struct search *search, const char *id)
     return search->presets != NULL && json_object_get(search->labels, id) == NULL;
 }
 
+/* "volume 40" and "power off" are found as they are written. */
+static void scan_settings(struct search *search, const json_t *set)
+{
+    struct yk_settings values = {0};
+    yk_setting_set keys = yk_settings_from_value(&values, set);
+    char value[YK_SETTING_TEXT_MAX], text[YK_SETTING_TEXT_MAX + YK_SETTING_NAMES_MAX];
+
+    YK_EACH_SETTING (key, keys) {
+        snprintf(text, sizeof text, "%s %s", yk_setting_name(key),
+                 yk_setting_format(&values, key, value));
+        scan(search, text);
+    }
+}
+
 /* Returns whether the line is a switch that failed. */
 static bool scan_line(struct search *search, const json_t *line)
 {
@@ -226,7 +240,9 @@ static bool scan_line(struct search *search, const json_t *line)
         scan(search, yk_text_of(line, "text"));
         return false;
     }
-    if (!yk_text_is(outcome, "forbidden") || !is_hidden(search, source)) {
+    if (json_object_get(line, "set") != NULL) {
+        scan_settings(search, json_object_get(line, "set"));
+    } else if (!yk_text_is(outcome, "forbidden") || !is_hidden(search, source)) {
         scan_device(search, source);
         scan(search, source == NULL ? "no source" : NULL);
     }

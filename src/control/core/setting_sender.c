@@ -273,6 +273,16 @@ static void retry(const struct yk_control *control, struct yk_setting_state *sta
     }
 }
 
+static yk_setting_set keys_set_past_control(const struct yk_setting_state *state)
+{
+    yk_setting_set keys = 0;
+
+    YK_EACH_SETTING (key, YK_SETTINGS_ALL) {
+        keys |= state->origins[key].panel == 0 ? YK_SETTING_BIT(key) : 0;
+    }
+    return keys;
+}
+
 yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_device *device,
                                      const struct yk_peer *peer)
 {
@@ -298,5 +308,5 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
         yk_device_changed(control, device);
     }
     yk_settings_advance(control, device);
-    return newer & current & (yk_setting_set)~ours;
+    return newer & current & (yk_setting_set)~ours & keys_set_past_control(state);
 }

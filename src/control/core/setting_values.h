@@ -4,8 +4,8 @@
 #include "control/core/values.h"
 #include "core/wire/traits.h"
 
-#define YK_EACH_SETTING(key, keys)                             \
-    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) \
+#define YK_EACH_SETTING(key, keys)                                 \
+    for (enum yk_setting key = 0; (key) < YK_SETTING_END; (key)++) \
         if (yk_setting_in(keys, key))
 
 /* The keys that a line can set; a name is set on its device. */

@@ -1,4 +1,5 @@
 /* Screen settings through control (docs/control/screen-settings.md), rule by rule. */
+#include "control/core/log_search.h"
 #include "unit/control_trace.h"
 
 #define SET(who, screens, set) \
@@ -174,7 +175,6 @@ END_TEST
 START_TEST(a_screen_that_returns_without_a_setting_refuses_it_then)
 {
     trace_open();
-    CALL("root PUT /devices {'devices':[{'id':'tv-1','role':'screen','number':1}]}", "ok");
     trace_switch_off("tv-1");
     CALL(SET("anna", "tv-1", "'power':'on','volume':3"), "tv-1 power=on volume=3 waiting");
     bar_node("tv-1")->traits.can = YK_SETTING_BIT(YK_SETTING_POWER);
@@ -360,6 +360,9 @@ START_TEST(views_follow_the_display_and_the_fallback)
     size_t events;
 
     trace_open();
+    bar_node("tv-1")->driver = YK_REPORT_PENDING;
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_pass(YK_SECOND);
     CALL("anna GET /events", "ok");
     events = json_array_size(bar.events);
     bar_node("tv-1")->traits.display = YK_DISPLAY_OFF;
@@ -373,6 +376,44 @@ START_TEST(views_follow_the_display_and_the_fallback)
     trace_switch_off("tv-1");
     STATE("anna", "screens", "display", "- - -");
     STATE("anna", "screens", "showing", "- - -");
+}
+END_TEST
+
+static bool finds(const char *text, const json_t *row)
+{
+    struct yk_rights rights = yk_rights_of(bar.control, "anna");
+    json_t *filter = yk_log_filter_new(&rights, text, false);
+    bool matches = yk_log_filter_matches(filter, row);
+
+    json_decref(filter);
+    return matches;
+}
+
+START_TEST(the_log_is_searched_by_setting_and_not_by_the_unchanged_source)
+{
+    const json_t *row;
+
+    trace_open();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(SET("anna", "tv-1", "'power':'off','volume':40"), "tv-1 power=off volume=40 saved");
+    row = NEWEST_ROW("anna");
+    ck_assert(finds("power off", row) && finds("Volume 40", row));
+    ck_assert(!finds("volume 4", row) && !finds("satellite", row));
+}
+END_TEST
+
+START_TEST(a_setting_that_agents_restore_is_not_logged_as_a_bypass)
+{
+    size_t rows;
+
+    trace_open();
+    CALL(SET("anna", "tv-1", "'volume':40"), "tv-1 volume=40 saved");
+    rows = count_rows();
+    bar_node("tv-1")->settings = (struct yk_settings){0};
+    bar_power("tv-1", true);
+    bar_pass(5 * YK_SECOND);
+    VOLUME("tv-1", 40);
+    ck_assert_uint_eq(count_rows(), rows);
 }
 END_TEST
 
@@ -465,6 +506,8 @@ int main(void)
         an_operator_cannot_add_an_admins_setting_to_a_preset,
         a_deleted_fallback_is_reset_and_stops_no_preset,
         views_follow_the_display_and_the_fallback,
+        the_log_is_searched_by_setting_and_not_by_the_unchanged_source,
+        a_setting_that_agents_restore_is_not_logged_as_a_bypass,
         the_newer_name_wins_in_both_directions,
         a_name_reaches_a_node_when_it_returns_or_is_upgraded,
         names_of_an_older_release_wait_for_the_last_old_node,
