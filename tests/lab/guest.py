@@ -22,7 +22,7 @@ from lab import LabError, command, wait_for
 
 BOOT_LIMIT_S = 240
 COMMAND_LIMIT_S = 60
-MEMORY_MIB = 192
+MEMORY_MIB = 256
 DISK_MIB = 16
 WIRE = "239.77.0.1:7700"  # group and port of the Ethernet
 

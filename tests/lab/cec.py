@@ -1,0 +1,119 @@
+"""HDMI CEC with a real kernel. vivid emulates the cable, and cec-follower of v4l-utils is the TV.
+
+/dev/cec0 is the TV's side, /dev/cec1 the screen's.
+"""
+
+import contextlib
+from collections.abc import Iterator
+
+import case
+from building import Building
+from guest import Guest
+from node import Node
+
+VIVID = "modprobe vivid num_inputs=1 input_types=3 num_outputs=1 output_types=1 node_types=0x101"
+ASK_FOR_SOURCE = "cec-ctl -d0 --request-active-source | grep -q 'phys-addr: 1.0.0.0'"
+
+
+class Room:
+    def __init__(self, building: Building) -> None:
+        self.guest: Guest = building.screen
+        self.node: Node = building.node(self.guest, "tv", "consumer", {"type": "null"}, kind="hdmi",
+                                        display={"type": "cec", "device": "/dev/cec1"})
+        self.follower: int | None = None
+
+    def start_tv(self, *options: str) -> None:
+        self.stop_tv()
+        self.guest.run("cec-ctl -d0 --tv && : >/run/follower.log")
+        self.follower = self.guest.spawn("follower.log", f"cec-follower -d0 -s {' '.join(options)}")
+        self.guest.wait_for("the TV follows", "grep -q 'Initial Event' /run/follower.log")
+
+    def stop_tv(self) -> None:
+        if self.follower is not None:
+            self.guest.run(f"kill {self.follower}")
+            self.guest.wait_for("the follower has ended", f"! kill -0 {self.follower}")
+            self.follower = None
+
+    def set_power(self, value: str) -> None:
+        result = self.node.yoke(f"set tv power={value} --timeout 50")
+        case.equal(result.status, 0, repr(result))
+
+    def wait(self, state: str, *faults: str) -> None:
+        self.node.wait_me(f"display {state}, faults {faults}",
+                          lambda me: (me.get("display"), me["faults"], me["state"]) == (state, list(faults), "idle"))
+
+
+@contextlib.contextmanager
+def room_of(building: Building) -> Iterator[Room]:
+    building.screen.run(VIVID)
+    room = Room(building)
+    yield room
+    room.node.stop()
+    room.stop_tv()
+    room.guest.run("rmmod vivid && rm -rf /run/yoke")
+
+
+def test_a_tv_is_switched_read_back_and_left_to_its_remote_control(building: Building) -> None:
+    with room_of(building) as room:
+        guest, node = room.guest, room.node
+        room.start_tv("--standby")
+        node.start().wait_state("idle")
+        case.true("Logical Addresses          : 0" in guest.run("cec-ctl -d1"), "unset power claims an address")
+        said = guest.run(f"yoke agent --config {node.config_file} --check --device")
+        case.true("display: off, this host has CEC address 1.0.0.0" in said, said)
+
+        room.set_power("on")
+        room.wait("on")
+        guest.wait_for("the screen is the active source", ASK_FOR_SOURCE)
+        guest.run("cec-ctl -d0 --routing-change orig-phys-addr=1.0.0.0,new-phys-addr=2.0.0.0")
+        case.true(guest.call(ASK_FOR_SOURCE).status != 0, "it takes the input back from another source")
+
+        room.start_tv("--standby")  # the remote control
+        guest.run("cec-ctl -d0 --to 15 --standby")
+        room.wait("off")
+        node.stop()
+        node.start()
+        room.wait("off")
+
+        room.start_tv()
+        room.set_power("off")
+        node.wait_log("reports that it is cooling down")
+        room.wait("off")
+
+
+def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(building: Building) -> None:
+    with room_of(building) as room:
+        room.start_tv("--standby")
+        room.guest.run("v4l2-ctl -d1 -c display_present=0")
+        room.node.start()
+        room.set_power("on")
+        room.guest.wait_for("the TV wakes", "grep -q 'Changing state to on' /run/follower.log")
+        room.guest.run("v4l2-ctl -d1 -c display_present=1 && v4l2-ctl -d0 --clear-edid && "
+                       "v4l2-ctl -d0 --set-edid type=hdmi,pa=1.0.0.0")
+        room.wait("on")
+
+        room.stop_tv()
+        room.guest.run("echo vivid.0 >/sys/bus/platform/drivers/vivid/unbind")
+        room.wait("unknown", "display-control-failed")
+        room.guest.wait_for("the agent has closed the adapter", f"! ls -l /proc/{room.node.process}/fd | grep -q /dev/cec")
+
+
+def test_a_tv_without_cec_a_deaf_one_and_a_forbidden_device_are_faults(building: Building) -> None:
+    with room_of(building) as room:
+        guest, node = room.guest, room.node
+        node.start()
+        room.set_power("on")
+        room.wait("unknown", "display-unreachable")
+        node.wait_log("the TV does not acknowledge CEC messages; enable CEC")
+
+        room.start_tv("--standby", "--ignore", "all,0x04")
+        room.set_power("on")
+        room.wait("off", "display-not-switched")
+        node.wait_log("has not switched on (its state is off); enable CEC")
+
+        node.stop()
+        guest.run("chown -R nobody /disk /run/yoke")
+        node.start(user="nobody")
+        node.wait_log("cannot open /dev/cec1: Permission denied; install the drop-in cec.conf")
+        room.wait("unknown", "display-control-failed")
+        guest.run("chown root /disk")
