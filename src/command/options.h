@@ -104,7 +104,7 @@ struct yk_options {
     bool may_lack_key; /* the tool makes a key where there is none: no warning */
 
     /* add; NULL: not given */
-    const char *name, *from, *stream, *display, *devices, *host;
+    const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language;
     const char *csv, *room;
     bool no_service;

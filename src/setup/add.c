@@ -13,6 +13,7 @@
 #include "setup/adopt.h"
 #include "setup/await.h"
 #include "setup/placement.h"
+#include "setup/power.h"
 #include "setup/setup.h"
 #include "setup/survey.h"
 
@@ -142,6 +143,7 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
         return yk_refuse(why, YK_EXIT_USAGE, "add: the values are too long; shorten them");
     }
     strcpy(text + size, "\n");
+    yk_power_plan(&adding->plan, draft);
     yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
     yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file)
         ->pairing = adding->pairing;
@@ -155,6 +157,9 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
 {
     if (!yk_survey_check_host(adding->options, why) ||
         !yk_draft_make(&adding->draft, adding->options, why)) {
+        return false;
+    }
+    if (!yk_power_draft(&adding->draft, adding->options, why)) {
         return false;
     }
     if (!adding->options->no_service && !yk_service_check_units(&adding->draft.service, why)) {

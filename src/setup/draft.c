@@ -152,7 +152,7 @@ static const struct recipe {
     const char *options; /* which it takes of those in find_option_outside */
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
-    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display", make_screen},
+    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display --power --input", make_screen},
     [YK_ADD_SOURCE] =
         {"producer", "hdmi", "igmp",
          "--from --stream --display --size --frame-rate --seconds --audio --program --language",
@@ -171,7 +171,8 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--seconds", options->seconds}, {"--audio", options->audio},
         {"--program", options->program}, {"--language", options->language},
         {"--display", options->display}, {"--device", options->devices},
-        {"--host", options->host}};
+        {"--host", options->host},       {"--power", options->power},
+        {"--input", options->input}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL && strstr(allowed, given[i][0]) == NULL) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "command/options.h"
+#include "display/pjlink_auth.h"
 #include "drivers/probe.h"
 #include "media/source_kind.h"
 #include "setup/service.h"
@@ -12,10 +13,11 @@ struct yk_draft {
     json_t *document;      /* of the file; the caller releases it, also after a failure */
     json_t *node, *driver; /* its members */
     struct yk_service service;
-    const struct yk_source_kind *source; /* NULL: it does not run yoke-encoder */
-    bool needs_group;                    /* it sends a stream, and nobody said where to */
-    struct yk_probe appliance;           /* zeroed for other kinds of nodes */
-    char room[YK_NAME_BYTES_MAX + 1];    /* "": none */
+    const struct yk_source_kind *source;               /* NULL: it does not run yoke-encoder */
+    char display_password[YK_PJLINK_PASSWORD_MAX + 1]; /* "": none */
+    bool needs_group;                 /* it sends a stream, and nobody said where to */
+    struct yk_probe appliance;        /* zeroed for other kinds of nodes */
+    char room[YK_NAME_BYTES_MAX + 1]; /* "": none */
 };
 
 /* Returns the name of the first given option that describes a single node; NULL: there is none. */

@@ -8,6 +8,7 @@
 #include "config/folder.h"
 #include "config/store.h"
 #include "setup/inventory.h"
+#include "setup/power.h"
 #include "setup/service.h"
 #include "setup/setup.h"
 
@@ -63,6 +64,7 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
     snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", id);
     if (yk_file_is_there(file) || yk_service_is_enabled(id)) {
         yk_service_remove(plan, id);
+        yk_power_plan_removal(plan, id);
         if (yk_file_is_there(in_folder)) { /* the two share their state */
             yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file);
         } else {

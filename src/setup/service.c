@@ -122,6 +122,9 @@ void yk_service_add(struct yk_plan *plan, const char *id, const struct yk_servic
         yk_plan_add(plan, YK_STEP_RUN, "", "modprobe %s", service->module);
     }
     add_drop_ins(plan, service->has_screen ? "yoke-screen" : "yoke-agent", id, service);
+    if (service->has_cec) {
+        add_drop_ins(plan, "yoke-agent", id, &(struct yk_service){.drop_in = "cec"});
+    }
     if (service->has_screen) {
         add_start(plan, "yoke-screen", id);
     }

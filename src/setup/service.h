@@ -8,6 +8,7 @@ struct yk_service {
     const char *drop_in; /* one that is installed: "stream" or "usbip" */
     const char *module;  /* of the kernel, with "_" for "-" */
     const char *display; /* the X server of its player, or else of its encoder */
+    bool has_cec;        /* the agent of a screen needs the CEC device */
     bool has_screen;     /* yoke-screen@ID runs too */
 };
 
