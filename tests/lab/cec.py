@@ -117,3 +117,16 @@ def test_a_tv_without_cec_a_deaf_one_and_a_forbidden_device_are_faults(building:
         node.wait_log("cannot open /dev/cec1: Permission denied; install the drop-in cec.conf")
         room.wait("unknown", "display-control-failed")
         guest.run("chown root /disk")
+
+
+def test_yoke_add_installs_the_drop_in_for_the_agent(building: Building) -> None:
+    with room_of(building) as room:
+        guest = room.guest
+        room.node.start()
+        pretend = "/usr/local/bin/yoke-player.so /run/systemd/system/yoke-agent@.service /run/systemd/system/yoke-screen@.service"
+        guest.run(f"mkdir -p /run/systemd/system /etc/yoke /var/lib/yoke && touch {pretend} && cp /disk/site.psk /etc/yoke")
+        result = guest.call("yoke add screen bar --display :0 --power cec:/dev/cec1 --interface eth0 --dry-run")
+        guest.run(f"rm -r {pretend} /run/systemd /etc/yoke /var/lib/yoke")
+        case.true(result.status == 0 and "warning: /dev/cec1: the TV does not acknowledge" in result.err, repr(result))
+        case.true('"device": "/dev/cec1"' in result.out and
+                  "/cec.conf /etc/systemd/system/yoke-agent@bar.service.d/" in result.out, result.out)
