@@ -13,6 +13,7 @@
 #include "base/owner.h"
 #include "base/path_owner.h"
 #include "config/config_site.h"
+#include "config/folder.h"
 #include "config/guard.h"
 #include "config/key.h"
 
@@ -168,6 +169,9 @@ static bool check_nodes(const struct writing *writing, struct yk_refusal *why)
 
     snprintf(pattern, sizeof pattern, "%s/*.json", writing->site->folder);
     glob(pattern, 0, NULL, &found);
+    snprintf(pattern, sizeof pattern, "%s/%s/*.json", writing->site->folder,
+             yk_file_base(YK_APPLIANCE_FOLDER));
+    glob(pattern, GLOB_APPEND, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc && good; i++) {
         good = check_node(writing, found.gl_pathv[i], why);
     }

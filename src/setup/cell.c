@@ -178,6 +178,28 @@ void yk_cell_make_name(char name[YK_NAME_BYTES_MAX + 1], const char *text)
 
 /* ---- numbers */
 
+/* Reads 1.002e+03. Fewer decimals than the exponent may mean that the number was rounded. */
+static bool read_scientific(int *value, const char *text)
+{
+    const char *decimals = text + 1 + (text[1] == '.' || text[1] == ',');
+    size_t count = strspn(decimals, DIGITS), exponent;
+    const char *mark = decimals + count;
+
+    if (strncmp(mark, "e+0", 3) != 0 || strspn(mark + 3, DIGITS) != 1 || mark[4] != '\0') {
+        return false;
+    }
+    exponent = (size_t)(mark[3] - '0');
+    if (exponent > count || exponent >= INTEGER_DIGITS_MAX ||
+        strspn(decimals + exponent, "0") != count - exponent) {
+        return false;
+    }
+    *value = text[0] - '0';
+    for (size_t i = 0; i < exponent; i++) {
+        *value = 10 * *value + (decimals[i] - '0');
+    }
+    return true;
+}
+
 /* `text` starts with a digit. */
 static bool read_digits(int *value, const char *text)
 {
@@ -187,6 +209,9 @@ static bool read_digits(int *value, const char *text)
 
     if (digits > INTEGER_DIGITS_MAX) {
         return false;
+    }
+    if (digits == 1 && strchr(text, 'e') != NULL) {
+        return read_scientific(value, text);
     }
     *value = (int)strtol(text, NULL, 10);
     if (digits == 1 && *value > 0 && (has_mark || *rest == ' ' || *rest == '\'') &&

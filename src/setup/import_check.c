@@ -186,21 +186,22 @@ static void compare_devices(struct yk_roster *roster, const struct yk_import_ite
 
 static void compare_rows(struct yk_roster *roster, const struct yk_import_item *items)
 {
-    struct keys *keys = yk_array_new(roster->count, sizeof *keys);
+    size_t count = roster->count;
+    struct keys *keys = yk_array_new(count, sizeof *keys);
 
-    for (size_t i = 0; i < roster->count; i++) {
+    for (size_t i = 0; i < count; i++) {
         keys[i] =
             (struct keys){yk_name_fold(items[i].row->id.text), yk_name_fold(final_name(&items[i]))};
     }
-    for (size_t i = 0; i < roster->count; i++) {
-        for (size_t j = 0; j < roster->count; j++) {
+    for (size_t i = 0; i < count; i++) {
+        for (size_t j = 0; j < count; j++) {
             compare_names(roster, items, keys, i, j);
             if (j < i) {
                 compare_devices(roster, &items[i], &items[j]);
             }
         }
     }
-    for (size_t i = 0; i < roster->count; i++) {
+    for (size_t i = 0; i < count; i++) {
         free(keys[i].id);
         free(keys[i].name);
     }

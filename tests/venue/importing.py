@@ -3,14 +3,17 @@
 import csv
 import io
 import json
+import os
+import signal
 
 import agent
 from appliance import Appliance, Request
 from appliance_rack import Rack
-from case import equal, exits, refused, true
+from case import Skip, equal, exits, refused, true
 from installer import Installer, assert_only_read
 from lab import Lab, wait_for
 
+OTHER_USER = 1234
 SMALL = ("id,name,host,room,number\nsky,Sky,10.78.0.1,,1\nnews,News,10.78.0.2,,2\n"
          "bar-1,Bar 1,10.78.0.3,Bar,7\nbar-2,Bar 2,10.78.0.4,bar,8\n")
 
@@ -61,8 +64,8 @@ def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
     rack = Rack(lab.host("rack"))
     rack.decoder(firmware="B1.2.1")
     rack.decoder(flexible=True)
-    rack.encoder(channel=5)
-    rack.encoder(channel=5)
+    rack.encoder(channel=9999)
+    rack.encoder(channel=9999)
     redirecting, web_page = rack.decoder(), rack.decoder()
     broadcast, outside = rack.decoder(), rack.decoder()
     redirecting.trouble("redirect")
@@ -70,8 +73,8 @@ def test_a_scan_stays_in_its_range_and_flags_problems(lab: Lab) -> None:
     proxy = {"http_proxy": f"http://{outside.address}", "ALL_PROXY": f"http://{outside.address}"}
     done = exits(server.yoke("scan", "10.78.0.0/29", "--json", env=proxy), 0, "scan")
     equal([(line["host"], line["old_firmware"], line["flexible"], line["channel"]) for line in done.json()],
-          [("10.78.0.1", True, False, 0), ("10.78.0.2", False, True, None), ("10.78.0.3", False, False, 5), ("10.78.0.4", False, False, 5)], "devices")
-    for text in ("minimum is B2.1.0", "channel mode basic", "10.78.0.3 uses the same channel as 10.78.0.4", "not listed: 10.78.0.6"):
+          [("10.78.0.1", True, False, 0), ("10.78.0.2", False, True, None), ("10.78.0.3", False, False, 9999), ("10.78.0.4", False, False, 9999)], "devices")
+    for text in ("minimum is B2.1.0", "channel mode basic", "10.78.0.3 sends on the channel to which unpaired", "same channel as 10.78.0.4", "not listed: 10.78.0.6"):
         true(text in done.err, f"{text} in {done.err}")
     equal((broadcast.requests, outside.requests, len(redirecting.requests)), ([], [], 1), "requests that must not be sent")
     assert_only_read(rack)
@@ -153,6 +156,28 @@ def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
     equal(control.devices()["bar-3"]["room"], "Patio", "--room")
 
 
+def test_files_belong_to_the_agents_user_whatever_the_umask(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    try:
+        for path in (server.box.etc, server.box.state, *server.box.etc.iterdir()):
+            os.chown(path, OTHER_USER, OTHER_USER)
+    except OSError as error:
+        raise Skip(f"there is no second user: {error}") from None
+    server.box.etc.chmod(0o750)
+    for sheet in (SMALL, SMALL.replace("Bar 1", "Door")):
+        server.host.run(["sh", "-c", f"umask 077; exec {agent.YOKE} add --no-service --csv {server.write_sheet(sheet)}"])
+    made = (server.file("bar-1").parent, server.file("bar-1"), server.box.state / "bar-1.json")
+    equal([(path.stat().st_uid, path.stat().st_mode & 0o777) for path in made],
+          [(OTHER_USER, 0o750), (OTHER_USER, 0o644), (OTHER_USER, 0o600)], "owners and modes")
+
+
+def test_open_nodes_in_the_folder_do_not_get_a_key_by_surprise(lab: Lab) -> None:
+    server = Installer(lab, has_key=False)
+    (server.box.etc / "appliances").mkdir()
+    server.box.write("appliances/tv.json", {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}})
+    refused(server.yoke("keygen"), 78, "appliances/tv.json", "psk_file")
+
+
 def test_a_failure_rolls_all_rows_back(lab: Lab) -> None:
     server, rack = small_bar(lab)
     server.add_sheet("id,host\nsky,10.78.0.1\nbar-1,10.78.0.3\n")
@@ -160,6 +185,10 @@ def test_a_failure_rolls_all_rows_back(lab: Lab) -> None:
     server.systemd.before_command = lambda line: "Job failed" if line.startswith("restart") else None
     refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "Job failed")
     equal(server.snapshot(), before, "the files")
+
+    importing = server.host.spawn("import", [agent.YOKE, "add", "--csv", server.write_sheet(SMALL)], server.systemd.env)
+    server.systemd.before_command = lambda line: importing.signal(signal.SIGINT) if line.startswith("restart") else None
+    equal((importing.wait(), server.snapshot()), (75, before), "after Ctrl+C")
     server.wait_showing({"bar-1": "sky"})
     assert_only_read(rack)
 

@@ -7,6 +7,7 @@
 
 #include "drivers/jap/client.h"
 #include "drivers/jap/firmware.h"
+#include "drivers/jap/settings.h"
 
 /* An unused address costs 3 s of ARP, so a /24 is queried in one round. More would risk the
  * kernel's default limit of 1024 neighbours. */
@@ -71,6 +72,10 @@ static void read_channel(struct yk_probe *probe, const struct yk_jap_answer *ans
 {
     if (answer->fate == YK_JAP_ANSWERED) {
         probe->channel = answer->channel;
+        if (probe->role == YK_ROLE_PRODUCER && probe->channel == YK_JAP_PARK_CHANNEL) {
+            add_problem(probe, "sends on the channel to which unpaired receivers are tuned by "
+                               "default; choose another in its web interface");
+        }
     } else if (!answer->is_unsupported) {
         add_problem(probe, answer->reason);
     } else if (!probe->has_old_firmware) {

@@ -21,6 +21,9 @@ START_TEST(integers_are_read_as_spreadsheets_write_them)
         ck_assert_int_eq(integer_of(sevens[i]), 7);
     }
     ck_assert_int_eq(integer_of("0"), 0);
+    ck_assert_int_eq(integer_of("7E+00"), 7);
+    ck_assert_int_eq(integer_of("1,20E+01"), 12);
+    ck_assert_int_eq(integer_of("1.002E+03"), 1002);
     ck_assert_int_eq(integer_of("1,001"), 1001);
     ck_assert_int_eq(integer_of("1.001"), 1001);
     ck_assert_int_eq(integer_of("1\u202f000"), 1000);
@@ -29,8 +32,9 @@ END_TEST
 
 START_TEST(ambiguous_and_other_numbers_are_not_guessed)
 {
-    static const char *const cells[] = {"1.000", "1,000", "7.5", "0.007", "-7",         "7a",
-                                        "1e3",   "7 8",   "",    "0x10",  "99999999999"};
+    static const char *const cells[] = {"1.000", "1,000", "7.5",        "0.007",    "-7",
+                                        "7a",    "1e3",   "1.00E+03",   "1.25E+01", "7 8",
+                                        "",      "0x10",  "99999999999"};
 
     for (size_t i = 0; i < sizeof cells / sizeof *cells; i++) {
         ck_assert_msg(integer_of(cells[i]) == NOT_READ, "%s was read", cells[i]);
