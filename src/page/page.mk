@@ -1,14 +1,14 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js server.js frame.js clock.js problems.js switching.js)
+CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js faults.js server.js frame.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens
-CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tab.js)
-CONTROL_STYLES += control/screens/tab.css control/screens/wall.css
+CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tv_controls.js tab.js)
+CONTROL_STYLES += control/screens/tab.css control/screens/wall.css control/screens/tv_controls.css
 
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js displays.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js

@@ -1,5 +1,7 @@
 """Grid, Salvos, Log and Set up can be read and pressed, on a large site and with hostile names."""
 
+import time
+
 import sites
 from engineer import press
 from venue import SIZES, Venue
@@ -30,6 +32,10 @@ STATES = {
     "setup-linked": ("setup/sources", ["Not linked"], ""),
     "setup-remove": ("setup/screens", ["Remove"], ""),
     "setup-site": ("setup/site", [], "Name the site"),
+    "setup-displays": ("setup/displays", [], "each display"),
+    "setup-several": ("setup/displays", ["Set several screens"], ""),
+    "schedules": ("salvos/schedules", [], "time zone"),
+    "schedule-editor": ("salvos/schedules", [("Open", "Edit")], ""),
     "source-notes": ("grid", ["#person", "Edit source notes"], ""),
     "salvo-order": ("salvos", ["Reorder presets"], ""),
     "salvo-record": ("salvos", ["Record"], ""),
@@ -44,6 +50,9 @@ def grow(venue):
     venue.control.wait_heard(venue.add("keyboard", "producer", "Keyboard", "usb", real=False))
     venue.put("salvos", "Match day", lines=[{"screen": screen, "source": f"satellite-{number}"} for screen, number in (
         ("room:Bar", 1), ("bar-tv-23", 3), ("bar-tv-24", 3), ("room:Restaurant", 2), ("room:Terrace", 1))])
+    venue.put("salvos", "Open", lines=[{"screen": "*", "source": "music", "set": {"power": "on", "volume": 40}}])
+    venue.put("schedules", "Open", salvo="Open", days=["mon", "tue", "wed", "thu", "sat"], times=["10:30", "17:00"])
+    venue.put("schedules", "New Year", salvo="Close", date=f"{time.gmtime().tm_year + 2}-01-01", times=["03:00"])
 
 
 def states(admin, names=STATES):
@@ -70,7 +79,7 @@ def test_nothing_is_too_pale_too_small_or_cut(lab):
         venue.put("accounts", name, role="viewer", rooms=[name])
         sites.salvo(venue, name, None)
     with venue.page("admin", "admin") as admin:
-        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "setup-sources"]):
+        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "setup-sources", "setup-displays", "schedule-editor"]):
             admin.media(prefers_color_scheme="light")
             admin.audit(name, long_names=["W" * 64])
             admin.resize(SIZES[2])

@@ -6,7 +6,7 @@ from sites import numbered, salvo
 from venue import SIZES, Venue
 
 BAR = [f"bar-tv-{number}" for number in range(1, 11)]
-PLACES = """return [...document.querySelectorAll(".tile, #sources button, #actions button, #salvo-buttons button")]
+PLACES = """return [...document.querySelectorAll(".tile, #sources button, #actions button, #salvo-buttons button, #tv-controls > *")]
   .map((e) => JSON.stringify(e.getBoundingClientRect()))"""
 
 
@@ -67,7 +67,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         anna.press(satellite(2), nth=2)
         anna.press(tv(4), nth=2)
         anna.does(satellite(2), answer="On Bar TV 1-3, 7, 9; Terrace TV 2")
-        anna.does("Clear", tv(4), "#person", "Identify 1 screen", answer="Bar TV 4 The screen shows its ID for one minute")
+        anna.does("Clear", tv(4), "#person", "Identify 1 screen", answer="Name shown for one minute Bar TV 4")
         anna.does("Open", answer="Open: done All screens: Satellite 2")
         venue.agents["satellite-2"].stop()
         anna.wait_text(satellite(2), "Offline")

@@ -16,6 +16,18 @@ def salvo(venue, name, source, screen="*"):
     venue.put("salvos", name, lines=[{"screen": screen, "source": source}], ask=source is None)
 
 
+def tv_states(venue, screens, fallback):
+    """Six screens: off, off without feedback, turning off, muted, on the fallback, and off with a fault."""
+    off, no_stream = {"power": [1, "off"]}, {"state": "pending", "faults": ["no-stream"]}
+    for screen, members in zip(screens, (
+            {"settings": off, "display": "off"}, {"settings": off, "display": "unknown"}, {"settings": off, "display": "changing"},
+            {"settings": {"mute": [1, True], "volume": [1, 35]}},
+            {"settings": {"fallback": [1, fallback], "mute": [1, True]}, "showing": fallback, **no_stream},
+            {"settings": off, "display": "off", **no_stream}), strict=True):
+        venue.crowd.nodes[screen]["can"] = ["fallback", "mute", "name", "power", "rotate", "volume"]
+        venue.crowd.faults[screen] = members
+
+
 def one(venue):
     venue.grow({"Terrace": ["Grill"]}, ["Satellite 1"], real=False)
     venue.put("sources", "satellite-1", note="Rovers v United")
@@ -48,6 +60,7 @@ def sixty(venue):
     venue.crowd.fail("bar-tv-7", "pending", "source satellite-6 is offline")
     venue.crowd.fail("bar-tv-20", "active", "up to 20 % of the stream is lost", ["packet-loss"])
     venue.crowd.fail("games-room-pool-3", "pending", "no display", ["player-failed"])
+    tv_states(venue, [f"restaurant-tv-{number}" for number in range(8, 14)], "signage")
     venue.control.wait_heard("satellite-6", "restaurant-tv-4", heard=False)
 
 

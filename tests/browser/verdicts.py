@@ -32,7 +32,7 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
     with venue.page() as anna:
         anna.wait_text("[data-screen=door]", "Sky 2")
         transmitter.close()
-        anna.wait_text("[data-source=sky-2]", "Device offline")
+        anna.wait_text("[data-source=sky-2]", "Offline")
         anna.wait_text("[data-screen=door]", "Source failed")
         anna.does("1 problem", "Affected: Patio TV 1; Door", "[data-screen=door]", answer="Sky 2 has failed.")
         anna.does("Clear", "[data-screen=patio-tv-2]", "[data-source=sky-2]", answer="Source failed Patio TV 2: Sky 2 Switched, but Sky 2 has a fault.")

@@ -56,8 +56,8 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
             admin.wait_text(f"[data-screen={node}], [data-source={node}]", label)
         admin.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
         equal(text_audit.findings(admin, ())["cut off"], [], "on the smallest tiles")
-        problems = admin.text(".troubles summary").strip()
-        for tab in ("screens", "grid", "salvos", "log", "setup/screens", "setup/sources", "monitoring"):
+        problems = admin.text(".troubles summary span span")
+        for tab in ("screens", "grid", "salvos", "log", "setup/screens", "setup/sources", "setup/displays", "monitoring"):
             admin.tab(tab)
             admin.wait_text(".troubles", problems)
             for node, label in labels.items() if tab == "monitoring" else ():
@@ -66,6 +66,23 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
         admin.wait_text(".monitor-sums", problems)
         admin.press(problems)
         audit_sizes(admin, "the list of problems")
+
+
+def check_tv_states(venue, anna):
+    """The state of the TV and a fault share a row's remark and a tile."""
+    sites.tv_states(venue, [f"bar-tv-{number}" for number in range(1, 7)], "sky-6")
+    labels = ("TV off", "Set to off", "Turning off", "Muted", "Fallback", "TV off")
+    for view in ("rows", "tiles"):
+        for number, label in enumerate(labels, 1):
+            anna.wait_text(f"[data-screen=bar-tv-{number}]", label)
+        for number in (5, 6):
+            anna.wait_text(f"[data-screen=bar-tv-{number}]", "No signal")
+        anna.wait_text(".troubles summary", "on 1 screen")
+        audit_sizes(anna, view)
+        anna.open(anna.home + "?tiles")
+    anna.does("[data-screen=bar-tv-5]", answer="is not reaching this screen. Showing the fallback, Sky 6.")
+    anna.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
+    anna.audit("the smallest tiles", axe=False)
 
 
 def test_every_fault_label_is_whole_in_a_small_room(lab):
@@ -82,6 +99,8 @@ def test_every_fault_label_is_whole_in_a_small_room(lab):
                     venue.crowd.fail(node, "pending", "details", [code])
                     anna.wait_text(selector, FAULT_LABELS[code])
             audit_sizes(anna, "buttons")
+        venue.crowd.faults.clear()
+        check_tv_states(venue, anna)
 
 
 def test_an_offline_source_is_one_problem_and_monitoring_names_who_switched(lab):

@@ -169,6 +169,8 @@ const GLYPHS = {
   waiting: "M10 3a7 7 0 1 0 .01 0M10 6.5V10l2.5 2",
   idle: "M7.5 6v8M12.5 6v8",
   unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
+  power: "M10 3v7M6 5.5a6.2 6.2 0 1 0 8 0",
+  muted: "M2 8v4h3l4 3.5v-11L5 8zM13 7.5l5 5M18 7.5l-5 5",
   menu: "M3 5h14M3 10h14M3 15h14",
 };
 

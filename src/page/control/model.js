@@ -7,13 +7,14 @@ const QUIET_MS = 200; // a switch after such a pause is drawn at once: somebody 
 const model = {
   status: "connecting", // "live", "lost", "signed-out"
   me: null,
-  site: { name: "" },
+  site: { name: "", schedule_time_zone: "" },
   notes: [],
   surfaces: [],
   screens: new Map(),
   sources: new Map(),
   rooms: new Map(),
   salvos: new Map(),
+  schedules: new Map(),
   former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
   sent: new Map(), // screen -> {source, at}: this page's switches that are not answered yet
@@ -37,7 +38,7 @@ function serverNow() {
 }
 
 function handleState(state) {
-  for (const table of ["screens", "sources", "rooms", "salvos"]) {
+  for (const table of ["screens", "sources", "rooms", "salvos", "schedules"]) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
   const { me, site, notes, surfaces } = state;
@@ -162,6 +163,12 @@ const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.m
 
 function isOffered(screen, source) {
   return !ordered().sourcesInRooms.has(source.id) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
+}
+
+// A screen or source that does not announce its formats fits every other.
+function canDecode({ decodes }, sourceId) {
+  const formats = model.sources.get(sourceId)?.formats;
+  return !decodes || !formats || formats.some((format) => decodes.includes(format));
 }
 
 // ---- the state of a screen

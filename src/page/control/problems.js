@@ -4,7 +4,7 @@
 
 const PROBLEMS_MAX = 100;
 
-const problemPopup = nest(make("details", "popup"), nest(make("summary", "button danger"), glyph("failed"), make("span")), make("div", "card"));
+const problemPopup = nest(make("details", "popup"), nest(make("summary", "button danger"), glyph("failed"), nest(make("span"), make("span"), make("small"))), make("div", "card"));
 const problemSlot = byId("head-tools").appendChild(nest(make("div", "troubles"), problemPopup));
 problemPopup.addEventListener("toggle", wantRender);
 
@@ -17,8 +17,8 @@ function describeProblem({ id, own, affected }) {
     return { id, title: screenName(id), text: faultText(own), screens: [id] };
   }
   const screens = idsOf(affected);
-  const text = own ? sourceFaultText(own) : faultText(affected[0]);
-  return { id, title: sourceName(id), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens };
+  const text = own ? deviceFaultText(own) : faultText(affected[0]);
+  return { id, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens };
 }
 
 /**
@@ -39,7 +39,8 @@ function goToScreens(ids) {
 
 function renderProblems() {
   const [summary, list] = problemPopup.children;
-  const groups = groupProblems([...sourceList(), ...screenList()].filter(faultOf));
+  const affected = screenList().filter(hasProblem);
+  const groups = groupProblems([...sourceList().filter(faultOf), ...affected]);
   const create = () => {
     const row = nest(make("button"), make("b"), make("span"));
     return onPressOf(row, () => goToScreens(row.screens));
@@ -53,7 +54,8 @@ function renderProblems() {
   // Without a network every device appears offline. A bar names the real cause.
   setHidden(problemPopup, groups.length === 0 || model.notes.some((note) => note.what === "network"));
   problemPopup.open &&= !problemPopup.hidden;
-  setText(summary.lastChild, count(groups.length, "problem"));
+  setText(summary.lastChild.firstChild, count(groups.length, "problem"));
+  setText(summary.lastChild.lastChild, affected.length > 0 ? "on " + count(affected.length, "screen") : "");
   setRows(list, problemPopup.open ? groups.slice(0, PROBLEMS_MAX).map(describeProblem) : [],
     (/** @type {Problem} */ problem) => problem.id, create, update);
 }

@@ -5,29 +5,57 @@ let lastSwitch = {};
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
 
+function changeText(line) {
+  return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line);
+}
+
 // A line for each source: "All of Bar: Satellite 3\nTerrace TV 1: News"
-function linesText(lines, textOf = (line) => line.previous ? "previous source" : lineSourceName(line)) {
+function linesText(lines, textOf = changeText) {
   return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
 }
+
+// The lines that were switched to a source with a fault.
+const darkLines = (lines) => lines.filter((line) => line.verdict && !isSettingResult(line) && !refusalText(line));
 
 // Lists only the screens without a picture, so that the warning fits in the answer box.
 function reportDark(dark) {
   const [{ source, verdict }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
-  const state = verdict.code === "source-offline" ? "is offline" : "has a fault";
+  const state = { "source-offline": "is offline", "no-signal": "has no signal" }[verdict.code] ?? "has a fault";
   return sources === 1
     ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad")
     : say(`${sources} sources not working`, linesText(dark), "bad");
 }
 
-function reportOutcome({ title, lines }) {
-  const failed = lines.filter(refusalText);
-  if (failed.length === 0) {
-    const dark = lines.filter((line) => line.verdict);
-    return dark.length > 0 ? reportDark(dark) : say(title, linesText(lines), "good");
+// The heading for results of which some have failed. It counts screens, and sources before settings.
+function failureHeading(lines) {
+  const routes = lines.filter((line) => !isSettingResult(line));
+  const [counted, verb] = routes.length > 0 ? [routes, "switched"] : [lines, "changed"];
+  const screens = [...groupBy(counted, (line) => line.screen).values()];
+  const done = screens.filter((own) => !own.some(refusalText)).length;
+  if (done === screens.length) {
+    return "Switched, but not all settings applied";
   }
-  const bold = lines.length === 1 ? "Not switched" : `${lines.length - failed.length} of ${lines.length} switched`;
-  return say(bold, linesText(failed, refusalText), "bad");
+  if (done === 0 && !lines.every(refusalText)) {
+    return "Partly changed";
+  }
+  return done === 0 ? "Not " + verb : `${done} of ${screens.length} ${verb}`;
+}
+
+// A screen that is locked or offline is named once, not also for its settings.
+function withoutRepeats(failed) {
+  const routes = new Set(failed.filter((line) => !isSettingResult(line)).map((line) => line.screen + " " + line.outcome));
+  return failed.filter((line) => !isSettingResult(line) || line.outcome === "refused" || !routes.has(line.screen + " " + line.outcome));
+}
+
+function reportOutcome({ title, lines }) {
+  const failed = withoutRepeats(lines.filter(refusalText));
+  const dark = darkLines(lines);
+  // A missing picture matters more than a setting that was not applied.
+  if (dark.length > 0 && failed.every(isSettingResult)) {
+    return reportDark(dark);
+  }
+  return failed.length === 0 ? say(title, linesText(lines), "good") : say(failureHeading(lines), linesText(failed, refusalText), "bad");
 }
 
 function reportError(bold, answer) {
@@ -46,7 +74,7 @@ async function sendSwitch(path, body, said, title) {
     model.me.may_undo &&= "request" in body;
     reportError("Nothing to undo", answer);
   } else if (answer.error) {
-    reportError("Not switched", answer);
+    reportError(body.set ? "Not changed" : "Not switched", answer);
   } else {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
@@ -61,8 +89,9 @@ async function sendSwitch(path, body, said, title) {
 
 // What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
 function correctLines(row) {
-  const newer = new Map(row?.lines.map((line) => [line.screen, line]));
-  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, ...(newer.get(line.screen) || line) }));
+  const keyOf = (line) => JSON.stringify([line.screen, line.set]);
+  const newer = new Map(row?.lines.map((line) => [keyOf(line), line]));
+  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, ...(newer.get(keyOf(line)) || line) }));
 }
 
 onChange((what, row) => {
@@ -88,6 +117,11 @@ async function switchLines(lines) {
   const answer = await sendSwitch("/switch", { lines, partial: true }, said, "Done");
   free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));
   return answer;
+}
+
+function sendSettings(screens, set, options = {}) {
+  const said = say("Changing " + count(screens.length, "screen"), `${screensText(screens)}: ${settingsText(set)}`, "busy");
+  return sendSwitch("/switch", { screens, set, partial: true, ...options }, said, "Done");
 }
 
 const CONFIRM_MS = 4000;

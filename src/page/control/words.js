@@ -117,43 +117,14 @@ function noteOf(screen) {
   if (fault) {
     return { glyph: fault, text: screen.verdict.label };
   }
-  return screen.lock ? { glyph: "locked", text: lockText(screen.lock) } : null;
-}
-
-const identifyText = (screens) => `${screens === 1 ? "The" : "Each"} screen shows its ID for one minute (yoke players only).`;
-
-const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
-
-function offlineText(sourceId) {
-  const since = sinceText(model.sources.get(sourceId));
-  return `${sourceName(sourceId)} ${since ? "has been" : "is"} offline${since}.`;
-}
-
-function sourceFaultText(source) {
-  const { label, detail } = source.verdict;
-  return `${label}${sinceText(source)}. ${source.look === "unreached" ? offlineAdvice() : sentence(source.why ?? detail)}`;
-}
-
-// The server's verdict as a sentence, with this site's names and times.
-function faultText(screen) {
-  if (!faultOf(screen)) {
-    return "";
+  const [warning] = settingWarnings(screen);
+  if (warning) {
+    return { glyph: "failed", text: warning.label };
   }
-  const { code, label, detail } = screen.verdict;
-  const source = model.sources.get(screen.shows);
-  switch (code) {
-  case "offline": case "host-down":
-    return `${label}${sinceText(screen)}.` +
-      (screen.asked ? ` It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : " " + offlineAdvice());
-  case "source-offline":
-    return offlineText(screen.shows);
-  case "source-failed":
-    return `${sourceName(screen.shows)} has failed. ${sentence(source?.why ?? detail)}`;
-  case "no-stream":
-    return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
-  default:
-    return `${label}${sinceText(screen)}. ${sentence(screen.why ?? detail)}`;
+  if (screen.lock) {
+    return { glyph: "locked", text: lockText(screen.lock) };
   }
+  return screen.settings.mute ? { glyph: "muted", text: "Muted" } : null;
 }
 
 // All that is to be said of a screen, as one text.
@@ -162,8 +133,9 @@ function sentencesOf(screen) {
   const { lock, shows } = screen;
   return [
     asked && `Switching to ${sourceName(asked.source)}.`,
-    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : "Showing"} ${sourceName(shows)}.`),
+    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : tvStateOf(screen) ? "Source:" : "Showing"} ${sourceName(shows)}.`),
     faultText(screen),
+    ...settingSentences(screen),
     lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
   ].filter(Boolean).join(" ");
 }
@@ -180,7 +152,14 @@ function refusalText(line) {
     return "locked by " + lockText(line);
   case "kind-mismatch":
     return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
+  case "cannot-decode":
+    return "cannot decode " + sourceName(line.set?.fallback ?? line.source);
+  case "upgrade":
+    return "needs an upgrade for settings";
   case "superseded":
+    if (isSettingResult(line)) {
+      return "overridden by a later change";
+    }
     if (line.outcome === "refused") {
       return given; // the version counter is exhausted
     }
@@ -189,11 +168,11 @@ function refusalText(line) {
   case "unknown": case "unknown-producer":
     return screen ? REJECTION_TEXTS.get("unknown-producer") : given;
   case "waiting":
-    return "offline, will switch when it reconnects";
+    return isSettingResult(line) ? "offline, will change when it reconnects" : "offline, will switch when it reconnects";
   case "unanswered":
     return screen?.look === "unreached" ? "offline, try again when it reconnects" : "no response yet";
   case "forbidden":
-    return line.source ? sourceName(line.source) + " is not available in this room"
+    return isSettingResult(line) ? given : line.source ? sourceName(line.source) + " is not available in this room"
       : room ? `${nameText(model.me.account)} has no access to ${nameText(room)}` : given;
   default:
     return REJECTION_TEXTS.get(line.reason) ?? given;

@@ -16,6 +16,7 @@ const EVENT_LABELS = new Map([
   ["stopping", "Shutting down"],
   ["identify", "Asked screens to identify themselves"],
   ["identified", "Showing its ID"],
+  ["set", "Sent settings"],
 ]);
 
 // When a screen reports these itself, they are about its source.

@@ -27,6 +27,7 @@ const monitor = {
     gone: { word: "Offline", glyph: "unreached", severity: "lost", isTrouble: true },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
     unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
+    off: { word: "TV off", glyph: "power", severity: "neutral" },
     idle: { word: "Idle", glyph: "idle", severity: "neutral" },
     active: { word: "Active", glyph: "done", severity: "good" },
   };
@@ -62,8 +63,14 @@ const monitor = {
     if (monitor.isDeaf || (monitor.isUnsure && ["lost", "unheard"].includes(node.presence))) {
       return "unknown";
     }
+    if (node.off) {
+      return "off";
+    }
     if (node.presence !== "live") {
       return node.presence;
+    }
+    if (node.verdict?.code === "device-offline") {
+      return "lost";
     }
     if (node.verdict?.code === "source-failed") {
       return "nosource";

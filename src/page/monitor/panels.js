@@ -64,6 +64,8 @@
       Media: node.media && plain(mediaText(node.media)),
       Revision: node.pairing?.version[0],
       Address: node.also_at ? node.address + " and " + node.also_at : node.address,
+      Device: node.device && plain(node.device),
+      Fallback: node.showing && "Showing " + monitor.titleOf(node.showing),
       Key: node.key,
       "Last seen": node.address && monitor.duration(node.age_ms) + " ago",
       Messages: node.address && node.frames_per_s.toFixed(1) + " per second",

@@ -3,7 +3,10 @@
   const NUMBER_MAX = 9999;
 
   const byIds = (table) => [...table.values()].sort((a, b) => natural(a.id, b.id));
-  const isGone = (device) => device.look === "unreached";
+  const isGone = (device) => device.replaceable;
+  // Any other online node can take over from a host, but only a spare can take over from an appliance.
+  const needsCommand = (device) => Boolean(device.device) && device.spares.length === 0;
+  const replaceCommand = (id) => `yoke replace ${id} --host ADDRESS`;
   const put = (table, id, body, text) => saveEdit(text, () => api("PUT", pathOf(table, id), body));
 
   function summaryOf(table, word, ...more) {
@@ -36,14 +39,15 @@
 
   function firstCells(table, id) {
     return [
-      nest(make("span"), make("b", "", id), make("small", "verdict")),
+      nest(make("span"), make("b", "", id), make("small", "address"), make("small", "verdict")),
       fieldOf(id, "Name", nameInput({ placeholder: "Unnamed" }),
         (name) => put(table, id, { name }, name ? `Renamed ${id} to ${nameText(name)}.` : `Reset ${id} to its default name.`)),
       fieldOf(id, "Number", inputOf({ inputMode: "numeric", maxLength: 4 }), (text) => saveNumber(table, id, text)),
     ];
   }
 
-  function updateFirstCells([{ lastChild: state }, name, number], device) {
+  function updateFirstCells([{ children: [, address, state] }, name, number], device) {
+    setText(address, plain(device.device ?? ""));
     setText(state, faultOf(device) ? device.verdict.label : isPicture(device) ? "" : "USB");
     setAttribute(state, "data-severity", faultOf(device) ? "bad" : null);
     setField(name, device.name === device.id ? "" : device.name);
@@ -59,30 +63,33 @@
     openDialog(`Remove ${name}?`, [hint], "Remove", () => put(table, id, { number: null }, `Removed ${name}.`), "danger");
   }
 
-  const offlineButtons = (table, id) => [button("Replace", () => askForSuccessor(table, id)), button("Remove", () => askToRemove(table, id))];
+  const offlineButtons = (table, id) => [button("", () => (needsCommand(model[table].get(id)) ? showReplaceCommand : askForSuccessor)(table, id)), button("Remove", () => askToRemove(table, id))];
+
+  function updateOfflineButtons([replace, remove], device) {
+    [replace, remove].forEach((action) => setHidden(action, !isGone(device)));
+    setText(replace, needsCommand(device) ? "How to replace" : "Replace");
+  }
+
+  function showReplaceCommand(table, id) {
+    openDialog("Replace " + nameIn(table, id), [make("p", "", "There is no spare. Connect a new device, then run this command with its address on the host that controls the appliances:"),
+      make("p", "link-text", replaceCommand(id)), make("p", "", "The name, room, presets and route are kept.")]);
+  }
 
   // Nothing is chosen beforehand: the wrong successor would lose its own place.
   function askForSuccessor(table, id) {
     const gone = model[table].get(id);
     const name = nameIn(table, id);
-    const candidates = byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other)).sort((a, b) => (b.name === b.id) - (a.name === a.id));
-    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`)])]);
+    const others = gone.device ? [] : byIds(model[table]).filter((other) => other.kind === gone.kind && !isGone(other));
+    const candidates = [...new Set([...gone.spares.map((spare) => model[table].get(spare)).filter(Boolean), ...others])];
+    const textOf = (other) => other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
+    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     select.required = true;
-    const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets and followers of ${id}, replacing its own. No screens are switched.`);
+    const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${id}, replacing its own.`);
     openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () =>
       put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.`), "danger");
   }
 
   // ---- screens
-
-  async function identify(id) {
-    const answer = await api("POST", "/identify", id ? { screens: [id] } : {});
-    if (answer.error) {
-      reportError("Identify failed", answer);
-    } else {
-      say("Identify request sent", identifyText(answer.asked.length), "busy");
-    }
-  }
 
   function moveScreen(id, room) {
     return saveEdit(`Moved ${nameText(model.screens.get(id).name)} ${room ? "to " + nameText(room) : "out of its room"}.`, () => {
@@ -109,10 +116,10 @@
     hint: () => hintOf("screens", "Name each screen", "Enter saves and moves to the next row. Numbers are used by button panels."),
     columns: ["ID", "Name", "Number", "Room", "Follows", ""],
     items: () => byIds(model.screens),
-    tools: { "Identify all screens": identify },
+    tools: { "Identify all screens": () => identify([]) },
     cells: (id) => [...firstCells("screens", id), fieldOf(id, "Room", make("select"), (room) => moveScreen(id, room)),
       button("", () => askForLeader(id), "setup-value"),
-      toolbar(button("Identify", () => identify(id)), ...offlineButtons("screens", id))],
+      toolbar(button("Identify", () => identify([id])), ...offlineButtons("screens", id))],
     update(cells, screen) {
       const [room, follows, { children: [identifier, ...offline] }] = cells.slice(3);
       updateFirstCells(cells, screen);
@@ -124,7 +131,7 @@
       setText(follows, screen.follows ? screenName(screen.follows) : "None");
       setHidden(identifier, isGone(screen));
       setUsable(identifier, isPicture(screen));
-      offline.forEach((action) => setHidden(action, !isGone(screen)));
+      updateOfflineButtons(offline, screen);
     },
   });
 
@@ -180,7 +187,7 @@
       setText(rooms, offeredText(source.everywhere ? null : roomsOffering(source.id)));
       setText(belongs, source.belongs ? "Linked to " + sourceName(source.belongs) : "Not linked");
       setHidden(belongs, isPicture(source));
-      offline.forEach((action) => setHidden(action, !isGone(source)));
+      updateOfflineButtons(offline, source);
     },
   });
 }

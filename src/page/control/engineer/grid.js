@@ -25,6 +25,7 @@
     const { row } = cell.parentNode;
     const source = sourceAt(cell);
     const ids = idsOf(targetsOf(row, source));
+    const unable = idsOf(undecodable(row.screens, source));
     if (!maySwitch()) {
       say("Not switched", model.me.role === "viewer" ? "This account cannot switch screens." : "Connection lost. Try again.", "bad");
     } else if (ids.length === 0) {
@@ -33,8 +34,12 @@
       const isHeld = ids.every((id) => held.get(id) === source);
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
       unsay();
+      if (!isHeld && unable.length > 0) {
+        say(idleWords()[0], `${screensText(unable)}: cannot decode ${sourceName(source)}, not queued`, "busy");
+      }
     } else {
-      switchLines(ids.map((screen) => ({ screen, source })));
+      // The result names the screens that are left out.
+      switchLines([...ids, ...unable].map((screen) => ({ screen, source })));
     }
   }
 
@@ -139,9 +144,9 @@
   function renderRowHead(head, { room, screen, title }) {
     const fault = screen && faultOf(screen);
     const name = make("span", "cut wraps");
-    const note = make("span", "cut");
+    const note = make("span", "cut wraps");
     setCutText(name, screen ? title : `${title} (${room.screens.length})`);
-    setCutText(note, fault ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : "");
+    setCutText(note, fault ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : (screen && tvStateOf(screen)?.label) ?? "");
     setAttribute(head, "aria-expanded", screen ? null : isOpen(room));
     head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name,
       nest(make("small", fault ? "grid-fault" : ""), screen?.lock ? glyph("locked") : "", note)));
@@ -150,7 +155,7 @@
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
     const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
-      [screen.shows, faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by])]);
+      [screen.shows, faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
         (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),

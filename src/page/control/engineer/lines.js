@@ -9,7 +9,7 @@ const capitalised = (text) => text.replace(/^[a-z]/, (first) => first.toUpperCas
 // Why the server would refuse this source for this screen, or null.
 function misfitText(screen, sourceId) {
   const source = model.sources.get(sourceId);
-  const outcome = source && (source.kind !== screen.kind ? "kind-mismatch" : !isOffered(screen, source) && "forbidden");
+  const outcome = source && (source.kind !== screen.kind ? "kind-mismatch" : !isOffered(screen, source) ? "forbidden" : !canDecode(screen, sourceId) && "cannot-decode");
   return outcome ? refusalText({ screen: screen.id, source: sourceId, outcome }) : null;
 }
 
@@ -22,19 +22,29 @@ function screensOfLine({ screen: word, source }) {
   return idsOf(screenList().filter((screen) => screen.kind === kind && (word === "*" || (screen.room && word === ROOM_PREFIX + screen.room))));
 }
 
-// As the editor shows a salvo: {key, lines, ids, title}. Screens of one room with one source share a row.
+// The part of a line that selects a source: {source}, {previous} or nothing.
+const routeOf = (line) => line.previous ? { previous: true } : hasRoute(line) ? { source: line.source } : {};
+
+// Equal for lines that do the same.
+const actionOf = (line) => JSON.stringify([routeOf(line), settingsText(line.set ?? {})]);
+
+// As the editor shows a salvo: {key, lines, ids, title, also}. Screens of one room with the same action share a row.
+// `also` are screens that have a source of their own, but get this row's settings.
 function rowsOfSalvo(salvo) {
-  const named = new Set(salvo.lines.map((line) => line.screen));
-  const keyOf = ({ screen, source, previous }) => JSON.stringify([namesSeveral(screen) ? [screen] : model.screens.get(screen)?.room, source, previous]);
+  const byScreen = groupBy(salvo.lines, (line) => line.screen);
+  const keyOf = (line) => JSON.stringify([namesSeveral(line.screen) ? [line.screen] : model.screens.get(line.screen)?.room, actionOf(line)]);
   return [...groupBy(salvo.lines, keyOf)].map(([key, lines]) => {
     const word = lines[0].screen;
     const all = lines.flatMap(screensOfLine);
     if (!namesSeveral(word)) {
-      return { key, lines, ids: all, title: screensText(all) };
+      return { key, lines, ids: all, title: screensText(all), also: [] };
     }
-    const ids = all.filter((id) => !named.has(id));
+    const ownLines = (id) => byScreen.get(id) ?? [];
+    const getsSettings = (id) => Object.keys(lines[0].set ?? {}).some((name) => !ownLines(id).some(({ set }) => set && name in set));
+    const ids = all.filter((id) => hasRoute(lines[0]) ? !ownLines(id).some(hasRoute) : getsSettings(id));
+    const also = all.filter((id) => !ids.includes(id) && getsSettings(id));
     const whole = word === "*" ? "the screens" : isPattern(word) ? nameText(word) : nameText(word.slice(ROOM_PREFIX.length));
-    return { key, lines, ids, title: ids.length < all.length ? "The rest of " + whole : word === "*" ? "All screens" : "All of " + whole };
+    return { key, lines, ids, also, title: ids.length < all.length ? "The rest of " + whole : word === "*" ? "All screens" : "All of " + whole };
   });
 }
 
@@ -48,12 +58,34 @@ function wordsForScreens(ids) {
   }))];
 }
 
-// The lines after these screens were given `target`: {source}, {previous}, or null for what each shows now.
-function linesWith(lines, ids, target) {
-  const kept = lines.filter((line) => screensOfLine(line).length === 0 || !screensOfLine(line).every((id) => ids.includes(id)));
-  // The server refuses a room and a pattern that overlap; a screen that is named itself wins over both.
-  const words = target && !kept.some((line) => isPattern(line.screen)) ? wordsForScreens(ids) : ids;
-  return [...kept, ...words.map((screen) => ({ screen, ...(target ?? { source: model.screens.get(screen)?.shows ?? null }) }))];
+// What is left of a line when `target` applies to the same screens: a line or none.
+function remainderOf(line, target) {
+  const set = Object.entries(line.set ?? {}).filter(([key]) => !(key in (target.set ?? {})));
+  const rest = { ...(!hasRoute(target) && routeOf(line)), ...(set.length > 0 && { set: Object.fromEntries(set) }) };
+  return Object.keys(rest).length > 0 ? [{ screen: line.screen, ...rest }] : [];
+}
+
+// One line for each word.
+function mergeLines(lines) {
+  return [...groupBy(lines, (line) => line.screen).values()].map((same) => {
+    const set = Object.assign({}, ...same.map((line) => line.set));
+    return { screen: same[0].screen, ...routeOf(same.filter(hasRoute).pop() ?? {}), ...(Object.keys(set).length > 0 && { set }) };
+  });
+}
+
+// The lines after these screens were given `target`: {source}, {previous} or {current}, and {set}.
+// A screen that cannot decode the source gets only the settings.
+function linesWith(lines, ids, { current, ...target }) {
+  const unable = ids.filter((id) => model.screens.has(id) && !canDecode(model.screens.get(id), target.source));
+  if (unable.length > 0) {
+    return linesWith(target.set ? linesWith(lines, ids, { set: target.set }) : lines, ids.filter((id) => !unable.includes(id)), routeOf(target));
+  }
+  const isCovered = (line) => screensOfLine(line).length > 0 && screensOfLine(line).every((id) => ids.includes(id));
+  const kept = lines.flatMap((line) => isCovered(line) ? remainderOf(line, current ? { ...target, source: null } : target) : line);
+  // The server refuses a room and a pattern that conflict; a screen that is named itself wins over both.
+  const conflicts = (line) => isPattern(line.screen) && actionOf(remainderOf(line, target)[0] ?? {}) !== actionOf(line);
+  const words = current || kept.some(conflicts) ? ids : wordsForScreens(ids);
+  return mergeLines([...kept, ...words.map((screen) => ({ screen, ...target, ...(current && { source: model.screens.get(screen)?.shows ?? null }) }))]);
 }
 
 // What became of a line, or would: {rank, severity, glyph, text, short}. The lowest rank is the worst; `short` is for sums.
@@ -61,13 +93,16 @@ function verdictOf(line, isDry) {
   const refusal = refusalText(line);
   const verdict = (rank, severity, glyph, text, short) => ({ rank, severity, glyph, text: capitalised(text), short });
   if (line.outcome === "locked") {
-    return verdict(0, "bad", "locked", refusal + (isDry ? ", will not switch" : ", not switched"), "locked");
+    return verdict(0, "bad", "locked", refusal + (isSettingResult(line) ? "" : isDry ? ", will not switch" : ", not switched"), "locked");
   }
   if (line.outcome === "waiting" || line.outcome === "unanswered") {
     return verdict(1, "waiting", "unreached", refusal, line.outcome === "waiting" ? "offline" : "not responding");
   }
   if (refusal) {
     return verdict(0, "bad", "failed", refusal, line.outcome === "error" ? "failed" : "rejected");
+  }
+  if (isSettingResult(line)) {
+    return isDry ? verdict(3, null, "asked", "will be set", "would be set") : verdict(3, "good", "done", "set");
   }
   if (line.verdict) {
     return verdict(2, "waiting", "nosource", line.verdict.label, "with a source fault");

@@ -6,7 +6,7 @@
   const CSV_LINES_MAX = 200000;
   const TYPING_MS = 250;
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
-  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct" };
+  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule" };
 
   const view = {};
   // {matches, onlyFailed, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
@@ -15,19 +15,21 @@
   let timer = 0;
 
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
-  const hasFailed = (row) => row.past_lock || (isSwitch(row) && row.lines.some((line) => !["saved", "active"].includes(line.outcome)));
-  const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower && line.source !== line.before);
+  const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active"].includes(line.outcome)));
+  const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
+    (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before));
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
-  const whereOf = (row) => row.panel ?? [SURFACES[row.surface], row.address].filter(Boolean).join(", ");
+  const whereOf = (row) => row.panel ?? (row.schedule ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
   const titleOf = (row) => row.what === "edit" ? capitalised(plain(row.summary))
-    : { salvo: row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset", switch: "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
+    : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late ? `, due at ${timeText(row.due)}` : ""),
+      schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
 
   // ---- searching
 
   function wordsOf(row) {
-    const ofLine = (line) => [line.screen, screenName(line.screen), line.source, isSwitch(row) ? lineSourceName(line) : line.text];
+    const ofLine = (line) => [line.screen, screenName(line.screen), !line.set && line.source, isSwitch(row) ? changeText(line) : line.text];
     return foldName([whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine)].join("\n"));
   }
 
@@ -94,10 +96,11 @@
   const csvLine = (values) => values.map((value) => `"${String(value ?? "").replace(/^\s*[=+\-@]/, "'$&").replaceAll('"', '""')}"`).join(",") + "\r\n";
 
   function csvLinesOf(row) {
-    return (row.lines.length > 0 ? row.lines : [{}]).map((line) => csvLine([
+    const lines = row.lines.map((line) => isSettingResult(line) ? { ...line, source: null, before: null } : line);
+    return (lines.length > 0 ? lines : [{}]).map((line) => csvLine([
       new Date(row.time * 1000).toISOString(), row.request, whoOf(row), row.panel, row.surface, row.address, row.what, row.salvo,
       line.screen, model.screens.get(line.screen)?.name, line.source, model.sources.get(line.source)?.name,
-      line.before, line.outcome, line.text ?? row.text, row.past_lock]));
+      line.before, line.outcome, line.text ?? row.text, row.past_lock, line.set && settingsText(line.set), line.was && settingsText(line.was), row.schedule]));
   }
 
   async function saveCsv() {
@@ -111,7 +114,7 @@
       say("Export failed", sentence(answer.text), "bad");
       return;
     }
-    const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock\r\n";
+    const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock,settings,settings_before,schedule\r\n";
     URL.revokeObjectURL(view.file);
     view.file = URL.createObjectURL(new Blob([head, lines.join("")], { type: "text/csv" }));
     Object.assign(make("a"), { href: view.file, download: "yoke-log.csv" }).click();
@@ -121,9 +124,15 @@
   // ---- drawing
 
   // In the past tense, and not from what the screen does today.
-  function failureText(line) {
-    return { superseded: REJECTION_TEXTS.get("superseded"), waiting: "offline, switch queued", unanswered: "no response",
-      pending: "no picture at the time" }[line.outcome] ?? refusalText(line);
+  function failureText(line, isScheduled) {
+    const texts = isSettingResult(line) ? { waiting: "offline, change queued", unanswered: "no response" }
+      : { superseded: REJECTION_TEXTS.get("superseded"), waiting: "offline, switch queued", unanswered: "no response", pending: "no picture at the time" };
+    return line.outcome === "superseded" && line.text && isScheduled ? plain(line.text) : texts[line.outcome] ?? refusalText(line);
+  }
+
+  // A line for each fault: "No signal: Sky 1, Sky 2"
+  function darkText(dark) {
+    return [...groupBy(dark, (line) => line.verdict.label)].map(([label, group]) => `${label}: ${[...new Set(group.map(lineSourceName))].join(", ")}`).join("\n");
   }
 
   // [bold, small, severity]
@@ -132,21 +141,21 @@
     if (row.what === "lock") {
       return ["Locked until " + timeText(lines[0].until), plain(lines[0].reason ?? "")];
     }
+    if (row.what === "schedule") {
+      return ["Not run", sentence(row.text), "bad"];
+    }
     if (!isSwitch(row)) {
       return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : ["Saved", ""];
     }
-    const went = lines.filter((line) => !refusalText(line)).length;
-    const failed = lines.filter(failureText);
-    const details = lines.length === 1 ? capitalised(failureText(lines[0]) ?? "") : linesText(failed, failureText);
-    const dark = lines.find((line) => line.verdict);
-    if (dark && !row.past_lock && failed.length === 0) {
-      return ["Switched", `${dark.verdict.label}: ${sourceName(dark.source)}`, "bad"];
-    }
-    if (row.past_lock || failed.length === 0) {
+    const reasonOf = (line) => failureText(line, Boolean(row.schedule));
+    const failed = withoutRepeats(lines.filter(reasonOf));
+    const dark = darkLines(lines);
+    const details = [lines.length === 1 ? capitalised(reasonOf(lines[0]) ?? "") : linesText(failed, reasonOf), darkText(dark)].filter(Boolean).join("\n");
+    if (row.past_lock || !details) {
       return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", "", "good"];
     }
-    return [went === lines.length ? "Switched" : went === 0 ? "Not switched" : `${went} of ${lines.length} switched`, details,
-      failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
+    return [lines.some(refusalText) ? failureHeading(lines) : "Switched", details,
+      dark.length > 0 || failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
   }
 
   function renderRow(element, row) {
@@ -159,10 +168,10 @@
     }
     Object.assign(element, { row, names: ordered() });
     const screens = screensText(row.lines.map((line) => line.screen));
-    const sources = isSwitch(row) ? [...groupBy(row.lines, (line) => line.source_hidden ?? line.source).values()].map(([line]) => line) : [];
+    const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line) : [];
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
-    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 ? linesText(row.lines) : screens));
+    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some(isSettingResult) ? linesText(row.lines) : screens));
     show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => sourceChip(line.source, lineSourceName(line)))));
     answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);
@@ -177,7 +186,7 @@
       return ["No matching entries", "Searched the entire log"];
     }
     return [(search.hasMore ? "Latest " : "") + count(shown.length, "entry", "entries"),
-      search.limit < ROWS_MAX ? "Revert restores the previous sources" : "Search or export to see older entries"];
+      search.limit < ROWS_MAX ? "Revert restores sources and settings" : "Search or export to see older entries"];
   }
 
   function render() {

@@ -12,11 +12,18 @@
   const screensOf = (salvo) => [...new Set(salvo.lines.flatMap(screensOfLine))].filter((id) => model.screens.has(id));
   const sizeText = (salvo) => hasPattern(salvo) ? "Screens matching a pattern" : count(screensOf(salvo).length, "screen");
   const mayEdit = (salvo) => mayOperate() && (hasAllRooms() || !salvo.lines.some(({ screen }) => isPattern(screen)));
-  const isInRow = (line, row) => row?.lines.some(({ screen, source }) => screen === line.screen && source === line.source);
+  const isInRow = (line, row) => row?.lines.some((own) => own.screen === line.screen && actionOf(own) === actionOf(line));
+  const showsSchedules = () => location.hash === "#salvos/schedules";
 
   function choose(name) {
     chosen = { name };
     report = null;
+    location.hash = "salvos";
+    unsay();
+  }
+
+  function openSchedules() {
+    location.hash = "salvos/schedules";
     unsay();
   }
 
@@ -43,35 +50,16 @@
     });
   }
 
-  // Asks for screens and what they show, then calls save(ids, target), as linesWith() takes them.
-  function askForLine(title, fields, row, save) {
-    const line = row?.lines[0];
-    const picker = screenPicker(row?.ids ?? []);
-    const targets = [[null, "Each screen's current source"], ...[...idsOf(sourceList()), null].map((source) => [{ source }, sourceName(source)]),
-      [{ previous: true }, "Previous source"]];
-    const show = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]),
-      line && JSON.stringify(line.previous ? { previous: true } : { source: line.source }));
-    show.required = true;
-    openDialog(title, [...fields, labelled("Source", show), picker.root], "Save", () => {
-      const [ids, target] = [picker.picked(), JSON.parse(show.value)];
-      const misfitOf = ({ screen }) => model.screens.has(screen) && misfitText(model.screens.get(screen), target?.source);
-      const misfits = ids.map((screen) => ({ screen })).filter(misfitOf);
-      if (ids.length === 0 && !(target && row?.ids.length === 0)) {
-        return pageError("select at least one screen");
-      }
-      return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, target);
-    });
-  }
-
   function create() {
     const field = newNameInput("Match day");
     askForLine("New preset", [labelled("Name", field)], null, async (ids, target) => {
       const name = field.value.trim();
       const lines = linesWith([], ids, target);
       const answer = await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
-        () => api("PUT", pathOf("salvos", name), { create: true, lines, ask: lines.some((line) => line.source === null) }));
+        () => api("PUT", pathOf("salvos", name), { create: true, lines, ask: lines.some((line) => line.source === null || line.set?.power === "off") }));
       if (!answer.error) {
         [chosen, report] = [{ name: answer.name }, null];
+        location.hash = "salvos";
       }
       return answer;
     });
@@ -80,7 +68,7 @@
   // Without a row it adds one. A row whose screens stay keeps its words and its place.
   function changeRow(row) {
     askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editLines("The change takes effect when you run the preset.", (lines) =>
-      target && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id))
+      !target.current && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
         ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
         : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target)));
   }
@@ -92,8 +80,16 @@
 
   function record() {
     const picker = screenPicker(screensOf(current()));
-    openDialog("Record " + nameText(chosen.name), [make("p", "", "Overwrite this preset with the current sources of the selected screens."), picker.root],
-      "Record", () => edit(`Recorded: ${screensText(picker.picked())}.`, () => ({ record: picker.picked() })));
+    const settings = checkbox(current().lines.some((line) => line.set));
+    openDialog("Record " + nameText(chosen.name), [make("p", "", "Overwrite this preset with the current sources of the selected screens."),
+      labelled("Also record power, volume and mute", settings), picker.root],
+    "Record", () => edit(`Recorded: ${screensText(picker.picked())}.`, () => ({ record: picker.picked(), settings: settings.checked })));
+  }
+
+  function remove() {
+    const schedules = schedulesOf(current().name).map(({ name }) => nameText(name));
+    confirmDelete("salvos", chosen.name, "Panels and timers will no longer be able to run this preset. No screens are switched." +
+      (schedules.length > 0 ? ` These schedules will stop working: ${fewText(schedules)}.` : ""));
   }
 
   // ---- running
@@ -125,19 +121,20 @@
 
   function renderReport({ isDry, lines, time }) {
     const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isDry) })).sort((a, b) => a.rank - b.rank);
-    const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.source]));
-    const sums = [...groupBy(judged.filter((line) => line.short), (line) => line.short)].map(([short, group]) => `${group.length} ${short}`).join(", ");
+    const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.set ?? line.source]));
+    const sums = [...groupBy(judged.filter((line) => line.short), (line) => line.short)].map(([short, group]) => `${new Set(group.map((line) => line.screen)).size} ${short}`).join(", ");
     const failed = lines.filter(refusalText).length;
     setParts(view.report.body, JSON.stringify(judged), () => [...groups.values()].map((group) => {
       const verdict = nest(make("span", "verdict"), glyph(group[0].glyph), " " + group[0].text);
       setAttribute(verdict, "data-severity", group[0].severity);
-      return view.report.row(make("b", "", screensText(group.map((line) => line.screen))), sourceChip(group[0].source), verdict);
+      return view.report.row(make("b", "", screensText(group.map((line) => line.screen))),
+        group[0].set ? capitalised(settingsText(group[0].set)) : sourceChip(group[0].source), verdict);
     }));
     if (isDry) {
       showAnswer(view.box, "Dry run: nothing was switched", sums + ".", "busy");
     } else {
-      showAnswer(view.box, failed ? `${lines.length - failed} of ${lines.length} switched` : "Done",
-        `${sums || count(lines.length, "screen")}. Run at ${timeText(time, true)}.`, failed ? "bad" : judged[0].severity === "waiting" ? "busy" : "good");
+      showAnswer(view.box, failed ? failureHeading(lines) : "Done",
+        `${sums || count(new Set(lines.map((line) => line.screen)).size, "screen")}. Run at ${timeText(time, true)}.`, failed ? "bad" : judged[0].severity === "waiting" ? "busy" : "good");
     }
   }
 
@@ -151,11 +148,14 @@
     };
     setRows(view.lines.body, rows, (row) => row.key, createRow, (element, row) => {
       const [screens, show, now, actions] = Object.assign(element, { row }).cells;
-      const { screen, source, previous } = row.lines[0];
+      const [line] = row.lines;
       const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
       setText(screens.firstChild, row.title);
-      setParts(show, ordered(), () => [previous ? "Previous source" : sourceChip(source)]);
-      setText(now, fewText(shown) || (isPattern(screen) ? "Use Dry run to list the screens" : "Screen not found"));
+      if (hasNewInputs(show, ordered(), salvo)) {
+        show.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? sourceChip(line.source) : "",
+          make("div", "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
+      }
+      setText(now, fewText(shown) || (isPattern(line.screen) ? "Use Dry run to list the screens" : "Screen not found"));
       setUsable(actions.firstChild.firstChild, mayEdit(salvo));
       setUsable(actions.firstChild.lastChild, mayEdit(salvo) && rows.length > 1);
     });
@@ -166,13 +166,21 @@
   function render() {
     chosen.name ??= salvoList()[0]?.name;
     const salvo = current();
-    const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", with confirmation" : "") }));
-    renderChooser(view.list, items, salvo?.name, choose);
+    const items = salvoList().map((one) => ({ id: one.name, title: nameText(one.name), text: sizeText(one) + (one.ask ? ", with confirmation" : "") +
+      (schedulesOf(one.name).some(({ next_local: next }) => next) ? ", scheduled" : "") }));
+    renderChooser(view.list, items, showsSchedules() ? null : salvo?.name, choose);
+    renderChooser(view.schedulesLink, [{ id: "schedules", title: "Schedules", text: schedulesSummary() }], showsSchedules() && "schedules", openSchedules);
     setUsable(view.create, mayOperate());
     setHidden(view.reorder, !hasRole("operator") || !hasAllRooms() || items.length < 2);
     setUsable(view.reorder, mayOperate());
+    setHidden(view.schedules.root, !showsSchedules());
+    setHidden(view.desk, showsSchedules());
+    if (showsSchedules()) {
+      view.schedules.render();
+      return;
+    }
     [view.top, view.bottom].forEach((bar) => setHidden(bar, !salvo));
-    [view.lines.root, view.add, view.remove].forEach((part) => setHidden(part, !salvo || report !== null));
+    [view.lines.root, view.add, view.schedule, view.remove].forEach((part) => setHidden(part, !salvo || report !== null));
     [view.report.root, view.back, view.undo].forEach((part) => setHidden(part, !salvo || report === null));
     if (!salvo) {
       showAnswer(view.box, items.length > 0 ? "Select a preset" : "No presets yet", "A preset switches several screens at once.");
@@ -182,6 +190,7 @@
     setField(view.ask, salvo.ask);
     view.name.disabled = view.ask.disabled = !mayEdit(salvo);
     [view.record, view.add, view.remove].forEach((one) => setUsable(one, mayEdit(salvo)));
+    setUsable(view.schedule, mayOperate());
     [view.dry, view.run].forEach((one) => setUsable(one, maySwitch()));
     setUsable(view.undo, maySwitch() && report?.isDry === false);
     setText(view.run, question.salvo === salvo.id ? "Confirm" : "Run");
@@ -196,6 +205,8 @@
     const closeReport = () => { report = null; view.dry.focus(); };
     Object.assign(view, {
       list: make("div"),
+      schedulesLink: make("div", "schedules-link"),
+      schedules: schedulesPanel(),
       create: button("New preset", create),
       reorder: button("Reorder presets", () => askForOrder("Reorder presets", "salvos", salvoList())),
       name: savingField(nameInput(), rename),
@@ -204,18 +215,19 @@
       dry: button("Dry run", () => run(true)),
       run: button("Run", (event) => confirmSalvo(current().id, event) && run(false), "primary salvo-run"),
       box: answerBox(),
-      lines: listTable("Preset contents", ["Screens", "Source", "Current", ""]),
-      report: listTable("Results", ["Screens", "Source", "Result"]),
+      lines: listTable("Preset contents", ["Screens", "Source and settings", "Current", ""]),
+      report: listTable("Results", ["Screens", "Source and settings", "Result"]),
       add: button("Add screens", () => changeRow(null)),
-      remove: button("Delete preset", () => confirmDelete("salvos", chosen.name, "Panels and timers will no longer be able to run this preset. No screens are switched.")),
+      schedule: button("Add schedule", () => editSchedule({ salvo: current().name }, openSchedules)),
+      remove: button("Delete preset", remove),
       back: button("Back to preset", closeReport),
       undo: button("Revert", () => { undo(report.request); closeReport(); }),
     });
     view.run.addEventListener("keydown", (event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
     view.top = toolbar(labelled("Name", view.name), labelled("Confirm before running", view.ask), toolbar(view.record, view.dry, view.run));
-    view.bottom = toolbar(view.add, view.remove, view.back, view.undo);
-    nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.list, view.create, view.reorder),
-      nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom)));
+    view.bottom = toolbar(view.add, view.schedule, view.remove, view.back, view.undo);
+    view.desk = nest(make("div", "card desk"), view.top, view.box, view.lines.root, view.report.root, view.bottom);
+    nest(root, nest(make("div", "split"), nest(make("div", "chooser"), view.schedulesLink, view.list, view.create, view.reorder), view.desk, view.schedules.root));
   }
 
   addTab({ id: "salvos", title: "Presets", may: (me) => me.role !== "staff", build, render });

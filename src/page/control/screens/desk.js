@@ -21,17 +21,22 @@ function createSourceButton({ id }) {
   return nest(element, make("span", "swatch"), nest(make("span", "source-words"), make("b", "cut"), make("span", "remark"), make("small")));
 }
 
-function updateSourceButton(element, source, showing) {
+// `unable` of the `selected` screens cannot decode the source.
+function updateSourceButton(element, source, showing, unable, selected) {
   const [swatch, words] = element.children;
   const note = sourceNote(source);
   element.findBy = sourceName(source.id);
   element.classList.toggle("troubled", source.look !== "ok");
   paintSource(swatch, source.id, source.look !== "ok" && "failed");
-  setText(words.lastChild, showing > 0 ? "on " + count(showing, source.kind === "usb" ? "port" : "screen") : "");
+  const usage = showing > 0 ? "on " + count(showing, source.kind === "usb" ? "port" : "screen") : "";
+  setText(words.lastChild, unable.length === 0 ? usage : unable.length === selected ? "not available" : "skips " + count(unable.length, "screen"));
+  words.lastChild.classList.toggle("skips", unable.length > 0);
+  element.classList.toggle("unavailable", unable.length > 0 && unable.length === selected);
   setText(words.firstChild, element.findBy);
   words.firstChild.classList.toggle("wraps", !note);
   setRemark(words.children[1], note);
-  setAttribute(element, "title", `${element.findBy}${note ? ", " + note.text : ""}: on ${count(showing, "screen")}`);
+  setAttribute(element, "title", `${element.findBy}${note ? ", " + note.text : ""}: on ${count(showing, "screen")}` +
+    (unable.length > 0 ? `. Not available for ${screensText(unable)}` : ""));
 }
 
 function renderSourceButtons(screens, sources) {
@@ -39,8 +44,9 @@ function renderSourceButtons(screens, sources) {
   const selected = selectedScreens();
   setRows(desk.sources, [...sources, NO_SOURCE], (source) => source.id, createSourceButton, (element, source) => {
     const number = showing.get(source.id)?.length ?? 0;
-    if (hasNewInputs(element, ordered(), number, source.look !== "ok" && server.heardAt)) {
-      updateSourceButton(element, source, number);
+    const unable = idsOf(undecodable(selected, source.id));
+    if (hasNewInputs(element, ordered(), number, source.look !== "ok" && server.heardAt, unable.length === selected.length, ...unable)) {
+      updateSourceButton(element, source, number, unable, selected.length);
     }
     element.classList.toggle("pale", selected.length > 0 && !selected.some((screen) => canShow(screen, source)));
     setAttribute(element, "aria-pressed", selection.source === source.id);
@@ -103,7 +109,7 @@ function idleWords(hasRows) {
 
 function renderDesk(screens, sources, hasRows) {
   desk.element.classList.toggle("short", hasRows || (PHONE.matches && !hasSelection()));
-  showAnswer(desk.answer, ...(hasSelection() ? [...selectionWords(), "busy"] : idleWords(hasRows)));
+  showAnswer(desk.answer, ...(hasSelection() ? [...selectionWords(hasRows), "busy"] : idleWords(hasRows)));
   renderActions();
   if (!selection.isLocking && desk.locking.contains(document.activeElement)) {
     desk.lock.focus();

@@ -76,7 +76,8 @@ function handleScreensKey(event) {
     const regions = F6_REGIONS.map(byId).filter((one) => isDrawn(one.tabStop));
     regions[(regions.indexOf(region) + (event.shiftKey ? regions.length - 1 : 1)) % regions.length]?.tabStop.focus();
   } else if (key === "Control+a") {
-    selectScreens(idsOf(screensFor([...wall.element.children].flatMap((section) => section.room.screens), selection.source)));
+    const screens = wall.element.hidden ? screenList() : [...wall.element.children].flatMap((section) => section.room.screens);
+    selectScreens(idsOf(screensFor(screens, selection.source)));
   } else if (key === "Control+z" && mayUndo() && !event.repeat) {
     pressUndo();
   } else if (ARROWS[key] && region) {

@@ -1,12 +1,14 @@
 // selection.js - what is chosen on the Screens tab, and what the second press does with it.
 
 const SELECTION_MS = 120000; // a forgotten selection would switch the wrong screens
+const USED_SELECTION_MS = 30000; // after a setting: time enough to adjust it or to select a source
 
 const selection = {
   screens: new Set(), // ids
   source: undefined, // the id of a source that was pressed first; null is "No source"
   anchor: null, // the screen at which a range begins
   isLocking: false,
+  isUsed: false, // for a setting; the next screen that is pressed starts a new selection
   timer: 0,
 };
 
@@ -15,7 +17,7 @@ const selectedScreens = () => [...selection.screens].map((id) => model.screens.g
 const idsOf = (objects) => objects.map((object) => object.id);
 
 function clearSelection() {
-  Object.assign(selection, { screens: new Set(), source: undefined, anchor: null, isLocking: false });
+  Object.assign(selection, { screens: new Set(), source: undefined, anchor: null, isLocking: false, isUsed: false });
   wantRender();
 }
 
@@ -24,9 +26,14 @@ onChange((what) => what === "state" && clearSelection());
 
 function changeSelection(members) {
   clearTimeout(selection.timer);
-  Object.assign(selection, members, { timer: setTimeout(clearSelection, SELECTION_MS) });
+  Object.assign(selection, members, { isUsed: false, timer: setTimeout(clearSelection, SELECTION_MS) });
   selection.isLocking &&= selection.screens.size > 0;
   unsay();
+}
+
+function keepSelectionBriefly() {
+  clearTimeout(selection.timer);
+  Object.assign(selection, { source: undefined, isUsed: true, timer: setTimeout(clearSelection, USED_SELECTION_MS) });
 }
 
 function selectScreens(ids) {
@@ -41,7 +48,12 @@ function screensFor(screens, sourceId) {
 }
 
 function canShow(screen, source) {
-  return source.id === null || (screen.kind === source.kind && isOffered(screen, source));
+  return source.id === null || (screen.kind === source.kind && isOffered(screen, source) && canDecode(screen, source.id));
+}
+
+// The screens of a source's kind that cannot decode it.
+function undecodable(screens, sourceId) {
+  return screens.filter((screen) => screen.kind === model.sources.get(sourceId)?.kind && !canDecode(screen, sourceId));
 }
 
 // `goal` is {source} or {previous: true}.
@@ -53,6 +65,10 @@ function switchScreens(ids, goal) {
 function pressScreens(ids) {
   if (selection.source !== undefined && maySwitch()) {
     switchScreens([...new Set([...selection.screens, ...ids])], { source: selection.source });
+    return;
+  }
+  if (selection.isUsed) {
+    changeSelection({ screens: new Set(ids), anchor: ids[0] });
     return;
   }
   const areAllSelected = ids.every((id) => selection.screens.has(id));
@@ -105,20 +121,21 @@ function releaseScreens(reason) {
 }
 
 function identifyScreens() {
-  const body = selection.screens.size > 0 ? { screens: [...selection.screens] } : {};
-  actOnScreens(["Identifying", "Identify request sent", "Identify failed"], () => api("POST", "/identify", body),
-    ({ asked }) => `${screensText(asked)}\n${identifyText(asked.length)}`);
+  identify([...selection.screens]);
+  clearSelection();
 }
 
 // ---- in words
 
 // [bold, plain] for the answer box, while something is selected.
-function selectionWords() {
+function selectionWords(hasRows) {
   const screens = selectedScreens();
   const next = (what) => maySwitch() ? ": select " + what : "";
   if (selection.source !== undefined) {
     const showing = screenList().filter((screen) => screen.shows === selection.source && isOnWall(screen));
-    return [sourceName(selection.source) + next("a screen or room"), "On " + (screensText(idsOf(showing)).replace(/All (?=of|screens)/g, "all ") || "no screens")];
+    const namesOf = (some) => screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
+    const unable = namesOf(undecodable(screenList(), selection.source));
+    return [sourceName(selection.source) + next("a screen or room"), "On " + (namesOf(showing) || "no screens") + (unable && "\nNot available for " + unable)];
   }
   const free = lockableScreens().length;
   if (selection.isLocking) {
@@ -129,5 +146,5 @@ function selectionWords() {
     return [screenName(screens[0].id), [sentencesOf(screens[0]), plain(screens[0].note ?? "")].join(" ")];
   }
   const locked = screens.length - free;
-  return [count(screens.length, "screen") + next("a source"), screensText(idsOf(screens)) + (locked ? `\n${count(locked, "locked screen")} will not switch` : "")];
+  return [count(screens.length, "screen") + (hasRows ? " selected" : next("a source")), screensText(idsOf(screens)) + (locked ? `\n${count(locked, "locked screen")} will not switch` : "")];
 }

@@ -49,7 +49,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     });
     parts.head = make("div", "screens-head");
     parts.menu = nest(make("div"), parts.identify, parts.toggle);
-    root.append(parts.salvos, buildWall(), parts.rows, parts.empty, buildDesk());
+    root.append(parts.salvos, buildWall(), parts.rows, parts.empty, buildDesk(), buildTvControls());
   }
 
   // Salvos go into the head only if all of them fit there. An admin keeps the list of pages in it.
@@ -61,7 +61,7 @@ const PHONE = matchMedia("(max-width: 700px)");
       wantRender();
     }
     root.classList.toggle("has-rows", hasRows);
-    setParent(desk.element, ...(isInHead ? [head, head.lastChild] : [root, null]));
+    setParent(desk.element, ...(isInHead ? [head, head.lastChild] : [root, tvControls.element]));
     if (hasNewInputs(head, innerWidth, isInHead, wasInHead, model.me.role, ...salvoList())) {
       problemPopup.hidden = false; // its place is kept
       setParent(salvos, isInHead || WIDE.matches ? head : root);
@@ -77,11 +77,12 @@ const PHONE = matchMedia("(max-width: 700px)");
     const sources = sourceList().filter((source) => source.kind === "hdmi" || screens.some((screen) => screen.kind === source.kind));
     const isSmall = isSmallRoom(screens, sources);
     const hasRows = isSmall && !wantsTiles;
-    if (hasSelection() && (model.status !== "live" || hasRows || selectedScreens().length < selection.screens.size)) {
+    if (hasSelection() && (model.status !== "live" || (hasRows && (selection.isLocking || selection.source !== undefined)) || selectedScreens().length < selection.screens.size)) {
       clearSelection();
     }
     renderSalvos();
     renderDesk(screens, sources, hasRows);
+    renderTvControls();
     arrange(hasRows);
     setHidden(parts.salvos, PHONE.matches && hasSelection());
     setHidden(parts.rows, !hasRows);

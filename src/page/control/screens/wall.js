@@ -24,10 +24,16 @@ function wallRooms() {
 
 // ---- parts that the sources and the rows have too
 
-// Fills an element with a source's colour, unless `look` says that it is hollow or red.
+// Fills an element with a source's colour, unless `look` says that it is hollow, red or switched off.
 function paintSource(element, sourceId, look) {
   setStyle(element, "--source", colourOf(sourceId));
-  setAttribute(element, "data-paint", look === "unreached" ? "away" : look ? "fault" : sourceId === null ? "none" : "source");
+  setAttribute(element, "data-paint", look === "unreached" ? "away" : look === "off" ? "off" : look ? "fault" : sourceId === null ? "none" : "source");
+}
+
+// For paintSource(). The fault of a TV that was switched off is named, but not red.
+function lookOfScreen(screen) {
+  const fault = faultOf(screen);
+  return isOff(screen) && !hasProblem(screen) && fault !== "unreached" ? "off" : fault;
 }
 
 function setRemark(element, note) {
@@ -47,14 +53,16 @@ function paintScreen(element, screen) {
   const fault = faultOf(screen);
   const isSelected = selection.screens.has(screen.id);
   const showsOther = selection.source !== undefined && selection.source !== screen.shows;
+  const isUnable = !canDecode(screen, selection.source);
   const time = (fault || screen.lock) && server.heardAt; // "tomorrow" becomes today
-  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, showsOther, time)) {
+  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, showsOther, isUnable, time)) {
     return false;
   }
-  paintSource(element, screen.shows, fault);
+  paintSource(element, screen.shows, lookOfScreen(screen));
   element.classList.toggle("asked", Boolean(asked));
   element.classList.toggle("selected", isSelected);
   element.classList.toggle("other", showsOther);
+  element.classList.toggle("unavailable", isUnable);
   return true;
 }
 
@@ -79,14 +87,19 @@ function createTile({ id }) {
 function updateTile(tile, screen) {
   if (paintScreen(tile, screen)) {
     const [name, source, remark] = tile.children;
+    const state = tvStateOf(screen);
     const note = noteOf(screen);
+    const isMuteHidden = Boolean(screen.settings.mute) && note.glyph !== "muted";
+    const content = state?.label ?? sourceName(screen.shows);
+    const bottom = note ?? (state && { text: sourceName(screen.shows) });
     tile.findBy = shortName(screen);
-    setText(name, tile.findBy);
-    setText(source, sourceName(screen.shows));
-    setRemark(remark, note);
-    tile.classList.toggle("noted", Boolean(note));
+    setParts(name, tile.findBy + isMuteHidden, () => [isMuteHidden ? glyph("muted") : "", tile.findBy]);
+    setText(source, content);
+    setRemark(remark, bottom);
+    source.classList.toggle("tv-state", Boolean(state));
+    tile.classList.toggle("noted", Boolean(bottom));
     setAttribute(tile, "aria-pressed", selection.screens.has(screen.id));
-    setAttribute(tile, "aria-label", `${screenName(screen.id)}: ${sourceName(screen.shows)}${note ? ", " + note.text : ""}. ${sentencesOf(screen)}`);
+    setAttribute(tile, "aria-label", `${screenName(screen.id)}: ${content}${bottom ? ", " + bottom.text : ""}. ${sentencesOf(screen)}`);
     setAttribute(tile, "title", `${screenName(screen.id)}: ${sentencesOf(screen)}`);
   }
 }
@@ -134,14 +147,15 @@ function updateDot(dot, screen) {
 
 function updateRoomMap(map, room) {
   const [dots, sums] = map.children;
-  const faults = room.screens.filter(faultOf).length;
+  const faults = room.screens.filter(hasProblem).length;
   const shown = !wall.element.classList.contains("narrow") ? CARD_SOURCES : faults ? 1 : 2;
   setRows(dots, room.screens, (screen) => screen.id, () => make("i"), updateDot);
   if (!hasNewInputs(map, ordered(), faults, shown, ...room.screens)) {
     return;
   }
-  const parts = [...groupBy(room.screens, (screen) => screen.shows)].sort((a, b) => b[1].length - a[1].length).slice(0, shown)
-    .map(([source, screens]) => ({ source, number: screens.length, text: sourceName(source), look: screens.every(faultOf) && "failed" }))
+  const parts = [...groupBy(room.screens, (screen) => isOff(screen) ? undefined : screen.shows)].sort((a, b) => b[1].length - a[1].length).slice(0, shown)
+    .map(([source, screens]) => ({ source, number: screens.length,
+      ...(source === undefined ? { text: "Off", look: "off" } : { text: sourceName(source), look: screens.every(faultOf) && "failed" }) }))
     .concat(faults ? { number: faults, text: "Fault", look: "failed" } : []);
   setRows(sums, parts, (part) => parts.indexOf(part), () => nest(make("span"), make("b", "swatch"), " ", make("span", "cut"), " "), (element, part) => {
     paintSource(element.firstChild, part.source, part.look);
@@ -212,7 +226,7 @@ function buildWall() {
   }).observe(element);
   element.addEventListener("pointerdown", (event) => {
     const from = event.pointerType === "mouse" && event.target.closest(".tile");
-    wall.drag = from && { from, before: [...selection.screens] };
+    wall.drag = from && { from, before: selection.isUsed ? [] : [...selection.screens] };
   });
   element.addEventListener("pointerover", dragOver);
   addEventListener("click", stopStrayClick, true);

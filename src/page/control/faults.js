@@ -1,0 +1,67 @@
+// faults.js - faults as sentences, with this site's names and times and the address of the box to check.
+
+/**
+ * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null,
+ *   verdict: {code: string, node: string, label: string, detail: string}}} FaultyDevice
+ */
+
+const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
+
+/**
+ * "transmitter at 10.0.5.21"
+ * @param {FaultyDevice} appliance
+ */
+const applianceText = (appliance) => `${model.screens.has(appliance.id) ? "receiver" : "transmitter"} at ${plain(appliance.device)}`;
+
+/**
+ * The cause of a device's own fault, or what to check.
+ * @param {FaultyDevice} device
+ */
+function adviceText(device) {
+  const { code, detail } = device.verdict;
+  const cause = sentence(device.why ?? detail);
+  if (!device.device) {
+    return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;
+  }
+  switch (code) {
+  case "offline": case "host-down":
+    return isServerClockWrong() ? offlineAdvice() : `Check the host that controls the ${applianceText(device)}.`;
+  case "device-offline":
+    return `Check power and network of the ${applianceText(device)}.`;
+  case "no-signal":
+    return `Check the input of the ${applianceText(device)}.`;
+  default:
+    return cause.includes(device.device) ? cause : `${cause} Check the ${applianceText(device)}.`;
+  }
+}
+
+/** @param {string} sourceId */
+function offlineText(sourceId) {
+  const since = sinceText(model.sources.get(sourceId));
+  return `${sourceName(sourceId)} ${since ? "has been" : "is"} offline${since}.`;
+}
+
+/** @param {FaultyDevice} device */
+const deviceFaultText = (device) => `${device.verdict.label}${sinceText(device)}. ${adviceText(device)}`;
+
+/** @param {FaultyDevice & {shows: string | null, asked: {at: number} | null}} screen */
+function faultText(screen) {
+  if (!faultOf(screen)) {
+    return "";
+  }
+  const { code, node, label, detail } = screen.verdict;
+  const source = model.sources.get(screen.shows);
+  const sourceAdvice = source?.verdict ? adviceText(source) : sentence(screen.why ?? detail);
+  switch (code) {
+  case "offline": case "host-down":
+    return screen.asked ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : deviceFaultText(screen);
+  case "source-offline":
+    return offlineText(screen.shows);
+  case "source-failed":
+    return `${sourceName(screen.shows)} has failed. ${sourceAdvice}`;
+  case "no-stream":
+    return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
+  default:
+    return node === screen.id ? deviceFaultText(screen) : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : sentence(screen.why ?? detail)}`;
+  }
+}

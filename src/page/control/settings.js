@@ -1,0 +1,108 @@
+// settings.js - a screen's settings and the state of its TV, as values and as text.
+
+/**
+ * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback"} SettingKey
+ * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string}} Settings null resets a key
+ * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
+ *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null,
+ *   warnings: {code: string, label: string, detail: string}[]}} ScreenView
+ * @typedef {{screen: string, source?: string | null, previous?: boolean, set?: Settings}} Line
+ */
+
+/** @type {Required<Settings>} */
+const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null };
+const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_DEFAULTS));
+const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd"];
+
+/**
+ * The newest value, whether or not the screen has confirmed it.
+ * @template {SettingKey} Key
+ * @param {ScreenView} screen
+ * @param {Key} key
+ * @returns {Settings[Key]}
+ */
+function settingOf(screen, key) {
+  return { ...screen.settings, ...screen.asked_settings }[key] ?? SETTING_DEFAULTS[key];
+}
+
+/** @type {(screen: ScreenView, key: SettingKey) => boolean} */
+const canSet = (screen, key) => screen.can.includes(key);
+
+/**
+ * Why none of these screens can apply a setting.
+ * @param {ScreenView[]} screens
+ */
+const unsupportedLabel = (screens) => screens.every((screen) => screen.can.length === 0) ? "Needs upgrade" : "Not supported";
+
+/**
+ * "power on, volume 40, not muted"
+ * @param {Settings} set
+ */
+function settingsText(set) {
+  const { power, volume, mute, rotate, fallback } = set;
+  const texts = {
+    power: "power " + (power === "auto" ? "automatic" : power ?? "manual"),
+    volume: `volume ${volume ?? SETTING_DEFAULTS.volume}`,
+    mute: mute ? "muted" : "not muted",
+    rotate: rotate ? `rotated ${rotate}\u00b0` : "not rotated",
+    fallback: fallback ? "fallback " + sourceName(fallback) : "no fallback",
+  };
+  return SETTING_KEYS.filter((key) => key in set).map((key) => texts[key]).join(", ");
+}
+
+// ---- the TV
+
+/** @param {ScreenView} screen */
+const isOff = (screen) => Boolean(screen.off) || screen.display === "off";
+
+/**
+ * The fault of a TV that somebody has switched off is shown, but not counted.
+ * @param {ScreenView} screen
+ */
+const hasProblem = (screen) => Boolean(faultOf(screen)) && !screen.off;
+
+/**
+ * Other warnings, such as slow decoding, are left to Monitoring.
+ * @param {ScreenView} screen
+ */
+const settingWarnings = (screen) => screen.warnings.filter(({ code }) => SETTING_WARNINGS.includes(code));
+
+/**
+ * What people see instead of the screen's source, or null.
+ * @param {ScreenView} screen
+ * @returns {{label: string, text: string} | null}
+ */
+function tvStateOf(screen) {
+  if (screen.display === "changing") {
+    const { power } = screen.settings;
+    const way = power === "off" || (power === "auto" && screen.shows === null) ? "off" : "on";
+    return { label: "Turning " + way, text: `The TV is turning ${way}.` };
+  }
+  if (isOff(screen)) {
+    return screen.display === "off" ? { label: "TV off", text: "The TV is off." }
+      : { label: "Set to off", text: screen.display === "unknown" ? "Set to off; the TV does not report its state." : "Set to off." };
+  }
+  return screen.showing ? { label: "Fallback", text: `Showing the fallback, ${sourceName(screen.showing)}.` } : null;
+}
+
+/**
+ * The sentences about power, sound, warnings and unconfirmed settings.
+ * @param {ScreenView} screen
+ * @returns {string[]}
+ */
+function settingSentences(screen) {
+  const pending = settingsText(screen.asked_settings);
+  return [tvStateOf(screen)?.text, screen.settings.mute && "Muted.", ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
+    pending && `Not confirmed yet: ${pending}.`].filter(Boolean);
+}
+
+// ---- lines
+
+/**
+ * A result is about either a source or settings. A line of a preset can have both.
+ * @param {Line} result
+ */
+const isSettingResult = (result) => Boolean(result.set);
+
+/** @param {Line} line */
+const hasRoute = (line) => "source" in line || Boolean(line.previous);

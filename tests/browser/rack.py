@@ -1,0 +1,113 @@
+"""The page with a rack of fake appliances: faults, sources that cannot be decoded, names and replacement."""
+
+from typing import Any
+
+import appliance
+import case
+from appliance_rack import Rack
+from case import equal
+from engineer import choose, dialog, press, wait_device
+from lab import Lab, wait_for
+from venue import SIZES, Person, Venue
+
+TVS = [f"tv-{number}" for number in range(1, 7)]
+
+
+class Bar:
+    """Sky 1 to 3 on two receivers each; a camera and a software screen that use ordinary streams."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.venue = Venue(lab, {}, [])
+        self.rack = Rack(lab.host("rack"))
+        self.boxes: dict[str, appliance.Appliance] = {}
+        for number in (1, 2, 3):
+            self.add(f"sky-{number}", f"Sky {number}", "producer", self.rack.encoder(channel=number), media={"channel": number, "group": f"239.92.0.{number}"})
+        for number, screen in enumerate(TVS, 1):
+            self.add(screen, f"TV {number}", "consumer", self.rack.decoder())
+        self.venue.add("lobby", "consumer", "Lobby", real=False)
+        self.venue.crowd.nodes["lobby"]["decodes"] = ["stream"]
+        self.venue.add("camera", "producer", "Camera", media=case.MEDIA)
+        self.venue.control.wait_heard(*self.boxes, "lobby", "camera")
+        self.venue.put("rooms", "Bar", screens=[*TVS, "lobby"])
+        self.venue.control.call("POST", "/switch", {"lines": [{"screen": screen, "source": f"sky-{index // 2 + 1}"} for index, screen in enumerate(TVS)]})
+
+    def add(self, node_id: str, name: str, role: str, box: appliance.Appliance, **options: Any) -> None:
+        self.boxes[node_id] = box
+        self.venue.add(node_id, role, name, driver={"type": "jap", "host": box.address}, **options)
+
+
+def check_undecodable_sources(bar: Bar, admin: Person) -> None:
+    admin.wait_text("[data-screen=tv-1] [aria-pressed=true]", "Sky 1")
+    admin.wait("what is hatched", lambda: admin.texts("[data-screen=tv-1] .unavailable") == ["Camera"] and len(admin.texts("[data-screen=lobby] .unavailable")) == 3)
+    press(admin, "#person", "Tile view", "[data-screen=tv-1]")
+    admin.wait_text("[data-source=camera].unavailable", "not available")
+    admin.press("[data-screen=lobby]")
+    admin.wait_text("[data-source=camera]", "skips 1 screen")
+    admin.does("[data-source=camera]", answer="1 of 2 switched Bar TV 1: cannot decode Camera")
+    equal(bar.boxes["tv-1"].channel, 1, "the receiver's channel")
+    admin.does("[data-source=camera]", answer="Not available for Bar TV 1-6")
+    admin.audit("source first", axe=False)
+    admin.tab("grid")
+    admin.wait("hatched cells", lambda: len(admin.texts(".grid-frame td[aria-disabled]")) == len(TVS) + 3)
+    admin.tab("salvos")
+    with dialog(admin, "New preset"):
+        admin.keys("Match")
+        admin.press("TV 1")
+        equal(admin.texts("dialog option:disabled"), ["Camera"], "sources that are not offered")
+        admin.press("All of Bar")
+        choose(admin, "Sky 3")
+        admin.wait_text("dialog", "Bar Lobby: cannot decode Sky 3, keeps its source")
+    equal([line["screen"] for line in bar.venue.control.call("GET", "/salvos/Match")["lines"]], TVS, "the preset's screens")
+    admin.tab("setup/displays")
+    admin.wait_text(".listing", "Bar Lobby Needs upgrade")
+    equal(admin.run("return [...document.querySelector(arguments[0]).options].map((e) => e.text).sort()", "[aria-label='Fallback of lobby']"),
+          ["Camera", "None"], "the fallbacks")
+
+
+def check_problems(bar: Bar, admin: Person) -> None:
+    address = {node_id: box.address for node_id, box in bar.boxes.items()}
+    admin.tab("screens")
+    admin.wait_text("[data-source=sky-1]", "No signal")
+    admin.wait_text("[data-screen=tv-1]", "No signal")
+    admin.wait_text("[data-screen=tv-3]", "Source failed")
+    admin.wait_text("[data-screen=tv-5]", "Offline")
+    admin.wait_text(".troubles summary", "3 problems on 5 screens")
+    admin.press("3 problems")
+    for text in (f"Sky 1 (2 screens) No signal since HH:MM. Check the input of the transmitter at {address['sky-1']}. Affected: Bar TV 1-2",
+                 f"Sky 2 (2 screens) Offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}. Affected: Bar TV 3-4",
+                 f"Bar TV 5 Offline since HH:MM. Check power and network of the receiver at {address['tv-5']}."):
+        admin.wait_text(".troubles .card", text)
+    admin.keys("Escape")
+    admin.does("[data-screen=tv-3]", answer=f"Sky 2 has failed. Check power and network of the transmitter at {address['sky-2']}.")
+    admin.audit("a failed transmitter", axe=False)
+    admin.does("[data-screen=tv-5]", "#person", "Identify 2 screens", answer="Names shown on 1 of 2 screens Bar TV 5: not confirmed")
+    equal(admin.run("return identifyWords(['tv-5'], ['tv-5'])[0]"), "No screen shows its name", "without any confirmation")
+    bar.venue.control.call("POST", "/switch", {"lines": [{"screen": "tv-1", "source": "sky-2"}, {"screen": "tv-3", "source": "sky-1"}]})
+    admin.tab("log")
+    admin.wait_text(".listing", "Source failed: Sky 2 No signal: Sky 1")
+
+
+def check_replacement(bar: Bar, admin: Person) -> None:
+    admin.tab("setup/screens")
+    admin.wait_text(".listing", f"tv-5 {bar.boxes['tv-5'].address} Offline")
+    admin.audit("Setup", axe=False)
+    with dialog(admin, ("tv-5", "How to replace"), "Close"):
+        admin.wait_text("dialog", "yoke replace tv-5 --host ADDRESS")
+    bar.add("spare", "spare", "consumer", bar.rack.decoder())
+    with dialog(admin, ("tv-5", "Replace"), "Replace"):
+        choose(admin, f"spare at {bar.boxes['spare'].address}")
+    wait_device(bar.venue, "spare", name="TV 5", room="Bar")
+    wait_for("the spare is on Sky 3", lambda: bar.boxes["spare"].channel == 3)
+    admin.wait_text(".troubles summary", "2 problems on 4 screens")
+
+
+def test_a_rack_with_three_faults_names_each_box(lab: Lab) -> None:
+    bar = Bar(lab)
+    with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:
+        wait_for("the receivers are tuned", lambda: [bar.boxes[screen].channel for screen in TVS] == [1, 1, 2, 2, 3, 3])
+        bar.boxes["sky-1"].status = appliance.NO_SIGNAL
+        bar.rack.unplug(bar.boxes["sky-2"])
+        bar.rack.unplug(bar.boxes["tv-5"])
+        check_undecodable_sources(bar, admin)
+        check_problems(bar, admin)
+        check_replacement(bar, admin)
