@@ -76,7 +76,7 @@ bool yk_folder_list(struct yk_folder_list *list, const char *folder, struct yk_r
 
 void yk_folder_list_free(struct yk_folder_list *list)
 {
-    for (size_t i = 0; i < list->count; i++) {
+    for (size_t i = 0; list->paths != NULL && i < list->count; i++) {
         free(list->paths[i]);
     }
     free(list->paths);

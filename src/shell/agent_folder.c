@@ -6,9 +6,9 @@
 
 #define RETRY_MS 2000
 /* Table sizes behind the filter. A consumer follows three producers at most; a producer hears the
- * other producers and its own consumers. */
+ * other producers and its own consumers, but only needs the most recent ones. */
 #define TRACKED_CONSUMER YK_TRACKED_MIN
-#define TRACKED_PRODUCER 512
+#define TRACKED_PRODUCER 96
 #define REFUSALS_LOGGED 100 /* at one time */
 
 static void warn(const char *line)

@@ -16,10 +16,13 @@ static void saved(void *owner, const char *cause)
     settings->has_saved = true;
     settings->saved_ok = cause[0] == '\0';
     if (!settings->saved_ok && strcmp(settings->save_failure, cause) != 0) {
-        yk_log(YK_LOG_ERROR,
-               "%s: %s; new settings are not applied until its directory is writable and has free "
-               "space",
-               settings->saver.path, cause);
+        struct yk_log_source log = yk_agent_shared_log(node);
+
+        yk_log_from(
+            &log, YK_LOG_ERROR,
+            "%s: %s; new settings are not applied until its directory is writable and has free "
+            "space",
+            settings->saver.path, cause);
     }
     snprintf(settings->save_failure, sizeof settings->save_failure, "%s", cause);
     settings->wake(node);
@@ -134,9 +137,10 @@ void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_a
     settings->wake = wake;
     yk_saver_init(&settings->saver, path, node, saved);
     if (!yk_settings_file_load(path, &settings->loaded, cause)) {
-        yk_log(YK_LOG_WARNING,
-               "%s: %s; using default settings until other nodes resend them or you run yoke set",
-               path, cause);
+        yk_log_from(
+            &node->log, YK_LOG_WARNING,
+            "%s: %s; using default settings until other nodes resend them or you run yoke set",
+            path, cause);
     }
     yk_agent_display_open(node);
     set_output(node, &settings->loaded, true);

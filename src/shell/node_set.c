@@ -11,7 +11,7 @@
 
 #include "config/config_site.h"
 
-/* Lease, HTTP connection, libcurl's wake-up pair, display connection, and a hook's pipes. */
+/* Lease, HTTP connection, display connection, and the pipes of a hook and a display command. */
 #define DESCRIPTORS_PER_NODE 8
 #define DESCRIPTORS_SHARED 256 /* saves, status readers, telemetry */
 

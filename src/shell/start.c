@@ -23,12 +23,20 @@
 
 #define MIB (1024 * 1024)
 
+static char subject[YK_ID_MAX + sizeof ": "];
+
+void yk_start_name_subject(const struct yk_id *node)
+{
+    snprintf(subject, sizeof subject, "%s%s", node != NULL ? node->text : "",
+             node != NULL ? ": " : "");
+}
+
 void yk_start_print_error(const char *text)
 {
     char escaped[YK_ESCAPED_MAX(YK_REFUSAL_MAX)];
 
     yk_escape(escaped, sizeof escaped, text, strlen(text));
-    fprintf(stderr, "yoke agent: %s\n", escaped);
+    fprintf(stderr, "yoke agent: %s%s\n", subject, escaped);
 }
 
 static int refuse(const struct yk_refusal *why)
@@ -50,7 +58,7 @@ static void print_fact(const char *line)
     char escaped[YK_ESCAPED_MAX(YK_REFUSAL_MAX)];
 
     yk_escape(escaped, sizeof escaped, line, strlen(line));
-    printf("%s\n", escaped);
+    printf("%s%s\n", subject, escaped);
 }
 
 bool yk_start_has_device(const struct yk_config *config)

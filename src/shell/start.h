@@ -22,6 +22,9 @@ void yk_start_print_error(const char *text);
 /* The same as yk_start, when options->config is a folder of node files. */
 int yk_start_folder(const struct yk_start_options *options);
 
+/* Warnings and facts begin with this id from now on; NULL ends that. */
+void yk_start_name_subject(const struct yk_id *node);
+
 /* Steps that both share. They print their own warnings. */
 void yk_start_warn_if_open(const struct yk_config *config);
 void yk_start_check_network(const struct yk_config *config);

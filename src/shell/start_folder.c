@@ -55,6 +55,7 @@ static int check(struct yk_node_set *set, const struct yk_auth *auth, bool asks_
         if (file->phase != YK_NODE_FILE_ACCEPTED) {
             continue;
         }
+        yk_start_name_subject(&file->id);
         yk_legacy_warn_others(&file->config->legacy, yk_start_print_error);
         yk_start_check_host(file->config);
         if (asks_devices && yk_start_has_device(file->config) &&
@@ -66,6 +67,7 @@ static int check(struct yk_node_set *set, const struct yk_auth *auth, bool asks_
             good++;
         }
     }
+    yk_start_name_subject(NULL);
     status = print_refused(set);
     printf("key: %s\n%u of %u node files are ok\n", auth->key.set ? auth->key.fingerprint : "OPEN",
            good, count);
@@ -101,7 +103,7 @@ static int run(struct yk_node_set *set, struct yk_auth *auth, enum yk_log_level 
     if (first == NULL) {
         return refuse_all(set);
     }
-    for (const struct yk_node_file *file = first; file != NULL; file = file->next) {
+    for (const struct yk_node_file *file = first->next; file != NULL; file = file->next) {
         /* The first node tracks the site for all. */
         if (file->config != NULL && file->config->tracked > first->config->tracked) {
             first->config->tracked = file->config->tracked;

@@ -131,6 +131,19 @@ def test_a_switch_and_a_setting_reach_a_folder_that_was_down(lab: Lab) -> None:
     folder.wait_active(*ids)
 
 
+def test_conflicts_are_reported_for_the_node_that_has_them(lab: Lab) -> None:
+    folder, ids = bar(lab)
+    process = folder.start()
+    folder.wait_active(*ids)
+    case.decoder(lab, "tv-2")
+    case.encoder(lab, "far", media={"of": "sky-2"})
+    wait_for("both conflicts are found", lambda: {("tv-2", "id-conflict"), ("sky-2", "same-media")} == {
+        (one["member"], one["cause"]) for one in folder.status()["findings"] if "member" in one})
+    process.wait_log("sky-2: far announces the same media")
+    true("ID conflict" in exits(folder.yoke("why", "tv-2"), 1, "why").out, "why names the conflict")
+    exits(folder.yoke("why", "tv-1"), 0, "why of another")
+
+
 def test_telemetry_and_named_sockets_describe_all_nodes(lab: Lab) -> None:
     folder, ids = bar(lab)
     for one in ("tv-2", "tv-3"):

@@ -106,3 +106,25 @@ def test_a_folder_that_cannot_run_is_refused(lab: Lab) -> None:
     refused(folder.run(), 75, "another agent is already running this folder")
     exits(agent.yoke(folder.host, "why", "tv", "--config", folder.path), 0, "a tool with the folder's network and key")
     exits(folder.run("--check"), 0, "check beside the running agent")
+
+
+def test_a_check_of_the_devices_names_each_node(lab: Lab) -> None:
+    folder = Folder(lab.host("server"))
+    rack = Rack(lab.host("rack"))
+    folder.add_device("tv-1", rack.decoder(channel=1))
+    folder.change("tv-1", on_change=["/no/such/program"])
+    folder.add_screen("tv-2", driver={"type": "jap", "host": "10.78.0.99"})
+    checked = folder.run("--check", "--device")
+    refused(checked, 78, "tv-1: on_change[0]", "tv-2.json", "refused the connection")
+    true(all(line.startswith("tv-1: ") for line in checked.out.splitlines()[:-2]) and "3G RX" in checked.out, checked.out)
+    true(checked.out.endswith("1 of 2 node files are ok\n"), checked.out)
+
+
+def test_nodes_beyond_the_open_file_limit_are_refused(lab: Lab) -> None:
+    folder = Folder(lab.host("server"))
+    for number in (1, 2, 3):
+        folder.add_source(f"sky-{number}")
+    limits = "--nofile=32:272"  # the hard limit is enough for two nodes
+    folder.process = folder.host.spawn("limited", ["prlimit", limits, agent.YOKE, "agent", "--config", folder.path])
+    folder.wait_active("sky-1", "sky-2")
+    true("sky-3.json: the open file limit is too low" in folder.process.log(), folder.process.log())

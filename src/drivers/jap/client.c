@@ -9,6 +9,7 @@
 
 #define URL_MAX 96
 #define CHANNEL_TEXT_MAX 8
+#define READ_BYTES 2048L /* at a time; with the default, hundreds of requests take megabytes */
 /* What a person can do about an answer that is not understood. */
 #define IS_IT_THE_API "; is this the device's API?"
 #define WHEN_IT_LASTS "; restart it if this persists"
@@ -221,6 +222,7 @@ static void set_options(struct yk_jap_client *client, const char *body)
     curl_easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
     curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L); /* or each request scans all addresses */
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_BUFFERSIZE, READ_BYTES);
     curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)YK_JAP_CONNECT_MS);
     curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)YK_JAP_TOTAL_MS);
     curl_easy_setopt(easy, CURLOPT_HTTPHEADER, is_json ? client->json_headers : client->headers);
