@@ -90,15 +90,11 @@ END_TEST
 
 START_TEST(a_password_file_is_read_as_editors_save_it)
 {
-    static const char *const good[] = {"abc", "abc\n", " abc \r\n \r\n",
-                                       "\xef\xbb\xbf"
-                                       "abc\r\n"};
+    static const char *const good[] = {"abc", "abc\n", " abc \r\n \r\n", "\357\273\277abc\r\n"};
     static const char *const bad[][2] = {{"\n", "is empty"},
 
                                          {"abc\ndef\n", "several lines"},
-                                         {"\xff\xfe"
-                                          "a",
-                                          "ASCII"},
+                                         {"\377\376a", "ASCII"},
                                          {"123456789012345678901234567890123", "32"}};
     char password[YK_PJLINK_PASSWORD_MAX + 1];
     struct yk_display_result result;
