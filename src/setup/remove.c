@@ -40,6 +40,16 @@ static void forget_node(struct yk_plan *plan, const char *file, const char *id)
     yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file); /* last: until then this can be run again */
 }
 
+static bool has_only_one_file(const char *folder)
+{
+    struct yk_folder_list list;
+    struct yk_refusal ignored;
+    bool is_only = yk_folder_list(&list, folder, &ignored) && list.count + list.ignored == 1;
+
+    yk_folder_list_free(&list);
+    return is_only;
+}
+
 /* The other appliances keep their picture while their agent is stopped. */
 static void forget_in_folder(struct yk_plan *plan, const char *file, const char *id)
 {
@@ -51,6 +61,9 @@ static void forget_in_folder(struct yk_plan *plan, const char *file, const char 
         yk_plan_add(plan, YK_STEP_RUN, "", "systemctl stop %s", unit);
     }
     forget_node(plan, file, id);
+    if (has_only_one_file(YK_APPLIANCE_FOLDER)) {
+        yk_plan_add(plan, YK_STEP_DELETE, "", YK_APPLIANCE_FOLDER);
+    }
     if (is_managed) {
         yk_plan_add(plan, YK_STEP_RUN, "", "systemctl start %s", unit);
     }

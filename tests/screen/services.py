@@ -3,6 +3,7 @@
 import re
 import subprocess
 
+import installed_appliances
 import installed_sources
 import machine
 import manual
@@ -65,6 +66,7 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     box.run("rm /etc/yoke/desk.json && yoke remove desk && yoke remove wall && yoke remove film")
     installed_sources.check_network_source(lab, box)
     installed_sources.check_folder_source(lab, box)
+    installed_appliances.check_import_replace_and_remove(lab, box)
     equal(box.run(TRACES), before, "what is left after yoke remove")
 
     box.run("yoke add screen wall && yoke add source desk --from test && apt purge -y 'yoke*'")
