@@ -5,6 +5,7 @@ import pathlib
 import re
 import signal
 import socket
+import time
 
 import agent
 import case
@@ -135,7 +136,10 @@ def test_conflicts_are_reported_for_the_node_that_has_them(lab: Lab) -> None:
     folder, ids = bar(lab)
     process = folder.start()
     folder.wait_active(*ids)
-    case.decoder(lab, "tv-2")
+    copy = case.decoder(lab, "tv-2", start=False)
+    copy.state_file.write_bytes(agent.state_text(time.time_ns() + 10**10))  # equal numbers would take longer to notice
+    copy.state_file.chmod(0o600)
+    copy.start()
     case.encoder(lab, "far", media={"of": "sky-2"})
     wait_for("both conflicts are found", lambda: {("tv-2", "id-conflict"), ("sky-2", "same-media")} == {
         (one["member"], one["cause"]) for one in folder.status()["findings"] if "member" in one})
