@@ -1,6 +1,7 @@
 #include "control/loop.h"
 
 #include <crypt.h>
+#include <malloc.h>
 
 #include "base/clock.h"
 #include "base/handle.h"
@@ -23,6 +24,7 @@
 #define HELD_MAX 512             /* more are lost, as on the network; intents are repeated */
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 #define BACKUP_INTERVAL YK_HOUR
+#define TRIM_INTERVAL (10 * YK_SECOND)
 #define ZONE_INTERVAL (60 * YK_SECOND) /* between looks at the time zone's file */
 
 struct service {
@@ -37,6 +39,7 @@ struct service {
     struct yk_monitoring monitoring;
     struct yk_alerting alerting;
     struct yk_zone_file zone_file;
+    yk_time trim_at;
     yk_time zone_at;
     json_t *held; /* frames that wait until the nodes have joined the group again */
     yk_time eager_until;
@@ -269,6 +272,10 @@ static void on_due(uv_timer_t *timer)
         if (yk_zone_file_update(&service->zone_file)) {
             set_zone(service);
         }
+    }
+    if (yk_now() >= service->trim_at) {
+        service->trim_at = yk_now() + TRIM_INTERVAL;
+        malloc_trim(0); /* one state of a large site takes megabytes for a moment */
     }
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
     yk_log_flush(yk_now());

@@ -27,6 +27,9 @@ static void send_record(const struct yk_rights *rights, json_t *known, const cha
     }
     if (type != NULL) {
         send_change(rights, type, yk_view(rights, table, key));
+    }
+    /* Only when it is new: a lasting allocation between the events fragments the heap. */
+    if (type != NULL && json_object_get(known, key) == NULL) {
         json_object_set_new(known, key, json_string(type));
     }
 }
