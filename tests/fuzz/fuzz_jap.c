@@ -131,7 +131,7 @@ static void wish(struct world *world, unsigned value)
     } else if (value < 60 && world->tuner.role == YK_ROLE_CONSUMER) {
         yk_jap_tuner_park(&world->tuner, 3, world->now);
     } else {
-        yk_jap_tuner_leave(&world->tuner);
+        yk_jap_tuner_leave(&world->tuner, world->now);
     }
 }
 
