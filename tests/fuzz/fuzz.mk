@@ -24,8 +24,9 @@ fuzz_programs = $(foreach target,$(1),$(BUILD)/fuzzers/$(target) $(BUILD)/corpus
 $(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a
 $(call fuzz_programs,line videohub): $(BUILD)/corpus/control/session.o
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
+$(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)
 $(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
-FUZZ_LINKED = $(filter %.o,$^) $(filter %/libcontrol.a,$^) $(BUILD)/libscreen.a $(LIBS) $(PKG_LIBS) $(shell pkg-config --libs libpcap)
+FUZZ_LINKED = $(filter %.o,$^) $(filter %/libcontrol.a,$^) $(BUILD)/libscreen.a $(LIBS) $(PKG_LIBS) $(shell pkg-config --libs libpcap) $(SETUP_LIBS)
 
 $(BUILD)/fuzzers/%: $(BUILD)/corpus/fuzz_%.o $(FUZZ_RIG) $(BUILD)/libscreen.a $(LIBS)
 	@mkdir -p $(@D)

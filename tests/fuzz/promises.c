@@ -122,7 +122,11 @@ static bool anns_equal(const struct yk_ann *a, const struct yk_ann *b)
            a->state == b->state && a->has_err == b->has_err && yk_slice_equal(a->err, b->err) &&
            fuzz_pairings_equal(&a->pairing, &b->pairing) && yk_slice_equal(a->media, b->media) &&
            a->has_faults == b->has_faults && a->faults == b->faults &&
-           a->has_evidence == b->has_evidence && yk_slice_equal(a->evidence, b->evidence);
+           a->has_evidence == b->has_evidence && yk_slice_equal(a->evidence, b->evidence) &&
+           yk_traits_equal(&a->traits, &b->traits) && a->listed == b->listed &&
+           a->is_partial == b->is_partial &&
+           (yk_settings_newer(&a->settings, &b->settings) |
+            yk_settings_newer(&b->settings, &a->settings)) == 0;
 }
 
 static bool bodies_equal(const struct yk_frame *a, const struct yk_frame *b)
