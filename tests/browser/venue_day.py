@@ -122,6 +122,9 @@ def test_open_and_close_are_set_up_from_the_page(lab: Lab) -> None:
         admin.wait_text("#schedules [data-severity=bad]", "Close")
         admin.press("[aria-label='Open enabled']")
         admin.wait_text("#schedules", "Disabled")
+        last = {"due_local": "2030-03-04 10:30", "result": "partial", "text": "1 of 2 screens; 1 locked"}
+        admin.run("handleChange('schedule', {...model.schedules.get('Open'), last: arguments[0]})", last)
+        admin.wait_text("#schedules", "Partly done Mon 4 Mar 2030 10:30 1 of 2 screens; 1 locked.")
         admin.audit("the schedules")
 
 

@@ -83,6 +83,9 @@ def check_tv_states(venue, anna):
     anna.does("[data-screen=bar-tv-5]", answer="is not reaching this screen. Showing the fallback, Sky 6.")
     anna.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
     anna.audit("the smallest tiles", axe=False)
+    anna.tab("monitoring")
+    for number, text in ((1, "TV off"), (2, "Set to off"), (6, "TV off No signal")):
+        anna.wait_text(card(f"bar-tv-{number}"), text)
 
 
 def test_every_fault_label_is_whole_in_a_small_room(lab):
@@ -177,4 +180,10 @@ def test_every_log_action_reads_as_a_sentence(lab):
         line = {"screen": "bar-tv-1", "source": None, "before": None, "source_hidden": True, "outcome": "forbidden", "text": "not available"}
         anna.run("handleChange('switch', arguments[0])", {"request": 2 ** 50, "time": 0, "what": "switch", "account": "Marc", "lines": [line], "clock_ahead_ms": -36e6})
         anna.wait_text(".listing", "Server clock 10 hours behind Marc Switch Bar TV 1 A source of another room")
+        scheduled = {"time": 0, "account": "Marc", "surface": "schedule", "schedule": "Open", "salvo": "Open", "due": anna.run("return serverNow()")}
+        line = {"screen": "bar-tv-1", "source": "news", "before": "news", "outcome": "superseded", "text": "changed since the scheduled time"}
+        for number, row in enumerate(({"what": "salvo", "late": True, "lines": [line]}, {"what": "schedule", "lines": [], "text": "over 12 hours late"}), 1):
+            anna.run("handleChange('switch', arguments[0])", {"request": 2 ** 50 + number, **scheduled, **row})
+        anna.wait_text(".listing", "schedule Open Ran preset Open, due at HH:MM Bar TV 1 News Not switched Changed since the scheduled time")
+        anna.wait_text(".listing", "schedule Open Run due at HH:MM Not run Over 12 hours late.")
         audit_sizes(anna, "the log")

@@ -28,6 +28,7 @@ const monitor = {
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
     unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
     off: { word: "TV off", glyph: "power", severity: "neutral" },
+    setoff: { word: "Set to off", glyph: "power", severity: "neutral" },
     idle: { word: "Idle", glyph: "idle", severity: "neutral" },
     active: { word: "Active", glyph: "done", severity: "good" },
   };
@@ -64,7 +65,7 @@ const monitor = {
       return "unknown";
     }
     if (node.off) {
-      return "off";
+      return node.display === "off" ? "off" : "setoff";
     }
     if (node.presence !== "live") {
       return node.presence;

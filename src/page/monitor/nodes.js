@@ -28,8 +28,8 @@
       return node.look === "idle" ? "No source" : node.word;
     }
     const source = monitor.titleOf(node.source);
-    if (node.look === "off") {
-      return `${node.word}\n${node.verdict?.label ?? "Set to " + source}`;
+    if (node.off && node.look !== "unknown") {
+      return `${node.word}\n${node.verdict?.label ?? "Source: " + source}`;
     }
     if (node.isTrouble) {
       return `${node.word}\n${node.look === "pending" && node.verdict?.node === node.source ? "Waiting for" : "Set to"} ${source}`;
