@@ -1,7 +1,18 @@
 /* Editing schedules: what is accepted, who may, and what follows other records. */
+#include "control/core/log_search.h"
 #include "unit/schedule_trace.h"
 
 #define PROBLEM(name) json_string_value(SCHEDULE(name, "problem"))
+
+static bool is_newest_row_a_failure(void)
+{
+    struct yk_rights rights = yk_rights_of(bar.control, "root");
+    json_t *filter = yk_log_filter_new(&rights, "", true);
+    bool matches = yk_log_filter_matches(filter, NEWEST_ROW("root"));
+
+    json_decref(filter);
+    return matches;
+}
 
 START_TEST(a_schedule_is_normalized_shown_and_logged)
 {
@@ -116,7 +127,9 @@ START_TEST(it_follows_renames_and_says_what_was_deleted)
     ck_assert_str_eq(LAST("close", "result"), "failed");
     MENTIONS(yk_text_of(NEWEST_ROW("root"), "summary"),
              "schedule close did not run at 2027-01-16 01:00: preset Close was deleted");
+    ck_assert(is_newest_row_a_failure());
     CALL("root DELETE /schedules/close", "ok");
+    ck_assert(!is_newest_row_a_failure());
     CALL("root PUT /accounts/marcus {'role':'staff'}", "ok");
     MENTIONS(PROBLEM("morning"), "marcus may no longer");
     CALL("root DELETE /accounts/marcus", "ok");
