@@ -44,7 +44,7 @@ function offlineText(sourceId) {
 /** @param {FaultyDevice} device */
 const deviceFaultText = (device) => `${device.verdict.label}${sinceText(device)}. ${adviceText(device)}`;
 
-/** @param {FaultyDevice & {shows: string | null, asked: {at: number} | null}} screen */
+/** @param {FaultyDevice & {shows?: string | null, asked?: {at: number} | null}} screen */
 function faultText(screen) {
   if (!faultOf(screen)) {
     return "";

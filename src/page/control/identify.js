@@ -44,7 +44,8 @@ async function identify(ids) {
     reportError("Identify failed", answer);
     return;
   }
-  const mine = identifying = { asked: answer.asked, since, isWaiting: true, said };
+  const mine = { asked: answer.asked, since, isWaiting: true, said };
+  identifying = mine;
   reportIdentified();
   setTimeout(() => {
     mine.isWaiting = false;

@@ -9,7 +9,7 @@ const problemSlot = byId("head-tools").appendChild(nest(make("div", "troubles"),
 problemPopup.addEventListener("toggle", wantRender);
 
 /**
- * @param {{id: string, own?: {id: string}, affected: {id: string}[]}} group
+ * @param {{id: string, own?: FaultyDevice, affected: FaultyDevice[]}} group
  * @returns {Problem}
  */
 function describeProblem({ id, own, affected }) {
