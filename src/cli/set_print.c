@@ -62,6 +62,7 @@ static void add_values(struct yk_json_writer *line, const struct yk_settings *se
 void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *peer, bool is_json)
 {
     char label[YK_LABEL_MAX], values[VALUES_MAX], can[VALUES_MAX];
+    struct yk_settings announced = yk_peer_settings(peer);
     yk_setting_set keys = peer->settings.has_value;
     bool is_live = peer->presence == YK_PRESENCE_LIVE;
     uint8_t bytes[YK_LINE_MAX];
@@ -72,11 +73,11 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
         yk_line_bool(&line, "live", is_live);
         yk_json_key(&line, "can");
         yk_can_write(&line, peer->traits.can);
-        add_values(&line, &peer->settings, keys);
+        add_values(&line, &announced, keys);
         yk_line_close(&line, stdout);
         return;
     }
-    yk_settings_format(&peer->settings, keys, values, sizeof values);
+    yk_settings_format(&announced, keys, values, sizeof values);
     yk_print(stdout, "%s%s: %s (%s%s)", yk_label(label, peers, &peer->entry.id),
              is_live ? "" : " (offline)", keys != 0 ? values : "defaults",
              peer->traits.can != 0 ? "supports " : "too old for settings; upgrade it",
@@ -152,9 +153,10 @@ static void explain_outcome(struct yk_context *context, const struct yk_set_requ
     if (request->outcome == YK_SET_WAITING) {
         explain_waiting(context, request, label);
     } else if (request->outcome == YK_SET_SUPERSEDED) {
-        yk_print_error(
-            "%s has a newer setting, %s; run the command again to replace it", label,
-            yk_settings_format(&peer->settings, request->superseded, values, sizeof values));
+        struct yk_settings announced = yk_peer_settings(peer);
+
+        yk_print_error("%s has a newer setting, %s; run the command again to replace it", label,
+                       yk_settings_format(&announced, request->superseded, values, sizeof values));
     } else if (request->outcome == YK_SET_NOT_SAVED) {
         yk_print_error("%s cannot save its settings; on its host, %s", label,
                        yk_fault_info(YK_FAULT_SETTINGS_NOT_SAVED)->remedy);

@@ -32,15 +32,16 @@ void yk_set_request_start(struct yk_set_request *request, const struct yk_id *no
 /* Ends the request once no key is newer than the node's own. */
 static void check_confirmed(struct yk_set_request *request, const struct yk_peer *peer)
 {
+    struct yk_settings announced = yk_peer_settings(peer);
     struct yk_settings same_age = request->settings;
     yk_setting_set sent = yk_settings_written(&request->settings);
 
-    if (yk_settings_newer(&request->settings, &peer->settings) != 0) {
+    if (yk_settings_newer(&request->settings, &announced) != 0) {
         return;
     }
-    memcpy(same_age.stamps, peer->settings.stamps, sizeof same_age.stamps);
-    request->superseded = sent & (yk_settings_newer(&same_age, &peer->settings) |
-                                  yk_settings_newer(&peer->settings, &same_age));
+    memcpy(same_age.stamps, announced.stamps, sizeof same_age.stamps);
+    request->superseded = sent & (yk_settings_newer(&same_age, &announced) |
+                                  yk_settings_newer(&announced, &same_age));
     request->outcome = request->superseded != 0 ? YK_SET_SUPERSEDED : YK_SET_SAVED;
 }
 

@@ -110,6 +110,8 @@ static void driver_status(struct yk_json_writer *line, bool there, struct yk_sli
 
 static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
 {
+    struct yk_settings settings = yk_peer_settings(peer);
+
     yk_line_name(line, "device", peer->traits.device);
     if (peer->traits.decodes != 0) {
         yk_json_key(line, "decodes");
@@ -120,8 +122,7 @@ static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
     yk_json_key(line, "can");
     yk_can_write(line, peer->traits.can);
     yk_json_key(line, "settings");
-    yk_settings_write(line, &peer->settings, yk_settings_written(&peer->settings),
-                      YK_SETTINGS_FULL);
+    yk_settings_write(line, &settings, yk_settings_written(&settings), YK_SETTINGS_FULL);
     yk_line_name(line, "display", yk_display_name(peer->traits.display));
     yk_line_name(line, "showing", peer->traits.showing.text);
     yk_line_name(line, "off", yk_off_name(yk_off_of(peer)));

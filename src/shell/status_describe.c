@@ -62,7 +62,6 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .has_faults = true,
         .faults = view->faults,
         .traits = *view->traits,
-        .settings = *view->settings,
         .presence = is_silent(facts) ? YK_PRESENCE_LOST : YK_PRESENCE_LIVE,
         .last_ann = is_silent(facts) ? facts->sent : facts->evidence.now,
         .has_err = view->err.size > 0,
@@ -70,6 +69,7 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .has_media = self->media.size > 0,
         .source = {.is_two = view->id_conflict, .other = view->conflict_from},
     };
+    yk_peer_set_settings(peer, view->settings);
     if (self->role == YK_ROLE_CONSUMER) {
         peer->pairing = *view->pairing;
     }

@@ -63,7 +63,7 @@ MUTANTS = [
     ("start-in-the-future-believes-its-clock", "node/node.c",
      "if (clocks.ahead_ms > 0 && ahead > YK_CLOCK_APART) {", "if (clocks.peers > YK_CLOCK_PEERS) {"),
     ("clock-that-was-set-leaves-the-state-files-time", "node/node.c",
-     "        yk_sequence_skip(&node->outbox.sequence, node->outbox.sequence.bound);\n", ""),
+     "    yk_sequence_skip(&node->outbox.sequence, node->outbox.sequence.bound);\n", ""),
     # versions
     ("equal-version-is-newer", "node/consumer.c",
      "&consumer->pairing.version) <= 0) {\n        bool again",
@@ -235,7 +235,7 @@ MUTANTS = [
     ("drops-said-at-once", "node/publish.c",
      "earliest > node->outbox.now ? earliest : node->outbox.now", "node->outbox.now"),
     ("evidence-is-not-left-out", "node/announce.c",
-     "        ann->has_evidence = false;\n", "        ann->has_evidence = true;\n"),
+     "    ann->has_evidence = false;\n", "    ann->has_evidence = true;\n"),
     ("error-is-not-cut", "node/announce.c",
      "        cut_err(frame, outbox);\n", "        (void)cut_err;\n"),
     ("commit-announces-nothing", "node/receive.c",

@@ -67,7 +67,8 @@ static void step(void *self, struct world *world, struct agent *agent, const str
     }
 }
 
-/* The newest settings for `target` in the caches of the nodes that it can hear. */
+/* The newest settings for `target` in the caches of the nodes that it can hear, and that are not
+ * about to crash. */
 static void newest_cached(const struct world *world, const struct agent *target,
                           struct yk_settings *newest)
 {
@@ -75,7 +76,7 @@ static void newest_cached(const struct world *world, const struct agent *target,
     for (uint32_t i = 0; i < world->agent_count; i++) {
         const struct agent *agent = &world->agents[i];
         const struct yk_settings *cached =
-            agent_is_heard(world, agent)
+            agent_is_heard(world, agent) && agent->crash_at_save == NULL
                 ? yk_settings_cache_find(agent->view.settings_cache, &target->id)
                 : NULL;
 
@@ -100,10 +101,11 @@ static void others_agree(struct world *world, const struct agent *agent)
 {
     for (uint32_t i = 0; i < world->agent_count; i++) {
         const struct yk_peer *peer = yk_peers_find(world->agents[i].view.peers, &agent->id);
+        struct yk_settings seen = peer != NULL ? yk_peer_settings(peer) : *agent->view.settings;
 
         check_that(world,
-                   peer == NULL || (yk_settings_newer(&peer->settings, agent->view.settings) |
-                                    yk_settings_newer(agent->view.settings, &peer->settings)) == 0,
+                   (yk_settings_newer(&seen, agent->view.settings) |
+                    yk_settings_newer(agent->view.settings, &seen)) == 0,
                    "settings-converge", agent, "%s sees other settings", world->agents[i].id.text);
     }
 }

@@ -287,14 +287,14 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
                                      const struct yk_peer *peer)
 {
     struct yk_setting_state *state = &device->setting_state;
-    yk_setting_set asked = state->asked,
-                   newer = yk_settings_newer(&peer->settings, &state->confirmed);
-    yk_setting_set lost = yk_settings_newer(&state->confirmed, &peer->settings);
-    yk_setting_set unheard = learn(control, state, &peer->settings);
-    yk_setting_set current = (yk_setting_set)~yk_settings_newer(&state->newest, &peer->settings);
+    struct yk_settings announced = yk_peer_settings(peer);
+    yk_setting_set asked = state->asked, newer = yk_settings_newer(&announced, &state->confirmed);
+    yk_setting_set lost = yk_settings_newer(&state->confirmed, &announced);
+    yk_setting_set unheard = learn(control, state, &announced);
+    yk_setting_set current = (yk_setting_set)~yk_settings_newer(&state->newest, &announced);
     yk_setting_set ours = state->asked & current, unsupported = (yk_setting_set)~peer->traits.can;
 
-    state->confirmed = peer->settings;
+    state->confirmed = announced;
     if (unheard != 0) {
         state->sender = yk_id_from(NULL);
     }

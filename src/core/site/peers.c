@@ -30,6 +30,47 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
     return text;
 }
 
+struct yk_settings yk_peer_settings(const struct yk_peer *peer)
+{
+    const struct yk_peer_settings *kept = &peer->settings;
+    struct yk_settings settings = {.power = kept->power,
+                                   .rotate = kept->rotate,
+                                   .volume = kept->volume,
+                                   .mute = kept->mute,
+                                   .has_value = kept->has_value,
+                                   .fallback = kept->fallback};
+
+    memcpy(settings.stamps, kept->stamps, sizeof settings.stamps);
+    if (yk_setting_in(kept->has_value, YK_SETTING_NAME)) {
+        assert(peer->name_size <= YK_NAME_BYTES_MAX);
+        memcpy(settings.name, yk_peer_text(peer).name.data, peer->name_size);
+    }
+    return settings;
+}
+
+void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings)
+{
+    peer->settings = (struct yk_peer_settings){.power = settings->power,
+                                               .rotate = settings->rotate,
+                                               .volume = settings->volume,
+                                               .mute = settings->mute,
+                                               .has_value = settings->has_value,
+                                               .fallback = settings->fallback};
+    memcpy(peer->settings.stamps, settings->stamps, sizeof settings->stamps);
+}
+
+static void store_settings(struct yk_peer *peer, const struct yk_ann *ann)
+{
+    if (ann->is_partial) {
+        struct yk_settings settings = yk_peer_settings(peer);
+
+        yk_settings_copy(&settings, &ann->settings, yk_ann_stated_settings(ann));
+        yk_peer_set_settings(peer, &settings);
+    } else {
+        yk_peer_set_settings(peer, &ann->settings);
+    }
+}
+
 static uint16_t append(struct yk_peer *peer, size_t *used, struct yk_slice text)
 {
     if (text.size > 0) {
@@ -210,7 +251,7 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
         peer->showing_since = now;
     }
     peer->traits = ann->traits;
-    yk_settings_copy(&peer->settings, &ann->settings, yk_ann_stated_settings(ann));
+    store_settings(peer, ann);
     change->has_new_media = store_text(peer, ann);
     if (change->has_new_media) {
         reindex(peers, peer, YK_BY_MEDIA, media_bucket(&peer->stream, yk_peer_text(peer).media));

@@ -21,6 +21,17 @@ enum yk_presence {
     YK_PRESENCE_GONE      /* sent a bye */
 };
 
+/* A struct yk_settings without the text of the name, which the peer has already. */
+struct yk_peer_settings {
+    uint64_t stamps[YK_SETTING_END];
+    enum yk_power power;
+    uint16_t rotate;
+    uint8_t volume;
+    bool mute;
+    yk_setting_set has_value;
+    struct yk_id fallback;
+};
+
 struct yk_peer {
     struct yk_entry entry; /* entry.id is the peer's id */
     /* neighbours in the list of live peers; only peers.c uses them */
@@ -41,9 +52,9 @@ struct yk_peer {
     yk_time state_since;   /* when it first announced this state for this pairing */
     yk_time showing_since; /* when traits.showing last changed; 0: never */
     struct yk_traits traits;
-    struct yk_settings settings;     /* saved by the peer, as announced */
-    struct yk_pairing pairing;       /* only for consumers */
-    struct yk_stream_address stream; /* from its media */
+    struct yk_peer_settings settings; /* saved by the peer, as announced */
+    struct yk_pairing pairing;        /* only for consumers */
+    struct yk_stream_address stream;  /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
     uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
     uint8_t text[YK_FRAME_MAX];
@@ -54,6 +65,9 @@ struct yk_peer_text {
     struct yk_slice name, err, evidence, media;
 };
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
+/* The peer's settings, with its name. */
+struct yk_settings yk_peer_settings(const struct yk_peer *peer);
+void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings);
 
 struct yk_peers {
     struct yk_table table;

@@ -4,7 +4,7 @@
 
 #include "core/wire/settings.h"
 
-#define YK_DEVICE_MAX 95 /* bytes of a device's address; a longer one is not announced */
+#define YK_DEVICE_MAX 47 /* bytes of a device's address; a longer one is not announced */
 
 /* Kinds of media that a screen can decode. */
 enum yk_format {

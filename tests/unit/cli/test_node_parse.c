@@ -47,6 +47,7 @@ START_TEST(traits_and_settings_keep_their_values_and_stamps)
             ck_assert(yk_setting_parse(&ann->settings, key, yk_slice_of(values[i][key])));
             ann->settings.stamps[key] = YK_STAMP_MAX - key;
         }
+        ann->name = yk_slice_of(values[i][YK_SETTING_NAME]); /* as on the wire */
         parse_again(&parsed, frame);
         ck_assert_uint_eq(parsed.frame.as.ann.listed, YK_SETTINGS_ALL);
     }

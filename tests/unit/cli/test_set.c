@@ -90,9 +90,10 @@ START_TEST(only_the_announcement_of_every_key_confirms)
     peer.settings.stamps[YK_SETTING_POWER] = 2 * NOW_MS; /* from a clock that was ahead */
     ck_assert(start(YK_PRESENCE_LIVE, VOLUME | POWER));
     ck_assert_uint_eq(request.settings.stamps[YK_SETTING_POWER], 2 * NOW_MS + 1);
-    yk_setting_copy(&peer.settings, &request.settings, YK_SETTING_VOLUME);
+    yk_peer_set_settings(&peer, &request.settings);
+    peer.settings.stamps[YK_SETTING_POWER]--;
     ck_assert(yk_set_request_step(&request, &peer, 2 * YK_SECOND));
-    peer.settings = request.settings;
+    yk_peer_set_settings(&peer, &request.settings);
     peer.settings.stamps[YK_SETTING_VOLUME]++; /* somebody else wanted the same */
     ck_assert(!yk_set_request_step(&request, &peer, 3 * YK_SECOND));
     ck_assert_int_eq(request.outcome, YK_SET_SAVED);
@@ -102,7 +103,7 @@ END_TEST
 START_TEST(a_newer_different_value_supersedes)
 {
     start(YK_PRESENCE_LIVE, VOLUME | POWER);
-    peer.settings = request.settings;
+    yk_peer_set_settings(&peer, &request.settings);
     peer.settings.stamps[YK_SETTING_VOLUME]++;
     peer.settings.volume = 10;
     finish(&peer);

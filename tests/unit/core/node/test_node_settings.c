@@ -181,7 +181,7 @@ static void start_widest(void)
                                .display = YK_DISPLAY_CHANGING,
                                .decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM,
                                .showing = {64, X_64},
-                               .device = X_64 X_16};
+                               .device = X_16 X_16 "xxxxxxxxxxxxxxx"};
 
     rig_init(&rig, YK_ROLE_CONSUMER);
     memset(name, 1, YK_NAME_MAX);
@@ -305,6 +305,13 @@ START_TEST(a_partial_announcement_says_nothing_of_the_other_keys)
     hear_screen("tv", partial, 0);
     ck_assert_uint_eq(resends_within(2 * YK_SECOND), 1);
     ck_assert_int_eq(yk_peers_find(view().peers, &tv)->settings.has_value, 0);
+    hear_screen("tv",
+                (struct yk_ann){
+                    .name = yk_slice_of("Bar"),
+                    .listed = NAME,
+                    .settings = {.stamps[YK_SETTING_NAME] = 1, .has_value = NAME, .name = "Bar"}},
+                0);
+    ck_assert_int_eq(strcmp(yk_peer_settings(yk_peers_find(view().peers, &tv)).name, "Bar"), 0);
     rig_fini(&rig);
 }
 END_TEST
