@@ -4,7 +4,10 @@ import json
 import pathlib
 
 import case
+from appliance_rack import Rack
 from case import equal, exits, true
+from installer import Installer
+from lab import wait_for
 
 ALL = ("power=off", "volume=40", "mute=on", "rotate=90")
 
@@ -117,3 +120,19 @@ def test_a_screen_says_what_it_cannot_do(lab):
     case.refused(desk.yoke("set", "bar-1", "mute=on", "fallback=signag"), 64, "did you mean signage")
     case.refused(desk.yoke("set", "bar-1", "mute=on", "fallback=bar-2"), 64, "not a video source")
     wait_settings(able, {"volume": 7})
+
+
+def test_a_removed_node_leaves_no_settings_to_the_next_with_its_id(lab):
+    server, rack, witness = Installer(lab), Rack(lab.host("rack")), case.encoder(lab)
+    control = server.start_control()
+    old, new = rack.decoder(), rack.decoder()
+    server.succeed("add", "appliance", "tv", "--host", old.address)
+    server.succeed("set", "tv", "name=Kitchen", "rotate=180", "power=off", "--timeout", "60")
+    witness.wait_status("hears the settings", lambda status: "Kitchen" in json.dumps(status))
+    wait_for("control hears them", lambda: control.devices().get("tv", {}).get("name") == "Kitchen")
+    server.succeed("remove", "tv")
+    server.succeed("add", "appliance", "tv", "--host", new.address, "--name", "Garden")
+    wait_for("the resets arrive", lambda: values(server.nodes()["tv"]["settings"]) == dict.fromkeys(("name", "power", "rotate")))
+    wait_for("control has the new name", lambda: control.devices()["tv"]["name"] == "Garden")
+    equal((server.nodes()["tv"]["name"], [request.path for request in new.requests if request.method != "GET"]), ("Garden", []),
+          "the new node's name, and commands to its device")
