@@ -76,9 +76,8 @@ void yk_settings_cache_event(struct yk_settings_cache *cache, const struct yk_id
 {
     const struct yk_cached_settings *cached = merge(cache, node, settings, now);
 
-    if (cached != NULL) {
-        cancel(cache, node, (yk_setting_set)~yk_settings_newer(&cached->settings, settings));
-    }
+    assert(cached != NULL); /* an event has at least one setting */
+    cancel(cache, node, (yk_setting_set)~yk_settings_newer(&cached->settings, settings));
 }
 
 yk_setting_set yk_settings_cache_announced(struct yk_settings_cache *cache,

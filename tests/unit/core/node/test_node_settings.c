@@ -220,6 +220,17 @@ START_TEST(the_widest_announcement_keeps_can_and_lists_every_setting_in_turn)
 }
 END_TEST
 
+START_TEST(as_many_settings_are_listed_as_fit)
+{
+    start_widest();
+    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTINGS_ALL}, 0);
+    hear_set(X_64, "{\"name\":[9007199254740991,\"x\"],\"power\":[5,\"off\"]}");
+    rig_settings_saved(&rig, true);
+    ck_assert(rig.last.is_partial && __builtin_popcount(rig.last.listed) > 1);
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_source_whose_media_leave_no_room_keeps_its_media_and_its_name)
 {
     char media[800];
@@ -334,6 +345,9 @@ START_TEST(the_cache_and_the_waiting_resends_are_bounded)
     }
     ck_assert_uint_eq(resends_within(2 * YK_SECOND), YK_SETTINGS_RESENDS_MAX);
     rig_expect_not(&rig, "\"tv-9\"");
+    rig.now += YK_INTENT_CACHE_TTL;
+    rig_pass(&rig, YK_SECOND);
+    ck_assert_uint_eq(view().settings_cache->table.count, 0);
     rig_fini(&rig);
 }
 END_TEST
@@ -412,6 +426,7 @@ int main(void)
         a_blocked_save_of_settings_does_not_delay_a_pairing,
         saved_settings_count_only_while_the_node_supports_them,
         the_widest_announcement_keeps_can_and_lists_every_setting_in_turn,
+        as_many_settings_are_listed_as_fit,
         a_source_whose_media_leave_no_room_keeps_its_media_and_its_name,
         a_screen_that_returns_gets_what_it_missed_and_supports,
         a_lost_file_is_restored_from_announcements_for_a_day,
