@@ -40,7 +40,7 @@ enum yk_jap_kind { YK_JAP_KIND_UNKNOWN = 1, YK_JAP_DECODER, YK_JAP_ENCODER };
  * that are missing. */
 struct yk_jap_device {
     enum yk_jap_kind kind;
-    enum yk_fault input; /* what `status` says is wrong with an encoder's picture */
+    enum yk_fault input; /* what `status` says is wrong with its picture */
     char mode[YK_JAP_WORD_MAX];
     char model[YK_JAP_WORD_MAX];
     char firmware[YK_JAP_WORD_MAX];

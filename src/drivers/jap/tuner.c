@@ -51,6 +51,7 @@ static void failed(struct yk_jap_tuner *tuner, enum yk_jap_fate fate, yk_time no
         tuner->known = false; /* the next answer may come from another device, or after a restart */
     }
     tuner->status_polls = 0;
+    tuner->dark_since = 0;
     watch(tuner, now);
 }
 
@@ -73,6 +74,9 @@ set_health(struct yk_jap_tuner *tuner, enum yk_fault fault, const char *format, 
 static void describe_goal(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel,
                           const char *text)
 {
+    if (tuner->want != channel) {
+        tuner->dark_since = 0;
+    }
     tuner->goal = goal;
     tuner->want = channel;
     snprintf(tuner->what, sizeof tuner->what, "%s", text);
@@ -107,8 +111,15 @@ static bool is_under_way(const struct yk_jap_tuner *tuner, enum yk_jap_goal goal
 /* True when the last report was that of a device on its channel, with or without an input. */
 static bool is_on_channel(const struct yk_jap_tuner *tuner)
 {
-    return tuner->status == YK_REPORT_ACTIVE ||
+    return tuner->status == YK_REPORT_ACTIVE || tuner->fault == YK_FAULT_NO_STREAM ||
            (tuner->input != YK_FAULT_NONE && tuner->fault == tuner->input);
+}
+
+/* True while a decoder is only polled on the channel that it has reached. */
+static bool is_showing(const struct yk_jap_tuner *tuner)
+{
+    return tuner->role == YK_ROLE_CONSUMER && tuner->goal == YK_JAP_TUNE &&
+           tuner->step == YK_JAP_WATCH && is_on_channel(tuner);
 }
 
 static void reset_drift(struct yk_jap_tuner *tuner, enum yk_jap_goal goal, uint16_t channel)
@@ -205,6 +216,8 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
         *ask = YK_JAP_ASK_SET;
         tuner->step = YK_JAP_SETTLE_DOWN;
         tuner->set_reason[0] = 0;
+    } else if (is_showing(tuner) && tuner->channel_polls == 0) {
+        *ask = YK_JAP_ASK_DEVICE;
     } else {
         *ask = YK_JAP_ASK_CHANNEL;
     }
@@ -233,11 +246,26 @@ static void report_encoder(struct yk_jap_tuner *tuner, yk_time now)
     }
 }
 
+static void report_decoder(struct yk_jap_tuner *tuner, yk_time now)
+{
+    if (tuner->dark_since != 0 && now - tuner->dark_since >= YK_JAP_VIDEO_GRACE) {
+        set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_NO_STREAM,
+                   "%s: is on channel %u but has no video (status %.60s); check its switch port "
+                   "and IGMP snooping, or restart it",
+                   tuner->host, tuner->want, tuner->device.status);
+    } else {
+        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, verified", tuner->what);
+    }
+}
+
 static void arrived(struct yk_jap_tuner *tuner, yk_time now)
 {
     tuner->lost = tuner->check = tuner->is_retrying = false;
-    if (tuner->status != YK_REPORT_ACTIVE) {
+    if (!is_on_channel(tuner)) {
         tuner->arrived = now;
+        tuner->channel_polls = 1; /* its status may still be that of the last channel */
+    } else if (tuner->channel_polls > 0) {
+        tuner->channel_polls--;
     }
     watch(tuner, now);
     if (tuner->goal == YK_JAP_PARK) {
@@ -245,7 +273,7 @@ static void arrived(struct yk_jap_tuner *tuner, yk_time now)
     } else if (tuner->role == YK_ROLE_PRODUCER) {
         report_encoder(tuner, now);
     } else {
-        set_detail(tuner, YK_REPORT_ACTIVE, YK_FAULT_NONE, "%s, verified", tuner->what);
+        report_decoder(tuner, now);
     }
 }
 
@@ -257,6 +285,19 @@ static void note_input(struct yk_jap_tuner *tuner, enum yk_fault input)
     if (!tuner->is_input_changing) {
         tuner->input = input;
     }
+}
+
+/* A healthy decoder costs one request for each poll. One without video is asked for both its
+ * status and its channel each time. */
+static void note_video(struct yk_jap_tuner *tuner, yk_time now)
+{
+    bool has_video = tuner->device.input == YK_FAULT_NONE;
+
+    if (has_video && tuner->dark_since == 0 && tuner->channel_polls == 0 && !tuner->is_retrying) {
+        watch(tuner, now);
+    }
+    tuner->channel_polls = has_video ? YK_JAP_STATUS_EVERY - 1 : 1;
+    tuner->dark_since = has_video ? 0 : tuner->dark_since != 0 ? tuner->dark_since : now;
 }
 
 /* The device has described itself as the right type. Its channel is usually read next. */
@@ -274,6 +315,8 @@ static void on_right_device(struct yk_jap_tuner *tuner, yk_time now)
             tuner->status_polls--;
             arrived(tuner, now);
         }
+    } else if (is_showing(tuner)) {
+        note_video(tuner, now);
     }
 }
 
@@ -313,6 +356,7 @@ static void drifted(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
         wait = YK_RETRY_MIN << (tuner->left - 1);
     }
     tuner->hold = now + wait;
+    tuner->dark_since = 0;
     watch(tuner, now);
     if (tuner->left > 1) {
         set_detail(tuner, YK_REPORT_PENDING, YK_FAULT_WRONG_CHANNEL,
@@ -363,7 +407,7 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
     }
     switch (tuner->step) {
     case YK_JAP_WATCH:
-        if (tuner->status == YK_REPORT_ACTIVE) {
+        if (is_on_channel(tuner)) {
             drifted(tuner, channel, now);
         } else if (tuner->lost) {
             command(tuner, now); /* it answers again */

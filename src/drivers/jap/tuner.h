@@ -15,6 +15,10 @@
 /* A change of an encoder's input counts when it is still there after this time. HDMI drops out
  * for a second or so whenever the resolution changes. */
 #define YK_JAP_INPUT_CONFIRM (2 * YK_SECOND)
+#define YK_JAP_STATUS_EVERY 6 /* of this many polls of a decoder, one reads its status instead */
+/* A decoder's "no video" counts when it has lasted this long. That covers a switch, and lets a
+ * failed encoder report its own fault first. */
+#define YK_JAP_VIDEO_GRACE (10 * YK_SECOND)
 /* Until a new channel is read back; that can take up to 3 s. */
 #define YK_JAP_SETTLE (5 * YK_SECOND)
 #define YK_JAP_READ_BACK (500 * YK_MS) /* between reads during that time */
@@ -55,6 +59,8 @@ struct yk_jap_tuner {
     enum yk_fault input;    /* of an encoder, as confirmed */
     bool is_input_changing; /* the last status differs from `input` */
     unsigned status_polls;  /* of an encoder, that are left before its channel is read again */
+    unsigned channel_polls; /* of a decoder, that are left before its status is read again */
+    yk_time dark_since;     /* since when a decoder reports no video on this channel; 0: it has */
     bool lost;       /* the last attempt got no answer: continue when the device answers again */
     bool check;      /* a command without an answer may still be executed later */
     yk_time settled; /* SETTLE_DOWN: time at which waiting ends */

@@ -209,6 +209,23 @@ static void start(enum yk_role role)
         CHANNEL, 7, NOTHING, 0, ACTIVE, "status \"Fine\""                            \
     }
 
+/* Answers the requests of a decoder on channel 7 for `seconds`, and returns their number. */
+static unsigned watch_decoder(unsigned seconds, enum yk_fault video)
+{
+    yk_time until = now + seconds * YK_SECOND;
+    unsigned requests = 0;
+    uint16_t channel;
+
+    input = video;
+    for (; yk_jap_tuner_deadline(&tuner) < until; requests++) {
+        now = yk_jap_tuner_deadline(&tuner);
+        ck_assert(yk_jap_tuner_next(&tuner, now, &asked, &channel));
+        ck_assert_int_ne(asked, YK_JAP_ASK_SET);
+        give(YK_JAP_ANSWERED, 7, "");
+    }
+    return requests;
+}
+
 START_TEST(only_what_is_read_back_is_active)
 {
     CONSUMER(TUNED, {WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
@@ -373,8 +390,6 @@ END_TEST
 
 START_TEST(a_channel_that_held_for_a_minute_was_not_fought_over)
 {
-    static const struct row poll[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
-                                      {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL}};
     static const struct row left[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
                                       {CHANNEL, 5, NOTHING, 0, PENDING, "switching it back"}};
     static const struct row back[] = {{WAIT, 3750, ASKS_CHANNEL, 0, 0, NULL},
@@ -382,9 +397,11 @@ START_TEST(a_channel_that_held_for_a_minute_was_not_fought_over)
 
     CONSUMER(TUNED);
     for (int i = 0; i < 3; i++) {
-        for (yk_time since = now; now - since < 61 * YK_SECOND;) {
-            run(poll, 2);
+        watch_decoder(70, YK_FAULT_NONE);
+        while (tuner.channel_polls == 0) {
+            watch_decoder(7, YK_FAULT_NONE);
         }
+        tuner.event_log = false;
         run(left, 2);
         run(back, 2);
     }
@@ -581,6 +598,24 @@ START_TEST(a_change_of_the_input_counts_when_it_is_read_twice)
 }
 END_TEST
 
+START_TEST(a_decoder_without_video_is_a_fault_after_a_grace_time)
+{
+    CONSUMER(TUNED);
+    watch_decoder(15, YK_FAULT_NO_SIGNAL);
+    ck_assert_int_eq(tuner.status, ACTIVE);
+    watch_decoder(20, YK_FAULT_NO_SIGNAL);
+    tune(7); /* the core's retry */
+    ck_assert_int_eq(tuner.status, PENDING);
+    ck_assert_int_eq(tuner.fault, YK_FAULT_NO_STREAM);
+    watch_decoder(7, YK_FAULT_NONE);
+    ck_assert_int_eq(tuner.status, ACTIVE);
+    ck_assert_uint_le(watch_decoder(5000, YK_FAULT_NONE), 1020); /* one for each poll */
+    watch_decoder(60, YK_FAULT_NO_SIGNAL);
+    ck_assert_int_eq(tuner.fault, YK_FAULT_NO_STREAM);
+    THEN({TUNE, 8, ASKS_CHANNEL, 0, PENDING, "requested"}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL});
+}
+END_TEST
+
 START_TEST(a_dropout_does_not_flap)
 {
     PRODUCER(SENDING, POLLS, {NO_INPUT, 0, NOTHING, 0, 0, NULL}, CONFIRMS,
@@ -631,6 +666,8 @@ START_TEST(polls_are_spread_by_a_quarter)
 {
     static const struct row poll[] = {{WAIT, 0, ASKS_CHANNEL, 0, 0, NULL},
                                       {CHANNEL, 7, NOTHING, 0, ACTIVE, NULL}};
+    static const struct row status[] = {{WAIT, 0, ASKS_DEVICE, 0, 0, NULL},
+                                        {DEVICE, 0, NOTHING, 0, 0, NULL}};
     yk_time least = YK_TIME_NEVER, most = 0;
 
     CONSUMER(TUNED);
@@ -639,7 +676,7 @@ START_TEST(polls_are_spread_by_a_quarter)
 
         least = gap < least ? gap : least;
         most = gap > most ? gap : most;
-        run(poll, 2);
+        run(i % YK_JAP_STATUS_EVERY == 1 ? status : poll, 2);
     }
     ck_assert_uint_ge(least, 3750 * YK_MS);
     ck_assert_uint_lt(least, 3800 * YK_MS);
@@ -693,6 +730,7 @@ int main(void)
         a_producer_sets_nothing,
         each_poll_of_an_encoder_reads_its_status_and_every_third_its_channel,
         a_change_of_the_input_counts_when_it_is_read_twice,
+        a_decoder_without_video_is_a_fault_after_a_grace_time,
         a_dropout_does_not_flap,
         one_slow_answer_is_not_offline_but_two_are,
         a_decoder_that_was_never_paired_is_only_read,
