@@ -26,7 +26,8 @@ struct yk_node_verdict {
 /* The display may not be in the state that was set. */
 #define YK_DISPLAY_FAULTS                                                                       \
     (YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED) | YK_FAULT_BIT(YK_FAULT_DISPLAY_UNREACHABLE) | \
-     YK_FAULT_BIT(YK_FAULT_DISPLAY_PASSWORD) | YK_FAULT_BIT(YK_FAULT_DISPLAY_CONTROL_FAILED))
+     YK_FAULT_BIT(YK_FAULT_DISPLAY_PASSWORD) | YK_FAULT_BIT(YK_FAULT_DISPLAY_CONTROL_FAILED) |  \
+     YK_FAULT_BIT(YK_FAULT_DISPLAY_WRONG_INPUT))
 
 /* A verdict's members in JSON, in the same form for every writer. */
 #define YK_VERDICT_MEMBERS 6

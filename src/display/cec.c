@@ -21,6 +21,7 @@ struct cec {
     struct yk_display_worker worker;
     struct yk_cec_bus bus; /* the worker's */
     struct yk_cec_follower follower;
+    bool was_displaced;        /* the worker's copy, from the start of the request */
     struct listener *listener; /* NULL: the device is not open */
     char device[PATH_MAX];
 };
@@ -114,7 +115,14 @@ static void start_listening(struct cec *self)
 
 static void run(void *context)
 {
-    yk_cec_perform(&((struct cec *)context)->bus);
+    struct cec *self = context;
+    struct yk_display_result *result = &self->worker.result;
+
+    yk_cec_perform(&self->bus);
+    if (self->was_displaced && result->fault == YK_FAULT_NONE) {
+        result->is_on_other_input = true;
+        snprintf(result->text, sizeof result->text, "the TV was switched to another input");
+    }
 }
 
 static void *open_cec(const struct yk_display_settings *settings, const struct yk_display_env *env)
@@ -141,7 +149,9 @@ static void start(void *context, enum yk_display_request request)
     }
     if (request != YK_REQUEST_READ) {
         self->follower.is_active = request == YK_REQUEST_ON || request == YK_REQUEST_SELECT;
+        self->follower.is_displaced = false;
     }
+    self->was_displaced = self->follower.is_displaced;
     yk_display_worker_start(&self->worker, request);
 }
 

@@ -9,6 +9,36 @@ static bool has_our_address(const struct yk_cec_follower *follower, const struct
            (message->msg[at] << 8 | message->msg[at + 1]) == follower->physical;
 }
 
+/* True for our address, and for that of a switch or AV receiver between the TV and us. */
+static bool leads_to_us(const struct yk_cec_follower *follower, const struct cec_msg *message,
+                        unsigned at)
+{
+    unsigned address = (unsigned)(message->msg[at] << 8 | message->msg[at + 1]);
+
+    for (unsigned mask = 0xffff; (mask & 0xffff) != 0; mask <<= 4) {
+        if (address == (follower->physical & mask)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_route(struct yk_cec_follower *follower, const struct cec_msg *message)
+{
+    int opcode = cec_msg_opcode(message);
+    unsigned at = opcode == CEC_MSG_ROUTING_CHANGE ? 4 : 2;
+
+    if (opcode == CEC_MSG_STANDBY) {
+        follower->is_displaced = false;
+    } else if (message->len >= at + 2 && opcode == CEC_MSG_ACTIVE_SOURCE) {
+        follower->is_displaced = !has_our_address(follower, message, at);
+    } else if (message->len >= at + 2 &&
+               (opcode == CEC_MSG_ROUTING_CHANGE || opcode == CEC_MSG_ROUTING_INFORMATION ||
+                opcode == CEC_MSG_SET_STREAM_PATH)) {
+        follower->is_displaced = !leads_to_us(follower, message, at);
+    }
+}
+
 /* Only a source that the TV has chosen, or that is still selected, may announce itself: anything
  * else would undo a choice made with the remote control. */
 static bool is_asked_for_source(struct yk_cec_follower *follower, const struct cec_msg *message)
@@ -37,7 +67,9 @@ bool yk_cec_follow(struct yk_cec_follower *follower, const struct cec_msg *messa
                    struct cec_msg *reply)
 {
     cec_msg_init(reply, follower->logical, cec_msg_initiator(message));
+    note_route(follower, message);
     if (is_asked_for_source(follower, message)) {
+        follower->is_displaced = false;
         cec_msg_active_source(reply, follower->physical);
         return true;
     }

@@ -8,7 +8,8 @@
 struct yk_cec_follower {
     uint16_t physical;
     uint8_t logical;
-    bool is_active; /* the TV shows our input, as far as is known */
+    bool is_active;    /* the TV shows our input, as far as is known */
+    bool is_displaced; /* a message has said that it shows another one */
 };
 
 /* Follows a received message. Returns true if it has filled `reply`. */

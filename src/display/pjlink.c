@@ -63,21 +63,42 @@ static bool read_power(struct pjlink *self)
     return true;
 }
 
+static char input_class(const struct pjlink *self)
+{
+    return self->input[0] == '6' || isalpha((unsigned char)self->input[1]) ? '2' : '1';
+}
+
+/* Returns "" if the input is left alone, and NULL if the connection failed. */
+static const char *read_input(struct pjlink *self)
+{
+    const char *query = input_class(self) == '2' ? "%2INPT ?" : "%1INPT ?";
+
+    return self->input[0] != 0 ? yk_pjlink_ask(&self->session, query) : "";
+}
+
+/* A projector that does not name an input is not assumed to show the wrong one. */
+static void compare_input(struct pjlink *self)
+{
+    struct yk_display_result *result = &self->worker.result;
+    const char *current = read_input(self);
+
+    if (current != NULL && strlen(current) == 2 && strcasecmp(current, self->input) != 0) {
+        result->is_on_other_input = true;
+        snprintf(result->text, sizeof result->text, "projector %s shows input %.2s, not %s",
+                 self->session.name, current, self->input);
+    }
+}
+
 /* Selecting the current input again would blank the picture on some projectors. */
 static void select_input(struct pjlink *self)
 {
-    int class = self->input[0] == '6' || isalpha((unsigned char)self->input[1]) ? 2 : 1;
+    const char *current = read_input(self);
     char command[sizeof "%1INPT 31"];
-    const char *current = "";
 
-    if (self->input[0] != 0) {
-        snprintf(command, sizeof command, "%%%dINPT ?", class);
-        current = yk_pjlink_ask(&self->session, command);
-    }
     if (current != NULL && strcasecmp(current, self->input) == 0) {
         self->worker.result.is_accepted = true;
     } else if (current != NULL) {
-        snprintf(command, sizeof command, "%%%dINPT %s", class, self->input);
+        snprintf(command, sizeof command, "%%%cINPT %s", input_class(self), self->input);
         set(self, command);
     }
 }
@@ -103,6 +124,8 @@ static void run(void *context)
         read_power(self)) {
         if (request == YK_REQUEST_SELECT && self->worker.result.reading == YK_READING_ON) {
             select_input(self);
+        } else if (request == YK_REQUEST_READ && self->worker.result.reading == YK_READING_ON) {
+            compare_input(self);
         } else if (request == YK_REQUEST_INSPECT) {
             add_detail(self, "inputs", "%1INST ?");
             add_detail(self, "current input", "%1INPT ?");

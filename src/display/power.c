@@ -264,6 +264,7 @@ static void record(struct yk_power_machine *machine, const struct yk_display_res
     if (machine->attempt.phase != YK_POWER_WATCHING ||
         machine->error != YK_FAULT_DISPLAY_UNREACHABLE || is_unreachable(machine)) {
         machine->reading = result->reading;
+        machine->is_on_other_input = result->is_on_other_input;
     }
 }
 
@@ -366,8 +367,13 @@ enum yk_fault yk_power_fault(const struct yk_power_machine *machine)
     if (machine->error != YK_FAULT_NONE && machine->error != YK_FAULT_DISPLAY_UNREACHABLE) {
         return machine->error;
     }
-    return attempt->is_overdue && !is_asleep(machine) ? YK_FAULT_DISPLAY_NOT_SWITCHED
-                                                      : YK_FAULT_NONE;
+    if (attempt->is_overdue && !is_asleep(machine)) {
+        return YK_FAULT_DISPLAY_NOT_SWITCHED;
+    }
+    return attempt->phase == YK_POWER_WATCHING && attempt->target == YK_POWER_ON &&
+                   is_at_target(machine) && machine->is_on_other_input
+               ? YK_FAULT_DISPLAY_WRONG_INPUT
+               : YK_FAULT_NONE;
 }
 
 enum yk_display yk_power_state(const struct yk_power_machine *machine)

@@ -56,6 +56,7 @@ struct yk_power_machine {
     enum yk_display_request in_flight;
     bool is_stale; /* the request in flight belongs to an earlier order */
     enum yk_display_reading reading;
+    bool is_on_other_input;
     enum yk_fault error; /* of the last request */
     unsigned errors;     /* consecutive */
     unsigned silences;   /* consecutive results without a state or a definite failure */

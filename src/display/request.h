@@ -26,6 +26,7 @@ enum yk_display_reading {
 struct yk_display_result {
     bool is_accepted; /* the display acknowledged ON, OFF or SELECT */
     enum yk_display_reading reading;
+    bool is_on_other_input;         /* READ only; `text` then says which one */
     enum yk_fault fault;            /* none, or one of YK_FAULT_DISPLAY_* */
     char text[YK_DISPLAY_TEXT_MAX]; /* with a fault: "cause; remedy" */
 };

@@ -110,7 +110,7 @@ static void on_done(void *owner, const struct yk_display_result *result)
     struct yk_display_control *control = owner;
 
     snprintf(control->cause, sizeof control->cause, "%s",
-             result->fault != YK_FAULT_NONE ? result->text : "");
+             result->fault != YK_FAULT_NONE || result->is_on_other_input ? result->text : "");
     yk_power_done(&control->machine, result, uv_hrtime());
     settle(control);
     control->node->settings.wake(control->node);

@@ -94,6 +94,20 @@ def test_a_restart_wakes_nothing_but_a_boot_or_a_new_stamp_does(lab: Lab) -> Non
     wait_for("it is on again", lambda: projector.is_on)
 
 
+def test_another_input_is_reported_and_not_switched_back(lab: Lab) -> None:
+    tv, projector = room(lab, Model(), input="32")
+    set_power(tv, "on")
+    wait_for("the input is selected", lambda: projector.input == "32")
+    tv.stop()  # a start reads the projector at once
+    projector.input = "11"
+    wait_display(tv.start(), "on", "display-wrong-input")
+    tv.process.wait_log("shows input 11, not 32")
+    case.equal(projector.commands, ["POWR 1", "INPT 32"], "commands")
+    set_power(tv, "on")
+    wait_for("the input is selected again", lambda: projector.input == "32")
+    wait_display(tv, "on")
+
+
 def test_each_kind_of_login_and_each_quirk_works(lab: Lab) -> None:
     models = [*(Model(PASSWORD, inquiry) for inquiry in Inquiry), Model(),
               Model(PASSWORD, Inquiry.SHA256, hangs_up=True), Model(PASSWORD, ending="\r\n\0", volunteers=True)]

@@ -41,6 +41,26 @@ START_TEST(the_input_is_claimed_only_while_it_is_selected)
 }
 END_TEST
 
+START_TEST(another_input_is_noted_only_when_a_message_names_one)
+{
+    static const struct {
+        const char *message;
+        bool is_displaced;
+    } steps[] = {{"8f:82:20:00", true},       {"0f:80:20:00:10:00", false}, /* our AV receiver */
+                 {"5f:81:12:00", true},       {"5f:81:11:00", false},
+                 {"5f:82:10:00", true},       {"0f:36", false},
+                 {"0f:82:00", false},         {"0f:82:00:00", true},
+                 {"0f:80:00:00:11:00", false}};
+
+    follower.physical = 0x1100;
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        expect(steps[i].message, "");
+        ck_assert_msg(follower.is_displaced == steps[i].is_displaced, "%s", steps[i].message);
+    }
+    follower = (struct yk_cec_follower){.physical = 0x1000, .logical = 4};
+}
+END_TEST
+
 START_TEST(questions_get_an_answer_or_a_feature_abort)
 {
     expect("04:8f", "40:90:00");
@@ -78,6 +98,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         the_input_is_claimed_only_while_it_is_selected,
+        another_input_is_noted_only_when_a_message_names_one,
         questions_get_an_answer_or_a_feature_abort,
         the_address_is_found_in_an_edid_and_never_beyond_it,
         NULL,
