@@ -308,6 +308,28 @@ void yk_explain_failed_device(const struct yk_request *operation)
     }
 }
 
+bool yk_is_left_off(const struct yk_request *operation)
+{
+    const struct yk_peer *screen =
+        yk_peers_find(&operation->observer->site.peers, &operation->consumer.id);
+
+    /* With power=auto, the pairing switches it on. */
+    return screen != NULL && screen->settings.power != YK_POWER_AUTO &&
+           yk_off_of(screen) != YK_OFF_NO;
+}
+
+void yk_explain_off(const struct yk_id *first, size_t count)
+{
+    if (count == 1) {
+        yk_print_error("%s: the TV is off; to switch it on, run \"yoke set %s power=on\"",
+                       first->text, first->text);
+    } else if (count > 1) {
+        yk_print_error("the TVs of %s and %zu more are off; to switch them on, run \"yoke set "
+                       "SCREEN... power=on\"",
+                       first->text, count - 1);
+    }
+}
+
 static void explain_cannot_decode(const struct yk_request *operation, const char *consumer)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
@@ -344,7 +366,7 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         break;
     case YK_OUTCOME_EXHAUSTED:
         yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new ID "
-                       "and create a new state file (yoke agent --commission)",
+                       "and create a new state file (yoke agent --config FILE --commission)",
                        consumer, (long long)YK_INT_MAX);
         break;
     case YK_OUTCOME_NONE:

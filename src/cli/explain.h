@@ -21,5 +21,9 @@ void yk_explain_absent_producer(const struct yk_request *operation);
 void yk_explain_failed_producer(const struct yk_request *operation);
 /* Warns if the pairing was saved, but the consumer's appliance is down. */
 void yk_explain_failed_device(const struct yk_request *operation);
+/* True when the consumer's TV is off and a pairing does not switch it on. */
+bool yk_is_left_off(const struct yk_request *operation);
+/* Warns that `count` TVs are off, and names the first. Prints nothing for none. */
+void yk_explain_off(const struct yk_id *first, size_t count);
 /* Prints the step that a running request has just reached. */
 void yk_explain_progress(const struct yk_request *operation);

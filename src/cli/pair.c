@@ -204,6 +204,22 @@ static bool is_explained(const struct run *run, size_t i)
     return false;
 }
 
+static void warn_of_tvs_that_are_off(const struct run *run)
+{
+    const struct yk_id *first = NULL;
+    size_t count = 0;
+
+    for (size_t i = 0; run->op == YK_OP_PAIR && i < run->screens.count; i++) {
+        const struct yk_request *operation = &run->targets[i].operation;
+
+        if ((operation->outcome == YK_OUTCOME_APPLIED || operation->outcome == YK_OUTCOME_ACTIVE) &&
+            yk_is_left_off(operation) && count++ == 0) {
+            first = &operation->consumer.id;
+        }
+    }
+    yk_explain_off(first, count);
+}
+
 /* Explains each kind of failure once: a room that is off would fill the terminal. Returns the exit
  * status. */
 static int explain(struct run *run)
@@ -226,6 +242,7 @@ static int explain(struct run *run)
             yk_explain_failed_device(&run->targets[i].operation);
         }
     }
+    warn_of_tvs_that_are_off(run);
     if (worst == YK_EXIT_OK && run->screens.count > 0) {
         yk_explain_failed_producer(&run->targets[0].operation);
     }

@@ -7,6 +7,7 @@
 #include "base/interface.h"
 #include "cli/arrival.h"
 #include "cli/context.h"
+#include "cli/explain.h"
 #include "cli/local.h"
 #include "cli/names.h"
 #include "cli/writer.h"
@@ -51,13 +52,15 @@ static bool received_both(const struct run *run)
 static bool knows_enough(const struct run *run)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
+    const struct yk_peer *peer = yk_peers_find(peers, &run->facts.consumer);
     struct yk_node_verdict verdict;
 
     if (!run->is_exact || !received_both(run)) {
         return false;
     }
-    verdict = yk_verdict_of(peers, yk_peers_find(peers, &run->facts.consumer));
-    return run->context->is_complete || !yk_verdict_is_problem(&verdict);
+    verdict = yk_verdict_of(peers, peer);
+    return run->context->is_complete ||
+           (peer->role == YK_ROLE_CONSUMER && !yk_verdict_is_problem(&verdict));
 }
 
 /* Finds the node that `word` means: an id, known or not, or a name that exactly one node has.
@@ -146,6 +149,7 @@ static int unknown_word(const struct run *run, const char *word)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
     char name[YK_NAME_BYTES_MAX + 1];
+    struct yk_names found;
     struct yk_id near;
 
     if (peers->table.count == 0) {
@@ -153,7 +157,10 @@ static int unknown_word(const struct run *run, const char *word)
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
     }
-    if (yk_names_nearest(peers, word, YK_ROLE_CONSUMER, &near, name)) {
+    yk_names_find_as(peers, word, YK_ROLE_CONSUMER, &found);
+    if (found.match == YK_MATCH_AMBIGUOUS) {
+        yk_explain_ambiguous(word, &found);
+    } else if (yk_names_nearest(peers, word, YK_ROLE_CONSUMER, &near, name)) {
         yk_print_error("\"%s\": no node with this ID or name; did you mean %s?", word, name);
     } else {
         yk_print_error("\"%s\": no node with this ID or name; see yoke list", word);
@@ -267,12 +274,15 @@ const struct yk_verb yk_verb_why = {
              "next. It also names the node to check, counts the screens that it affects, and\n"
              "says if the TV is off, muted or showing its fallback.\n"
              "\n"
+             "Given a source instead, it checks the source's connection, input and media, and\n"
+             "counts the screens that are paired with it.\n"
+             "\n"
              "Checks that cannot run on this host are marked \"?\". Run the command on the\n"
              "screen's host for the most complete result. It queries local agents, listens for\n"
              "up to 2.6 s and sends nothing to the network.\n",
     .exit_statuses = "  0   no check failed\n"
                      "  1   a check failed\n"
-                     "  64  invalid command line, or no node has this name\n"
+                     "  64  invalid command line, or no node or several have this name\n"
                      "  69  no nodes were found\n"
                      "  70  internal error, or cannot write to standard output\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"

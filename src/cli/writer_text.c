@@ -269,7 +269,7 @@ static void result(FILE *out, const struct yk_request *operation)
 }
 
 /* The names of checks are JSON values and cannot change; the table uses the manual's terms. */
-static const char *check_label(const char *name)
+static const char *check_label(const char *name, const struct yk_path_checks *checks)
 {
     static const struct {
         const char *name, *label;
@@ -279,12 +279,30 @@ static const char *check_label(const char *name)
                   {"picture", "video"},
                   {"sound", "audio"}};
 
+    if (checks->is_of_source && strcmp(name, "heard") == 0) {
+        return "source";
+    }
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
         if (strcmp(name, labels[i].name) == 0) {
             return labels[i].label;
         }
     }
     return name;
+}
+
+/* The last line when no check has failed. */
+static void print_passed(FILE *out, const struct yk_id *node, const struct yk_path_checks *checks)
+{
+    char warnings[YK_PRINT_MAX / 2] = "";
+
+    for (yk_faults left = checks->warnings; left != 0;) {
+        const struct yk_fault_info *info = yk_fault_info(yk_faults_next(&left));
+
+        yk_append(warnings, sizeof warnings, ", ", "%s [%s]", info->label, info->code);
+    }
+    yk_print(out, "%s: %s%s%s", node->text,
+             checks->verdict.off != YK_OFF_NO ? "the TV is off; " : "",
+             warnings[0] != '\0' ? "warning: " : "no problems found from this host", warnings);
 }
 
 static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
@@ -298,7 +316,8 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     for (size_t i = 0; i < checks->count; i++) {
         const struct yk_check *check = &checks->checks[i];
 
-        yk_print(out, "%-7s %-9s %s", marks[check->verdict], check_label(check->name), check->text);
+        yk_print(out, "%-7s %-9s %s", marks[check->verdict], check_label(check->name, checks),
+                 check->text);
         if (check->next[0] != '\0') {
             yk_print(out, "%-17s %s %s", "",
                      check->verdict == YK_CHECK_BROKEN ? "next:" : "see:", check->next);
@@ -308,8 +327,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
         yk_print(out, "check %s", yk_problem_text(text, problems, problem));
     }
     if (checks->checks[checks->count - 1].verdict != YK_CHECK_BROKEN) {
-        yk_print(out, "%s: %sno problems found from this host", consumer->text,
-                 checks->verdict.off != YK_OFF_NO ? "the TV is off; " : "");
+        print_passed(out, consumer, checks);
     } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
         const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
 

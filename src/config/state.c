@@ -15,8 +15,9 @@
 #define UNSAFE_BITS 022 /* whoever may write a state can pair */
 
 /* For messages: what a lost or broken state means and what to do. */
-#define RECOVERY \
-    "restore a backup, or move it away and run yoke agent --commission to start as a new node"
+#define RECOVERY                                                                                   \
+    "restore a backup, or move it away and run yoke agent --config FILE --commission to start as " \
+    "a new node"
 
 size_t yk_statefile_encode(const struct yk_durable *state, char out[YK_STATE_MAX])
 {

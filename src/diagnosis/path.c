@@ -92,6 +92,18 @@ static bool check_silence(struct yk_walk *walk, const struct yk_peer *peer, cons
     return frames == NULL || refused(walk, frames, name);
 }
 
+static bool is_host_up(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    const struct yk_peer *other = NULL;
+
+    while ((other = yk_peers_next_at(peers, peer->source.address.ip, other)) != NULL) {
+        if (yk_same_host(peer, other) && other->presence == YK_PRESENCE_LIVE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, const struct yk_id *id,
                            const char *name)
 {
@@ -111,6 +123,13 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
         yk_walk_unit_command(walk, peer, id, "systemctl start", next);
         return yk_walk_broken(walk, name, next,
                               "%s is offline, last seen %s ago: its agent was stopped", label, age);
+    }
+    if (peer->presence == YK_PRESENCE_LOST && is_host_up(walk->peers, peer)) {
+        yk_walk_unit_command(walk, peer, id, "systemctl status", next);
+        return yk_walk_broken(walk, name, next,
+                              "%s is offline, last seen %s ago at %s: that host is up, but this "
+                              "node is not running",
+                              label, age, ip);
     }
     if (peer->presence == YK_PRESENCE_LOST) {
         snprintf(next, sizeof next, "ping -c 3 %s", ip);
@@ -184,18 +203,6 @@ static bool check_clock(struct yk_walk *walk)
     snprintf(text, sizeof text, "its clock is %s %s this host's",
              yk_duration(apart, yk_clock_distance(ahead_ms)), ahead_ms > 0 ? "ahead of" : "behind");
     return check_distance(walk, text, ahead_ms);
-}
-
-static bool check_role(struct yk_walk *walk)
-{
-    char next[YK_CHECK_NEXT_MAX];
-
-    if (walk->consumer->role == YK_ROLE_CONSUMER) {
-        return true;
-    }
-    snprintf(next, sizeof next, "yoke list%s", walk->facts->options);
-    return yk_walk_broken(walk, "role", next, "%s is a source; specify a screen",
-                          walk->consumer->entry.id.text);
 }
 
 static bool is_of_the_disk(enum yk_cause cause)
@@ -296,6 +303,17 @@ static bool check_producer(struct yk_walk *walk)
     return yk_walk_ok(walk, "kind", "both are %s", yk_kind_name(producer->kind));
 }
 
+static void at_source(const struct yk_walk *walk, char *next)
+{
+    const struct yk_peer *source = walk->producer;
+
+    if (source->traits.device[0] != '\0' && source->state == YK_STATE_ERROR) {
+        at_device(walk, source, next);
+    } else {
+        yk_walk_unit_command(walk, source, &source->entry.id, "journalctl -n 20 -u", next);
+    }
+}
+
 static bool check_source(struct yk_walk *walk)
 {
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
@@ -306,11 +324,7 @@ static bool check_source(struct yk_walk *walk)
                yk_walk_unchecked(walk, "source", "", "%s", text);
     }
     yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now);
-    if (walk->producer->traits.device[0] != '\0' && walk->producer->state == YK_STATE_ERROR) {
-        at_device(walk, walk->producer, next);
-    } else {
-        yk_walk_unit_command(walk, walk->producer, &verdict->node, "journalctl -n 20 -u", next);
-    }
+    at_source(walk, next);
     return yk_walk_broken(walk, "source", next, "%s", text);
 }
 
@@ -338,6 +352,68 @@ static bool check_media(struct yk_walk *walk)
         walk->producer->entry.id.text);
 }
 
+/* ---- when the node that is asked about is a source */
+
+static bool check_own_health(struct yk_walk *walk)
+{
+    const struct yk_peer *source = walk->producer;
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
+
+    if (verdict->fault == YK_FAULT_SHARED_GROUP && !check_media(walk)) {
+        return false;
+    }
+    if (yk_verdict_text(text, walk->facts->site, source, verdict, walk->facts->now)) {
+        at_source(walk, next);
+        return yk_walk_broken(walk, "source", next, "%s", text);
+    }
+    if (yk_source_warning(text, source)) {
+        return yk_walk_unchecked(walk, "source", "", "%s", text);
+    }
+    yk_plain(text, sizeof text, yk_peer_text(source).evidence);
+    return yk_walk_ok(walk, "source", "%s%s%s", yk_state_name(source->state),
+                      text[0] != '\0' ? ": " : "", text);
+}
+
+/* A screen's own problem is not the source's, so this only warns. */
+static bool check_screens(struct yk_walk *walk)
+{
+    const struct yk_peer *screen = NULL, *troubled = NULL;
+    char next[YK_CHECK_NEXT_MAX];
+    size_t count = 0, problems = 0;
+
+    while ((screen = yk_peers_next(walk->peers, screen)) != NULL) {
+        if (yk_id_equal(&screen->pairing.producer, &walk->producer->entry.id)) {
+            struct yk_node_verdict verdict = yk_verdict_of(walk->peers, screen);
+
+            count++;
+            if (yk_verdict_is_problem(&verdict) && problems++ == 0) {
+                troubled = screen;
+            }
+        }
+    }
+    if (troubled == NULL) {
+        return yk_walk_ok(walk, "screens", "%zu paired with it", count);
+    }
+    snprintf(next, sizeof next, "yoke why %s%s", troubled->entry.id.text, walk->facts->options);
+    return yk_walk_unchecked(walk, "screens", next, "%zu paired with it, %zu with a problem", count,
+                             problems);
+}
+
+/* ---- the whole path */
+
+static yk_faults warnings_of(const struct yk_peer *peer)
+{
+    yk_faults warnings = 0;
+
+    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : 0; faults != 0;) {
+        enum yk_fault fault = yk_faults_next(&faults);
+
+        warnings |= yk_fault_info(fault)->impact == YK_IMPACT_NONE ? YK_FAULT_BIT(fault) : 0;
+    }
+    return warnings;
+}
+
 /* Problems that prevent this host's node from sending or receiving, whatever other nodes do. */
 static bool is_own_fault(enum yk_cause cause)
 {
@@ -353,18 +429,26 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
         facts->self != NULL ? facts->self : yk_peers_find(peers, &facts->consumer);
     struct yk_walk walk = {.checks = checks, .facts = facts, .peers = peers, .consumer = consumer};
 
+    checks->is_of_source = consumer != NULL && consumer->role == YK_ROLE_PRODUCER;
     if (consumer != NULL) {
-        walk.producer = yk_peers_find(peers, &consumer->pairing.producer);
+        walk.producer =
+            checks->is_of_source ? consumer : yk_peers_find(peers, &consumer->pairing.producer);
     }
+    checks->warnings = warnings_of(consumer);
     checks->count = 0;
     checks->is_host_at_fault = false;
     checks->verdict = consumer != NULL
                           ? yk_verdict_of(peers, consumer)
                           : yk_verdict_make(YK_FAULT_OFFLINE, &facts->consumer, YK_ROLE_CONSUMER);
-    return (!facts->is_here || check_host(&walk, is_own_fault)) &&
-           check_received(&walk, consumer, &facts->consumer, "heard") && check_key(&walk) &&
-           check_one_sender(&walk, consumer) && check_clock(&walk) && check_role(&walk) &&
-           check_notes(&walk) && check_version(&walk) && check_device(&walk) &&
+    if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
+        !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
+        !check_one_sender(&walk, consumer) || !check_clock(&walk)) {
+        return false;
+    }
+    if (checks->is_of_source) {
+        return check_own_health(&walk) && check_media(&walk) && check_screens(&walk);
+    }
+    return check_notes(&walk) && check_version(&walk) && check_device(&walk) &&
            check_paired(&walk) && check_producer(&walk) && check_source(&walk) &&
            check_media(&walk) && yk_walk_playback(&walk);
 }

@@ -54,6 +54,8 @@ struct yk_path_facts {
 
 struct yk_path_checks {
     struct yk_node_verdict verdict;
+    bool is_of_source;
+    yk_faults warnings;    /* of the node itself; they fail no check */
     bool is_host_at_fault; /* the broken check is a finding about this host */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];

@@ -6,6 +6,7 @@
 
 #include "base/natural.h"
 #include "base/refusal.h"
+#include "diagnosis/successor.h"
 
 #define SCREENS_NAMED_MAX 12
 
@@ -150,6 +151,7 @@ static void write_box(char *out, const struct yk_peers *peers, const struct yk_p
 const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_problems *problems,
                             const struct yk_problem *problem)
 {
+    const struct yk_peer *successor = yk_successor_of(problems->peers, problem->peer);
     size_t count = problem->screen_count;
 
     write_box(out, problems->peers, problem);
@@ -161,6 +163,11 @@ const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_probl
     }
     if (count > SCREENS_NAMED_MAX) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, " ", "and %zu more", count - SCREENS_NAMED_MAX);
+    }
+    if (successor != NULL) {
+        yk_append(out, YK_PROBLEM_TEXT_MAX, "; ",
+                  "%s has the same name: if it is the replacement, run \"yoke remove %s\"",
+                  successor->entry.id.text, problem->id.text);
     }
     return out;
 }

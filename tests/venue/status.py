@@ -66,6 +66,8 @@ def check_broken_bar(at: Folder, laptop: Host, addresses: dict[str, str]) -> Non
     # Without an agent on its host, it has to listen until it can count them.
     has(exits(agent.yoke(laptop, "why", "tv-4", "--psk-file", at.key_file, "--interface", "eth0"), 1, "why elsewhere"), lines["tv-4"])
     exits(at.yoke("why", "tv-1"), 0, "why for a TV that works")
+    has(exits(at.yoke("why", "sky-3"), 1, "why for a failed source"), "has no input signal", lines["tv-7"])
+    has(exits(at.yoke("why", "sky-1"), 0, "why for a source that works"), "2 paired with it, 1 with a problem", "yoke why tv-2")
 
 
 def test_every_dark_tv_is_counted_and_the_box_to_check_is_named(lab: Lab) -> None:
@@ -143,11 +145,22 @@ def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
     exits(at.yoke("set", "tv-1", "power=off", "rotate="), 0, "set")
     wait_for("off and upright", lambda: (full.tv, full.rotation) == ("off", 0))
     has(exits(at.yoke("why", "tv-1"), 0, "why"), "(power=off)", "the TV is off; no problems")
+    has(exits(at.yoke("pair", "tv-1", "sky-1"), 0, "pair"), 'the TV is off; to switch it on, run "yoke set tv-1 power=on"')
     sky.status = appliance.NO_SIGNAL
     wait_faults(at, 3, {"sky-1": ["no-signal"]})
     node = listed(at)["tv-1"]
     equal((node["off"], node["verdict"]["code"], node["problem"]), ("setting", "no-signal", None), "a TV that is off")
     has(at.yoke("list"), "1 problem, 1 screen affected", "(power=off)")
+
+
+def test_a_receiver_without_video_is_not_active(lab: Lab) -> None:
+    at, _, full = start_room(lab)
+    full.status = appliance.NO_SIGNAL
+    wait_for("the fault", lambda: listed(at)["tv-1"]["faults"] == ["no-stream"], 90)
+    has(exits(at.yoke("why", "tv-1"), 1, "why"), "has no video", f"{full.address}: No signal; affects 1 screen")
+    full.status = "Decoding Video"
+    wait_faults(at, 3, {})
+    equal(full.commands(), [1], "switches")
 
 
 def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:

@@ -490,6 +490,21 @@ START_TEST(the_checks_of_a_source_have_different_labels)
 }
 END_TEST
 
+START_TEST(a_warning_is_not_reported_as_no_problems)
+{
+    static const struct yk_path_checks checks = {.warnings =
+                                                     YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED),
+                                                 .count = 1,
+                                                 .checks = {{"key", YK_CHECK_OK, "", ""}}};
+    char shown[128] = "";
+    FILE *stream = fmemopen(shown, sizeof shown, "w");
+
+    yk_writer(false)->checks(stream, &(struct yk_id){2, "tv"}, &checks, &(struct yk_problems){0});
+    fclose(stream);
+    ck_assert_str_eq(strchr(shown, '\n'), "\ntv: warning: Settings failed [settings-not-saved]\n");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -515,6 +530,7 @@ int main(void)
         media_of_known_shape_is_shown_in_few_words,
         a_node_object_of_another_shape_is_refused,
         the_checks_of_a_source_have_different_labels,
+        a_warning_is_not_reported_as_no_problems,
         NULL,
     };
 

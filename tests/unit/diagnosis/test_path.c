@@ -424,11 +424,17 @@ START_TEST(who_is_paired_with_nobody_is_told_how)
 }
 END_TEST
 
-START_TEST(a_producer_shows_nothing)
+START_TEST(a_source_is_checked_itself)
 {
     begin();
     facts.consumer = cli_id("enc");
-    expect_broken("role", "is a source");
+    ck_assert(check());
+    ck_assert_str_eq(last()->text, "1 paired with it");
+    cli_hear(&rig, cli_consumer("dec", "Screen", YK_STATE_ERROR, "enc", 3, "op-1"));
+    ck_assert(check());
+    ck_assert_str_eq(last()->next, "yoke why dec --config x.json");
+    cli_hear(&rig, cli_producer("other", "Other", YK_KIND_HDMI, MEDIA));
+    expect_broken("media", "two sources");
 }
 END_TEST
 
@@ -542,7 +548,7 @@ int main(void)
         a_newer_version_than_its_own_was_not_saved,
         a_disk_that_hangs_is_named_where_a_version_waits_for_it,
         who_is_paired_with_nobody_is_told_how,
-        a_producer_shows_nothing,
+        a_source_is_checked_itself,
         the_producer_must_be_there_of_the_kind_and_with_media,
         a_driver_in_error_names_its_next_try,
         a_stream_that_does_not_come_in_breaks_it,
