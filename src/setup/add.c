@@ -82,8 +82,10 @@ static bool check_channel(struct adding *adding, const struct yk_inventory *inve
     }
     return source->is_offline ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: already uses channel %d; change one transmitter in its web interface",
-                     YK_KNOWN_LABEL(source), device->channel);
+                     "%s: already uses channel %d; change one transmitter in its web interface, or "
+                     "if this one replaces it, run \"yoke replace %s --host %s\"",
+                     YK_KNOWN_LABEL(source), device->channel, source->id.text,
+                     YK_ADDRESS_TEXT(&device->address));
 }
 
 static bool check_appliance(struct adding *adding, struct yk_refusal *why)

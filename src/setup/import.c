@@ -7,6 +7,7 @@
 #include "setup/appliance.h"
 #include "setup/await.h"
 #include "setup/import_plan.h"
+#include "setup/import_retune.h"
 #include "setup/memory.h"
 #include "setup/placement.h"
 #include "setup/setup.h"
@@ -61,6 +62,18 @@ static bool survey(struct yk_import *import, struct yk_refusal *why)
            yk_inventory_load(&import->inventory, &import->context->observer->site.peers, why);
 }
 
+/* The control server lists every running node, except those that were replaced or removed there. */
+static void find_retired(struct yk_import *import, struct yk_placements *placements)
+{
+    yk_placements_open(placements);
+    for (size_t i = 0; placements->state != NULL && i < import->inventory.count; i++) {
+        struct yk_known_node *node = &import->inventory.nodes[i];
+
+        node->is_retired = node->is_unplugged &&
+                           yk_placements_name_of(placements, node->id.text, node->role) == NULL;
+    }
+}
+
 /* Returns the index of an address in `probes`; `count` if it is not there. */
 static size_t find_probe(const struct yk_probe *probes, size_t count,
                          const struct yk_endpoint *address)
@@ -74,7 +87,8 @@ static size_t find_probe(const struct yk_probe *probes, size_t count,
 }
 
 /* A device handles one request at a time, so an address is probed once even if it is repeated. */
-static bool check_rows(struct yk_import *import, struct yk_refusal *why)
+static bool check_rows(struct yk_import *import, struct yk_placements *placements,
+                       struct yk_refusal *why)
 {
     struct yk_roster *roster = &import->roster;
     struct yk_probe *distinct = yk_array_new(roster->count, sizeof *distinct);
@@ -96,6 +110,7 @@ static bool check_rows(struct yk_import *import, struct yk_refusal *why)
     if (has_probed) {
         import->items = yk_array_new(roster->count, sizeof *import->items);
         import->changes = yk_array_new(roster->count, sizeof *import->changes);
+        find_retired(import, placements);
         yk_import_check(import->items, roster, by_row, &import->inventory);
         yk_import_draft(import);
     }
@@ -118,7 +133,6 @@ static void refuse_placement(void *roster, const struct yk_placement *placement,
 static bool check_placements(struct yk_import *import, struct yk_placements *placements,
                              struct yk_refusal *why)
 {
-    yk_placements_open(placements);
     for (size_t i = 0; i < import->roster.count; i++) {
         const struct yk_import_item *item = &import->items[i];
 
@@ -139,7 +153,7 @@ static bool prepare(struct yk_import *import, struct yk_placements *placements,
     const struct yk_roster *roster = &import->roster;
     const char *file = import->options->csv;
     bool is_checked = check_options(import->options, why) && read_roster(import, why) &&
-                      survey(import, why) && check_rows(import, why) &&
+                      survey(import, why) && check_rows(import, placements, why) &&
                       check_placements(import, placements, why);
 
     for (size_t i = 0; i < roster->error_count; i++) {
@@ -274,6 +288,7 @@ static void report_rows(const struct yk_import *import)
                      YK_KNOWN_LABEL(item->node));
         }
     }
+    yk_import_report_retuning(import);
     yk_print(stdout,
              is_dry_run ? "dry run: %zu to add, %zu to update, %zu unchanged"
                         : "%zu added, %zu updated, %zu unchanged",
@@ -283,6 +298,9 @@ static void report_rows(const struct yk_import *import)
 static void report_placements(const struct yk_import *import,
                               const struct yk_placements *placements)
 {
+    if (import->options->dry_run) {
+        yk_placements_preview(placements);
+    }
     if (placements->count > 0 && placements->state == NULL) {
         yk_print_error("warning: rooms and numbers %s applied, because no control server runs "
                        "on this host; run this command again on its host, or after starting it",

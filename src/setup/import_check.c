@@ -8,6 +8,35 @@
 
 /* ---- a row and its node */
 
+/* A retired node may still be given a new device of its own. */
+static bool is_replaced(const struct yk_known_node *node, const struct yk_roster_row *row,
+                        const struct yk_inventory *inventory)
+{
+    return yk_inventory_is_successor_at(inventory, node, &row->address) ||
+           (node->is_retired && (yk_address_equal(&node->address, &row->address) ||
+                                 yk_inventory_find_address(inventory, &row->address) != NULL));
+}
+
+static void refuse_replaced(const struct yk_known_node *node, const struct yk_roster_row *row,
+                            struct yk_roster *roster, const struct yk_inventory *inventory)
+{
+    const struct yk_known_node *successor =
+        node->successor.size > 0 ? yk_inventory_find_id(inventory, node->successor.text) : NULL;
+
+    if (successor != NULL && successor->address.port != 0) {
+        yk_roster_refuse(roster, row, YK_FIELD_ID,
+                         "%s was replaced by %s in the web UI; run \"yoke remove %s\", and change "
+                         "this row to id %s and host %s",
+                         node->id.text, successor->id.text, node->id.text, successor->id.text,
+                         YK_ADDRESS_TEXT(&successor->address));
+    } else {
+        yk_roster_refuse(roster, row, YK_FIELD_ID,
+                         "%s was replaced or removed in the web UI; run \"yoke remove %s\", and "
+                         "delete this row or give it the replacement's id and host",
+                         node->id.text, node->id.text);
+    }
+}
+
 static void find_node(struct yk_import_item *item, struct yk_roster *roster,
                       struct yk_inventory *inventory)
 {
@@ -19,9 +48,14 @@ static void find_node(struct yk_import_item *item, struct yk_roster *roster,
     }
     if (node == NULL || node->is_offline) { /* this host may be replacing a dead one */
         item->place = YK_IMPORT_NEW;
+    } else if (is_replaced(node, row, inventory)) {
+        item->is_replaced = true;
+        refuse_replaced(node, row, roster, inventory);
     } else if (node->file != NULL && node->role == YK_ROLE_NONE) {
-        yk_roster_refuse(roster, row, YK_FIELD_ID, "%s is invalid; repair or remove that file",
-                         node->file);
+        yk_roster_refuse(
+            roster, row, YK_FIELD_ID,
+            "%s is invalid; repair it (\"yoke agent --config %s --check\" shows the error)",
+            node->file, node->file);
     } else if (node->file != NULL && node->address.port == 0) {
         yk_roster_refuse(roster, row, YK_FIELD_ID,
                          "%s exists and is not an appliance; choose another ID",
@@ -171,10 +205,12 @@ static void compare_devices(struct yk_roster *roster, const struct yk_import_ite
                          YK_ADDRESS_TEXT(&row->address), line);
     } else if (item->role == YK_ROLE_PRODUCER && earlier->role == YK_ROLE_PRODUCER &&
                item->channel == earlier->channel) {
-        yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
-                         "the transmitter in row %zu also uses channel %d; change one in its web "
-                         "interface",
-                         line, item->channel);
+        yk_roster_refuse(
+            roster, row, YK_FIELD_CHANNEL,
+            "the transmitter in row %zu also uses channel %d; change one in its web "
+            "interface, or if one replaces the other, keep one row with the old ID and "
+            "the new address",
+            line, item->channel);
     }
     if (row->number != 0 && row->number == earlier->row->number &&
         likely_role(item) != YK_ROLE_NONE && likely_role(item) == likely_role(earlier)) {
@@ -244,8 +280,9 @@ static void check_unused(const struct yk_import_item *item, struct yk_roster *ro
         (other = yk_inventory_find_channel(inventory, item->channel)) != NULL &&
         !other->is_offline && !yk_address_equal(&other->address, &row->address)) {
         yk_roster_refuse(roster, row, YK_FIELD_CHANNEL,
-                         "%s also uses channel %d; change one transmitter in its web interface",
-                         YK_KNOWN_LABEL(other), item->channel);
+                         "%s also uses channel %d; change one transmitter in its web interface, or "
+                         "if this one replaces it, use the ID %s",
+                         YK_KNOWN_LABEL(other), item->channel, other->id.text);
     }
 }
 
@@ -257,7 +294,7 @@ void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
         find_node(&items[i], roster, inventory);
     }
     for (size_t i = 0; i < roster->count; i++) {
-        if (items[i].row->address.port != 0) {
+        if (items[i].row->address.port != 0 && !items[i].is_replaced) {
             check_address(&items[i], roster, inventory);
             check_device(&items[i], roster, &probes[i]);
         }

@@ -18,7 +18,8 @@ struct yk_import_item {
     enum yk_import_place place;
     const struct yk_known_node *node; /* NULL for a new one */
     enum yk_role role;
-    int channel; /* as the device reports it, else as configured, else YK_NO_CHANNEL */
+    bool is_replaced; /* the row would undo a replacement, so it is not checked further */
+    int channel;      /* as the device reports it, else as configured, else YK_NO_CHANNEL */
 };
 
 /* Fills one item for each row, and records all errors in `roster`. `probes` has the result for

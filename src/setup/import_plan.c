@@ -72,7 +72,7 @@ static bool draft_existing(struct yk_import_change *change, const struct yk_impo
                            struct yk_refusal *why)
 {
     const char *state_file = item->node->state_file;
-    struct yk_durable state;
+    struct yk_durable state = {0};
     char path[YK_PATH_MAX];
     bool has_state;
 
@@ -85,6 +85,7 @@ static bool draft_existing(struct yk_import_change *change, const struct yk_impo
     yk_owner_begin();
     has_state = change->needs_state || yk_statefile_load(state_file, &state, why);
     yk_owner_end();
+    change->pairing = state.pairing;
     return has_state;
 }
 

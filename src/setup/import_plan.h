@@ -11,7 +11,7 @@ struct yk_import_change {
     bool changes_name, changes_address, changes_channel;
     /* A node in the folder can lack its state after an interrupted import. */
     bool needs_state;
-    struct yk_pairing pairing; /* for that state */
+    struct yk_pairing pairing; /* for that state, or else as saved */
     bool needs_start;          /* its agent is not running, or not with this configuration */
     bool is_started;           /* the plan starts or restarts it */
 };

@@ -11,6 +11,8 @@
 #include "config/config_site.h"
 #include "config/folder.h"
 #include "config/site_file.h"
+#include "diagnosis/successor.h"
+#include "diagnosis/verdict.h"
 #include "setup/address.h"
 #include "setup/memory.h"
 
@@ -67,9 +69,12 @@ static void read_document(struct yk_known_node *node, const json_t *root)
     node->role = (enum yk_role)yk_role_from_string(yk_slice_of(text_of(member, "role")));
     node->channel = channel_of(json_object_get(root, "media"));
     node->state_file = yk_checked(strdup(text_of(root, "state_file")));
-    if (strcmp(text_of(driver, "type"), "jap") == 0 &&
-        yk_address_parse(&node->address, text_of(driver, "host")) == NULL && port > 0 &&
-        port <= UINT16_MAX) {
+    if (strcmp(text_of(driver, "type"), "jap") != 0) {
+        return;
+    }
+    if (yk_address_parse(&node->address, text_of(driver, "host")) != NULL) {
+        node->role = YK_ROLE_NONE;
+    } else if (port > 0 && port <= UINT16_MAX) {
         node->address.port = (uint16_t)port;
     }
 }
@@ -137,9 +142,15 @@ bool yk_inventory_load(struct yk_inventory *inventory, const struct yk_peers *pe
         return false;
     }
     while (peers != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->presence != YK_PRESENCE_GONE &&
-            yk_inventory_find_id(inventory, peer->entry.id.text) == NULL) {
+        struct yk_known_node *node = yk_inventory_find_id(inventory, peer->entry.id.text);
+
+        if (node == NULL && peer->presence != YK_PRESENCE_GONE) {
             yk_known_node_from_peer(add_node(inventory), peer);
+        } else if (node != NULL && peer->presence == YK_PRESENCE_LIVE && yk_is_offline(peer)) {
+            const struct yk_peer *successor = yk_successor_of(peers, peer);
+
+            node->is_unplugged = true;
+            node->successor = successor != NULL ? successor->entry.id : (struct yk_id){0};
         }
     }
     return true;
@@ -211,6 +222,16 @@ struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inven
 struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventory, const char *name)
 {
     return find(inventory, name, has_name);
+}
+
+bool yk_inventory_is_successor_at(const struct yk_inventory *inventory,
+                                  const struct yk_known_node *node,
+                                  const struct yk_endpoint *address)
+{
+    const struct yk_known_node *successor =
+        node->successor.size > 0 ? yk_inventory_find_id(inventory, node->successor.text) : NULL;
+
+    return successor != NULL && yk_address_equal(&successor->address, address);
 }
 
 /* ---- messages */

@@ -14,8 +14,11 @@ struct yk_known_node {
     char *file, *state_file;          /* NULL: it runs on another host */
     uint8_t host[4];                  /* of that other host */
     bool is_in_folder;
-    bool is_offline;  /* that other host has stopped announcing it */
-    bool is_excluded; /* set by the caller: the searches below skip it, except by ID */
+    bool is_offline;        /* that other host has stopped announcing it */
+    bool is_unplugged;      /* its agent runs on this host, but its appliance does not respond */
+    struct yk_id successor; /* then the node that seems to have replaced it, if any */
+    bool is_retired;        /* set by the caller: the control server has replaced or removed it */
+    bool is_excluded;       /* set by the caller: the searches below skip it, except by ID */
 };
 
 struct yk_inventory {
@@ -49,5 +52,9 @@ void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *p
 /* Writes a text like bar-1 "Bar 1" on 10.0.9.12, and returns `out`. */
 const char *yk_known_node_label(char out[YK_KNOWN_LABEL_MAX], const struct yk_known_node *node);
 #define YK_KNOWN_LABEL(node) yk_known_node_label((char[YK_KNOWN_LABEL_MAX]){0}, node)
+/* True when `address` belongs to the successor of `node`. */
+bool yk_inventory_is_successor_at(const struct yk_inventory *inventory,
+                                  const struct yk_known_node *node,
+                                  const struct yk_endpoint *address);
 /* Warns that the offline `holder` of an address would compete with its new node. */
 void yk_known_node_warn_offline(const struct yk_known_node *holder);

@@ -159,16 +159,73 @@ bool yk_placements_mention(const struct yk_placements *placements, const char *i
     return is_mentioned;
 }
 
-const char *yk_placements_name_of(const struct yk_placements *placements, const char *id,
-                                  enum yk_role role)
+static const json_t *find_device(const struct yk_placements *placements, const char *id,
+                                 enum yk_role role)
 {
     const json_t *device;
     size_t i;
 
     json_array_foreach (json_object_get(placements->state, list_name(role)), i, device) {
         if (is_text(json_object_get(device, "id"), id)) {
-            return yk_client_text(device, "name", NULL);
+            return device;
         }
     }
     return NULL;
+}
+
+const char *yk_placements_name_of(const struct yk_placements *placements, const char *id,
+                                  enum yk_role role)
+{
+    return yk_client_text(find_device(placements, id, role), "name", NULL);
+}
+
+/* ---- previewing */
+
+static const json_t *find_room(const struct yk_placements *placements, const char *name)
+{
+    const json_t *room;
+    size_t i;
+
+    json_array_foreach (json_object_get(placements->state, "rooms"), i, room) {
+        if (yk_name_equal(yk_client_text(room, "name", ""), name)) {
+            return room;
+        }
+    }
+    return NULL;
+}
+
+static bool is_member(const json_t *room, const struct yk_placement *placement)
+{
+    const json_t *id;
+    size_t i;
+
+    json_array_foreach (json_object_get(room, list_name(placement->role)), i, id) {
+        if (is_text(id, placement->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void yk_placements_preview(const struct yk_placements *placements)
+{
+    for (size_t i = 0; i < placements->count; i++) {
+        const struct yk_placement *placement = &placements->list[i];
+        const json_t *device = find_device(placements, placement->id, placement->role);
+        const json_t *room = find_room(placements, placement->room);
+        char changes[YK_REFUSAL_MAX] = "";
+
+        if (placement->room[0] != '\0' && !is_member(room, placement)) {
+            yk_append(changes, sizeof changes, ", ", "%sroom \"%s\"",
+                      room == NULL && placements->state != NULL ? "new " : "",
+                      yk_client_text(room, "name", placement->room));
+        }
+        if (placement->number != 0 &&
+            placement->number != json_integer_value(json_object_get(device, "number"))) {
+            yk_append(changes, sizeof changes, ", ", "number %d", placement->number);
+        }
+        if (changes[0] != '\0') {
+            yk_print(stdout, "would assign: %s, %s", placement->id, changes);
+        }
+    }
 }

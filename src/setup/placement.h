@@ -33,6 +33,8 @@ bool yk_placements_check(struct yk_placements *placements,
                          void (*refuse)(void *context, const struct yk_placement *placement,
                                         const char *member, const char *text),
                          void *context, struct yk_refusal *why);
+/* Prints each room and number that would change, and marks the rooms that would be created. */
+void yk_placements_preview(const struct yk_placements *placements);
 /* Stores all or none. Does nothing without a server. */
 bool yk_placements_save(const struct yk_placements *placements, struct yk_refusal *why);
 

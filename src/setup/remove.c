@@ -2,6 +2,7 @@
 #include "setup/remove.h"
 
 #include "base/owner.h"
+#include "cli/local.h"
 #include "command/print.h"
 #include "config/config_defaults.h"
 #include "config/config_site.h"
@@ -9,6 +10,7 @@
 #include "config/settings_file.h"
 #include "config/store.h"
 #include "setup/inventory.h"
+#include "setup/memory.h"
 #include "setup/power.h"
 #include "setup/reset_settings.h"
 #include "setup/service.h"
@@ -131,15 +133,43 @@ bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
     return good;
 }
 
+/* Asks the agents of this host, so it must run before they are stopped. */
+static size_t count_screens(const struct yk_options *options, const char *source)
+{
+    struct yk_refusal ignored;
+    struct yk_context *context = yk_context_open(options, &ignored);
+    const struct yk_peer *peer = NULL;
+    struct yk_local *local;
+    size_t count = 0;
+
+    if (context == NULL) {
+        return 0;
+    }
+    local = yk_array_new(1, sizeof *local);
+    yk_local_learn(local, context);
+    while ((peer = yk_peers_next(&context->observer->site.peers, peer)) != NULL) {
+        count += strcmp(peer->pairing.producer.text, source) == 0;
+    }
+    free(local);
+    yk_context_close(context);
+    return count;
+}
+
 static int run_remove(const struct yk_options *options)
 {
     const char *id = options->words[0];
+    size_t screens = count_screens(options, id);
     struct yk_refusal why;
 
     if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
         !yk_inventory_lock(&why) || !yk_remove_node(id, options->dry_run, &why)) {
         yk_print_error("%s", why.text);
         return (int)why.exit;
+    }
+    if (screens > 0) {
+        yk_print_error("warning: %zu screen%s still paired with %s; choose another source with "
+                       "\"yoke pair\"",
+                       screens, screens == 1 ? " is" : "s are", id);
     }
     if (!options->dry_run) {
         yk_print(stdout, "removed: %s; this host remains in the site", id);

@@ -166,7 +166,16 @@ static bool find_spare(struct replacing *replacing, struct yk_refusal *why)
         yk_known_node_warn_offline(holder);
         return true;
     }
-    if ((use = find_use(replacing, holder)) != NULL) {
+    use = find_use(replacing, holder);
+    if (use != NULL &&
+        yk_inventory_is_successor_at(&replacing->inventory, replacing->node, address)) {
+        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                         "--host: %s belongs to %s, which already has the name of %s; if it "
+                         "replaced it in the web UI, only \"yoke remove %s\" remains to be run",
+                         YK_ADDRESS_TEXT(address), holder->id.text, replacing->node->id.text,
+                         replacing->node->id.text);
+    }
+    if (use != NULL) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                          "--host: %s belongs to %s, which %s; check the address, or run \"yoke "
                          "remove %s\"%s first",
@@ -330,6 +339,22 @@ static int report(struct replacing *replacing)
     return status;
 }
 
+/* As comments, because the plan above them is a shell script. */
+static void print_preview(const struct replacing *replacing)
+{
+    const struct yk_known_node *node = replacing->node;
+
+    if (replacing->spare != NULL) {
+        yk_print(stdout, "# would remove the spare %s", YK_KNOWN_LABEL(replacing->spare));
+    }
+    yk_print(stdout, "# would move %s from %s to %s", YK_KNOWN_LABEL(node),
+             YK_ADDRESS_TEXT(&node->address), YK_ADDRESS_TEXT(&replacing->device.address));
+    if (node->role == YK_ROLE_PRODUCER && node->channel != replacing->device.channel) {
+        yk_print(stdout, "# would retune its screens from channel %d to channel %d", node->channel,
+                 replacing->device.channel);
+    }
+}
+
 static int replace(struct replacing *replacing)
 {
     bool is_dry_run = replacing->options->dry_run;
@@ -343,6 +368,7 @@ static int replace(struct replacing *replacing)
     }
     if (is_dry_run) {
         yk_plan_print(&replacing->plan);
+        print_preview(replacing);
         return YK_EXIT_OK;
     }
     status = report(replacing);

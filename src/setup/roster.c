@@ -295,7 +295,7 @@ static bool read_rows(struct yk_roster *roster, const struct yk_sheet *sheet,
     read_header(roster, header);
     if (sheet->open_quote_row != 0) {
         add_error(roster, sheet->open_quote_row, sheet->open_quote_column + 1, NULL,
-                  "the opening quote is not closed; close or remove it");
+                  "the opening quote is not closed in this row; close or remove it");
     }
     for (const struct yk_sheet_row *cells = header + 1; cells < sheet->rows + sheet->count;
          cells++) {

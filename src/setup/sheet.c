@@ -2,6 +2,7 @@
 
 #include <csv.h>
 
+#include "setup/address.h"
 #include "setup/cell.h"
 #include "setup/memory.h"
 
@@ -10,6 +11,7 @@ struct parsing {
     struct yk_sheet_row row;
     bool has_content;
     bool is_well_formed;
+    char delimiter;
 };
 
 static void free_row(struct yk_sheet_row *row)
@@ -20,6 +22,25 @@ static void free_row(struct yk_sheet_row *row)
     free(row->cells);
 }
 
+/* Two stray quotes, as in "55 inch and 65", make valid CSV. The cell between them then has a
+ * delimiter, and the address of one of the rows as a field of its own. */
+static bool contains_row(const char *text, char delimiter)
+{
+    const char separators[] = {delimiter, '\r', '\n', '\0'};
+    char *copy = yk_checked(strdup(text)), *rest = copy;
+    bool has_address = false;
+
+    while (rest != NULL && !has_address) {
+        char *field = yk_cell_clean(strsep(&rest, separators));
+        struct yk_endpoint address;
+
+        has_address = yk_address_parse(&address, field) == NULL;
+        free(field);
+    }
+    free(copy);
+    return has_address && strchr(text, delimiter) != NULL;
+}
+
 static void on_cell(void *text, size_t size, void *context)
 {
     struct parsing *parsing = context;
@@ -28,8 +49,8 @@ static void on_cell(void *text, size_t size, void *context)
 
     /* Spreadsheets write valid CSV. In other files, a stray quote as in 55" TV is harmless unless
      * it makes a cell span lines. */
-    if (!parsing->is_well_formed && parsing->sheet->open_quote_row == 0 && size > 0 &&
-        memchr(text, '\n', size) != NULL) {
+    if (parsing->sheet->open_quote_row == 0 && size > 0 && memchr(text, '\n', size) != NULL &&
+        (!parsing->is_well_formed || contains_row(text, parsing->delimiter))) {
         parsing->sheet->open_quote_row = row->number;
         parsing->sheet->open_quote_column = row->count;
     }
@@ -80,6 +101,7 @@ void yk_sheet_parse(struct yk_sheet *sheet, const char *text, char delimiter)
 {
     struct parsing parsing = {.sheet = sheet,
                               .row.number = 1,
+                              .delimiter = delimiter,
                               .is_well_formed =
                                   run_parser(text, delimiter, CSV_STRICT | CSV_STRICT_FINI, NULL)};
 

@@ -156,6 +156,26 @@ def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
     equal(control.devices()["bar-3"]["room"], "Patio", "--room")
 
 
+def test_a_dry_run_shows_rooms_numbers_and_the_screens_to_retune(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    server.start_control()
+    server.add_sheet(SMALL)
+    server.wait_showing({"bar-1": "sky", "bar-2": "news"})
+
+    def preview(sheet: str) -> list[str]:
+        return sorted(line for line in server.add_sheet(sheet, "--dry-run").out.splitlines() if line.startswith(("would retune", "would assign")))
+
+    equal(preview(SMALL), [], "the same file")
+    equal(preview(SMALL.replace("bar,8", "Café,9")), ['would assign: bar-2, new room "Café", number 9'], "another room")
+    equal(preview("id,host\nbar-1,10.78.0.4\nbar-2,10.78.0.3\n"),
+          ["would retune: bar-1 from channel 2 to channel 1 (sky)", "would retune: bar-2 from channel 1 to channel 2 (news)"], "swapped receivers")
+    equal(preview("id,host\nsky,10.78.0.2\nnews,10.78.0.1\nbar-1,10.78.0.3\n"),
+          ["would retune: bar-1 from channel 1 to channel 2 (sky)", "would retune: bar-2 to channel 1 (news)"], "swapped transmitters")
+    assert_only_read(rack)
+    server.file("bar-1").write_text(server.file("bar-1").read_text().replace('"host"', '"hots"'))
+    refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "bar-1.json is invalid")
+
+
 def test_files_belong_to_the_agents_user_whatever_the_umask(lab: Lab) -> None:
     server, _ = small_bar(lab)
     try:

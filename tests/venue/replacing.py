@@ -101,3 +101,34 @@ def test_a_node_is_removed_from_the_folder_and_the_others_go_on(lab: Lab) -> Non
     server.succeed("remove", "sky")
     true(not server.systemd.unit().is_active(), "the agent of an empty folder is stopped")
     assert_only_read(rack)
+
+
+def test_the_shell_completes_a_replacement_made_in_control(lab: Lab) -> None:
+    server = Installer(lab)
+    rack = Rack(lab.host("rack"))
+    control = server.start_control()
+    rack.encoder(channel=1)
+    dead, spare = rack.decoder(channel=1), rack.decoder(channel=9999)
+    sheet = f"id,host,name,room,number\ntv,{dead.address},TV 1,Bar,1\n"
+    server.add_sheet(f"{sheet}sky,10.78.0.1\nspare,{spare.address},Spare\n")
+    control.wait_heard("sky", "tv", "spare")
+    dead.close()
+    wait_for("a spare is offered", lambda: control.devices()["tv"].get("spares"), 90)
+    control.call("PUT", "/screens/spare", {"replaces": "tv"})
+    wait_for("the spare has the name", lambda: server.nodes()["spare"]["name"] == "TV 1")
+
+    for words in (("list",), ("why", "tv")):
+        true('spare has the same name: if it is the replacement, run "yoke remove tv"' in server.yoke(*words).out, words[0])
+    refused(server.yoke("why", "TV 1"), 64, "2 nodes have this name: spare, tv")
+    refused(server.yoke("replace", "tv", "--host", spare.address), 73, '"yoke remove tv"')
+    for address in (dead.address, spare.address):
+        refused(server.yoke("add", "--csv", server.write_sheet(sheet.replace(dead.address, address))), 78,
+                "tv was replaced by spare", f"id spare and host {spare.address}", "1 error;")
+    server.succeed("remove", "tv")
+    server.add_sheet(sheet.replace(f"tv,{dead.address}", f"spare,{spare.address}"))
+    server.wait_showing({"spare": "sky"})
+
+    same, other = rack.encoder(channel=1), rack.encoder(channel=2)
+    refused(server.yoke("add", "appliance", "new", "--host", same.address), 73, f"yoke replace sky --host {same.address}")
+    true("would retune its screens from channel 1 to channel 2" in server.succeed("replace", "sky", "--host", other.address, "--dry-run").out, "the preview")
+    true("1 screen is still paired with sky" in server.succeed("remove", "sky").err, "the warning")

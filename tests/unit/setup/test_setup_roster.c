@@ -61,7 +61,7 @@ START_TEST(files_as_people_save_them_equal_the_clean_one)
         ",Number, ROOM ,Notes,Channel,Role,IP Address,Name,ID\n"
         ",3.0,Bar\u00a0,\"two\nlines, \"\"quoted\"\"\",7,Receiver,http://10.0.5.1/, Café "
         ",\u00a0tv\n"
-        ",,,only a note\n",
+        ",,,\"only a note:\n10.0.5.9\"\n",
         "id,name,host,address,role,channel,room,number,notes\n"
         "\"tv\", \"Café\" ,10.0.5.1,1 High St,screen,7,Bar,3,55\" Sony,,\n"};
 
@@ -145,6 +145,10 @@ START_TEST(no_row_is_lost_or_shifted_silently)
     expect("id,host,notes\na,10.0.5.1,\"big\nb,10.0.5.2,\n", "row 2, column C: the opening quote");
     expect("id,host,notes\na,10.0.5.1,\"x\nb,10.0.5.2,\"y\"\n",
            "row 2, column C: the opening quote");
+    expect("id,host,name\na,10.0.5.1,\"55 inch\nb,10.0.5.2,65\"\n",
+           "row 2, column C: the opening quote");
+    expect("id;notes;host\r\na;\"55 inch; 10.0.5.1\r\nb;65\";10.0.5.2\r\n",
+           "row 2, column B: the opening quote");
     expect("id,host,name\na,10.0.5.1,Bar, left\n", "row 2, column D: this cell has no header");
     expect("id,host,ID\na,10.0.5.1,b\n", "row 1, column C (id): this column appears twice");
     expect("id,host\n#REF!,#REF!\n", "row 2, column A (id)");
