@@ -238,8 +238,8 @@ static void explain(const struct run *run)
         [YK_UNSHOWN_UNKNOWN] = "did not respond: they are offline, use neither the built-in player "
                                "nor a Just Add Power receiver, run an older yoke, or have a clock "
                                "offset of more than an hour; see yoke list",
-        [YK_UNSHOWN_OFFLINE] = "have a receiver that is offline; see yoke list",
-        [YK_UNSHOWN_UNSUPPORTED] = "have a receiver model that cannot show text"};
+        [YK_UNSHOWN_OFFLINE] = "did not show the name: the receiver is offline; see yoke list",
+        [YK_UNSHOWN_UNSUPPORTED] = "did not show the name: the receiver model cannot show text"};
 
     if (run->transmitter.error != 0) {
         yk_print_error("cannot send to %s: %s; check the cable and --interface",
@@ -254,7 +254,8 @@ static void explain(const struct run *run)
         size_t count = count_unshown(run, reason);
 
         if (count > 0) {
-            yk_print_error("%zu of %u screens %s", count, run->screens.count, reasons[reason]);
+            yk_print_error("%zu of %u screen%s %s", count, run->screens.count,
+                           run->screens.count == 1 ? "" : "s", reasons[reason]);
         }
     }
 }

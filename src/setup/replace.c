@@ -1,5 +1,7 @@
 /* replace: points a node at another appliance. Its ID and state stay, and with them its name, room,
  * presets, settings and route. */
+#include <assert.h>
+
 #include "base/owner.h"
 #include "command/print.h"
 #include "config/folder.h"
@@ -344,6 +346,7 @@ static void print_preview(const struct replacing *replacing)
 {
     const struct yk_known_node *node = replacing->node;
 
+    assert(node != NULL);
     if (replacing->spare != NULL) {
         yk_print(stdout, "# would remove the spare %s", YK_KNOWN_LABEL(replacing->spare));
     }
