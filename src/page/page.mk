@@ -1,6 +1,6 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js faults.js server.js frame.js clock.js problems.js switching.js identify.js)
+CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js faults.js server.js frame.js answer.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens

@@ -96,6 +96,7 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     bar.add("spare", "spare", "consumer", bar.rack.decoder())
     with dialog(admin, ("tv-5", "Replace"), "Replace"):
         choose(admin, f"spare at {bar.boxes['spare'].address}")
+    admin.wait_answer('Replaced Bar TV 5 with spare. To finish, run "yoke remove tv-5"')
     wait_device(bar.venue, "spare", name="TV 5", room="Bar")
     wait_for("the spare is on Sky 3", lambda: bar.boxes["spare"].channel == 3)
     admin.wait_text(".troubles summary", "2 problems on 4 screens")

@@ -11,7 +11,7 @@ import wire
 
 
 class Crowd:
-    """Its nodes announce themselves, and its screens obey each intent."""
+    """Its nodes announce themselves, and its screens obey each intent, and each setting that they list in `can`."""
 
     def __init__(self, host):
         with host.entered():
@@ -67,6 +67,14 @@ class Crowd:
             self.nodes[node_id].update(pairing={"producer": producer, "version": version}, state="active" if producer else "idle")
             self._due[node_id] = 0
 
+    def _set(self, detail):
+        node = self.nodes.get(detail["screen"], {})
+        if detail["screen"] in self._due and "can" in node:
+            saved = node.get("settings", {})
+            node["settings"] = saved | {key: entry for key, entry in detail["settings"].items()
+                                        if key in node["can"] and key != "name" and entry[0] > saved.get(key, [0])[0]}
+            self._due[detail["screen"]] = 0
+
     def _run(self):
         while not self._ending:
             select.select([self.sock], [], [], 0.01)
@@ -74,6 +82,8 @@ class Crowd:
                 while select.select([self.sock], [], [], 0)[0]:
                     if b'"type":"int"' in (raw := self.sock.recv(2048)):
                         self._answer(json.loads(raw)["body"])
+                    elif b'"event":"set"' in raw:
+                        self._set(json.loads(raw)["body"]["detail"])
                 now = time.monotonic()
                 for node_id in [node_id for node_id, due in self._due.items() if due < now]:
                     self._due[node_id] = now + peer.ANN_INTERVAL_S

@@ -1,7 +1,6 @@
-// frame.js - what is around all tabs: head, bars and the answer box; and when the page is drawn.
+// frame.js - what is around all tabs: head and bars; and when the page is drawn.
 
 const PAGES_IN_HEAD = matchMedia("(min-width: 1001px)");
-const ANSWER_MS = 30000; // how long an answer stays
 const SLOW_START_MS = 1000;
 const BATCH = { leastMs: 40, mostMs: 500, timesCost: 25 };
 const PASSED_LOCKS_MAX = 3;
@@ -15,7 +14,7 @@ const frame = {
   batchesUntil: 0,
   hasDeadLink: false,
   wantsSignIn: false,
-  said: null, // {bold, text, severity}
+  said: null, // see answer.js
   answerTimer: 0,
   passedLocks: [], // rows of the log
   read: new Set(), // bars that were closed: their text, or their request
@@ -93,38 +92,6 @@ function closePopups(except) {
   }
 }
 
-// ---- the answer box
-
-function answerBox() {
-  const box = nest(make("div", "answer"), make("b"), " ", make("span"));
-  box.setAttribute("role", "status");
-  box.tabIndex = 0; // a long answer scrolls
-  return box;
-}
-
-// `severity` is "busy", "good" or "bad". Returns what was said, which is frame.said until the next word.
-function say(bold, text, severity) {
-  unsay();
-  frame.said = { bold, text, severity };
-  frame.answerTimer = setTimeout(unsay, ANSWER_MS);
-  return frame.said;
-}
-
-function unsay() {
-  clearTimeout(frame.answerTimer);
-  frame.said = null;
-  wantRender();
-}
-
-// Shows these words, unless the server is away or something was said.
-function showAnswer(box, bold, text, severity) {
-  const away = model.status === "signed-out" ? "Sign in to switch" : "Reconnecting to the server";
-  const shown = model.status === "live" ? frame.said || { bold, text, severity } : { bold: "View only", text: away };
-  setText(box.firstChild, shown.bold);
-  setText(box.lastChild, shown.text || "");
-  setAttribute(box, "data-severity", shown.severity || null);
-}
-
 // ---- bars: {text, isGrave, actions: {label: function}}
 
 function statusBars() {
@@ -144,7 +111,22 @@ function statusBars() {
   return model.status === "signed-out" ? [{ isGrave: true, text: "Signed out. Showing the last known state.", actions }] : [];
 }
 
+// In place of the server's note, which is worded for the shell too. Staff can do nothing about a schedule.
+function scheduleBars() {
+  const troubled = scheduleList().filter((schedule) => schedule.problem && schedule.may_edit);
+  if (troubled.length === 0) {
+    return [];
+  }
+  const names = fewText(troubled.map(({ name }) => nameText(name)));
+  const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
+  const Show = () => { location.hash = "salvos/schedules"; };
+  return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
+}
+
 function noteBar(note) {
+  if (note.what === "schedules") {
+    return [];
+  }
   if (note.what !== "lock-ended") {
     return { text: sentence(note.text) };
   }
@@ -221,7 +203,7 @@ function renderFrame() {
     byId("sign-in").hidden = !signsIn;
     byId("sign-in").querySelector("input").focus();
   }
-  renderBars(signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...frame.passedLocks.flatMap(passedLockBar)]);
+  renderBars(signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...scheduleBars(), ...frame.passedLocks.flatMap(passedLockBar)]);
   if (wanted !== frame.shown) {
     showTab(wanted);
   }

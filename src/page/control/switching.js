@@ -14,8 +14,17 @@ function linesText(lines, textOf = changeText) {
   return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
 }
 
-// The lines that were switched to a source with a fault.
-const darkLines = (lines) => lines.filter((line) => line.verdict && !isSettingResult(line) && !refusalText(line));
+// Left out on purpose, such as a preset's volume for a screen that has none. This is not a failure.
+const isSkipped = (line) => line.outcome === "skipped";
+const skippedText = (line) => `skipped (${plain(line.text)})`;
+const isApplied = (line) => !refusalText(line) && !isSkipped(line);
+
+// The lines that were applied by a screen with a fault of its own, and those that were switched to a source with one.
+const faultyLines = (lines) => lines.filter((line) => isApplied(line) && line.verdict?.node === line.screen);
+const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verdict && line.verdict.node !== line.screen && !isSettingResult(line));
+
+// The lines that gave a source to a TV that stays off.
+const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off && model.screens.has(line.screen));
 
 // Lists only the screens without a picture, so that the warning fits in the answer box.
 function reportDark(dark) {
@@ -48,14 +57,31 @@ function withoutRepeats(failed) {
   return failed.filter((line) => !isSettingResult(line) || line.outcome === "refused" || !routes.has(line.screen + " " + line.outcome));
 }
 
+function offerToTurnOn(unseen) {
+  const ids = unseen.map((line) => line.screen).filter((id) => canSet(model.screens.get(id), "power"));
+  return ids.length > 0 ? { label: "Turn on", act: () => sendSettings(ids, { power: "on" }) } : undefined;
+}
+
 function reportOutcome({ title, lines }) {
   const failed = withoutRepeats(lines.filter(refusalText));
   const dark = darkLines(lines);
+  const faulty = faultyLines(lines);
+  const unseen = unseenLines(lines);
   // A missing picture matters more than a setting that was not applied.
   if (dark.length > 0 && failed.every(isSettingResult)) {
     return reportDark(dark);
   }
-  return failed.length === 0 ? say(title, linesText(lines), "good") : say(failureHeading(lines), linesText(failed, refusalText), "bad");
+  if (failed.length + faulty.length > 0) {
+    const done = lines.every(isSettingResult) ? "Saved" : "Switched";
+    const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, "screen")}`;
+    const texts = [linesText(failed, refusalText), linesText(faulty, (line) => line.verdict.label), linesText(unseen, () => "switched, but the TV is off")];
+    return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen));
+  }
+  if (unseen.length > 0) {
+    const [bold, subject] = unseen.length === 1 ? ["TV off", "the TV is"] : [`${unseen.length} TVs off`, "the TVs are"];
+    return say(bold, `${linesText(unseen)}\nSwitched, but ${subject} off.`, "waiting", offerToTurnOn(unseen));
+  }
+  return say(title, [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean).join("\n"), "good");
 }
 
 function reportError(bold, answer) {
@@ -91,7 +117,7 @@ async function sendSwitch(path, body, said, title) {
 function correctLines(row) {
   const keyOf = (line) => JSON.stringify([line.screen, line.set]);
   const newer = new Map(row?.lines.map((line) => [keyOf(line), line]));
-  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, ...(newer.get(keyOf(line)) || line) }));
+  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, off: line.off, ...(newer.get(keyOf(line)) || line) }));
 }
 
 onChange((what, row) => {

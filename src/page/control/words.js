@@ -111,7 +111,7 @@ const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
 function noteOf(screen) {
   const asked = askedOf(screen);
   const fault = faultOf(screen);
-  if (asked) {
+  if (asked && fault !== "unreached") {
     return { glyph: "asked", text: sourceName(asked.source) };
   }
   if (fault) {
@@ -146,7 +146,7 @@ function refusalText(line) {
   const room = model.former.get(line.screen)?.room;
   const given = plain(line.text ?? line.reason ?? line.outcome);
   switch (line.outcome === "refused" ? line.reason : line.outcome) {
-  case "saved": case "active": case "pending":
+  case "saved": case "active": case "pending": case "skipped":
     return null;
   case "locked":
     return "locked by " + lockText(line);

@@ -7,6 +7,8 @@
   // Any other online node can take over from a host, but only a spare can take over from an appliance.
   const needsCommand = (device) => Boolean(device.device) && device.spares.length === 0;
   const replaceCommand = (id) => `yoke replace ${id} --host ADDRESS`;
+  // An appliance's agent keeps running, and the server cannot stop it.
+  const leftToDo = ({ id, device }) => device ? ` To finish, run "yoke remove ${id}" on the host that controls it.` : "";
   const put = (table, id, body, text) => saveEdit(text, () => api("PUT", pathOf(table, id), body));
 
   function summaryOf(table, word, ...more) {
@@ -59,8 +61,9 @@
 
   function askToRemove(table, id) {
     const name = nameIn(table, id);
-    const hint = make("p", "", `${id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.`);
-    openDialog(`Remove ${name}?`, [hint], "Remove", () => put(table, id, { number: null }, `Removed ${name}.`), "danger");
+    const rest = leftToDo(model[table].get(id));
+    const hint = make("p", "", `${id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${rest}`);
+    openDialog(`Remove ${name}?`, [hint], "Remove", () => put(table, id, { number: null }, `Removed ${name}.${rest}`), "danger");
   }
 
   const offlineButtons = (table, id) => [button("", () => (needsCommand(model[table].get(id)) ? showReplaceCommand : askForSuccessor)(table, id)), button("Remove", () => askToRemove(table, id))];
@@ -84,9 +87,9 @@
     const textOf = (other) => other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     select.required = true;
-    const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${id}, replacing its own.`);
+    const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${id}, replacing its own.${leftToDo(gone)}`);
     openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () =>
-      put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.`), "danger");
+      put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.${leftToDo(gone)}`), "danger");
   }
 
   // ---- screens

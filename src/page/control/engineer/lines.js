@@ -101,11 +101,20 @@ function verdictOf(line, isDry) {
   if (refusal) {
     return verdict(0, "bad", "failed", refusal, line.outcome === "error" ? "failed" : "rejected");
   }
+  if (isSkipped(line)) {
+    return verdict(5, null, "done", skippedText(line), isSettingResult(line) ? "with a setting skipped" : "skipped");
+  }
+  if (line.verdict?.node === line.screen) {
+    return verdict(2, "waiting", "failed", line.verdict.label, "with a fault");
+  }
   if (isSettingResult(line)) {
     return isDry ? verdict(3, null, "asked", "will be set", "would be set") : verdict(3, "good", "done", "set");
   }
   if (line.verdict) {
     return verdict(2, "waiting", "nosource", line.verdict.label, "with a source fault");
+  }
+  if (line.off) {
+    return verdict(2, "waiting", "power", (isDry ? "will switch" : "switched") + ", but the TV is off", "with the TV off");
   }
   if (line.outcome === "pending") {
     return verdict(2, "waiting", "nostream", "switched, no picture yet", "without a picture");

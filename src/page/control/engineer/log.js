@@ -150,12 +150,14 @@
     const reasonOf = (line) => failureText(line, Boolean(row.schedule));
     const failed = withoutRepeats(lines.filter(reasonOf));
     const dark = darkLines(lines);
-    const details = [lines.length === 1 ? capitalised(reasonOf(lines[0]) ?? "") : linesText(failed, reasonOf), darkText(dark)].filter(Boolean).join("\n");
+    const faulty = faultyLines(lines);
+    const details = [lines.length === 1 ? capitalised(reasonOf(lines[0]) ?? "") : linesText(failed, reasonOf), darkText(dark),
+      linesText(faulty, (line) => line.verdict.label)].filter(Boolean).join("\n");
     if (row.past_lock || !details) {
-      return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", "", "good"];
+      return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", linesText(lines.filter(isSkipped), skippedText), "good"];
     }
-    return [lines.some(refusalText) ? failureHeading(lines) : "Switched", details,
-      dark.length > 0 || failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
+    return [lines.some(refusalText) ? failureHeading(lines) : lines.every(isSettingResult) ? "Saved" : "Switched", details,
+      dark.length + faulty.length > 0 || failed.some((line) => verdictOf(line).severity === "bad") ? "bad" : "waiting"];
   }
 
   function renderRow(element, row) {

@@ -1,0 +1,93 @@
+"""What the page says about TVs that are off, offline or lack a setting. The screens are simulated."""
+
+from case import equal, true
+from engineer import choose, press
+from lab import Lab
+from text_audit import FAULT_LABELS
+from venue import SIZES, Person, Venue
+from venue_day import wait_settings
+
+TVS = [f"bar-tv-{number}" for number in range(1, 6)]
+TILES = [f"[data-screen={screen}]" for screen in TVS]
+
+
+def check_fallback(venue: Venue, admin: Person) -> None:
+    admin.tab("setup/displays")
+    choose(admin, "Signage", "[aria-label='Fallback of bar-tv-1']")
+    admin.wait_answer("Done Bar TV 1: fallback Signage")
+    equal(venue.crowd.nodes["bar-tv-1"]["settings"]["fallback"][1], "signage", "what the screen received")
+    choose(admin, "None", "[aria-label='Fallback of bar-tv-1']")
+    admin.wait_answer("Done Bar TV 1: no fallback")
+    equal(venue.crowd.nodes["bar-tv-1"]["settings"]["fallback"][1], None, "what the screen received")
+    admin.tab("screens")
+
+
+def check_tv_off(venue: Venue, admin: Person) -> None:
+    admin.does(TILES[0], "Off", answer="Done Bar TV 1: power off")
+    admin.wait_text(TILES[0], "Set to off")
+    true(admin.run("return innerHeight - byId('sources').lastChild.getBoundingClientRect().bottom") < 16, "the sources are at the bottom of a phone")
+    admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage Switched, but the TV is off.")
+    admin.audit("a TV that is off")
+    admin.does("Turn on", answer="Done Bar TV 1: power on")
+    wait_settings(venue, TVS[:1], power="on")
+
+
+def check_notes(venue: Venue, admin: Person) -> None:
+    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 Bar TV 5: skipped (does not support volume)")
+    admin.tab("log")
+    admin.wait_text(".listing", "Done Bar TV 5: skipped (does not support volume)")
+    admin.tab("screens")
+    venue.crowd.fail("bar-tv-4", "error", "mpv is not installed", ["player-missing"])
+    admin.wait_text(".troubles summary", "1 problem")
+    admin.does(TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['player-missing']}")
+    venue.crowd.faults.clear()
+    admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
+
+
+def check_dead_overnight(venue: Venue, admin: Person) -> None:
+    admin.does("Close", answer="Close: done")
+    venue.crowd.stop("bar-tv-2")
+    admin.wait_text(TILES[1], "Set to off Offline")
+    equal(admin.text(".troubles summary"), None, "problems while the TV is meant to be off")
+    admin.does("Open", answer="4 of 5 switched Bar TV 2: offline, will switch when it reconnects")
+    admin.wait_text(f"{TILES[1]}.asked", "Offline")
+    admin.wait_text(".troubles summary", "1 problem")
+
+
+def check_many_reasons(venue: Venue, admin: Person) -> None:
+    venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-3"]})
+    venue.crowd.nodes["bar-tv-4"].pop("can")
+    admin.wait("the lock and the old screen", lambda: admin.run("return model.screens.get('bar-tv-3').lock && !model.screens.get('bar-tv-4').can.length"))
+    admin.does("Bar", "Mute", answer="1 of 5 changed")
+    admin.audit("four reasons", axe=False)
+    admin.press("More")
+    for reason in ("TV 2: offline", "TV 3: locked by Marc", "TV 4: needs an upgrade", "TV 5: does not support mute"):
+        admin.wait_text("dialog", reason)
+    admin.keys("Escape")
+
+
+def check_schedule_banner(venue: Venue, admin: Person) -> None:
+    venue.put("schedules", "Night", salvo="Close", days=["mon"], times=["01:00"])
+    venue.control.call("DELETE", "/salvos/Close")
+    admin.wait_text(".alert", "Schedule Night:")
+    equal(len(admin.texts(".alert")), 1, "banners")
+    admin.press("Show")
+    admin.wait_text("#schedules", "Night")
+    press(admin, ".alert button:last-child")
+    admin.wait("no banner", lambda: not admin.texts(".alert"))
+    for may_edit, banners in ((True, 1), (False, 0)):
+        equal(admin.run("handleChange('schedule', {...model.schedules.get('Night'), problem: 'another problem', may_edit: arguments[0]});"
+                        "return scheduleBars().length", may_edit), banners, f"banners with may_edit={may_edit}")
+
+
+def test_tvs_that_are_off_offline_or_lack_a_setting(lab: Lab) -> None:
+    venue = Venue(lab, {"Bar": [f"TV {number}" for number in range(1, 6)]}, ["Sport", "Signage", "Music"], real=False)
+    for screen in TVS:
+        venue.crowd.nodes[screen]["can"] = ["power"] if screen == "bar-tv-5" else ["fallback", "mute", "power", "volume"]
+    venue.put("salvos", "Quiet", lines=[{"screen": "*", "set": {"volume": 20}}])
+    venue.put("salvos", "Close", lines=[{"screen": "*", "set": {"power": "off"}}])
+    venue.put("salvos", "Open", lines=[{"screen": "*", "source": "sport", "set": {"power": "on"}}])
+    with venue.page("admin", "admin", size=SIZES[2]) as admin:
+        admin.wait("what the screens support", lambda: admin.run("return screenList().every((screen) => canSet(screen, 'power'))"))
+        for check in (check_fallback, check_tv_off, check_notes, check_dead_overnight, check_many_reasons, check_schedule_banner):
+            check(venue, admin)
