@@ -96,6 +96,10 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     bar.add("spare", "spare", "consumer", bar.rack.decoder())
     with dialog(admin, ("tv-5", "Replace"), "Replace"):
         choose(admin, f"spare at {bar.boxes['spare'].address}")
+        warning = admin.run("handleChange('screen', {...model.screens.get('spare'), shows: 'sky-1'});"
+                            "document.querySelector('dialog select').dispatchEvent(new Event('change'));"
+                            "return document.querySelector('dialog [role=status]').innerText")
+        equal(warning, "spare is set to Sky 1. Make sure that it is a spare.", "the warning about a device in use")
     admin.wait_answer('Replaced Bar TV 5 with spare. To finish, run "yoke remove tv-5"')
     wait_device(bar.venue, "spare", name="TV 5", room="Bar")
     wait_for("the spare is on Sky 3", lambda: bar.boxes["spare"].channel == 3)

@@ -68,8 +68,8 @@ class Crowd:
             self._due[node_id] = 0
 
     def _set(self, detail):
-        node = self.nodes.get(detail["screen"], {})
-        if detail["screen"] in self._due and "can" in node:
+        node = self.nodes.get(detail.get("screen"), {})
+        if detail.get("screen") in self._due and "can" in node:
             saved = node.get("settings", {})
             node["settings"] = saved | {key: entry for key, entry in detail["settings"].items()
                                         if key in node["can"] and key != "name" and entry[0] > saved.get(key, [0])[0]}

@@ -78,6 +78,20 @@
       make("p", "link-text", replaceCommand(id)), make("p", "", "The name, room, presets and route are kept.")]);
   }
 
+  // A working device can pass for a spare, so the dialog says what speaks against that.
+  function usageText(table, id) {
+    const device = model[table].get(id);
+    if (!device) {
+      return "";
+    }
+    const viewers = screenList().filter((screen) => screen.shows === id);
+    const presets = salvoList().filter(({ lines }) => lines.some((line) => line[table === "screens" ? "screen" : "source"] === id));
+    const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
+      viewers.length > 0 && "is on " + count(viewers.length, "screen"),
+      presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
+    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}. Make sure that it is a spare.` : "";
+  }
+
   // Nothing is chosen beforehand: the wrong successor would lose its own place.
   function askForSuccessor(table, id) {
     const gone = model[table].get(id);
@@ -86,9 +100,12 @@
     const candidates = [...new Set([...gone.spares.map((spare) => model[table].get(spare)).filter(Boolean), ...others])];
     const textOf = (other) => other.id + (other.name === other.id ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
+    const usage = make("p", "form-problem");
+    usage.setAttribute("role", "status");
     select.required = true;
+    select.addEventListener("change", () => setText(usage, usageText(table, select.value)));
     const hint = make("p", "", `Connect the new device first. It takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${id}, replacing its own.${leftToDo(gone)}`);
-    openDialog("Replace " + name, [hint, labelled("Replacement", select)], "Replace", () =>
+    openDialog("Replace " + name, [hint, labelled("Replacement", select), usage], "Replace", () =>
       put(table, select.value, { replaces: id, ...(gone.name !== id && { name: gone.name }) }, `Replaced ${name} with ${select.value}.${leftToDo(gone)}`), "danger");
   }
 
