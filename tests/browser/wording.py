@@ -35,6 +35,7 @@ def test_the_audit_finds_each_kind_of_defect(lab):
         equal(text_audit.findings(seen, ()), {"cut off": ["Too wide", "Too tall"], "jargon": ["New salvo", "media-up", '{"of":"football"}']}, "findings")
 
 
+@case.early
 def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
     last = len(REPORTED) + 3
     venue = Venue(lab, {"Bar": sites.numbered("TV", max(42, last))}, sites.numbered("Sky", last), real=False)
@@ -88,6 +89,7 @@ def check_tv_states(venue, anna):
         anna.wait_text(card(f"bar-tv-{number}"), text)
 
 
+@case.early
 def test_every_fault_label_is_whole_in_a_small_room(lab):
     venue = Venue(lab, {"Bar": sites.numbered("TV", 6)}, sites.numbered("Sky", 7), real=False)
     with venue.page() as anna:
