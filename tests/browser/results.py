@@ -37,9 +37,9 @@ def check_notes(venue: Venue, admin: Person) -> None:
     admin.tab("log")
     admin.wait_text(".listing", "Done Bar TV 5: skipped (does not support volume)")
     admin.tab("screens")
-    venue.crowd.fail("bar-tv-4", "error", "mpv is not installed", ["player-missing"])
+    venue.crowd.fail("bar-tv-4", "pending", "another device has this address", ["wrong-device"])
     admin.wait_text(".troubles summary", "1 problem")
-    admin.does(TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['player-missing']}")
+    admin.does(TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['wrong-device']}")
     venue.crowd.faults.clear()
     admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
 
