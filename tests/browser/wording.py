@@ -174,7 +174,8 @@ def test_every_log_action_reads_as_a_sentence(lab):
     with venue.page() as anna:
         anna.tab("log")
         for text in ("Created room Bar", "Updated source News: order", "Created preset Close", "Ran preset Close", "Undo All of Bar",
-                     "Updated preset Late: quiet: name, confirmation", "Deleted preset Late: quiet", "Updated screen Window: name, followed screen",
+                     "Updated preset Late: quiet: name (from Close to Late: quiet), confirmation", "Deleted preset Late: quiet",
+                     "Updated screen Window: name (from TV 2 to Window), followed screen",
                      "Created account Marc", "Lock Bar TV 1", "root removed Marc's lock: closing", "A screen cannot be its own source",
                      "Saved preset Match: screens and sources, confirmation", "Deleted room Patio", "Saved device old-tv: order"):
             anna.wait_text(".listing", text)
