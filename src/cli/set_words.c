@@ -8,19 +8,9 @@
 #include "base/name.h"
 #include "base/nearest.h"
 #include "cli/names.h"
+#include "core/wire/setting_words.h"
 
-#define WORD_MAX 16 /* bytes of a key, or of a value that is not a name */
-
-/* Other common ways to write a value. */
-static const struct {
-    enum yk_setting key;
-    const char *written, *meant;
-} synonyms[] = {
-    {YK_SETTING_MUTE, "true", "on"},      {YK_SETTING_MUTE, "false", "off"},
-    {YK_SETTING_MUTE, "yes", "on"},       {YK_SETTING_MUTE, "no", "off"},
-    {YK_SETTING_MUTE, "1", "on"},         {YK_SETTING_MUTE, "0", "off"},
-    {YK_SETTING_POWER, "standby", "off"},
-};
+#define WORD_MAX 16 /* bytes of a key */
 
 /* A text that is too long for `out` stays invalid, because no valid word fills it. */
 static const char *lower_case(char out[WORD_MAX], const char *text, size_t size)
@@ -66,18 +56,7 @@ static bool read_name(struct yk_settings *values, const char *text, struct yk_re
 static bool read_simple(struct yk_settings *values, enum yk_setting key, const char *text,
                         struct yk_refusal *why)
 {
-    size_t size = strlen(text);
-    char buffer[WORD_MAX];
-    const char *value;
-
-    size -= key == YK_SETTING_VOLUME && size > 1 && text[size - 1] == '%';
-    value = lower_case(buffer, text, size);
-    for (size_t i = 0; i < sizeof synonyms / sizeof *synonyms; i++) {
-        if (synonyms[i].key == key && strcmp(value, synonyms[i].written) == 0) {
-            value = synonyms[i].meant;
-        }
-    }
-    return yk_setting_parse(values, key, yk_slice_of(value)) ||
+    return yk_setting_parse_typed(values, key, text) ||
            yk_refuse(why, YK_EXIT_USAGE, "%s=%s: invalid value; use %s", yk_setting_name(key), text,
                      yk_setting_values(key));
 }

@@ -201,7 +201,8 @@ enum yk_off yk_off_of(const struct yk_peer *peer)
     enum yk_power power =
         yk_setting_in(peer->traits.can, YK_SETTING_POWER) ? peer->settings.power : YK_POWER_UNSET;
 
-    if (peer->traits.display == YK_DISPLAY_ON || (peer->faults & YK_DISPLAY_FAULTS) != 0) {
+    if (peer->traits.display == YK_DISPLAY_ON || (peer->faults & YK_DISPLAY_FAULTS) != 0 ||
+        (peer->is_asked_on && peer->presence != YK_PRESENCE_LIVE)) {
         return YK_OFF_NO;
     }
     if (power == YK_POWER_OFF) {

@@ -12,7 +12,7 @@
 #include "setup/memory.h"
 
 /* Sorts before other authors, so that a switch with the same counter wins over an adoption. */
-#define AUTHOR "0-adopt"
+#define AUTHOR YK_ADOPT_AUTHOR
 
 struct adoption {
     const struct yk_known_node *screen;
@@ -29,11 +29,6 @@ bool yk_adopt_pairing(struct yk_pairing *pairing, const struct yk_context *conte
     pairing->producer = *source;
     pairing->version.n = known < YK_INT_MAX ? known + 1 : known;
     return yk_make_id(&pairing->version.author, AUTHOR, why);
-}
-
-bool yk_pairing_is_adopted(const struct yk_pairing *pairing)
-{
-    return strncmp(pairing->version.author.text, AUTHOR "-", strlen(AUTHOR "-")) == 0;
 }
 
 void yk_adopt_warn_unknown(const char *id, int channel)

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "cli/context.h"
+#include "core/wire/adopted.h"
 #include "setup/inventory.h"
 
 /* Makes the first pairing of a new screen. Its version is above any that the site remembers for
@@ -12,9 +13,6 @@
 bool yk_adopt_pairing(struct yk_pairing *pairing, const struct yk_context *context,
                       const struct yk_id *screen, const struct yk_id *source,
                       struct yk_refusal *why);
-
-/* True when nobody has switched the screen since its route was adopted. */
-bool yk_pairing_is_adopted(const struct yk_pairing *pairing);
 
 /* Pairs each receiver of the site that was never paired with the transmitter on its channel, if
  * there is one now, and prints a line for it. Failures are warnings. */

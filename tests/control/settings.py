@@ -23,15 +23,15 @@ def test_a_panel_sets_and_a_preset_restores(lab: Lab) -> None:
     site = Site(lab, screens=2, desks=1)
     line, first = site.line(), site.screens[0]
     converse(line, ("SET 1 power off", "OK SET 1 power off"), ("set tv-* VOLUME 40", "OK SET tv-* VOLUME 40"),
-             ("SET 1 volume 101", 'ERR syntax "line 1: volume: invalid value '), ("SET 1 volume", "ERR syntax "),
+             ("SET 1 volume 101", 'ERR syntax "volume: invalid value '), ("SET 1 volume", "ERR syntax "),
              ("SET 1 colour 3", "ERR syntax "), ("SET 9 mute on", "ERR unknown "), ("SET 1 fallback 9", "ERR unknown "),
-             ("SET 1 fallback 2", 'ERR forbidden "only an admin can set fallback"'))
+             ("SET 1 fallback 2", 'ERR forbidden "tv-1: only an admin can set fallback"'))
     equal(saved(first), {"power": "off", "volume": 40}, "the screen's settings")
     recorded = exits(site.control.yoke("preset", "--record", "closed", "tv-1", "--settings"), 0, "record").out
-    true("tv-1 to no source mute= power=off volume=40" in recorded, recorded)
+    true("tv-1 to no source mute=(default) power=off volume=40" in recorded, recorded)
     site.call("PUT", "/accounts/panels", {"role": "admin"})
-    converse(line, ("SET 1 fallback 2", 'ERR unsupported "does not support fallback"'),
-             ("SET 1 rotate 90", "OK SET 1 rotate 90"), ("SET 1 mute on", "OK SET 1 mute on"),
+    converse(line, ("SET 1 fallback 2", 'ERR unsupported "tv-1: does not support fallback"'),
+             ("SET 1 rotate 90", "OK SET 1 rotate 90"), ("SET 1 MUTE ON", "OK SET 1 MUTE ON"),
              ('SET 1 volume ""', 'OK SET 1 volume ""'), ("SALVO closed", "OK SALVO closed"))
     equal(saved(first), {"power": "off", "rotate": 90, "volume": 40}, "after the preset")
     true("refused: tv-1 fallback=pc: " in exits(site.control.yoke("log"), 0, "log").out, "the log")
@@ -72,7 +72,7 @@ def test_answers_with_settings_follow_the_openapi_document(lab: Lab) -> None:
              {"screen": "seat", "set": {"volume": None}}]
     boss.call("PUT", "/salvos/open", {"lines": lines})
     results = boss.call("POST", "/salvos/open/run", {"timeout_ms": 60000})["results"]
-    equal([line["outcome"] for line in results if line["screen"] == "tv"], ["saved", "saved", "refused"], "outcomes")
+    equal([line["outcome"] for line in results if line["screen"] == "tv"], ["saved", "saved", "skipped"], "outcomes")
     api.until(stream, what="switch")
     boss.call("POST", "/identify", {})
     boss.call("GET", "/state")

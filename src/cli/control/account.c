@@ -20,6 +20,7 @@ static void print_account(const json_t *account)
     }
     if (rooms == NULL) {
         yk_print(stdout, "%s: removed", yk_client_text(account, "name", ""));
+        yk_client_print_dependents(account);
     } else {
         yk_print(stdout, "%s: %s in %s%s%s", yk_client_text(account, "name", ""),
                  yk_client_text(account, "role", ""),

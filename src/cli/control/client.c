@@ -115,6 +115,18 @@ void yk_client_print_notes(const json_t *answer)
     }
 }
 
+void yk_client_print_dependents(const json_t *answer)
+{
+    const json_t *name;
+    size_t i;
+
+    fflush(stdout);
+    json_array_foreach (json_object_get(answer, "schedules"), i, name) {
+        yk_print_error("schedule %s depends on %s, and will not run until you change it",
+                       json_string_value(name), yk_client_text(answer, "id", ""));
+    }
+}
+
 int yk_client_status(const json_t *answer, const struct yk_refusal *why)
 {
     const char *error = yk_client_text(answer, "error", NULL);
@@ -172,7 +184,7 @@ void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
 
     json_object_foreach (settings, key, value) {
         const char *text = json_is_boolean(value) ? (json_is_true(value) ? "on" : "off")
-                                                  : yk_client_text(settings, key, "");
+                                                  : yk_client_text(settings, key, "(default)");
 
         if (json_is_integer(value)) {
             yk_append(out, YK_REFUSAL_MAX, " ", "%s=%" JSON_INTEGER_FORMAT, key,
@@ -202,6 +214,9 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
         yk_append(out, YK_REFUSAL_MAX, strcmp(outcome, "waiting") == 0 ? ": " : ", but ", "%s; %s",
                   text != NULL ? text : yk_client_text(verdict, "detail", ""),
                   yk_client_text(verdict, "remedy", ""));
+    } else if (text != NULL && json_object_get(line, "off") != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, ", but ", "%s; to switch it on, run: yoke set %s power=on",
+                  text, yk_client_text(line, "screen", ""));
     } else if (text != NULL) {
         yk_append(out, YK_REFUSAL_MAX, ": ", "%s", text);
     }

@@ -31,6 +31,8 @@ const char *yk_client_text(const json_t *object, const char *member, const char 
 /* Returns the new list of the command line's words from the `first` one on; NULL: one is not
  * UTF-8. */
 json_t *yk_client_words(const struct yk_options *options, size_t first);
+/* Warns of the schedules that depend on a deleted preset or account. */
+void yk_client_print_dependents(const json_t *answer);
 /* Appends "power=off volume=40" for an object of settings, which may be NULL. */
 void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings);
 /* Writes a line of an answer or of the log for people, and returns `out`. */

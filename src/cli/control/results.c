@@ -11,6 +11,7 @@ static const struct outcome {
     {"active", "there already", YK_EXIT_OK},
     {"pending", "", YK_EXIT_OK},
     {"error", "", YK_EXIT_OK},
+    {"skipped", "will skip", YK_EXIT_OK},
     {"locked", "will stay", YK_EXIT_NOT_YET},
     {"waiting", "will wait", YK_EXIT_UNANSWERED},
     {"unanswered", "will stay", YK_EXIT_UNANSWERED},

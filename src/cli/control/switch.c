@@ -110,6 +110,7 @@ static int run_salvo(const struct yk_options *options)
                                   &status);
     if (answer != NULL && !options->json) {
         print_salvo(answer);
+        yk_client_print_dependents(answer);
     }
     json_decref(answer);
     return status;

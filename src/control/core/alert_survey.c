@@ -1,6 +1,8 @@
 #include "control/core/alert_survey.h"
 
-static const char *host_of(const struct yk_control *control, const char *id)
+#include "control/core/device_status.h"
+
+const char *yk_host_of(const struct yk_control *control, const char *id)
 {
     return yk_text_of(yk_record(control, YK_HOSTS, id), "address");
 }
@@ -12,7 +14,7 @@ static void remember_host(struct yk_control *control, const struct yk_peer *peer
     char address[sizeof "255.255.255.255"] = "";
 
     yk_append(address, sizeof address, "", "%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
-    if (ip[0] != 0 && !yk_text_is(address, host_of(control, id))) {
+    if (ip[0] != 0 && !yk_text_is(address, yk_host_of(control, id))) {
         json_object_set_new(yk_records(control, YK_HOSTS), id,
                             json_pack("{s:s}", "address", address));
         yk_record_save(control, YK_HOSTS, id);
@@ -35,27 +37,12 @@ static void forget_removed_hosts(struct yk_control *control)
 bool yk_host_is_up(struct yk_control *control, const char *address)
 {
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        if (yk_text_is(host_of(control, yk_device_id(*at)), address) &&
+        if (yk_text_is(yk_host_of(control, yk_device_id(*at)), address) &&
             yk_device_is_live(control, *at)) {
             return true;
         }
     }
     return false;
-}
-
-/* An offline screen is off on purpose if its newest setting says so, whether or not it got that. */
-static struct yk_node_verdict verdict_of(const struct yk_control *control,
-                                         const struct yk_device *device, const struct yk_peer *peer)
-{
-    struct yk_node_verdict verdict =
-        peer != NULL ? yk_verdict_of(&control->observer.site.peers, peer)
-                     : yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
-    enum yk_power power = device->setting_state.newest.power;
-
-    if (!yk_device_is_live(control, device) && power != YK_POWER_AUTO) {
-        verdict.off = power == YK_POWER_OFF ? YK_OFF_BY_SETTING : YK_OFF_NO;
-    }
-    return verdict;
 }
 
 static void add_finding(struct yk_control *control, json_t *findings,
@@ -75,7 +62,8 @@ static void add_finding(struct yk_control *control, json_t *findings,
                                                   info->detail, "remedy", info->remedy));
     }
     if (is_own && !yk_device_is_live(control, device)) {
-        json_object_set_new(finding, "host", json_string(host_of(control, yk_device_id(device))));
+        json_object_set_new(finding, "host",
+                            json_string(yk_host_of(control, yk_device_id(device))));
     }
     if (is_problem) {
         json_object_del(finding, "excused");
@@ -93,7 +81,7 @@ json_t *yk_alert_survey(struct yk_control *control)
     forget_removed_hosts(control);
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &(*at)->entry.id);
-        struct yk_node_verdict verdict = verdict_of(control, *at, peer);
+        struct yk_node_verdict verdict = yk_device_verdict(control, *at);
 
         if (peer != NULL) {
             remember_host(control, peer);

@@ -16,3 +16,5 @@
 json_t *yk_alert_survey(struct yk_control *control);
 /* True when a node that was last heard at this address is online. */
 bool yk_host_is_up(struct yk_control *control, const char *address);
+/* The address from which a node was last heard; NULL: unknown. */
+const char *yk_host_of(const struct yk_control *control, const char *id);

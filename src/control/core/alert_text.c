@@ -4,6 +4,7 @@
 
 #include "control/core/alert_survey.h"
 
+#define AGENT_UNIT "yoke-agent@ID"
 #define NAMES_MAX 8      /* in a sentence; the members have all */
 #define NAMES_SIZE 384   /* bytes of them */
 #define SUMMARY_SIZE 512 /* so that a sentence has room for summary, names and remedy */
@@ -11,10 +12,12 @@
 static json_t *view_node(const struct yk_control *control, const char *id)
 {
     const struct yk_device *device = yk_device_find(control, id);
+    bool is_screen = device != NULL && device->role == YK_ROLE_CONSUMER;
 
-    return json_pack("{s:s, s:s, s:s}", "id", id, "name",
+    return json_pack("{s:s, s:s, s:s, s:s*}", "id", id, "name",
                      device != NULL ? yk_device_name(device) : id, "role",
-                     yk_role_word(device != NULL ? device->role : YK_ROLE_PRODUCER));
+                     yk_role_word(device != NULL ? device->role : YK_ROLE_PRODUCER), "room",
+                     is_screen ? device->room : NULL);
 }
 
 /* Writes "TV 1, TV 2 and 3 more". */
@@ -58,6 +61,35 @@ static json_t *cause_of(const char *code, const char *summary, const char *remed
                      "remedy", remedy, "host", host);
 }
 
+/* Writes the remedy for the first of the nodes, with its unit and where to find it. */
+static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_control *control,
+                                const char *general, const json_t *nodes)
+{
+    const char *id = yk_text_of(json_array_get(nodes, 0), "id");
+    const struct yk_device *device = yk_device_find(control, id);
+    const char *appliance = device != NULL ? device->traits.device : "";
+    const char *host = yk_host_of(control, id);
+    const char *unit = strstr(general, AGENT_UNIT);
+    json_t *remedy =
+        appliance[0] != 0 && unit != NULL /* it may have a unit of its own */
+            ? json_sprintf("%.*syoke-appliances or yoke-agent@%s%s", (int)(unit - general), general,
+                           id, unit + strlen(AGENT_UNIT))
+            : yk_remedy_value(general, id);
+
+    out[0] = 0;
+    yk_append(out, YK_REFUSAL_MAX, "", "%s (%s", json_string_value(remedy), id);
+    if (appliance[0] != 0) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "at %s", appliance);
+    }
+    if (host != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, appliance[0] != 0 ? ", agent " : " ", "on %s", host);
+    }
+    yk_append(out, YK_REFUSAL_MAX, "", "%s)",
+              json_array_size(nodes) > 1 ? "; the same for the others" : "");
+    json_decref(remedy);
+    return out;
+}
+
 /* Returns a new object with code, summary, remedy and host. */
 static json_t *describe_cause(struct yk_control *control, json_t *findings, const json_t *nodes)
 {
@@ -66,13 +98,18 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
     const char *detail = common(findings, "detail");
     const json_t *node = json_array_get(nodes, 0);
     size_t count = json_array_size(nodes);
+    const char *general = common(findings, "remedy");
     char summary[SUMMARY_SIZE] = "";
+    char remedy[YK_REFUSAL_MAX];
     char names[NAMES_SIZE];
 
     if (count == 1) {
-        yk_append(summary, sizeof summary, "", "%s %s: %s", yk_text_of(node, "role"),
-                  yk_text_of(node, "name"), host != NULL ? "offline" : detail);
-        return cause_of(code, summary, common(findings, "remedy"), host);
+        const char *room = yk_text_of(node, "room");
+
+        yk_append(summary, sizeof summary, "", "%s %s%s%s: %s", yk_text_of(node, "role"),
+                  yk_text_of(node, "name"), room != NULL ? " in " : "", room != NULL ? room : "",
+                  host != NULL ? "offline" : detail);
+        return cause_of(code, summary, write_remedy(remedy, control, general, nodes), host);
     }
     list_names(names, nodes);
     if (host != NULL && !yk_host_is_up(control, host)) {
@@ -89,8 +126,9 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
     }
     yk_append(summary, sizeof summary, "", "%zu devices (%s): %s", count, names,
               detail != NULL ? detail : "several faults");
-    return cause_of(code != NULL ? code : "several", summary,
-                    code != NULL ? common(findings, "remedy") : "run yoke list", host);
+    return cause_of(
+        code != NULL ? code : "several", summary,
+        general != NULL ? write_remedy(remedy, control, general, nodes) : "run yoke list", host);
 }
 
 json_t *yk_alert_describe(struct yk_control *control, json_t *findings)

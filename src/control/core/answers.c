@@ -309,29 +309,42 @@ static void note_appliance(struct yk_control *control, struct yk_device *device,
     if (device->checksum == 0 || (!is_unplugged && peer->state != YK_STATE_PENDING)) {
         device->played = peer->pairing.producer;
     }
+    device->own_faults =
+        (yk_faults_of(peer) & YK_OWN_FAULTS) |
+        (peer->state == YK_STATE_PENDING ? device->own_faults & YK_DEVICE_FAULTS : 0);
     if (is_unplugged != device->is_unplugged) {
         device->is_unplugged = is_unplugged;
         yk_record_show(control, "devices", yk_device_id(device));
     }
 }
 
-/* Settings that were changed past control are logged, as such switches are. */
+static json_t *who_set(const struct yk_setting_state *state)
+{
+    return json_pack("{s:s, s:s}", "surface", "network", "sender",
+                     state->sender.size > 0 ? state->sender.text : "unknown");
+}
+
+/* Settings that were changed past control are logged, as such switches are. `name` is the one that
+ * the device had before this announcement; "": it was not known. */
 static void note_settings(struct yk_control *control, struct yk_device *device,
-                          const struct yk_peer *peer, bool is_known)
+                          const struct yk_peer *peer, const char *name)
 {
     const struct yk_setting_state *state = &device->setting_state;
     struct yk_settings earlier = state->confirmed;
-    yk_setting_set keys = yk_settings_announced(control, device, peer) & YK_LINE_SETTINGS;
+    yk_setting_set keys = yk_settings_announced(control, device, peer);
+    bool is_known = name[0] != 0;
     struct yk_switch_line *line;
 
+    yk_name_sync(control, device);
+    if (is_known && yk_setting_in(keys, YK_SETTING_NAME) &&
+        !yk_text_is(name, yk_device_name(device))) {
+        yk_name_log(control, device, who_set(state), name);
+    }
+    keys &= YK_LINE_SETTINGS;
     if (keys == 0 || !is_known || device->role != YK_ROLE_CONSUMER) {
         return;
     }
-    line = yk_switch_add_settings(
-        switch_for_heard(control, device,
-                         json_pack("{s:s, s:s}", "surface", "network", "sender",
-                                   state->sender.size > 0 ? state->sender.text : "unknown")),
-        device);
+    line = yk_switch_add_settings(switch_for_heard(control, device, who_set(state)), device);
     *line->set = (struct yk_line_settings){
         .values = state->confirmed, .earlier = earlier, .keys = keys, .has_earlier = true};
     YK_EACH_SETTING (key, keys) {
@@ -351,8 +364,11 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     json_int_t checksum = yk_checksum(
         yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence),
         faults);
-    bool is_known = device != NULL && device->has_traits;
+    char name[YK_NAME_BYTES_MAX + 1] = "";
 
+    if (device != NULL && device->has_traits) {
+        yk_append(name, sizeof name, "", "%s", yk_device_name(device));
+    }
     if (peer->traits.can == 0) {
         control->old_node_heard_at = control->now;
     }
@@ -371,8 +387,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     if (device->role == YK_ROLE_CONSUMER) {
         on_pairing(control, device, peer);
     }
-    note_settings(control, device, peer, is_known);
-    yk_name_sync(control, device);
+    note_settings(control, device, peer, name);
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;

@@ -15,8 +15,9 @@ struct yk_call {
     json_int_t panel;  /* checksum of its name */
     bool is_read_only; /* its surface is */
     const struct yk_api_row *api;
-    const char *table;                /* in which `name` is a key; NULL: none */
-    char name[YK_NAME_BYTES_MAX + 1]; /* the part of the path that names something */
+    const char *table;                        /* in which `name` is a key; NULL: none */
+    char name[YK_NAME_BYTES_MAX + 1];         /* the part of the path that names something */
+    char renamed_from[YK_NAME_BYTES_MAX + 1]; /* see yk_rename; "": it was not renamed */
     json_t *body;
     json_t *body_problem;    /* a string that says why there is no `body` */
     bool creates;            /* the name must be new */

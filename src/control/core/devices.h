@@ -5,6 +5,11 @@
 #include "control/core/setting_state.h"
 #include "diagnosis/verdict.h"
 
+/* Faults of a screen that no switch cures, apart from an offline appliance. */
+#define YK_OWN_FAULTS                                                                \
+    (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | \
+     YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+
 /* What a screen shows, and how that came about. */
 struct yk_position {
     struct yk_id source; /* "none": nothing */
@@ -43,8 +48,9 @@ struct yk_device {
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
     struct yk_setting_state setting_state;
 
-    bool is_unplugged;   /* its agent runs, but its appliance does not respond */
-    struct yk_id played; /* the source with which a screen last worked */
+    bool is_unplugged;    /* its agent runs, but its appliance does not respond */
+    yk_faults own_faults; /* those of YK_OWN_FAULTS, also while its driver tries again */
+    struct yk_id played;  /* the source with which a screen last worked */
 
     /* From the records, by yk_devices_index. */
     const json_t *settings;
@@ -95,5 +101,7 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
 void yk_device_show_health(struct yk_control *control, const struct yk_id *id);
 /* Passes on the changes that the last call of the observer has reported. */
 void yk_control_observed(struct yk_control *control);
+/* Returns a new string: a fault's remedy with the node's ID in the names of its units. */
+json_t *yk_remedy_value(const char *remedy, const char *id);
 /* A verdict as the API shows it: JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_node_verdict *verdict);

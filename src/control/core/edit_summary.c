@@ -56,13 +56,20 @@ static bool split(char *text, char **name, char **members)
     return true;
 }
 
-static void list_terms(char out[YK_REFUSAL_MAX], char *members)
+/* `renamed` may be NULL. */
+static void list_terms(char out[YK_REFUSAL_MAX], char *members, const json_t *renamed)
 {
+    const char *from = yk_text_of(renamed, "from"), *to = yk_text_of(renamed, "to");
+
     while (*members != 0) {
         char *end = members + strcspn(members, ","), *next = end + strspn(end, ", ");
 
         *end = 0;
         yk_append(out, YK_REFUSAL_MAX, ", ", "%s", term_for(members));
+        if (from != NULL && yk_text_is(members, "name") && !yk_text_is(from, to)) {
+            yk_append(out, YK_REFUSAL_MAX, " ", "(from %s to %s)", from,
+                      to != NULL ? to : "the default");
+        }
         members = next;
     }
 }
@@ -84,7 +91,7 @@ json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
         action = yk_text_is(members, "removed") ? "deleted" : "saved";
     }
     if (!yk_text_is(action, "created") && !yk_text_is(action, "deleted")) {
-        list_terms(changes, members);
+        list_terms(changes, members, json_object_get(row, "renamed"));
     }
     device = control != NULL && yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
     return json_sprintf(

@@ -76,7 +76,8 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
         json_t *source = yk_is_foreign_route(call->control, screen, shown, &shown->source)
                              ? NULL
                              : yk_text_value(shown->source.text);
-        json_t *set = yk_flag_of(call->body, "settings") ? yk_record_settings(screen) : NULL;
+        json_t *set =
+            yk_flag_of(call->body, "settings") ? yk_record_settings(call->control, screen) : NULL;
 
         if (source != NULL || set != NULL) {
             json_array_append_new(

@@ -246,7 +246,8 @@ static bool scan_line(struct search *search, const json_t *line)
         scan_device(search, source);
         scan(search, source == NULL ? "no source" : NULL);
     }
-    return !yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active");
+    return !yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active") &&
+           !yk_text_is(outcome, "skipped");
 }
 
 bool yk_log_filter_matches(json_t *filter, const json_t *row)

@@ -61,6 +61,21 @@ static bool may_send_legacy(const struct yk_control *control)
            control->now > control->old_node_heard_at + YK_PEER_TIMEOUT;
 }
 
+void yk_name_log(struct yk_control *control, const struct yk_device *device, json_t *who,
+                 const char *earlier)
+{
+    json_t *row = yk_row_new(control, who, "edit");
+
+    json_object_update_new(row, json_pack("{s:o, s:s, s:{s:s, s:s}}", "text",
+                                          json_sprintf("device %s: name", yk_device_id(device)),
+                                          "action", "updated", "renamed", "from", earlier, "to",
+                                          yk_device_name(device)));
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+    json_decref(who);
+}
+
 void yk_name_sync(struct yk_control *control, struct yk_device *device)
 {
     const struct yk_setting_state *state = &device->setting_state;

@@ -2,6 +2,7 @@
 #include "base/nearest.h"
 #include "control/core/edit_summary.h"
 #include "control/core/handlers.h"
+#include "control/core/schedule.h"
 #include "control/core/views.h"
 
 bool yk_check_record(struct yk_call *call)
@@ -38,9 +39,17 @@ void yk_answer_record(struct yk_call *call, json_t *result)
     const char *type = yk_view_type(&call->rights, call->table, call->name);
 
     (void)result;
-    yk_call_answer(call, type != NULL ? type : "gone",
-                   type != NULL ? yk_view(&call->rights, call->table, call->name)
-                                : yk_view_gone(call->table, call->name));
+    if (type != NULL) {
+        yk_call_answer(call, type, yk_view(&call->rights, call->table, call->name));
+        return;
+    }
+
+    json_t *gone = yk_view_gone(call->table, call->name);
+
+    if (yk_record(call->control, call->table, call->name) == NULL) {
+        json_object_set_new(gone, "schedules", yk_schedules_using(call));
+    }
+    yk_call_answer(call, "gone", gone);
 }
 
 void yk_get_record(struct yk_call *call)
@@ -84,5 +93,9 @@ void yk_keep_edit(struct yk_call *call)
                         json_sprintf("%.*s %s: %s", (int)strlen(call->table) - 1, call->table,
                                      call->name, json_is_null(record) ? "removed" : members));
     json_object_set_new(call->row, "action", json_string(edit_action(call, record)));
+    if (call->renamed_from[0] != 0) {
+        json_object_set_new(call->row, "renamed",
+                            json_pack("{s:s, s:s}", "from", call->renamed_from, "to", call->name));
+    }
     call->then = yk_answer_record;
 }

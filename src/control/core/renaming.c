@@ -89,6 +89,7 @@ bool yk_rename(struct yk_call *call)
     yk_schedules_follow(call, name);
     yk_call_put(call, call->table, name, json_incref(yk_call_edit(call, call->table, call->name)));
     yk_call_put(call, call->table, call->name, NULL);
+    strcpy(call->renamed_from, call->name);
     strcpy(call->name, name);
     return true;
 }

@@ -3,6 +3,7 @@
 #include "control/core/scheduler_state.h"
 
 #define HOUR_MS (60 * YK_MINUTE_MS)
+#define NOTE_NAMES_MAX 4
 
 const char *yk_run_result_name(enum yk_run_result result)
 {
@@ -88,11 +89,18 @@ json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_sc
     return progress;
 }
 
+/* The member of a schedule that names a record of this table; NULL: there is none. */
+static const char *member_for(const char *table)
+{
+    if (yk_text_is(table, "salvos")) {
+        return "salvo";
+    }
+    return yk_text_is(table, "accounts") ? "owner" : NULL;
+}
+
 void yk_schedules_follow(struct yk_call *call, const char *name)
 {
-    const char *member = yk_text_is(call->table, "salvos")     ? "salvo"
-                         : yk_text_is(call->table, "accounts") ? "owner"
-                                                               : NULL;
+    const char *member = member_for(call->table);
     const char *key = NULL;
     json_t *record = NULL;
 
@@ -186,6 +194,48 @@ bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record)
 
     return rights->rank >= YK_RANK_OPERATOR &&
            (is_own_or_all(rights, record) || (salvo != NULL && yk_keeps_salvo(rights, salvo)));
+}
+
+json_t *yk_schedules_using(const struct yk_call *call)
+{
+    const char *member = member_for(call->table);
+    json_t *names = NULL;
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(call->control, YK_SCHEDULES), name, record) {
+        if (member != NULL && yk_text_is(yk_text_of(record, member), call->name)) {
+            names = names != NULL ? names : json_array();
+            json_array_append_new(names, json_string(name));
+        }
+    }
+    return names;
+}
+
+json_t *yk_schedules_note(const struct yk_rights *rights)
+{
+    char text[YK_REFUSAL_MAX] = "";
+    const char *name = NULL;
+    json_t *record = NULL;
+    size_t count = 0;
+
+    json_object_foreach (yk_records(rights->control, YK_SCHEDULES), name, record) {
+        struct yk_schedule schedule = yk_schedule_read(rights->control, name);
+        json_t *problem = yk_may_edit_schedule(rights, record)
+                              ? yk_schedule_problem(rights->control, &schedule)
+                              : NULL;
+
+        if (problem != NULL && ++count == 1) {
+            yk_append(text, sizeof text, "", "schedule %s: %s", name, json_string_value(problem));
+        } else if (problem != NULL && count <= NOTE_NAMES_MAX) {
+            yk_append(text, sizeof text, count == 2 ? "; also check " : ", ", "%s", name);
+        }
+        json_decref(problem);
+    }
+    if (count > NOTE_NAMES_MAX) {
+        yk_append(text, sizeof text, " ", "and %zu more", count - NOTE_NAMES_MAX);
+    }
+    return count > 0 ? yk_text_value(text) : NULL;
 }
 
 static json_t *view_last(const struct yk_control *control, json_int_t serial)

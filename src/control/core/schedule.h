@@ -55,3 +55,8 @@ bool yk_sees_schedule(const struct yk_rights *rights, const json_t *record);
 bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record);
 /* Returns a new object with the members that the API shows, except the name. */
 json_t *yk_schedule_view(const struct yk_rights *rights, const char *name);
+/* Returns a new list of the schedules that depend on the call's preset or account; NULL: none. */
+json_t *yk_schedules_using(const struct yk_call *call);
+/* Returns a new sentence about the schedules that have a problem and that the account may edit;
+ * NULL: there are none. */
+json_t *yk_schedules_note(const struct yk_rights *rights);

@@ -26,6 +26,19 @@ static json_t *list_schedules(const struct yk_rights *rights)
     return list;
 }
 
+/* The list has each schedule's problem already. */
+static json_t *other_notes(const struct yk_rights *rights)
+{
+    json_t *notes = yk_view_notes(rights);
+
+    for (size_t i = json_array_size(notes); i > 0; i--) {
+        if (yk_text_is(yk_text_of(json_array_get(notes, i - 1), "what"), YK_SCHEDULES)) {
+            json_array_remove(notes, i - 1);
+        }
+    }
+    return notes;
+}
+
 void yk_get_schedules(struct yk_call *call)
 {
     if (!call->control->is_loaded) {
@@ -35,7 +48,7 @@ void yk_get_schedules(struct yk_call *call)
     yk_call_answer(call, "schedules",
                    json_pack("{s:o, s:o, s:o}", "schedules", list_schedules(&call->rights),
                              "time_zone", yk_text_value(yk_scheduler_zone(call->control)->name),
-                             "notes", yk_view_notes(&call->rights)));
+                             "notes", other_notes(&call->rights)));
 }
 
 /* ---- the members of the body; each function changes `record` only if its member is given */
@@ -216,14 +229,27 @@ static void set_owner(struct yk_call *call, json_t *record)
     }
 }
 
+/* False for a request that only makes sense for an existing schedule, such as disabling it. */
+static bool may_create(const json_t *body)
+{
+    size_t edits = (size_t)(json_object_get(body, "enabled") != NULL) +
+                   (size_t)(json_object_get(body, "name") != NULL);
+
+    return edits == 0 || edits < json_object_size(body);
+}
+
 void yk_put_schedule(struct yk_call *call)
 {
     bool exists = yk_view_type(&call->rights, YK_SCHEDULES, call->name) != NULL;
     json_t *old = exists ? yk_record(call->control, YK_SCHEDULES, call->name) : NULL;
-    json_t *record = exists ? json_deep_copy(old)
-                            : json_pack("{s:b, s:I}", "enabled", true, "serial",
-                                        yk_control_next_request(call->control));
+    json_t *record = NULL;
 
+    if (!may_create(call->body) && !yk_check_record(call)) {
+        return;
+    }
+    record = exists ? json_deep_copy(old)
+                    : json_pack("{s:b, s:I}", "enabled", true, "serial",
+                                yk_control_next_request(call->control));
     yk_call_put(call, YK_SCHEDULES, call->name, record);
     json_object_set(record, "enabled", json_object_get(call->body, "enabled"));
     if (yk_check_new_record(call) && (!exists || check_editor(call, old)) &&

@@ -1,5 +1,6 @@
 #include "control/core/schedule_report.h"
 
+#include "control/core/later_runs.h"
 #include "control/core/scheduler_state.h"
 #include "control/core/switch.h"
 #include "control/core/switch_results.h"
@@ -48,12 +49,27 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
 /* ---- the result of a run */
 
 /* What became of a screen. Of its several results, the last in this order counts. */
-enum fate { DONE, CHANGED, OFFLINE, NO_SOURCE, LOCKED, UNANSWERED, FORBIDDEN, REFUSED, FATES };
+enum fate {
+    LACKING,
+    LATER,
+    DONE,
+    CHANGED,
+    OFFLINE,
+    NO_SOURCE,
+    FAULTY,
+    LOCKED,
+    UNANSWERED,
+    FORBIDDEN,
+    REFUSED,
+    FATES
+};
 
 struct tally {
     size_t total, screens[FATES];
     bool has_effect;     /* something was saved, will be, or was left alone on purpose */
     const char *refusal; /* the first one's text; borrowed */
+    size_t lacking;      /* screens that skipped a setting, whatever else became of them */
+    yk_setting_set lacked;
 };
 
 static enum fate fate_of(const json_t *result)
@@ -64,11 +80,15 @@ static enum fate fate_of(const json_t *result)
     } fates[] = {{YK_RESULT_SAVED, DONE},      {YK_RESULT_SUPERSEDED, CHANGED},
                  {YK_RESULT_WAITING, OFFLINE}, {YK_RESULT_UNANSWERED, UNANSWERED},
                  {YK_RESULT_LOCKED, LOCKED},   {YK_RESULT_FORBIDDEN, FORBIDDEN}};
-    bool has_verdict = json_is_object(json_object_get(result, "verdict"));
+    const char *failed = yk_text_of(json_object_get(result, "verdict"), "node");
+    enum fate fault = yk_text_is(failed, yk_text_of(result, "screen")) ? FAULTY : NO_SOURCE;
 
+    if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(YK_RESULT_SKIPPED))) {
+        return yk_text_is(yk_text_of(result, "reason"), YK_LATER_RUN) ? LATER : LACKING;
+    }
     for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
         if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(fates[i].result))) {
-            return fates[i].fate == DONE && has_verdict ? NO_SOURCE : fates[i].fate;
+            return fates[i].fate == DONE && failed != NULL ? fault : fates[i].fate;
         }
     }
     return REFUSED;
@@ -86,7 +106,12 @@ static struct tally count_fates(const json_t *results)
         enum fate fate = fate_of(item);
 
         screen = yk_text_of(item, "screen");
-        tally.has_effect = tally.has_effect || fate <= NO_SOURCE;
+        tally.has_effect = tally.has_effect || (fate >= LATER && fate <= FAULTY);
+        if (fate == LACKING) {
+            tally.lacking++;
+            tally.lacked |=
+                yk_settings_from_value(&(struct yk_settings){0}, json_object_get(item, "set"));
+        }
         if (fate == REFUSED && tally.refusal == NULL) {
             tally.refusal = yk_text_of(item, "text");
         }
@@ -104,20 +129,19 @@ static struct tally count_fates(const json_t *results)
 
 static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
 {
-    static const char *const words[FATES] = {[CHANGED] = "changed since",
-                                             [OFFLINE] = "offline",
-                                             [NO_SOURCE] = "with a failed source",
-                                             [LOCKED] = "locked",
-                                             [UNANSWERED] = "no response",
-                                             [FORBIDDEN] = "not allowed",
-                                             [REFUSED] = "refused"};
+    static const char *const words[FATES] = {
+        [LATER] = "left to a later run",      [CHANGED] = "changed since", [OFFLINE] = "offline",
+        [NO_SOURCE] = "with a failed source", [FAULTY] = "with a fault",   [LOCKED] = "locked",
+        [UNANSWERED] = "no response",         [FORBIDDEN] = "not allowed", [REFUSED] = "refused"};
     struct tally tally = count_fates(results);
+    size_t left = tally.screens[LACKING] + tally.screens[LATER];
     const char *separator = "; ";
+    char names[YK_SETTING_NAMES_MAX];
 
     yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", tally.screens[DONE], tally.total,
               tally.total == 1 ? "" : "s");
-    for (enum fate fate = CHANGED; fate < FATES; fate++) {
-        if (tally.screens[fate] > 0) {
+    for (enum fate fate = LATER; fate < FATES; fate++) {
+        if (fate != DONE && tally.screens[fate] > 0) {
             yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", tally.screens[fate], words[fate]);
             separator = ", ";
         }
@@ -125,13 +149,17 @@ static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_
     if (tally.refusal != NULL) {
         yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", tally.refusal);
     }
+    if (tally.lacking > 0) {
+        yk_append(text, YK_REFUSAL_MAX, "; ", "skipped on %zu without support: %s", tally.lacking,
+                  yk_setting_names(names, tally.lacked));
+    }
     if (!tally.has_effect) {
         return YK_RUN_FAILED;
     }
-    if (tally.screens[CHANGED] == tally.total) {
+    if (left + tally.screens[CHANGED] == tally.total) {
         return YK_RUN_SKIPPED;
     }
-    return tally.screens[DONE] == tally.total ? YK_RUN_OK : YK_RUN_PARTIAL;
+    return left + tally.screens[DONE] == tally.total ? YK_RUN_OK : YK_RUN_PARTIAL;
 }
 
 void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer)
@@ -162,22 +190,12 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const json_
     }
 }
 
+/* This text is for the journal; each account gets its own (yk_view_notes). */
 void yk_report_problems(struct yk_control *control)
 {
-    const char *name = NULL;
-    json_t *record = NULL;
-    bool has_problem = false;
+    struct yk_rights rights = yk_rights_of(control, YK_CONTROL_ROOT);
+    json_t *note = yk_schedules_note(&rights);
 
-    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
-        struct yk_schedule schedule = yk_schedule_read(control, name);
-        json_t *problem = has_problem ? NULL : yk_schedule_problem(control, &schedule);
-
-        has_problem = has_problem || problem != NULL;
-        json_decref(problem);
-    }
-    /* Every account sees the notes, so this one names nothing. */
-    yk_control_note(control, "schedules",
-                    has_problem ? "a schedule is delayed or cannot run; see Schedules on the "
-                                  "Presets tab, or run \"yoke schedule\""
-                                : "");
+    yk_control_note(control, YK_SCHEDULES, note != NULL ? json_string_value(note) : "");
+    json_decref(note);
 }

@@ -90,6 +90,39 @@ static json_int_t stamp_of(struct yk_control *control, const char *name, yk_loca
     return stamp;
 }
 
+static json_t *who_runs(const struct yk_schedule *schedule)
+{
+    return json_pack("{s:s, s:s}", "account", schedule->owner, "surface", "schedule");
+}
+
+/* Returns a new object with what the other runs that are due will change; see later_runs.h. The
+ * current schedule needs no look, since its later runs have the same values. */
+static json_t *plan_later(struct yk_control *control, const char *current)
+{
+    yk_local_time now = yk_zone_reached(&control->scheduler->zone, yk_control_wall_ms(control));
+    json_t *later = json_object();
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+
+        if (yk_text_is(name, current) || yk_schedule_next(control, &schedule) > now) {
+            continue;
+        }
+
+        json_t *obstacle = yk_schedule_obstacle(control, &schedule);
+        json_t *who = who_runs(&schedule);
+
+        if (obstacle == NULL) {
+            yk_preset_plan(control, schedule.salvo, who, later);
+        }
+        json_decref(who);
+        json_decref(obstacle);
+    }
+    return later;
+}
+
 /* Returns NULL, or a new string that says why the preset did not start. */
 static json_t *start_preset(struct yk_control *control, const struct yk_schedule *schedule,
                             yk_local_time due)
@@ -97,7 +130,8 @@ static json_t *start_preset(struct yk_control *control, const struct yk_schedule
     json_int_t due_ms = yk_zone_instant(&control->scheduler->zone, due);
     json_int_t stamp = stamp_of(control, schedule->name, due);
     json_t *spared = yk_changed_screens(control, &control->scheduler->timeline, due_ms, stamp);
-    json_t *who = json_pack("{s:s, s:s}", "account", schedule->owner, "surface", "schedule");
+    json_t *later = plan_later(control, schedule->name);
+    json_t *who = who_runs(schedule);
     json_t *row =
         json_pack("{s:s, s:f, s:o*}", "schedule", schedule->name, "due", (double)due_ms / 1000,
                   "late", yk_control_wall_ms(control) - due_ms >= LATE_MS ? json_true() : NULL);
@@ -105,9 +139,11 @@ static json_t *start_preset(struct yk_control *control, const struct yk_schedule
                                                                      .who = who,
                                                                      .row = row,
                                                                      .spared = spared,
+                                                                     .later = later,
                                                                      .as_of_ms = stamp,
                                                                      .ticket = TICKET});
 
+    json_decref(later);
     json_decref(spared);
     json_decref(who);
     json_decref(row);

@@ -1,21 +1,23 @@
 #include "control/core/setting_lines.h"
 
 #include "base/members.h"
+#include "control/core/device_status.h"
 #include "control/core/names.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
 
 /* ---- reading */
 
-static bool check_member(struct yk_call *call, size_t index, const char *name, const json_t *value)
+static bool check_member(struct yk_call *call, const char *place, const char *name,
+                         const json_t *value)
 {
     enum yk_setting key = yk_setting_find(yk_slice_of(name));
     char names[YK_SETTING_NAMES_MAX];
     struct yk_settings scratch = {0};
 
     if (key == YK_SETTING_END || !yk_setting_in(YK_LINE_SETTINGS, key)) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX, "line %zu: %s%s; valid settings: %s",
-                              index + 1, strlen(name) <= YK_ID_MAX ? name : "...",
+        return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s%s; valid settings: %s", place,
+                              strlen(name) <= YK_ID_MAX ? name : "...",
                               key == YK_SETTING_NAME ? " is set on the device, not by a switch"
                                                      : " is not a setting",
                               yk_setting_names(names, YK_LINE_SETTINGS));
@@ -25,23 +27,26 @@ static bool check_member(struct yk_call *call, size_t index, const char *name, c
         return true; /* it may be a name */
     }
     return yk_setting_from_value(&scratch, key, value) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "line %zu: %s: invalid value %s; expected %s",
-                          index + 1, name, YK_SHOWN(value), yk_setting_values(key));
+           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: invalid value %s; expected %s", place, name,
+                          YK_SHOWN(value), yk_setting_values(key));
 }
 
 bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
 {
+    char place[sizeof "line 18446744073709551615: "] = "";
     const char *name;
     json_t *value;
 
+    if (json_object_get(call->body, "lines") != NULL) { /* else the caller wrote no lines */
+        yk_append(place, sizeof place, "", "line %zu: ", index + 1);
+    }
     json_object_foreach (set, name, value) {
-        if (!check_member(call, index, name, value)) {
+        if (!check_member(call, place, name, value)) {
             return false;
         }
     }
     return json_object_size(set) > 0 ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "line %zu: \"set\" needs at least one setting",
-                          index + 1);
+           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s\"set\" needs at least one setting", place);
 }
 
 yk_setting_set yk_read_settings(const struct yk_rights *rights, const json_t *set,
@@ -81,17 +86,32 @@ yk_setting_set yk_add_settings(struct yk_switch *request, const struct yk_device
 
 /* ---- admitting */
 
-void yk_settings_refuse_unsupported(struct yk_switch_line *line, const struct yk_device *screen,
-                                    yk_setting_set keys)
+/* What a preset gives to a pattern or a room is meant for those of its screens that support it. */
+static yk_setting_set optional_keys(const struct yk_switch_line *line)
 {
+    return line->of->is_preset ? (yk_setting_set)~line->set->named : 0;
+}
+
+void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    yk_setting_set keys = line->set->keys;
     char names[YK_SETTING_NAMES_MAX];
 
     if (screen->traits.can == 0) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "upgrade",
                          json_string("its version of yoke has no settings; upgrade it"));
     } else {
-        yk_switch_decide(line, YK_RESULT_REFUSED, "unsupported",
-                         json_sprintf("does not support %s", yk_setting_names(names, keys)));
+        yk_switch_decide(
+            line, (keys & optional_keys(line)) == keys ? YK_RESULT_SKIPPED : YK_RESULT_REFUSED,
+            "unsupported", json_sprintf("does not support %s", yk_setting_names(names, keys)));
+    }
+}
+
+static void split_unsupported(struct yk_switch_line *line, const struct yk_device *screen,
+                              yk_setting_set keys)
+{
+    if (keys != 0) {
+        yk_settings_decide_unsupported(yk_switch_split(line, keys), screen);
     }
 }
 
@@ -124,8 +144,11 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
             yk_switch_split(line, forbidden), YK_RESULT_FORBIDDEN, NULL,
             json_sprintf("only an admin can set %s", yk_setting_names(names, forbidden)));
     }
-    if (screen->has_traits && lacking != 0) {
-        yk_settings_refuse_unsupported(yk_switch_split(line, lacking), screen, lacking);
+    if (screen->has_traits) {
+        yk_setting_set optional = screen->traits.can != 0 ? lacking & optional_keys(line) : 0;
+
+        split_unsupported(line, screen, lacking & (yk_setting_set)~optional);
+        split_unsupported(line, screen, optional);
     }
     if (line->result == YK_RESULT_OPEN && (line->set->keys & FALLBACK) != 0) {
         admit_fallback(line, rights, screen);
@@ -134,10 +157,18 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
 
 void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights)
 {
+    bool is_all_skipped = true;
+
     for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         if (line->set != NULL && line->result == YK_RESULT_OPEN) {
             admit(line, rights);
         }
+        is_all_skipped = is_all_skipped && line->result == YK_RESULT_SKIPPED;
+    }
+    /* A preset that no screen can follow has failed. */
+    for (struct yk_switch_line *line = request->lines; is_all_skipped && line != NULL;
+         line = line->next) {
+        line->result = YK_RESULT_REFUSED;
     }
 }
 
@@ -187,14 +218,15 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
 }
 
 /* A default is recorded as null, so that the preset resets a later change. Unset power would leave
- * a display off, so what the display reports takes its place. */
-json_t *yk_record_settings(const struct yk_device *screen)
+ * a display off, so it is recorded as on. */
+json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_settings values = screen->setting_state.confirmed;
     yk_setting_set keys = screen->traits.can & YK_STAFF_SETTINGS;
 
+    yk_device_read_back(control, screen, &values);
     if (values.power == YK_POWER_UNSET) {
-        values.power = screen->traits.display == YK_DISPLAY_OFF ? YK_POWER_OFF : YK_POWER_ON;
+        values.power = YK_POWER_ON;
         values.has_value |= YK_SETTING_BIT(YK_SETTING_POWER);
     }
     return keys != 0 ? yk_settings_value(&values, keys) : NULL;

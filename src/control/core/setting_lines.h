@@ -18,12 +18,11 @@ yk_setting_set yk_add_settings(struct yk_switch *request, const struct yk_device
 /* Decides the lines of settings that may not go. Keys that are refused move to lines of their own,
  * and the other keys go. */
 void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights);
-/* Decides a line because the screen does not support these keys. */
-void yk_settings_refuse_unsupported(struct yk_switch_line *line, const struct yk_device *screen,
-                                    yk_setting_set keys);
+/* Decides a line because the screen does not support its keys. */
+void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk_device *screen);
 
 /* Returns the new `set` that a preset stores for a checked one, or refuses the call and returns
  * NULL. `screen` is the line's stored word. */
 json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t *set);
 /* Returns a new `set` with a screen's power, volume and mute; NULL: it has none of them. */
-json_t *yk_record_settings(const struct yk_device *screen);
+json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen);

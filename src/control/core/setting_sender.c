@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "control/core/device_status.h"
 #include "control/core/setting_lines.h"
 #include "control/core/setting_undo.h"
 #include "core/site/resend.h"
@@ -60,7 +61,7 @@ static void refuse(struct yk_device *device, yk_setting_set keys)
 
         if (line != NULL) {
             part = yk_switch_split(line, YK_SETTING_BIT(key));
-            yk_settings_refuse_unsupported(part, device, YK_SETTING_BIT(key));
+            yk_settings_decide_unsupported(part, device);
             if (part != line) {
                 conclude(line);
             }
@@ -128,6 +129,7 @@ static void send_asked(struct yk_control *control, const struct yk_device *devic
     frame.as.evt.detail =
         (struct yk_slice){detail, yk_set_event_write(&device->entry.id, &values, detail)};
     yk_control_send(control, &frame);
+    yk_peers_note_set(&control->observer.site.peers, &device->entry.id, &values);
 }
 
 void yk_settings_advance(struct yk_control *control, struct yk_device *device)
@@ -211,6 +213,9 @@ void yk_settings_submit(struct yk_switch_line *line)
         return;
     }
     set->earlier = yk_settings_goal(state);
+    if (!yk_setting_in(state->asked, YK_SETTING_POWER)) {
+        yk_device_read_back(control, screen, &set->earlier);
+    }
     set->has_earlier = true;
     yk_settings_remember(line, state);
     YK_EACH_SETTING (key, set->keys) {

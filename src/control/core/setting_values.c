@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/refusal.h"
+#include "core/wire/setting_words.h"
 
 static bool is_number(enum yk_setting key)
 {
@@ -34,7 +35,7 @@ bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, co
         snprintf(digits, sizeof digits, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
         text = digits;
     }
-    return text != NULL && yk_setting_parse(settings, key, yk_slice_of(text));
+    return text != NULL && yk_setting_parse_typed(settings, key, text);
 }
 
 bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,

@@ -218,6 +218,12 @@ static void put_device(struct yk_call *call, enum yk_role role)
     }
     strcpy(call->name, yk_device_id(device));
     yk_keep_edit(call);
+    if (json_object_get(call->body, "name") != NULL) {
+        json_object_set_new(
+            call->row, "renamed",
+            json_pack("{s:s, s:s?}", "from", yk_device_name(device), "to",
+                      yk_text_of(yk_call_edit(call, "settings", yk_device_id(device)), "name")));
+    }
     call->then = after_put;
 }
 

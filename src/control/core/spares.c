@@ -1,6 +1,7 @@
 /* The unsaved table "spares" caches the list of all spares: {all: {revision, ids, is_new}}. */
 #include "control/core/spares.h"
 
+#include "core/wire/adopted.h"
 #include "diagnosis/decoding.h"
 
 bool yk_is_replaceable(const struct yk_control *control, const struct yk_device *device)
@@ -8,34 +9,46 @@ bool yk_is_replaceable(const struct yk_control *control, const struct yk_device 
     return device->is_unplugged || !yk_device_is_live(control, device);
 }
 
-/* Returns a new object whose keys are the sources that screens show or fall back to. */
-static json_t *find_used_sources(const struct yk_control *control)
+/* Returns a new object whose keys are the devices that a preset names, and the sources that
+ * screens show, are switching to or fall back to. */
+static json_t *find_used(const struct yk_control *control)
 {
-    json_t *used = json_object();
+    json_t *used = json_object(), *preset, *line;
+    const char *name;
+    size_t i;
 
+    json_object_foreach (yk_records(control, "salvos"), name, preset) {
+        json_array_foreach (json_object_get(preset, "lines"), i, line) {
+            json_object_set(used, yk_text_of(line, "screen"), json_true());
+            json_object_set(used, yk_text_of(line, "source"), json_true());
+            json_object_set(used, yk_text_of(json_object_get(line, "set"), "fallback"),
+                            json_true());
+        }
+    }
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
         json_object_set(used, at->position.source.text, json_true());
+        if (yk_is_asked(control, &at->asked)) {
+            json_object_set(used, at->asked.position.source.text, json_true());
+        }
         json_object_set(used, at->setting_state.confirmed.fallback.text, json_true());
     }
     return used;
 }
 
-/* A receiver from the shelf is tuned to some channel, so its first pairing is no sign of use. */
-static bool is_unused(const struct yk_device *device, const json_t *used_sources)
+/* A receiver from the shelf is tuned to some channel, so an adopted pairing is no sign of use. */
+static bool is_unused(const struct yk_device *device, const json_t *used)
 {
-    const struct yk_position *position = &device->position;
+    const struct yk_pairing pairing = {device->position.source, device->version};
 
-    if (device->role == YK_ROLE_PRODUCER) {
-        return json_object_get(used_sources, yk_device_id(device)) == NULL;
-    }
-    return position->source.size == 0 || (position->panel == 0 && position->before.size == 0);
+    return json_object_get(used, yk_device_id(device)) == NULL &&
+           (pairing.producer.size == 0 || yk_pairing_is_adopted(&pairing));
 }
 
 /* Those that show nothing come first; otherwise the one that was added last. */
 static json_t *find_spares(const struct yk_control *control)
 {
-    json_t *used = find_used_sources(control), *idle = json_array(), *others = json_array();
+    json_t *used = find_used(control), *idle = json_array(), *others = json_array();
 
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
          at = yk_table_next(&control->devices, at)) {
@@ -66,9 +79,12 @@ static json_t *current_cache(const struct yk_control *control)
     return cache;
 }
 
+/* A receiver that is tuned to a source may be a working TV that was never switched. The two can be
+ * told apart only where the TVs are in rooms. */
 static bool fits(const struct yk_device *dead, const struct yk_device *spare)
 {
     return spare != NULL && spare->role == dead->role && spare->kind == dead->kind &&
+           (spare->position.source.size == 0 || dead->room != NULL) &&
            yk_formats_fit(spare->formats, dead->formats);
 }
 

@@ -136,6 +136,7 @@ struct yk_switch_line *yk_switch_split(struct yk_switch_line *line, yk_setting_s
             yk_switch_add_settings(line->of, yk_device_find(line->of->control, line->screen.text));
         yk_settings_copy(&part->set->values, &line->set->values, keys);
         part->set->keys = keys;
+        part->set->named = line->set->named;
         line->set->keys &= (yk_setting_set)~keys;
     }
     part->set->has_earlier = false;

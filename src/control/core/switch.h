@@ -17,7 +17,8 @@ enum yk_result {
     YK_RESULT_WAITING,
     YK_RESULT_UNANSWERED,
     YK_RESULT_LOCKED,
-    YK_RESULT_FORBIDDEN
+    YK_RESULT_FORBIDDEN,
+    YK_RESULT_SKIPPED /* not sent, and no failure */
 };
 
 /* What a line sets, if it is not for a pairing. */
@@ -41,6 +42,7 @@ struct yk_switch_line {
     struct yk_position wanted; /* only its source, until it is submitted or `restores` */
     bool restores;             /* an undo: `wanted` is as it was once */
     bool is_named, is_follower;
+    bool goes_back;               /* to the previous source */
     bool is_before_unknown;       /* see yk_is_foreign_route */
     struct yk_line_settings *set; /* NULL: the line is for a pairing */
 
@@ -63,7 +65,7 @@ struct yk_switch {
     const char *account; /* NULL: it did not come through control */
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
-    bool passes_locks;
+    bool is_preset, passes_locks;
     bool is_continued;   /* a later step of the same slider has taken over its row */
     json_t *spared;      /* {SCREEN: true} of those that it must not change; may be NULL */
     json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */

@@ -1,5 +1,7 @@
 #include "control/core/switch_results.h"
 
+#include "control/core/device_status.h"
+
 const char *yk_result_name(enum yk_result result)
 {
     static const char *const words[] = {
@@ -8,7 +10,7 @@ const char *yk_result_name(enum yk_result result)
         [YK_RESULT_ERROR] = "error",           [YK_RESULT_REFUSED] = "refused",
         [YK_RESULT_SUPERSEDED] = "superseded", [YK_RESULT_WAITING] = "waiting",
         [YK_RESULT_UNANSWERED] = "unanswered", [YK_RESULT_LOCKED] = "locked",
-        [YK_RESULT_FORBIDDEN] = "forbidden"};
+        [YK_RESULT_FORBIDDEN] = "forbidden",   [YK_RESULT_SKIPPED] = "skipped"};
 
     return words[result];
 }
@@ -104,9 +106,62 @@ static void report_unplugged(const struct yk_device *screen, json_t *result)
                                address[0] != 0 ? " at " : "", address)));
 }
 
+/* Returns a new object {SCREEN: true} of the screens whose power the request sets. */
+static json_t *find_powered(const struct yk_switch *request)
+{
+    json_t *screens = json_object();
+
+    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->set != NULL && yk_setting_in(line->set->keys, YK_SETTING_POWER)) {
+            json_object_set(screens, line->screen.text, json_true());
+        }
+    }
+    return screens;
+}
+
+/* True when the line is to give the screen a picture, and leaves its TV's power as it is. */
+static bool needs_tv_on(const struct yk_switch_line *line, const struct yk_device *screen,
+                        const json_t *powered)
+{
+    bool wakes =
+        yk_settings_goal(&screen->setting_state).power == YK_POWER_AUTO && line->before.size == 0;
+
+    return line->set == NULL && line->wanted.source.size > 0 && !wakes &&
+           !yk_flag_of(powered, line->screen.text);
+}
+
+/* The change is saved, but nobody may see it. A fault of the screen comes before that of its
+ * source, since another source would not help. */
+static void report_screen(const struct yk_switch_line *line, const struct yk_device *screen,
+                          const json_t *powered, json_t *result)
+{
+    const struct yk_control *control = line->of->control;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &line->screen);
+    bool is_watched = peer != NULL && needs_tv_on(line, screen, powered);
+    enum yk_off off = is_watched ? yk_device_verdict(control, screen).off : YK_OFF_NO;
+    yk_faults faults = screen->own_faults;
+
+    if (is_watched && json_object_get(result, "verdict") == NULL) {
+        faults |= peer->faults & YK_DISPLAY_FAULTS;
+    }
+    if (faults != 0) {
+        struct yk_node_verdict verdict =
+            yk_verdict_make(yk_faults_next(&faults), &line->screen, screen->role);
+
+        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+        json_object_set_new(result, "text", describe_fault(screen, verdict.fault));
+    }
+    if (off != YK_OFF_NO) {
+        json_object_set_new(result, "off", json_string(yk_off_name(off)));
+    }
+    if (off != YK_OFF_NO && yk_text_of(result, "text") == NULL) {
+        json_object_set_new(result, "text", json_string("the TV is off"));
+    }
+}
+
 json_t *yk_switch_answer_results(const struct yk_switch *request)
 {
-    json_t *results = json_array();
+    json_t *results = json_array(), *powered = find_powered(request);
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         const struct yk_device *screen = yk_device_find(request->control, line->screen.text);
@@ -119,8 +174,11 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         yk_result_add_source_verdict(line, result);
         if (is_acknowledged(line) && screen != NULL && screen->is_unplugged) {
             report_unplugged(screen, result);
+        } else if (is_acknowledged(line) && screen != NULL) {
+            report_screen(line, screen, powered, result);
         }
         json_array_append_new(results, result);
     }
+    json_decref(powered);
     return results;
 }

@@ -2,6 +2,7 @@
 #include "control/core/switching.h"
 
 #include "control/core/handlers.h"
+#include "control/core/later_runs.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
 #include "control/core/setting_lines.h"
@@ -161,6 +162,7 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
+    line->goes_back = goes_back;
     line->wanted.is_unset = goes_back && goal->is_before_unset;
     if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous", json_string("no previous source"));
@@ -315,6 +317,7 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
         return;
     }
     making.request = request;
+    request->is_preset = run->preset != NULL;
     request->passes_locks = run->passes_locks;
     request->spared = json_deep_copy(run->spared);
     request->as_of_ms = run->as_of_ms;
@@ -323,6 +326,7 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
         json_object_set_new(request->row, "salvo", json_string(run->preset));
     }
     if (add_lines(&making, run->lines) && (run->is_partial || check_whole(call, request))) {
+        yk_later_skip(request, run->later);
         yk_switch_release(call, request);
     } else {
         yk_switch_free(request);
@@ -342,6 +346,25 @@ json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, ui
 
     run_lines(&call, run);
     return refusal;
+}
+
+void yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines, json_t *later)
+{
+    json_t *refusal = NULL;
+    struct yk_call call = {.control = control,
+                           .who = who,
+                           .rights = yk_rights_of(control, yk_text_of(who, "account")),
+                           .refusal = &refusal};
+    struct making making = {.call = &call,
+                            .request = yk_switch_new(control, who, "salvo"),
+                            .is_stored = true,
+                            .is_lenient = true};
+
+    if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {
+        yk_later_add(later, making.request);
+    }
+    yk_switch_free(making.request);
+    json_decref(refusal);
 }
 
 void yk_post_switch(struct yk_call *call)

@@ -12,6 +12,7 @@ struct yk_run {
     bool passes_locks;
     const json_t *spared; /* this and `as_of_ms` as in struct yk_switch */
     json_int_t as_of_ms;
+    const json_t *later; /* see later_runs.h; may be NULL */
 };
 
 /* Runs lines for the core itself, with the rights of `who`; that, `panel` and `ticket` are as in a
@@ -19,6 +20,9 @@ struct yk_run {
  * was sent, and then the ticket gets no answer. */
 json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, uint64_t ticket,
                    const struct yk_run *run);
+
+/* Adds to `later` what these lines would change if they were run now. */
+void yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines, json_t *later);
 
 /* Refuses the call if no frame could be sent now. */
 bool yk_check_network(struct yk_call *call);

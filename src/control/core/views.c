@@ -1,6 +1,7 @@
 #include "control/core/views.h"
 
 #include "base/natural.h"
+#include "control/core/device_status.h"
 #include "control/core/edit_summary.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
@@ -77,20 +78,19 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
                                          char why[YK_TROUBLE_MAX])
 {
     const struct yk_site *site = &rights->control->observer.site;
-    struct yk_node_verdict verdict;
+    struct yk_node_verdict verdict = yk_device_verdict(rights->control, device);
 
     if (peer == NULL) {
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");
         }
-        return yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
+        return verdict;
     }
     if (peer->presence == YK_PRESENCE_LIVE && device->role == YK_ROLE_CONSUMER &&
         yk_version_compare(&peer->pairing.version, &device->version) < 0) {
         strcpy(why, "waiting for the screen to confirm the picture");
         return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
     }
-    verdict = yk_verdict_of(&site->peers, peer);
     if (verdict.is_inherited &&
         !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
         /* The name and the error text of another room's source are not for this account. */
@@ -367,7 +367,12 @@ json_t *yk_view_notes(const struct yk_rights *rights)
     const char *key;
 
     json_object_foreach (rights->control->notes, key, value) {
-        json_array_append_new(notes, json_pack("{s:s, s:O}", "what", key, "text", value));
+        json_t *text =
+            yk_text_is(key, YK_SCHEDULES) ? yk_schedules_note(rights) : json_incref(value);
+
+        if (text != NULL) {
+            json_array_append_new(notes, json_pack("{s:s, s:o}", "what", key, "text", text));
+        }
     }
     json_object_foreach (yk_records(rights->control, "notices"), key, value) {
         if (yk_text_is(yk_text_of(value, "account"), rights->account)) {

@@ -12,6 +12,7 @@
 #define BLANKS " \t"
 #define WORDS_MAX 4
 #define TEXT_MAX 512 /* bytes of an error's text */
+#define NAMES_MAX 80 /* bytes of names in it, after which the others are only counted */
 #define NO_LINE_ENDING "last request ignored because it has no line ending; terminate it with LF"
 
 struct line {
@@ -81,11 +82,38 @@ static const json_t *find_worst(const json_t *answer, bool has_followers)
     return NULL;
 }
 
-/* `problem` is an error of the API, or a line of a switch. */
-static json_t *describe(const struct yk_matrix *matrix, const char *word, const json_t *problem)
+/* Writes "TV 1, TV 2: TEXT" for all the results with the same text as `problem`. */
+static const char *name_screens(char out[TEXT_MAX], const struct yk_matrix *matrix,
+                                const json_t *results, const json_t *problem)
+{
+    const char *text = yk_text_of(problem, "text");
+    const json_t *result;
+    size_t i, more = 0;
+
+    json_array_foreach (results, i, result) {
+        if (!yk_text_is(yk_text_of(result, "text"), text)) {
+            continue;
+        }
+        if (strlen(out) < NAMES_MAX) {
+            yk_append(out, TEXT_MAX, ", ", "%s",
+                      yk_matrix_name(matrix, yk_text_of(result, "screen")));
+        } else {
+            more++;
+        }
+    }
+    if (more > 0) {
+        yk_append(out, TEXT_MAX, " ", "and %zu more", more);
+    }
+    yk_append(out, TEXT_MAX, ": ", "%s", text);
+    return out;
+}
+
+/* `problem` is an error of the API, or one of the results of a switch. */
+static json_t *describe(const struct yk_matrix *matrix, const char *word, const json_t *problem,
+                        const json_t *results)
 {
     const char *reason = yk_text_of(problem, "reason");
-    char minutes[16];
+    char minutes[16], text[TEXT_MAX] = "";
 
     if (yk_text_is(word, "locked")) {
         snprintf(minutes, sizeof minutes, " %d",
@@ -95,7 +123,11 @@ static json_t *describe(const struct yk_matrix *matrix, const char *word, const 
     if (yk_text_is(word, "waiting") || yk_text_is(word, "unanswered")) {
         return error_reply(word, yk_matrix_name(matrix, yk_text_of(problem, "screen")), "");
     }
-    return error_reply(reason != NULL ? reason : word, yk_text_of(problem, "text"), "");
+    return error_reply(reason != NULL ? reason : word,
+                       json_object_get(problem, "set") != NULL && !yk_text_is(reason, "unknown")
+                           ? name_screens(text, matrix, results, problem)
+                           : yk_text_of(problem, "text"),
+                       "");
 }
 
 static void answered(struct yk_panel *panel, size_t index, const json_t *answer)
@@ -105,11 +137,12 @@ static void answered(struct yk_panel *panel, size_t index, const json_t *answer)
     const json_t *problem = error != NULL ? answer : find_worst(answer, yk_text_is(verb, "SALVO"));
     const char *word = error != NULL ? error : yk_text_of(problem, "outcome");
 
-    json_object_set_new(request, "reply",
-                        problem == NULL ? json_incref(json_object_get(request, "ok"))
-                        : verb != NULL
-                            ? describe(&panel->panels->matrix, word, problem)
-                            : json_string(yk_text_is(word, "forbidden") ? "E24" : "E22"));
+    json_object_set_new(
+        request, "reply",
+        problem == NULL ? json_incref(json_object_get(request, "ok"))
+        : verb != NULL
+            ? describe(&panel->panels->matrix, word, problem, json_object_get(answer, "results"))
+            : json_string(yk_text_is(word, "forbidden") ? "E24" : "E22"));
 }
 
 static void write_status(const struct yk_panel *panel, const char *start, unsigned output)

@@ -113,7 +113,13 @@ static void on_event(struct yk_observer *observer, const struct yk_peer *peer,
                      const struct yk_frame *frame)
 {
     struct yk_change *change = add_change(observer, YK_CHANGE_EVENT, &frame->origin);
+    struct yk_settings values = {0};
+    struct yk_id screen;
 
+    if (frame->as.evt.event == YK_EVENT_SET &&
+        yk_set_event_read(frame->as.evt.detail, &screen, &values)) {
+        yk_peers_note_set(&observer->site.peers, &screen, &values);
+    }
     change->event = frame->as.evt.event;
     change->slug = frame->as.evt.slug;
     change->detail = frame->as.evt.detail;

@@ -236,6 +236,7 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     set_presence(peers, peer, YK_PRESENCE_LIVE);
     yk_table_touch(&peers->table, peer);
     peer->last_ann = now;
+    peer->is_asked_on = false;
     if (change->is_new || change->has_returned || ann->state != peer->state ||
         yk_version_compare(&ann->pairing.version, &peer->pairing.version) != 0) {
         peer->state_since = now;
@@ -297,6 +298,17 @@ void yk_peers_note_clock(struct yk_peers *peers, const struct yk_peer *peer, int
 
     own->has_clock = true;
     own->clock_ahead_ms = ahead_ms;
+}
+
+void yk_peers_note_set(struct yk_peers *peers, const struct yk_id *id,
+                       const struct yk_settings *values)
+{
+    struct yk_peer *peer = yk_table_find(&peers->table, id);
+
+    if (peer != NULL &&
+        values->stamps[YK_SETTING_POWER] > peer->settings.stamps[YK_SETTING_POWER]) {
+        peer->is_asked_on = values->power == YK_POWER_ON;
+    }
 }
 
 void yk_peers_note_event(struct yk_peers *peers, const struct yk_peer *peer, enum yk_state state)

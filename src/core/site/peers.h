@@ -39,6 +39,7 @@ struct yk_peer {
     enum yk_presence presence;
     bool has_clock; /* `clock_ahead_ms` is set */
     bool has_err, has_evidence, has_media, has_faults;
+    bool is_asked_on;       /* a newer power=on was heard since its last announcement */
     yk_faults faults;       /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
@@ -108,6 +109,9 @@ void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uin
 void yk_peers_note_clock(struct yk_peers *peers, const struct yk_peer *peer, int64_t ahead_ms);
 /* Records the state that an event of a known peer reported. */
 void yk_peers_note_event(struct yk_peers *peers, const struct yk_peer *peer, enum yk_state state);
+/* Records the values of a `set` event for a known peer. */
+void yk_peers_note_set(struct yk_peers *peers, const struct yk_id *id,
+                       const struct yk_settings *values);
 /* Handles a bye. Gives the peer, or NULL when it was not known or not live. */
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin);
 /* Marks the next live peer that has timed out as lost, and gives it; NULL when there is none. */

@@ -248,6 +248,16 @@ START_TEST(names_stay_text_in_a_chat)
 }
 END_TEST
 
+START_TEST(an_alert_has_the_room_the_unit_and_the_address)
+{
+    open_site();
+    bar_power("tv-1", false);
+    pass(NOTICED);
+    MENTIONS(last_text(), "screen TV 1 in Bar: offline; ");
+    MENTIONS(last_text(), "that yoke-agent@tv-1 is running (tv-1 on 10.");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
@@ -258,6 +268,7 @@ int main(void)
                                   a_webhook_that_hangs_fills_only_its_queue,
                                   a_test_alert_is_answered_with_its_result,
                                   names_stay_text_in_a_chat,
+                                  an_alert_has_the_room_the_unit_and_the_address,
                                   NULL};
 
     return suite_main("control alerts", tests);

@@ -299,6 +299,55 @@ START_TEST(an_import_lists_all_problems_and_changes_nothing)
 }
 END_TEST
 
+START_TEST(a_device_that_is_in_use_is_no_spare)
+{
+    open_rack();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    plug("sat", false);
+    plug("tv-1", false);
+    CALL("root PUT /salvos/a {'lines':[{'screen':'patio','source':'news'}]}", "ok");
+    ck_assert_str_eq(spares_of("sources", "sat"), "");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "");
+    CALL("root DELETE /salvos/a", "ok");
+    ck_assert_str_eq(spares_of("sources", "sat"), "news");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "patio");
+    bar_pair("patio", "news");
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(spares_of("sources", "sat"), "");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "");
+}
+END_TEST
+
+START_TEST(an_adopted_receiver_is_a_spare_only_for_a_screen_in_a_room)
+{
+    open_rack();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_node("patio")->disk.pairing =
+        (struct yk_pairing){yk_id_from("sat"), {.n = 1, .author = yk_id_from("0-adopt-1")}};
+    plug("patio", true);
+    plug("tv-1", false);
+    STATE("root", "screens", "shows", "sat - sat - -");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "patio");
+    CALL("root DELETE /rooms/Bar", "ok");
+    ck_assert_str_eq(spares_of("screens", "tv-1"), "tv-10"); /* it shows nothing */
+}
+END_TEST
+
+START_TEST(a_switch_names_a_fault_of_the_screen_itself)
+{
+    open_rack();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_node("tv-1")->driver = YK_REPORT_ERROR;
+    bar_node("tv-1")->fault = YK_FAULT_WRONG_DEVICE;
+    bar_power("tv-1", true);
+    bar_pass(5 * YK_SECOND);
+    RESULTS(SWITCH("anna", "tv-1", "news"), "text",
+            "TV 1 at 10.0.5.1: the device type does not match the node's role");
+    plug("tv-1", true);
+    RESULTS(SWITCH("anna", "tv-1", "sat"), "text", "-");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -313,6 +362,9 @@ int main(void)
         a_stream_learns_of_a_new_spare,
         an_import_sets_rooms_and_numbers_and_can_be_repeated,
         an_import_lists_all_problems_and_changes_nothing,
+        a_device_that_is_in_use_is_no_spare,
+        an_adopted_receiver_is_a_spare_only_for_a_screen_in_a_room,
+        a_switch_names_a_fault_of_the_screen_itself,
         NULL,
     };
 

@@ -40,7 +40,7 @@ START_TEST(a_week_with_a_daylight_saving_change_and_a_power_cut)
     power_site(true);
     bar_pass(SETTLED);
     RAN("close@10:15 open@10:15");
-    SENT("tv-1>news tv-2>news tv-10>news tv-1>sat tv-2>sat tv-10>sat");
+    SENT("tv-1>sat tv-2>sat tv-10>sat");
     ck_assert(yk_flag_of(NEWEST_ROW("root"), "late"));
 
     trace_reach("2027-03-27T01:30Z");
@@ -161,7 +161,7 @@ START_TEST(a_switch_counts_only_against_the_runs_before_it)
     trace_sent();
     trace_set_zone("UTC");
     RAN("close@10:30 open@10:30");
-    SENT("tv-10>news tv-1>sat tv-10>sat");
+    SENT("tv-1>sat tv-10>sat");
 }
 END_TEST
 
@@ -388,6 +388,61 @@ START_TEST(no_history_repeats_or_loses_an_occurrence)
 }
 END_TEST
 
+static void forbid_standby(const struct yk_frame *frame)
+{
+    struct yk_settings values = {0};
+    struct yk_id screen;
+
+    if (frame->type == YK_TYPE_EVT && yk_set_event_read(frame->as.evt.detail, &screen, &values)) {
+        ck_assert(values.power != YK_POWER_OFF || yk_text_is(screen.text, "tv-10"));
+    }
+}
+
+START_TEST(catching_up_sends_only_the_last_source_and_power)
+{
+    trace_open_venue();
+    trace_reach("2027-01-15T11:00Z");
+    CALL("root PUT /salvos/Close {'lines':[{'screen':'room:Bar','source':'news',"
+         "'set':{'power':'off','volume':5}}]}",
+         "ok");
+    CALL("root PUT /salvos/Open {'lines':[{'screen':'tv-1','source':'sat','set':{'power':'on'}},"
+         "{'screen':'tv-2','previous':true,'set':{'power':'on'}}]}",
+         "ok");
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+    trace_add_schedules();
+    bar_control(false);
+    trace_leap("2027-01-16T10:30Z");
+    trace_sent();
+    bar.on_sent = forbid_standby;
+    trace_restart();
+    SENT("tv-2>news tv-10>news tv-1>sat tv-2>pc");
+    ck_assert(bar_node("tv-1")->settings.power == YK_POWER_ON);
+    ck_assert(bar_node("tv-10")->settings.power == YK_POWER_OFF);
+    ck_assert_uint_eq(bar_node("tv-1")->settings.volume, 5);
+    ck_assert_str_eq(LAST("close", "result"), "ok");
+}
+END_TEST
+
+START_TEST(nothing_is_left_to_a_run_that_cannot_happen)
+{
+    trace_open_venue();
+    trace_reach("2027-01-15T11:00Z");
+    trace_add_schedules();
+    bar_control(false);
+    trace_leap("2027-01-16T10:30Z");
+    trace_restart();
+    ck_assert_str_eq(LAST("close", "result"), "skipped");
+    ck_assert_str_eq(LAST("close", "text"), "0 of 3 screens; 3 left to a later run");
+    CALL("root PUT /accounts/anna {'role':'operator'}", "ok");
+    CALL("anna PUT /schedules/open {'enabled':true}", "ok");
+    CALL("root DELETE /accounts/anna", "ok");
+    bar_control(false);
+    trace_leap("2027-01-17T10:30Z");
+    trace_restart();
+    SHOWS("tv-1", "news");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_week_with_a_daylight_saving_change_and_a_power_cut,
@@ -404,6 +459,8 @@ int main(void)
                                   a_full_disk_neither_stops_nor_repeats_a_run,
                                   a_run_that_a_crash_interrupts_says_so,
                                   no_history_repeats_or_loses_an_occurrence,
+                                  catching_up_sends_only_the_last_source_and_power,
+                                  nothing_is_left_to_a_run_that_cannot_happen,
                                   NULL};
 
     return suite_main("control scheduler", tests);

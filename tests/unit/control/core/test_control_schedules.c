@@ -76,7 +76,7 @@ START_TEST(bad_input_is_refused_with_its_place_and_changes_nothing)
             cases[i][1]);
     }
     MENTIONS(json_string_value(trace_get("root PUT /schedules/opne {'enabled':false}", "text")),
-             "there is no schedule opne yet");
+             "opne: unknown schedule; did you mean open?");
     STATE("root", "schedules", "next_local", "2027-01-16 01:00 2027-01-15 10:00");
     STATE("root", "schedules", "owner", "marc marc");
 }
@@ -158,7 +158,7 @@ START_TEST(what_was_due_before_an_edit_is_not_caught_up)
 }
 END_TEST
 
-START_TEST(a_run_is_ok_only_with_a_working_source_and_all_its_settings)
+START_TEST(a_run_needs_a_working_source_but_not_every_setting)
 {
     trace_open_venue();
     CALL("root PUT /salvos/Close "
@@ -172,7 +172,9 @@ START_TEST(a_run_is_ok_only_with_a_working_source_and_all_its_settings)
     bar_node("tv-1")->traits.can &= ~YK_SETTING_BIT(YK_SETTING_MUTE);
     bar_describe("tv-1");
     trace_reach("2027-01-16T01:00Z");
-    ck_assert_str_eq(LAST("close", "text"), "2 of 3 screens; 1 refused (does not support mute)");
+    ck_assert_str_eq(LAST("close", "text"), "3 of 3 screens; skipped on 1 without support: mute");
+    ck_assert_str_eq(LAST("close", "result"), "ok");
+    ck_assert(!is_newest_row_a_failure());
     SHOWS("tv-1", "news");
     trace_leap("2027-01-16T09:50Z");
     CALL("marc PUT /locks {'screens':['*']}", "ok");
@@ -194,6 +196,24 @@ START_TEST(nothing_runs_in_an_unknown_zone)
 }
 END_TEST
 
+START_TEST(a_deletion_names_the_schedules_to_those_who_can_edit_them)
+{
+    trace_open_venue();
+    trace_add_schedules();
+    CALL("root PUT /accounts/sam {'role':'staff'}", "ok");
+    ck_assert_str_eq(trace_members(trace_get("root DELETE /salvos/Close", "schedules"), NULL),
+                     "close");
+    bar_pass(YK_SECOND);
+    MENTIONS(trace_members(trace_get("marc GET /state", "notes"), "text"),
+             "schedule close: preset Close was deleted");
+    STATE("sam", "notes", "what", "open");
+    STATE("anna", "notes", "what", "open");
+    ck_assert_str_eq(trace_members(trace_get("root DELETE /accounts/marc", "schedules"), NULL),
+                     "open close");
+    MENTIONS(trace_members(trace_get("root GET /state", "notes"), "text"), "; also check close");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_schedule_is_normalized_shown_and_logged,
@@ -201,8 +221,9 @@ int main(void)
                                   a_schedule_does_only_what_its_owner_could_do_by_hand,
                                   it_follows_renames_and_says_what_was_deleted,
                                   what_was_due_before_an_edit_is_not_caught_up,
-                                  a_run_is_ok_only_with_a_working_source_and_all_its_settings,
+                                  a_run_needs_a_working_source_but_not_every_setting,
                                   nothing_runs_in_an_unknown_zone,
+                                  a_deletion_names_the_schedules_to_those_who_can_edit_them,
                                   NULL};
 
     return suite_main("control schedules", tests);

@@ -52,7 +52,7 @@ START_TEST(current_names_and_displayed_words_are_found)
 {
     fill_log();
     FINDS("root", "sky", "4 9");
-    FINDS("root", "satellite", "");
+    FINDS("root", "satellite", "9"); /* only the entry that renamed it */
     FINDS("root", "ran preset", "8");
     FINDS("root", "created preset", "7");
     FINDS("root", "updated source sky", "9");

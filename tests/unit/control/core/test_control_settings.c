@@ -62,7 +62,7 @@ START_TEST(bad_settings_are_refused_and_nothing_is_sent)
                                        "{'volume':true}",
                                        "{'rotate':45}",
                                        "{'power':true}",
-                                       "{'power':'standby'}",
+                                       "{'power':'sleep'}",
                                        "{'mute':1}",
                                        "{'name':'TV'}",
                                        "{'brightness':3}",
@@ -80,7 +80,7 @@ START_TEST(bad_settings_are_refused_and_nothing_is_sent)
                "400 syntax");
     }
     ck_assert_str_eq(json_string_value(trace_get(SET("root", "*", "'volume':101"), "text")),
-                     "line 1: volume: invalid value 101; expected a whole number from 0 to 100");
+                     "volume: invalid value 101; expected a whole number from 0 to 100");
     CALL(SET("root", "*", "'fallback':'nothing'"), "404 unknown");
     CALL("root POST /switch {'screens':['*']}", "400 syntax");
     SENT("");
@@ -485,6 +485,125 @@ START_TEST(names_of_an_older_release_wait_for_the_last_old_node)
 }
 END_TEST
 
+static void read_back(const char *id, enum yk_display display)
+{
+    bar_node(id)->traits.display = display;
+    bar_describe(id);
+    bar_pass(YK_SECOND);
+}
+
+static enum yk_off monitored_off(const char *id)
+{
+    struct yk_id parsed = yk_id_from(id);
+
+    return yk_off_of(yk_peers_find(&bar.control->observer.site.peers, &parsed));
+}
+
+START_TEST(an_offline_screen_is_off_on_purpose_only_until_power_on_waits)
+{
+    trace_open();
+    CALL(SET("anna", "tv-1','tv-2", "'power':'off'"), "tv-1 power=off saved, tv-2 power=off saved");
+    trace_switch_off("tv-1");
+    trace_switch_off("tv-2");
+    STATE("anna", "screens", "off", "setting setting -");
+    ck_assert(monitored_off("tv-1") == YK_OFF_BY_SETTING);
+    CALL(SET("anna", "tv-1", "'power':'on'"), "tv-1 power=on waiting");
+    STATE("anna", "screens", "off", "- setting -");
+    restart_control();
+    STATE("anna", "screens", "off", "- setting -");
+    bar_power("tv-2", true);
+    bar_pass(YK_SECOND);
+    trace_switch_off("tv-2");
+    bar_set("tv-2", YK_SETTING_POWER, "on");
+    bar_pass(YK_SECOND);
+    STATE("anna", "screens", "off", "- - -");
+    ck_assert(monitored_off("tv-2") == YK_OFF_NO);
+}
+END_TEST
+
+START_TEST(a_preset_skips_what_the_screens_of_a_pattern_do_not_support)
+{
+    trace_open();
+    restrict_to("tv-1", YK_SETTING_BIT(YK_SETTING_POWER));
+    CALL("marc PUT /salvos/a {'lines':[{'screen':'tv-1*','set':{'power':'on','volume':3}},"
+         "{'screen':'tv-1','set':{'mute':true}}]}",
+         "ok");
+    CALL("marc POST /salvos/a/run", "tv-1 power=on saved, tv-10 power=on volume=3 saved, "
+                                    "tv-1 mute=true unsupported, tv-1 volume=3 skipped");
+    CALL(SET("anna", "tv-1*", "'volume':4"), "tv-1 volume=4 unsupported, tv-10 volume=4 saved");
+    restrict_to("tv-10", YK_SETTING_BIT(YK_SETTING_POWER));
+    CALL("marc PUT /salvos/a {'lines':[{'screen':'tv-1*','set':{'volume':3}}]}", "ok");
+    CALL("marc POST /salvos/a/run", "tv-1 volume=3 unsupported, tv-10 volume=3 unsupported");
+}
+END_TEST
+
+START_TEST(record_and_undo_take_the_power_that_the_tv_reports)
+{
+    trace_open();
+    CALL(SET("root", "tv-1", "'power':'off'"), "tv-1 power=off saved");
+    CALL(SET("root", "tv-2", "'power':'on'"), "tv-2 power=on saved");
+    read_back("tv-1", YK_DISPLAY_ON);
+    read_back("tv-2", YK_DISPLAY_OFF);
+    CALL("anna PUT /salvos/a {'record':['tv-1','tv-2'],'settings':true}", "ok");
+    ck_assert_str_eq(trace_members(trace_get("anna GET /salvos/a", "lines"), "set"),
+                     "{\"mute\":null,\"power\":\"on\",\"volume\":null} "
+                     "{\"mute\":null,\"power\":\"off\",\"volume\":null}");
+    CALL(SET("anna", "tv-1','tv-2", "'power':'off'"), "tv-1 power=off saved, tv-2 power=off saved");
+    CALL("anna POST /undo", "tv-1 power=on saved");
+}
+END_TEST
+
+START_TEST(a_switch_says_that_the_tv_is_off_unless_it_sets_the_power)
+{
+    trace_open();
+    CALL(SET("anna", "tv-1", "'power':'off'"), "tv-1 power=off saved");
+    read_back("tv-2", YK_DISPLAY_OFF);
+    CALL(SWITCH("anna", "tv-*", "sat"), "tv-1>sat saved, tv-2>sat saved, tv-10>sat saved");
+    LAST_TEXT("the TV is off the TV is off -");
+    ck_assert_str_eq(trace_members(json_object_get(last_answer(), "results"), "off"),
+                     "setting remote -");
+    CALL("anna POST /switch {'screens':['tv-2'],'source':'news','set':{'power':'on'}}",
+         "tv-2>news saved, tv-2 power=on saved");
+    LAST_TEXT("- -");
+}
+END_TEST
+
+START_TEST(values_are_read_as_in_the_shell)
+{
+    trace_open();
+    CALL(SET("anna", "tv-1", "'power':'Standby','volume':'40%','mute':'YES'"),
+         "tv-1 mute=true power=off volume=40 saved");
+    CALL(SET("anna", "tv-1", "'volume':'%'"), "400 syntax");
+    CALL(SET("anna", "tv-1", "'power':'ONE'"), "400 syntax");
+    ck_assert_str_eq(json_string_value(trace_get(
+                         "root POST /switch {'lines':[{'screen':'*','set':{}}]}", "text")),
+                     "line 1: \"set\" needs at least one setting");
+}
+END_TEST
+
+START_TEST(a_new_name_is_logged_once_with_the_old_one)
+{
+    size_t rows;
+
+    trace_open();
+    rows = count_rows();
+    CALL("root PUT /screens/tv-1 {'name':'Door'}", "ok");
+    ck_assert_uint_eq(count_rows(), rows + 1);
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated screen Door: name (from TV 1 to Door)");
+    bar_set("sat", YK_SETTING_NAME, "Sky");
+    ck_assert_uint_eq(count_rows(), rows + 2);
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated source Sky: name (from Satellite to Sky)");
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "sender"), "cli-desk");
+    restart_control();
+    ck_assert_uint_eq(count_rows(), rows + 2);
+    CALL("root PUT /rooms/Bar {'name':'Pub'}", "ok");
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated room Pub: name (from Bar to Pub)");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -511,6 +630,12 @@ int main(void)
         the_newer_name_wins_in_both_directions,
         a_name_reaches_a_node_when_it_returns_or_is_upgraded,
         names_of_an_older_release_wait_for_the_last_old_node,
+        an_offline_screen_is_off_on_purpose_only_until_power_on_waits,
+        a_preset_skips_what_the_screens_of_a_pattern_do_not_support,
+        record_and_undo_take_the_power_that_the_tv_reports,
+        a_switch_says_that_the_tv_is_off_unless_it_sets_the_power,
+        values_are_read_as_in_the_shell,
+        a_new_name_is_logged_once_with_the_old_one,
         NULL,
     };
 

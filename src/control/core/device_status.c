@@ -1,0 +1,52 @@
+#include "control/core/device_status.h"
+
+static bool asks_for_source(const struct yk_control *control, const struct yk_asked *asked)
+{
+    return yk_is_asked(control, asked) && asked->position.source.size > 0;
+}
+
+/* An offline screen is off on purpose if its newest setting says so, whether or not it got that. */
+static enum yk_off off_while_offline(const struct yk_control *control,
+                                     const struct yk_device *screen, enum yk_off announced)
+{
+    enum yk_power power = screen->setting_state.newest.power;
+
+    if (power == YK_POWER_AUTO) {
+        return asks_for_source(control, &screen->asked) ||
+                       asks_for_source(control, &screen->foreign)
+                   ? YK_OFF_NO
+                   : announced;
+    }
+    return power == YK_POWER_OFF && yk_setting_in(screen->traits.can, YK_SETTING_POWER)
+               ? YK_OFF_BY_SETTING
+               : YK_OFF_NO;
+}
+
+struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
+                                         const struct yk_device *device)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *peer = yk_peers_find(peers, &device->entry.id);
+    struct yk_node_verdict verdict =
+        peer != NULL ? yk_verdict_of(peers, peer)
+                     : yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
+
+    if (!yk_device_is_live(control, device)) {
+        verdict.off = off_while_offline(control, device, verdict.off);
+    }
+    return verdict;
+}
+
+void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
+                         struct yk_settings *values)
+{
+    if (!yk_device_is_live(control, screen) || values->power == YK_POWER_AUTO) {
+        return;
+    }
+    if (screen->traits.display == YK_DISPLAY_OFF) {
+        values->power = YK_POWER_OFF;
+        values->has_value |= YK_SETTING_BIT(YK_SETTING_POWER);
+    } else if (screen->traits.display == YK_DISPLAY_ON && values->power == YK_POWER_OFF) {
+        values->power = YK_POWER_ON;
+    }
+}
