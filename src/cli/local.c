@@ -129,6 +129,18 @@ static int oldest_first(const void *a, const void *b)
     return left->order < right->order ? -1 : 1;
 }
 
+/* The agent may have heard a power=on that an offline screen has not received yet. */
+static void learn_power_on(struct yk_peers *peers, const struct yk_id *id)
+{
+    const struct yk_peer *peer = yk_peers_find(peers, id);
+    struct yk_settings asked = {.power = YK_POWER_ON};
+
+    if (peer != NULL) {
+        asked.stamps[YK_SETTING_POWER] = peer->settings.stamps[YK_SETTING_POWER] + 1;
+        yk_peers_note_set(peers, id, &asked);
+    }
+}
+
 static void learn_reports(struct yk_context *context, struct reports *reports, yk_time now)
 {
     qsort(reports->list, reports->count, sizeof *reports->list, oldest_first);
@@ -149,6 +161,9 @@ static void learn_reports(struct yk_context *context, struct reports *reports, y
         }
         if (node->is_gone) {
             yk_observer_learn(context->observer, &bye, node->address, node->key, now);
+        }
+        if (!node->live && node->is_not_off) {
+            learn_power_on(&context->observer->site.peers, &node->frame.origin);
         }
         free(node->media);
     }

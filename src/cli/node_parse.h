@@ -12,7 +12,8 @@ struct yk_node_parsed {
     struct yk_address also_at; /* address of a second sender with this id; zero: there is none */
     char key[YK_FINGERPRINT_SIZE];
     bool live;
-    bool is_gone; /* it said goodbye */
+    bool is_gone;    /* it said goodbye */
+    bool is_not_off; /* the agent does not count its TV as switched off */
     yk_time age;
     bool has_clock;
     int64_t clock_ahead_ms; /* its clock minus this host's */

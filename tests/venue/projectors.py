@@ -108,6 +108,19 @@ def test_another_input_is_reported_and_not_switched_back(lab: Lab) -> None:
     wait_display(tv, "on")
 
 
+def test_an_offline_screen_is_counted_once_it_should_be_on(lab: Lab) -> None:
+    tv, _ = room(lab, Model())
+    enc = case.encoder(lab)
+    case.wait_both(enc, tv)
+    set_power(tv, "off")
+    wait_display(tv, "off")
+    tv.stop()
+    wait_for("it is listed as offline", lambda: "offline" in enc.yoke("list").out)
+    case.true("1 problem" not in enc.yoke("list").out, "a TV that is off is counted")
+    enc.yoke("set", "tv", "power=on", "--timeout", "2")
+    wait_for("it is counted", lambda: "1 problem, 1 screen affected" in enc.yoke("list").out)
+
+
 def test_each_kind_of_login_and_each_quirk_works(lab: Lab) -> None:
     models = [*(Model(PASSWORD, inquiry) for inquiry in Inquiry), Model(),
               Model(PASSWORD, Inquiry.SHA256, hangs_up=True), Model(PASSWORD, ending="\r\n\0", volunteers=True)]
