@@ -53,6 +53,7 @@ void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail)
         return;
     }
     if (!yk_id_equal(&screen, &node->options.id)) {
+        yk_peers_note_set(&node->site.peers, &screen, &settings);
         yk_settings_cache_event(&node->settings_cache, &screen, &settings, node->outbox.now);
     } else if (yk_own_settings_offer(&node->own_settings, &settings, node->extras.traits.can)) {
         yk_node_announce_by(node, node->outbox.now);
