@@ -1,6 +1,7 @@
 """Runs each linter on one file of the current directory. Each returns its findings, or "" if there are none."""
 
 import dataclasses
+import functools
 import json
 import os
 import pathlib
@@ -8,6 +9,7 @@ import re
 import shutil
 import subprocess
 import tempfile
+import threading
 from collections.abc import Callable
 
 import toolchain
@@ -19,6 +21,7 @@ C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
 # Folders that scripts add to sys.path.
 PYTHON_PATH = ["tests/lib", "tests/browser", "tests/netns", "tests/vectors"]
+PAGE_LOCK = threading.Lock()
 
 
 def findings(argv: list[str], stdin: bytes = b"", **environment: str) -> str:
@@ -50,31 +53,47 @@ def eslint(program: str, path: pathlib.Path) -> str:
                      f"--stdin-filename={name}"], path.read_bytes(), NODE_PATH=str(NODE_MODULES))
 
 
-def tsc(program: str, path: pathlib.Path) -> str:
-    options: dict[str, object] = {"checkJs": True, "noEmit": True, "strict": True, "skipLibCheck": True,
-                                  "target": "es2023", "module": "preserve"}
+def run_tsc(program: str, files: list[pathlib.Path], options: dict[str, object]) -> str:
+    options = {"checkJs": True, "noEmit": True, "strict": True, "skipLibCheck": True, "target": "es2023",
+               "module": "preserve"} | options
+    with tempfile.TemporaryDirectory() as folder:
+        project = pathlib.Path(folder, "tsconfig.json")
+        project.write_text(json.dumps({"compilerOptions": options, "files": [str(file.absolute()) for file in files]}))
+        return findings([program, "--project", str(project), "--pretty", "false"])
+
+
+@functools.cache
+def tsc_page(program: str) -> str:
+    """The scripts share one scope, so they are checked together. A redeclaration is reported in the later
+    file, so they are checked in both orders."""
+    scripts = sorted(pathlib.Path("src/page").rglob("*.js"))
+    # With strictNullChecks, a member that exempt code initializes to null could hold nothing else.
+    outputs = [run_tsc(program, [HERE / "page.d.ts", *order], {"types": [], "strictNullChecks": False})
+               for order in (scripts, scripts[::-1])]
+    return "\n".join(dict.fromkeys(re.findall(r"^\S.*(?:\n .*)*", "\n".join(outputs), flags=re.MULTILINE)))
+
+
+def tsc_script(program: str, path: pathlib.Path) -> str:
+    options: dict[str, object] = {"lib": ["es2023"], "types": ["node"], "typeRoots": [str(NODE_MODULES / "@types")],
+                                  "paths": {"*": [str(NODE_MODULES / "*")]}}
     with tempfile.TemporaryDirectory() as folder:
         checked = path
         if path.suffix not in SUFFIXES:
             # tsc requires a suffix. rootDirs lets the copy resolve relative imports.
             checked = pathlib.Path(shutil.copy(path, f"{folder}/{path.name}.js"))
             options["rootDirs"] = [folder, str(path.parent.absolute())]
-        files = [checked]
-        if path.is_relative_to("src/page"):
-            # The scripts share one scope. The checked one is last, so that a redeclaration is reported there.
-            files = [HERE / "page.d.ts", *sorted(set(pathlib.Path("src/page").rglob("*.js")) - {path}), checked]
-            # With strictNullChecks, a member that exempt code initializes to null could hold nothing else.
-            options |= {"types": [], "strictNullChecks": False}
-        else:
-            options |= {"lib": ["es2023"], "types": ["node"], "typeRoots": [str(NODE_MODULES / "@types")],
-                        "paths": {"*": [str(NODE_MODULES / "*")]}}
-        project = pathlib.Path(folder, "tsconfig.json")
-        project.write_text(json.dumps({"compilerOptions": options, "files": [str(file.absolute()) for file in files]}))
-        argv = [program, "--project", str(project), "--pretty", "false"]
-        output = findings(argv).replace(os.path.relpath(checked), str(path))
-        # Drop what is located in other scripts, except syntax errors (TS1xxx), which prevent the type check.
-        elsewhere = rf"^(?!{re.escape(str(path))}\()\S.*\.[cm]?js\(\d+,\d+\): error TS(?!1\d\d\d:).*(\n .*)*\n?"
-        return re.sub(elsewhere, "", output, flags=re.MULTILINE).strip()
+        return run_tsc(program, [checked], options).replace(os.path.relpath(checked), str(path))
+
+
+def tsc(program: str, path: pathlib.Path) -> str:
+    if path.is_relative_to("src/page"):
+        with PAGE_LOCK:
+            output = tsc_page(program)
+    else:
+        output = tsc_script(program, path)
+    # Drop what is located in other scripts, except syntax errors (TS1xxx), which prevent the type check.
+    elsewhere = rf"^(?!{re.escape(str(path))}\()\S.*\.[cm]?js\(\d+,\d+\): error TS(?!1\d\d\d:).*(\n .*)*\n?"
+    return re.sub(elsewhere, "", output, flags=re.MULTILINE).strip()
 
 
 @dataclasses.dataclass(frozen=True)

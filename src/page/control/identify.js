@@ -9,7 +9,7 @@ let identifying = null;
 /**
  * @param {string[]} asked
  * @param {string[]} silent
- * @returns {[string, string, string]} for say()
+ * @returns {[string, string, "good" | "bad"]} for say()
  */
 function identifyWords(asked, silent) {
   const shown = asked.length - silent.length;
