@@ -168,6 +168,7 @@ def test_a_salvo_is_edited_tried_run_and_recorded(lab):
 def test_the_log_is_searched_to_its_end_and_puts_back(lab):
     venue = Venue(lab, ROOMS, SOURCES)
     venue.control.switch(["bar-tv-1"], "news")
+    venue.agents["bar-tv-1"].wait_shows("news")  # or the log has this switch as one without a picture
     venue.control.switch(["bar-tv-1"], "satellite")
     venue.control.switch(["bar-tv-10"], "news")
     venue.put("screens", "terrace-left", name='=1+1,"<b>')

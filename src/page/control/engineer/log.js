@@ -15,7 +15,7 @@
   let timer = 0;
 
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
-  const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active"].includes(line.outcome)));
+  const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before));
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
