@@ -116,7 +116,8 @@ START_TEST(a_failed_save_is_reported_and_retried_with_backoff)
     static const unsigned delays_s[] = {1, 2, 4, 8, 16, 30, 30};
 
     start_screen(VOLUME);
-    hear_set("dec-1", "{\"volume\":[5,40]}");
+    hear_set("dec-1", "{\"volume\":[4,39]}");
+    hear_set("dec-1", "{\"volume\":[5,40]}"); /* while the first is being saved */
     for (size_t i = 0; i < sizeof delays_s / sizeof *delays_s; i++) {
         rig_settings_saved(&rig, false);
         rig_forget(&rig);
