@@ -174,6 +174,7 @@ START_TEST(the_wall_clock_runs_with_the_monotonic_one)
 
     ck_assert_uint_eq(yk_wall_at(&wall, START), NOW_NS);
     ck_assert_uint_eq(yk_wall_at(&wall, START + 5), NOW_NS + 5);
+    ck_assert_uint_eq(yk_wall_at(&wall, YK_TIME_NEVER), UINT64_MAX);
     ck_assert_uint_eq(yk_wall_at(&wall, START - 5), NOW_NS);
     ck_assert_uint_eq(yk_wall_at(&before_1970, START), 0);
     ck_assert_uint_eq(yk_wall_at(&before_1970, START + 7), 2);
