@@ -56,7 +56,7 @@ uint64_t node_feed(struct yk_node *node, const struct yk_slice *datagrams, size_
     struct yk_input input = {.kind = YK_INPUT_DATAGRAM};
     uint64_t start = cpu_ns();
 
-    input.as.datagram.from = (struct yk_address){{10, 0, 0, 9}, 9753};
+    input.as.datagram.from = (struct yk_address){.ip = {10, 0, 0, 9}, .port = 9753};
     for (size_t i = 0; i < count; i++) {
         input.now = YK_SECOND + (first + i) * YK_MS;
         input.as.datagram.bytes = datagrams[i];

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "core/site/refresh.h"
+#include "core/wire/relay_port.h"
 #include "net/socket.h"
 
 #define TTL 1 /* docs/protocol.md#transport */
@@ -219,6 +220,8 @@ size_t yk_socket_read(struct yk_socket *socket_)
         datagram->bytes = (struct yk_slice){socket_->buffers[i], message->msg_len};
         memcpy(datagram->from.ip, &ring->from[i].sin_addr, sizeof datagram->from.ip);
         datagram->from.port = ntohs(ring->from[i].sin_port);
+        datagram->from.network =
+            yk_relay_network(datagram->from.port, ntohs(socket_->group.sin_port));
         read_drops(socket_, &message->msg_hdr);
         set_lengths(&message->msg_hdr);
     }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/wire/relay_port.h"
 #include "snooper/capture.h"
 #include "snooper/capture_blocks.h"
 
@@ -204,6 +205,8 @@ static enum part read_ip(const struct yk_capture_group *group, struct yk_slice p
     }
     memcpy(datagram->from.ip, ip + 12, sizeof datagram->from.ip);
     datagram->from.port = (uint16_t)get16(ip + header);
+    datagram->from.network =
+        yk_relay_network(datagram->from.port, (uint16_t)get16(ip + header + 2));
     datagram->bytes = (struct yk_slice){ip + header + UDP_HEADER, size - UDP_HEADER};
     return WHOLE;
 }

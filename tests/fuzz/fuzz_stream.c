@@ -103,7 +103,7 @@ static size_t check_read(struct yk_receiver *receiver)
 /* Whatever was before: an encoder starts a healthy stream. */
 static void check_picture_comes(struct yk_receiver *receiver, yk_time now)
 {
-    static const struct yk_address encoder = {{10, 0, 0, 7}, 5000};
+    static const struct yk_address encoder = {.ip = {10, 0, 0, 7}, .port = 5000};
     uint8_t packet[YK_TS_SIZE] = {0};
 
     now += YK_SENDER_TIMEOUT;
@@ -125,7 +125,7 @@ static void check_stream(struct input input)
                                      .selection = {.program = input.size % 2, .language = "eng"}});
     while (input.size > 0) {
         uint8_t how = next(&input);
-        struct yk_address from = {{10, 0, 0, how % 2}, 5000};
+        struct yk_address from = {.ip = {10, 0, 0, how % 2}, .port = 5000};
         size_t size = make_datagram(&input, datagram);
         uint8_t *exact = malloc(size + 1); /* so that a sanitizer sees a read beyond it */
         struct yk_address heard = receiver.sender;

@@ -193,7 +193,8 @@ void real_hear(struct site *site, uint32_t number, const struct packet *packet)
 
     input.as.datagram.bytes = (struct yk_slice){packet->bytes, packet->size};
     input.as.datagram.from = (struct yk_address){
-        {10, 9, (uint8_t)(packet->origin / 250), (uint8_t)(packet->origin % 250)}, 9753};
+        .ip = {10, 9, (uint8_t)(packet->origin / 250), (uint8_t)(packet->origin % 250)},
+        .port = 9753};
     step(site, &site->hosts[number], &input);
 }
 

@@ -318,7 +318,7 @@ static void give_datagram(struct world *world, struct agent *agent)
     agent->inbox_count--;
     input.as.datagram.bytes = datagram_bytes(datagram);
     /* The attacker's address. */
-    input.as.datagram.from = (struct yk_address){{198, 51, 100, 66}, 9753};
+    input.as.datagram.from = (struct yk_address){.ip = {198, 51, 100, 66}, .port = 9753};
     if (datagram->sent != NULL && !datagram->replayed) {
         input.as.datagram.from.ip[3] = (uint8_t)(100 + datagram->sent->origin % 150);
     }

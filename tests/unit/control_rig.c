@@ -380,7 +380,8 @@ static void deliver(const struct flying *flying)
 {
     struct yk_slice bytes = {flying->bytes, flying->size};
     uint8_t host = flying->sender < BAR_NODES ? bar.nodes[flying->sender].host : 0;
-    struct yk_address from = {{10, 0, 0, host != 0 ? host : (uint8_t)(1 + flying->sender)}, 9753};
+    struct yk_address from = {.ip = {10, 0, 0, host != 0 ? host : (uint8_t)(1 + flying->sender)},
+                              .port = 9753};
 
     for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
         if (node->core != NULL && !node->is_deaf && !dice_chance(&bar.dice, bar.loss)) {

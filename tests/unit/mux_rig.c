@@ -11,7 +11,7 @@ struct mux mux;
 void mux_start(void)
 {
     yk_receiver_start(&mux.receiver, (struct yk_preferences){0});
-    mux.from = (struct yk_address){{10, 0, 0, 7}, 5000};
+    mux.from = (struct yk_address){.ip = {10, 0, 0, 7}, .port = 5000};
     mux.now = 100 * YK_SECOND;
     mux.ended = 0;
     memset(mux.programs, 0, sizeof mux.programs);

@@ -109,4 +109,7 @@ struct yk_durable {
 struct yk_address {
     uint8_t ip[4];
     uint16_t port; /* in host byte order */
+    /* 0: the receiver's own network. Otherwise `ip` is a relay's, and this number identifies the
+     * sender's network to this receiver (relay_port.h). */
+    uint16_t network;
 };

@@ -70,7 +70,7 @@ END_TEST
 
 START_TEST(each_fault_of_the_host_is_named_with_what_helps)
 {
-    const struct yk_address other = {{10, 0, 0, 9}, 9753};
+    const struct yk_address other = {.ip = {10, 0, 0, 9}, .port = 9753};
 
     begin();
     evidence.network_problem = "interface \"eth9\": does not exist";

@@ -6,7 +6,7 @@
 #define RANDOM_ACCESS 0x40
 #define DISCONTINUITY 0x80
 
-static const struct yk_address other = {{10, 0, 0, 8}, 5000};
+static const struct yk_address other = {.ip = {10, 0, 0, 8}, .port = 5000};
 static struct mux_track *const video = &mux.programs[0].tracks[0];
 
 static void start_playing(void)

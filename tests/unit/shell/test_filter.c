@@ -13,7 +13,7 @@ static struct yk_auth auth; /* open mode */
 static struct yk_filter filter;
 static struct member tv, sky;
 static uint8_t bytes[YK_FRAME_MAX];
-static const struct yk_address from = {{10, 0, 0, 7}, 9753};
+static const struct yk_address from = {.ip = {10, 0, 0, 7}, .port = 9753};
 static yk_time now = YK_SECOND;
 static const struct yk_announced *introduced; /* with the last frame */
 

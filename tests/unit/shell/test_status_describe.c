@@ -70,7 +70,7 @@ static void hear_from(const char *origin, struct yk_frame *frame, yk_time now)
 {
     uint8_t bytes[YK_FRAME_MAX];
     struct yk_input received = {.kind = YK_INPUT_DATAGRAM,
-                                .as.datagram.from = {{10, 0, 0, 7}, 9753}};
+                                .as.datagram.from = {.ip = {10, 0, 0, 7}, .port = 9753}};
 
     frame->origin = id_of(origin);
     frame->seq = (uint64_t)yk_wall_now();

@@ -34,9 +34,9 @@ START_TEST(what_is_written_is_read_back)
 {
     static uint8_t big[YK_FRAME_MAX + 1];
     const char *path = files_path("w.pcap");
-    struct yk_datagram small = {yk_slice_of("{}"), {{10, 1, 2, 3}, 4567}};
-    struct yk_datagram empty = {{NULL, 0}, {{10, 1, 2, 3}, 1}};
-    struct yk_datagram large = {{big, sizeof big}, {{10, 1, 2, 4}, 65535}};
+    struct yk_datagram small = {yk_slice_of("{}"), {.ip = {10, 1, 2, 3}, .port = 4567}};
+    struct yk_datagram empty = {{NULL, 0}, {.ip = {10, 1, 2, 3}, .port = 1}};
+    struct yk_datagram large = {{big, sizeof big}, {.ip = {10, 1, 2, 4}, .port = 65535}};
     struct yk_capture_writer *writer = yk_capture_create(path, capture_group, &capture.why);
     struct stat status;
 
@@ -70,7 +70,7 @@ START_TEST(written_ip_headers_have_their_checksum)
 {
     struct yk_capture_writer *writer =
         yk_capture_create(files_path("w.pcap"), capture_group, &capture.why);
-    struct yk_datagram datagram = {yk_slice_of("{}"), {{255, 254, 253, 252}, 4567}};
+    struct yk_datagram datagram = {yk_slice_of("{}"), {.ip = {255, 254, 253, 252}, .port = 4567}};
     uint8_t content[256];
     unsigned sum = 0;
 
@@ -181,7 +181,7 @@ START_TEST(a_full_disk_is_said_once_it_is_full)
     /* The header of a file and a few bytes. */
     struct rlimit small = {.rlim_cur = 30, .rlim_max = 30};
     struct yk_capture_writer *writer;
-    struct yk_datagram datagram = {yk_slice_of("{}"), {{10, 1, 2, 3}, 4567}};
+    struct yk_datagram datagram = {yk_slice_of("{}"), {.ip = {10, 1, 2, 3}, .port = 4567}};
 
     signal(SIGXFSZ, SIG_IGN);
     ck_assert_int_eq(setrlimit(RLIMIT_FSIZE, &small), 0);

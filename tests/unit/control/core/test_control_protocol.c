@@ -42,8 +42,9 @@ static void receive(const char *origin, const char *type, const char *body, cons
     for (char *quote = strchr(text, '\''); quote != NULL; quote = strchr(quote, '\'')) {
         *quote = '"';
     }
-    bar_step((struct yk_control_input){.kind = YK_CONTROL_DATAGRAM,
-                                       .as.datagram = {yk_slice_of(text), {{10, 0, 0, 1}, 9753}}});
+    bar_step((struct yk_control_input){
+        .kind = YK_CONTROL_DATAGRAM,
+        .as.datagram = {yk_slice_of(text), {.ip = {10, 0, 0, 1}, .port = 9753}}});
 }
 
 static void acknowledge(struct yk_version version, const char *members, const char *sig)

@@ -6,8 +6,9 @@
 
 #define SENT_MAX 200
 
-static const struct yk_address home = {{192, 0, 2, 1}, 9753}, away = {{192, 0, 2, 2}, 9753},
-                               third = {{192, 0, 2, 3}, 9753};
+static const struct yk_address home = {.ip = {192, 0, 2, 1}, .port = 9753},
+                               away = {.ip = {192, 0, 2, 2}, .port = 9753},
+                               third = {.ip = {192, 0, 2, 3}, .port = 9753};
 static struct yk_source source;
 static uint64_t highest; /* the highest number received */
 static bool is_reported;
