@@ -236,6 +236,8 @@ static const struct yk_option rows[] = {
      "stream, URL: program to play (default: the first with video)", TEXT(program)},
     {YK_TAKES_ADD, "--language", "CODE", "stream, URL: preferred audio language, such as en or eng",
      TEXT(language)},
+    {YK_TAKES_ADD, "--ttl", "N", "source: TTL where multicast is routed, 1 to 255 (default: 1)",
+     TEXT(ttl)},
     {YK_TAKES_ADD, "--display", "NAME",
      "screen, desktop: X display, such as :0 (default: detected)", TEXT(display)},
     {YK_TAKES_ADD, "--power", "HOW",

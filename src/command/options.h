@@ -105,7 +105,7 @@ struct yk_options {
 
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
-    const char *size, *frame_rate, *seconds, *audio, *program, *language;
+    const char *size, *frame_rate, *seconds, *audio, *program, *language, *ttl;
     const char *csv, *room;
     bool no_service;
 

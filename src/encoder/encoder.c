@@ -54,7 +54,7 @@ int main(int argc, char **argv)
     avdevice_register_all();
     yk_status_init();
     source.path = yk_source_kind_path(settings.kind, settings.source);
-    source.sender = yk_sender_open(&settings.group, settings.interface, &failure);
+    source.sender = yk_sender_open(&settings.group, settings.interface, settings.ttl, &failure);
     source.output = yk_output_new(source.sender);
     if (source.output == NULL) {
         yk_fail_encoding(&failure, AVERROR(ENOMEM));

@@ -63,7 +63,7 @@ static void send_datagram(void *context, struct yk_slice datagram)
     yk_pacer_sent(&sender->pacer, datagram.size, now, av_gettime_relative());
 }
 
-struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface,
+struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface, int ttl,
                                  struct yk_failure *failure)
 {
     struct yk_sender *sender = calloc(1, sizeof *sender);
@@ -71,6 +71,7 @@ struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr
     if (sender == NULL || (sender->socket = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) < 0 ||
         setsockopt(sender->socket, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof interface) !=
             0 ||
+        setsockopt(sender->socket, IPPROTO_IP, IP_MULTICAST_TTL, &ttl, sizeof ttl) != 0 ||
         connect(sender->socket, (const struct sockaddr *)group, sizeof *group) != 0) {
         describe_error(failure, errno);
         yk_sender_close(sender);

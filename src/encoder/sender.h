@@ -17,7 +17,7 @@ struct yk_sender;
 
 /* Opens the socket, so call it outside the sandbox. `interface` 0.0.0.0 follows the routing table.
  * NULL and `failure` on an error. */
-struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface,
+struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr interface, int ttl,
                                  struct yk_failure *failure);
 void yk_sender_close(struct yk_sender *sender);
 

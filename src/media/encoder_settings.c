@@ -88,6 +88,9 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
     if (skip_prefix(&text, "program=")) {
         return read_positive(&settings->program, text);
     }
+    if (skip_prefix(&text, "ttl=")) {
+        return read_positive(&settings->ttl, text) && settings->ttl <= UINT8_MAX;
+    }
     if (skip_prefix(&text, "audio=")) {
         return read_text(settings->audio, sizeof settings->audio, text);
     }
@@ -100,7 +103,7 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
 {
     int port;
 
-    *settings = (struct yk_encoder_settings){.group.sin_family = AF_INET};
+    *settings = (struct yk_encoder_settings){.group.sin_family = AF_INET, .ttl = 1};
     if (argc < FIRST_OPTION || !read_source(settings, argv[SOURCE], input) ||
         inet_pton(AF_INET, argv[GROUP], &settings->group.sin_addr) != 1 ||
         !read_positive(&port, argv[PORT]) || port > UINT16_MAX ||

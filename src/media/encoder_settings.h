@@ -2,8 +2,8 @@
  *
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
- * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is seconds, audio, program or language. If
- * SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
+ * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is seconds, audio, program, language or ttl.
+ * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
 #pragma once
 
 #include <netinet/in.h>
@@ -13,7 +13,7 @@
 
 #define YK_ENCODER_USAGE                                                               \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \
-    "KBITS-PER-S [seconds=N] [audio=DEVICE] [program=N] [language=CODE]\n"
+    "KBITS-PER-S [seconds=N] [audio=DEVICE] [program=N] [language=CODE] [ttl=N]\n"
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
 
@@ -22,6 +22,7 @@ struct yk_encoder_settings {
     char source[YK_URL_MAX]; /* "file:/a.mp4", or a normalized URL: show it only redacted */
     struct sockaddr_in group;
     struct in_addr interface;
+    int ttl;                                        /* of the stream's datagrams */
     int width, height, frame_rate, kbits_per_s;     /* defaults if not given */
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
     int seconds;                                    /* per image of a folder */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/site/reach.h"
 #include "core/wire/stream_address.h"
 #include "media/announced.h"
 #include "media/protocol.h"
@@ -128,6 +129,11 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
     inet_ntop(AF_INET, &media->group, group, sizeof group);
     read_selection(media, &index);
     read_hold(media, &index);
+    media->ttl = yk_media_ttl(json);
+    if (media->ttl == 0) {
+        media->ttl = 1;
+        warn_if_present(media, &index, "ttl", "an integer from 1 to 255");
+    }
     yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
     return true;
 }

@@ -1,5 +1,5 @@
 /* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004},
- * optionally with "sender", "program", "language" and "hold_ms". */
+ * optionally with "sender", "program", "language", "hold_ms" and "ttl". */
 #pragma once
 
 #include <netinet/in.h>
@@ -19,6 +19,7 @@ struct yk_igmp_media {
     char language[YK_LANGUAGE_MAX];    /* "": the main audio track */
     bool has_hold;                     /* false: the player's default for the stream */
     uint16_t hold_ms;
+    uint8_t ttl; /* to send with; 1 unless stated */
     /* About an invalid optional member. It is ignored, since older files may use its name freely. */
     char warning[192];
 };

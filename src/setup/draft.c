@@ -155,7 +155,8 @@ static const struct recipe {
     [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display --power --input", make_screen},
     [YK_ADD_SOURCE] =
         {"producer", "hdmi", "igmp",
-         "--from --stream --display --size --frame-rate --seconds --audio --program --language",
+         "--from --stream --display --size --frame-rate --seconds --audio --program --language "
+         "--ttl",
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
@@ -172,7 +173,7 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
         {"--program", options->program}, {"--language", options->language},
         {"--display", options->display}, {"--device", options->devices},
         {"--host", options->host},       {"--power", options->power},
-        {"--input", options->input}};
+        {"--input", options->input},     {"--ttl", options->ttl}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL && strstr(allowed, given[i][0]) == NULL) {

@@ -239,6 +239,25 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
                         yk_answer_store(object, "language", settings->language, why));
 }
 
+static bool set_ttl(struct yk_draft *draft, const char *text, struct yk_refusal *why)
+{
+    json_t *value = value_of(text);
+    json_int_t ttl = json_integer_value(value);
+
+    json_decref(value);
+    if (ttl < 1 || ttl > UINT8_MAX) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--ttl: \"%.40s\" is not a TTL; use a number from 1 to 255 that exceeds "
+                         "the number of routers on the way, such as 8",
+                         text);
+    }
+    if (json_object_get(draft->document, "media") == NULL) {
+        json_object_set_new(draft->document, "media", json_object());
+    }
+    json_object_set_new(json_object_get(draft->document, "media"), "ttl", json_integer(ttl));
+    return true;
+}
+
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why)
 {
@@ -246,6 +265,9 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
 
     draft->needs_group = options->stream == NULL;
     if (options->stream != NULL && !set_stream(draft, options, why)) {
+        return false;
+    }
+    if (options->ttl != NULL && !set_ttl(draft, options->ttl, why)) {
         return false;
     }
     if (options->stream != NULL && options->from == NULL) {

@@ -299,8 +299,10 @@ static void choose_group(const struct yk_peers *peers, struct yk_draft *draft)
         place = (place + 1) % GROUPS;
     } while (is_announced(peers, group));
     inet_ntop(AF_INET, group, text, sizeof text);
-    json_object_set_new(draft->document, "media",
-                        json_pack("{s:s, s:i}", "group", text, "port", STREAM_PORT));
+    json_object_set_new(
+        draft->document, "media",
+        json_pack("{s:s, s:i, s:O*}", "group", text, "port", STREAM_PORT, "ttl",
+                  json_object_get(json_object_get(draft->document, "media"), "ttl")));
 }
 
 bool yk_survey_fit(struct yk_context *context, struct yk_draft *draft, struct yk_refusal *why)

@@ -9,9 +9,9 @@ static const char *const names[YK_PLACEHOLDER_END] = {
     [YK_PLACEHOLDER_GROUP] = "group",       [YK_PLACEHOLDER_PORT] = "port",
     [YK_PLACEHOLDER_ADDRESS] = "address",   [YK_PLACEHOLDER_ID] = "id",
     [YK_PLACEHOLDER_SENDER] = "sender",     [YK_PLACEHOLDER_PROGRAM] = "program",
-    [YK_PLACEHOLDER_LANGUAGE] = "language",
+    [YK_PLACEHOLDER_LANGUAGE] = "language", [YK_PLACEHOLDER_TTL] = "ttl",
 };
-#define KNOWN_TEXT "{group}, {port}, {address}, {id}, {sender}, {program} and {language}"
+#define KNOWN_TEXT "{group}, {port}, {address}, {id}, {sender}, {program}, {language} and {ttl}"
 
 /* Returns the size of the "{letters}" at the start of `text`, or 0. */
 static size_t braced_size(const char *text)

@@ -19,6 +19,7 @@ enum yk_placeholder {
     YK_PLACEHOLDER_SENDER,   /* for source-specific multicast; empty: any */
     YK_PLACEHOLDER_PROGRAM,  /* 0: none is selected */
     YK_PLACEHOLDER_LANGUAGE, /* empty: none is selected */
+    YK_PLACEHOLDER_TTL,      /* 1 unless the media state another */
     YK_PLACEHOLDER_END
 };
 

@@ -133,7 +133,7 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
 static bool ensure_process(struct yk_igmp *self)
 {
     char group[INET_ADDRSTRLEN], address[INET_ADDRSTRLEN], port[8];
-    char sender[INET_ADDRSTRLEN], program[8];
+    char sender[INET_ADDRSTRLEN], program[8], ttl[4];
     const char *values[YK_PLACEHOLDER_END] = {
         [YK_PLACEHOLDER_GROUP] = inet_ntop(AF_INET, &self->media.group, group, sizeof group),
         [YK_PLACEHOLDER_PORT] = port,
@@ -145,6 +145,7 @@ static bool ensure_process(struct yk_igmp *self)
                 : inet_ntop(AF_INET, &self->media.sender, sender, sizeof sender),
         [YK_PLACEHOLDER_PROGRAM] = program,
         [YK_PLACEHOLDER_LANGUAGE] = self->media.language,
+        [YK_PLACEHOLDER_TTL] = ttl,
     };
     const char **argv;
     bool ok;
@@ -155,6 +156,7 @@ static bool ensure_process(struct yk_igmp *self)
     }
     snprintf(program, sizeof program, "%u", self->media.program);
     snprintf(port, sizeof port, "%u", self->media.port);
+    snprintf(ttl, sizeof ttl, "%u", self->media.ttl);
     argv = yk_igmp_settings_argv(&self->settings, values);
     if (argv == NULL) {
         return yk_refuse(&self->failure, YK_EXIT_INTERNAL, "stream process: out of memory");

@@ -117,6 +117,7 @@ static bool make_command(struct yk_igmp_settings *settings, struct yk_refusal *w
                         number_or_auto(encoder->has_frame_rate, encoder->frame_rate),
                         number_or_auto(encoder->has_kbits_per_s, encoder->kbits_per_s));
     append_options(command, encoder);
+    json_array_append_new(command, json_string("ttl={ttl}"));
     settings->has_encoder = yk_command_parse(&settings->command, command, JSON_PATH ".source", why);
     json_decref(command);
     return settings->has_encoder;

@@ -12,6 +12,7 @@ static const char *const values[YK_PLACEHOLDER_END] = {
     [YK_PLACEHOLDER_PORT] = "5004",
     [YK_PLACEHOLDER_ADDRESS] = "10.0.0.2",
     [YK_PLACEHOLDER_ID] = "dec-1",
+    [YK_PLACEHOLDER_TTL] = "8",
 };
 
 static void parse(struct yk_igmp_settings *settings, const char *config)
@@ -102,7 +103,7 @@ START_TEST(the_only_player_by_name_is_the_screen_and_it_replaces_a_command)
 }
 END_TEST
 
-/* Expects the arguments of yoke-encoder after the address. */
+/* Expects the arguments of yoke-encoder between the address and the TTL. */
 static void expect_encoder(const char *config, const char *wanted)
 {
     struct yk_igmp_settings settings;
@@ -118,6 +119,8 @@ static void expect_encoder(const char *config, const char *wanted)
         yk_append(found, sizeof found, " ", "%s", argv[i]);
     }
     free(argv);
+    ck_assert_str_eq(strrchr(found, ' '), " ttl=8");
+    *strrchr(found, ' ') = '\0';
     ck_assert_str_eq(found, wanted);
     yk_igmp_settings_fini(&settings);
 }
@@ -224,7 +227,7 @@ START_TEST(an_unknown_placeholder_is_refused_with_the_known_ones)
     ck_assert_str_eq(
         refusal("{\"command\": [\"play\", \"-x\", \"{port}{grop}\"]}"),
         "driver.command[2]: {grop} is not a placeholder; valid placeholders: {group}, {port}, "
-        "{address}, {id}, {sender}, {program} and {language}");
+        "{address}, {id}, {sender}, {program}, {language} and {ttl}");
 }
 END_TEST
 

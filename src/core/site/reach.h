@@ -1,0 +1,19 @@
+/* reach.h - where a source's stream can be received (docs/protocol.md#relays). Networks are the
+ * numbers of struct yk_address. They differ between observers, but their equality does not. */
+#pragma once
+
+#include "core/wire/types.h"
+
+#define YK_OWN_NETWORK 0
+
+/* Where a node is. Zeroed: in the observer's network, and it reaches all others. */
+struct yk_place {
+    uint16_t network;
+    bool is_confined; /* it sends multicast that no router forwards */
+};
+
+/* The member "ttl" of media (canonical JSON); 0 when it is absent or not from 1 to 255. */
+uint8_t yk_media_ttl(struct yk_slice media);
+/* True for a multicast stream or channel without a TTL above 1. */
+bool yk_media_is_confined(struct yk_slice media);
+bool yk_reaches(struct yk_place source, uint16_t network);
