@@ -26,12 +26,15 @@ static bool refuse_key(const char *word, const char *key, struct yk_refusal *why
 {
     const char *names[YK_SETTING_END], *nearest;
     char list[YK_SETTING_END * WORD_MAX] = "";
+    size_t count = 0;
 
     for (enum yk_setting known = 0; known < YK_SETTING_END; known++) {
-        names[known] = yk_setting_name(known);
-        yk_append(list, sizeof list, ", ", "%s", names[known]);
+        if (yk_setting_in(YK_SETTINGS_TYPED, known)) {
+            names[count++] = yk_setting_name(known);
+            yk_append(list, sizeof list, ", ", "%s", yk_setting_name(known));
+        }
     }
-    nearest = yk_nearest(key, names, YK_SETTING_END);
+    nearest = yk_nearest(key, names, count);
     if (nearest != NULL) {
         return yk_refuse(why, YK_EXIT_USAGE, "%s: unknown setting; did you mean %s?", word,
                          nearest);
@@ -68,7 +71,7 @@ static bool read_assignment(struct yk_set_words *read, const char *word, struct 
     const char *name = lower_case(buffer, word, (size_t)(value - 1 - word));
     enum yk_setting key = yk_setting_find(yk_slice_of(name));
 
-    if (key == YK_SETTING_END) {
+    if (!yk_setting_in(YK_SETTINGS_TYPED, key)) {
         return refuse_key(word, name, why);
     }
     if (yk_setting_in(read->keys, key)) {

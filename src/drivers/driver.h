@@ -59,8 +59,10 @@ struct yk_driver_traits {
 struct yk_presentation {
     uint8_t volume; /* 0 to YK_VOLUME_MAX */
     bool is_muted, is_blank;
-    uint16_t rotate; /* degrees clockwise */
-    bool has_rotate; /* `rotate` was set, and is not just the default */
+    uint16_t rotate;     /* degrees clockwise */
+    bool has_rotate;     /* `rotate` was set, and is not just the default */
+    struct yk_tile tile; /* the one in force; zeroed: the whole picture */
+    struct yk_bezel bezel;
 };
 
 struct yk_driver_ops {

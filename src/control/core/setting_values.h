@@ -9,7 +9,7 @@
         if (yk_setting_in(keys, key))
 
 /* The keys that a line can set; a name is set on its device. */
-#define YK_LINE_SETTINGS ((yk_setting_set)(YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_NAME)))
+#define YK_LINE_SETTINGS ((yk_setting_set)(YK_SETTINGS_TYPED & ~YK_SETTING_BIT(YK_SETTING_NAME)))
 /* Those that need no admin. */
 #define YK_STAFF_SETTINGS                                                                  \
     ((yk_setting_set)(YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \

@@ -65,6 +65,23 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
     }
 }
 
+enum optional { DEVICE, TRAITS, FAULTS, PRIVACY, OPTIONAL_END };
+
+static void drop(struct yk_ann *ann, enum optional what)
+{
+    if (what == DEVICE) {
+        ann->traits.device[0] = '\0';
+        ann->traits.preview_port = 0;
+    } else if (what == TRAITS) {
+        ann->traits =
+            (struct yk_traits){.can = ann->traits.can, .is_private = ann->traits.is_private};
+    } else if (what == FAULTS) {
+        ann->has_faults = false;
+    } else {
+        ann->traits.is_private = false;
+    }
+}
+
 /* yk_node_fits reserves no room for optional members: media that fill the frame remain valid. They
  * take precedence over the error text, and are left out, least important first, only while the
  * frame does not fit without that text. */
@@ -74,14 +91,8 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
     size_t err_size = ann->err.size;
 
     ann->err.size = 0;
-    if (!fits(frame, outbox)) {
-        ann->traits.device[0] = '\0';
-    }
-    if (!fits(frame, outbox)) {
-        ann->traits = (struct yk_traits){.can = ann->traits.can};
-    }
-    if (!fits(frame, outbox)) {
-        ann->has_faults = false;
+    for (enum optional what = DEVICE; what < OPTIONAL_END && !fits(frame, outbox); what++) {
+        drop(ann, what);
     }
     ann->err.size = err_size;
 }

@@ -33,7 +33,10 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)
 {
     const struct yk_peer_settings *kept = &peer->settings;
-    struct yk_settings settings = {.power = kept->power,
+    struct yk_settings settings = {.tile_version = kept->tile_version,
+                                   .tile = kept->tile,
+                                   .bezel = kept->bezel,
+                                   .power = kept->power,
                                    .rotate = kept->rotate,
                                    .volume = kept->volume,
                                    .mute = kept->mute,
@@ -48,9 +51,20 @@ struct yk_settings yk_peer_settings(const struct yk_peer *peer)
     return settings;
 }
 
+struct yk_tile yk_peer_tile(const struct yk_peer *peer)
+{
+    bool is_bound = peer->pairing.producer.size > 0 &&
+                    yk_version_tag_names(peer->settings.tile_version, &peer->pairing.version);
+
+    return is_bound ? peer->settings.tile : (struct yk_tile){0};
+}
+
 void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings)
 {
-    peer->settings = (struct yk_peer_settings){.power = settings->power,
+    peer->settings = (struct yk_peer_settings){.tile_version = settings->tile_version,
+                                               .tile = settings->tile,
+                                               .bezel = settings->bezel,
+                                               .power = settings->power,
                                                .rotate = settings->rotate,
                                                .volume = settings->volume,
                                                .mute = settings->mute,

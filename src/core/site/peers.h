@@ -24,6 +24,9 @@ enum yk_presence {
 /* A struct yk_settings without the text of the name, which the peer has already. */
 struct yk_peer_settings {
     uint64_t stamps[YK_SETTING_END];
+    struct yk_version_tag tile_version;
+    struct yk_tile tile;
+    struct yk_bezel bezel;
     enum yk_power power;
     uint16_t rotate;
     uint8_t volume;
@@ -31,6 +34,9 @@ struct yk_peer_settings {
     yk_setting_set has_value;
     struct yk_id fallback;
 };
+
+/* Every announcement has at least this many bytes beside its name, err, evidence and media. */
+#define YK_ANN_OVERHEAD_MIN 96
 
 struct yk_peer {
     struct yk_entry entry; /* entry.id is the peer's id */
@@ -58,7 +64,7 @@ struct yk_peer {
     struct yk_stream_address stream;  /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
     uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
-    uint8_t text[YK_FRAME_MAX];
+    uint8_t text[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];
 };
 
 /* The texts of a peer. Valid until its next announcement. */
@@ -68,6 +74,8 @@ struct yk_peer_text {
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
 /* The peer's settings, with its name. */
 struct yk_settings yk_peer_settings(const struct yk_peer *peer);
+/* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */
+struct yk_tile yk_peer_tile(const struct yk_peer *peer);
 void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings);
 
 struct yk_peers {

@@ -8,6 +8,7 @@ enum envelope { BODY, ORIGIN, SEQ, SIG, TS, TYPE, V, ENVELOPE_COUNT };
 static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts", "type", "v"};
 
 enum ann {
+    ANN_ADDRESS,
     ANN_CAN,
     ANN_DECODES,
     ANN_DEVICE,
@@ -20,6 +21,8 @@ enum ann {
     ANN_MEDIA,
     ANN_NAME,
     ANN_PAIRING,
+    ANN_PREVIEW,
+    ANN_PRIVATE,
     ANN_ROLE,
     ANN_SETTINGS,
     ANN_PARTIAL,
@@ -28,10 +31,10 @@ enum ann {
     ANN_COUNT
 };
 static const char *const ann_names[] = {
-    "can",     "decodes", "device",    "display",  "driver_status",
-    "err",     "faults",  "key_frame", "kind",     "media",
-    "name",    "pairing", "role",      "settings", "settings_partial",
-    "showing", "state"};
+    "address",       "can",      "decodes",          "device",    "display",
+    "driver_status", "err",      "faults",           "key_frame", "kind",
+    "media",         "name",     "pairing",          "preview",   "private",
+    "role",          "settings", "settings_partial", "showing",   "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -232,7 +235,9 @@ static void read_faults(const struct yk_decoder *decoder, size_t array, struct y
         return;
     }
     for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
-        ann->faults |= YK_FAULT_BIT(yk_fault_parse(word(decoder, code)));
+        enum yk_fault fault = yk_fault_parse(word(decoder, code));
+
+        ann->faults |= YK_FAULT_BIT(fault);
     }
 }
 
@@ -280,6 +285,17 @@ static bool read_role_part(struct yk_decoder *decoder, const size_t members[ANN_
     return is(decoder, members[ANN_PAIRING], YK_JSON_NULL);
 }
 
+static uint16_t read_preview_port(const struct yk_decoder *decoder, size_t object)
+{
+    size_t token =
+        is(decoder, object, YK_JSON_OBJECT) ? yk_json_member(&decoder->json, object, "port") : 0;
+    uint64_t port;
+
+    return token != 0 && yk_json_get_uint(&decoder->json, token, &port) && port <= UINT16_MAX
+               ? (uint16_t)port
+               : 0;
+}
+
 /* All traits are optional: a member of another form counts as absent, as does an unknown name. */
 static void read_traits(const struct yk_decoder *decoder, const size_t members[ANN_COUNT],
                         struct yk_traits *traits)
@@ -298,6 +314,9 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     if (is(decoder, members[ANN_DISPLAY], YK_JSON_STRING)) {
         traits->display = yk_display_find(word(decoder, members[ANN_DISPLAY]));
     }
+    traits->address = yk_host_address_parse(word(decoder, members[ANN_ADDRESS]));
+    traits->preview_port = read_preview_port(decoder, members[ANN_PREVIEW]);
+    traits->is_private = is(decoder, members[ANN_PRIVATE], YK_JSON_TRUE);
     yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
 }

@@ -46,6 +46,11 @@ void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pa
 /* The traits whose names sort before all other members. */
 static void write_traits(struct yk_json_writer *writer, const struct yk_traits *traits)
 {
+    if (traits->address.ip[0] != 0) {
+        char text[YK_HOST_ADDRESS_TEXT_MAX];
+
+        write_name(writer, "address", yk_host_address_format(text, traits->address));
+    }
     if (traits->can != 0) {
         yk_json_key(writer, "can");
         yk_can_write(writer, traits->can);
@@ -59,6 +64,21 @@ static void write_traits(struct yk_json_writer *writer, const struct yk_traits *
     }
     if (traits->display != YK_DISPLAY_NONE) {
         write_name(writer, "display", yk_display_name(traits->display));
+    }
+}
+
+static void write_preview(struct yk_json_writer *writer, const struct yk_traits *traits)
+{
+    if (traits->preview_port != 0) {
+        yk_json_key(writer, "preview");
+        yk_json_open(writer, '{');
+        yk_json_key(writer, "port");
+        yk_json_unsigned(writer, traits->preview_port);
+        yk_json_close(writer, '}');
+    }
+    if (traits->is_private) {
+        yk_json_key(writer, "private");
+        yk_json_raw(writer, yk_slice_of("true"));
     }
 }
 
@@ -117,6 +137,7 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
     } else {
         write_null(writer, "pairing");
     }
+    write_preview(writer, &ann->traits);
     write_name(writer, "role", yk_role_name(ann->role));
     write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));

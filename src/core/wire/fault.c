@@ -17,7 +17,7 @@ const struct yk_fault_info *yk_fault_info(enum yk_fault fault)
 
 enum yk_fault yk_fault_parse(struct yk_slice code)
 {
-    for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
+    for (enum yk_fault fault = YK_FAULT_FIRST_ANNOUNCED; fault < YK_FAULT_END; fault++) {
         if (yk_slice_equal(code, yk_slice_of(table[fault].code))) {
             return fault;
         }
@@ -27,7 +27,7 @@ enum yk_fault yk_fault_parse(struct yk_slice code)
 
 enum yk_fault yk_faults_next(yk_faults *faults)
 {
-    for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
+    for (enum yk_fault fault = YK_FAULT_FIRST_ANNOUNCED; fault < YK_FAULT_END; fault++) {
         if ((*faults & YK_FAULT_BIT(fault)) != 0) {
             *faults &= ~YK_FAULT_BIT(fault);
             return fault;

@@ -39,14 +39,20 @@ struct yk_fault_info {
     const char *label, *detail, *remedy;
 };
 
-/* A set of faults. Bit positions are never stored or sent. */
+/* The rows before this one are only concluded by observers, and never announced. */
+#define YK_FAULT_FIRST_ANNOUNCED YK_FAULT_WRONG_SOURCE
+
+/* A set of announced faults. Bit positions are never stored or sent. */
 typedef uint64_t yk_faults;
-#define YK_FAULT_BIT(fault) ((UINT64_C(1) << (fault)) >> 1) /* YK_FAULT_NONE: the empty set */
-_Static_assert(YK_FAULT_END <= 64, "a bit for each fault");
+/* The empty set for YK_FAULT_NONE, and for a fault that is never announced. */
+#define YK_FAULT_BIT(fault)                           \
+    ((yk_faults)((fault) >= YK_FAULT_FIRST_ANNOUNCED) \
+     << (((unsigned)(fault)-YK_FAULT_FIRST_ANNOUNCED) % 64))
+_Static_assert(YK_FAULT_END - YK_FAULT_FIRST_ANNOUNCED <= 64, "a bit for each announced fault");
 
 /* The row of a fault; for YK_FAULT_NONE its code is "ok". */
 const struct yk_fault_info *yk_fault_info(enum yk_fault fault);
-/* Returns YK_FAULT_UNKNOWN for a code that is not in the table. */
+/* Returns YK_FAULT_UNKNOWN for a code that is not an announced fault of the table. */
 enum yk_fault yk_fault_parse(struct yk_slice code);
 /* Removes and returns the first fault of a set; YK_FAULT_NONE when it is empty. */
 enum yk_fault yk_faults_next(yk_faults *faults);

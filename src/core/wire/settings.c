@@ -13,11 +13,13 @@ static const struct {
     enum value_type type;
     const char *values;
 } keys_table[YK_SETTING_END] = {
+    [YK_SETTING_BEZEL] = {"bezel", TEXT, "two whole numbers from 0 to 250, such as 12,20"},
     [YK_SETTING_FALLBACK] = {"fallback", TEXT, "the ID of a source"},
     [YK_SETTING_MUTE] = {"mute", SWITCH, "on or off"},
     [YK_SETTING_NAME] = {"name", TEXT, "1 to 64 characters, without control characters"},
     [YK_SETTING_POWER] = {"power", TEXT, "on, off or auto"},
     [YK_SETTING_ROTATE] = {"rotate", NUMBER, "0, 90, 180 or 270"},
+    [YK_SETTING_TILE] = {"tile", TEXT, "a place in a video wall, with its pairing version"},
     [YK_SETTING_VOLUME] = {"volume", NUMBER, "a whole number from 0 to 100"},
 };
 static const char *const power_names[] = {"", "on", "off", "auto"};
@@ -56,7 +58,9 @@ void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enu
     assert(key < YK_SETTING_END);
     to->stamps[key] = from->stamps[key];
     to->has_value = (yk_setting_set)((to->has_value & ~bit) | (from->has_value & bit));
-    if (key == YK_SETTING_FALLBACK) {
+    if (key == YK_SETTING_BEZEL) {
+        to->bezel = from->bezel;
+    } else if (key == YK_SETTING_FALLBACK) {
         to->fallback = from->fallback;
     } else if (key == YK_SETTING_MUTE) {
         to->mute = from->mute;
@@ -66,6 +70,9 @@ void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enu
         to->power = from->power;
     } else if (key == YK_SETTING_ROTATE) {
         to->rotate = from->rotate;
+    } else if (key == YK_SETTING_TILE) {
+        to->tile = from->tile;
+        to->tile_version = from->tile_version;
     } else {
         to->volume = from->volume;
     }
@@ -78,6 +85,22 @@ void yk_settings_copy(struct yk_settings *to, const struct yk_settings *from, yk
             yk_setting_copy(to, from, key);
         }
     }
+}
+
+void yk_settings_set_tile(struct yk_settings *settings, struct yk_tile tile,
+                          const struct yk_version *version)
+{
+    assert(yk_tile_is_valid(tile));
+    settings->tile = tile;
+    settings->tile_version = yk_version_tag(version);
+    settings->has_value |= YK_SETTING_BIT(YK_SETTING_TILE);
+}
+
+struct yk_tile yk_settings_tile(const struct yk_settings *settings,
+                                const struct yk_version *version)
+{
+    return yk_version_tag_names(settings->tile_version, version) ? settings->tile
+                                                                 : (struct yk_tile){0};
 }
 
 /* ---- text */
@@ -117,6 +140,12 @@ static bool parse_value(struct yk_settings *settings, enum yk_setting key, struc
 {
     unsigned number;
 
+    if (key == YK_SETTING_BEZEL) {
+        return yk_bezel_parse(text, &settings->bezel);
+    }
+    if (key == YK_SETTING_TILE) {
+        return yk_tile_parse(text, &settings->tile, &settings->tile_version);
+    }
     if (key == YK_SETTING_FALLBACK) {
         return yk_id_parse(&settings->fallback, text);
     }
@@ -165,6 +194,10 @@ const char *yk_setting_format(const struct yk_settings *settings, enum yk_settin
 {
     if (!yk_setting_in(settings->has_value, key)) {
         out[0] = '\0';
+    } else if (key == YK_SETTING_BEZEL) {
+        snprintf(out, YK_SETTING_TEXT_MAX, "%d,%d", settings->bezel.width, settings->bezel.height);
+    } else if (key == YK_SETTING_TILE) {
+        yk_tile_format(out, YK_SETTING_TEXT_MAX, settings->tile, settings->tile_version);
     } else if (keys_table[key].type == NUMBER) {
         snprintf(out, YK_SETTING_TEXT_MAX, "%d",
                  key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);

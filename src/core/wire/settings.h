@@ -3,20 +3,26 @@
 #pragma once
 
 #include "core/wire/json.h"
+#include "core/wire/tile.h"
 
 /* In the order of their names, which is the canonical order of the members. */
 enum yk_setting {
+    YK_SETTING_BEZEL,
     YK_SETTING_FALLBACK,
     YK_SETTING_MUTE,
     YK_SETTING_NAME,
     YK_SETTING_POWER,
     YK_SETTING_ROTATE,
+    YK_SETTING_TILE,
     YK_SETTING_VOLUME,
     YK_SETTING_END
 };
 typedef uint8_t yk_setting_set;
 #define YK_SETTING_BIT(key) ((yk_setting_set)(1u << (key)))
 #define YK_SETTINGS_ALL ((yk_setting_set)((1u << YK_SETTING_END) - 1))
+_Static_assert(YK_SETTING_END <= 8, "a bit for each key");
+/* The keys that people set by name; a tile is set by a switch. */
+#define YK_SETTINGS_TYPED ((yk_setting_set)(YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_TILE)))
 
 #define YK_STAMP_MAX ((UINT64_C(1) << 53) - 1) /* exact in every JSON library */
 #define YK_VOLUME_MAX 100
@@ -26,7 +32,10 @@ enum yk_power { YK_POWER_UNSET, YK_POWER_ON, YK_POWER_OFF, YK_POWER_AUTO };
 
 /* A zeroed struct has no settings. The member of a key without a value is zero. */
 struct yk_settings {
-    uint64_t stamps[YK_SETTING_END]; /* 0: never written; a reset keeps its stamp */
+    uint64_t stamps[YK_SETTING_END];    /* 0: never written; a reset keeps its stamp */
+    struct yk_version_tag tile_version; /* the pairing that `tile` belongs to */
+    struct yk_tile tile;
+    struct yk_bezel bezel;
     enum yk_power power;
     uint16_t rotate; /* degrees clockwise */
     uint8_t volume;
@@ -57,6 +66,13 @@ const char *yk_setting_format(const struct yk_settings *settings, enum yk_settin
 /* Writes "power=off volume=40" for these keys, cut to `capacity`. Returns `out`. */
 const char *yk_settings_format(const struct yk_settings *settings, yk_setting_set keys, char *out,
                                size_t capacity);
+
+/* Sets a valid tile for this pairing version. Leaves the stamp alone. */
+void yk_settings_set_tile(struct yk_settings *settings, struct yk_tile tile,
+                          const struct yk_version *version);
+/* The tile if it belongs to this pairing version; otherwise a zeroed one. */
+struct yk_tile yk_settings_tile(const struct yk_settings *settings,
+                                const struct yk_version *version);
 
 /* Copies the value and the stamp of one key, or of several. */
 void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enum yk_setting key);

@@ -3,29 +3,11 @@
 #include <string.h>
 
 #include "core/wire/json.h"
+#include "core/wire/scanner.h"
 
-/* Accepts the same texts as inet_pton, which the core may not call: no leading zeros. */
 static bool parse_ipv4(uint8_t out[4], struct yk_slice text)
 {
-    size_t part = 0, digits = 0;
-    unsigned value = 0;
-
-    for (size_t i = 0; i < text.size; i++) {
-        unsigned digit = (unsigned)text.data[i] - '0';
-
-        if (text.data[i] == '.' && digits > 0 && part < 3) {
-            part++;
-            digits = value = 0;
-            continue;
-        }
-        if (digit > 9 || (digits > 0 && value == 0) || value * 10 + digit > UINT8_MAX) {
-            return false;
-        }
-        value = value * 10 + digit;
-        digits++;
-        out[part] = (uint8_t)value;
-    }
-    return part == 3 && digits > 0;
+    return yk_scan_ipv4(&text, out) && text.size == 0;
 }
 
 static enum yk_media_form read_port(uint16_t *port, const struct yk_json *json)

@@ -1,5 +1,9 @@
 #include "core/wire/traits.h"
 
+#include <stdio.h>
+
+#include "core/wire/scanner.h"
+
 static const char *const display_names[] = {"", "on", "off", "changing", "unknown"};
 
 const char *yk_display_name(enum yk_display display)
@@ -33,6 +37,24 @@ yk_formats yk_format_find(struct yk_slice name)
     return 0;
 }
 
+struct yk_host_address yk_host_address_parse(struct yk_slice text)
+{
+    struct yk_host_address address;
+    bool is_valid = yk_scan_ipv4(&text, address.ip) && yk_scan_word(&text, "/") &&
+                    yk_scan_byte(&text, 32, &address.prefix) && text.size == 0 &&
+                    address.ip[0] != 0;
+
+    return is_valid ? address : (struct yk_host_address){0};
+}
+
+const char *yk_host_address_format(char out[YK_HOST_ADDRESS_TEXT_MAX],
+                                   struct yk_host_address address)
+{
+    snprintf(out, YK_HOST_ADDRESS_TEXT_MAX, "%d.%d.%d.%d/%d", address.ip[0], address.ip[1],
+             address.ip[2], address.ip[3], address.prefix);
+    return out;
+}
+
 void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address)
 {
     memset(traits->device, 0, sizeof traits->device);
@@ -51,6 +73,8 @@ void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address)
 bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b)
 {
     return a->display == b->display && a->decodes == b->decodes && a->can == b->can &&
+           a->preview_port == b->preview_port && a->is_private == b->is_private &&
+           memcmp(&a->address, &b->address, sizeof a->address) == 0 &&
            yk_id_equal(&a->showing, &b->showing) &&
            yk_slice_equal(yk_slice_of(a->device), yk_slice_of(b->device));
 }

@@ -22,9 +22,19 @@ enum yk_display {
     YK_DISPLAY_UNKNOWN
 };
 
+/* A node's own address on its control interface. */
+struct yk_host_address {
+    uint8_t ip[4];  /* ip[0] is 0: none */
+    uint8_t prefix; /* bits of the subnet */
+};
+#define YK_HOST_ADDRESS_TEXT_MAX sizeof "255.255.255.255/255"
+
 /* A zeroed struct announces nothing. */
 struct yk_traits {
     enum yk_display display;
+    uint16_t preview_port; /* where `device` serves a picture of its input; 0: it does not */
+    struct yk_host_address address;
+    bool is_private;      /* a source that shows somebody's desktop */
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
     yk_setting_set can;   /* 0: the node is too old for settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */
@@ -39,6 +49,12 @@ enum yk_display yk_display_find(struct yk_slice name);
 const char *yk_format_name(enum yk_format format);
 /* 0 for a name that this version does not know. */
 yk_formats yk_format_find(struct yk_slice name);
+
+/* Reads "10.3.0.21/24". Any other text gives a zeroed address. */
+struct yk_host_address yk_host_address_parse(struct yk_slice text);
+/* Returns `out`. */
+const char *yk_host_address_format(char out[YK_HOST_ADDRESS_TEXT_MAX],
+                                   struct yk_host_address address);
 
 /* Sets `device`. It stays empty if the address is too long or has other characters than printable
  * ASCII without space, quote and backslash. */

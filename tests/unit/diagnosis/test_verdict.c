@@ -96,7 +96,9 @@ START_TEST(rewording_a_sentence_changes_no_verdict)
         }
         report(screen(), fault);
         ck_assert_int_eq(verdict("tv").fault,
-                         yk_fault_info(fault)->impact != YK_IMPACT_NONE ? fault : YK_FAULT_NONE);
+                         YK_FAULT_BIT(fault) != 0 && yk_fault_info(fault)->impact != YK_IMPACT_NONE
+                             ? fault
+                             : YK_FAULT_NONE);
     }
     cli_rig_fini(&rig);
 }

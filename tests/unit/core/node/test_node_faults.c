@@ -13,7 +13,9 @@ START_TEST(every_row_has_its_own_code_and_all_texts)
     for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
         const struct yk_fault_info *info = yk_fault_info(fault);
 
-        ck_assert_int_eq(yk_fault_parse(yk_slice_of(info->code)), fault);
+        ck_assert_int_eq(yk_fault_parse(yk_slice_of(info->code)),
+                         fault >= YK_FAULT_FIRST_ANNOUNCED ? fault : YK_FAULT_UNKNOWN);
+        ck_assert((YK_FAULT_BIT(fault) != 0) == (fault >= YK_FAULT_FIRST_ANNOUNCED));
         ck_assert(info->label[0] != 0 && info->detail[0] != 0 && info->remedy[0] != 0);
         ck_assert_uint_le(strlen(info->label), 16); /* it has to fit a tile */
     }
