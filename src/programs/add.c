@@ -1,9 +1,8 @@
 /* yoke-add: the program that `yoke add` runs. */
-#include <signal.h>
 #include <string.h>
 
-#include "base/descriptors.h"
 #include "base/redact.h"
+#include "command/tool.h"
 #include "command/verbs.h"
 #include "setup/setup.h"
 
@@ -28,12 +27,6 @@ static int run(const struct yk_options *options)
 
 int main(int argc, char **argv)
 {
-    struct yk_verb verb = yk_verb_add;
-
     hide_urls(argc, argv);
-    verb.run = run;
-    yk_descriptors_fill();
-    yk_signals_unblock();
-    signal(SIGPIPE, SIG_IGN); /* a closed pipe must not end it half way */
-    return yk_verb_main(&verb, argc - 1, argv + 1);
+    return yk_tool_main(&yk_verb_add, run, argc, argv);
 }

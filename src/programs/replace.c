@@ -1,17 +1,9 @@
 /* yoke-replace: the program that `yoke replace` runs. */
-#include <signal.h>
-
-#include "base/descriptors.h"
+#include "command/tool.h"
 #include "command/verbs.h"
 #include "setup/setup.h"
 
 int main(int argc, char **argv)
 {
-    struct yk_verb verb = yk_verb_replace;
-
-    verb.run = yk_replace;
-    yk_descriptors_fill();
-    yk_signals_unblock();
-    signal(SIGPIPE, SIG_IGN); /* a write to a closed pipe then fails and is reported */
-    return yk_verb_main(&verb, argc - 1, argv + 1);
+    return yk_tool_main(&yk_verb_replace, yk_replace, argc, argv);
 }
