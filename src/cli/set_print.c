@@ -6,6 +6,7 @@
 #include "cli/names.h"
 #include "command/print.h"
 #include "diagnosis/label.h"
+#include "diagnosis/remedy.h"
 #include "monitor/line.h"
 
 #define VALUES_MAX 512 /* bytes of all settings as text */
@@ -159,7 +160,7 @@ static void explain_outcome(struct yk_context *context, const struct yk_set_requ
                        yk_settings_format(&announced, request->superseded, values, sizeof values));
     } else if (request->outcome == YK_SET_NOT_SAVED) {
         yk_print_error("%s cannot save its settings; on its host, %s", label,
-                       yk_fault_info(YK_FAULT_SETTINGS_NOT_SAVED)->remedy);
+                       yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text);
     } else if (request->outcome == YK_SET_UNANSWERED) {
         yk_print_error("%s did not confirm in time; other nodes will resend the settings; see yoke "
                        "why %s",

@@ -74,7 +74,8 @@ static void add_warnings(struct yk_notes *notes, const struct yk_peer *screen)
         const struct yk_fault_info *info = yk_fault_info(fault);
 
         if (info->impact == YK_IMPACT_NONE && !is_of_playback(fault)) {
-            add(notes, "warning", "%s; %s [%s]", info->detail, info->remedy, info->code);
+            add(notes, "warning", "%s; %s [%s]", info->detail, yk_peer_remedy(screen, fault).text,
+                info->code);
         }
     }
 }

@@ -246,10 +246,10 @@ static bool check_notes(struct yk_walk *walk)
 /* Writes the step that helps when a node's appliance has a fault. */
 static void at_device(const struct yk_walk *walk, const struct yk_peer *peer, char *next)
 {
-    const struct yk_fault_info *info = yk_fault_info(yk_verdict_of(walk->peers, peer).fault);
+    struct yk_node_verdict verdict = yk_verdict_of(walk->peers, peer);
 
     snprintf(next, YK_CHECK_NEXT_MAX, "at %s (%s): %s", peer->entry.id.text, peer->traits.device,
-             info->remedy);
+             yk_verdict_remedy(&verdict).text);
 }
 
 /* No pairing and no source would give a picture to a screen whose appliance is down. */

@@ -33,7 +33,7 @@ static bool check_driver(struct yk_walk *walk)
                              next);
     }
     if (verdict->owner == YK_BLAME_SOURCE) { /* the screen's log would not help */
-        snprintf(next, sizeof next, "%s", yk_fault_info(verdict->fault)->remedy);
+        snprintf(next, sizeof next, "%s", yk_verdict_remedy(verdict).text);
     }
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
                           text, retry);
@@ -131,7 +131,7 @@ static bool check_picture(struct yk_walk *walk)
     char text[YK_TROUBLE_MAX];
 
     return !yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now) ||
-           yk_walk_broken(walk, "picture", yk_fault_info(verdict->fault)->remedy, "%s", text);
+           yk_walk_broken(walk, "picture", yk_verdict_remedy(verdict).text, "%s", text);
 }
 
 /* A screen without sound or hardware decoding still has a picture, so this only warns. */

@@ -215,11 +215,11 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
     if ((YK_FAULT_BIT(fault) & YK_DEVICE_FAULTS) != 0 && peer->state != YK_STATE_ERROR &&
         peer->traits.device[0] != '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s: %s; %s", peer->traits.device, info->detail,
-                 info->remedy);
+                 yk_peer_remedy(peer, fault).text);
         return true;
     }
     if ((YK_FAULT_BIT(fault) & YK_DISPLAY_FAULTS) != 0) {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
         return true;
     }
     return false;
@@ -247,7 +247,7 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
     } else if (verdict->is_inherited) {
         producer_missing(out, &site->peers, peer, now);
     } else if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_verdict_remedy(verdict).text);
     }
     return true;
 }
@@ -281,7 +281,7 @@ bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
         return false;
     }
     if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
-        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, info->remedy);
+        snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
     }
     yk_append(out, YK_TROUBLE_MAX, " ", "[%s]", info->code);
     return true;

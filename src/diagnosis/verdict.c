@@ -119,7 +119,7 @@ static struct yk_node_verdict inherit(enum yk_fault fault, const struct yk_id *s
     return verdict;
 }
 
-struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source)
+static struct yk_node_verdict source_fault(const struct yk_peer *source)
 {
     enum yk_fault fault;
 
@@ -136,6 +136,19 @@ struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source)
     /* A label like "Offline" would seem to be about the screen. */
     return inherit(yk_fault_info(fault)->owner == YK_BLAME_SOURCE ? fault : YK_FAULT_SOURCE_FAILED,
                    &source->entry.id);
+}
+
+/* `node` is the one that the verdict names, or NULL. */
+static struct yk_node_verdict located(struct yk_node_verdict verdict, const struct yk_peer *node)
+{
+    verdict.is_appliance =
+        verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
+    return verdict;
+}
+
+struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source)
+{
+    return located(source_fault(source), source);
 }
 
 static bool shares_group(const struct yk_peers *peers, const struct yk_peer *source)
@@ -231,6 +244,9 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
     const struct yk_peer_settings *settings = &peer->settings;
     yk_setting_set in_effect = settings->has_value & peer->traits.can;
 
+    verdict = located(verdict, yk_id_equal(&verdict.node, &peer->entry.id)
+                                   ? peer
+                                   : yk_peers_find(peers, &verdict.node));
     verdict.off = yk_off_of(peer);
     if (peer->presence == YK_PRESENCE_LIVE) {
         verdict.is_muted = (yk_setting_in(in_effect, YK_SETTING_MUTE) && settings->mute) ||
@@ -262,14 +278,21 @@ const char *yk_fault_owner_name(enum yk_fault_owner owner)
     return names[owner];
 }
 
-struct yk_verdict_members yk_verdict_members(const struct yk_node_verdict *verdict)
+struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
+{
+    return yk_remedy_fill(yk_fault_info(verdict->fault)->remedy, verdict->node.text,
+                          verdict->is_appliance);
+}
+
+void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)
 {
     const struct yk_fault_info *info = yk_fault_info(verdict->fault);
 
-    return (struct yk_verdict_members){{{"code", info->code},
+    *out = (struct yk_verdict_members){{{"code", info->code},
                                         {"owner", yk_fault_owner_name(verdict->owner)},
                                         {"node", verdict->node.text},
                                         {"label", info->label},
                                         {"detail", info->detail},
-                                        {"remedy", info->remedy}}};
+                                        {"remedy", out->remedy.text}},
+                                       yk_verdict_remedy(verdict)};
 }

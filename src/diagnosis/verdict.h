@@ -3,16 +3,18 @@
 #pragma once
 
 #include "core/site/peers.h"
+#include "diagnosis/remedy.h"
 
 /* Whether somebody has switched a screen's TV off. One that failed to switch is not "off". */
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next four members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next five members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
     bool is_inherited;         /* it follows from the source's state, not from the node's own */
+    bool is_appliance;         /* `node` is known to be one */
     /* These three describe a screen with or without a fault. */
     enum yk_off off;
     bool is_muted;
@@ -35,6 +37,7 @@ struct yk_verdict_members {
     struct {
         const char *name, *value;
     } list[YK_VERDICT_MEMBERS];
+    struct yk_remedy remedy; /* `list` points to it */
 };
 
 /* What a node last reported about itself, warnings included. A node that is pending or in error
@@ -55,8 +58,9 @@ struct yk_node_verdict yk_verdict_from_source(const struct yk_peer *source);
 /* The verdict on a node without a current announcement. */
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
                                        enum yk_role role);
+struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 /* The values are valid as long as `verdict` is. */
-struct yk_verdict_members yk_verdict_members(const struct yk_node_verdict *verdict);
+void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);
 
 /* True when both nodes are known to send from one address. */

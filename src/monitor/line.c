@@ -69,12 +69,13 @@ void yk_line_version(struct yk_json_writer *line, const struct yk_version *versi
 
 void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict)
 {
-    struct yk_verdict_members members = yk_verdict_members(&verdict);
+    struct yk_verdict_members members;
 
     if (verdict.fault == YK_FAULT_NONE) {
         yk_line_null(line, "verdict");
         return;
     }
+    yk_verdict_members(&members, &verdict);
     yk_json_key(line, "verdict");
     yk_json_open(line, '{');
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {

@@ -109,12 +109,13 @@ struct yk_peer_text yk_status_self(struct yk_peer *peer, const struct yk_node_vi
 
 static json_t *describe_verdict(struct yk_node_verdict verdict)
 {
-    struct yk_verdict_members members = yk_verdict_members(&verdict);
+    struct yk_verdict_members members;
     json_t *object;
 
     if (verdict.fault == YK_FAULT_NONE) {
         return json_null();
     }
+    yk_verdict_members(&members, &verdict);
     object = json_object();
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         json_object_set_new(object, members.list[i].name, json_string(members.list[i].value));

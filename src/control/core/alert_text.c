@@ -4,7 +4,6 @@
 
 #include "control/core/alert_survey.h"
 
-#define AGENT_UNIT "yoke-agent@ID"
 #define NAMES_MAX 8      /* in a sentence; the members have all */
 #define NAMES_SIZE 384   /* bytes of them */
 #define SUMMARY_SIZE 512 /* so that a sentence has room for summary, names and remedy */
@@ -69,15 +68,10 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     const struct yk_device *device = yk_device_find(control, id);
     const char *appliance = device != NULL ? device->traits.device : "";
     const char *host = yk_host_of(control, id);
-    const char *unit = strstr(general, AGENT_UNIT);
-    json_t *remedy =
-        appliance[0] != 0 && unit != NULL /* it may have a unit of its own */
-            ? json_sprintf("%.*syoke-appliances or yoke-agent@%s%s", (int)(unit - general), general,
-                           id, unit + strlen(AGENT_UNIT))
-            : yk_remedy_value(general, id);
 
     out[0] = 0;
-    yk_append(out, YK_REFUSAL_MAX, "", "%s (%s", json_string_value(remedy), id);
+    yk_append(out, YK_REFUSAL_MAX, "", "%s (%s",
+              yk_remedy_fill(general, id, appliance[0] != 0).text, id);
     if (appliance[0] != 0) {
         yk_append(out, YK_REFUSAL_MAX, " ", "at %s", appliance);
     }
@@ -86,7 +80,6 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     }
     yk_append(out, YK_REFUSAL_MAX, "", "%s)",
               json_array_size(nodes) > 1 ? "; the same for the others" : "");
-    json_decref(remedy);
     return out;
 }
 

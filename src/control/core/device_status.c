@@ -31,6 +31,9 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
         peer != NULL ? yk_verdict_of(peers, peer)
                      : yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
 
+    if (peer == NULL) {
+        verdict.is_appliance = device->traits.device[0] != 0;
+    }
     if (!yk_device_is_live(control, device)) {
         verdict.off = off_while_offline(control, device, verdict.off);
     }

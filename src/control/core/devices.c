@@ -320,28 +320,18 @@ void yk_control_observed(struct yk_control *control)
     }
 }
 
-json_t *yk_remedy_value(const char *remedy, const char *id)
-{
-    const char *at = strstr(remedy, "@ID");
-
-    return at != NULL
-               ? json_sprintf("%.*s@%s%s", (int)(at - remedy), remedy, id, at + strlen("@ID"))
-               : json_string(remedy);
-}
-
 json_t *yk_verdict_value(const struct yk_node_verdict *verdict)
 {
-    struct yk_verdict_members members = yk_verdict_members(verdict);
+    struct yk_verdict_members members;
     json_t *view;
 
     if (verdict->fault == YK_FAULT_NONE) {
         return json_null();
     }
+    yk_verdict_members(&members, verdict);
     view = json_object();
     for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
         json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
     }
-    json_object_set_new(view, "remedy",
-                        yk_remedy_value(yk_fault_info(verdict->fault)->remedy, verdict->node.text));
     return view;
 }

@@ -101,7 +101,5 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
 void yk_device_show_health(struct yk_control *control, const struct yk_id *id);
 /* Passes on the changes that the last call of the observer has reported. */
 void yk_control_observed(struct yk_control *control);
-/* Returns a new string: a fault's remedy with the node's ID in the names of its units. */
-json_t *yk_remedy_value(const char *remedy, const char *id);
 /* A verdict as the API shows it: JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_node_verdict *verdict);

@@ -88,8 +88,10 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
         peer != NULL && (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)) != 0;
 
     yk_switch_decide(line, YK_RESULT_UNANSWERED, is_unsaved ? info->code : NULL,
-                     is_unsaved ? json_sprintf("%s; %s", info->detail, info->remedy)
-                                : json_string("no response yet"));
+                     is_unsaved
+                         ? json_sprintf("%s; %s", info->detail,
+                                        yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text)
+                         : json_string("no response yet"));
 }
 
 /* Returns true while a line has no result. */

@@ -148,6 +148,7 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
         struct yk_node_verdict verdict =
             yk_verdict_make(yk_faults_next(&faults), &line->screen, screen->role);
 
+        verdict.is_appliance = screen->traits.device[0] != 0;
         json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
         json_object_set_new(result, "text", describe_fault(screen, verdict.fault));
     }

@@ -55,7 +55,7 @@
     renderFacts(details.list, {
       State: node.word,
       Cause: (node.isTrouble || node.trouble) && node.reason,
-      Remedy: node.isTrouble ? node.verdict?.remedy.replaceAll("@ID", "@" + node.verdict.node) : "",
+      Remedy: node.isTrouble ? node.verdict?.remedy : "",
       ID: node.id,
       Type: node.kind.toUpperCase() + (!node.isScreen ? " source" : node.kind === "usb" ? " port" : " screen"),
       Source: node.pairing && sourceTitle(node.source),

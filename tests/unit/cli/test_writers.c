@@ -83,7 +83,7 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"stream\":null,\"verdict\":{\"code\":\"driver-failed\",\"owner\":\"screen\","
            "\"node\":\"dec-1\",\"label\":\"Failed\","
            "\"detail\":\"the driver reported an error\","
-           "\"remedy\":\"check the log of yoke-agent@ID\"},"
+           "\"remedy\":\"check the log of yoke-agent@dec-1\"},"
            "\"problem\":{\"id\":\"dec-1\",\"name\":\"Room 3\",\"device\":null,"
            "\"code\":\"driver-failed\",\"screens\":1}}\n");
 }

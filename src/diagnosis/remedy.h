@@ -1,0 +1,17 @@
+/* remedy.h - a fault's remedy for one node. The fault table names units as yoke-agent@ID and
+ * yoke-screen@ID; text for users must name the node's own. */
+#pragma once
+
+#include "core/site/peers.h"
+
+#define YK_REMEDY_MAX 320
+
+struct yk_remedy {
+    char text[YK_REMEDY_MAX];
+};
+
+/* `general` is a remedy of the fault table. An appliance usually runs in the unit yoke-appliances,
+ * but may have one of its own, so it gets both. */
+struct yk_remedy yk_remedy_fill(const char *general, const char *id, bool is_appliance);
+/* The remedy for a fault of this node itself. */
+struct yk_remedy yk_peer_remedy(const struct yk_peer *peer, enum yk_fault fault);
