@@ -59,6 +59,7 @@ $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
+$(BUILD)/relay/%.o: FOLDER_PKGS = libmosquitto libssl
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
 PKG_LIBS = $(shell pkg-config --libs $(PKGS))
 # What only the snooper links; its objects are in no other program.
@@ -87,7 +88,7 @@ include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
 
 SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-replace $(BUILD)/yoke-scan
-PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
+PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
@@ -99,7 +100,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test venue-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -165,6 +166,11 @@ venue-test: ## test appliance racks, screen settings, displays, schedules and al
 	$(Q)tools/deps venue-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
+
+relay-test: ## test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
+	$(Q)tools/deps relay-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
 demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
 	$(Q)tools/deps demo
@@ -257,6 +263,9 @@ $(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUIL
 
 $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
+
+$(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)
 
 $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)

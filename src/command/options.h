@@ -44,7 +44,8 @@ enum yk_takes {
     YK_TAKES_ACCOUNT = 1 << 20,
     YK_TAKES_SCHEDULE = 1 << 21,
     YK_TAKES_ALERT = 1 << 22,
-    YK_TAKES_REPLACE = 1 << 23
+    YK_TAKES_REPLACE = 1 << 23,
+    YK_TAKES_RELAY = 1 << 24
 };
 
 /* The kind of a word or of an option's value, for completion. */

@@ -1,4 +1,4 @@
-/* add, scan, replace, agent, control, screen and snoop: verbs that separate programs run. */
+/* add, scan, replace, agent, control, relay, screen and snoop: verbs that separate programs run. */
 #include "command/verbs.h"
 
 const struct yk_verb yk_verb_add = {
@@ -151,6 +151,30 @@ const struct yk_verb yk_verb_control = {
                      "  75  already running, a temporary failure, or the clock is wrong\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"
                      "  78  invalid configuration or key, or the database cannot be copied\n",
+};
+
+const struct yk_verb yk_verb_relay = {
+    .name = "relay",
+    .program = "yoke-relay",
+    .words = "",
+    .takes = YK_TAKES_RELAY,
+    .summary = "connect this network to others through an MQTT broker",
+    .about = "Copies verified control frames, unchanged, between this network and an MQTT\n"
+             "broker, so that several networks form one site. Run one relay in each network.\n"
+             "It needs the site key, and does not carry video. SIGHUP reloads the keys and the\n"
+             "configuration.\n"
+             "\n"
+             "--check tests the broker's name, connection and certificate, the account and its\n"
+             "permissions, and that \"hear\" is mutual. It then listens for 6 s and lists the\n"
+             "IDs that exist twice. It passes no frames, and is safe while the relay runs.\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  1   --check: a test failed\n"
+        "  64  invalid command line\n"
+        "  70  internal error\n"
+        "  75  a temporary failure\n"
+        "  77  a configuration, key or password file has unsafe permissions or ownership\n"
+        "  78  invalid configuration, key, password or certificate file, or no site key\n",
 };
 
 const struct yk_verb yk_verb_screen = {

@@ -3,12 +3,13 @@
 
 #include "command/options.h"
 
-/* Add, scan, replace, agent, control, screen and snoop have no `run` here: their programs set it. */
+/* Add, scan, replace, agent, control, relay, screen and snoop get `run` from their programs. */
 extern const struct yk_verb yk_verb_add;
 extern const struct yk_verb yk_verb_scan;
 extern const struct yk_verb yk_verb_replace;
 extern const struct yk_verb yk_verb_agent;
 extern const struct yk_verb yk_verb_control;
+extern const struct yk_verb yk_verb_relay;
 extern const struct yk_verb yk_verb_screen;
 extern const struct yk_verb yk_verb_snoop;
 extern const struct yk_verb yk_verb_pair;

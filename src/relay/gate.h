@@ -1,0 +1,37 @@
+/* gate.h - decides which frames a relay passes. One receiver serves both directions, so a frame
+ * passes at most once and cannot circulate. No I/O and no clock. */
+#pragma once
+
+#include "core/site/receiver.h"
+#include "relay/problems.h"
+
+#define YK_GATE_TRACKED 16384
+/* A new relay has no sequence numbers to compare a replayed frame with, only the frame's age. */
+#define YK_GATE_AGE_MAX (300 * YK_SECOND)
+
+/* The last frame accepted from a sender. Used only to explain later frames that are dropped. */
+struct yk_gate_origin {
+    struct yk_entry entry;
+    struct yk_id network; /* "none": this one */
+    uint64_t seq;
+    int64_t ts_ms;
+    bool has_twin;
+    struct yk_id twin_networks[2];
+};
+
+struct yk_gate {
+    struct yk_receiver receiver; /* the owner keeps its `wall` current */
+    struct yk_table origins;
+    struct yk_relay_problems *problems;
+    void *memory;
+};
+
+bool yk_gate_open(struct yk_gate *gate, const struct yk_auth *auth,
+                  struct yk_relay_problems *problems, struct yk_refusal *why);
+void yk_gate_close(struct yk_gate *gate);
+
+/* True when the frame is to be passed on. `network` is where it comes from; "none": the group. */
+bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_slice raw,
+                   yk_time now);
+/* The network's name for people. */
+const char *yk_gate_place(const struct yk_id *network);

@@ -1,0 +1,69 @@
+/* link.h - the connection to the broker: libmosquitto on the event loop. It reconnects by itself,
+ * and keeps nothing while it is down (docs/adr/0060-relay-frames-unchanged-through-an-mqtt-broker.md). */
+#pragma once
+
+#include "relay/resolver.h"
+#include "relay/settings.h"
+#include "relay/tls.h"
+
+/* What a connection is waiting for, in order. */
+enum yk_link_stage {
+    YK_LINK_NAME,
+    YK_LINK_CONNECTION,
+    YK_LINK_CERTIFICATE,
+    YK_LINK_ACCOUNT,
+    YK_LINK_SUBSCRIBE,
+    YK_LINK_PUBLISH,
+    YK_LINK_UP
+};
+
+struct yk_link_callbacks {
+    /* A message on the topic of `network`. Must not call the link. */
+    void (*message)(void *owner, const struct yk_id *network, struct yk_slice payload);
+    /* The link is up, or an attempt or the connection has failed. Must not call the link. */
+    void (*changed)(void *owner);
+    /* False defers reading: messages then wait in the TCP connection. */
+    bool (*may_read)(void *owner);
+};
+
+/* Zeroed before use. */
+struct yk_link {
+    /* Set by the owner; the pointers are borrowed. */
+    uv_loop_t *loop;
+    const struct yk_relay_settings *settings;
+    const char *client_id;
+    const char *heartbeat; /* published every second; the broker has to acknowledge it */
+    bool hears_everything; /* all networks, and its own messages too */
+    void *owner;
+    struct yk_link_callbacks callbacks;
+
+    enum yk_link_stage stage;     /* after a failure: where it failed */
+    char problem[YK_REFUSAL_MAX]; /* the last failure; "" before the first, and while up */
+    unsigned failures;            /* since it was last up */
+
+    struct yk_resolver resolver;
+    unsigned address; /* counts through the resolver's */
+    struct yk_tls_trace trace;
+    struct mosquitto *client; /* NULL: between attempts */
+    struct yk_link_socket *socket;
+    uv_timer_t timer;
+    yk_time attempt_at, look_up_at, beat_at;
+    yk_time deadline; /* of the stage, or of the heartbeat's acknowledgment */
+    int beat_id;      /* the unacknowledged heartbeat; 0: none */
+    int refusal;      /* a reason code from the broker; 0: none */
+    size_t backlog;   /* bytes published since the library's queue was last empty */
+    char topic[YK_RELAY_TOPIC_MAX + 1 + YK_ID_MAX + 1];
+};
+
+void yk_link_open(struct yk_link *link);
+void yk_link_close(struct yk_link *link);
+/* Replaces the settings, and connects again if the broker's part or `hear` has changed. */
+void yk_link_reconfigure(struct yk_link *link, const struct yk_relay_settings *settings);
+
+static inline bool yk_link_is_up(const struct yk_link *link)
+{
+    return link->client != NULL && link->stage == YK_LINK_UP;
+}
+
+/* Publishes at QoS 0, if connected. False when the frame was dropped because too much is waiting. */
+bool yk_link_publish(struct yk_link *link, struct yk_slice frame);

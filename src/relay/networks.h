@@ -1,0 +1,43 @@
+/* networks.h - the other relays, as their heartbeats describe them. A heartbeat is the text
+ * "relay INSTANCE [HEARD...]" or "check INSTANCE" on the network's topic. It is not signed, so it
+ * only produces warnings and never enters a network. No I/O and no clock. */
+#pragma once
+
+#include "core/site/lru_table.h"
+#include "relay/problems.h"
+#include "relay/settings.h"
+
+#define YK_NETWORKS_MAX 256
+#define YK_HEARTBEAT_MAX ((YK_RELAY_HEAR_MAX + 2) * (YK_ID_MAX + 1))
+#define YK_NETWORK_SILENCE (5 * YK_SECOND)
+
+enum yk_heartbeat { YK_HEARTBEAT_NONE, YK_HEARTBEAT_RELAY, YK_HEARTBEAT_CHECK };
+
+struct yk_relay_network {
+    struct yk_entry entry;
+    struct yk_id instance, earlier_instance;
+    yk_time heard_at;
+    bool hears_us;
+    bool has_two_relays; /* their heartbeats alternate */
+};
+
+struct yk_networks {
+    struct yk_table table;
+    void *memory;
+};
+
+bool yk_networks_open(struct yk_networks *networks, struct yk_refusal *why);
+void yk_networks_close(struct yk_networks *networks);
+
+void yk_heartbeat_write(char out[YK_HEARTBEAT_MAX], const struct yk_relay_settings *settings,
+                        const char *instance, bool is_check);
+/* Records the message from `network` if it is a relay's heartbeat. */
+enum yk_heartbeat yk_networks_receive(struct yk_networks *networks, const struct yk_id *own,
+                                      const struct yk_id *network, struct yk_slice message,
+                                      yk_time now);
+
+/* Notes the networks that are silent or do not hear this one; returns how many are heard. To be
+ * called while connected, which has been so since `since`. */
+unsigned yk_networks_review(const struct yk_networks *networks,
+                            const struct yk_relay_settings *settings,
+                            struct yk_relay_problems *problems, yk_time since, yk_time now);

@@ -1,0 +1,39 @@
+/* relay.h - the parts that the service and --check share: control group, broker and gate. */
+#pragma once
+
+#include "net/group.h"
+#include "relay/gate.h"
+#include "relay/link.h"
+#include "relay/networks.h"
+
+/* Zeroed and static: a name lookup may still use it after yk_relay_close. */
+struct yk_relay {
+    uv_loop_t loop;
+    struct yk_auth *auth;
+    struct yk_relay_settings *settings;
+    struct yk_network network; /* as it was at the start */
+    struct yk_group group;
+    struct yk_link link;
+    struct yk_gate gate;
+    struct yk_networks networks;
+    struct yk_relay_problems problems;
+    char instance[17]; /* random, for each process */
+    char client_id[YK_ID_MAX + 32];
+    char heartbeat[YK_HEARTBEAT_MAX];
+};
+
+/* Loads the settings and starts to connect and to listen. The callbacks get `relay` as their owner.
+ * With `is_check`, the group's socket cannot send. yk_relay_close must follow in any case. */
+bool yk_relay_open(struct yk_relay *relay, const char *path, bool is_check,
+                   void (*datagram)(void *relay, const struct yk_datagram *datagram),
+                   struct yk_link_callbacks callbacks, struct yk_refusal *why);
+void yk_relay_close(struct yk_relay *relay);
+/* Loads the settings and keys again. Changes nothing on failure. */
+bool yk_relay_reload(struct yk_relay *relay, const char *path, struct yk_refusal *why);
+/* Passes a frame to the gate; `network` is NULL for the group. */
+bool yk_relay_admit(struct yk_relay *relay, const struct yk_id *network, struct yk_slice frame);
+
+/* service.c: copies frames until SIGTERM or SIGINT. */
+bool yk_relay_serve(const char *path, struct yk_refusal *why);
+/* check.c: prints the result of each test. False with YK_EXIT_NO if one has failed. */
+bool yk_relay_check(const char *path, struct yk_refusal *why);
