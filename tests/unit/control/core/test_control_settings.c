@@ -122,7 +122,8 @@ START_TEST(a_screen_that_cannot_says_so_and_still_switches)
          "tv-1 volume=3 unsupported");
     LAST_TEXT("- - - its version of yoke has no settings; upgrade it does not support volume");
     STATE("anna", "screens", "can",
-          "[\"power\"] [] [\"fallback\",\"mute\",\"name\",\"power\",\"rotate\",\"volume\"]");
+          "[\"power\"] [] "
+          "[\"bezel\",\"fallback\",\"mute\",\"name\",\"power\",\"rotate\",\"tile\",\"volume\"]");
 }
 END_TEST
 

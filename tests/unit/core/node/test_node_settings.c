@@ -182,6 +182,7 @@ static void start_widest(void)
                                .display = YK_DISPLAY_CHANGING,
                                .decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM,
                                .showing = {64, X_64},
+                               .address = {{255, 255, 255, 255}, 32},
                                .device = X_16 X_16 "xxxxxxxxxxxxxxx"};
 
     rig_init(&rig, YK_ROLE_CONSUMER);
@@ -193,6 +194,9 @@ static void start_widest(void)
     rig.settings = (struct yk_settings){.has_value = YK_SETTINGS_ALL & ~NAME & ~POWER,
                                         .fallback = {64, X_64},
                                         .rotate = 270,
+                                        .bezel = {250, 250},
+                                        .tile = {16, 16, 16, 16},
+                                        .tile_version = {YK_INT_MAX, UINT32_MAX},
                                         .volume = 100};
     for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
         rig.settings.stamps[key] = key == YK_SETTING_POWER ? 0 : YK_STAMP_MAX;
@@ -247,6 +251,33 @@ START_TEST(a_source_whose_media_leave_no_room_keeps_its_media_and_its_name)
     rig_media(&rig, media);
     ck_assert_uint_eq(rig.last.media.size, strlen(media));
     ck_assert(rig.last.traits.can == 0 && rig.last.name.size == strlen("under test"));
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_desktop_stays_marked_private_while_the_mark_fits)
+{
+    struct yk_traits traits = {.is_private = true, .address = {{10, 0, 0, 1}, 8}, .device = "d"};
+    bool was_alone = false;
+    char media[YK_FRAME_MAX];
+    size_t over = 0;
+
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig_start(&rig);
+    rig_traits(&rig, &traits, 0);
+    for (int digits = 700; rig.last.traits.is_private || digits == 700; digits++) {
+        struct yk_node_options options = rig.options;
+
+        snprintf(media, sizeof media, "{\"z\":\"%0*d\"}", digits, 0);
+        options.media = yk_slice_of(media);
+        ck_assert(yk_node_fits(&options, &over));
+        rig_media(&rig, media);
+        rig_pass(&rig, 3 * YK_SECOND);
+        ck_assert_uint_eq(rig.last.media.size, strlen(media));
+        was_alone |= rig.last.traits.is_private && rig.last.traits.address.ip[0] == 0;
+        rig_forget(&rig);
+    }
+    ck_assert(was_alone);
     rig_fini(&rig);
 }
 END_TEST
@@ -429,6 +460,7 @@ int main(void)
         the_widest_announcement_keeps_can_and_lists_every_setting_in_turn,
         as_many_settings_are_listed_as_fit,
         a_source_whose_media_leave_no_room_keeps_its_media_and_its_name,
+        a_desktop_stays_marked_private_while_the_mark_fits,
         a_screen_that_returns_gets_what_it_missed_and_supports,
         a_lost_file_is_restored_from_announcements_for_a_day,
         a_resend_is_suppressed_key_by_key,

@@ -54,8 +54,15 @@ static struct yk_ann read_ann(const char *before, const char *after)
 START_TEST(valid_values_come_back_as_text_and_through_an_event)
 {
     static const char *const valid[YK_SETTING_END][4] = {
-        {"sky-1", X_64, "", "0"},  {"on", "off", "", "on"}, {"A \"B\" \\", TV_64, "", "\xc2\xa3"},
-        {"on", "off", "", "auto"}, {"0", "90", "", "270"},  {"0", "100", "", "40"},
+        {"12,20", "0,0", "", "250,250"},
+        {"sky-1", X_64, "", "0"},
+        {"on", "off", "", "on"},
+        {"A \"B\" \\", TV_64, "", "\xc2\xa3"},
+        {"on", "off", "", "auto"},
+        {"0", "90", "", "270"},
+        {"2x2:1,2@17.e40c292c", "1x2:1,1@0.00000000", "",
+         "16x16:16,16@9223372036854775807.ffffffff"},
+        {"0", "100", "", "40"},
     };
     char text[YK_SETTING_TEXT_MAX];
     uint8_t detail[YK_FRAME_MAX];
@@ -79,11 +86,13 @@ END_TEST
 START_TEST(an_invalid_value_changes_nothing)
 {
     static const char *const invalid[YK_SETTING_END][6] = {
+        {"12"},
         {"a b", X_64 "x", "\xc3\xa4"},
         {"true", "On", "1"},
         {"a\nb", "a\x7f", "a\xc2\x85", "\xff", TV_64 "x"},
         {"standby", "o"},
         {"45", "360", "-90", "90.0"},
+        {"2x2"},
         {"101", "-1", "4x", "4294967336", " 4"},
     };
     struct yk_settings settings = one(YK_SETTING_VOLUME, 3, "7");
@@ -188,7 +197,8 @@ END_TEST
 START_TEST(traits_are_read_and_written_alike)
 {
     struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
-    const char *before = "\"can\":[\"name\",\"power\"],\"decodes\":[\"channel\",\"stream\"],"
+    const char *before = "\"address\":\"10.3.0.21/24\",\"can\":[\"name\",\"power\"],"
+                         "\"decodes\":[\"channel\",\"stream\"],"
                          "\"device\":\"10.0.5.1:80\",\"display\":\"changing\",";
     const char *after = "\"settings\":{\"name\":[4,true],\"power\":[0,null]},"
                         "\"settings_partial\":true,\"showing\":\"sky\",";
@@ -201,6 +211,11 @@ START_TEST(traits_are_read_and_written_alike)
     ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
     ck_assert_ptr_nonnull(strstr((char *)bytes, before));
     ck_assert_ptr_nonnull(strstr((char *)bytes, after));
+    after = "\"preview\":{\"port\":65535},\"private\":true,";
+    frame.as.ann = read_ann("", after);
+    ck_assert(frame.as.ann.traits.preview_port == 65535 && frame.as.ann.traits.is_private);
+    ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
+    ck_assert_ptr_nonnull(strstr((char *)bytes, after));
 }
 END_TEST
 
@@ -208,9 +223,13 @@ START_TEST(traits_of_another_form_count_as_absent)
 {
     static const char *const others[] = {
         "\"can\":\"power\",\"decodes\":7,\"device\":[],\"display\":true,",
-        "\"can\":[\"tile\",[\"power\"]],\"decodes\":[\"ndi\"],\"device\":\"a b\",",
+        "\"can\":[\"zoom\",[\"power\"]],\"decodes\":[\"ndi\"],\"device\":\"a b\",",
         "\"device\":\"" X_64 X_16 X_16 "\",",
         "\"device\":\"a\\\\\",",
+        "\"address\":\"10.3.0.21\",\"preview\":80,\"private\":1,",
+        "\"address\":\"10.3.0.21/33\",\"preview\":{},",
+        "\"address\":\"10.3.0.21/24 \",\"preview\":{\"port\":65536},",
+        "\"address\":\"0.3.0.21/24\",\"preview\":{\"port\":\"80\"},",
         "\"device\":\"\xc3\xa4\",",
     };
     static const struct yk_traits none;
@@ -230,8 +249,9 @@ END_TEST
 START_TEST(traits_differ_in_every_member)
 {
     struct yk_traits each[] = {
-        {.can = 0}, {.display = YK_DISPLAY_ON}, {.decodes = YK_FORMAT_STREAM},
-        {.can = 1}, {.showing = {1, "a"}},      {.device = "a"},
+        {.can = 0},           {.display = YK_DISPLAY_ON}, {.decodes = YK_FORMAT_STREAM},
+        {.can = 1},           {.showing = {1, "a"}},      {.device = "a"},
+        {.preview_port = 80}, {.is_private = true},       {.address.prefix = 8},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {
