@@ -78,6 +78,7 @@ ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
 LIBS = $(foreach name,command monitor config diagnosis display drivers net media service core base,$(BUILD)/lib$(name).a)
 
 include src/page/page.mk
+include src/preview/preview.mk
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
@@ -119,7 +120,7 @@ encoder: ## build the encoder (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
-screen-test: screen encoder deb ## test playback with real video on an X server
+screen-test: screen encoder preview deb ## test playback with real video on an X server
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run

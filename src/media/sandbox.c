@@ -316,6 +316,18 @@ static void allow_player_calls(scmp_filter_ctx filter)
     allow_use(filter, SCMP_SYS(ioctl), 1, 0xffffff00, 0);
 }
 
+/* No files, threads or signals to others. A socket can send only to where it is connected. */
+static void allow_preview_calls(scmp_filter_ctx filter)
+{
+    allow_names(filter, "read write close recvfrom recv send poll ppoll ppoll_time64 getsockname "
+                        "getpeername getsockopt mmap mmap2 munmap mremap brk futex futex_time64 "
+                        "clock_gettime clock_gettime64 gettimeofday getrandom getpid gettid "
+                        "rt_sigprocmask rt_sigaction rt_sigreturn sigreturn restart_syscall "
+                        "exit exit_group");
+    (void)seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(sendto), 1, SCMP_A4(SCMP_CMP_EQ, 0, 0));
+    allow_use(filter, SCMP_SYS(tgkill), 0, UINT32_MAX, (uint32_t)getpid()); /* abort() */
+}
+
 /* Sets a filter in all threads. `otherwise` is for the calls that `add_rules` does not name. */
 static bool set_filter(uint32_t otherwise, void (*add_rules)(scmp_filter_ctx filter),
                        struct yk_refusal *why)
@@ -363,10 +375,9 @@ bool yk_sandbox_addresses(struct yk_refusal *why)
 bool yk_sandbox_calls(enum yk_sandbox_role role, struct yk_refusal *why)
 {
     static void (*const add_rules[])(scmp_filter_ctx) = {
-        [YK_SANDBOX_ENCODER] = allow_calls,
-        [YK_SANDBOX_RECORDER] = allow_recorder_calls,
-        [YK_SANDBOX_NETWORK] = allow_network_calls,
-        [YK_SANDBOX_PLAYER] = allow_player_calls,
+        [YK_SANDBOX_ENCODER] = allow_calls,         [YK_SANDBOX_RECORDER] = allow_recorder_calls,
+        [YK_SANDBOX_NETWORK] = allow_network_calls, [YK_SANDBOX_PLAYER] = allow_player_calls,
+        [YK_SANDBOX_PREVIEW] = allow_preview_calls,
     };
 
     return set_filter(SCMP_ACT_ERRNO(EPERM), add_rules[role], why);

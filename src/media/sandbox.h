@@ -10,7 +10,8 @@ enum yk_sandbox_role {
     YK_SANDBOX_ENCODER,  /* libraries and fonts */
     YK_SANDBOX_RECORDER, /* an encoder with ALSA devices */
     YK_SANDBOX_NETWORK, /* an encoder with outgoing TCP, UDP, name resolution and CA certificates */
-    YK_SANDBOX_PLAYER   /* also sound, graphics and decoder drivers */
+    YK_SANDBOX_PLAYER,  /* also sound, graphics and decoder drivers */
+    YK_SANDBOX_PREVIEW  /* only its open descriptors, so it needs no yk_sandbox_files */
 };
 
 /* Allows only the files that the role needs, and `more`: files to read, and devices; the
