@@ -63,6 +63,14 @@ def test_an_upgrade_restarts_all_agents_and_survives_one_that_fails(lab):
     for node, pid in before.items():
         equal(unit_property(box, node, "ActiveState"), "active", f"{node}: {said}")
         true(unit_property(box, node, "MainPID") != pid, f"{node} was restarted")
+
+    box.run("dpkg -r yoke")
+    equal(unit_property(box, "usb", "ActiveState"), "inactive", "after the removal")
+    said = box.run(REINSTALL)
+    equal([unit_property(box, node, "ActiveState") for node in (*stopped, "stream")], ["active", "active", "inactive"],
+          f"only enabled units start after a new installation: {said}")
+    box.run(f"systemctl stop yoke-agent@usb && {REINSTALL}")
+    equal(unit_property(box, "usb", "ActiveState"), "inactive", "an upgrade leaves a stopped unit alone")
     box.cut_power()
 
 
