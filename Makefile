@@ -69,7 +69,7 @@ SETUP_LIBS = -lcsv
 
 ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/screen/,check.c loader.c output.c picture.c reader.c window.c)
+PLAYER_SOURCES := $(addprefix src/screen/,check.c loader.c output.c picture.c reader.c view.c window.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))

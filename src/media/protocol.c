@@ -36,6 +36,34 @@ static void write_output(struct yk_json_writer *writer, const struct yk_screen_o
     write_number(writer, "volume", output->volume);
 }
 
+static void write_play(struct yk_json_writer *writer, uint64_t generation,
+                       const struct yk_screen_selection *selection)
+{
+    bool has_tile = yk_tile_is_set(selection->tile);
+
+    if (has_tile) {
+        write_number(writer, "bezel_height", selection->bezel.height);
+        write_number(writer, "bezel_width", selection->bezel.width);
+        write_number(writer, "column", selection->tile.column);
+        write_number(writer, "columns", selection->tile.columns);
+    }
+    write_number(writer, "generation", generation);
+    if (selection->has_hold) {
+        write_number(writer, "hold_ms", selection->hold_ms);
+    }
+    if (selection->language[0] != '\0') {
+        write_text(writer, "language", selection->language);
+    }
+    write_text(writer, "order", orders[YK_SCREEN_PLAY]);
+    if (selection->program != 0) {
+        write_number(writer, "program", selection->program);
+    }
+    if (has_tile) {
+        write_number(writer, "row", selection->tile.row);
+        write_number(writer, "rows", selection->tile.rows);
+    }
+}
+
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out)
 {
     struct yk_json_writer writer;
@@ -44,27 +72,15 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
     yk_json_open(&writer, '{');
     if (request->order == YK_SCREEN_OUTPUT) {
         write_output(&writer, &request->output);
-        return finish(&writer);
-    }
-    if (request->order == YK_SCREEN_PLAY) {
-        write_number(&writer, "generation", request->generation);
-    }
-    if (request->order == YK_SCREEN_PLAY && request->selection.has_hold) {
-        write_number(&writer, "hold_ms", request->selection.hold_ms);
-    }
-    if (request->order == YK_SCREEN_PLAY && request->selection.language[0] != '\0') {
-        write_text(&writer, "language", request->selection.language);
-    }
-    if (request->order == YK_SCREEN_TEXT) {
+    } else if (request->order == YK_SCREEN_PLAY) {
+        write_play(&writer, request->generation, &request->selection);
+    } else if (request->order == YK_SCREEN_TEXT) {
         write_number(&writer, "large", request->large);
         write_number(&writer, "ms", request->ms);
-    }
-    write_text(&writer, "order", orders[request->order]);
-    if (request->order == YK_SCREEN_PLAY && request->selection.program != 0) {
-        write_number(&writer, "program", request->selection.program);
-    }
-    if (request->order == YK_SCREEN_TEXT) {
+        write_text(&writer, "order", orders[YK_SCREEN_TEXT]);
         write_text(&writer, "text", request->text);
+    } else {
+        write_text(&writer, "order", orders[request->order]);
     }
     return finish(&writer);
 }
@@ -135,6 +151,29 @@ static bool read_output(struct yk_screen_output *output, const struct yk_json *j
     return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;
 }
 
+/* Saturates, so that a large number does not wrap to a valid one. */
+static uint8_t read_byte(const struct yk_json *json, const char *name)
+{
+    uint64_t value = read_number(json, name);
+
+    return value < UINT8_MAX ? (uint8_t)value : UINT8_MAX;
+}
+
+static bool read_tile(struct yk_screen_selection *selection, const struct yk_json *json)
+{
+    if (yk_json_member(json, 0, "rows") == 0) {
+        return true;
+    }
+    selection->tile = (struct yk_tile){.rows = read_byte(json, "rows"),
+                                       .columns = read_byte(json, "columns"),
+                                       .row = read_byte(json, "row"),
+                                       .column = read_byte(json, "column")};
+    selection->bezel = (struct yk_bezel){.width = read_byte(json, "bezel_width"),
+                                         .height = read_byte(json, "bezel_height")};
+    return yk_tile_is_set(selection->tile) && yk_tile_is_valid(selection->tile) &&
+           selection->bezel.width <= YK_BEZEL_MAX && selection->bezel.height <= YK_BEZEL_MAX;
+}
+
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message)
 {
     struct yk_json json;
@@ -165,7 +204,7 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
     request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
     request->large = read_number(&json, "large") != 0;
     read_text(&json, "text", request->text, sizeof request->text);
-    return request->order != 0 && program <= UINT16_MAX;
+    return request->order != 0 && program <= UINT16_MAX && read_tile(&request->selection, &json);
 }
 
 bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message)

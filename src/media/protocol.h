@@ -7,6 +7,8 @@
  *   {"generation":7,"order":"play"}              with a joined socket (SCM_RIGHTS): show this stream
  *   {"generation":7,"language":"deu","order":"play","program":28106}    the same, with a selection
  *   {"generation":7,"hold_ms":200,"order":"play"}    the same, with the source's hold
+ *   {"bezel_height":20,"bezel_width":12,"column":2,"columns":2,"generation":7,"order":"play","row":1,"rows":2}
+ *                                                the same, as one tile of a video wall; since revision 2
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
@@ -24,6 +26,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "core/wire/tile.h"
 #include "core/wire/types.h"
 #include "media/playback.h"
 
@@ -34,7 +37,8 @@
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
 #define YK_SCREEN_REVISION_OUTPUT 1 /* the first that knows YK_SCREEN_OUTPUT */
-#define YK_SCREEN_REVISION 1
+#define YK_SCREEN_REVISION_TILE 2   /* the first that shows a tile */
+#define YK_SCREEN_REVISION 2
 #define YK_SCREEN_VOLUME_MAX 100
 
 enum yk_screen_order {
@@ -52,12 +56,14 @@ struct yk_screen_output {
     uint16_t rotate; /* degrees clockwise: 0, 90, 180 or 270 */
 };
 
-/* What to play of a stream that has several programs or audio tracks, and when. */
+/* What to play of a stream, and when. */
 struct yk_screen_selection {
     uint16_t program; /* program number (service ID); 0: the first with unscrambled video */
     char language[4]; /* preferred audio language, ISO 639-2 in lower case; "": none */
     bool has_hold;    /* false: the default for this stream */
     uint16_t hold_ms;
+    struct yk_tile tile;   /* zeroed: the whole picture */
+    struct yk_bezel bezel; /* zeroed without a tile */
 };
 
 struct yk_screen_request {

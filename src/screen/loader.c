@@ -5,6 +5,7 @@
 #include <mpv/client.h>
 #include <stdio.h>
 
+#define OPTIONS_MAX 16    /* of one entry */
 #define SPEED_STEP 0.0002 /* a smaller change is not worth waking mpv */
 
 /* A parser would hold each frame back until the next one arrives. Without it, libavformat must not
@@ -28,50 +29,61 @@ static const char *framedrop_of(struct yk_pace pace)
     return pace.drops_late_frames ? "vo" : "no";
 }
 
+struct option {
+    const char *name, *value; /* value NULL: not set */
+};
+
 /* The arguments are named, because their order depends on the version of mpv. mpv restores the
  * options when the entry ends, even if they were changed meanwhile. */
-static bool load(mpv_handle *mpv, const char *url, mpv_node_list *options)
+static bool load(mpv_handle *mpv, const char *url, const struct option *options, size_t count)
 {
+    char *keys[OPTIONS_MAX];
+    mpv_node values[OPTIONS_MAX];
+    mpv_node_list given = {.values = values, .keys = keys};
     mpv_node arguments[] = {
-        TEXT_NODE("loadfile"), TEXT_NODE(url), {.u.list = options, .format = MPV_FORMAT_NODE_MAP}};
+        TEXT_NODE("loadfile"), TEXT_NODE(url), {.u.list = &given, .format = MPV_FORMAT_NODE_MAP}};
     mpv_node_list all = {.num = 3,
                          .values = arguments,
                          .keys = (char *[]){GIVEN("name"), GIVEN("url"), GIVEN("options")}};
     mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
 
+    assert(count <= OPTIONS_MAX);
+    for (size_t i = 0; i < count; i++) {
+        if (options[i].value != NULL) {
+            keys[given.num] = GIVEN(options[i].name);
+            values[given.num++] = (mpv_node)TEXT_NODE(options[i].value);
+        }
+    }
     return mpv_command_node_async(mpv, 0, &command) >= 0;
 }
 
-bool yk_loader_image(mpv_handle *mpv, const char *url)
+bool yk_loader_image(mpv_handle *mpv, const char *url, const char *filters)
 {
-    return load(mpv, url, &(mpv_node_list){.num = 0});
+    return load(mpv, url, &(struct option){"vf", filters}, 1);
 }
 
 /* Unless the demuxer is named, mpv 0.40 waits for 8 KiB to probe. */
-bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, struct yk_pace pace)
+bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, struct yk_pace pace,
+                      struct yk_entry_options entry)
 {
     char speed[32];
-    const char *const options[][2] = {
+    const struct option options[] = {
         {"demuxer", "lavf"},
         {"demuxer-lavf-format", "mpegts"},
         {"demuxer-lavf-probe-info", "nostreams"},
+        {"demuxer-lavf-o-add", has_whole_frames ? WITHOUT_PARSER : NULL},
         {"speed", speed},
         {"pause", yes_or_no(pace.is_paused)},
         {"mute", yes_or_no(pace.is_muted)},
         {"framedrop", framedrop_of(pace)},
-        {"demuxer-lavf-o-add", WITHOUT_PARSER}, /* must be the last */
+        {"vf", entry.filters},
+        {"hwdec", entry.decoders},
+        {"audio-delay", entry.audio_delay},
+        {"sid", entry.subtitles},
     };
-    enum { COUNT = sizeof options / sizeof *options };
-    char *keys[COUNT];
-    mpv_node values[COUNT];
 
     snprintf(speed, sizeof speed, "%f", pace.speed);
-    for (size_t i = 0; i < COUNT; i++) {
-        keys[i] = GIVEN(options[i][0]);
-        values[i] = (mpv_node)TEXT_NODE(options[i][1]);
-    }
-    return load(mpv, url,
-                &(mpv_node_list){.num = COUNT - !has_whole_frames, .values = values, .keys = keys});
+    return load(mpv, url, options, sizeof options / sizeof *options);
 }
 
 void yk_loader_overlay(mpv_handle *mpv, const char *events)
@@ -87,19 +99,6 @@ void yk_loader_overlay(mpv_handle *mpv, const char *events)
     mpv_node command = {.u.list = &all, .format = MPV_FORMAT_NODE_MAP};
 
     mpv_command_node_async(mpv, YK_REPLY_OTHER, &command);
-}
-
-/* A filter replaces the one with the same label. */
-void yk_loader_transpose(mpv_handle *mpv, uint16_t rotate)
-{
-    static const char *const filters[] = {"@turn", "@turn:lavfi=[transpose=clock]",
-                                          "@turn:lavfi=[hflip,vflip]",
-                                          "@turn:lavfi=[transpose=cclock]"};
-
-    assert(rotate < 360 && rotate % 90 == 0);
-    mpv_command_async(
-        mpv, YK_REPLY_OTHER,
-        (const char *[]){"vf", rotate == 0 ? "remove" : "add", filters[rotate / 90], NULL});
 }
 
 void yk_loader_set(mpv_handle *mpv, const char *property, const char *value)

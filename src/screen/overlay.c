@@ -4,8 +4,7 @@
 
 #include "screen/lettering.h"
 #include "screen/loader.h"
-
-#define ASPECT_ASSUMED (16.0 / 9)
+#include "screen/window.h"
 
 /* An ASS event: a black rectangle, larger than any screen. */
 #define DARKNESS \
@@ -34,7 +33,7 @@ static void draw(const struct yk_overlay *overlay)
 void yk_overlay_init(struct yk_overlay *overlay, struct mpv_handle *mpv)
 {
     *overlay =
-        (struct yk_overlay){.mpv = mpv, .aspect = ASPECT_ASSUMED, .text_until = YK_TIME_NEVER};
+        (struct yk_overlay){.mpv = mpv, .aspect = YK_ASPECT_ASSUMED, .text_until = YK_TIME_NEVER};
 }
 
 void yk_overlay_write(struct yk_overlay *overlay, const struct yk_screen_request *text, yk_time now)

@@ -84,7 +84,8 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     if (picture->mpv == NULL) {
         return false;
     }
-    if (picture->wake < 0 || !yk_reader_register(picture->mpv, feed)) {
+    if (picture->wake < 0 || !yk_reader_register(picture->mpv, feed) ||
+        !yk_view_init(&picture->view, picture->mpv)) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory");
     }
     picture->software_cause =
@@ -93,12 +94,8 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
     picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
-    picture->draws_in_software = yk_window_draws_in_software(picture->mpv);
     yk_overlay_init(&picture->overlay, picture->mpv);
     mpv_get_property(picture->mpv, "volume", MPV_FORMAT_DOUBLE, &picture->full_volume);
-    mpv_get_property(picture->mpv, "video-rotate", MPV_FORMAT_INT64, &picture->own_rotation);
-    mpv_get_property(picture->mpv, "audio-delay", MPV_FORMAT_DOUBLE, &picture->audio_delay);
-    picture->audio_delay = picture->audio_delay > 0 ? picture->audio_delay : 0;
     mpv_observe_property(picture->mpv, ASK_POSITION, "time-pos", MPV_FORMAT_DOUBLE);
     mpv_observe_property(picture->mpv, ASK_AUDIO_POSITION, "audio-pts", MPV_FORMAT_DOUBLE);
     mpv_request_log_messages(picture->mpv, "warn");
@@ -139,7 +136,8 @@ void yk_picture_expect(struct yk_picture *picture, yk_time now)
     forget(picture, picture->feed->stream, now);
 }
 
-void yk_picture_play(struct yk_picture *picture, bool has_whole_frames, struct yk_pace pace)
+void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selection *selection,
+                     bool has_whole_frames, struct yk_pace pace)
 {
     char url[64];
 
@@ -149,18 +147,21 @@ void yk_picture_play(struct yk_picture *picture, bool has_whole_frames, struct y
     picture->pace = pace;
     picture->is_expecting = false;
     picture->replaced = picture->stream - 1;
-    picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace);
+    picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace,
+                                       yk_view_start(&picture->view, selection));
 }
 
 void yk_picture_stop(struct yk_picture *picture, yk_time now)
 {
+    const struct yk_screen_selection whole = {0};
     char url[64];
 
     forget(picture, 0, now);
     lseek(picture->logo, 0, SEEK_SET);
     snprintf(url, sizeof url, "fd://%d", picture->logo);
     picture->replaced = picture->feed->stream;
-    picture->loads += yk_loader_image(picture->mpv, url);
+    picture->loads +=
+        yk_loader_image(picture->mpv, url, yk_view_start(&picture->view, &whole).filters);
 }
 
 static bool is_current(const struct yk_picture *picture)
@@ -196,17 +197,9 @@ void yk_picture_set_output(struct yk_picture *picture, const struct yk_screen_ou
 {
     double volume =
         output->is_muted ? 0 : picture->full_volume * output->volume / YK_SCREEN_VOLUME_MAX;
-    int64_t rotate = (picture->own_rotation + output->rotate) % 360;
 
     mpv_set_property_async(picture->mpv, 0, "volume", MPV_FORMAT_DOUBLE, &volume);
-    if (output->rotate == picture->overlay.rotate) {
-        return;
-    }
-    if (picture->draws_in_software) {
-        yk_loader_transpose(picture->mpv, output->rotate);
-    } else {
-        mpv_set_property_async(picture->mpv, 0, "video-rotate", MPV_FORMAT_INT64, &rotate);
-    }
+    yk_view_set_rotation(&picture->view, output->rotate);
     yk_overlay_set_rotation(&picture->overlay, output->rotate);
 }
 
@@ -335,7 +328,7 @@ static void see_position(struct yk_picture *picture, enum question question, dou
 
     picture->reports.has_position[slot] = plays_stream(picture) && picture->is_seen;
     picture->reports.positions[slot] =
-        position + (slot == YK_SLOT_AUDIO ? picture->audio_delay : 0);
+        position + (slot == YK_SLOT_AUDIO ? yk_view_audio_delay(&picture->view) : 0);
 }
 
 static void see_dropped(struct yk_picture *picture, uint64_t count)
@@ -361,6 +354,7 @@ static void handle_number(struct yk_picture *picture, enum question question, do
         picture->facts.height = is_current(picture) ? (uint64_t)number : 0;
     } else if (question == ASK_ASPECT && number > 0) {
         yk_overlay_set_aspect(&picture->overlay, number);
+        picture->view.aspect = number;
     } else if (question == ASK_SAMPLE_RATE) {
         progress->has_samples = number > 0;
     } else if (question == ASK_AUDIO_POSITION) {
@@ -467,6 +461,9 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
     (void)!read(picture->wake, &wakes, sizeof wakes);
     while ((event = mpv_wait_event(picture->mpv, 0))->event_id != MPV_EVENT_NONE) {
         handle_event(picture, event, now);
+    }
+    if (is_current(picture) && picture->is_seen) {
+        yk_view_update(&picture->view);
     }
 }
 

@@ -8,6 +8,7 @@
 #include "screen/feed.h"
 #include "screen/overlay.h"
 #include "screen/servo.h"
+#include "screen/view.h"
 
 struct mpv_event_log_message;
 struct mpv_handle;
@@ -43,13 +44,11 @@ struct yk_picture {
     bool is_oversized; /* the decoder refused the frame size */
     double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
     struct yk_overlay overlay;
-    bool draws_in_software;
+    struct yk_view view;
 
     struct yk_preferences preferences; /* from the user's options for mpv */
     bool is_audio_disabled, is_muted;
     double full_volume;
-    int64_t own_rotation;
-    double audio_delay; /* seconds by which mpv plays the audio after the video; not below 0 */
     struct yk_fallback fallback;
     enum yk_playback_state software_cause; /* to report when mpv decodes in software */
     /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
@@ -67,7 +66,8 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
 /* Turns to the feed's newest stream. The last picture stays until that has one. */
 void yk_picture_expect(struct yk_picture *picture, yk_time now);
 /* Loads the expected stream, once its start shows how it has to be read. */
-void yk_picture_play(struct yk_picture *picture, bool has_whole_frames, struct yk_pace pace);
+void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selection *selection,
+                     bool has_whole_frames, struct yk_pace pace);
 /* Call this at the end of a stream, with the seconds that were left to play. */
 void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, yk_time now);
 /* Plays the rest of this stream without its audio. May be called repeatedly. */

@@ -30,6 +30,7 @@ struct player {
     int control; /* the socket to the parent */
     int stream;  /* the joined socket; -1: none */
     uint64_t generation;
+    struct yk_screen_selection selection; /* of that order */
     yk_time ordered_at, reported_at;
     uint64_t picture_ms;
     struct yk_screen_facts reported;
@@ -58,12 +59,13 @@ static void play(struct player *player, const struct yk_screen_request *request,
     }
     player->stream = stream;
     player->generation = stream >= 0 ? request->generation : 0;
+    player->selection = request->selection;
     player->ordered_at = yk_now();
     player->picture_ms = 0;
     player->picture.facts.decoder_errors = player->picture.facts.dropped_frames = 0;
     player->picture.is_oversized = false;
     player->watchdog = (struct yk_watchdog){0};
-    player->servo = (struct yk_servo){0};
+    player->servo = (struct yk_servo){.has_fixed_hold = yk_tile_is_set(request->selection.tile)};
     player->damage = (struct yk_damage){0};
     yk_feed_start(&player->feed, preferences);
     if (stream < 0) {
@@ -295,7 +297,7 @@ static bool follow_stream(struct player *player, yk_time at)
     }
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
-        yk_picture_play(picture, supply.has_whole_frames, player->servo.pace);
+        yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);
     if (picture->reports.has_progress) {

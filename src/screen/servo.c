@@ -204,7 +204,8 @@ void yk_servo_underrun(struct yk_servo *servo, yk_time now)
     if (servo->underrun_at != 0 && now - servo->underrun_at < UNDERRUN_APART) {
         return;
     }
-    if (servo->underrun_at != 0 && now - servo->underrun_at < UNDERRUN_MEMORY) {
+    if (!servo->has_fixed_hold && servo->underrun_at != 0 &&
+        now - servo->underrun_at < UNDERRUN_MEMORY) {
         servo->slack = clamp(servo->slack + SLACK_STEP_S, 0, SLACK_MAX_S);
     }
     servo->underrun_at = now;

@@ -28,8 +28,9 @@ enum yk_servo_phase {
     YK_SERVO_FOLLOWING, /* with small changes of speed */
 };
 
-/* Zero this for each order. */
+/* Zero this for each order, except for the first member. */
 struct yk_servo {
+    bool has_fixed_hold; /* no slack: the screen has to stay in step with the rest of its wall */
     struct yk_pace pace;
     enum yk_servo_phase phase;
     yk_time until;    /* the end of waiting or skipping; YK_TIME_NEVER: not known yet */

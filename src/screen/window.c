@@ -53,7 +53,7 @@ static const char *const our_options[] = {
     "demuxer-readahead-secs=3",     /* a delay can be measured only as far as mpv reads ahead */
     "rebase-start-time=no",         /* positions are compared with the receiver's timestamps */
     "video-timing-offset=0",        /* so that a new position tells when its frame was due */
-    "audio-delay=0.005", /* drawing then starts when a frame is due, and takes about this long */
+    ("audio-delay=" YK_AUDIO_DELAY),
     "deinterlace=auto",
     ("vd-lavc-o=max_pixels=" YK_FRAME_PIXELS_MAX),
     "vo=gpu,x11,drm",

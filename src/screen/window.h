@@ -12,6 +12,10 @@
 #define YK_FRAME_SIZE_MAX "8192x4352"
 #define YK_FRAME_PIXELS_MAX "35651584"
 
+#define YK_ASPECT_ASSUMED (16.0 / 9) /* of the window, until mpv has reported it */
+/* Seconds, as mpv's audio-delay. Drawing then starts when a frame is due, and takes about this long. */
+#define YK_AUDIO_DELAY "0.005"
+
 struct mpv_handle;
 
 /* Waits for the window. `options` are mpv's, "NAME=VALUE"; they override ours. NULL and `why` when

@@ -206,9 +206,12 @@ static void describe(void *context, struct yk_driver_traits *out)
     }
     out->traits.decodes = YK_FORMAT_STREAM;
     out->traits.can = YK_SETTING_BIT(YK_SETTING_FALLBACK);
-    if (yk_igmp_screen_takes_output(self->screen)) {
+    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_OUTPUT) {
         out->traits.can |= YK_SETTING_BIT(YK_SETTING_MUTE) | YK_SETTING_BIT(YK_SETTING_POWER) |
                            YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME);
+    }
+    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_TILE) {
+        out->traits.can |= YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE);
     }
     yk_igmp_standby_describe(self->standby, out);
 }
@@ -217,12 +220,15 @@ static void set_output(void *context, const struct yk_presentation *output)
 {
     struct yk_igmp *self = context;
 
-    if (self->screen != NULL) {
-        yk_igmp_screen_set_output(self->screen,
-                                  (struct yk_screen_output){.volume = output->volume,
-                                                            .is_muted = output->is_muted,
-                                                            .is_blank = output->is_blank,
-                                                            .rotate = output->rotate});
+    if (self->screen == NULL) {
+        return;
+    }
+    yk_igmp_screen_set_output(self->screen, (struct yk_screen_output){.volume = output->volume,
+                                                                      .is_muted = output->is_muted,
+                                                                      .is_blank = output->is_blank,
+                                                                      .rotate = output->rotate});
+    if (yk_igmp_screen_set_tile(self->screen, output->tile, output->bezel)) {
+        yk_igmp_report_state(self); /* a screen that is pending gets a key frame */
     }
 }
 

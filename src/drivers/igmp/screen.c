@@ -55,11 +55,15 @@ static void send_request(struct yk_igmp_screen *screen, const struct yk_screen_r
 static void send_order(struct yk_igmp_screen *screen)
 {
     const struct yk_igmp_stream *stream = yk_igmp_screen_stream(screen);
-    const struct yk_screen_request request = {.order = stream->socket >= 0 ? YK_SCREEN_PLAY
-                                                                           : YK_SCREEN_STOP,
-                                              .generation = screen->generation,
-                                              .selection = stream->selection};
+    struct yk_screen_request request = {.order =
+                                            stream->socket >= 0 ? YK_SCREEN_PLAY : YK_SCREEN_STOP,
+                                        .generation = screen->generation,
+                                        .selection = stream->selection};
 
+    if (stream == &screen->source) {
+        request.selection.tile = screen->tile;
+        request.selection.bezel = screen->bezel;
+    }
     if (stream->socket >= 0 || screen->is_clear) {
         send_request(screen, &request, stream->socket);
     }
@@ -87,6 +91,7 @@ static void start_stream(struct yk_igmp_screen *screen)
     memset(&screen->counted, 0, sizeof screen->counted);
     screen->lost_percent = screen->datagrams_per_s = screen->bits_per_s = 0;
     screen->shown_at = 0;
+    screen->reported[0] = 0; /* the same description is news again */
     send_order(screen);
 }
 
@@ -144,7 +149,7 @@ static void send_output(struct yk_igmp_screen *screen)
     const struct yk_screen_output plain = {.volume = YK_SCREEN_VOLUME_MAX};
 
     if (screen->output.order != 0 &&
-        (screen->facts_at != 0 ? !screen->is_outdated
+        (screen->facts_at != 0 ? screen->revision >= YK_SCREEN_REVISION_OUTPUT
                                : !is_same_output(screen->output.output, plain))) {
         send_request(screen, &screen->output, -1);
     }
@@ -158,9 +163,28 @@ void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_o
     }
 }
 
-bool yk_igmp_screen_takes_output(const struct yk_igmp_screen *screen)
+bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
+                             struct yk_bezel bezel)
 {
-    return !screen->is_outdated;
+    if (!yk_tile_is_set(tile)) {
+        bezel = (struct yk_bezel){0};
+    }
+    if (yk_tile_equal(tile, screen->tile) && bezel.width == screen->bezel.width &&
+        bezel.height == screen->bezel.height) {
+        return false;
+    }
+    screen->tile = tile;
+    screen->bezel = bezel;
+    if (screen->source.socket < 0 || screen->fallback.socket >= 0) {
+        return false;
+    }
+    start_stream(screen);
+    return true;
+}
+
+uint64_t yk_igmp_screen_revision(const struct yk_igmp_screen *screen)
+{
+    return screen->revision;
 }
 
 bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is_large)
@@ -231,7 +255,8 @@ static void report_changes(struct yk_igmp_screen *screen)
 
 static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_facts *facts)
 {
-    bool is_first = screen->facts_at == 0, was_outdated = screen->is_outdated;
+    bool is_first = screen->facts_at == 0;
+    uint64_t revision = screen->revision;
 
     if (facts->generation == screen->generation &&
         facts->key_frame_requests > screen->facts.key_frame_requests) {
@@ -241,10 +266,10 @@ static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_f
     screen->facts_at = uv_now(screen->loop);
     count_packets(screen);
     if (is_first) {
-        screen->is_outdated = facts->revision < YK_SCREEN_REVISION_OUTPUT;
+        screen->revision = facts->revision;
         send_output(screen);
     }
-    if (screen->is_outdated != was_outdated) {
+    if (screen->revision != revision) {
         screen->changed(screen->owner);
     }
 }
@@ -314,6 +339,7 @@ struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
     screen->damaged = damaged;
     screen->source.socket = screen->fallback.socket = screen->fd = -1;
     screen->text.order = YK_SCREEN_TEXT;
+    screen->revision = YK_SCREEN_REVISION;
     yk_screen_address(&screen->address, &screen->node);
     uv_timer_init(loop, &screen->timer);
     screen->timer.data = screen;

@@ -67,15 +67,17 @@ static bool has_audio(const struct yk_timing *timing)
     return timing->selector->tracks[YK_SLOT_AUDIO].pid != 0;
 }
 
+/* A tile's hold must not depend on its audio track, which screens choose and reject on their own. */
 static double wanted_hold(const struct yk_timing *timing)
 {
     const struct yk_screen_selection *selection = &timing->selector->preferences.selection;
+    bool is_tile = yk_tile_is_set(selection->tile);
+    unsigned ms = selection->has_hold            ? selection->hold_ms
+                  : timing->has_marker           ? timing->marker.hold_ms
+                  : is_tile || has_audio(timing) ? YK_HOLD_SOUND_MS
+                                                 : YK_HOLD_SILENT_MS;
 
-    return (selection->has_hold  ? selection->hold_ms
-            : timing->has_marker ? timing->marker.hold_ms
-            : has_audio(timing)  ? YK_HOLD_SOUND_MS
-                                 : YK_HOLD_SILENT_MS) /
-           1000.0;
+    return (is_tile && ms < YK_HOLD_WALL_MS ? YK_HOLD_WALL_MS : ms) / 1000.0;
 }
 
 bool yk_timing_is_immediate(const struct yk_timing *timing)

@@ -9,6 +9,8 @@
  * in one packet. */
 #define YK_HOLD_SILENT_MS 200
 #define YK_HOLD_SOUND_MS 450
+/* The shortest hold of a tile. Without one, each screen would add its own decoding time. */
+#define YK_HOLD_WALL_MS 85
 /* Without markers, the demuxer and the parser each find the end of a frame at the next one. */
 #define YK_PARSER_FRAMES 2
 

@@ -70,6 +70,25 @@ START_TEST(an_output_is_read_back_unless_it_is_out_of_range)
 }
 END_TEST
 
+START_TEST(a_tile_is_read_back_unless_it_is_out_of_range)
+{
+    const char *text =
+        "{\"bezel_height\":20,\"bezel_width\":12,\"column\":3,\"columns\":4,\"generation\":7,"
+        "\"order\":\"play\",\"program\":5,\"row\":1,\"rows\":2}";
+    struct yk_screen_request request = read_request(text, true);
+
+    ck_assert(yk_tile_equal(request.selection.tile, yk_tile_at(2, 4, 2)));
+    ck_assert(request.selection.bezel.width == 12 && request.selection.bezel.height == 20);
+    is_message(yk_screen_request_write(&request, message), text);
+    read_request("{\"order\":\"play\",\"rows\":0}", false);
+    read_request("{\"column\":3,\"columns\":2,\"order\":\"play\",\"row\":1,\"rows\":2}", false);
+    read_request("{\"column\":1,\"columns\":258,\"order\":\"play\",\"row\":1,\"rows\":2}", false);
+    read_request(
+        "{\"bezel_width\":251,\"column\":1,\"columns\":2,\"order\":\"play\",\"row\":1,\"rows\":2}",
+        false);
+}
+END_TEST
+
 START_TEST(facts_are_read_as_they_were_written)
 {
     struct yk_screen_facts facts, read;
@@ -160,6 +179,7 @@ int main(void)
     const TTest *const tests[] = {orders_are_written_as_the_header_shows_them,
                                   orders_are_read_whatever_else_they_say,
                                   an_output_is_read_back_unless_it_is_out_of_range,
+                                  a_tile_is_read_back_unless_it_is_out_of_range,
                                   facts_are_read_as_they_were_written,
                                   the_longest_facts_fit,
                                   a_fact_is_plain_text,

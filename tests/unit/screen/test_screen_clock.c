@@ -195,6 +195,28 @@ START_TEST(the_hold_comes_from_the_source_or_the_marker_or_a_default)
 }
 END_TEST
 
+START_TEST(a_tile_always_has_a_hold_whatever_its_audio)
+{
+    struct yk_screen_selection *selection = &mux.receiver.selector.preferences.selection;
+
+    for (int has_audio = 0; has_audio <= 1; has_audio++) {
+        start(has_audio);
+        selection->tile = yk_tile_at(2, 2, 0);
+        mux_play(1000);
+        expect_hold(YK_HOLD_SOUND_MS);
+    }
+    start(false);
+    selection->tile = yk_tile_at(2, 2, 0);
+    mark(0);
+    mux_play(1000);
+    expect_hold(YK_HOLD_WALL_MS);
+    selection->has_hold = true;
+    expect_hold(YK_HOLD_WALL_MS);
+    selection->hold_ms = 700;
+    expect_hold(700);
+}
+END_TEST
+
 START_TEST(late_audio_raises_even_a_hold_of_zero)
 {
     start(true);
@@ -234,6 +256,7 @@ int main(void)
                                   a_sender_that_resumes_where_it_paused_is_followed_again,
                                   reordered_timestamps_without_dts_are_followed,
                                   the_hold_comes_from_the_source_or_the_marker_or_a_default,
+                                  a_tile_always_has_a_hold_whatever_its_audio,
                                   late_audio_raises_even_a_hold_of_zero,
                                   the_clock_restarts_when_timestamps_jump,
                                   NULL};

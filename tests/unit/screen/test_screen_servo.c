@@ -171,6 +171,19 @@ START_TEST(repeated_underruns_buy_time_for_a_while)
 }
 END_TEST
 
+START_TEST(underruns_do_not_change_a_fixed_hold)
+{
+    start(true, 0);
+    servo.has_fixed_hold = true;
+    for (int i = 0; i < 3; i++) {
+        run(2000);
+        yk_servo_underrun(&servo, now);
+    }
+    run(3000);
+    ck_assert_double_eq_tol(player.lag, 0, 0.002);
+}
+END_TEST
+
 START_TEST(without_a_hold_only_the_newest_frame_is_drawn)
 {
     struct yk_servo_sample sample = {.is_immediate = true, .frame_interval = 0.02};
@@ -200,6 +213,7 @@ int main(void)
                                   a_host_that_cannot_catch_up_keeps_its_sound,
                                   a_player_without_data_is_not_hurried,
                                   repeated_underruns_buy_time_for_a_while,
+                                  underruns_do_not_change_a_fixed_hold,
                                   without_a_hold_only_the_newest_frame_is_drawn,
                                   NULL};
 

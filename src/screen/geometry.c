@@ -1,0 +1,89 @@
+#include "screen/geometry.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+
+#define SCREEN 1000 /* one screen's picture, in the unit of a bezel */
+#define ASPECT_UNIT 10000
+#define SPAN_TEXT_MAX 128
+
+static struct yk_span span_of(unsigned count, unsigned position, unsigned gap)
+{
+    uint32_t start = (position - 1) * (SCREEN + gap);
+
+    return (struct yk_span){start, start + SCREEN, count * SCREEN + (count - 1) * gap};
+}
+
+struct yk_crop yk_geometry_crop(struct yk_tile tile, struct yk_bezel bezel)
+{
+    assert(yk_tile_is_set(tile) && yk_tile_is_valid(tile));
+    return (struct yk_crop){span_of(tile.columns, tile.column, bezel.width),
+                            span_of(tile.rows, tile.row, bezel.height)};
+}
+
+/* Expressions, so that the filter follows a change of resolution. Edges are rounded, not sizes, so
+ * that neighbours share no pixel and skip none. */
+static void write_span(char out[SPAN_TEXT_MAX], char position, char size, struct yk_span span)
+{
+    snprintf(out, SPAN_TEXT_MAX,
+             "%c=round(i%c*%u/%u):%c='max(1,round(i%c*%u/%u)-round(i%c*%u/%u))'", position, size,
+             span.start, span.whole, size, size, span.end, span.whole, size, span.start,
+             span.whole);
+}
+
+static int write_tile(char out[YK_GEOMETRY_FILTERS_MAX], const struct yk_geometry *geometry)
+{
+    struct yk_crop crop = yk_geometry_crop(geometry->tile, geometry->bezel);
+    double aspect = geometry->rotate % 180 == 90 ? 1 / geometry->aspect : geometry->aspect;
+    char x[SPAN_TEXT_MAX], y[SPAN_TEXT_MAX];
+
+    write_span(x, 'x', 'w', crop.x);
+    write_span(y, 'y', 'h', crop.y);
+    return snprintf(out, YK_GEOMETRY_FILTERS_MAX, "lavfi=[crop=%s:%s:exact=1,setdar=%u/%u:max=%u]",
+                    x, y, (unsigned)(aspect * ASPECT_UNIT + 0.5), ASPECT_UNIT, ASPECT_UNIT);
+}
+
+void yk_geometry_filters(char out[YK_GEOMETRY_FILTERS_MAX], const struct yk_geometry *geometry)
+{
+    static const char *const turns[] = {"", "lavfi=[transpose=clock]", "lavfi=[hflip,vflip]",
+                                        "lavfi=[transpose=cclock]"};
+    int used = yk_tile_is_set(geometry->tile) ? write_tile(out, geometry) : 0;
+
+    assert(geometry->transpose < 360 && geometry->transpose % 90 == 0);
+    assert(used >= 0 && used < YK_GEOMETRY_FILTERS_MAX);
+    snprintf(out + used, YK_GEOMETRY_FILTERS_MAX - (size_t)used, "%s%s",
+             used > 0 && geometry->transpose != 0 ? "," : "", turns[geometry->transpose / 90]);
+}
+
+static void write_copying(char *out, size_t capacity, const char *method)
+{
+    if (strcmp(method, "auto-safe") == 0) {
+        method = "auto-copy-safe";
+    } else if (strcmp(method, "auto-unsafe") == 0) {
+        method = "auto-copy-unsafe";
+    } else if (strcmp(method, "yes") == 0) {
+        method = "auto";
+    }
+    snprintf(out, capacity, "%s%s", method,
+             strcmp(method, "no") == 0 || strstr(method, "-copy") != NULL ? "" : "-copy");
+}
+
+void yk_geometry_decoders(char *out, size_t capacity, const char *methods)
+{
+    size_t used = 0;
+
+    out[0] = '\0';
+    while (*methods != '\0') {
+        size_t size = strcspn(methods, ",");
+        char method[32], copying[sizeof method + sizeof "-copy"];
+
+        snprintf(method, sizeof method, "%.*s", (int)size, methods);
+        write_copying(copying, sizeof copying, method);
+        if (size > 0 && strstr(out, copying) == NULL && used + strlen(copying) + 1 < capacity) {
+            used +=
+                (size_t)snprintf(out + used, capacity - used, "%s%s", used > 0 ? "," : "", copying);
+        }
+        methods += size + (methods[size] == ',');
+    }
+}

@@ -1,0 +1,35 @@
+/* geometry.h - which part of the video a screen shows, and mpv's filters for it (ADR 56). Does no
+ * I/O.
+ *
+ * The video is stretched over the whole wall, including the gaps between its screens. A tile is
+ * therefore the same fraction of the video for every resolution, aspect ratio and rotation. */
+#pragma once
+
+#include "core/wire/tile.h"
+
+#define YK_GEOMETRY_FILTERS_MAX 384
+
+/* From start/whole to end/whole of the video's width or height. */
+struct yk_span {
+    uint32_t start, end, whole;
+};
+
+struct yk_crop {
+    struct yk_span x, y;
+};
+
+struct yk_geometry {
+    struct yk_tile tile; /* zeroed: the whole video */
+    struct yk_bezel bezel;
+    double aspect;      /* width of the video output, in its heights */
+    uint16_t rotate;    /* of the video on that output, in degrees clockwise */
+    uint16_t transpose; /* how much of `rotate` the filters have to do: 0, 90, 180 or 270 */
+};
+
+/* `tile` must be valid. */
+struct yk_crop yk_geometry_crop(struct yk_tile tile, struct yk_bezel bezel);
+/* Writes a value for mpv's option "vf"; "" if no filter is needed. */
+void yk_geometry_filters(char out[YK_GEOMETRY_FILTERS_MAX], const struct yk_geometry *geometry);
+/* Filters need frames in main memory. Converts a value of mpv's option "hwdec" to the methods that
+ * copy them there. Methods that do not fit are left out. */
+void yk_geometry_decoders(char *out, size_t capacity, const char *methods);

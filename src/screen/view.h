@@ -1,0 +1,38 @@
+/* view.h - applies a screen's tile and rotation to libmpv. The tile is a filter of one entry, so it
+ * changes with the first frame of a stream (ADR 56). Only yk_view_init waits for mpv. */
+#pragma once
+
+#include "media/protocol.h"
+#include "screen/geometry.h"
+#include "screen/loader.h"
+
+struct yk_view {
+    struct mpv_handle *mpv;
+    double aspect;   /* width of the window, in its heights; the caller updates it */
+    uint16_t rotate; /* the setting */
+
+    /* From the user's options for mpv: */
+    bool draws_in_software;
+    int64_t own_rotation;
+    double own_audio_delay;
+    char tile_decoders[128];
+    char *filters; /* the user's, followed by ours */
+    size_t own_filters_size;
+
+    /* Of the last loaded entry: */
+    struct yk_geometry geometry;
+    bool is_stretched;
+};
+
+/* Returns false when there is no memory. */
+bool yk_view_init(struct yk_view *view, struct mpv_handle *mpv);
+/* Returns the options for an entry that is loaded now. They are valid until the next call of any
+ * function here. */
+struct yk_entry_options yk_view_start(struct yk_view *view,
+                                      const struct yk_screen_selection *selection);
+/* Applies to later entries, and to the current one by the next yk_view_update. */
+void yk_view_set_rotation(struct yk_view *view, uint16_t rotate);
+/* Call this repeatedly, but only while the last loaded entry is shown. */
+void yk_view_update(struct yk_view *view);
+/* Seconds by which the last loaded entry plays its audio after the video; not below 0. */
+double yk_view_audio_delay(const struct yk_view *view);
