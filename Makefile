@@ -173,11 +173,24 @@ relay-test: ## test relays between routed networks with mosquitto; TESTS=basics 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
-demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 serves its web UI
+DEMO_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-player.so $(BUILD)/yoke-preview
+demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
+ifeq ($(STAY),1)
+	$(Q)tools/deps demo-site
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
+	$(Q)BUILD=$(BUILD) tools/demo --stay
+else
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)[ "$(STAY)" = 1 ] || ! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
-	$(Q)BUILD=$(BUILD) tools/demo $(if $(filter 1,$(STAY)),--stay)
+	$(Q)! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)BUILD=$(BUILD) tools/demo
+endif
+
+readme-pictures: ## take the README's pictures from the site of `make demo STAY=1`
+	$(Q)tools/deps demo-site
+	$(Q)tools/deps browser
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
+	$(Q)BUILD=$(BUILD) docs/pictures/take readme
 
 lab: ## test USB/IP, CEC, link loss and power cuts in virtual machines
 	$(Q)tools/deps lab
