@@ -63,6 +63,7 @@ struct yk_presentation {
     bool has_rotate;     /* `rotate` was set, and is not just the default */
     struct yk_tile tile; /* the one in force; zeroed: the whole picture */
     struct yk_bezel bezel;
+    bool has_bezel; /* like `has_rotate` */
 };
 
 struct yk_driver_ops {

@@ -54,6 +54,14 @@ bool yk_agent_settings_next_input(struct yk_agent_node *node, struct yk_input *i
     return false;
 }
 
+static bool is_same_output(const struct yk_presentation *a, const struct yk_presentation *b)
+{
+    return a->volume == b->volume && a->is_muted == b->is_muted && a->is_blank == b->is_blank &&
+           a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
+           yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
+           a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel;
+}
+
 static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
                        bool is_first)
 {
@@ -64,16 +72,33 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .is_muted = in_effect->mute,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
+        .tile = node->settings.wall.tile,
+        .bezel = in_effect->bezel,
+        .has_bezel = yk_setting_in(in_effect->has_value, YK_SETTING_BEZEL),
     };
 
     yk_agent_display_adjust(node, &output);
-    if (node->host.ops->set_output != NULL &&
-        (is_first || output.volume != last->volume || output.is_muted != last->is_muted ||
-         output.is_blank != last->is_blank || output.rotate != last->rotate ||
-         output.has_rotate != last->has_rotate)) {
+    if (node->host.ops->set_output != NULL && (is_first || !is_same_output(&output, last))) {
         *last = output;
         node->host.ops->set_output(node->host.self, &output);
     }
+}
+
+static void update_tile(struct yk_agent_node *node, const struct yk_node_view *view)
+{
+    yk_tile_in_force_update(&node->settings.wall, view->pairing, view->settings, view->received,
+                            uv_hrtime());
+}
+
+/* The tile of a new pairing must be there for the new stream's first picture. */
+static void will_attach(void *owner)
+{
+    struct yk_agent_node *node = owner;
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    update_tile(node, &view);
+    set_output(node, view.settings, false);
 }
 
 /* A source that has only timed out may still be sending, so it remains usable. */
@@ -143,6 +168,9 @@ void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_a
             path, cause);
     }
     yk_agent_display_open(node);
+    node->host.will_attach = will_attach;
+    yk_tile_in_force_update(&settings->wall, &node->state.pairing, &settings->loaded,
+                            &settings->loaded, uv_hrtime());
     set_output(node, &settings->loaded, true);
     collect_traits(node, &settings->loaded);
 }
@@ -153,6 +181,9 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
 
     yk_node_view(node->core, &view);
     yk_agent_display_update(node, &view);
+    if (!yk_driver_host_is_switching(&node->host)) { /* or it would crop the old stream */
+        update_tile(node, &view);
+    }
     set_output(node, view.settings, false);
     stand_by(node, &view);
     collect_traits(node, view.settings);

@@ -6,6 +6,7 @@
 #include "base/saver.h"
 #include "core/node/node.h"
 #include "drivers/driver.h"
+#include "shell/tile_in_force.h"
 
 struct yk_agent_node;
 
@@ -18,6 +19,7 @@ struct yk_agent_settings {
     bool has_traits;                 /* likewise for `traits` */
     struct yk_driver_traits traits;
     struct yk_presentation output; /* as the driver has it */
+    struct yk_tile_in_force wall;
     size_t fallback_size;
     uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */
 };

@@ -148,6 +148,9 @@ static void call_detach(struct yk_driver_host *host)
 static void call_attach(struct yk_driver_host *host)
 {
     host->attach.wanted = false;
+    if (host->will_attach != NULL) {
+        host->will_attach(host->owner);
+    }
     begin(host, host->attach.generation);
     host->ops->attach(host->self, host->attach.generation,
                       (struct yk_slice){host->attach.media, host->attach.media_size});
@@ -163,6 +166,11 @@ void yk_driver_host_go_on(struct yk_driver_host *host)
     } else if (host->attach.wanted && !host->detaching) {
         call_attach(host);
     }
+}
+
+bool yk_driver_host_is_switching(const struct yk_driver_host *host)
+{
+    return host->detach.wanted || host->detaching || host->attach.wanted;
 }
 
 void yk_driver_host_attach(struct yk_driver_host *host, uint64_t generation, struct yk_slice media)

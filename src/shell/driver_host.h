@@ -49,7 +49,8 @@ struct yk_driver_host {
     bool has_media;       /* not fetched yet */
     size_t media_size;
     uint8_t media[YK_FRAME_MAX];
-    bool (*is_paired)(void *owner); /* set by the owner after yk_driver_host_open */
+    bool (*is_paired)(void *owner);   /* set by the owner after yk_driver_host_open */
+    void (*will_attach)(void *owner); /* likewise; called directly before the driver's attach */
     void (*closed)(void *owner);
 };
 
@@ -71,6 +72,8 @@ void yk_driver_host_poll(struct yk_driver_host *host);
  * by the next effect or by yk_driver_host_go_on, so that the core can replace it first. */
 bool yk_driver_host_next_report(struct yk_driver_host *host, struct yk_host_report *report);
 void yk_driver_host_go_on(struct yk_driver_host *host);
+/* True while the driver still holds the old route, or has not been given the new one. */
+bool yk_driver_host_is_switching(const struct yk_driver_host *host);
 
 /* Returns true and the latest media that a producer's driver announced, if they were not fetched
  * before. The slice is valid until control returns to the loop. */

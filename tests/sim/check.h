@@ -47,6 +47,7 @@ extern const struct checker check_bounds;
 extern const struct checker check_converge;
 extern const struct checker check_observer;
 extern const struct checker check_settings;
+extern const struct checker check_walls;
 
 struct checks *checks_make(const struct world *world);
 void checks_free(struct checks *checks);

@@ -3,7 +3,8 @@
 
 #include "sim/check.h"
 
-#define FILE_LOST 200 /* per mille of the power cuts */
+#define FILE_LOST 200                 /* per mille of the power cuts */
+#define ANY_TILE "2x2:1,1@1.00000000" /* until bind_tile replaces it */
 
 static bool has_settings(const struct world *world)
 {
@@ -109,9 +110,14 @@ static const char *draw_value(struct dice *dice, enum yk_setting key,
                               char text[YK_SETTING_TEXT_MAX])
 {
     static const char *const values[YK_SETTING_END][3] = {
-        [YK_SETTING_FALLBACK] = {"enc-09", "x", NULL}, [YK_SETTING_MUTE] = {"on", "off", "on"},
-        [YK_SETTING_NAME] = {"Bar \"1\"", NULL, NULL}, [YK_SETTING_POWER] = {"on", "off", "auto"},
-        [YK_SETTING_ROTATE] = {"0", "90", "270"},      [YK_SETTING_VOLUME] = {"0", "40", "100"},
+        [YK_SETTING_BEZEL] = {"0,0", "12,20", "250,250"},
+        [YK_SETTING_TILE] = {ANY_TILE, ANY_TILE, ANY_TILE},
+        [YK_SETTING_FALLBACK] = {"enc-09", "x", NULL},
+        [YK_SETTING_MUTE] = {"on", "off", "on"},
+        [YK_SETTING_NAME] = {"Bar \"1\"", NULL, NULL},
+        [YK_SETTING_POWER] = {"on", "off", "auto"},
+        [YK_SETTING_ROTATE] = {"0", "90", "270"},
+        [YK_SETTING_VOLUME] = {"0", "40", "100"},
     };
     const char *value = dice_chance(dice, 150) ? "" : values[key][dice_below(dice, 3)];
     const char *piece = key == YK_SETTING_NAME ? "\xf0\x9f\x93\xba" : "f";
@@ -122,8 +128,29 @@ static const char *draw_value(struct dice *dice, enum yk_setting key,
     return value != NULL ? value : text;
 }
 
+struct yk_tile settings_tile_of(const struct yk_version *version)
+{
+    unsigned mix = (unsigned)(version->n + yk_version_tag(version).author);
+    unsigned side = mix % 3 == 1 ? 2 : YK_WALL_SIDE_MAX;
+
+    return mix % 3 == 0 ? (struct yk_tile){0} : yk_tile_at(side, side, mix / 3 % (side * side));
+}
+
+static void bind_tile(struct yk_settings *settings, const struct yk_version *version)
+{
+    static const struct yk_settings none;
+    struct yk_tile tile = settings_tile_of(version);
+
+    if (yk_tile_is_set(tile)) {
+        yk_settings_set_tile(settings, tile, version);
+    } else {
+        yk_setting_copy(settings, &none, YK_SETTING_TILE);
+    }
+}
+
 bool settings_draw(const struct world *world, struct dice *dice, const struct agent *host,
-                   const struct agent *target, struct yk_settings *settings)
+                   const struct agent *target, const struct yk_version *version,
+                   struct yk_settings *settings)
 {
     const struct yk_peer *known = host->up ? yk_peers_find(host->view.peers, &target->id) : NULL;
     int64_t unix_ms = clock_wall(&host->clock, world->now) / (int64_t)YK_MS;
@@ -138,6 +165,9 @@ bool settings_draw(const struct world *world, struct dice *dice, const struct ag
                 yk_setting_next_stamp(known != NULL ? known->settings.stamps[key] : 0,
                                       dice_chance(dice, 300) ? 0 : unix_ms);
         }
+    }
+    if (settings->stamps[YK_SETTING_TILE] != 0 && yk_tile_is_set(settings->tile)) {
+        bind_tile(settings, version);
     }
     return yk_settings_written(settings) != 0;
 }

@@ -28,6 +28,9 @@ void settings_saved(struct world *world, struct agent *agent, uint64_t life);
 void settings_interrupt(struct agent *agent, bool power_cut);
 /* True when an input waits; it is then in `input`. */
 bool settings_next_input(struct agent *agent, struct yk_input *input);
-/* Draws the settings that a tool on `host` sends to `target`. False: it sends none. */
+/* The tile that a tool sends with an intent of this version; zeroed for an ordinary switch. */
+struct yk_tile settings_tile_of(const struct yk_version *version);
+/* Draws the settings that a tool on `host` sends to `target` with `version`. False: it sends none. */
 bool settings_draw(const struct world *world, struct dice *dice, const struct agent *host,
-                   const struct agent *target, struct yk_settings *settings);
+                   const struct agent *target, const struct yk_version *version,
+                   struct yk_settings *settings);

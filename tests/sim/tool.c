@@ -207,8 +207,9 @@ static void author(struct world *world, struct tool *tool)
 
     tool->intent.version.n = tool->known_n < YK_INT_MAX ? tool->known_n + 1 : YK_INT_MAX;
     tool->seq = wall > 0 ? (uint64_t)wall : 1;
-    tool->has_settings = settings_draw(world, &tool->dice, &world->agents[tool->host],
-                                       &world->agents[tool->consumer], &tool->settings);
+    tool->has_settings =
+        settings_draw(world, &tool->dice, &world->agents[tool->host],
+                      &world->agents[tool->consumer], &tool->intent.version, &tool->settings);
     tool->phase = TOOL_SENDS;
     tool->wait = RETRY_MIN;
     tool->give_up_at = world->now + GIVES_UP;

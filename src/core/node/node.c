@@ -373,6 +373,7 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
         .intents = &node->intents,
         .traits = &node->extras.traits,
         .settings = &node->extras.settings,
+        .received = &node->own_settings.wanted,
         .settings_cache = &node->settings_cache,
     };
 }

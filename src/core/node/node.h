@@ -192,6 +192,7 @@ struct yk_node_view {
     const struct yk_intents *intents;
     const struct yk_traits *traits;     /* as announced */
     const struct yk_settings *settings; /* saved and in effect: only keys in traits->can */
+    const struct yk_settings *received; /* also those that are not saved yet */
     const struct yk_settings_cache *settings_cache;
 };
 void yk_node_view(const struct yk_node *node, struct yk_node_view *view);

@@ -8,6 +8,8 @@ struct null {
     struct yk_driver_env env;
     uint64_t generation;
     bool attached;
+    struct yk_tile tile;
+    struct yk_bezel bezel;
 };
 
 static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk_refusal *why)
@@ -100,8 +102,23 @@ static void describe(void *context, struct yk_driver_traits *out)
 {
     if (is_screen(context)) {
         out->traits.can = YK_SETTING_BIT(YK_SETTING_MUTE) | YK_SETTING_BIT(YK_SETTING_POWER) |
-                          YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME);
+                          YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME) |
+                          YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE);
     }
+}
+
+static void set_tile(struct null *self, struct yk_tile tile, struct yk_bezel bezel)
+{
+    bool is_same_bezel = bezel.width == self->bezel.width && bezel.height == self->bezel.height;
+
+    if (yk_tile_is_set(tile) && !(yk_tile_equal(tile, self->tile) && is_same_bezel)) {
+        self->env.log(self->env.host, YK_LOG_INFO, "picture: tile %ux%u:%u,%u, bezel %u,%u",
+                      tile.rows, tile.columns, tile.row, tile.column, bezel.width, bezel.height);
+    } else if (!yk_tile_equal(tile, self->tile)) {
+        self->env.log(self->env.host, YK_LOG_INFO, "picture: whole");
+    }
+    self->tile = tile;
+    self->bezel = bezel;
 }
 
 static void set_output(void *context, const struct yk_presentation *output)
@@ -112,6 +129,7 @@ static void set_output(void *context, const struct yk_presentation *output)
         self->env.log(self->env.host, YK_LOG_INFO, "output: volume %u%s, rotation %u%s",
                       output->volume, output->is_muted ? ", muted" : "", output->rotate,
                       output->is_blank ? ", blank" : "");
+        set_tile(self, output->tile, output->bezel);
     }
 }
 
