@@ -8,8 +8,9 @@ can be told to misbehave while it runs:
     box.trouble("silent", on="read")
     box.calm()
 
-A test may also set `status` (NO_SIGNAL), `name` and `flexible`, and read `tv`, `cec`, `osd` and
-`rotation`. `lacks` names the FEATURES that this model refuses. appliance_rack.py runs many devices.
+A test may also set `status` (NO_SIGNAL), `name` and `flexible`, and read `tv`, `cec`, `osd`,
+`rotation`, `layout` and `bezel`. `lacks` names the FEATURES that this model refuses.
+appliance_rack.py runs many devices.
 
 Another implementation of the same (Second, where there is one) has the same methods.
 """
@@ -34,7 +35,9 @@ FOREVER = object()  # nothing more is said
 
 NO_SIGNAL = "No Video from Source"  # the status of an encoder without an input
 # Commands that only some decoders have, by the start of their path.
-FEATURES = {"cec": "/command/cec/", "osd": "/command/osd", "rotate": "/command/videowall/rotate/"}
+FEATURES = {"cec": "/command/cec/", "osd": "/command/osd", "rotate": "/command/videowall/rotate/",
+            "layout": "/command/videowall/layout", "bezel": "/command/videowall/bezel"}
+LAYOUT_MEMBERS = ("totalRows", "totalColumns", "rowPosition", "columnPosition")
 
 Request = collections.namedtuple("Request", "at method path version headers body")
 
@@ -135,6 +138,8 @@ class Appliance:
         self.cec = []   # what it has sent to the TV: "on", "off", or bytes like "EF 82 10 00"
         self.osd = ""
         self.rotation = 0
+        self.layout = [1, 1, 1, 1]
+        self.bezel = None  # after the first command: its outer and visible size
         self.channel = channel
         self.role = role
         self.model = model or ("3G RX" if role == "decoder" else "3G TX")
@@ -340,13 +345,18 @@ class Appliance:
             self.osd = value["string"]
         elif path == "/command/videowall/rotate/clockwise" and value in (0, 90, 180, 270):
             self.rotation = value
+        elif path == "/command/videowall/layout" and 1 <= value[2] <= value[0] <= 16 and 1 <= value[3] <= value[1] <= 16:
+            self.layout = value
+        elif path == "/command/videowall/bezel" and all(1 <= value.get(key, 0) <= 65535 for key in ("ow", "oh", "vw", "vh")):
+            self.bezel = value
         else:
             return 400, failure("Invalid value", path)
         return 200, packed({"data": "OK"})
 
     def _tree(self):
         rotate = None if "rotate" in self.lacks else {"clockwise": self.rotation}
-        return {"details": {"channel": self._reading(), "device": self._describe()},
+        layout = None if "layout" in self.lacks else dict(zip(LAYOUT_MEMBERS, self.layout))
+        return {"details": {"channel": self._reading(), "device": self._describe(), "videowall": {"layout": layout}},
                 "settings": {"system": {"mode": self.system}, "device": {"name": self.name},
                              "videowall": {"rotate": rotate}}}
 

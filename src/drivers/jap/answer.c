@@ -185,22 +185,51 @@ static void refuse_null(struct yk_jap_answer *answer)
     answer->is_unsupported = true;
 }
 
+/* Settings are often strings. Negative: not a number. */
+static json_int_t small_number(const json_t *value)
+{
+    const char *text = json_string_value(value);
+
+    if (json_is_integer(value)) {
+        return json_integer_value(value);
+    }
+    return text != NULL && is_digits(text, 3) ? strtol(text, NULL, 10) : -1;
+}
+
+static void read_layout(struct yk_jap_answer *answer, const json_t *data)
+{
+    static const char *const names[] = {"totalRows", "totalColumns", "rowPosition",
+                                        "columnPosition"};
+    uint8_t values[4] = {0};
+
+    if (json_is_null(data)) {
+        refuse_null(answer);
+        return;
+    }
+    for (size_t i = 0; i < sizeof values && !json_is_false(data); i++) { /* false: switched off */
+        json_int_t value = small_number(json_object_get(data, names[i]));
+
+        if (value < 0 || value > UINT8_MAX) {
+            yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID,
+                               "reported an invalid wall layout, %s", YK_SHOWN(data));
+            return;
+        }
+        values[i] = (uint8_t)value;
+    }
+    if (values[0] > 1 || values[1] > 1) {
+        answer->tile = (struct yk_tile){values[0], values[1], values[2], values[3]};
+    }
+}
+
 static void read_rotation(struct yk_jap_answer *answer, const json_t *data)
 {
     const json_t *degrees = json_object_get(data, "clockwise");
-    const char *text = json_string_value(degrees); /* settings are often strings */
-    json_int_t value = -1;
+    bool is_off = json_is_false(data) || json_is_false(degrees);
+    json_int_t value = is_off ? 0 : small_number(degrees);
 
     if (json_is_null(data) || json_is_null(degrees)) {
         refuse_null(answer);
         return;
-    }
-    if (json_is_false(data) || json_is_false(degrees)) { /* switched off */
-        value = 0;
-    } else if (json_is_integer(degrees)) {
-        value = json_integer_value(degrees);
-    } else if (text != NULL && is_digits(text, 3)) {
-        value = strtol(text, NULL, 10);
     }
     if (value < 0 || value > 270 || value % 90 != 0) {
         yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID, "reported an invalid rotation, %s",
@@ -240,10 +269,15 @@ static void read_data(struct yk_jap_answer *answer, const json_t *data)
     case YK_JAP_ASK_ROTATION:
         read_rotation(answer, data);
         break;
+    case YK_JAP_ASK_LAYOUT:
+        read_layout(answer, data);
+        break;
     case YK_JAP_ASK_SET:
     case YK_JAP_ASK_POWER:
     case YK_JAP_ASK_CEC:
     case YK_JAP_ASK_ROTATE:
+    case YK_JAP_ASK_TILE:
+    case YK_JAP_ASK_BEZEL:
     case YK_JAP_ASK_OSD:
     case YK_JAP_ASK_END:
         read_confirmation(answer, data);

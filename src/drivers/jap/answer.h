@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/wire/fault.h"
+#include "core/wire/tile.h"
 #include "core/wire/types.h"
 
 #define YK_JAP_BODY_MAX 16384  /* bytes; the largest answer, to "details/device", is under 2 KiB */
@@ -18,10 +19,13 @@ enum yk_jap_ask {
     YK_JAP_ASK_SYSTEM,     /* GET settings/system/mode */
     YK_JAP_ASK_NAME,       /* GET settings/device */
     YK_JAP_ASK_ROTATION,   /* GET settings/videowall/rotate */
+    YK_JAP_ASK_LAYOUT,     /* GET details/videowall/layout */
     YK_JAP_ASK_SET,        /* POST command/channel; this and all that follow are commands */
     YK_JAP_ASK_POWER,      /* POST command/cec/tv */
     YK_JAP_ASK_CEC,        /* POST command/cec/bytes */
     YK_JAP_ASK_ROTATE,     /* POST command/videowall/rotate/clockwise */
+    YK_JAP_ASK_TILE,       /* POST command/videowall/layout */
+    YK_JAP_ASK_BEZEL,      /* POST command/videowall/bezel */
     YK_JAP_ASK_OSD,        /* POST command/osd */
     YK_JAP_ASK_END
 };
@@ -54,10 +58,11 @@ struct yk_jap_answer {
     char reason[YK_JAP_REASON_MAX]; /* valid UTF-8; "" when answered */
     bool is_unsupported;            /* REFUSED because this model or mode lacks the request */
     uint16_t rotation;              /* of ASK_ROTATION: degrees clockwise */
-    char name[YK_JAP_NAME_MAX];     /* of ASK_NAME: valid UTF-8, not quoted; "" if it has none */
-    uint16_t channel;               /* of ASK_CHANNEL */
-    struct yk_jap_device device;    /* of ASK_DEVICE */
-    char system[YK_JAP_WORD_MAX];   /* of ASK_SYSTEM */
+    struct yk_tile tile; /* of ASK_LAYOUT; zeroed: the whole picture. It need not be valid. */
+    char name[YK_JAP_NAME_MAX];   /* of ASK_NAME: valid UTF-8, not quoted; "" if it has none */
+    uint16_t channel;             /* of ASK_CHANNEL */
+    struct yk_jap_device device;  /* of ASK_DEVICE */
+    char system[YK_JAP_WORD_MAX]; /* of ASK_SYSTEM */
 };
 
 /* Reads the answer to `ask` from its HTTP status and body, which has at most YK_JAP_BODY_MAX

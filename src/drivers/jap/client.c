@@ -39,10 +39,13 @@ static const char *const paths[YK_JAP_ASK_END] = {
     [YK_JAP_ASK_SYSTEM] = "settings/system/mode",
     [YK_JAP_ASK_NAME] = "settings/device",
     [YK_JAP_ASK_ROTATION] = "settings/videowall/rotate",
+    [YK_JAP_ASK_LAYOUT] = "details/videowall/layout",
     [YK_JAP_ASK_SET] = "command/channel",
     [YK_JAP_ASK_POWER] = "command/cec/tv",
     [YK_JAP_ASK_CEC] = "command/cec/bytes",
     [YK_JAP_ASK_ROTATE] = "command/videowall/rotate/clockwise",
+    [YK_JAP_ASK_TILE] = "command/videowall/layout",
+    [YK_JAP_ASK_BEZEL] = "command/videowall/bezel",
     [YK_JAP_ASK_OSD] = "command/osd",
 };
 
@@ -208,7 +211,7 @@ static struct curl_slist *make_headers(const char *content_type)
 
 static void set_options(struct yk_jap_client *client, const char *body)
 {
-    bool is_json = body[0] == '{' || body[0] == '"';
+    bool is_json = body[0] == '{' || body[0] == '[' || body[0] == '"';
     char url[URL_MAX];
     CURL *easy = client->transfer.easy;
 

@@ -7,6 +7,7 @@
 #include "core/wire/json.h"
 
 #define UNREACHED_PAUSE (2 * YK_SECOND)
+#define PER_MILLE 1000u
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input)
 {
@@ -32,6 +33,41 @@ void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees)
     if (job->progress == YK_JAP_UNUSED || controls->degrees != degrees) {
         controls->degrees = degrees;
         start(job, YK_JAP_ASK_ROTATION);
+    }
+}
+
+void yk_jap_controls_tile(struct yk_jap_controls *controls, struct yk_tile tile)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_TILE];
+    bool is_new = job->progress == YK_JAP_UNUSED || !yk_tile_equal(controls->tile, tile);
+
+    controls->tile = tile;
+    if (is_new && job->progress != YK_JAP_UNSUPPORTED) {
+        start(job, YK_JAP_ASK_LAYOUT);
+    }
+}
+
+void yk_jap_controls_bezel(struct yk_jap_controls *controls, struct yk_bezel bezel)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_BEZEL];
+    bool is_new = job->progress == YK_JAP_UNUSED || controls->bezel.width != bezel.width ||
+                  controls->bezel.height != bezel.height;
+
+    controls->bezel = bezel;
+    if (is_new && job->progress != YK_JAP_UNSUPPORTED) {
+        start(job, YK_JAP_ASK_BEZEL);
+    }
+}
+
+void yk_jap_controls_check_wall(struct yk_jap_controls *controls)
+{
+    struct yk_jap_job *tile = &controls->jobs[YK_JAP_TILE], *bezel = &controls->jobs[YK_JAP_BEZEL];
+
+    if (tile->progress == YK_JAP_DONE || tile->progress == YK_JAP_FAILED) {
+        start(tile, YK_JAP_ASK_LAYOUT);
+    }
+    if (bezel->progress == YK_JAP_FAILED) {
+        start(bezel, YK_JAP_ASK_BEZEL);
     }
 }
 
@@ -78,12 +114,21 @@ void yk_jap_controls_new_model(struct yk_jap_controls *controls)
     if (controls->jobs[YK_JAP_ROTATE].progress != YK_JAP_UNUSED) {
         start(&controls->jobs[YK_JAP_ROTATE], YK_JAP_ASK_ROTATION);
     }
+    if (controls->jobs[YK_JAP_TILE].progress != YK_JAP_UNUSED) {
+        start(&controls->jobs[YK_JAP_TILE], YK_JAP_ASK_LAYOUT);
+    }
+    if (controls->jobs[YK_JAP_BEZEL].progress != YK_JAP_UNUSED) {
+        start(&controls->jobs[YK_JAP_BEZEL], YK_JAP_ASK_BEZEL);
+    }
 }
 
 /* ---- the next request */
 
 static void write_body(char *body, const struct yk_jap_controls *controls, enum yk_jap_ask ask)
 {
+    struct yk_tile tile =
+        yk_tile_is_set(controls->tile) ? controls->tile : (struct yk_tile){1, 1, 1, 1};
+
     switch (ask) {
     case YK_JAP_ASK_POWER:
         snprintf(body, YK_JAP_COMMAND_MAX, "%s", controls->is_on ? "on" : "off");
@@ -93,6 +138,15 @@ static void write_body(char *body, const struct yk_jap_controls *controls, enum 
         break;
     case YK_JAP_ASK_ROTATE:
         snprintf(body, YK_JAP_COMMAND_MAX, "%u", controls->degrees);
+        break;
+    case YK_JAP_ASK_TILE:
+        snprintf(body, YK_JAP_COMMAND_MAX, "[%u,%u,%u,%u]", tile.rows, tile.columns, tile.row,
+                 tile.column);
+        break;
+    case YK_JAP_ASK_BEZEL: /* a screen's outer and visible size, in any unit */
+        snprintf(body, YK_JAP_COMMAND_MAX, "{\"ow\":%u,\"oh\":%u,\"vw\":%u,\"vh\":%u}",
+                 PER_MILLE + controls->bezel.width, PER_MILLE + controls->bezel.height, PER_MILLE,
+                 PER_MILLE);
         break;
     case YK_JAP_ASK_OSD: /* the timeout removes the text if the agent stops first */
         snprintf(body, YK_JAP_COMMAND_MAX, "{\"string\":\"%s\",\"timeout\":%d}", controls->text,
@@ -146,14 +200,21 @@ static void retry(struct yk_jap_job *job, yk_time now)
     }
 }
 
+/* True when a value that was read back is not the wanted one. */
+static bool differs(const struct yk_jap_controls *controls, const struct yk_jap_answer *answer)
+{
+    return (answer->ask == YK_JAP_ASK_ROTATION && answer->rotation != controls->degrees) ||
+           (answer->ask == YK_JAP_ASK_LAYOUT && !yk_tile_equal(answer->tile, controls->tile));
+}
+
 static void on_success(struct yk_jap_controls *controls, struct yk_jap_job *job,
                        const struct yk_jap_answer *answer, yk_time now)
 {
-    if (answer->ask == YK_JAP_ASK_ROTATE) {
-        job->ask = YK_JAP_ASK_ROTATION;
+    if (answer->ask == YK_JAP_ASK_ROTATE || answer->ask == YK_JAP_ASK_TILE) {
+        job->ask = answer->ask == YK_JAP_ASK_TILE ? YK_JAP_ASK_LAYOUT : YK_JAP_ASK_ROTATION;
         job->due = now + YK_SECOND;
-    } else if (answer->ask == YK_JAP_ASK_ROTATION && answer->rotation != controls->degrees) {
-        job->ask = YK_JAP_ASK_ROTATE;
+    } else if (differs(controls, answer)) {
+        job->ask = answer->ask == YK_JAP_ASK_LAYOUT ? YK_JAP_ASK_TILE : YK_JAP_ASK_ROTATE;
         retry(job, now);
         job->due = now;
     } else if (job == &controls->jobs[YK_JAP_POWER] && controls->selections > 0) {
@@ -185,5 +246,24 @@ void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_ja
         } else {
             retry(job, now);
         }
+    }
+}
+
+const char *yk_jap_control_name(enum yk_jap_ask ask)
+{
+    switch (ask) {
+    case YK_JAP_ASK_POWER:
+        return "switching the TV";
+    case YK_JAP_ASK_CEC:
+        return "selecting the TV's input";
+    case YK_JAP_ASK_OSD:
+        return "on-screen text";
+    case YK_JAP_ASK_LAYOUT:
+    case YK_JAP_ASK_TILE:
+        return "the wall layout";
+    case YK_JAP_ASK_BEZEL:
+        return "bezel compensation";
+    default:
+        return "rotation";
     }
 }

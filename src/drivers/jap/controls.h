@@ -1,6 +1,7 @@
 /* controls.h - decides which requests a decoder gets apart from its channel: the TV's power and
- * input by CEC, rotation, and on-screen text. Like the tuner it has no I/O and no clock. The caller
- * asks for a request only while the tuner is free. */
+ * input by CEC, rotation, its place in a video wall, and on-screen text.
+ * Like the tuner it has no I/O and no clock. The caller asks for a request only while the tuner is
+ * free. */
 #pragma once
 
 #include "drivers/jap/answer.h"
@@ -10,7 +11,14 @@
 #define YK_JAP_SELECT_AGAIN (10 * YK_SECOND)
 
 /* In the order of their priority. */
-enum yk_jap_control { YK_JAP_TEXT, YK_JAP_POWER, YK_JAP_ROTATE, YK_JAP_CONTROL_END };
+enum yk_jap_control {
+    YK_JAP_TEXT,
+    YK_JAP_POWER,
+    YK_JAP_BEZEL,
+    YK_JAP_TILE,
+    YK_JAP_ROTATE,
+    YK_JAP_CONTROL_END
+};
 
 enum yk_jap_progress {
     YK_JAP_UNUSED,
@@ -34,6 +42,8 @@ struct yk_jap_controls {
     bool is_on;
     unsigned selections; /* of the input, that are still to be sent */
     uint16_t degrees;
+    struct yk_tile tile;
+    struct yk_bezel bezel;
     char text[YK_JAP_COMMAND_MAX - 64]; /* leaves room for the rest of the command */
 };
 
@@ -44,6 +54,12 @@ void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on);
 /* The device saves its rotation, so it is written only if it reads back differently. The same
  * value again changes nothing. */
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees);
+/* Likewise for the wall layout. A model that has refused it is not asked again. */
+void yk_jap_controls_tile(struct yk_jap_controls *controls, struct yk_tile tile);
+/* The bezel cannot be read back, so each new value is written once. */
+void yk_jap_controls_bezel(struct yk_jap_controls *controls, struct yk_bezel bezel);
+/* Reads the layout again, if yoke sets it, and retries a bezel that failed. */
+void yk_jap_controls_check_wall(struct yk_jap_controls *controls);
 /* Shows a text (UTF-8) on one line, without characters that a shell would interpret; "" removes
  * it. The same text again changes nothing. */
 void yk_jap_controls_text(struct yk_jap_controls *controls, const char *text);
@@ -58,3 +74,5 @@ void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_ja
                             yk_time now);
 /* Returns when the next request is due, or YK_TIME_NEVER. */
 yk_time yk_jap_controls_deadline(const struct yk_jap_controls *controls);
+/* What a request is for, such as "rotation". */
+const char *yk_jap_control_name(enum yk_jap_ask ask);

@@ -28,6 +28,7 @@ struct jap {
     struct yk_jap_controls controls;
     yk_time control_sent; /* when the controls' request in progress was sent; 0: there is none */
     bool has_rotation;    /* the last output had one */
+    bool has_bezel;       /* one was set since the start, so that a reset has to be written */
     struct yk_driver_traits described;       /* kept ready, because the shell asks very often */
     struct yk_jap_client *client;            /* from open to close */
     uv_timer_t timer;                        /* fires when the next request is due */
@@ -82,10 +83,20 @@ static yk_faults faults_of(const struct jap *self)
     if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
         faults |= YK_FAULT_BIT(YK_FAULT_ROTATE_FAILED);
     }
+    if (progress_of(self, YK_JAP_TILE) == YK_JAP_FAILED ||
+        (progress_of(self, YK_JAP_BEZEL) == YK_JAP_FAILED && yk_tile_is_set(self->controls.tile))) {
+        faults |= YK_FAULT_BIT(YK_FAULT_WALL_FAILED);
+    }
     if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
         faults |= YK_FAULT_BIT(YK_FAULT_NO_OSD);
     }
     return faults;
+}
+
+static yk_setting_set unless_refused(const struct jap *self, enum yk_jap_control control,
+                                     enum yk_setting key)
+{
+    return progress_of(self, control) != YK_JAP_UNSUPPORTED ? YK_SETTING_BIT(key) : 0;
 }
 
 static yk_setting_set abilities_of(const struct jap *self)
@@ -93,12 +104,12 @@ static yk_setting_set abilities_of(const struct jap *self)
     yk_setting_set can = 0;
 
     if (self->site.role == YK_ROLE_CONSUMER) {
-        can |= progress_of(self, YK_JAP_POWER) != YK_JAP_UNSUPPORTED
-                   ? YK_SETTING_BIT(YK_SETTING_POWER)
-                   : 0;
-        can |= progress_of(self, YK_JAP_ROTATE) != YK_JAP_UNSUPPORTED
-                   ? YK_SETTING_BIT(YK_SETTING_ROTATE)
-                   : 0;
+        can |= unless_refused(self, YK_JAP_POWER, YK_SETTING_POWER);
+        can |= unless_refused(self, YK_JAP_ROTATE, YK_SETTING_ROTATE);
+    }
+    if (self->settings.has_walls && progress_of(self, YK_JAP_TILE) != YK_JAP_UNSUPPORTED) {
+        can |= YK_SETTING_BIT(YK_SETTING_TILE);
+        can |= unless_refused(self, YK_JAP_BEZEL, YK_SETTING_BEZEL);
     }
     return can;
 }
@@ -255,10 +266,7 @@ static void note_model(struct jap *self, const struct yk_jap_device *device)
 
 static void control_answered(struct jap *self, const struct yk_jap_answer *answer)
 {
-    const char *what = answer->ask == YK_JAP_ASK_POWER ? "switching the TV"
-                       : answer->ask == YK_JAP_ASK_CEC ? "selecting the TV's input"
-                       : answer->ask == YK_JAP_ASK_OSD ? "on-screen text"
-                                                       : "rotation";
+    const char *what = yk_jap_control_name(answer->ask);
 
     if (answer->is_unsupported) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: this model does not support %s",
@@ -283,6 +291,9 @@ static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
                       self->settings.host, answer->reason);
     }
     yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    if (health != YK_FAULT_NONE && self->tuner.health == YK_FAULT_NONE) {
+        yk_jap_controls_check_wall(&self->controls); /* it may have been reset or replaced */
+    }
     /* With a route, the report is logged. */
     if (self->tuner.goal != YK_JAP_LEAVE || self->tuner.health == health) {
         return;
@@ -348,6 +359,7 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
         yk_jap_tuner_refuse(&self->tuner, why.text, uv_hrtime());
     } else {
         yk_jap_tuner_tune(&self->tuner, &media, uv_hrtime());
+        yk_jap_controls_check_wall(&self->controls);
     }
     advance(self);
 }
@@ -394,7 +406,7 @@ static void set_power(void *context, bool is_on)
     }
 }
 
-/* Without the setting, a rotation that was made on the device itself stays. */
+/* Without the setting, a rotation or bezel that was set on the device itself stays. */
 static void set_output(void *context, const struct yk_presentation *output)
 {
     struct jap *self = context;
@@ -404,8 +416,15 @@ static void set_output(void *context, const struct yk_presentation *output)
     if (self->site.role == YK_ROLE_CONSUMER && (output->has_rotate || is_reset)) {
         self->has_rotation = output->has_rotate;
         yk_jap_controls_rotate(&self->controls, output->rotate);
-        advance(self);
     }
+    if (self->settings.has_walls) {
+        yk_jap_controls_tile(&self->controls, output->tile);
+        self->has_bezel = self->has_bezel || output->has_bezel;
+        if (self->has_bezel && yk_tile_is_set(output->tile)) {
+            yk_jap_controls_bezel(&self->controls, output->bezel);
+        }
+    }
+    wait_until(self, next_deadline(self)); /* not at once: an attach may follow, and goes first */
 }
 
 static void timer_closed(uv_handle_t *timer)

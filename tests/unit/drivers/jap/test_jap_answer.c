@@ -206,6 +206,27 @@ START_TEST(a_rotation_is_a_quarter_turn)
 }
 END_TEST
 
+static void is_layout(const char *numbers, struct yk_tile tile)
+{
+    char body[128];
+
+    snprintf(body, sizeof body, "{\"data\":{\"totalRows\":1,\"rowPosition\":1,%s}}", numbers);
+    read_answer(YK_JAP_ASK_LAYOUT, 200, body);
+    ck_assert_msg(answer.fate == YK_JAP_ANSWERED && yk_tile_equal(answer.tile, tile), "%s", body);
+}
+
+START_TEST(a_layout_of_one_screen_is_the_whole_picture)
+{
+    is_layout("\"totalColumns\":3,\"columnPosition\":\"2\"", (struct yk_tile){1, 3, 1, 2});
+    is_layout("\"totalColumns\":1,\"columnPosition\":1", (struct yk_tile){0});
+    read_answer(YK_JAP_ASK_LAYOUT, 200, "{\"data\":false}");
+    ck_assert(answer.fate == YK_JAP_ANSWERED && !yk_tile_is_set(answer.tile));
+    fails(YK_JAP_ASK_LAYOUT, 200, "{\"data\":{\"totalRows\":258}}", YK_JAP_INVALID, "258");
+    fails(YK_JAP_ASK_LAYOUT, 200, "{\"data\":[]}", YK_JAP_INVALID, "invalid wall layout");
+    fails(YK_JAP_ASK_LAYOUT, 200, "{\"data\":null}", YK_JAP_REFUSED, "does not support");
+}
+END_TEST
+
 START_TEST(a_name_is_optional_text)
 {
     read_answer(YK_JAP_ASK_NAME, 200, "{\"data\":{\"name\":\"B\xfcro \\\"1\\\"\"}}");
@@ -250,6 +271,7 @@ int main(void)
         text_need_not_be_utf8,
         a_missing_feature_differs_from_a_failure,
         a_rotation_is_a_quarter_turn,
+        a_layout_of_one_screen_is_the_whole_picture,
         a_name_is_optional_text,
         only_known_status_texts_are_faults,
         NULL,

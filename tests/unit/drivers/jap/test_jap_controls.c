@@ -163,6 +163,42 @@ START_TEST(a_name_stays_text_and_is_removed)
 }
 END_TEST
 
+static void read_layout(unsigned seconds, struct yk_tile tile)
+{
+    expect(seconds, YK_JAP_ASK_LAYOUT, "");
+    give((struct yk_jap_answer){.fate = YK_JAP_ANSWERED, .tile = tile});
+}
+
+START_TEST(a_layout_is_written_only_if_it_differs_and_is_read_back)
+{
+    static const struct yk_tile whole, tile = {2, 3, 1, 2};
+
+    begin(1);
+    yk_jap_controls_check_wall(&controls);
+    expect_end(YK_JAP_TILE, YK_JAP_UNUSED);
+    yk_jap_controls_tile(&controls, whole);
+    read_layout(0, whole);
+    expect_end(YK_JAP_TILE, YK_JAP_DONE);
+    yk_jap_controls_tile(&controls, tile);
+    read_layout(0, whole);
+    expect(0, YK_JAP_ASK_TILE, "[2,3,1,2]");
+    succeed(0);
+    read_layout(1, tile);
+    yk_jap_controls_tile(&controls, tile);
+    expect_end(YK_JAP_TILE, YK_JAP_DONE);
+    yk_jap_controls_check_wall(&controls);
+    read_layout(0, whole); /* it was reset meanwhile */
+    expect(0, YK_JAP_ASK_TILE, "[2,3,1,2]");
+    refuse_as_unsupported();
+    yk_jap_controls_tile(&controls, whole);
+    yk_jap_controls_check_wall(&controls);
+    expect_end(YK_JAP_TILE, YK_JAP_UNSUPPORTED);
+    yk_jap_controls_new_model(&controls);
+    read_layout(0, tile);
+    expect(0, YK_JAP_ASK_TILE, "[1,1,1,1]");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {on_selects_the_input_twice_and_off_does_not,
@@ -172,6 +208,7 @@ int main(void)
                                   a_model_without_cec_is_asked_once,
                                   rotation_is_written_only_if_it_differs_and_is_read_back,
                                   a_name_stays_text_and_is_removed,
+                                  a_layout_is_written_only_if_it_differs_and_is_read_back,
                                   NULL};
 
     return suite_main("jap controls", tests);
