@@ -5,6 +5,7 @@
 #include "command/print.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/wall.h"
 
 /* Counts the live nodes: those that can keep an intent for a consumer that is absent. */
 static unsigned count_live(const struct yk_request *operation)
@@ -342,6 +343,33 @@ static void explain_cannot_decode(const struct yk_request *operation, const char
                    consumer, reason != NULL ? reason : "cannot decode this source");
 }
 
+static void explain_wall(const struct yk_request *operation, struct yk_context *context,
+                         const char *consumer)
+{
+    const struct yk_peer *screen =
+        yk_peers_find(&operation->observer->site.peers, &operation->consumer.id);
+    char near[YK_LABEL_MAX];
+
+    if (operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED) {
+        yk_print_error("%s: %s", consumer,
+                       screen != NULL ? yk_wall_remedy(screen) : "cannot show a tile");
+    } else if (operation->outcome == YK_OUTCOME_TILE_UNCONFIRMED) {
+        yk_print_error("%s: shows the whole picture until it has saved its tile, which other nodes "
+                       "resend; see yoke why %s",
+                       consumer, operation->consumer.id.text);
+    } else if (find_nearest(operation, &operation->consumer, near)) {
+        yk_print_error("%s: no node with this ID or name is online; did you mean %s?", consumer,
+                       near);
+    } else {
+        yk_print_error("%s: offline; turn it on, or use --blind to set up the wall now and let the "
+                       "screen join when it returns",
+                       consumer);
+        if (count_live(operation) == 0) {
+            yk_context_explain_silence(context);
+        }
+    }
+}
+
 void yk_explain(const struct yk_request *operation, struct yk_context *context, int send_error)
 {
     char consumer[YK_LABEL_MAX];
@@ -363,6 +391,11 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         break;
     case YK_OUTCOME_CANNOT_DECODE:
         explain_cannot_decode(operation, consumer);
+        break;
+    case YK_OUTCOME_WALL_OFFLINE:
+    case YK_OUTCOME_WALL_UNSUPPORTED:
+    case YK_OUTCOME_TILE_UNCONFIRMED:
+        explain_wall(operation, context, consumer);
         break;
     case YK_OUTCOME_EXHAUSTED:
         yk_print_error("%s: the version counter has reached its maximum (%lld); assign a new ID "

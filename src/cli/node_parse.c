@@ -1,7 +1,6 @@
 #include "cli/node_parse.h"
 
 #include <arpa/inet.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "core/site/clocks.h"
@@ -58,46 +57,39 @@ static void parse_faults(struct yk_ann *ann, const json_t *codes)
     }
 }
 
-static void parse_traits(struct yk_traits *traits, const json_t *object)
+/* Indexes an object in the canonical form that the readers of frames expect. */
+static bool index_object(struct yk_decoder *decoder, const json_t *object)
 {
-    const json_t *decodes = json_object_get(object, "decodes"),
-                 *can = json_object_get(object, "can");
+    char text[YK_CANONICAL_MAX];
+    size_t size = json_is_object(object) ? json_dumpb(object, text, sizeof text, JSON_COMPACT) : 0;
 
-    yk_traits_set_device(traits, member_text(object, "device"));
-    for (size_t i = 0; i < json_array_size(decodes); i++) {
-        traits->decodes |= yk_format_find(text_of(json_array_get(decodes, i)));
+    if (size == 0 || size > sizeof text ||
+        !yk_json_index(&decoder->json, (struct yk_slice){(const uint8_t *)text, size})) {
+        return false;
     }
-    for (size_t i = 0; i < json_array_size(can); i++) {
-        traits->can |=
-            YK_SETTING_BIT(yk_setting_find(text_of(json_array_get(can, i)))) & YK_SETTINGS_ALL;
-    }
-    if (json_is_string(json_object_get(object, "display"))) {
-        traits->display = yk_display_find(member_text(object, "display"));
-    }
-    if (!yk_id_parse(&traits->showing, member_text(object, "showing"))) {
-        traits->showing = (struct yk_id){0};
-    }
+    size = yk_json_canonicalise(&decoder->json, decoder->canonical, sizeof decoder->canonical);
+    return yk_json_index_canonical(&decoder->json, (struct yk_slice){decoder->canonical, size});
 }
 
-/* Reads [STAMP, VALUE]; null resets the key. An invalid entry is skipped. */
-static void parse_setting(struct yk_ann *ann, enum yk_setting key, const json_t *entry)
+/* Both have the same form as in an announcement, but `address` in the status is the sender's. */
+static void parse_traits_and_settings(struct yk_ann *ann, const json_t *object)
 {
-    json_int_t stamp = json_integer_value(json_array_get(entry, 0));
-    const json_t *value = json_array_get(entry, 1);
-    struct yk_slice text = text_of(value);
-    char digits[32];
+    static const char *const names[] = {"can",     "decodes", "device", "display",
+                                        "preview", "private", "showing"};
+    json_t *traits = json_object();
+    struct yk_decoder decoder;
 
-    if (json_is_boolean(value)) {
-        text = yk_slice_of(json_is_true(value) ? "on" : "off");
-    } else if (json_is_integer(value)) {
-        snprintf(digits, sizeof digits, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
-        text = yk_slice_of(digits);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        json_object_set(traits, names[i], json_object_get(object, names[i])); /* NULL is ignored */
     }
-    if (stamp > 0 && (uint64_t)stamp <= YK_STAMP_MAX &&
-        yk_setting_parse(&ann->settings, key, text)) {
-        ann->settings.stamps[key] = (uint64_t)stamp;
-        ann->listed |= YK_SETTING_BIT(key);
+    json_object_set(traits, "address", json_object_get(object, "announced_address"));
+    if (index_object(&decoder, traits)) {
+        yk_frame_read_traits(&decoder, &ann->traits);
     }
+    if (index_object(&decoder, json_object_get(object, "settings"))) {
+        ann->listed = yk_settings_read(&decoder.json, 0, NULL, &ann->settings);
+    }
+    json_decref(traits);
 }
 
 /* An agent of this host is trusted, but its texts must keep the bounds of a frame. */
@@ -116,11 +108,7 @@ static bool parse_announcement(struct yk_ann *ann, const json_t *object)
     ann->has_evidence = json_is_string(detail);
     ann->evidence = text_of(detail);
     parse_faults(ann, json_object_get(object, "faults"));
-    parse_traits(&ann->traits, object);
-    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
-        parse_setting(ann, key,
-                      json_object_get(json_object_get(object, "settings"), yk_setting_name(key)));
-    }
+    parse_traits_and_settings(ann, object);
     return ann->name.size + ann->err.size + ann->evidence.size <= YK_FRAME_MAX &&
            ann->role != YK_ROLE_NONE && ann->kind != YK_KIND_NONE && ann->state != YK_STATE_NONE &&
            yk_utf8_valid(ann->name, &points) && points <= YK_NAME_MAX &&

@@ -1,4 +1,5 @@
-/* pair and unpair: runs a request (request.h) for each consumer, with the socket and the clock. */
+#include "cli/pair.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +14,6 @@
 #include "cli/transmit.h"
 #include "cli/writer.h"
 #include "command/print.h"
-#include "command/verbs.h"
 
 /* One consumer. */
 struct target {
@@ -46,10 +46,19 @@ static const char *producer_word(const struct run *run)
     return run->op == YK_OP_PAIR ? run->options->words[run->options->word_count - 1] : NULL;
 }
 
+static bool is_wall(const struct run *run)
+{
+    return run->options->wall_rows != 0;
+}
+
 static void send_intent(struct run *run, const struct yk_request *operation)
 {
     struct yk_frame frame = {.type = YK_TYPE_INTENT, .as.intent = operation->intent};
 
+    if (operation->needs_tile) {
+        yk_transmitter_send_settings(&run->transmitter, &operation->consumer.id,
+                                     &operation->tile_setting);
+    }
     yk_transmitter_send(&run->transmitter, &frame);
 }
 
@@ -148,8 +157,11 @@ static int exit_status(const struct yk_request *operation)
         return YK_EXIT_OK;
     case YK_OUTCOME_REFUSED:
     case YK_OUTCOME_CANNOT_DECODE:
+    case YK_OUTCOME_WALL_UNSUPPORTED:
         return YK_EXIT_NO;
     case YK_OUTCOME_UNANSWERED:
+    case YK_OUTCOME_WALL_OFFLINE:
+    case YK_OUTCOME_TILE_UNCONFIRMED:
         return YK_EXIT_UNANSWERED;
     case YK_OUTCOME_NOT_ACTIVE:
     case YK_OUTCOME_NOT_IDLE:
@@ -188,8 +200,8 @@ static bool are_alike(const struct run *run, const struct yk_request *a, const s
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
 
-    return a->outcome == b->outcome && a->reason == b->reason &&
-           a->version_guessed == b->version_guessed &&
+    return a->outcome == b->outcome && a->outcome != YK_OUTCOME_WALL_UNSUPPORTED &&
+           a->reason == b->reason && a->version_guessed == b->version_guessed &&
            yk_peers_is_live(peers, &a->consumer.id) == yk_peers_is_live(peers, &b->consumer.id);
 }
 
@@ -321,7 +333,8 @@ static bool start_requests(struct run *run, struct yk_refusal *why)
                                         .timeout = run->options->timeout,
                                         .is_complete = run->context->is_complete,
                                         .is_blind = accepts_unknown_producer(run->options),
-                                        .is_listed = run->screens.count > 1};
+                                        .is_listed = run->screens.count > 1,
+                                        .accepts_offline = run->options->blind};
 
     run->targets = yk_new(run->screens.count * sizeof *run->targets, why);
     for (size_t i = 0; run->targets != NULL && i < run->screens.count; i++) {
@@ -331,6 +344,10 @@ static bool start_requests(struct run *run, struct yk_refusal *why)
             }
         }
         wanted.consumer = run->screens.words[i];
+        if (is_wall(run)) {
+            wanted.tile =
+                yk_tile_at(run->options->wall_rows, run->options->wall_columns, (unsigned)i);
+        }
         yk_request_start(&run->targets[i].operation, &wanted, run->context->observer, run->started);
     }
     return run->targets != NULL;
@@ -344,7 +361,9 @@ static bool prepare(struct run *run, struct yk_refusal *why)
         return false;
     }
     yk_local_learn(&run->local, run->context);
-    return yk_context_join(run->context, why) && find_screens(run, why) && start_requests(run, why);
+    return yk_context_join(run->context, why) && find_screens(run, why) &&
+           (!is_wall(run) || yk_screens_check_layout(&run->screens, run->options, why)) &&
+           start_requests(run, why);
 }
 
 /* A consumer that is named twice, by its id and its name or by a pattern, is switched once. */
@@ -357,6 +376,32 @@ static void find_doubles(struct run *run)
         }
         run->targets[i].is_over = run->targets[i].is_double;
     }
+}
+
+static bool check_doubles(const struct run *run, struct yk_refusal *why)
+{
+    for (size_t i = 0; i < run->screens.count; i++) {
+        if (run->targets[i].is_double) {
+            return yk_refuse(why, YK_EXIT_USAGE,
+                             "--wall: %s is listed twice; a screen has only one place in a wall",
+                             run->targets[i].operation.consumer.id.text);
+        }
+    }
+    return true;
+}
+
+/* Ends the requests that are known to fail. True when there are none. */
+static bool check_wall(struct run *run)
+{
+    bool is_possible = true;
+
+    for (size_t i = 0; i < run->screens.count; i++) {
+        if (!yk_request_check_wall(&run->targets[i].operation, yk_now())) {
+            end(run, &run->targets[i]);
+            is_possible = false;
+        }
+    }
+    return is_possible;
 }
 
 /* Finds all nodes, then lets all requests send together. */
@@ -374,8 +419,13 @@ static bool switch_all(struct run *run, struct yk_refusal *why)
         }
     }
     find_doubles(run);
-    run->is_released = true;
-    drive(run);
+    if (is_wall(run) && !check_doubles(run, why)) {
+        return false;
+    }
+    if (!is_wall(run) || check_wall(run)) {
+        run->is_released = true;
+        drive(run);
+    }
     return true;
 }
 
@@ -399,7 +449,7 @@ static int run_prepared(struct run *run, struct yk_refusal *why)
     return status;
 }
 
-static int run_operation(const struct yk_options *options, enum yk_op op)
+int yk_pair_run(const struct yk_options *options, enum yk_op op)
 {
     struct run run = {.options = options, .op = op};
     struct yk_refusal why;
@@ -417,82 +467,3 @@ static int run_operation(const struct yk_options *options, enum yk_op op)
     yk_context_close(run.context);
     return status;
 }
-
-static int run_pair(const struct yk_options *options)
-{
-    return run_operation(options, YK_OP_PAIR);
-}
-
-static int run_unpair(const struct yk_options *options)
-{
-    return run_operation(options, YK_OP_UNPAIR);
-}
-
-#define TAKES (YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_TIMEOUT)
-#define EXIT_STATUSES(state, unanswered)                                       \
-    "  0   success\n"                                                          \
-    "  1   the screen rejected the request; the reason is printed\n"           \
-    "  64  invalid command line: no such node, or screen and source swapped\n" \
-    "  65  the screen's version counter is exhausted\n"                        \
-    "  69  the screen is offline or did not respond in time" unanswered "\n"   \
-    "  70  internal error, or cannot write to standard output\n"               \
-    "  75  saved, but not " state " in time\n"                                 \
-    "  77  a configuration or key file has unsafe permissions or ownership\n"  \
-    "  78  configuration, key or network error\n"
-
-#define BY_NAME                                                                        \
-    "If no screen or USB port has a matching ID in any case, the pattern is matched\n" \
-    "against display names. An exact name wins over a pattern.\n"
-#define WORST                                                                       \
-    "If any argument is invalid, nothing is sent. The exit status is that of the\n" \
-    "worst result, in the order 65, 1, 69, 75.\n"
-
-const struct yk_verb yk_verb_pair = {
-    .name = "pair",
-    .words = "SCREEN... SOURCE",
-    .word_values = {YK_VALUE_CONSUMER, YK_VALUE_PRODUCER},
-    .repeats = true,
-    .takes = TAKES | YK_TAKES_PAIR,
-    .summary = "route a source to one or more screens",
-    .about = "Pairs a screen with a source, or a USB port with a USB device. Each argument is\n"
-             "a node ID or a unique display name. The screen saves the pairing, so it survives\n"
-             "a power failure. Nodes are looked up through a local agent; without one, the\n"
-             "command listens on the network for up to 2.6 s.\n"
-             "\n"
-             "Up to 1000 screens can be switched at once; one result is printed per screen. A\n"
-             "quoted pattern such as 'bar-*' selects the known screens that have a matching ID\n"
-             "and the same kind as the source.\n" BY_NAME WORST "\n"
-             "A screen that cannot decode the source, such as a Just Add Power receiver with an\n"
-             "IP stream, keeps its current source, and the exit status is 1.\n"
-             "\n"
-             "An offline source can be paired and is shown when it returns. A source is\n"
-             "unknown if it is neither online nor remembered and no screen is paired with it.\n"
-             "An unknown source is paired with a warning; patterns then select screens, or USB\n"
-             "ports if no screen matches.\n"
-             "\n"
-             "If standard input and output are both terminals, or with --known, an unknown\n"
-             "source is rejected as a likely typo. A host without an agent first listens for\n"
-             "it until --timeout. --blind disables this check.\n",
-    .exit_statuses =
-        EXIT_STATUSES("active", ";\n"
-                                "      or an unknown source was rejected, and nothing was sent"),
-    .run = run_pair,
-};
-
-const struct yk_verb yk_verb_unpair = {
-    .name = "unpair",
-    .words = "SCREEN...",
-    .word_values = {YK_VALUE_CONSUMER},
-    .repeats = true,
-    .takes = TAKES | YK_TAKES_WAIT_IDLE,
-    .summary = "disconnect screens from their sources",
-    .about =
-        "Removes the pairing of a screen or USB port. SCREEN is a node ID or a unique\n"
-        "display name. The screen saves the change, so it survives a power failure.\n"
-        "\n"
-        "Up to 1000 screens can be unpaired at once; one result is printed per screen. A\n"
-        "quoted pattern such as 'bar-*' selects the known screens with a matching ID.\n" BY_NAME
-            WORST,
-    .exit_statuses = EXIT_STATUSES("idle", ""),
-    .run = run_unpair,
-};

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "cli/request_internal.h"
 #include "core/site/resend.h"
 #include "diagnosis/decoding.h"
 
@@ -10,109 +11,17 @@ static void report_progress(struct yk_request *operation, enum yk_progress_step 
     operation->progress_bits |= 1u << what;
 }
 
-static void finish(struct yk_request *operation, enum yk_outcome outcome, yk_time now)
+void yk_request_finish(struct yk_request *operation, enum yk_outcome outcome, yk_time now)
 {
     operation->phase = YK_PHASE_OVER;
     operation->outcome = outcome;
     operation->ended = now;
 }
 
-static void refuse_usage(struct yk_request *operation, enum yk_usage_error usage_error,
-                         const struct yk_endpoint_arg *wrong_endpoint, yk_time now)
-{
-    operation->usage_error = usage_error;
-    operation->wrong_endpoint = wrong_endpoint;
-    finish(operation, YK_OUTCOME_USAGE_ERROR, now);
-}
-
 static void refuse(struct yk_request *operation, enum yk_reason reason, yk_time now)
 {
     operation->reason = reason;
-    finish(operation, YK_OUTCOME_REFUSED, now);
-}
-
-/* True when a consumer is paired with this id: then it is a producer's. `shown`: only one that
- * shows it counts. */
-static bool is_paired(const struct yk_peers *peers, const struct yk_id *producer, bool shown)
-{
-    const struct yk_peer *peer = NULL;
-
-    while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if ((!shown || peer->state == YK_STATE_ACTIVE) &&
-            yk_id_equal(&peer->pairing.producer, producer)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* How long an unknown producer is listened for. A host that knows every node may have missed one
- * that started just now; another one may have lost the only announcement that it could hear. */
-static yk_time search_until(const struct yk_request *operation)
-{
-    return operation->options.is_complete ? operation->learn_until : operation->deadline;
-}
-
-/* No known node has this word as its id or name. It may be the name of a node that announces itself
- * later, so it is used as an id only at the last chance, or if a consumer shows the producer of
- * this id. A producer that nobody knows is probably a typing error. */
-static void settle_unheard(struct yk_request *operation, struct yk_endpoint_arg *end,
-                           bool last_chance, yk_time now)
-{
-    const struct yk_peers *peers = &operation->observer->site.peers;
-
-    if (!yk_id_parse(&end->id, yk_slice_of(end->word))) {
-        if (last_chance) {
-            refuse_usage(operation, YK_USAGE_ERROR_UNKNOWN, end, now);
-        }
-    } else if (end->role == YK_ROLE_CONSUMER) {
-        end->settled = last_chance;
-    } else if (is_paired(peers, &end->id, true)) {
-        end->settled = true;
-    } else if (last_chance) {
-        end->settled = operation->options.is_blind || is_paired(peers, &end->id, false);
-        if (!end->settled && now >= search_until(operation)) {
-            refuse_usage(operation, YK_USAGE_ERROR_NO_PRODUCER, end, now);
-        }
-    }
-}
-
-/* Finds the node that an argument means. Returns false when it is not known yet, or never will
- * be: then the request has ended. */
-static bool settle(struct yk_request *operation, struct yk_endpoint_arg *end, bool last_chance,
-                   yk_time now)
-{
-    if (end->settled) {
-        return true;
-    }
-    yk_names_find_as(&operation->observer->site.peers, end->word, end->role, &end->found);
-    switch (end->found.match) {
-    case YK_MATCH_ID:
-        end->settled = true;
-        break;
-    case YK_MATCH_NAME:
-        /* A second node may have the same name until all nodes had the time to announce
-         * themselves. */
-        end->settled = last_chance;
-        break;
-    case YK_MATCH_AMBIGUOUS:
-        if (last_chance) {
-            refuse_usage(operation, YK_USAGE_ERROR_AMBIGUOUS, end, now);
-        }
-        return false;
-    case YK_MATCH_NONE:
-        settle_unheard(operation, end, last_chance, now);
-        return end->settled;
-    }
-    end->id = end->found.nodes[0];
-    return end->settled;
-}
-
-static bool has_other_role(const struct yk_request *operation, const struct yk_endpoint_arg *end)
-{
-    const struct yk_peer *peer = yk_peers_find(&operation->observer->site.peers, &end->id);
-
-    return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->role != end->role;
+    yk_request_finish(operation, YK_OUTCOME_REFUSED, now);
 }
 
 /* Writes a new intent with a version above the highest one known. */
@@ -126,11 +35,12 @@ static void author(struct yk_request *operation, yk_time now)
     operation->has_clock = peer != NULL && peer->has_clock;
     operation->clock_ahead_ms = operation->has_clock ? peer->clock_ahead_ms : 0;
     if (n >= YK_INT_MAX) {
-        finish(operation, YK_OUTCOME_EXHAUSTED, now);
+        yk_request_finish(operation, YK_OUTCOME_EXHAUSTED, now);
         return;
     }
     operation->intent.version.n = n + 1;
     operation->intent.version.author = operation->options.authors[operation->authored++];
+    yk_request_bind_tile(operation, now);
     operation->phase = YK_PHASE_SEND;
     operation->retry = YK_RESEND_MIN;
     operation->next_send = now;
@@ -181,80 +91,17 @@ static void report_nodes(struct yk_request *operation, bool last_chance)
     }
 }
 
-/* True when every node had the time to announce itself. */
-static bool is_last_chance(const struct yk_request *operation, yk_time now)
-{
-    return operation->options.is_complete || now >= operation->learn_until;
-}
-
-/* True when the consumer decodes only some media, and nothing tells yet what the producer sends:
- * neither its announcement, nor a screen of the same kind that shows it. */
-static bool is_format_open(const struct yk_request *operation)
-{
-    const struct yk_peers *peers = &operation->observer->site.peers;
-    const struct yk_peer *consumer = yk_peers_find(peers, &operation->consumer.id), *peer = NULL;
-
-    if (consumer == NULL || consumer->traits.decodes == 0 ||
-        yk_peers_find(peers, &operation->producer.id) != NULL) {
-        return false;
-    }
-    while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->state == YK_STATE_ACTIVE && peer->traits.decodes == consumer->traits.decodes &&
-            yk_id_equal(&peer->pairing.producer, &operation->producer.id)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Is ready when both nodes are known, or when the time to learn of nodes has ended. */
-static void learn(struct yk_request *operation, yk_time now)
-{
-    bool last_chance = is_last_chance(operation, now);
-    struct yk_endpoint_arg *consumer = &operation->consumer;
-    struct yk_endpoint_arg *producer = &operation->producer;
-    bool is_pair = operation->options.op == YK_OP_PAIR;
-
-    operation->has_listened = now >= operation->learn_until;
-    /* Checks both arguments, so that an error in either is reported at once. */
-    bool settled = settle(operation, consumer, last_chance, now);
-
-    if (is_pair && operation->phase == YK_PHASE_LEARN) {
-        settled = settle(operation, producer, last_chance, now) && settled;
-    }
-    if (!settled || operation->phase != YK_PHASE_LEARN ||
-        (is_pair && !last_chance && is_format_open(operation))) {
-        return;
-    }
-    if (is_pair && yk_id_equal(&consumer->id, &producer->id)) {
-        refuse_usage(operation, YK_USAGE_ERROR_SELF, NULL, now);
-        return;
-    }
-    if (has_other_role(operation, consumer)) {
-        refuse_usage(operation, YK_USAGE_ERROR_ROLE, consumer, now);
-        return;
-    }
-    if (is_pair && has_other_role(operation, producer)) {
-        refuse_usage(operation, YK_USAGE_ERROR_ROLE, producer, now);
-        return;
-    }
-    operation->intent.op = operation->options.op;
-    operation->intent.consumer = consumer->id;
-    operation->intent.producer = producer->id;
-    operation->phase = YK_PHASE_READY;
-}
-
 void yk_request_release(struct yk_request *operation, yk_time now)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
 
-    report_nodes(operation, is_last_chance(operation, now));
+    report_nodes(operation, yk_request_is_last_chance(operation, now));
     if (operation->options.op == YK_OP_PAIR &&
         !yk_can_decode(yk_peers_find(peers, &operation->consumer.id),
                        yk_peers_find(peers, &operation->producer.id))) {
         operation->producer_unconfirmed = false;
         operation->progress_bits = 0;
-        finish(operation, YK_OUTCOME_CANNOT_DECODE, now);
+        yk_request_finish(operation, YK_OUTCOME_CANNOT_DECODE, now);
         return;
     }
     author(operation, now);
@@ -283,6 +130,17 @@ void yk_request_start(struct yk_request *operation, const struct yk_request_opti
         (struct yk_endpoint_arg){.word = options->producer, .role = YK_ROLE_PRODUCER};
 }
 
+static bool is_saved(const struct yk_request *operation)
+{
+    return operation->phase == YK_PHASE_SAVED && !operation->needs_tile;
+}
+
+static bool is_sending(const struct yk_request *operation)
+{
+    return operation->phase == YK_PHASE_SEND ||
+           (operation->phase == YK_PHASE_SAVED && operation->needs_tile);
+}
+
 static void saved(struct yk_request *operation, yk_time now)
 {
     if (operation->phase == YK_PHASE_SAVED) {
@@ -294,12 +152,13 @@ static void saved(struct yk_request *operation, yk_time now)
     report_progress(operation, YK_PROGRESS_SAVED);
 }
 
-/* Ends the request when it only had to be saved and no warning about the producer is pending. */
+/* Ends the request when it only had to be saved, and neither its tile nor a warning about the
+ * producer is pending. */
 static void finish_saved(struct yk_request *operation)
 {
-    if (operation->phase == YK_PHASE_SAVED && operation->options.wait == YK_STATE_NONE &&
+    if (is_saved(operation) && operation->options.wait == YK_STATE_NONE &&
         !operation->producer_unconfirmed) {
-        finish(operation, YK_OUTCOME_APPLIED, operation->saved);
+        yk_request_finish(operation, YK_OUTCOME_APPLIED, operation->saved);
     }
 }
 
@@ -325,13 +184,13 @@ static void on_higher_version(struct yk_request *operation, const struct yk_vers
         author(operation, now);
         return;
     }
-    if (operation->phase == YK_PHASE_SAVED && operation->options.wait == YK_STATE_NONE) {
-        finish(operation, YK_OUTCOME_APPLIED, operation->saved);
+    if (is_saved(operation) && operation->options.wait == YK_STATE_NONE) {
+        yk_request_finish(operation, YK_OUTCOME_APPLIED, operation->saved);
         return;
     }
     operation->superseded_by = *version;
-    if (operation->phase == YK_PHASE_SAVED) {
-        finish(operation, not_reached(operation), now);
+    if (is_saved(operation)) {
+        yk_request_finish(operation, not_reached(operation), now);
     } else {
         refuse(operation, YK_REASON_SUPERSEDED, now);
     }
@@ -343,7 +202,7 @@ static void on_announcement(struct yk_request *operation, const struct yk_ann *a
 
     if (ann->role != YK_ROLE_CONSUMER) {
         if (operation->phase == YK_PHASE_SEND) {
-            refuse_usage(operation, YK_USAGE_ERROR_ROLE, &operation->consumer, now);
+            yk_request_refuse_usage(operation, YK_USAGE_ERROR_ROLE, &operation->consumer, now);
         }
         return;
     }
@@ -355,13 +214,15 @@ static void on_announcement(struct yk_request *operation, const struct yk_ann *a
         /* The consumer announces our version, so it was applied, even if the acknowledgment was
          * lost. */
         saved(operation, now);
+        yk_request_check_tile(operation, now);
         operation->producer_unconfirmed =
             operation->producer_unconfirmed && ann->state != YK_STATE_ACTIVE;
         finish_saved(operation);
-        if (operation->phase == YK_PHASE_SAVED && ann->state == operation->options.wait) {
+        if (is_saved(operation) && ann->state == operation->options.wait) {
             report_progress(operation, YK_PROGRESS_REACHED);
-            finish(operation, ann->state == YK_STATE_ACTIVE ? YK_OUTCOME_ACTIVE : YK_OUTCOME_IDLE,
-                   now);
+            yk_request_finish(operation,
+                              ann->state == YK_STATE_ACTIVE ? YK_OUTCOME_ACTIVE : YK_OUTCOME_IDLE,
+                              now);
         }
     }
 }
@@ -418,12 +279,14 @@ void yk_request_receive(struct yk_request *operation, const struct yk_frame *fra
 
 static void expire(struct yk_request *operation, yk_time now)
 {
-    if (operation->phase == YK_PHASE_SAVED) {
-        finish(operation, not_reached(operation), now);
+    if (is_saved(operation)) {
+        yk_request_finish(operation, not_reached(operation), now);
+    } else if (operation->phase == YK_PHASE_SAVED) {
+        yk_request_finish(operation, YK_OUTCOME_TILE_UNCONFIRMED, now);
     } else if (operation->is_superseded) {
         refuse(operation, YK_REASON_SUPERSEDED, now);
     } else {
-        finish(operation, YK_OUTCOME_UNANSWERED, now);
+        yk_request_finish(operation, YK_OUTCOME_UNANSWERED, now);
     }
 }
 
@@ -440,7 +303,7 @@ static enum yk_want send_now(struct yk_request *operation, yk_time now)
 enum yk_want yk_request_next(struct yk_request *operation, yk_time now)
 {
     if (operation->phase == YK_PHASE_LEARN) {
-        learn(operation, now);
+        yk_request_learn(operation, now);
     }
     confirm_producer(operation, now >= operation->learn_until);
     finish_saved(operation);
@@ -459,7 +322,7 @@ enum yk_want yk_request_next(struct yk_request *operation, yk_time now)
         return YK_WANT_RELEASE;
     }
     /* The intent is sent at least once, however short the timeout. */
-    if (operation->phase == YK_PHASE_SEND && now >= operation->next_send &&
+    if (is_sending(operation) && now >= operation->next_send &&
         (operation->sent == 0 || now < operation->deadline)) {
         return send_now(operation, now);
     }
@@ -472,7 +335,7 @@ enum yk_want yk_request_next(struct yk_request *operation, yk_time now)
 
 yk_time yk_request_deadline(const struct yk_request *operation)
 {
-    yk_time next = operation->phase == YK_PHASE_SEND ? operation->next_send : operation->deadline;
+    yk_time next = is_sending(operation) ? operation->next_send : operation->deadline;
 
     if (((operation->phase == YK_PHASE_LEARN && !operation->has_listened) ||
          operation->producer_unconfirmed) &&
@@ -480,6 +343,14 @@ yk_time yk_request_deadline(const struct yk_request *operation)
         next = operation->learn_until;
     }
     return next < operation->deadline ? next : operation->deadline;
+}
+
+const char *yk_request_reason(const struct yk_request *operation)
+{
+    return operation->outcome == YK_OUTCOME_CANNOT_DECODE      ? YK_CANNOT_DECODE
+           : operation->outcome == YK_OUTCOME_WALL_OFFLINE     ? "offline"
+           : operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED ? "wall-unsupported"
+                                                               : yk_reason_name(operation->reason);
 }
 
 const char *yk_outcome_name(enum yk_outcome outcome)
@@ -494,7 +365,11 @@ const char *yk_outcome_name(enum yk_outcome outcome)
     case YK_OUTCOME_REFUSED:
     case YK_OUTCOME_EXHAUSTED:
     case YK_OUTCOME_CANNOT_DECODE:
+    case YK_OUTCOME_WALL_OFFLINE:
+    case YK_OUTCOME_WALL_UNSUPPORTED:
         return "refused";
+    case YK_OUTCOME_TILE_UNCONFIRMED:
+        return "tile-unconfirmed";
     case YK_OUTCOME_UNANSWERED:
         return "unanswered";
     case YK_OUTCOME_NOT_ACTIVE:

@@ -19,9 +19,12 @@ enum yk_outcome {
     YK_OUTCOME_UNANSWERED,
     YK_OUTCOME_NOT_ACTIVE,
     YK_OUTCOME_NOT_IDLE,
-    YK_OUTCOME_EXHAUSTED,     /* the consumer's version counter has reached its maximum */
-    YK_OUTCOME_CANNOT_DECODE, /* the producer's media; nothing was sent */
-    YK_OUTCOME_USAGE_ERROR    /* the arguments make no valid request; nothing was sent */
+    YK_OUTCOME_EXHAUSTED,        /* the consumer's version counter has reached its maximum */
+    YK_OUTCOME_CANNOT_DECODE,    /* the producer's media; nothing was sent */
+    YK_OUTCOME_WALL_OFFLINE,     /* a screen of a wall is offline; nothing was sent */
+    YK_OUTCOME_WALL_UNSUPPORTED, /* the screen cannot show a tile; nothing was sent */
+    YK_OUTCOME_TILE_UNCONFIRMED, /* the pairing was saved, but the tile was not announced */
+    YK_OUTCOME_USAGE_ERROR       /* the arguments make no valid request; nothing was sent */
 };
 
 enum yk_usage_error {
@@ -59,7 +62,7 @@ enum yk_want {
     YK_WANT_WAIT = 1, /* wait for a frame or for yk_request_deadline */
     YK_WANT_PROGRESS, /* tell the user about the step in `reported` */
     YK_WANT_RELEASE,  /* its nodes are known: yk_request_release lets it send */
-    YK_WANT_SEND,     /* send `intent` in a new frame */
+    YK_WANT_SEND,     /* send `tile_setting` if `needs_tile`, then `intent`, in new frames */
     YK_WANT_NOTHING   /* the request has ended with `outcome` */
 };
 
@@ -72,9 +75,11 @@ struct yk_request_options {
     enum yk_state wait;
     yk_time timeout;
     struct yk_id authors[YK_REQUEST_AUTHORS]; /* new and unpredictable ids */
-    bool is_complete; /* the observer knows all nodes already: no need to listen first */
-    bool is_blind;    /* pair with a producer that nobody knows too */
-    bool is_listed;   /* the command line names several consumers */
+    bool is_complete;     /* the observer knows all nodes already: no need to listen first */
+    bool is_blind;        /* pair with a producer that nobody knows too */
+    bool is_listed;       /* the command line names several consumers */
+    struct yk_tile tile;  /* the screen's place in a video wall; zeroed: the whole picture */
+    bool accepts_offline; /* a wall may include a screen that is offline */
 };
 
 struct yk_request {
@@ -87,6 +92,8 @@ struct yk_request {
     struct yk_endpoint_arg consumer, producer;
     struct yk_intent intent; /* version.n is 0 until the intent is written */
     size_t authored;
+    struct yk_settings tile_setting; /* the tile, bound to the intent's version */
+    bool needs_tile;                 /* the consumer has not announced it yet */
     bool version_guessed; /* the intent was written without knowing the consumer's version */
     /* How far the consumer's clock was ahead by the announcement that the version was read from. */
     bool has_clock;
@@ -126,10 +133,15 @@ void yk_request_receive(struct yk_request *operation, const struct yk_frame *fra
 /* Returns what the caller has to do at `now`. To be called again until it returns YK_WANT_WAIT,
  * YK_WANT_RELEASE or YK_WANT_NOTHING. */
 enum yk_want yk_request_next(struct yk_request *operation, yk_time now);
+/* For a request with a tile that wants YK_WANT_RELEASE: ends it and returns false if it is known to
+ * fail, so that the caller can leave the whole wall unchanged. */
+bool yk_request_check_wall(struct yk_request *operation, yk_time now);
 /* Lets a request send that wants YK_WANT_RELEASE. Several that are released together leave
  * together. */
 void yk_request_release(struct yk_request *operation, yk_time now);
 /* Returns when to call yk_request_next again if no frame arrives. */
 yk_time yk_request_deadline(const struct yk_request *operation);
+/* Returns the reason as `--json` prints it; "": none. */
+const char *yk_request_reason(const struct yk_request *operation);
 /* Returns the name of an outcome as `--json` prints it; "" for a usage error. */
 const char *yk_outcome_name(enum yk_outcome outcome);

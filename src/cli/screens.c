@@ -9,6 +9,8 @@
 #include "base/pattern.h"
 #include "base/refusal.h"
 
+#define LISTED_MAX 10 /* screens in a message */
+
 static bool is_name(const struct yk_peers *peers, const char *word)
 {
     struct yk_names found;
@@ -189,4 +191,23 @@ bool yk_screens_find(struct yk_screens *screens, const struct yk_peers *peers,
         }
     }
     return true;
+}
+
+bool yk_screens_check_layout(const struct yk_screens *screens, const struct yk_options *options,
+                             struct yk_refusal *why)
+{
+    size_t needed = (size_t)options->wall_rows * options->wall_columns;
+    char list[YK_REFUSAL_MAX / 2] = "";
+
+    for (size_t i = 0; i < screens->count && i < LISTED_MAX; i++) {
+        yk_append(list, sizeof list, ", ", "%s", screens->words[i]);
+    }
+    return screens->count == needed ||
+           yk_refuse(
+               why, YK_EXIT_USAGE,
+               "--wall %ux%u: needs %zu screens, but %zu %s selected (%s%s); list the screens "
+               "in reading order, then the source",
+               options->wall_rows, options->wall_columns, needed, screens->count,
+               screens->count == 1 ? "is" : "are", list,
+               screens->count > LISTED_MAX ? ", ..." : "");
 }

@@ -27,3 +27,7 @@ enum yk_kind yk_screens_kind_for(const struct yk_peers *peers, const char *produ
 bool yk_screens_find(struct yk_screens *screens, const struct yk_peers *peers,
                      const char *const *words, size_t count, enum yk_kind kind,
                      struct yk_refusal *why);
+
+/* Returns false and fills `why` unless there is one consumer for each tile of --wall. */
+bool yk_screens_check_layout(const struct yk_screens *screens, const struct yk_options *options,
+                             struct yk_refusal *why);

@@ -166,16 +166,6 @@ static bool check_name(const struct run *run, struct yk_refusal *why)
 
 /* ---- sending */
 
-static void send_event(struct run *run, const struct yk_set_request *request)
-{
-    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
-    uint8_t detail[YK_FRAME_MAX];
-
-    frame.as.evt.detail =
-        (struct yk_slice){detail, yk_set_event_write(&request->node, &request->settings, detail)};
-    yk_transmitter_send(&run->transmitter, &frame);
-}
-
 /* Returns when the next step is needed; YK_TIME_NEVER when all requests have ended. */
 static yk_time step_all(struct run *run)
 {
@@ -187,7 +177,7 @@ static yk_time step_all(struct run *run)
 
         if (request->outcome == YK_SET_RUNNING &&
             yk_set_request_step(request, yk_peers_find(run->peers, &request->node), now)) {
-            send_event(run, request);
+            yk_transmitter_send_settings(&run->transmitter, &request->node, &request->settings);
         }
         due = yk_set_request_deadline(request);
         next = due < next ? due : next;
@@ -320,6 +310,7 @@ const struct yk_verb yk_verb_set = {
              "  volume=0..100         default: 100\n"
              "  mute=on|off\n"
              "  rotate=0|90|180|270   degrees clockwise\n"
+             "  bezel=WIDTH,HEIGHT    gap between a wall's pictures, per mille, 0 to 250\n"
              "  fallback=SOURCE       shown after 5 s without a picture\n"
              "  name=TEXT             the display name of one screen or source\n"
              "\n"

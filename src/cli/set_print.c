@@ -30,7 +30,7 @@ static const char *key_list(char out[VALUES_MAX], yk_setting_set keys)
 {
     out[0] = '\0';
     for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
-        if (yk_setting_in(keys, key)) {
+        if (yk_setting_in(keys & YK_SETTINGS_TYPED, key)) {
             yk_append(out, VALUES_MAX, ", ", "%s", yk_setting_name(key));
         }
     }
@@ -64,7 +64,7 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
 {
     char label[YK_LABEL_MAX], values[VALUES_MAX], can[VALUES_MAX];
     struct yk_settings announced = yk_peer_settings(peer);
-    yk_setting_set keys = peer->settings.has_value;
+    yk_setting_set keys = peer->settings.has_value & YK_SETTINGS_TYPED;
     bool is_live = peer->presence == YK_PRESENCE_LIVE;
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;

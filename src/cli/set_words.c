@@ -71,7 +71,14 @@ static bool read_assignment(struct yk_set_words *read, const char *word, struct 
     const char *name = lower_case(buffer, word, (size_t)(value - 1 - word));
     enum yk_setting key = yk_setting_find(yk_slice_of(name));
 
-    if (!yk_setting_in(YK_SETTINGS_TYPED, key)) {
+    if (key == YK_SETTING_TILE) {
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "%s: a tile belongs to a pairing; use yoke pair with --wall, or without it "
+            "for the whole picture",
+            word);
+    }
+    if (key == YK_SETTING_END) {
         return refuse_key(word, name, why);
     }
     if (yk_setting_in(read->keys, key)) {

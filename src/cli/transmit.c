@@ -52,3 +52,13 @@ void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *fr
     size = yk_frame_encode(frame, &context->access.auth, bytes);
     transmitter->error = yk_socket_send(&context->socket, (struct yk_slice){bytes, size});
 }
+
+void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const struct yk_id *node,
+                                  const struct yk_settings *settings)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
+    uint8_t detail[YK_FRAME_MAX];
+
+    frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_write(node, settings, detail)};
+    yk_transmitter_send(transmitter, &frame);
+}

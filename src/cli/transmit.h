@@ -18,3 +18,6 @@ bool yk_transmitter_init(struct yk_transmitter *transmitter, struct yk_context *
                          struct yk_refusal *why);
 /* Signs and sends a frame. The caller sets `type` and `as`. */
 void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *frame);
+/* Sends a `set` event with the keys that have a stamp. */
+void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const struct yk_id *node,
+                                  const struct yk_settings *settings);

@@ -48,7 +48,7 @@ static bool received_both(const struct run *run)
             has_announced(run, yk_peers_find(peers, &consumer->pairing.producer)));
 }
 
-/* A problem may affect other screens, so all nodes are needed to count them. */
+/* A problem may affect other screens, so all nodes are needed to count them, or to check a wall. */
 static bool knows_enough(const struct run *run)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
@@ -60,7 +60,8 @@ static bool knows_enough(const struct run *run)
     }
     verdict = yk_verdict_of(peers, peer);
     return run->context->is_complete ||
-           (peer->role == YK_ROLE_CONSUMER && !yk_verdict_is_problem(&verdict));
+           (peer->role == YK_ROLE_CONSUMER && !yk_verdict_is_problem(&verdict) &&
+            !yk_tile_is_set(yk_peer_tile(peer)));
 }
 
 /* Finds the node that `word` means: an id, known or not, or a name that exactly one node has.
@@ -272,7 +273,7 @@ const struct yk_verb yk_verb_why = {
              "and clock; the saved pairing; the source's state, kind and media; the driver;\n"
              "and stream reception. Stops at the first failed check and suggests what to run\n"
              "next. It also names the node to check, counts the screens that it affects, and\n"
-             "says if the TV is off, muted or showing its fallback.\n"
+             "says if the TV is off, muted, showing its fallback or in an incomplete wall.\n"
              "\n"
              "Given a source instead, it checks the source's connection, input and media, and\n"
              "counts the screens that are paired with it.\n"

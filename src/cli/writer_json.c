@@ -25,10 +25,8 @@ static void result(FILE *out, const struct yk_request *operation)
                  : operation->version_guessed ? "blind"
                                               : "known");
     yk_line_name(&line, "outcome", yk_outcome_name(operation->outcome));
-    yk_line_name(&line, "reason",
-                 operation->outcome == YK_OUTCOME_CANNOT_DECODE
-                     ? YK_CANNOT_DECODE
-                     : yk_reason_name(operation->reason));
+    yk_line_name(&line, "reason", yk_request_reason(operation));
+    yk_line_tile(&line, operation->options.tile);
     yk_line_name(&line, "state", yk_state_name(operation->state));
     yk_line_text(&line, "err", operation->consumer_heard && operation->has_err,
                  (struct yk_slice){(const uint8_t *)operation->err, operation->err_size});
@@ -135,6 +133,9 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     yk_line_name(&line, "off", yk_off_name(checks->verdict.off));
     yk_line_bool(&line, "muted", checks->verdict.is_muted);
     yk_line_name(&line, "showing", checks->verdict.fallback.text);
+    if (checks->is_wall_incomplete) {
+        yk_line_bool(&line, "wall_incomplete", true);
+    }
     yk_line_close(&line, out);
 }
 

@@ -8,6 +8,7 @@
 #include "command/print.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/wall.h"
 
 #define MEDIA_COLUMNS 32 /* media can be as long as a frame: only the beginning is shown */
 #define CELL_MAX YK_ESCAPED_MAX(YK_NAME_BYTES_MAX)
@@ -105,6 +106,7 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     char reason[YK_TROUBLE_MAX], here[INET_ADDRSTRLEN], there[INET_ADDRSTRLEN];
     const struct yk_site *site = &roster->context->observer->site;
     struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
+    struct yk_wall_report wall;
     struct yk_notes notes;
 
     if (yk_verdict_text(reason, site, peer, &verdict, roster->now)) {
@@ -113,6 +115,9 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     yk_notes_of(&notes, &site->peers, peer, &verdict);
     for (size_t i = 0; i < notes.count; i++) {
         yk_print(out, "    %s", notes.list[i].text);
+    }
+    if (yk_wall_report(&wall, &site->peers, peer)) {
+        yk_print(out, "    %s", wall.text);
     }
     if (yk_source_warning(reason, peer)) {
         yk_print(out, "    %s", reason);
@@ -213,7 +218,7 @@ static void roster(FILE *out, const struct yk_roster *roster)
 static const char *sentence(char *out, size_t capacity, const struct yk_request *operation)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
-    char consumer[YK_LABEL_MAX], producer[YK_LABEL_MAX];
+    char consumer[YK_LABEL_MAX], producer[YK_LABEL_MAX], place[YK_WALL_PLACE_MAX];
 
     yk_label(consumer, peers, &operation->consumer.id);
     if (operation->options.op == YK_OP_UNPAIR) {
@@ -222,13 +227,35 @@ static const char *sentence(char *out, size_t capacity, const struct yk_request 
         snprintf(out, capacity, "%s is paired with %s", consumer,
                  yk_label(producer, peers, &operation->producer.id));
     }
+    if (yk_tile_is_set(operation->options.tile)) {
+        yk_append(out, capacity, " ", "as %s", yk_wall_place(place, operation->options.tile));
+    }
     return out;
+}
+
+static void print_refusal(FILE *out, const struct yk_request *operation, const char *consumer)
+{
+    if (operation->authored > 0 && operation->outcome == YK_OUTCOME_REFUSED) {
+        yk_print(out, "refused: %s returned %s for version %llu", consumer,
+                 yk_reason_name(operation->reason),
+                 (unsigned long long)operation->intent.version.n);
+    } else if (operation->outcome == YK_OUTCOME_EXHAUSTED) {
+        yk_print(out, "refused: %s has reached the maximum pairing version; nothing was sent",
+                 consumer);
+    } else if (operation->outcome == YK_OUTCOME_WALL_OFFLINE) {
+        yk_print(out, "refused: %s is offline; nothing was sent", consumer);
+    } else if (operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED) {
+        yk_print(out, "refused: %s cannot be part of a video wall; nothing was sent", consumer);
+    } else {
+        yk_print(out, "refused: %s cannot decode %s; nothing was sent", consumer,
+                 operation->producer.id.text);
+    }
 }
 
 static void result(FILE *out, const struct yk_request *operation)
 {
     const char *outcome = yk_outcome_name(operation->outcome);
-    char consumer[YK_LABEL_MAX], elapsed[32], about[2 * YK_LABEL_MAX + 32];
+    char consumer[YK_LABEL_MAX], elapsed[32], about[2 * YK_LABEL_MAX + YK_WALL_PLACE_MAX + 32];
     unsigned long long n = operation->intent.version.n;
 
     yk_label(consumer, &operation->observer->site.peers, &operation->consumer.id);
@@ -247,16 +274,15 @@ static void result(FILE *out, const struct yk_request *operation)
                  yk_state_name(operation->state), elapsed);
         break;
     case YK_OUTCOME_REFUSED:
-        yk_print(out, "%s: %s returned %s for version %llu", outcome, consumer,
-                 yk_reason_name(operation->reason), n);
-        break;
     case YK_OUTCOME_CANNOT_DECODE:
-        yk_print(out, "%s: %s cannot decode %s; nothing was sent", outcome, consumer,
-                 operation->producer.id.text);
-        break;
     case YK_OUTCOME_EXHAUSTED:
-        yk_print(out, "%s: %s has reached the maximum pairing version; nothing was sent", outcome,
-                 consumer);
+    case YK_OUTCOME_WALL_OFFLINE:
+    case YK_OUTCOME_WALL_UNSUPPORTED:
+        print_refusal(out, operation, consumer);
+        break;
+    case YK_OUTCOME_TILE_UNCONFIRMED:
+        yk_print(out, "%s: %s saved version %llu, but did not confirm its tile within %s", outcome,
+                 consumer, n, elapsed);
         break;
     case YK_OUTCOME_UNANSWERED:
         yk_print(out, "%s: %s did not acknowledge version %llu within %s", outcome, consumer, n,
@@ -299,6 +325,9 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
         const struct yk_fault_info *info = yk_fault_info(yk_faults_next(&left));
 
         yk_append(warnings, sizeof warnings, ", ", "%s [%s]", info->label, info->code);
+    }
+    if (checks->is_wall_incomplete) {
+        yk_append(warnings, sizeof warnings, ", ", "the video wall is incomplete");
     }
     yk_print(out, "%s: %s%s%s", node->text,
              checks->verdict.off != YK_OFF_NO ? "the TV is off; " : "",

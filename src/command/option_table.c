@@ -5,6 +5,7 @@
 
 #include "command/options.h"
 #include "core/wire/identify_event.h"
+#include "core/wire/tile.h"
 
 bool yk_seconds_parse(const char *text, const char *json_path, yk_time *value,
                       struct yk_refusal *why)
@@ -148,6 +149,16 @@ static bool set_minutes(struct yk_options *options, const char *value, struct yk
                      "--minutes: \"%s\" is not a valid duration; expected 1 to 1440", value);
 }
 
+static bool set_wall(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return yk_wall_parse(yk_slice_of(value), &options->wall_rows, &options->wall_columns) ||
+           yk_refuse(
+               why, YK_EXIT_USAGE,
+               "--wall: \"%s\" is not a layout; expected ROWSxCOLUMNS from 1x2 to %dx%d, such "
+               "as 2x2",
+               value, YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
+}
+
 const struct yk_choice yk_roles[] = {
     {"viewer", 1}, {"staff", 2}, {"operator", 3}, {"admin", 4}, {NULL, 0}};
 const struct yk_choice yk_add_kinds[] = {
@@ -168,6 +179,9 @@ static const struct yk_choice until_active[] = {
     {"applied", YK_STATE_NONE}, {"active", YK_STATE_ACTIVE}, {NULL, 0}};
 static const struct yk_choice until_idle[] = {
     {"applied", YK_STATE_NONE}, {"idle", YK_STATE_IDLE}, {NULL, 0}};
+/* Only for completion. */
+static const struct yk_choice common_walls[] = {{"1x2", 0}, {"1x3", 0}, {"2x1", 0}, {"2x2", 0},
+                                                {"2x3", 0}, {"3x3", 0}, {"4x4", 0}, {NULL, 0}};
 
 #define FLAG(member) YK_VALUE_NONE, offsetof(struct yk_options, member), NULL, NULL
 #define FILE_NAME(member) YK_VALUE_FILE, offsetof(struct yk_options, member), NULL, NULL
@@ -248,6 +262,8 @@ static const struct yk_option rows[] = {
      "usb-device: comma-separated VENDOR:PRODUCT[:SERIAL] or bus IDs",
      SET(YK_VALUE_TEXT, set_devices)},
     {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host)},
+    {YK_TAKES_ADD, "--video-wall", NULL, "appliance: let yoke set the receiver's video wall layout",
+     FLAG(video_wall)},
     {YK_TAKES_ADD, "--csv", "FILE", "add or update the appliances in a spreadsheet (- for stdin)",
      FILE_NAME(csv)},
     {YK_TAKES_REPLACE, "--host", "ADDRESS", "IPv4 address of the new device", TEXT(host)},
@@ -308,6 +324,9 @@ static const struct yk_option rows[] = {
      FLAG(test)},
     {YK_TAKES_SALVO | YK_TAKES_ACCOUNT | YK_TAKES_SCHEDULE, "--remove", NULL, "remove NAME",
      FLAG(remove)},
+    {YK_TAKES_PAIR, "--wall", "LAYOUT",
+     "join the screens in a video wall of ROWSxCOLUMNS, such as 2x2", YK_VALUE_CHOICE, 0,
+     common_walls, set_wall},
     {YK_TAKES_PAIR, "--wait", "STATE", "wait until applied (saved; the default) or active",
      CHOICE(wait, until_active)},
     {YK_TAKES_PAIR, "--blind", NULL, "accept an unknown source (default without a terminal)",

@@ -11,7 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
-#define YK_OPTIONS_MAX 96 /* rows of the table */
+#define YK_OPTIONS_MAX 112 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
@@ -92,6 +92,7 @@ struct yk_options {
     enum yk_state wait; /* state to wait for; YK_STATE_NONE: only until the intent is applied */
     bool blind;         /* pair: with a producer that nobody knows too */
     bool known;         /* pair: reject an unknown producer, even without a terminal */
+    unsigned wall_rows, wall_columns; /* 0: not given */
     const char *words[YK_WORDS_MAX];
     size_t word_count;
     /* The option whose value is missing at the end of the command line; NULL: none. */
@@ -108,7 +109,7 @@ struct yk_options {
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *ttl;
     const char *csv, *room;
-    bool no_service;
+    bool no_service, video_wall;
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *since, *rooms;

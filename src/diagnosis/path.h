@@ -6,7 +6,7 @@
 #include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 
-#define YK_PATH_CHECKS_MAX (18 + YK_NOTES_MAX)
+#define YK_PATH_CHECKS_MAX (19 + YK_NOTES_MAX)
 #define YK_CHECK_NEXT_MAX 512 /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,
@@ -55,8 +55,9 @@ struct yk_path_facts {
 struct yk_path_checks {
     struct yk_node_verdict verdict;
     bool is_of_source;
-    yk_faults warnings;    /* of the node itself; they fail no check */
-    bool is_host_at_fault; /* the broken check is a finding about this host */
+    yk_faults warnings;      /* of the node itself; they fail no check */
+    bool is_host_at_fault;   /* the broken check is a finding about this host */
+    bool is_wall_incomplete; /* also only a warning */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];
 };

@@ -109,6 +109,38 @@ static void driver_status(struct yk_json_writer *line, bool there, struct yk_sli
     yk_json_close(line, '}');
 }
 
+void yk_line_tile(struct yk_json_writer *line, struct yk_tile tile)
+{
+    if (yk_tile_is_set(tile)) {
+        yk_json_key(line, "tile");
+        yk_json_open(line, '[');
+        yk_json_unsigned(line, tile.rows);
+        yk_json_unsigned(line, tile.columns);
+        yk_json_unsigned(line, tile.row);
+        yk_json_unsigned(line, tile.column);
+        yk_json_close(line, ']');
+    }
+}
+
+/* These are left out unless they are announced. */
+static void optional_traits(struct yk_json_writer *line, const struct yk_traits *traits)
+{
+    char address[YK_HOST_ADDRESS_TEXT_MAX];
+
+    if (traits->address.ip[0] != 0) {
+        yk_line_name(line, "announced_address", yk_host_address_format(address, traits->address));
+    }
+    if (traits->is_private) {
+        yk_line_bool(line, "private", true);
+    }
+    if (traits->preview_port != 0) {
+        yk_json_key(line, "preview");
+        yk_json_open(line, '{');
+        yk_line_unsigned(line, "port", traits->preview_port);
+        yk_json_close(line, '}');
+    }
+}
+
 static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
 {
     struct yk_settings settings = yk_peer_settings(peer);
@@ -127,6 +159,8 @@ static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
     yk_line_name(line, "display", yk_display_name(peer->traits.display));
     yk_line_name(line, "showing", peer->traits.showing.text);
     yk_line_name(line, "off", yk_off_name(yk_off_of(peer)));
+    yk_line_tile(line, yk_peer_tile(peer));
+    optional_traits(line, &peer->traits);
 }
 
 void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,

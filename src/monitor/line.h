@@ -30,6 +30,8 @@ void yk_line_bool(struct yk_json_writer *line, const char *name, bool value);
 void yk_line_unsigned(struct yk_json_writer *line, const char *name, uint64_t value);
 /* "version": [n, author] */
 void yk_line_version(struct yk_json_writer *line, const struct yk_version *version);
+/* Writes "tile": [ROWS, COLUMNS, ROW, COLUMN], or nothing for the whole picture. */
+void yk_line_tile(struct yk_json_writer *line, struct yk_tile tile);
 /* "verdict": an object, or null when it is healthy */
 void yk_line_verdict(struct yk_json_writer *line, struct yk_node_verdict verdict);
 /* Adds all members of a node. */

@@ -100,3 +100,12 @@ bool yk_appliance_set_channel(json_t *document, int channel)
                                        channel / CHANNELS_PER_OCTET, channel % CHANNELS_PER_OCTET));
     return differs;
 }
+
+/* Older releases refuse the member, so it is removed instead of being set to false. */
+bool yk_appliance_set_walls(json_t *document, bool has_walls)
+{
+    json_t *driver = json_object_get(document, "driver");
+
+    return has_walls ? set_member(driver, "wall", json_true())
+                     : json_object_del(driver, "wall") == 0;
+}

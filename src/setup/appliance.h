@@ -23,3 +23,4 @@ const char *yk_appliance_role_word(enum yk_role role);
 /* Each changes the document of a node file only if the value differs, and returns true then. */
 bool yk_appliance_set_address(json_t *document, const struct yk_endpoint *address);
 bool yk_appliance_set_channel(json_t *document, int channel);
+bool yk_appliance_set_walls(json_t *document, bool has_walls);

@@ -138,7 +138,12 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
         !yk_appliance_parse_host(&device->address, host, why) || !yk_appliance_probe(device, why)) {
         return false;
     }
+    if (options->video_wall && device->role == YK_ROLE_PRODUCER) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--video-wall: %s is a transmitter; the option is for receivers", host);
+    }
     yk_appliance_set_address(draft->document, &device->address);
+    yk_appliance_set_walls(draft->document, options->video_wall);
     if (device->role == YK_ROLE_PRODUCER) {
         yk_appliance_set_channel(draft->document, device->channel);
     }
@@ -160,20 +165,27 @@ static const struct recipe {
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
-    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host", make_appliance},
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --video-wall", make_appliance},
 };
 
 /* Returns the first option that was given and is not in `allowed`; NULL: there is none. */
 static const char *find_option_outside(const char *allowed, const struct yk_options *options)
 {
-    const char *const given[][2] = {
-        {"--from", options->from},       {"--stream", options->stream},
-        {"--size", options->size},       {"--frame-rate", options->frame_rate},
-        {"--seconds", options->seconds}, {"--audio", options->audio},
-        {"--program", options->program}, {"--language", options->language},
-        {"--display", options->display}, {"--device", options->devices},
-        {"--host", options->host},       {"--power", options->power},
-        {"--input", options->input},     {"--ttl", options->ttl}};
+    const char *const given[][2] = {{"--from", options->from},
+                                    {"--stream", options->stream},
+                                    {"--size", options->size},
+                                    {"--frame-rate", options->frame_rate},
+                                    {"--seconds", options->seconds},
+                                    {"--audio", options->audio},
+                                    {"--program", options->program},
+                                    {"--language", options->language},
+                                    {"--display", options->display},
+                                    {"--device", options->devices},
+                                    {"--host", options->host},
+                                    {"--power", options->power},
+                                    {"--input", options->input},
+                                    {"--ttl", options->ttl},
+                                    {"--video-wall", options->video_wall ? "" : NULL}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
         if (given[i][1] != NULL && strstr(allowed, given[i][0]) == NULL) {

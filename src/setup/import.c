@@ -266,6 +266,10 @@ static void report_updated(const struct yk_import_item *item, const struct yk_im
     if (change->changes_channel) {
         yk_append(line, sizeof line, ", ", "channel %d", item->channel);
     }
+    if (change->changes_walls) {
+        yk_append(line, sizeof line, ", ", "video walls %s",
+                  item->row->has_walls ? "enabled" : "disabled");
+    }
     yk_print(stdout, "%s", line);
 }
 

@@ -11,8 +11,8 @@
 
 bool yk_import_edits(const struct yk_import_change *change)
 {
-    return change->file.before != NULL &&
-           (change->changes_name || change->changes_address || change->changes_channel);
+    return change->file.before != NULL && (change->changes_name || change->changes_address ||
+                                           change->changes_channel || change->changes_walls);
 }
 
 static bool is_in_folder(const struct yk_import_item *item)
@@ -43,6 +43,8 @@ static void apply_row(struct yk_import_change *change, const struct yk_import_it
     change->changes_address = yk_appliance_set_address(document, &item->row->address);
     change->changes_channel =
         item->role == YK_ROLE_PRODUCER && yk_appliance_set_channel(document, item->channel);
+    change->changes_walls = item->role == YK_ROLE_CONSUMER && item->row->has_wall_cell &&
+                            yk_appliance_set_walls(document, item->row->has_walls);
 }
 
 static bool draft_new(struct yk_import_change *change, const struct yk_import_item *item,
@@ -103,6 +105,10 @@ void yk_import_draft(struct yk_import *import)
         }
         is_valid = item->place == YK_IMPORT_NEW ? draft_new(change, item, import->site, &why)
                                                 : draft_existing(change, item, &why);
+        if (item->role == YK_ROLE_PRODUCER && item->row->has_walls) {
+            yk_roster_refuse(&import->roster, item->row, YK_FIELD_WALL,
+                             "a transmitter cannot be part of a video wall; clear the cell");
+        }
         if (is_valid) {
             apply_row(change, item);
         }

@@ -7,7 +7,8 @@
 #define COPIES 3
 #define COPIES_APART (100 * YK_MS)
 
-static bool send_copies(struct yk_context *context, struct yk_slice detail, struct yk_refusal *why)
+static bool send_copies(struct yk_context *context, const struct yk_id *node,
+                        const struct yk_settings *resets, struct yk_refusal *why)
 {
     struct yk_transmitter transmitter;
     struct yk_local local = {.agents = 0};
@@ -20,11 +21,9 @@ static bool send_copies(struct yk_context *context, struct yk_slice detail, stru
         return false;
     }
     for (int i = 0; i < COPIES; i++) {
-        struct yk_frame frame = {.type = YK_TYPE_EVT,
-                                 .as.evt = {.event = YK_EVENT_SET, .detail = detail}};
         yk_time next = yk_now() + COPIES_APART;
 
-        yk_transmitter_send(&transmitter, &frame);
+        yk_transmitter_send_settings(&transmitter, node, resets);
         while (yk_now() < next) {
             yk_context_listen(context, next, NULL, NULL);
         }
@@ -38,7 +37,6 @@ void yk_reset_settings(const struct yk_id *node, const struct yk_settings *saved
 {
     const struct yk_options defaults = {.words = {node->text}, .may_lack_key = true};
     struct yk_settings resets = {0};
-    uint8_t detail[YK_FRAME_MAX];
     struct yk_context *context;
     struct yk_refusal why;
 
@@ -50,9 +48,7 @@ void yk_reset_settings(const struct yk_id *node, const struct yk_settings *saved
             yk_setting_next_stamp(saved->stamps[key], yk_wall_now() / (int64_t)YK_MS);
     }
     context = yk_context_open(&defaults, &why);
-    if (context == NULL ||
-        !send_copies(context, (struct yk_slice){detail, yk_set_event_write(node, &resets, detail)},
-                     &why)) {
+    if (context == NULL || !send_copies(context, node, &resets, &why)) {
         yk_print_error("warning: %s; a new node %s may inherit the old settings, so check them "
                        "with \"yoke set %s\"",
                        why.text, node->text, node->text);

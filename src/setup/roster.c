@@ -16,8 +16,8 @@
 #define LETTERS 26
 #define SHOWN_MAX 80
 
-const char *const yk_field_names[YK_FIELD_END] = {"id",      "name", "host",  "role",
-                                                  "channel", "room", "number"};
+const char *const yk_field_names[YK_FIELD_END] = {"id",      "name", "host",   "role",
+                                                  "channel", "room", "number", "video_wall"};
 
 /* ---- errors */
 
@@ -103,6 +103,9 @@ static size_t find_column(const struct yk_sheet_row *row, const char *headers, s
 /* Other headers count only if the usual one is absent: "Address" may be an extra column. */
 static const char *headers_of(const struct yk_sheet_row *row, enum yk_field field)
 {
+    if (field == YK_FIELD_WALL) {
+        return "video_wall,video wall,video-wall,videowall";
+    }
     return field == YK_FIELD_HOST && find_column(row, yk_field_names[field], 0) == 0
                ? "ip,ip address,ip-address,ip_address,address"
                : yk_field_names[field];
@@ -191,6 +194,15 @@ static const char *read_role(struct yk_roster_row *row, const char *cell)
                                      : "is not a role; use screen or source, or leave it empty";
 }
 
+static const char *read_wall(struct yk_roster_row *row, const char *cell)
+{
+    row->has_walls = is_one_of(cell, "yes,y,true,on,x,1");
+    row->has_wall_cell = row->has_walls || is_one_of(cell, "no,n,false,off,0");
+    return row->has_wall_cell ? NULL
+                              : "is neither yes nor no; use yes to let yoke set this receiver's "
+                                "wall layout, or leave it empty";
+}
+
 static bool read_between(int *value, const char *cell, int min, int max)
 {
     int number;
@@ -223,6 +235,8 @@ static const char *read_cell(struct yk_roster_row *row, enum yk_field field, con
         return read_between(&row->number, cell, 1, YK_ROSTER_NUMBER_MAX)
                    ? NULL
                    : "is not a valid number; use 1 to 9999, without separators";
+    case YK_FIELD_WALL:
+        return read_wall(row, cell);
     case YK_FIELD_END:
         break;
     }

@@ -15,8 +15,10 @@ enum yk_field {
     YK_FIELD_CHANNEL,
     YK_FIELD_ROOM,
     YK_FIELD_NUMBER,
+    YK_FIELD_WALL,
     YK_FIELD_END
 };
+#define YK_SCAN_FIELDS YK_FIELD_WALL /* `yoke scan` writes the fields before this one */
 extern const char *const yk_field_names[YK_FIELD_END];
 /* Columns that `yoke scan` adds for people; the import ignores them. */
 #define YK_ROSTER_EXTRA_COLUMNS "model,firmware,mac,problem"
@@ -29,6 +31,7 @@ struct yk_roster_row {
     struct yk_endpoint address;
     enum yk_role role;
     int channel, number;
+    bool has_wall_cell, has_walls;
 };
 
 struct yk_roster_error {

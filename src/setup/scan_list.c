@@ -147,7 +147,7 @@ static void write_row(FILE *out, const struct yk_scan_row *row)
 {
     const struct yk_probe *probe = row->probe;
     char channel[sizeof "-2147483648"] = "";
-    const char *const fields[YK_FIELD_END] = {
+    const char *const fields[YK_SCAN_FIELDS] = {
         [YK_FIELD_ID] = row->id.text,
         [YK_FIELD_NAME] = row->name,
         [YK_FIELD_HOST] = YK_ADDRESS_TEXT(&probe->address),
@@ -160,9 +160,9 @@ static void write_row(FILE *out, const struct yk_scan_row *row)
     if (probe->channel != YK_NO_CHANNEL) {
         snprintf(channel, sizeof channel, "%d", probe->channel);
     }
-    for (size_t i = 0; i < YK_FIELD_END + sizeof extras / sizeof *extras; i++) {
+    for (size_t i = 0; i < YK_SCAN_FIELDS + sizeof extras / sizeof *extras; i++) {
         fputs(i > 0 ? "," : "", out);
-        yk_cell_write(out, i < YK_FIELD_END ? fields[i] : extras[i - YK_FIELD_END]);
+        yk_cell_write(out, i < YK_SCAN_FIELDS ? fields[i] : extras[i - YK_SCAN_FIELDS]);
     }
     fputc('\n', out);
 }
@@ -170,7 +170,7 @@ static void write_row(FILE *out, const struct yk_scan_row *row)
 void yk_scan_list_write_csv(FILE *out, const struct yk_scan_row *rows, size_t count)
 {
     fputs(needs_byte_order_mark(rows, count) ? "\xef\xbb\xbf" : "", out);
-    for (enum yk_field field = 0; field < YK_FIELD_END; field++) {
+    for (enum yk_field field = 0; field < YK_SCAN_FIELDS; field++) {
         fprintf(out, "%s,", yk_field_names[field]);
     }
     fputs(YK_ROSTER_EXTRA_COLUMNS "\n", out);

@@ -321,6 +321,14 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
 }
 
+void yk_frame_read_traits(const struct yk_decoder *decoder, struct yk_traits *traits)
+{
+    size_t members[ANN_COUNT];
+
+    yk_json_members(&decoder->json, 0, ann_names, ANN_COUNT, members);
+    read_traits(decoder, members, traits);
+}
+
 /* Needs the name, which is the value of its setting. */
 static void read_settings(const struct yk_decoder *decoder, const size_t members[ANN_COUNT],
                           struct yk_ann *ann)

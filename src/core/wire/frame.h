@@ -108,6 +108,10 @@ void yk_frame_signed_parts(const struct yk_decoder *decoder, struct yk_slice par
 /* Reads the body of the frame whose envelope was read last. False when it is malformed. */
 YK_MUST_USE bool yk_frame_read_body(struct yk_decoder *decoder, struct yk_frame *frame);
 
+/* Reads the traits of an announcement into zeroed `traits` from any object that has such members.
+ * `decoder->json` must be the index of that object in canonical form. */
+void yk_frame_read_traits(const struct yk_decoder *decoder, struct yk_traits *traits);
+
 /* Signs `frame` and writes it to `out` in canonical form. Gives the size, or 0 when the frame is
  * larger than YK_FRAME_MAX and must not be sent. Texts must be valid UTF-8. */
 YK_MUST_USE size_t yk_frame_encode(const struct yk_frame *frame, const struct yk_auth *auth,

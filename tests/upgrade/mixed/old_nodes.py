@@ -54,3 +54,20 @@ def test_old_nodes_and_tools_keep_working(lab):
 
     screen.stop()
     start_with(old_yoke, screen).wait_shows("old-source")  # a downgrade ignores the settings file
+
+
+def test_the_released_tool_ends_a_wall_and_an_old_screen_cannot_join_one(lab):
+    old_yoke = released_yoke(lab)
+    old = start_with(old_yoke, case.decoder(lab, "old", start=False))
+    source, left, right = case.encoder(lab, "source"), case.decoder(lab, "left"), case.decoder(lab, "right")
+    for node in (old, left, right):
+        case.wait_both(source, node)
+    case.refused(source.yoke("pair", "left", "old", "source", "--wall", "1x2"), 1, "old: is too old for video walls")
+    equal(left.saved()["pairing"]["producer"], None, "the other screen's pairing")
+
+    exits(source.yoke("pair", "left", "right", "source", "--wall", "1x2", "--wait", "active", "--timeout", "60"), 0, "pair")
+    done = old.host.call([old_yoke, "pair", "left", "source", "--wait", "active", "--timeout", "60", "--config", old.config_file])
+    equal(done.returncode, 0, f"the release's pair with the same source: {done.stderr}")
+    left.process.wait_log("picture: whole")
+    equal([node.status()["self"].get("tile") for node in (left, right)], [None, [1, 2, 1, 2]], "the tiles")
+    equal({reason: count for reason, count in case.drops(old).items() if reason != "dup" and count}, {}, "drops")

@@ -1,0 +1,22 @@
+/* wall.h - describes a screen's video wall from what the screens announce. Nothing records a wall:
+ * it is the screens that show tiles of the same layout from the same source. */
+#pragma once
+
+#include "diagnosis/verdict.h"
+
+#define YK_WALL_PLACE_MAX 48
+#define YK_WALL_TEXT_MAX 512
+
+/* Writes "row 1, column 2 of a 2x2 wall", and returns `out`. */
+const char *yk_wall_place(char out[YK_WALL_PLACE_MAX], struct yk_tile tile);
+/* Cause and remedy for a consumer without `tile` in its `can`. */
+const char *yk_wall_remedy(const struct yk_peer *screen);
+
+struct yk_wall_report {
+    unsigned gaps;         /* tiles that are missing, or whose screen has a problem */
+    struct yk_id troubled; /* the first screen with a problem; none if tiles are only missing */
+    char text[YK_WALL_TEXT_MAX]; /* the screen's place, and the first gaps */
+};
+/* False when the screen shows the whole picture. */
+bool yk_wall_report(struct yk_wall_report *report, const struct yk_peers *peers,
+                    const struct yk_peer *screen);
