@@ -31,3 +31,4 @@ extern const struct yk_verb yk_verb_log;
 extern const struct yk_verb yk_verb_account;
 extern const struct yk_verb yk_verb_schedule;
 extern const struct yk_verb yk_verb_alert;
+extern const struct yk_verb yk_verb_previews;

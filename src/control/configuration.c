@@ -103,8 +103,9 @@ bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why
 static bool read_members(struct yk_control_config *config, const json_t *root,
                          struct yk_refusal *why)
 {
-    static const char *const top[] = {"site", "network", "psk_file", "psk_file_next", "database",
-                                      "log",  "http",    "videohub", "line",          "alerts"};
+    static const char *const top[] = {"site",     "network", "psk_file", "psk_file_next",
+                                      "database", "log",     "http",     "videohub",
+                                      "line",     "alerts",  "previews"};
     static const char *const of_site[] = {"name", "time_zone"}, *const of_log[] = {"days", "rows"};
     const json_t *site = json_object_get(root, "site"), *log = json_object_get(root, "log");
     const char *text;
@@ -123,6 +124,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
            yk_panel_settings_read(&config->videohub, root, "videohub", why) &&
            yk_panel_settings_read(&config->line, root, "line", why) &&
            yk_alert_config_read(&config->alerts, json_object_get(root, "alerts"), why) &&
+           yk_preview_config_read(&config->previews, json_object_get(root, "previews"), why) &&
            yk_config_set_path(root, "database", YK_PATH_MAX - 64, config->database, why) &&
            read_web(&config->web, json_object_get(root, "http"), why) &&
            yk_config_set_network(&config->shared, root, why) &&

@@ -4,6 +4,7 @@
 #include "config/config.h"
 #include "control/alerting.h"
 #include "control/panels/settings.h"
+#include "control/preview_config.h"
 
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"
@@ -28,6 +29,7 @@ struct yk_control_config {
     json_int_t log_days, log_rows;
     struct yk_panel_settings videohub, line;
     struct yk_alert_config alerts;
+    struct yk_preview_config previews;
     json_t *document; /* the caller releases it, also after a failure */
 };
 

@@ -13,6 +13,7 @@
 #include "control/local.h"
 #include "control/log_clock.h"
 #include "control/panels/server.h"
+#include "control/preview_client.h"
 #include "control/store.h"
 #include "control/web.h"
 #include "control/zone_file.h"
@@ -38,6 +39,7 @@ struct service {
     struct yk_notify notify;
     struct yk_monitoring monitoring;
     struct yk_alerting alerting;
+    struct yk_preview_client previews;
     struct yk_zone_file zone_file;
     yk_time trim_at;
     yk_time zone_at;
@@ -293,6 +295,7 @@ static void step(void *owner, struct yk_control_input *input)
     }
     input->now = yk_now();
     perform(service, yk_control_step(service->core, input));
+    yk_preview_client_review(&service->previews);
     back_up_if_due(service, input->now);
     due = json_array_size(service->held) > 0 ||
                   (input->now < service->eager_until && service->group.coalescer.pause_ms > 1)
@@ -352,7 +355,10 @@ static bool open_handles(struct service *service, const struct yk_control_config
                          "cannot create event loop: %s; check the open file limit",
                          uv_strerror(error));
     }
-    service->surfaces = (struct yk_surfaces){.loop = loop, .owner = service, .step = step};
+    service->surfaces = (struct yk_surfaces){
+        .loop = loop, .owner = service, .step = step, .previews = &service->previews};
+    service->previews = (struct yk_preview_client){
+        .config = &config->previews, .surfaces = &service->surfaces, .group = &service->group};
     return yk_local_open(&service->surfaces, &service->monitoring,
                          yk_web_add(&service->surfaces, &service->monitoring, &config->web), why) &&
            yk_group_start(&service->group, loop, service, callbacks, why);
@@ -384,6 +390,7 @@ static void close_all(struct service *service)
 {
     yk_notify_stopping(&service->notify);
     yk_alerting_cancel(&service->alerting);
+    yk_preview_client_close(&service->previews);
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);
@@ -440,6 +447,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     open_alerting(&service, &config->alerts);
+    yk_preview_client_open(&service.previews);
     set_zone(&service);
     on_network(&service);
     check_time_zone(&service, options.site);

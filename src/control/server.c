@@ -9,6 +9,7 @@
 #include "command/place.h"
 #include "control/body.h"
 #include "control/core/values.h"
+#include "control/preview_answer.h"
 #include "control/share.h"
 #include "monitor/metrics.h"
 
@@ -219,6 +220,8 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
     }
     if (yk_text_is(yk_text_of(answer, "type"), "metrics")) {
         send_monitoring(exchange, NULL);
+    } else if (yk_text_is(yk_text_of(answer, "type"), "preview")) {
+        yk_preview_answer(exchange, answer);
     } else if (effect->status == 200 && json_object_get(exchange->query, "all") != NULL) {
         send_monitoring(exchange, answer);
     } else {

@@ -8,12 +8,13 @@
 #include "base/endpoint.h"
 #include "control/core/control.h"
 
-/* The loop fills the first four members. */
+/* The loop fills the first five members. */
 struct yk_surfaces {
     uv_loop_t *loop;
     void *owner;
     void (*step)(void *owner, struct yk_control_input *input); /* sets `now` */
     struct yk_control *core;                                   /* to be asked, never stepped */
+    struct yk_preview_client *previews;
 
     struct yk_surface *first;
     uv_timer_t retry;

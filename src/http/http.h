@@ -134,4 +134,7 @@ struct yk_http_table {
      * the value of one more. */
     void (*answer)(struct yk_http_request *request, unsigned status, const char *type,
                    const char *text, const char *const header[2]);
+    /* The same with a copy of `size` bytes. */
+    void (*answer_bytes)(struct yk_http_request *request, unsigned status, const char *type,
+                         const void *bytes, size_t size, const char *const header[2]);
 };

@@ -59,19 +59,19 @@ static ssize_t read_stream(void *owner, uint64_t position, char *out, size_t cap
     return (ssize_t)size;
 }
 
-void response_answer(struct yk_http_request *request, unsigned status, const char *type,
-                     const char *text, const char *const header[2])
+void response_answer_bytes(struct yk_http_request *request, unsigned status, const char *type,
+                           const void *bytes, size_t size, const char *const header[2])
 {
     struct connection *connection = (struct connection *)request;
 
     connection->status = status;
     connection->response = response_finish(
-        text != NULL ? MHD_create_response_from_buffer(strlen(text), (void *)(uintptr_t)text,
-                                                       MHD_RESPMEM_MUST_COPY)
-                     : MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream,
-                                                         connection, NULL),
+        bytes != NULL
+            ? MHD_create_response_from_buffer(size, (void *)(uintptr_t)bytes, MHD_RESPMEM_MUST_COPY)
+            : MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK, read_stream, connection,
+                                                NULL),
         type);
-    if (connection->response != NULL && text == NULL) {
+    if (connection->response != NULL && bytes == NULL) {
         MHD_add_response_header(connection->response, "X-Accel-Buffering", "no"); /* for nginx */
         MHD_add_response_header(connection->response, "Connection", "close");
     }
@@ -82,7 +82,13 @@ void response_answer(struct yk_http_request *request, unsigned status, const cha
     request->body = NULL;
     request->size = 0;
     connection->http->counts.refused_total += status >= MHD_HTTP_BAD_REQUEST;
-    connection_enter(connection, text != NULL ? ANSWERED : STREAMING);
+    connection_enter(connection, bytes != NULL ? ANSWERED : STREAMING);
+}
+
+void response_answer(struct yk_http_request *request, unsigned status, const char *type,
+                     const char *text, const char *const header[2])
+{
+    response_answer_bytes(request, status, type, text, text != NULL ? strlen(text) : 0, header);
 }
 
 void response_refuse(struct connection *connection, unsigned status, const char *text)

@@ -7,8 +7,12 @@ CONTROL_STYLES := common/base.css common/frame.css
 CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tv_controls.js tab.js)
 CONTROL_STYLES += control/screens/tab.css control/screens/wall.css control/screens/tv_controls.css
 
+# Previews
+CONTROL_SCRIPTS += control/previews.js control/screens/pictures.js
+CONTROL_STYLES += control/previews.css
+
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js displays.js)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js displays.js preview_setup.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js

@@ -7,6 +7,7 @@
 #include "control/core/events.h"
 #include "control/core/handlers.h"
 #include "control/core/names.h"
+#include "control/core/previews.h"
 #include "control/core/record_types.h"
 #include "control/core/schedule_calls.h"
 #include "control/core/sessions.h"
@@ -64,7 +65,8 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
      SETTINGS " follows:sn"},
     {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
-     SETTINGS " belongs:sn everywhere:b"},
+     SETTINGS " belongs:sn everywhere:b preview:bn"},
+    {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
     {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL, "name:sn"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
@@ -178,7 +180,8 @@ static bool find_account(struct yk_call *call, bool is_use)
 /* What a page fetches by itself is no use of its session. */
 bool yk_api_admit(struct yk_call *call)
 {
-    bool is_use = call->api->handle != yk_get_events && json_object_get(call->body, "all") == NULL;
+    bool is_use = call->api->handle != yk_get_events && call->api->handle != yk_get_preview &&
+                  json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||
            (find_account(call, is_use) && yk_call_check_rank(call, call->api->rank) &&

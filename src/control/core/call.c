@@ -20,6 +20,7 @@ static const struct {
     [YK_ERROR_SIGN_IN] = {401, "sign-in"},
     [YK_ERROR_FORBIDDEN] = {403, "forbidden"},
     [YK_ERROR_UNKNOWN] = {404, "unknown"},
+    [YK_ERROR_NO_PREVIEW] = {404, "no-preview"},
     [YK_ERROR_LOCKED] = {409, "locked"},
     [YK_ERROR_KIND_MISMATCH] = {409, "kind-mismatch"},
     [YK_ERROR_CANNOT_DECODE] = {409, "cannot-decode"},

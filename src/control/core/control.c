@@ -7,6 +7,7 @@
 #include "control/core/api.h"
 #include "control/core/events.h"
 #include "control/core/passwords.h"
+#include "control/core/previews.h"
 #include "control/core/route.h"
 #include "control/core/saving.h"
 #include "control/core/scheduler.h"
@@ -168,10 +169,17 @@ static void on_surface(struct yk_control *control, json_t *facts)
     }
 }
 
+static void on_call(struct yk_control *control, const struct yk_control_input *input)
+{
+    struct yk_call *call = yk_api_accept(control, input);
+
+    if (call != NULL) {
+        yk_saving_queue(call);
+    }
+}
+
 static void on_input(struct yk_control *control, const struct yk_control_input *input)
 {
-    struct yk_call *call;
-
     switch (input->kind) {
     case YK_CONTROL_DATAGRAM:
         on_datagram(control, input->as.datagram.bytes, input->as.datagram.from);
@@ -195,9 +203,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         yk_password_hashed(control, input->as.hash);
         break;
     case YK_CONTROL_CALL:
-        if ((call = yk_api_accept(control, input)) != NULL) {
-            yk_saving_queue(call);
-        }
+        on_call(control, input);
         break;
     case YK_CONTROL_UNWATCH:
         yk_events_unwatch(control, input->as.account);
@@ -210,6 +216,12 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         break;
     case YK_CONTROL_ZONE:
         yk_scheduler_set_zone(control, input->as.zone);
+        break;
+    case YK_CONTROL_PREVIEWS:
+        yk_previews_set_service(control, input->as.previews);
+        break;
+    case YK_CONTROL_PREVIEW_PROBLEM:
+        yk_previews_set_problem(control, &input->as.preview_problem);
         break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;

@@ -14,7 +14,8 @@
     "OPEN: no site key, so anyone on this network can switch screens; run \"yoke join\""
 
 #define YK_CONTROL_TOO_LARGE "request body too large; the limit is 1 MiB, or 4 KiB before sign-in"
-#define YK_SECRET_TEXT 33 /* 128 bits in hex digits */
+#define YK_PREVIEWS_MAX 256 /* sources whose previews are viewed at one time */
+#define YK_SECRET_TEXT 33   /* 128 bits in hex digits */
 
 struct yk_control;
 
@@ -40,20 +41,40 @@ struct yk_caller {
     bool is_local_user;            /* `account` is a user of the host, so it must match exactly */
 };
 
+struct yk_preview_service {
+    unsigned seconds; /* between two pictures of a source; 0: there are no previews */
+    bool is_off;      /* by the configuration */
+};
+
+/* A source that may have a preview now; zeroed otherwise. */
+struct yk_preview_source {
+    const struct yk_peer *peer; /* valid until the next step */
+    uint32_t series;            /* changes when earlier pictures no longer show this source */
+};
+
+/* Why the last attempt gave no picture. */
+struct yk_preview_problem {
+    const char *id;
+    uint32_t series;
+    const char *reason, *text; /* `reason` NULL: there is no problem */
+};
+
 enum yk_control_input_kind {
     YK_CONTROL_DATAGRAM = 1,
-    YK_CONTROL_TICK,    /* yk_control_deadline has passed; an early one does no harm */
-    YK_CONTROL_WALL,    /* the wall clock was set */
-    YK_CONTROL_NETWORK, /* frames can no longer be sent, or again */
-    YK_CONTROL_SURFACE, /* a surface has opened, or cannot */
-    YK_CONTROL_WARNING, /* a note for the state; the text "" removes it */
-    YK_CONTROL_CALL,    /* of the API; gets exactly one YK_CONTROL_ANSWER or YK_CONTROL_STREAM */
-    YK_CONTROL_UNWATCH, /* a stream of this account has ended */
-    YK_CONTROL_STORED,  /* the job of YK_CONTROL_STORE has ended */
-    YK_CONTROL_HASHED,  /* the job of YK_CONTROL_HASH has ended */
-    YK_CONTROL_POSTED,  /* the job of YK_CONTROL_POST has ended */
-    YK_CONTROL_ZONE,    /* the rules of the time zone for schedules; UTC until then */
-    YK_CONTROL_STOP     /* save what is left; YK_CONTROL_STOPPED follows */
+    YK_CONTROL_TICK,     /* yk_control_deadline has passed; an early one does no harm */
+    YK_CONTROL_WALL,     /* the wall clock was set */
+    YK_CONTROL_NETWORK,  /* frames can no longer be sent, or again */
+    YK_CONTROL_SURFACE,  /* a surface has opened, or cannot */
+    YK_CONTROL_WARNING,  /* a note for the state; the text "" removes it */
+    YK_CONTROL_CALL,     /* of the API; gets exactly one YK_CONTROL_ANSWER or YK_CONTROL_STREAM */
+    YK_CONTROL_UNWATCH,  /* a stream of this account has ended */
+    YK_CONTROL_STORED,   /* the job of YK_CONTROL_STORE has ended */
+    YK_CONTROL_HASHED,   /* the job of YK_CONTROL_HASH has ended */
+    YK_CONTROL_POSTED,   /* the job of YK_CONTROL_POST has ended */
+    YK_CONTROL_ZONE,     /* the rules of the time zone for schedules; UTC until then */
+    YK_CONTROL_PREVIEWS, /* the preview service was found, or is gone */
+    YK_CONTROL_PREVIEW_PROBLEM,
+    YK_CONTROL_STOP /* save what is left; YK_CONTROL_STOPPED follows */
 };
 
 /* Everything in it is borrowed for the call, and is not changed afterwards. */
@@ -92,6 +113,8 @@ struct yk_control_input {
             bool is_permanent;
         } posted;
         const struct yk_zone *zone;
+        struct yk_preview_service previews;
+        struct yk_preview_problem preview_problem;
     } as;
 };
 
@@ -148,5 +171,7 @@ const struct yk_observer *yk_control_observer(const struct yk_control *control);
 json_t *yk_control_outcomes(const struct yk_control *control);
 /* The caller's account, valid until the next step; NULL: it is not signed in. */
 const char *yk_control_account_of(const struct yk_control *control, const struct yk_caller *caller);
+struct yk_preview_source yk_control_preview_source(const struct yk_control *control,
+                                                   const char *id);
 /* Returns the new list of notes in an account's state. */
 json_t *yk_control_notes(struct yk_control *control, const char *account);

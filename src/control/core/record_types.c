@@ -29,6 +29,7 @@ const struct yk_record_type yk_record_types[] = {
     {"replaced", .is_saved = true},
     {"sliders", .is_saved = false},
     {"spares", .is_saved = false},
+    {"preview_problems", .is_saved = false},
     {NULL, .is_saved = true},
 };
 

@@ -182,6 +182,10 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {
         return set_link(call, device, member);
     }
+    if (yk_text_is(member, "preview") && device->kind != YK_KIND_HDMI) {
+        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH, "%s: only HDMI sources have previews",
+                              yk_device_id(device));
+    }
     if (yk_text_is(member, "name")) {
         return set_name(call, device, text);
     }

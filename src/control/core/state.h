@@ -3,7 +3,7 @@
  * A record is a JSON object with a key in a table. Those that people make are on the disk before
  * they count (yk_call_put):
  *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
- *             name_stamp (see name_sync.h)
+ *             preview, name_stamp (see name_sync.h)
  *   replaced  ID: device; see yk_stays_replaced
  *   sites     settings: name
  *   rooms     NAME: screens, sources, place
@@ -23,6 +23,7 @@
  *   names     INDEX: see name_index.c
  *   sliders   PANEL: see yk_slider_continue
  *   spares    see spares.c
+ *   preview_problems  ID: series, reason, text
  * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. One
  * that had ended when it was loaded is `held`: it does not count, but is kept until the nodes
  * confirm the clock, and counts again if the clock is set back. */
@@ -72,6 +73,7 @@ struct yk_control {
 
     struct yk_scheduler *scheduler;
     struct yk_alerts *alerts;
+    struct yk_preview_service previews;
 
     /* See saving.h. */
     bool is_loaded, is_stopping;

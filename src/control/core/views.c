@@ -3,6 +3,7 @@
 #include "base/natural.h"
 #include "control/core/device_status.h"
 #include "control/core/edit_summary.h"
+#include "control/core/previews.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
 #include "control/core/schedule.h"
@@ -209,6 +210,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
         json_object_update_new(view, json_pack("{s:O?, s:O?}", "colour",
                                                json_object_get(settings, "colour"), "arrival",
                                                json_object_get(settings, "arrival")));
+        json_object_update_new(
+            view, json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
+                            "preview_status", yk_preview_status(control, device)));
         return view;
     }
     json_object_update_new(view,

@@ -1,7 +1,7 @@
 // setup.js - the tab Set up: its parts at the left, in the order of an installer's work, and a list for each.
 
 // A part has step, id, title, summary(), hint() -> [bold, text], columns, items(), tools: {label: function},
-// cells(id) -> the elements of a new row, and update(elements, item).
+// cells(id) -> the elements of a new row, and update(elements, item). Optional: isShown().
 const setupParts = [];
 
 // Gives these rooms, screens, sources or presets their places, and stops at the first error.
@@ -66,8 +66,9 @@ function askForOrder(title, table, given) {
   }
 
   function render() {
-    const part = setupParts.find(({ id }) => location.hash === "#setup/" + id) ?? setupParts[0];
-    renderChooser(view.chooser, setupParts.map((one) => ({ id: one.id, title: `${one.step}. ${one.title}`, text: one.summary() })), part.id, (id) => { location.hash = "setup/" + id; });
+    const parts = setupParts.filter((one) => one.isShown?.() ?? true);
+    const part = parts.find(({ id }) => location.hash === "#setup/" + id) ?? parts[0];
+    renderChooser(view.chooser, parts.map((one) => ({ id: one.id, title: `${one.step}. ${one.title}`, text: one.summary() })), part.id, (id) => { location.hash = "setup/" + id; });
     setParts(view.desk, part, () => showPart(part));
     view.desk.disabled = model.status === "lost" || model.status === "signed-out";
     setRows(view.list.body, part.items(), (item) => item.id, (item) => view.list.row(...part.cells(item.id)),

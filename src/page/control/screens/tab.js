@@ -92,6 +92,7 @@ const PHONE = matchMedia("(max-width: 700px)");
       : "This account has no access to any screens. Ask an admin to assign a room.");
     renderRoomRows(parts.rows, hasRows ? screens : [], sources);
     renderWall(hasRows || wall.size.width === 0 ? [] : rooms);
+    renderPictures(parts.root);
     setText(parts.identify, "Identify " + (selection.screens.size > 0 ? count(selection.screens.size, "screen") : "all screens"));
     setHidden(parts.identify, !hasRole("operator"));
     setUsable(parts.identify, mayOperate() && screens.length > 0);
