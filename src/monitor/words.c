@@ -52,6 +52,9 @@ static void add_traits(struct words *words, const struct yk_ann *ann)
     yk_setting_set keys = ann->listed & ann->settings.has_value & ~YK_SETTING_BIT(YK_SETTING_NAME);
     char settings[YK_FRAME_MAX];
 
+    if (!yk_tile_is_set(yk_settings_tile(&ann->settings, &ann->pairing.version))) {
+        keys &= YK_SETTINGS_TYPED; /* the tile of another pairing has no effect */
+    }
     if (ann->traits.device[0] != '\0') {
         add(words, ", device %s", ann->traits.device);
     }

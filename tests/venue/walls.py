@@ -1,5 +1,6 @@
 """yoke pair --wall between real agents, with simulated screens and with Just Add Power receivers."""
 
+import json
 import re
 import signal
 
@@ -40,7 +41,8 @@ def has(result, *texts):
 def test_a_wall_changes_without_a_whole_picture_and_any_switch_ends_it(lab):
     desk, first, second, third, last = site(lab, *WALL)
     case.wait_both(desk, case.encoder(lab, "news", media=case.OTHER_MEDIA))
-    snoop = desk.host.spawn("snoop", [agent.YOKE, "snoop", "--check", "--config", desk.config_file])
+    snoop = desk.host.spawn("snoop", [agent.YOKE, "snoop", "--check", "--record", lab.dir / "wall.pcap",
+                                      "--config", desk.config_file])
     exits(desk.yoke("set", "tv-*", "bezel=12,20"), 0, "set")
     done = exits(desk.yoke("pair", "tv-*", "sat", "--wall", "2x2", "--json", *WAIT), 0, "pair")
     equal({line["consumer"]: line["tile"] for line in done.json()}, WALL, "the results")
@@ -57,15 +59,17 @@ def test_a_wall_changes_without_a_whole_picture_and_any_switch_ends_it(lab):
     wait_pictures(third, "2x2:2,1, bezel 12,20", "1x4:1,3, bezel 12,20", "whole")
     wait_for("the list has the rest", lambda: set(tiles(desk)) == {"tv-1", "tv-10"})
     has(desk.yoke("why", "tv-1"), "row 1, column 2 is missing; row 1, column 3 is missing", "tv-1: warning: the video wall is incomplete")
-    true("tile=1x4:1,4@" in snoop.log(), "snoop shows the tile")
     snoop.signal(signal.SIGINT)
     equal(snoop.wait(), 0, f"snoop --check: {snoop.log()[-2000:]}")
+    frames = exits(desk.yoke("snoop", "--read", lab.dir / "wall.pcap"), 0, "snoop").out.splitlines()
+    last_of = {name: [line for line in frames if f'"{name}": simulated' in line][-1] for name in ("tv-2", "tv-10")}
+    true("tile=1x4:1,4@" in last_of["tv-10"] and "tile=" not in last_of["tv-2"], f"snoop shows only tiles in force: {last_of}")
 
 
 def test_a_wall_survives_a_power_cut_and_an_offline_screen_can_join_later(lab):
     desk, left, right = site(lab, "left", "right")
     right.stop()
-    desk.wait_status("hears the goodbye", lambda status: any(peer.get("gone") for peer in status["peers"]))
+    desk.wait_status("hears the goodbye", lambda status: '"gone": true' in json.dumps(status))
     done = desk.yoke("pair", "left", "right", "sat", "--wall", "1x2", "--json")
     case.refused(done, 69, "right: offline", "--blind")
     equal([(line["consumer"], line["outcome"], line["reason"]) for line in done.json()], [("right", "refused", "offline")], "results")
@@ -117,14 +121,14 @@ def test_receivers_form_a_wall_only_if_enabled(lab):
     def sheet(cell):
         return f"id,host,Video wall\nsky,{sky.address},\nleft,{left.address},yes\nright,{right.address},{cell}\n"
 
-    case.refused(server.add_sheet(sheet("left")), 78, "row 4, column C (video_wall)")
-    exits(server.add_sheet(sheet("")), 0, "import")
+    case.refused(server.yoke("add", "--csv", server.write_sheet(sheet("left"))), 78, "row 4, column C (video_wall)")
+    server.add_sheet(sheet(""))
     server.wait_showing({"left": "sky", "right": "sky"})
     case.refused(server.yoke("pair", "left", "right", "sky", "--wall", "1x2"), 1, "right: ", "video_wall")
     equal((wall_commands(left), wall_commands(right)), ([], []), "commands before there is a wall")
 
     right.layout = [1, 1, 1, 1]
-    has(exits(server.add_sheet(sheet("x")), 0, "import"), "updated: right, video walls enabled")
+    has(server.add_sheet(sheet("x")), "updated: right, video walls enabled")
     wait_for("it can", lambda: "tile" in server.nodes()["right"]["can"])
     server.succeed("set", "left", "right", "bezel=12,20", "rotate=180", "--timeout", "60")
     server.succeed("pair", "left", "right", "sky", "--wall", "1x2", *WAIT)
@@ -145,7 +149,7 @@ def test_a_receiver_that_ignores_or_lacks_the_layout_says_so(lab):
     sky, good, stuck = rack.encoder(channel=1), rack.decoder(channel=1), rack.decoder(channel=1)
     plain = rack.decoder(channel=1, lacks=["layout"])
     case.refused(server.yoke("add", "appliance", "sky", "--host", sky.address, "--video-wall"), 64, "is a transmitter")
-    exits(server.add_sheet(f"id,host,video_wall\nsky,{sky.address},no\nstuck,{stuck.address},yes\nplain,{plain.address},yes\n"), 0, "import")
+    server.add_sheet(f"id,host,video_wall\nsky,{sky.address},no\nstuck,{stuck.address},yes\nplain,{plain.address},yes\n")
     server.succeed("add", "appliance", "good", "--host", good.address, "--video-wall")
     wait_for("the model has refused", lambda: "tile" not in server.nodes()["plain"]["can"])
     case.refused(server.yoke("pair", "good", "plain", "sky", "--wall", "1x2"), 1, "its model has none")
