@@ -2,15 +2,12 @@
 
 #include <assert.h>
 
+#include "core/wire/times.h"
+
 /* One lost request is normal: a projector serves one client at a time. */
 #define CONCLUSIVE_MISSES 2
 /* A display that acknowledges commands but reports no state gets this many, a grace time apart. */
 #define BLIND_COMMANDS 2
-
-static yk_time earlier(yk_time a, yk_time b)
-{
-    return a < b ? a : b;
-}
 
 static bool order_equal(const struct yk_power_order *a, const struct yk_power_order *b)
 {
@@ -237,15 +234,15 @@ enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time 
 
 yk_time yk_power_deadline(const struct yk_power_machine *machine)
 {
-    return earlier(earlier(machine->off_at, limit_of(&machine->attempt)),
-                   machine->in_flight == YK_REQUEST_NONE ? machine->next_at : YK_TIME_NEVER);
+    return yk_earlier(yk_earlier(machine->off_at, limit_of(&machine->attempt)),
+                      machine->in_flight == YK_REQUEST_NONE ? machine->next_at : YK_TIME_NEVER);
 }
 
 void yk_power_notice(struct yk_power_machine *machine, yk_time now)
 {
     yk_time rested_at = machine->finished_at + YK_POWER_CHECK;
 
-    watch_from(machine, earlier(machine->next_at, rested_at > now ? rested_at : now));
+    watch_from(machine, yk_earlier(machine->next_at, rested_at > now ? rested_at : now));
 }
 
 /* ---- results */

@@ -5,6 +5,7 @@
 
 #include "core/node/announce.h"
 #include "core/node/node_internal.h"
+#include "core/wire/times.h"
 
 static const struct yk_attachment *attachment_of_const(const struct yk_node *node)
 {
@@ -317,11 +318,6 @@ void yk_node_step(struct yk_node *node, const struct yk_input *input, struct yk_
     finish_stop(node);
 }
 
-static yk_time earlier(yk_time a, yk_time b)
-{
-    return a < b ? a : b;
-}
-
 yk_time yk_node_deadline(const struct yk_node *node)
 {
     yk_time due = yk_node_publish_deadline(node);
@@ -329,19 +325,19 @@ yk_time yk_node_deadline(const struct yk_node *node)
     if (node->stopped) {
         return YK_TIME_NEVER;
     }
-    due = earlier(due, yk_attachment_deadline(attachment_of_const(node)));
-    due = earlier(due, yk_node_is_consumer(node) ? YK_TIME_NEVER : node->producer.key_frame_due);
-    due = earlier(due, yk_site_deadline(&node->site));
-    due = earlier(due, yk_intents_deadline(&node->intents));
-    due = earlier(due, yk_settings_cache_deadline(&node->settings_cache));
-    due = earlier(due, yk_node_conflict_deadline(node));
-    due = earlier(due, node->stop_due);
-    due = earlier(due, node->listening ? node->listen_until : YK_TIME_NEVER);
+    due = yk_earlier(due, yk_attachment_deadline(attachment_of_const(node)));
+    due = yk_earlier(due, yk_node_is_consumer(node) ? YK_TIME_NEVER : node->producer.key_frame_due);
+    due = yk_earlier(due, yk_site_deadline(&node->site));
+    due = yk_earlier(due, yk_intents_deadline(&node->intents));
+    due = yk_earlier(due, yk_settings_cache_deadline(&node->settings_cache));
+    due = yk_earlier(due, yk_node_conflict_deadline(node));
+    due = yk_earlier(due, node->stop_due);
+    due = yk_earlier(due, node->listening ? node->listen_until : YK_TIME_NEVER);
     if (node->stopping) {
         return due;
     }
-    due = earlier(due, yk_own_settings_deadline(&node->own_settings));
-    return earlier(due, yk_barrier_deadline(&node->barrier));
+    due = yk_earlier(due, yk_own_settings_deadline(&node->own_settings));
+    return yk_earlier(due, yk_barrier_deadline(&node->barrier));
 }
 
 void yk_node_view(const struct yk_node *node, struct yk_node_view *view)

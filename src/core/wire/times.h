@@ -1,0 +1,9 @@
+/* times.h - comparisons of times and durations. */
+#pragma once
+
+#include "core/wire/types.h"
+
+static inline yk_time yk_earlier(yk_time a, yk_time b)
+{
+    return a < b ? a : b;
+}
