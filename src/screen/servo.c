@@ -3,6 +3,8 @@
 #include <float.h>
 #include <math.h>
 
+#include "base/clamp.h"
+
 #define IMMEDIATE_SPEED 100   /* mpv's maximum: no frame waits for its time */
 #define IMMEDIATE_BACKLOG 1.5 /* frames; with more, only the newest is drawn */
 
@@ -40,11 +42,6 @@
 #define SLACK_STEP_S 0.03
 #define SLACK_MAX_S 0.3
 
-static double clamp(double value, double low, double high)
-{
-    return value < low ? low : value > high ? high : value;
-}
-
 static double seconds_of(yk_time time)
 {
     return (double)time / YK_SECOND;
@@ -52,7 +49,7 @@ static double seconds_of(yk_time time)
 
 static yk_time time_of(double seconds)
 {
-    return (yk_time)(clamp(seconds, 0, JUMP_MAX_S) * YK_SECOND);
+    return (yk_time)(yk_clamp(seconds, 0, JUMP_MAX_S) * YK_SECOND);
 }
 
 static void measure_from(struct yk_servo *servo, enum yk_servo_phase phase, yk_time since)
@@ -96,18 +93,18 @@ static void follow(struct yk_servo *servo, double speed, yk_time now)
 
 static void correct_video(struct yk_servo *servo, double lag, double frame_interval, yk_time now)
 {
-    double time = clamp(VIDEO_CORRECTION_FRAMES * frame_interval, VIDEO_CORRECTION_S, DBL_MAX);
+    double time = yk_clamp(VIDEO_CORRECTION_FRAMES * frame_interval, VIDEO_CORRECTION_S, DBL_MAX);
 
     if (lag < -VIDEO_EARLY_MAX_S - frame_interval) {
         wait_until(servo, now + time_of(-lag));
     } else {
-        follow(servo, clamp(1 + lag / time, VIDEO_SPEED_MIN, VIDEO_SPEED_MAX), now);
+        follow(servo, yk_clamp(1 + lag / time, VIDEO_SPEED_MIN, VIDEO_SPEED_MAX), now);
     }
 }
 
 static void skip(struct yk_servo *servo, double lag, yk_time now)
 {
-    double time = clamp(lag / (SKIP_SPEED_MAX - 1), SKIP_MIN_S, DBL_MAX);
+    double time = yk_clamp(lag / (SKIP_SPEED_MAX - 1), SKIP_MIN_S, DBL_MAX);
 
     servo->phase = YK_SERVO_SKIPPING;
     servo->until = now + time_of(time);
@@ -117,9 +114,9 @@ static void skip(struct yk_servo *servo, double lag, yk_time now)
 
 static double audio_speed(double lag)
 {
-    double error = clamp(fabs(lag), 0, AUDIO_ERROR_MAX_S);
-    double change = clamp(error / AUDIO_CORRECTION_S, 0, AUDIO_SPEED_CHANGE_MAX) +
-                    clamp(error - AUDIO_ERROR_SLOW_S, 0, DBL_MAX) / AUDIO_CORRECTION_S / 2;
+    double error = yk_clamp(fabs(lag), 0, AUDIO_ERROR_MAX_S);
+    double change = yk_clamp(error / AUDIO_CORRECTION_S, 0, AUDIO_SPEED_CHANGE_MAX) +
+                    yk_clamp(error - AUDIO_ERROR_SLOW_S, 0, DBL_MAX) / AUDIO_CORRECTION_S / 2;
 
     return lag < 0 ? 1 - change : 1 + change;
 }
@@ -206,7 +203,7 @@ void yk_servo_underrun(struct yk_servo *servo, yk_time now)
     }
     if (!servo->has_fixed_hold && servo->underrun_at != 0 &&
         now - servo->underrun_at < UNDERRUN_MEMORY) {
-        servo->slack = clamp(servo->slack + SLACK_STEP_S, 0, SLACK_MAX_S);
+        servo->slack = yk_clamp(servo->slack + SLACK_STEP_S, 0, SLACK_MAX_S);
     }
     servo->underrun_at = now;
     if (servo->phase == YK_SERVO_FOLLOWING) {

@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include "base/clamp.h"
+
 #define STEP_MAX_S 0.3 /* of a longer step, the rest was a stall of this host */
 #define STUCK_S 4.0    /* doubles with each failure: intra refresh can take long */
 #define STUCK_FRAMES 8
@@ -23,11 +25,6 @@
 #define SLOW_RATE 0.95
 #define SLOW_DROPS 0.3 /* of the frames */
 #define SLOW_MEMORY (20 * YK_SECOND)
-
-static double clamp(double value, double low, double high)
-{
-    return value < low ? low : value > high ? high : value;
-}
 
 void yk_watchdog_next_stream(struct yk_watchdog *watchdog)
 {
@@ -76,8 +73,8 @@ static double measure_backlog(const struct yk_supply *supply, const struct yk_pr
     double due = yk_timestamp_diff(supply->due, progress->video);
 
     ready -= PIPELINE_FRAMES * supply->frame_interval;
-    return clamp(supply->is_timed && due < ready ? due : ready, -BACKLOG_SEEN_MAX_S,
-                 BACKLOG_SEEN_MAX_S);
+    return yk_clamp(supply->is_timed && due < ready ? due : ready, -BACKLOG_SEEN_MAX_S,
+                    BACKLOG_SEEN_MAX_S);
 }
 
 /* A fast sender causes a backlog, too, but then the player keeps real time. */
@@ -103,7 +100,8 @@ static void check_drops(struct yk_watchdog *watchdog, const struct yk_progress *
 {
     uint64_t before = watchdog->stream.progress.dropped;
     double rate = progress->decoded_rate;
-    double surplus = progress->display_rate > 0 ? clamp(rate - progress->display_rate, 0, rate) : 0;
+    double surplus =
+        progress->display_rate > 0 ? yk_clamp(rate - progress->display_rate, 0, rate) : 0;
 
     watchdog->watched += step;
     watchdog->dropped +=
@@ -140,7 +138,7 @@ static void check_live_delay(struct yk_watchdog *watchdog, double step, yk_time 
 {
     bool is_late = watchdog->stream.backlog > LIVE_BACKLOG_MAX_S;
 
-    watchdog->late = clamp(watchdog->late + (is_late ? step : -step / 4), 0, SLOW_PERIOD_S);
+    watchdog->late = yk_clamp(watchdog->late + (is_late ? step : -step / 4), 0, SLOW_PERIOD_S);
     if (watchdog->late >= SLOW_PERIOD_S) {
         watchdog->slow_until = now + SLOW_MEMORY;
     }
@@ -150,7 +148,7 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
                                      const struct yk_progress *progress, yk_time now)
 {
     struct yk_watched_stream *stream = &watchdog->stream;
-    double step = clamp((double)(supply->flow - watchdog->flow) / YK_SECOND, 0, STEP_MAX_S);
+    double step = yk_clamp((double)(supply->flow - watchdog->flow) / YK_SECOND, 0, STEP_MAX_S);
     struct yk_recovery recovery = {0};
     bool is_late;
 

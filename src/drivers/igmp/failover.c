@@ -2,14 +2,11 @@
 
 #include <assert.h>
 
-static yk_time clamp(yk_time value, yk_time low, yk_time high)
-{
-    return value < low ? low : value > high ? high : value;
-}
+#include "core/wire/times.h"
 
 static yk_time doubled(yk_time wait)
 {
-    return clamp(2 * wait, YK_FAILOVER_DELAY, YK_FAILOVER_WAIT_MAX);
+    return yk_time_clamp(2 * wait, YK_FAILOVER_DELAY, YK_FAILOVER_WAIT_MAX);
 }
 
 static void enter(struct yk_failover *failover, enum yk_failover_phase phase, yk_time now)
@@ -30,7 +27,7 @@ static bool has_attempt_failed(const struct yk_failover *failover,
                                const struct yk_failover_input *input, yk_time wait, yk_time now)
 {
     return input->is_unplayable ||
-           now - failover->since >= clamp(wait, YK_FAILOVER_DELAY, YK_FAILOVER_ATTEMPT_MAX);
+           now - failover->since >= yk_time_clamp(wait, YK_FAILOVER_DELAY, YK_FAILOVER_ATTEMPT_MAX);
 }
 
 static void step_source(struct yk_failover *failover, const struct yk_failover_input *input,
