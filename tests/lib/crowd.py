@@ -40,6 +40,13 @@ class Crowd:
                                    "media": None if is_screen else {"of": node_id}}
             self._due[node_id] = 0
 
+    def update(self, node_id, **members):
+        """From now on it announces these members."""
+        with self._lock:
+            self.nodes[node_id].update(members)
+            if node_id in self._due:
+                self._due[node_id] = 0
+
     def fail(self, node_id, state, detail, codes=None):
         """From now on its driver is in this state, and says that. Without `codes` it is an agent that predates them."""
         with self._lock:

@@ -23,7 +23,7 @@ def answer(request, body, result=OK, version=1):
 
 def announce(crowd, source, group, **members):
     """From now on this source of a Crowd announces a stream, as a current agent does."""
-    crowd.nodes[source] = {**crowd.nodes[source], "media": {"group": group, "port": 5004}, "can": ["name"], **members}
+    crowd.update(source, **{"media": {"group": group, "port": 5004}, "can": ["name"], **members})
 
 
 class FakePreviews:

@@ -34,6 +34,18 @@ static struct yk_device *find_other(struct yk_call *call, const struct yk_device
     return *at;
 }
 
+/* Permission to preview one device is not permission for the next, which may be a desktop. */
+static bool hand_over(struct yk_call *call, const struct yk_device *gone,
+                      const struct yk_device *device)
+{
+    bool is_done = yk_hand_over(call, gone, device);
+
+    if (is_done && yk_flag_of(gone->settings, "preview")) {
+        set(call, device, "preview", NULL);
+    }
+    return is_done;
+}
+
 static bool replace(struct yk_call *call, const struct yk_device *device, const char *word)
 {
     const struct yk_device *gone = yk_call_device(call, word, device->role);
@@ -45,7 +57,7 @@ static bool replace(struct yk_call *call, const struct yk_device *device, const 
            (gone->kind == device->kind ||
             yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
                            "%s: the replacement must be of the same kind (HDMI or USB)", word)) &&
-           yk_hand_over(call, gone, device);
+           hand_over(call, gone, device);
 }
 
 /* ---- numbers */

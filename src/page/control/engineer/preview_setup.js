@@ -1,7 +1,7 @@
 // preview_setup.js - the Previews part of Setup: each source's picture or why it has none, and the admin's choice.
 {
   const CHOICES = [["null", "Automatic"], ["true", "On"], ["false", "Off"]];
-  const INTENDED = ["disabled", "private", "old-agent", "appliance-off", "unsupported"]; // reasons that are not faults
+  const INTENDED = ["disabled", "private", "old-agent", "appliance-off", "other-network", "unsupported"]; // reasons that are not faults
 
   /** @returns {PreviewSource[]} */
   const videoSources = () => sourceList().filter(isPicture).sort((/** @type {PreviewSource} */ a, /** @type {PreviewSource} */ b) => natural(a.id, b.id));
@@ -23,7 +23,10 @@
   /** @param {PreviewSource & FaultyDevice} source */
   function statusText(source) {
     const { reason, text, seconds } = source.preview_status;
-    return reason === "fault" ? `The source has a fault: ${source.verdict.label}.` : reason ? sentence(text) : `Updated every ${seconds} s.`;
+    if (reason) {
+      return reason === "fault" ? `The source has a fault: ${source.verdict.label}.` : sentence(text);
+    }
+    return previewOf(source.id)?.picture && !staleText(source.id) ? `Updated every ${seconds} s.` : "Waiting for a picture.";
   }
 
   setupParts.push({
