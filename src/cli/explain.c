@@ -4,6 +4,7 @@
 
 #include "command/print.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/location.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/wall.h"
 
@@ -294,6 +295,19 @@ void yk_explain_failed_producer(const struct yk_request *operation)
         yk_verdict_text(reason, site, consumer, &verdict, operation->ended)) {
         yk_print_error("%s", reason);
     }
+}
+
+void yk_explain_other_network(const struct yk_request *operation, size_t more)
+{
+    const struct yk_peers *peers = &operation->observer->site.peers;
+    const struct yk_peer *source = yk_peers_find(peers, &operation->producer.id);
+    char others[32] = "";
+
+    if (more > 0) {
+        snprintf(others, sizeof others, " and %zu more", more);
+    }
+    yk_print_error("warning: %s%s cannot show %s: %s", operation->consumer.id.text, others,
+                   operation->producer.id.text, yk_reach_refusal(yk_formats_of(source)));
 }
 
 void yk_explain_failed_device(const struct yk_request *operation)

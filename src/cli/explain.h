@@ -27,3 +27,5 @@ bool yk_is_left_off(const struct yk_request *operation);
 void yk_explain_off(const struct yk_id *first, size_t count);
 /* Prints the step that a running request has just reached. */
 void yk_explain_progress(const struct yk_request *operation);
+/* Warns that the producer's stream cannot reach the consumer, and `more` other screens. */
+void yk_explain_other_network(const struct yk_request *operation, size_t more);

@@ -49,6 +49,18 @@ static void parse_address(struct yk_address *address, const char *text)
     }
 }
 
+/* "address" is the node's own. The frames of a relayed node came from "relay". */
+static void parse_location(struct yk_node_parsed *node, const json_t *object)
+{
+    json_int_t network = json_integer_value(json_object_get(object, "network"));
+
+    parse_address(&node->address, json_string_value(json_object_get(object, "address")));
+    if (network > 0 && network <= UINT16_MAX) {
+        parse_address(&node->address, json_string_value(json_object_get(object, "relay")));
+        node->address.network = (uint16_t)network;
+    }
+}
+
 static void parse_faults(struct yk_ann *ann, const json_t *codes)
 {
     ann->has_faults = json_is_array(codes);
@@ -145,7 +157,7 @@ bool yk_node_parse(struct yk_node_parsed *node, const json_t *object)
     if (key.size < sizeof node->key) {
         memcpy(node->key, key.size > 0 ? (const char *)key.data : "", key.size);
     }
-    parse_address(&node->address, json_string_value(json_object_get(object, "address")));
+    parse_location(node, object);
     parse_address(&node->also_at, json_string_value(json_object_get(object, "also_at")));
     node->has_clock = json_is_integer(json_object_get(object, "clock_ahead_ms"));
     node->clock_ahead_ms = yk_clock_ahead(

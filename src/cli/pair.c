@@ -14,6 +14,7 @@
 #include "cli/transmit.h"
 #include "cli/writer.h"
 #include "command/print.h"
+#include "diagnosis/location.h"
 
 /* One consumer. */
 struct target {
@@ -234,6 +235,26 @@ static void warn_of_tvs_that_are_off(const struct run *run)
 
 /* Explains each kind of failure once: a room that is off would fill the terminal. Returns the exit
  * status. */
+static void warn_of_other_networks(const struct run *run)
+{
+    const struct yk_request *first = NULL;
+    size_t count = 0;
+
+    for (size_t i = 0; i < run->screens.count; i++) {
+        const struct yk_request *operation = &run->targets[i].operation;
+        const struct yk_peers *peers = &operation->observer->site.peers;
+
+        if (!yk_can_reach(yk_peers_find(peers, &operation->producer.id),
+                          yk_peers_find(peers, &operation->consumer.id)) &&
+            count++ == 0) {
+            first = operation;
+        }
+    }
+    if (first != NULL) {
+        yk_explain_other_network(first, count - 1);
+    }
+}
+
 static int explain(struct run *run)
 {
     int worst = YK_EXIT_OK;
@@ -254,6 +275,7 @@ static int explain(struct run *run)
             yk_explain_failed_device(&run->targets[i].operation);
         }
     }
+    warn_of_other_networks(run);
     warn_of_tvs_that_are_off(run);
     if (worst == YK_EXIT_OK && run->screens.count > 0) {
         yk_explain_failed_producer(&run->targets[0].operation);

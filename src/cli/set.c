@@ -16,6 +16,7 @@
 #include "command/verbs.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 
 struct run {
     const struct yk_options *options;
@@ -105,7 +106,7 @@ static bool find_nodes(struct run *run)
 
 /* ---- values that depend on the site */
 
-static bool all_can_decode(const struct run *run, const struct yk_peer *source)
+static bool all_can_show(const struct run *run, const struct yk_peer *source)
 {
     for (size_t i = 0; i < run->count; i++) {
         const struct yk_peer *screen = yk_peers_find(run->peers, &run->requests[i].node);
@@ -115,6 +116,11 @@ static bool all_can_decode(const struct run *run, const struct yk_peer *source)
             yk_print_error("fallback=%s: %s cannot show it: %s", source->entry.id.text,
                            screen->entry.id.text,
                            yk_decoding_refusal(screen->traits.decodes, yk_formats_of(source)));
+            return false;
+        }
+        if (!yk_can_reach(source, screen)) {
+            yk_print_error("fallback=%s: %s cannot show it: %s", source->entry.id.text,
+                           screen->entry.id.text, yk_reach_refusal(yk_formats_of(source)));
             return false;
         }
     }
@@ -137,7 +143,7 @@ static bool find_fallback(struct run *run)
                        yk_label(label, run->peers, &values->fallback));
         return false;
     }
-    return all_can_decode(run, source);
+    return all_can_show(run, source);
 }
 
 /* Two nodes of one role with the same name could no longer be addressed by it. */

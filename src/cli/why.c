@@ -112,6 +112,7 @@ static bool is_on_this_host(const struct run *run)
     int ifindex;
 
     return consumer != NULL && consumer->source.address.ip[0] != 0 &&
+           yk_peer_place(consumer).network == YK_OWN_NETWORK &&
            inet_ntop(AF_INET, consumer->source.address.ip, address, sizeof address) != NULL &&
            yk_interface_find(address, &ifindex, &same, &why);
 }

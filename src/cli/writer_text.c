@@ -6,6 +6,7 @@
 #include "base/escape.h"
 #include "cli/writer.h"
 #include "command/print.h"
+#include "diagnosis/location.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/wall.h"
@@ -58,8 +59,10 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
     char address[INET_ADDRSTRLEN] = "-", age[32];
 
     text = yk_peer_text(peer);
-    if (peer->source.address.ip[0] != 0) {
-        inet_ntop(AF_INET, peer->source.address.ip, address, sizeof address);
+    if (yk_peer_host(peer)[0] != 0) {
+        inet_ntop(AF_INET, yk_peer_host(peer), address, sizeof address);
+    } else if (yk_peer_place(peer).network != YK_OWN_NETWORK) {
+        strcpy(address, "(relayed)");
     }
     set_cell(row, ID, yk_slice_of(peer->entry.id.text));
     set_cell(row, ROLE, yk_slice_of(yk_role_label(peer)));
@@ -103,7 +106,7 @@ static void print_row(FILE *out, const size_t widths[COLUMN_COUNT], const struct
 
 static void print_reasons(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
 {
-    char reason[YK_TROUBLE_MAX], here[INET_ADDRSTRLEN], there[INET_ADDRSTRLEN];
+    char reason[YK_TROUBLE_MAX];
     const struct yk_site *site = &roster->context->observer->site;
     struct yk_node_verdict verdict = yk_verdict_of(&site->peers, peer);
     struct yk_wall_report wall;
@@ -132,10 +135,8 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
         yk_print(out, "    signs with the second key, %s (psk_file_next)", peer->key);
     }
     if (peer->source.is_two) {
-        inet_ntop(AF_INET, peer->source.address.ip, here, sizeof here);
-        inet_ntop(AF_INET, peer->source.other.ip, there, sizeof there);
         yk_print(out, "    two nodes use this ID, at %s and at %s; give one of them another ID",
-                 here, there);
+                 YK_SENDER_TEXT(peer->source.address), YK_SENDER_TEXT(peer->source.other));
     }
 }
 

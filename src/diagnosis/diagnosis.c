@@ -8,6 +8,7 @@
 
 #include "base/duration.h"
 #include "base/fence.h"
+#include "diagnosis/location.h"
 #include "diagnosis/verdict.h"
 
 /* Nodes that were lost within this time have a common cause. */
@@ -140,9 +141,8 @@ static void check_id(struct yk_findings *findings, const struct yk_evidence *evi
 
     if (other != NULL) {
         report(findings, YK_CAUSE_ID_CONFLICT, NULL,
-               "ID conflict: %u.%u.%u.%u port %u also uses the ID %s; give one of them another ID",
-               other->ip[0], other->ip[1], other->ip[2], other->ip[3], other->port,
-               evidence->id->text);
+               "ID conflict: %s port %u also uses the ID %s; give one of them another ID",
+               YK_SENDER_TEXT(*other), other->port, evidence->id->text);
     }
 }
 
@@ -280,8 +280,8 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
     return true;
 }
 
-/* True when nodes on two or more hosts were lost at about the same time. The cause is then the network
- * between them and this host. */
+/* True when nodes on two or more hosts of this network were lost at about the same time. The cause
+ * is then the network between them and this host. */
 static bool fell_silent_at_once(const struct yk_peers *peers, yk_time *last)
 {
     const struct yk_peer *peer = NULL, *first = NULL;
@@ -291,7 +291,8 @@ static bool fell_silent_at_once(const struct yk_peers *peers, yk_time *last)
         *last = peer->last_ann > *last ? peer->last_ann : *last;
     }
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer->presence != YK_PRESENCE_LOST || peer->last_ann + AT_ONCE <= *last) {
+        if (peer->presence != YK_PRESENCE_LOST || peer->last_ann + AT_ONCE <= *last ||
+            yk_peer_place(peer).network != YK_OWN_NETWORK) {
             continue;
         }
         if (first == NULL) {
@@ -354,13 +355,12 @@ static void check_senders(struct yk_findings *findings, const struct yk_peers *p
     const struct yk_peer *peer = NULL;
 
     while ((peer = yk_peers_next(peers, peer)) != NULL && findings->count < YK_FINDINGS_MAX) {
-        const uint8_t *a = peer->source.address.ip, *b = peer->source.other.ip;
-
         if (peer->source.is_two) {
             report(findings, YK_CAUSE_TWO_SENDERS, &peer->entry.id,
-                   "two senders use the ID %s, at %u.%u.%u.%u and %u.%u.%u.%u; give one of them "
+                   "two senders use the ID %s, at %s and %s; give one of them "
                    "another ID",
-                   peer->entry.id.text, a[0], a[1], a[2], a[3], b[0], b[1], b[2], b[3]);
+                   peer->entry.id.text, YK_SENDER_TEXT(peer->source.address),
+                   YK_SENDER_TEXT(peer->source.other));
         }
     }
 }

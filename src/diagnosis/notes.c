@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 #include "media/playback.h"
 
 __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
@@ -96,6 +97,10 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     if (verdict->fallback.size > 0) {
         add(notes, "fallback", "showing the fallback %s until %s has a picture again",
             yk_label(label, peers, &verdict->fallback), peer->pairing.producer.text);
+    }
+    if (!yk_can_reach(yk_peers_find(peers, &peer->settings.fallback), peer)) {
+        add(notes, "fallback", "the fallback %s is in another network and cannot reach this screen",
+            yk_label(label, peers, &peer->settings.fallback));
     }
     if (verdict->is_muted) {
         add(notes, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");

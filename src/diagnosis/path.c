@@ -6,7 +6,9 @@
 
 #include "base/duration.h"
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 #include "diagnosis/media.h"
+#include "diagnosis/path_network.h"
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
 #include "diagnosis/wall.h"
@@ -44,9 +46,9 @@ static bool unheard(struct yk_walk *walk, const struct yk_id *id, const char *na
 /* For a node whose frames are dropped. */
 static bool refused(struct yk_walk *walk, const struct yk_refused *frames, const char *name)
 {
-    char text[YK_REFUSED_TEXT_MAX], next[YK_CHECK_NEXT_MAX], ip[INET_ADDRSTRLEN];
+    char text[YK_REFUSED_TEXT_MAX], next[YK_CHECK_NEXT_MAX], ip[YK_LOCATION_MAX];
 
-    yk_ip_text(ip, frames->from.ip);
+    yk_sender_text(ip, frames->from);
     if (frames->why == YK_REFUSED_AHEAD) {
         snprintf(next, sizeof next, "timedatectl, here and on %s", ip);
     } else if (frames->why == YK_REFUSED_HIGH) {
@@ -97,7 +99,7 @@ static bool is_host_up(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     const struct yk_peer *other = NULL;
 
-    while ((other = yk_peers_next_at(peers, peer->source.address.ip, other)) != NULL) {
+    while ((other = yk_peers_next_at(peers, yk_peer_host(peer), other)) != NULL) {
         if (yk_same_host(peer, other) && other->presence == YK_PRESENCE_LIVE) {
             return true;
         }
@@ -108,7 +110,7 @@ static bool is_host_up(const struct yk_peers *peers, const struct yk_peer *peer)
 static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, const struct yk_id *id,
                            const char *name)
 {
-    char label[YK_LABEL_MAX], age[32], ip[INET_ADDRSTRLEN], next[YK_CHECK_NEXT_MAX];
+    char label[YK_LABEL_MAX], age[32], ip[YK_LOCATION_MAX], next[YK_CHECK_NEXT_MAX];
 
     if ((peer == NULL || peer->presence != YK_PRESENCE_LIVE) &&
         !check_silence(walk, peer, id, name)) {
@@ -117,9 +119,12 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
     if (peer == NULL) {
         return unheard(walk, id, name);
     }
+    if (!yk_walk_relayed(walk, peer, name)) {
+        return false;
+    }
     yk_label(label, walk->peers, id);
     yk_duration(age, walk->facts->now - peer->last_ann);
-    yk_ip_text(ip, peer->source.address.ip);
+    yk_host_text(ip, peer);
     if (peer->presence == YK_PRESENCE_GONE) {
         yk_walk_unit_command(walk, peer, id, "systemctl start", next);
         return yk_walk_broken(walk, name, next,
@@ -133,7 +138,7 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
                               label, age, ip);
     }
     if (peer->presence == YK_PRESENCE_LOST) {
-        snprintf(next, sizeof next, "ping -c 3 %s", ip);
+        snprintf(next, sizeof next, yk_peer_host(peer)[0] != 0 ? "ping -c 3 %s" : "check %s", ip);
         if (yk_verdict_of(walk->peers, peer).fault == YK_FAULT_HOST_DOWN) {
             const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
@@ -163,14 +168,13 @@ static bool check_key(struct yk_walk *walk)
 static bool check_one_sender(struct yk_walk *walk, const struct yk_peer *peer)
 {
     const struct yk_source *place = &peer->source;
-    char here[INET_ADDRSTRLEN], there[INET_ADDRSTRLEN];
 
     if (!place->is_two) {
         return true; /* only a problem is reported */
     }
     return yk_walk_broken(walk, "id", "give one of them another node.id, and commission it",
                           "two nodes use the ID %s, at %s and at %s", peer->entry.id.text,
-                          yk_ip_text(here, place->address.ip), yk_ip_text(there, place->other.ip));
+                          YK_SENDER_TEXT(place->address), YK_SENDER_TEXT(place->other));
 }
 
 static bool check_distance(struct yk_walk *walk, const char *what, int64_t ahead_ms)
@@ -469,8 +473,8 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
         return check_own_health(&walk) && check_media(&walk) && check_screens(&walk);
     }
     return check_notes(&walk) && check_wall(&walk) && check_version(&walk) && check_device(&walk) &&
-           check_paired(&walk) && check_producer(&walk) && check_source(&walk) &&
-           check_media(&walk) && yk_walk_playback(&walk);
+           check_paired(&walk) && check_producer(&walk) && yk_walk_reach(&walk) &&
+           check_source(&walk) && check_media(&walk) && yk_walk_playback(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

@@ -112,8 +112,12 @@ static bool check_stream(struct yk_walk *walk)
         return yk_walk_broken(
             walk, "stream", next,
             "no packets received in %s: the source is not sending, a switch with IGMP snooping is "
-            "not forwarding the stream, or this host's firewall drops it%s%s",
-            time, silent[0] != '\0' ? "; no IGMP query received for " : "", silent);
+            "not forwarding the stream, or this host's firewall drops it%s%s%s",
+            time,
+            yk_peer_place(walk->producer).network != YK_OWN_NETWORK
+                ? "; it comes from another network, so check the multicast routes and its TTL"
+                : "",
+            silent[0] != '\0' ? "; no IGMP query received for " : "", silent);
     case YK_ARRIVAL_UNKNOWN:
         return yk_walk_unchecked(walk, "stream", "", "not checked: %s", facts->arrival_why);
     case YK_ARRIVAL_ELSEWHERE:

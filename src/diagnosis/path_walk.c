@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "diagnosis/location.h"
+
 __attribute__((format(printf, 5, 0))) static void add(struct yk_walk *walk, const char *name,
                                                       enum yk_verdict verdict, const char *next,
                                                       const char *format, va_list arguments)
@@ -47,23 +49,16 @@ bool yk_walk_unchecked(struct yk_walk *walk, const char *name, const char *next,
     return true;
 }
 
-const char *yk_ip_text(char out[INET_ADDRSTRLEN], const uint8_t ip[4])
-{
-    return inet_ntop(AF_INET, ip, out, INET_ADDRSTRLEN);
-}
-
 void yk_walk_at_node(const struct yk_walk *walk, const struct yk_peer *peer, char *out,
                      const char *command)
 {
     bool here = peer == NULL || (peer == walk->consumer && walk->facts->is_here) ||
                 peer->source.address.ip[0] == 0;
-    char ip[INET_ADDRSTRLEN];
 
     if (here) {
         snprintf(out, YK_CHECK_NEXT_MAX, "%s", command);
     } else {
-        snprintf(out, YK_CHECK_NEXT_MAX, "on %s: %s", yk_ip_text(ip, peer->source.address.ip),
-                 command);
+        snprintf(out, YK_CHECK_NEXT_MAX, "on %s: %s", YK_HOST_TEXT(peer), command);
     }
 }
 

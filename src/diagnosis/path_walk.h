@@ -2,8 +2,6 @@
  * a result, and the commands that they suggest. */
 #pragma once
 
-#include <arpa/inet.h>
-
 #include "diagnosis/path.h"
 
 struct yk_walk {
@@ -23,8 +21,6 @@ yk_walk_broken(struct yk_walk *walk, const char *name, const char *next, const c
 __attribute__((format(printf, 4, 5))) bool yk_walk_unchecked(struct yk_walk *walk, const char *name,
                                                              const char *next, const char *format,
                                                              ...);
-
-const char *yk_ip_text(char out[INET_ADDRSTRLEN], const uint8_t ip[4]);
 
 /* Writes "on 10.0.5.2: COMMAND" to `out` (YK_CHECK_NEXT_MAX bytes). Writes the command alone if the
  * node runs on this host or its address is not known; `peer` may be NULL. */

@@ -6,16 +6,49 @@
 
 #include "base/natural.h"
 #include "base/refusal.h"
+#include "diagnosis/location.h"
 #include "diagnosis/successor.h"
 
 #define SCREENS_NAMED_MAX 12
+
+/* The host or network that is down with all its nodes. Zeroed: there is none. */
+struct outage {
+    enum yk_fault fault;
+    uint16_t network;
+    uint8_t host[4];
+};
 
 /* A node with a problem, and its cause. */
 struct member {
     const struct yk_peer *peer;
     struct yk_problem cause;
-    uint8_t host[4]; /* the address of the cause if its whole host is down, else zero */
+    struct outage outage;
 };
+
+static struct outage outage_of(const struct yk_peer *peer, enum yk_fault fault)
+{
+    struct outage outage = {.fault = fault};
+
+    if (peer == NULL || (fault != YK_FAULT_HOST_DOWN && !yk_is_cut_off(fault))) {
+        return (struct outage){0};
+    }
+    if (fault != YK_FAULT_RELAY_DOWN) {
+        outage.network = yk_peer_place(peer).network;
+    }
+    if (fault == YK_FAULT_HOST_DOWN) {
+        memcpy(outage.host, yk_peer_host(peer), sizeof outage.host);
+    }
+    return outage;
+}
+
+static int compare_outages(struct outage a, struct outage b)
+{
+    if (a.fault != b.fault) {
+        return a.fault < b.fault ? -1 : 1;
+    }
+    return a.network != b.network ? (int)a.network - (int)b.network
+                                  : memcmp(a.host, b.host, sizeof a.host);
+}
 
 static struct member member_of(const struct yk_peers *peers, const struct yk_peer *peer,
                                const struct yk_node_verdict *verdict)
@@ -27,17 +60,17 @@ static struct member member_of(const struct yk_peers *peers, const struct yk_pee
                                       .peer = cause,
                                       .fault = own != YK_FAULT_NONE ? own : verdict->fault}};
 
-    if (cause != NULL && own == YK_FAULT_HOST_DOWN) {
-        memcpy(member.host, cause->source.address.ip, sizeof member.host);
-    }
+    member.outage = outage_of(cause, own);
     return member;
 }
 
 static int compare_causes(const struct member *a, const struct member *b)
 {
-    int order = memcmp(a->host, b->host, sizeof a->host);
+    int order = compare_outages(a->outage, b->outage);
 
-    return order != 0 || a->host[0] != 0 ? order : strcmp(a->cause.id.text, b->cause.id.text);
+    return order != 0 || a->outage.fault != YK_FAULT_NONE
+               ? order
+               : strcmp(a->cause.id.text, b->cause.id.text);
 }
 
 static int by_cause_and_id(const void *a, const void *b)
@@ -111,12 +144,14 @@ void yk_problems_free(struct yk_problems *problems)
 const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const struct yk_id *id)
 {
     const struct yk_peer *peer = problems->count > 0 ? yk_peers_find(problems->peers, id) : NULL;
+    struct outage outage =
+        outage_of(peer, peer != NULL ? yk_verdict_of(problems->peers, peer).fault : YK_FAULT_NONE);
 
     for (size_t i = 0; peer != NULL && i < problems->count; i++) {
         const struct yk_problem *problem = &problems->list[i];
         bool is_found = problem->peer == peer ||
-                        (problem->fault == YK_FAULT_HOST_DOWN &&
-                         peer->presence == YK_PRESENCE_LOST && yk_same_host(problem->peer, peer));
+                        (outage.fault != YK_FAULT_NONE &&
+                         compare_outages(outage, outage_of(problem->peer, problem->fault)) == 0);
 
         for (size_t j = 0; j < problem->screen_count && !is_found; j++) {
             is_found = problem->screens[j] == peer;
@@ -128,15 +163,37 @@ const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const
     return NULL;
 }
 
+/* Old agents announce no address, so any node of the network may have to name it. */
+static void write_network(char *out, const struct yk_peers *peers, const struct yk_peer *member)
+{
+    const struct yk_peer *peer = NULL;
+
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        if (yk_peer_place(peer).network == yk_peer_place(member).network &&
+            peer->traits.address.ip[0] != 0) {
+            snprintf(out, YK_PROBLEM_TEXT_MAX, "the network %s",
+                     YK_SUBNET_TEXT(peer->traits.address));
+            return;
+        }
+    }
+    snprintf(out, YK_PROBLEM_TEXT_MAX, "the network of %s", member->entry.id.text);
+}
+
 static void write_box(char *out, const struct yk_peers *peers, const struct yk_problem *problem)
 {
     const struct yk_peer *peer = problem->peer;
     char label[YK_LABEL_MAX];
 
     if (peer != NULL && problem->fault == YK_FAULT_HOST_DOWN) {
-        const uint8_t *ip = peer->source.address.ip;
-
-        snprintf(out, YK_PROBLEM_TEXT_MAX, "the host %u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
+        snprintf(out, YK_PROBLEM_TEXT_MAX, "the host %s", YK_HOST_TEXT(peer));
+        return;
+    }
+    if (peer != NULL && problem->fault == YK_FAULT_NETWORK_CUT_OFF) {
+        write_network(out, peers, peer);
+        return;
+    }
+    if (peer != NULL && problem->fault == YK_FAULT_RELAY_DOWN) {
+        snprintf(out, YK_PROBLEM_TEXT_MAX, "the relay %s and the broker", YK_RELAY_TEXT(peer));
         return;
     }
     snprintf(out, YK_PROBLEM_TEXT_MAX, "%s", yk_label(label, peers, &problem->id));
@@ -163,6 +220,9 @@ const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_probl
     }
     if (count > SCREENS_NAMED_MAX) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, " ", "and %zu more", count - SCREENS_NAMED_MAX);
+    }
+    if (yk_is_cut_off(problem->fault)) {
+        yk_append(out, YK_PROBLEM_TEXT_MAX, "; ", "%s", yk_fault_info(problem->fault)->remedy);
     }
     if (successor != NULL) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, "; ",

@@ -6,7 +6,7 @@
 #include "diagnosis/verdict.h"
 
 struct yk_problem {
-    struct yk_id id;            /* the node to check; the first one for YK_FAULT_HOST_DOWN */
+    struct yk_id id;            /* the node to check; the first one of a host or network */
     const struct yk_peer *peer; /* that node; NULL for a source that is not known */
     enum yk_fault fault;        /* its own, or else the one that its screens report */
     size_t screen_count;

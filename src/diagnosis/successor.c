@@ -10,7 +10,8 @@ const struct yk_peer *yk_successor_of(const struct yk_peers *peers, const struct
         return NULL;
     }
     while ((other = yk_peers_next(peers, other)) != NULL) {
-        if (other->role == peer->role && !yk_is_offline(other) &&
+        if (other->role == peer->role &&
+            yk_peer_place(other).network == yk_peer_place(peer).network && !yk_is_offline(other) &&
             yk_setting_in(other->settings.has_value, YK_SETTING_NAME) &&
             yk_slice_equal(yk_peer_text(other).name, yk_peer_text(peer).name)) {
             return other;

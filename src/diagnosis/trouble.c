@@ -6,6 +6,7 @@
 #include "base/refusal.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {
@@ -37,11 +38,9 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
                             const struct yk_refused *refused)
 {
     const char *key = site->receiver.auth->key.fingerprint, *why = "";
-    const uint8_t *ip = refused->from.ip;
-    int used =
-        snprintf(out, YK_REFUSED_TEXT_MAX,
-                 "control messages from %s at %u.%u.%u.%u are dropped: ", refused->origin.text,
-                 ip[0], ip[1], ip[2], ip[3]);
+    int used = snprintf(out, YK_REFUSED_TEXT_MAX,
+                        "control messages from %s at %s are dropped: ", refused->origin.text,
+                        YK_SENDER_TEXT(refused->from));
     size_t left = YK_REFUSED_TEXT_MAX - (size_t)used;
 
     switch (refused->why) {
@@ -212,6 +211,12 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
                  yk_decoding_refusal(peer->traits.decodes, yk_formats_of(source)));
         return true;
     }
+    if (fault == YK_FAULT_OTHER_NETWORK) {
+        snprintf(out, YK_TROUBLE_MAX, "cannot show %s: %s",
+                 yk_label(label, peers, &peer->pairing.producer),
+                 yk_reach_refusal(yk_formats_of(source)));
+        return true;
+    }
     if ((YK_FAULT_BIT(fault) & YK_DEVICE_FAULTS) != 0 && peer->state != YK_STATE_ERROR &&
         peer->traits.device[0] != '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s: %s; %s", peer->traits.device, info->detail,
@@ -240,7 +245,7 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
     if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(out, site, source, now);
     } else if (describe_own(out, site, peer, now)) {
-        if (verdict->fault == YK_FAULT_HOST_DOWN &&
+        if ((verdict->fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(verdict->fault)) &&
             yk_site_refused(site, &peer->entry.id, now) == NULL) {
             yk_append(out, YK_TROUBLE_MAX, "; ", "%s", info->detail);
         }

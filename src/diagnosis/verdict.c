@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
 #define BROKEN_SCREEN (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_DEVICE_FAULTS)
@@ -74,8 +75,13 @@ yk_faults yk_faults_of(const struct yk_peer *peer)
 
 bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
 {
-    return a->source.address.ip[0] != 0 &&
-           memcmp(a->source.address.ip, b->source.address.ip, sizeof a->source.address.ip) == 0;
+    return yk_peer_host(a)[0] != 0 && memcmp(yk_peer_host(a), yk_peer_host(b), 4) == 0 &&
+           yk_peer_place(a).network == yk_peer_place(b).network;
+}
+
+bool yk_is_cut_off(enum yk_fault fault)
+{
+    return fault == YK_FAULT_NETWORK_CUT_OFF || fault == YK_FAULT_RELAY_DOWN;
 }
 
 /* True when several nodes at this address timed out and none there is live. */
@@ -84,16 +90,37 @@ static bool is_host_down(const struct yk_peers *peers, const struct yk_peer *pee
     const struct yk_peer *other = NULL;
     unsigned lost = 0;
 
-    if (peer->presence != YK_PRESENCE_LOST) {
+    if (yk_peer_host(peer)[0] == 0) {
         return false;
     }
-    while ((other = yk_peers_next_at(peers, peer->source.address.ip, other)) != NULL) {
-        if (!yk_same_host(peer, other) || other->presence == YK_PRESENCE_LIVE) {
+    while ((other = yk_peers_next_at(peers, yk_peer_host(peer), other)) != NULL) {
+        if (!yk_same_host(peer, other)) {
+            continue;
+        }
+        if (other->presence == YK_PRESENCE_LIVE) {
             return false;
         }
         lost += other != peer && other->presence == YK_PRESENCE_LOST;
     }
     return lost > 0;
+}
+
+/* The widest cause that explains why a node timed out. */
+static enum yk_fault cause_of_loss(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    uint16_t network = yk_peer_place(peer).network;
+
+    if (network != YK_OWN_NETWORK) {
+        struct yk_network_count count = yk_census_count(&peers->census, network);
+
+        if (yk_census_all_lost(&peers->census)) {
+            return YK_FAULT_RELAY_DOWN;
+        }
+        if (count.live == 0 && count.lost > 1) {
+            return YK_FAULT_NETWORK_CUT_OFF;
+        }
+    }
+    return is_host_down(peers, peer) ? YK_FAULT_HOST_DOWN : YK_FAULT_OFFLINE;
 }
 
 struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *node,
@@ -182,6 +209,10 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     const struct yk_peer *source = yk_peers_find(peers, id);
     struct yk_node_verdict verdict = yk_verdict_from_source(source);
 
+    /* An old agent joins the group anyway, and may report another source's picture as active. */
+    if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
+        verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);
+    }
     if (verdict.fault != YK_FAULT_NONE && (yk_faults_of(screen) & BROKEN_SCREEN) == 0) {
         return verdict;
     }
@@ -199,7 +230,8 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
 static struct yk_node_verdict find_fault(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     if (peer->presence != YK_PRESENCE_LIVE) {
-        return yk_verdict_make(is_host_down(peers, peer) ? YK_FAULT_HOST_DOWN : YK_FAULT_OFFLINE,
+        return yk_verdict_make(peer->presence == YK_PRESENCE_LOST ? cause_of_loss(peers, peer)
+                                                                  : YK_FAULT_OFFLINE,
                                &peer->entry.id, peer->role);
     }
     if (peer->role == YK_ROLE_PRODUCER) {

@@ -63,5 +63,7 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);
 
-/* True when both nodes are known to send from one address. */
+/* True for the verdicts on a node whose whole network is out of reach. */
+bool yk_is_cut_off(enum yk_fault fault);
+/* True when both nodes are known to run at one address in one network. */
 bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b);

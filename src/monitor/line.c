@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 
 #include "base/escape.h"
+#include "diagnosis/location.h"
 
 static const struct yk_slice null_json = {(const uint8_t *)"null", 4};
 
@@ -163,13 +164,22 @@ static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
     optional_traits(line, &peer->traits);
 }
 
+static void location(struct yk_json_writer *line, const struct yk_peer *peer)
+{
+    if (yk_peer_place(peer).network != YK_OWN_NETWORK) {
+        yk_line_unsigned(line, "network", yk_peer_place(peer).network);
+        yk_line_name(line, "relay", YK_RELAY_TEXT(peer));
+        yk_line_name(line, "subnet", YK_SUBNET_TEXT(peer->traits.address));
+    }
+}
+
 void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
                      const struct yk_peer_text *text, yk_time now)
 {
     char address[INET_ADDRSTRLEN] = "", other[INET_ADDRSTRLEN] = "";
 
-    if (peer->source.address.ip[0] != 0) {
-        inet_ntop(AF_INET, peer->source.address.ip, address, sizeof address);
+    if (yk_peer_host(peer)[0] != 0) {
+        inet_ntop(AF_INET, yk_peer_host(peer), address, sizeof address);
     }
     if (peer->source.is_two) {
         inet_ntop(AF_INET, peer->source.other.ip, other, sizeof other);
@@ -190,6 +200,7 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
     yk_line_name(line, "address", address);
     yk_line_name(line, "also_at", other);
     yk_line_name(line, "key", peer->key);
+    location(line, peer);
     traits(line, peer);
 }
 

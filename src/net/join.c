@@ -60,6 +60,7 @@ static bool join_now(struct yk_join *join, struct yk_refusal *why)
                          "GROUP\" and \"ip -br address\"",
                          join->interface, strerror(errno));
     }
+    join->prefix = (uint8_t)yk_interface_prefix(socket->joined_address);
     if (socket->joined_ifindex != was_ifindex) {
         /* The interface was created again under its old name: log the change. */
         join->logged[0] = 0;

@@ -29,6 +29,7 @@ struct yk_join {
     char joined_name[IF_NAMESIZE];
     /* The kernel chose the loopback interface: only this host can be reached. */
     bool is_loopback;
+    uint8_t prefix;              /* of the socket's joined_address */
     char logged[YK_REFUSAL_MAX]; /* the last line logged */
     /* Why the group is not joined or not reachable; "" without a problem. */
     char problem[YK_REFUSAL_MAX];

@@ -119,15 +119,18 @@ static bool add_folder(struct yk_inventory *inventory, const char *folder, struc
 void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer)
 {
     struct yk_peer_text text = yk_peer_text(peer);
+    bool is_near = yk_peer_place(peer).network == YK_OWN_NETWORK;
     json_t *media = json_loadb((const char *)text.media.data, text.media.size, 0, NULL);
 
     *node = (struct yk_known_node){.id = peer->entry.id,
                                    .role = peer->role,
-                                   .channel = channel_of(media),
+                                   .channel = is_near ? channel_of(media) : YK_NO_CHANNEL,
                                    .is_offline = peer->presence != YK_PRESENCE_LIVE};
     yk_plain(node->name, sizeof node->name, text.name);
-    memcpy(node->host, peer->source.address.ip, sizeof node->host);
-    yk_address_parse(&node->address, peer->traits.device);
+    yk_host_text(node->host, peer);
+    if (is_near) {
+        yk_address_parse(&node->address, peer->traits.device);
+    }
     json_decref(media);
 }
 
@@ -243,8 +246,7 @@ const char *yk_known_node_label(char out[YK_KNOWN_LABEL_MAX], const struct yk_kn
         yk_append(out, YK_KNOWN_LABEL_MAX, " ", "\"%s\"", node->name);
     }
     if (node->file == NULL) {
-        yk_append(out, YK_KNOWN_LABEL_MAX, " ", "on %u.%u.%u.%u", node->host[0], node->host[1],
-                  node->host[2], node->host[3]);
+        yk_append(out, YK_KNOWN_LABEL_MAX, " ", "on %s", node->host);
     }
     return out;
 }

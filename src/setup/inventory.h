@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/site/peers.h"
+#include "diagnosis/location.h"
 #include "drivers/probe.h"
 
 struct yk_known_node {
@@ -12,7 +13,7 @@ struct yk_known_node {
     struct yk_endpoint address;       /* of its appliance; zeroed: it has none */
     int channel;                      /* of a transmitter, or YK_NO_CHANNEL */
     char *file, *state_file;          /* NULL: it runs on another host */
-    uint8_t host[4];                  /* of that other host */
+    char host[YK_LOCATION_MAX];       /* of that other host */
     bool is_in_folder;
     bool is_offline;        /* that other host has stopped announcing it */
     bool is_unplugged;      /* its agent runs on this host, but its appliance does not respond */
@@ -45,10 +46,11 @@ struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inven
 struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventory,
                                              const char *name);
 
-/* Reads what a node announces into `node`. */
+/* Reads what a node announces into `node`. One in another network gets no address and no channel:
+ * here, they may belong to other devices. */
 void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer);
 
-#define YK_KNOWN_LABEL_MAX (YK_ID_MAX + YK_NAME_BYTES_MAX + 32)
+#define YK_KNOWN_LABEL_MAX (YK_ID_MAX + YK_NAME_BYTES_MAX + YK_LOCATION_MAX + 16)
 /* Writes a text like bar-1 "Bar 1" on 10.0.9.12, and returns `out`. */
 const char *yk_known_node_label(char out[YK_KNOWN_LABEL_MAX], const struct yk_known_node *node);
 #define YK_KNOWN_LABEL(node) yk_known_node_label((char[YK_KNOWN_LABEL_MAX]){0}, node)

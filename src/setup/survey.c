@@ -10,6 +10,7 @@
 #include "cli/local.h"
 #include "command/print.h"
 #include "config/key.h"
+#include "diagnosis/location.h"
 #include "diagnosis/media.h"
 #include "setup/ask.h"
 
@@ -230,7 +231,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
 {
     const char *name = json_string_value(json_object_get(draft->node, "name"));
     const struct yk_peer *peer = NULL;
-    char host[INET_ADDRSTRLEN], label[YK_LABEL_MAX];
+    char label[YK_LABEL_MAX];
 
     for (size_t i = 0; i < 2; i++) {
         const char *word = i == 0 ? draft->id : name;
@@ -242,10 +243,9 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
     }
     while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
         if (is_called(peer, draft->id) || is_called(peer, name)) {
-            inet_ntop(AF_INET, peer->source.address.ip, host, sizeof host);
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: node already exists at %s; choose another %s",
-                             yk_label(label, peers, &peer->entry.id), host,
+                             yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer),
                              is_called(peer, draft->id) ? "ID" : "--name");
         }
     }

@@ -109,7 +109,7 @@ static struct yk_slice fallback_media(const struct yk_node_view *view)
 
     if (peer == NULL || paired->size == 0 || yk_id_equal(fallback, paired) ||
         peer->presence == YK_PRESENCE_GONE || peer->role != YK_ROLE_PRODUCER ||
-        peer->kind != view->options->kind) {
+        peer->kind != view->options->kind || !yk_reaches(yk_peer_place(peer), YK_OWN_NETWORK)) {
         return (struct yk_slice){NULL, 0};
     }
     return yk_peer_text(peer).media;
@@ -131,6 +131,18 @@ static void stand_by(struct yk_agent_node *node, const struct yk_node_view *view
     node->host.ops->stand_by(node->host.self, media);
 }
 
+/* None on the loopback interface, whose addresses mean nothing to other hosts. */
+static struct yk_host_address own_address(const struct yk_group *group)
+{
+    struct yk_host_address address = {.prefix = group->join.prefix};
+
+    memcpy(address.ip, &group->socket.joined_address, sizeof address.ip);
+    return group->socket.joined_ifindex != 0 && address.ip[0] != 0 &&
+                   address.ip[0] != IN_LOOPBACKNET
+               ? address
+               : (struct yk_host_address){0};
+}
+
 static void collect_traits(struct yk_agent_node *node, const struct yk_settings *in_effect)
 {
     struct yk_agent_settings *settings = &node->settings;
@@ -141,6 +153,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     }
     yk_agent_display_describe(node, &now);
     now.traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
+    now.traits.address = own_address(&node->agent->group);
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
     }

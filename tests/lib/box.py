@@ -10,8 +10,8 @@ DRIVER = {"type": "null"}
 class Box:
     """A host of the lab. Its folders are seen from outside as `etc` and `state`."""
 
-    def __init__(self, lab, name):
-        self.host = lab.host(name)
+    def __init__(self, lab, name, host=None):
+        self.host = host or lab.host(name)
         self.etc, self.state = (self._own(lab.agent_dir / f"host-{name}", folder) for folder in ("etc", "var/lib"))
 
     def _own(self, root, folder):

@@ -236,14 +236,14 @@ class Screen:
     programs = BUILD
     size = f"{WIDTH}x{HEIGHT}"
 
-    def __init__(self, lab, env=None, *, has_agent=False, options=(), driver=None, arguments=()):
+    def __init__(self, lab, env=None, *, has_agent=False, options=(), driver=None, arguments=(), host=None):
         """`has_agent`: a real one gives the orders. `options`: of mpv, NAME=VALUE. `driver`: as in the agent's
         configuration. `arguments`: more of yoke-screen."""
         need_everything()
         self.has_agent = has_agent
         self.lab = lab
         make_displays_private()
-        self.host = lab.host(self.name)
+        self.host = host or lab.host(self.name)
         hide_devices(self.host)
         lab.dir.chmod(0o711)
         self.folder = lab.dir / self.name

@@ -31,7 +31,8 @@ struct rig {
     uint64_t generation;         /* last one the driver was given */
     bool answer_detach;          /* the driver confirms each release at once (the default) */
     uint64_t peer_seq;
-    uint8_t peer_ip; /* last byte of the address that others' frames come from */
+    uint8_t peer_ip;       /* last byte of the address that others' frames come from */
+    uint16_t peer_network; /* and their network */
     bool stopped;
     yk_faults faults;    /* of the driver's next reports */
     yk_faults announced; /* in the last announcement */

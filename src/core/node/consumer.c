@@ -26,10 +26,19 @@ static enum yk_readiness find_readiness(const struct yk_consumer *consumer,
     if (peer->kind != consumer->kind) {
         return YK_READINESS_KIND_MISMATCH;
     }
-    return peer->has_media ? YK_READINESS_READY : YK_READINESS_NO_MEDIA;
+    if (!peer->has_media) {
+        return YK_READINESS_NO_MEDIA;
+    }
+    return yk_reaches(yk_peer_place(peer), YK_OWN_NETWORK) ? YK_READINESS_READY
+                                                           : YK_READINESS_OTHER_NETWORK;
 }
 
-/* Reports an error of our own when the kinds turn out to differ only now, after the pairing. */
+static bool is_mismatch(enum yk_readiness readiness)
+{
+    return readiness == YK_READINESS_KIND_MISMATCH || readiness == YK_READINESS_OTHER_NETWORK;
+}
+
+/* Reports an error of our own when the producer turns out not to fit, after the pairing. */
 static void report_mismatch(const struct yk_consumer *consumer, struct yk_outbox *outbox)
 {
     struct yk_status_text status;
@@ -53,7 +62,11 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
         /* A picture keeps playing when its producer stops announcing: nothing that is
          * attached is released here. */
         yk_attachment_cancel_next(&consumer->attachment);
-        if (consumer->readiness == YK_READINESS_KIND_MISMATCH && before != consumer->readiness) {
+        if (consumer->readiness == YK_READINESS_OTHER_NETWORK && before != consumer->readiness) {
+            /* In this network, its group can only carry the picture of another source. */
+            yk_attachment_release(&consumer->attachment, YK_DETACH_REPLACE, outbox);
+        }
+        if (is_mismatch(consumer->readiness) && before != consumer->readiness) {
             report_mismatch(consumer, outbox);
         }
     } else if (renewed || before != YK_READINESS_READY) {
@@ -197,6 +210,11 @@ static void describe_wait(const struct yk_consumer *consumer, struct yk_status_t
         set_err(status, "kind mismatch: source ", producer, " is not compatible with this node");
         status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
         break;
+    case YK_READINESS_OTHER_NETWORK:
+        set_err(status, "source ", producer,
+                " is in another network, and its stream is not routed");
+        status->faults = YK_FAULT_BIT(YK_FAULT_OTHER_NETWORK);
+        break;
     case YK_READINESS_UNPAIRED:
     case YK_READINESS_READY:
         break;
@@ -213,7 +231,6 @@ void yk_consumer_status(const struct yk_consumer *consumer, struct yk_status_tex
         yk_attachment_status(attachment, consumer->readiness != YK_READINESS_UNPAIRED, status);
         return;
     }
-    status->state =
-        consumer->readiness == YK_READINESS_KIND_MISMATCH ? YK_STATE_ERROR : YK_STATE_PENDING;
+    status->state = is_mismatch(consumer->readiness) ? YK_STATE_ERROR : YK_STATE_PENDING;
     describe_wait(consumer, status);
 }

@@ -13,6 +13,7 @@ enum yk_readiness {
     YK_READINESS_NO_MEDIA,      /* live, media null */
     YK_READINESS_WRONG_ROLE,    /* live, but a consumer itself */
     YK_READINESS_KIND_MISMATCH, /* live, of another kind */
+    YK_READINESS_OTHER_NETWORK, /* live, but its stream cannot reach this network */
     YK_READINESS_READY          /* live, right kind, with media */
 };
 

@@ -30,6 +30,17 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
     return text;
 }
 
+struct yk_place yk_peer_place(const struct yk_peer *peer)
+{
+    return (struct yk_place){peer->source.address.network, peer->is_confined};
+}
+
+const uint8_t *yk_peer_host(const struct yk_peer *peer)
+{
+    return peer->source.address.network == YK_OWN_NETWORK ? peer->source.address.ip
+                                                          : peer->traits.address.ip;
+}
+
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)
 {
     const struct yk_peer_settings *kept = &peer->settings;
@@ -109,6 +120,7 @@ static bool store_text(struct yk_peer *peer, const struct yk_ann *ann)
     media_changed = !yk_slice_equal(media, yk_peer_text(peer).media);
     if (media_changed) {
         yk_stream_address_read(&peer->stream, media, NULL);
+        peer->is_confined = media.size > 0 ? yk_media_is_confined(media) : peer->is_confined;
     }
     peer->has_err = ann->has_err;
     peer->has_evidence = ann->has_evidence;
@@ -154,8 +166,32 @@ static void live_add(struct yk_peers *peers, struct yk_peer *peer)
     peers->live_count++;
 }
 
+static struct yk_network_count count_of(const struct yk_peer *peer)
+{
+    return (struct yk_network_count){.network = peer->source.address.network,
+                                     .live = peer->presence == YK_PRESENCE_LIVE,
+                                     .lost = peer->presence == YK_PRESENCE_LOST};
+}
+
+/* Call after a peer's presence or network may have changed. */
+static void recount(struct yk_peers *peers, struct yk_peer *peer, struct yk_network_count before)
+{
+    struct yk_network_count now = count_of(peer);
+
+    if (now.network == before.network && now.live == before.live && now.lost == before.lost) {
+        return;
+    }
+    if (peer->is_counted) {
+        yk_census_remove(&peers->census, before);
+    }
+    peer->is_counted = now.network != YK_OWN_NETWORK && now.live + now.lost > 0 &&
+                       yk_census_add(&peers->census, now);
+}
+
 static void set_presence(struct yk_peers *peers, struct yk_peer *peer, enum yk_presence presence)
 {
+    struct yk_network_count before = count_of(peer);
+
     if (peer->presence == YK_PRESENCE_LIVE) {
         live_remove(peers, peer);
     }
@@ -163,6 +199,7 @@ static void set_presence(struct yk_peers *peers, struct yk_peer *peer, enum yk_p
     if (presence == YK_PRESENCE_LIVE) {
         live_add(peers, peer);
     }
+    recount(peers, peer, before);
 }
 
 static uint32_t bucket_of(uint32_t hash, const uint8_t *bytes, size_t size)
@@ -277,13 +314,16 @@ bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, 
                           struct yk_address from, yk_time now)
 {
     struct yk_peer *peer = yk_table_find(&peers->table, &frame->origin);
+    struct yk_network_count before;
     bool has_two_senders;
 
     if (peer == NULL) {
         return false;
     }
+    before = count_of(peer);
     has_two_senders = yk_source_note(&peer->source, frame, drop, from, now);
-    reindex(peers, peer, YK_BY_HOST, bucket_of(0, peer->source.address.ip, 4));
+    recount(peers, peer, before);
+    reindex(peers, peer, YK_BY_HOST, bucket_of(0, yk_peer_host(peer), 4));
     return has_two_senders;
 }
 
@@ -293,10 +333,11 @@ void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uin
     struct yk_peer *peer = yk_table_find(&peers->table, id);
 
     if (peer != NULL) {
-        peer->source = (struct yk_source){.received = now, .proved = now, .is_two = true};
+        peer->source = (struct yk_source){
+            .address = peer->source.address, .received = now, .proved = now, .is_two = true};
         memcpy(peer->source.address.ip, here, sizeof peer->source.address.ip);
         memcpy(peer->source.other.ip, there, sizeof peer->source.other.ip);
-        reindex(peers, peer, YK_BY_HOST, bucket_of(0, here, 4));
+        reindex(peers, peer, YK_BY_HOST, bucket_of(0, yk_peer_host(peer), 4));
     }
 }
 
@@ -421,14 +462,21 @@ const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8
 {
     do {
         peer = next_in_bucket(peers, YK_BY_HOST, bucket_of(0, ip, 4), peer);
-    } while (peer != NULL && memcmp(peer->source.address.ip, ip, 4) != 0);
+    } while (peer != NULL && memcmp(yk_peer_host(peer), ip, 4) != 0);
     return peer;
+}
+
+static bool can_meet(const struct yk_peer *peer, struct yk_slice media, uint16_t network)
+{
+    return peer->source.address.network == network ||
+           (peer->stream.is_usable && !(peer->is_confined && yk_media_is_confined(media)));
 }
 
 const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct yk_slice media,
                                           const struct yk_peer *except)
 {
     const struct yk_peer *peer = NULL;
+    uint16_t network = except != NULL ? except->source.address.network : YK_OWN_NETWORK;
     struct yk_stream_address address;
     uint32_t bucket;
 
@@ -439,7 +487,8 @@ const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct y
             peer->role == YK_ROLE_PRODUCER &&
             (address.is_usable ? yk_stream_address_equal(&peer->stream, &address) &&
                                      !yk_stream_selections_differ(yk_peer_text(peer).media, media)
-                               : yk_slice_equal(yk_peer_text(peer).media, media))) {
+                               : yk_slice_equal(yk_peer_text(peer).media, media)) &&
+            can_meet(peer, media, network)) {
             return peer;
         }
     }

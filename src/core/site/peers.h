@@ -1,6 +1,7 @@
 /* peers.h - the known nodes of the site, and which of them are live (docs/protocol.md#peers). */
 #pragma once
 
+#include "core/site/census.h"
 #include "core/site/lru_table.h"
 #include "core/site/source.h"
 #include "core/wire/auth.h"
@@ -45,6 +46,8 @@ struct yk_peer {
     enum yk_presence presence;
     bool has_clock; /* `clock_ahead_ms` is set */
     bool has_err, has_evidence, has_media, has_faults;
+    bool is_confined;       /* see struct yk_place; kept while it announces no media */
+    bool is_counted;        /* in yk_peers.census */
     bool is_asked_on;       /* a newer power=on was heard since its last announcement */
     yk_faults faults;       /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
@@ -72,6 +75,9 @@ struct yk_peer_text {
     struct yk_slice name, err, evidence, media;
 };
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
+struct yk_place yk_peer_place(const struct yk_peer *peer);
+/* The four bytes of the peer's own address, never its relay's; zero: not known. */
+const uint8_t *yk_peer_host(const struct yk_peer *peer);
 /* The peer's settings, with its name. */
 struct yk_settings yk_peer_settings(const struct yk_peer *peer);
 /* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */
@@ -84,6 +90,7 @@ struct yk_peers {
     yk_time paused_at, resumed_at; /* the listener's last pause; see yk_peers_resume */
     uint64_t evicted;              /* peers removed because the table was full */
     uint32_t buckets[YK_PEER_INDEXES][YK_PEER_BUCKETS + 1]; /* the first peer of each */
+    struct yk_census census;
 };
 
 size_t yk_peers_memory(uint32_t tracked);
@@ -142,12 +149,14 @@ yk_time yk_peers_deadline(const struct yk_peers *peers);
 /* Finds a peer, live or not; NULL when it is not known. */
 const struct yk_peer *yk_peers_find(const struct yk_peers *peers, const struct yk_id *id);
 bool yk_peers_is_live(const struct yk_peers *peers, const struct yk_id *id);
-/* Iterates over the peers that send from this address, live or not. Start with `peer` NULL. */
+/* Iterates over the peers with this yk_peer_host, live or not, in all networks. Start with `peer`
+ * NULL. */
 const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8_t ip[4],
                                        const struct yk_peer *peer);
 /* Finds a live producer that announces the same group and port as this media (canonical JSON),
  * other than `except`, which may be NULL. Media without an address are compared byte by byte. Gives
- * NULL when there is none, or when `media` is empty. */
+ * NULL when there is none, or when `media` is empty. The media are sent in the network of `except`,
+ * or else in ours; a producer in another one counts only if either stream is routed. */
 const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct yk_slice media,
                                           const struct yk_peer *except);
 /* Iterates over all peers, from the oldest last announcement to the newest: start with NULL;

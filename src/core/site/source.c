@@ -2,7 +2,7 @@
 
 static bool is_same(struct yk_address a, struct yk_address b)
 {
-    return memcmp(a.ip, b.ip, sizeof a.ip) == 0;
+    return memcmp(a.ip, b.ip, sizeof a.ip) == 0 && a.network == b.network;
 }
 
 static void move(struct yk_source *source, struct yk_address to, yk_time now)

@@ -15,7 +15,7 @@ static struct yk_known_node nodes[] = {
     {.id = {4, "dead"}, .role = YK_ROLE_CONSUMER, .address = AT(200), .file = file},
     {.id = {3, "sky"}, .role = YK_ROLE_PRODUCER, .address = AT(109), .channel = 9, .file = file},
     {.id = {6, "player"}, .role = YK_ROLE_CONSUMER, .file = file},
-    {.id = {3, "far"}, .role = YK_ROLE_CONSUMER, .address = AT(60), .host = {10, 0, 9, 2}},
+    {.id = {3, "far"}, .role = YK_ROLE_CONSUMER, .address = AT(60), .host = "10.0.9.2"},
     {.id = {4, "lost"}, .role = YK_ROLE_CONSUMER, .address = AT(70), .is_offline = true}};
 static struct yk_inventory inventory = {sizeof nodes / sizeof *nodes, nodes};
 static struct yk_import_item items[ROWS_MAX];

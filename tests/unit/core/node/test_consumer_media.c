@@ -34,6 +34,29 @@ START_TEST(kind_mismatch_that_shows_later_is_an_error_attaches_nothing_and_mends
 }
 END_TEST
 
+START_TEST(a_relayed_source_is_attached_only_while_its_stream_is_routed)
+{
+    static const char routed[] = "{\"group\":\"239.10.0.5\",\"port\":5004,\"ttl\":2}";
+
+    rig_start_consumer(&rig);
+    rig.peer_network = 20500;
+    rig_intent(&rig, "dec-1", "enc-1", 1, "op-a");
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
+    rig_expect_has(&rig, "ann error enc-1 1/op-a err=\"source enc-1 is in another network");
+    rig_expect_not(&rig, "attach");
+    ck_assert_uint_eq(rig.announced, YK_FAULT_BIT(YK_FAULT_OTHER_NETWORK));
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, routed);
+    rig_expect_has(&rig, routed);
+    rig_report(&rig, YK_REPORT_ACTIVE, "picture seen");
+    rig_forget(&rig);
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
+    rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
+    ck_assert_uint_eq(rig_count(&rig, "detach "), 1);
+    ck_assert_uint_eq(rig_count(&rig, "evt driver-error"), 1);
+    rig_expect_not(&rig, "attach");
+}
+END_TEST
+
 START_TEST(driver_failure_is_retried_after_1_2_4_8_16_30_30_seconds)
 {
     static const unsigned waits[] = {1, 2, 4, 8, 16, 30, 30};
@@ -259,6 +282,7 @@ int main(void)
     const TTest *const tests[] = {
         unheard_producer_is_applied_as_pending_and_attached_when_it_announces,
         kind_mismatch_that_shows_later_is_an_error_attaches_nothing_and_mends_itself,
+        a_relayed_source_is_attached_only_while_its_stream_is_routed,
         driver_failure_is_retried_after_1_2_4_8_16_30_30_seconds,
         polls_do_not_postpone_a_scheduled_retry,
         error_is_announced_until_an_attempt_succeeds,

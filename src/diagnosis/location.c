@@ -1,0 +1,54 @@
+#include "diagnosis/location.h"
+
+#include <stdio.h>
+
+static const char *write_ip(char *out, const char *before, const uint8_t ip[4])
+{
+    snprintf(out, YK_LOCATION_MAX, "%s%u.%u.%u.%u", before, ip[0], ip[1], ip[2], ip[3]);
+    return out;
+}
+
+const char *yk_sender_text(char out[YK_LOCATION_MAX], struct yk_address from)
+{
+    return write_ip(out, from.network != YK_OWN_NETWORK ? "a host behind the relay " : "", from.ip);
+}
+
+const char *yk_host_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer)
+{
+    const uint8_t *ip = yk_peer_host(peer);
+
+    return ip[0] != 0 ? write_ip(out, "", ip) : yk_sender_text(out, peer->source.address);
+}
+
+const char *yk_relay_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer)
+{
+    out[0] = '\0';
+    return yk_peer_place(peer).network != YK_OWN_NETWORK
+               ? write_ip(out, "", peer->source.address.ip)
+               : out;
+}
+
+const char *yk_subnet_text(char out[YK_LOCATION_MAX], struct yk_host_address address)
+{
+    bool is_known = address.ip[0] != 0;
+
+    for (unsigned bit = address.prefix; bit < 32; bit++) {
+        address.ip[bit / 8] &= (uint8_t) ~(0x80u >> bit % 8);
+    }
+    out[0] = '\0';
+    return is_known ? yk_host_address_format(out, address) : out;
+}
+
+bool yk_can_reach(const struct yk_peer *source, const struct yk_peer *screen)
+{
+    return source == NULL || screen == NULL ||
+           yk_reaches(yk_peer_place(source), yk_peer_place(screen).network);
+}
+
+const char *yk_reach_refusal(yk_formats formats)
+{
+    return formats == YK_FORMAT_CHANNEL
+               ? "it is in another network, and a Just Add Power channel does not cross routers"
+               : "it is in another network, and its stream has TTL 1; route multicast and set the "
+                 "source's media.ttl, or carry the stream over SRT";
+}

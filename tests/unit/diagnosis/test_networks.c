@@ -1,0 +1,207 @@
+/* Verdicts in a site of several networks, for observers in each of them. */
+
+#include "core/wire/relay_port.h"
+#include "diagnosis/location.h"
+#include "diagnosis/problems.h"
+#include "lib/suite.h"
+#include "unit/cli_rig.h"
+
+#define CHANNEL_7 "{\"channel\":7,\"group\":\"239.92.0.7\"}"
+#define STREAM(more) "{\"group\":\"239.10.0.5\",\"port\":5004" more "}"
+#define NETWORKS 3
+
+static struct cli_rig rig;
+static const struct yk_peers *const peers = &rig.observer.site.peers;
+static unsigned observer; /* the network that the rig is in */
+
+/* All networks use one subnet, with the relay at .1. `host` 0: an agent that announces no address. */
+static void hear(unsigned network, uint8_t host, struct yk_frame frame)
+{
+    bool is_near = network == observer;
+
+    rig.from = (struct yk_address){.ip = {10, 0, 0,
+                                          !is_near    ? 1
+                                          : host != 0 ? host
+                                                      : 99},
+                                   .network = is_near ? 0 : (uint16_t)(20500 + network)};
+    if (host != 0) {
+        frame.as.ann.traits.address = (struct yk_host_address){{10, 0, 0, host}, 24};
+    }
+    cli_hear(&rig, frame);
+}
+
+static struct yk_frame screen(const char *id, const char *source)
+{
+    return cli_consumer(id, "", YK_STATE_ACTIVE, source, 1, "op");
+}
+
+static struct yk_frame source(const char *id, const char *media)
+{
+    return cli_producer(id, "", YK_KIND_HDMI, media);
+}
+
+static const struct yk_peer *peer(const char *text)
+{
+    struct yk_id id = cli_id(text);
+
+    return yk_peers_find(peers, &id);
+}
+
+static const char *code(const char *id)
+{
+    return yk_fault_info(yk_verdict_of(peers, peer(id)).fault)->code;
+}
+
+static void time_out(void)
+{
+    rig.now += YK_PEER_TIMEOUT;
+    yk_peers_expire_all(&rig.observer.site.peers, rig.now);
+}
+
+static void expect_one_problem(const char *start, const char *member)
+{
+    struct yk_problems problems;
+    char text[YK_PROBLEM_TEXT_MAX];
+
+    ck_assert(yk_problems_find(&problems, peers));
+    ck_assert_uint_eq(problems.count, 1);
+    yk_problem_text(text, &problems, &problems.list[0]);
+    ck_assert_msg(strstr(text, start) == text, "%s", text);
+    ck_assert_ptr_eq(yk_problem_of(&problems, &peer(member)->entry.id), &problems.list[0]);
+    yk_problems_free(&problems);
+}
+
+START_TEST(every_observer_finds_the_same_reach)
+{
+    static const struct {
+        const char *media, *code;
+    } cases[] = {{CHANNEL_7, "other-network"},
+                 {STREAM(""), "other-network"},
+                 {STREAM(",\"ttl\":1"), "other-network"},
+                 {STREAM(",\"ttl\":258"), "other-network"},
+                 {STREAM(",\"ttl\":\"8\""), "other-network"},
+                 {STREAM(",\"ttl\":2"), "ok"},
+                 {STREAM(",\"ttl\":255"), "ok"},
+                 {"{\"host\":\"10.0.0.5\",\"port\":3240}", "ok"}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        for (unsigned run = 0; run < 2 * NETWORKS; run++) {
+            uint8_t host = run % 2;
+
+            observer = run / 2;
+            cli_rig_init(&rig);
+            hear(1, host, source("sat", cases[i].media));
+            hear(1, host, screen("near", "sat"));
+            hear(2, host, screen("far", "sat"));
+            ck_assert_str_eq(code("near"), "ok");
+            ck_assert_str_eq(code("far"), cases[i].code);
+            cli_rig_fini(&rig);
+        }
+    }
+}
+END_TEST
+
+START_TEST(equal_media_conflict_only_where_both_streams_arrive)
+{
+    for (observer = 0; observer < NETWORKS; observer++) {
+        cli_rig_init(&rig);
+        hear(1, 5, source("a", STREAM("")));
+        hear(2, 5, source("b", STREAM("")));
+        ck_assert_str_eq(code("a"), "ok");
+        hear(2, 5, source("b", STREAM(",\"ttl\":8")));
+        ck_assert_str_eq(code("a"), "shared-group");
+        ck_assert_str_eq(code("b"), "shared-group");
+        hear(2, 5, source("b", CHANNEL_7));
+        hear(2, 6, source("c", CHANNEL_7));
+        ck_assert_str_eq(code("b"), "shared-group");
+        cli_rig_fini(&rig);
+    }
+}
+END_TEST
+
+START_TEST(an_outage_is_blamed_on_the_widest_cause)
+{
+    observer = 0;
+    cli_rig_init(&rig);
+    hear(1, 0, screen("old", NULL));
+    hear(1, 0, screen("older", NULL));
+    hear(1, 1, screen("a", NULL));
+    hear(1, 1, source("sat", STREAM(",\"ttl\":8")));
+    hear(2, 1, screen("b", NULL));
+    time_out();
+    hear(0, 1, screen("lobby", "sat"));
+    expect_one_problem("the relay 10.0.0.1 and the broker: Relay down; affects 5 screens", "sat");
+    hear(2, 1, screen("b", NULL));
+    expect_one_problem("the network 10.0.0.0/24: Network cut off; affects 4 screens", "sat");
+    hear(1, 9, screen("alive", NULL));
+    ck_assert_str_eq(code("a"), "host-down");
+    ck_assert_str_eq(code("old"), "offline");
+    ck_assert_str_eq(YK_HOST_TEXT(peer("old")), "a host behind the relay 10.0.0.1");
+    ck_assert_str_eq(YK_HOST_TEXT(peer("alive")), "10.0.0.9");
+    hear(1, 0, cli_bye("alive"));
+    ck_assert_str_eq(code("alive"), "offline");
+    ck_assert_str_eq(code("old"), "network-cut-off");
+    yk_peers_forget(&rig.observer.site.peers, rig.now + YK_PEER_FORGET, 100);
+    ck_assert_uint_eq(yk_census_count(&peers->census, 20501).lost, 0);
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it)
+{
+    observer = 0;
+    cli_rig_init(&rig);
+    hear(1, 0, screen("a", NULL));
+    hear(1, 0, screen("b", NULL));
+    time_out();
+    expect_one_problem("the network of a: Network cut off", "b");
+    time_out();
+    hear(0, 0, screen("b", NULL));
+    expect_one_problem("a: Offline", "a");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(networks_beyond_the_table_are_not_counted)
+{
+    struct yk_census census = {0};
+
+    for (uint16_t network = 1; network <= YK_CENSUS_MAX + 1; network++) {
+        ck_assert(yk_census_add(&census, (struct yk_network_count){network, 1, 0}) ==
+                  (network <= YK_CENSUS_MAX));
+    }
+    ck_assert_uint_eq(yk_census_count(&census, YK_CENSUS_MAX + 1).live, 0);
+    yk_census_remove(&census, (struct yk_network_count){7, 1, 0});
+    ck_assert(yk_census_add(&census, (struct yk_network_count){999, 0, 1}));
+    ck_assert_uint_eq(yk_census_count(&census, 999).lost, 1);
+}
+END_TEST
+
+START_TEST(only_reserved_ports_other_than_the_control_port_mark_a_relay)
+{
+    ck_assert_uint_eq(yk_relay_network(20479, 9753), 0);
+    ck_assert_uint_eq(yk_relay_network(20480, 9753), 20480);
+    ck_assert_uint_eq(yk_relay_network(24575, 9753), 24575);
+    ck_assert_uint_eq(yk_relay_network(24576, 9753), 0);
+    ck_assert_uint_eq(yk_relay_network(21000, 21000), 0);
+    for (unsigned attempt = 0; attempt <= YK_RELAY_PORTS; attempt++) {
+        ck_assert_uint_ne(yk_relay_network(yk_relay_port(yk_slice_of("hall-3"), attempt), 1), 0);
+    }
+    ck_assert_str_eq(YK_SUBNET_TEXT(((struct yk_host_address){{192, 168, 7, 200}, 26})),
+                     "192.168.7.192/26");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        every_observer_finds_the_same_reach,
+        equal_media_conflict_only_where_both_streams_arrive,
+        an_outage_is_blamed_on_the_widest_cause,
+        a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it,
+        networks_beyond_the_table_are_not_counted,
+        only_reserved_ports_other_than_the_control_port_mark_a_relay,
+        NULL};
+
+    return suite_main("networks", tests);
+}
