@@ -324,7 +324,7 @@ static const struct yk_option rows[] = {
      FLAG(test)},
     {YK_TAKES_SALVO | YK_TAKES_ACCOUNT | YK_TAKES_SCHEDULE, "--remove", NULL, "remove NAME",
      FLAG(remove)},
-    {YK_TAKES_PAIR, "--wall", "LAYOUT",
+    {YK_TAKES_PAIR | YK_TAKES_SWITCH | YK_TAKES_SALVO, "--wall", "LAYOUT",
      "join the screens in a video wall of ROWSxCOLUMNS, such as 2x2", YK_VALUE_CHOICE, 0,
      common_walls, set_wall},
     {YK_TAKES_PAIR, "--wait", "STATE", "wait until applied (saved; the default) or active",

@@ -195,6 +195,16 @@ void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
     }
 }
 
+void yk_client_append_tile(char out[YK_REFUSAL_MAX], const json_t *line)
+{
+    int rows, columns, row, column;
+
+    if (json_unpack(json_object_get(line, "tile"), "[iiii]", &rows, &columns, &row, &column) == 0) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "(row %d, column %d of a %dx%d wall)", row, column,
+                  rows, columns);
+    }
+}
+
 const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
 {
     const char *text = yk_client_text(line, "text", NULL),
@@ -209,6 +219,7 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
         yk_append(out, YK_REFUSAL_MAX, " ", "%sto %s",
                   json_object_get(line, "follower") != NULL ? "follows " : "",
                   yk_client_text(line, "source", "no source"));
+        yk_client_append_tile(out, line);
     }
     if (verdict != NULL) {
         yk_append(out, YK_REFUSAL_MAX, strcmp(outcome, "waiting") == 0 ? ": " : ", but ", "%s; %s",

@@ -35,6 +35,8 @@ json_t *yk_client_words(const struct yk_options *options, size_t first);
 void yk_client_print_dependents(const json_t *answer);
 /* Appends "power=off volume=40" for an object of settings, which may be NULL. */
 void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings);
+/* Appends the line's place in a video wall, if it has one. */
+void yk_client_append_tile(char out[YK_REFUSAL_MAX], const json_t *line);
 /* Writes a line of an answer or of the log for people, and returns `out`. */
 const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line);
 /* Prints that the command line has to be like `usage`, and returns the exit status for that. */

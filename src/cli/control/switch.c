@@ -21,8 +21,39 @@ static int run_switching(const struct yk_options *options, const char *path, jso
     return status;
 }
 
+/* Returns a new body for the wall of the words from `first` on. Without --to, the last word is the
+ * source. NULL: a word is not valid UTF-8. */
+static json_t *wall_body(const struct yk_options *options, size_t first)
+{
+    json_t *screens = yk_client_words(options, first);
+
+    if (options->to == NULL) {
+        json_array_remove(screens, json_array_size(screens) - 1);
+    }
+    return json_pack("{s:o, s:s, s:o}", "screens", screens, "source",
+                     options->to != NULL ? options->to : options->words[options->word_count - 1],
+                     "wall", json_sprintf("%ux%u", options->wall_rows, options->wall_columns));
+}
+
+/* Without `partial`, the answer is one error about the screen that stops the wall. */
+static int switch_wall(const struct yk_options *options)
+{
+    json_t *body;
+
+    if (options->off || options->previous || (options->to == NULL && options->word_count < 2)) {
+        return yk_client_usage(
+            "SCREEN... SOURCE --wall LAYOUT, SCREEN... --to SOURCE --wall LAYOUT");
+    }
+    body = wall_body(options, 0);
+    json_object_set(body, "dry", json_boolean(options->dry_run));
+    return run_switching(options, "/switch", body);
+}
+
 static int run_switch(const struct yk_options *options)
 {
+    if (options->wall_rows != 0) {
+        return switch_wall(options);
+    }
     if ((options->to != NULL) + options->off + options->previous != 1) {
         return yk_client_usage("--to SOURCE, --off, --previous");
     }
@@ -56,6 +87,7 @@ static void print_salvo(const json_t *salvo)
                       yk_client_text(line, "source",
                                      source != NULL ? "no source" : "the previous source"));
         }
+        yk_client_append_tile(text, line);
         yk_client_append_settings(text, json_object_get(line, "set"));
         yk_print(stdout, "    %s %s", yk_client_text(line, "screen", ""), text);
     }
@@ -79,35 +111,42 @@ static int list_salvos(const struct yk_options *options)
     return status;
 }
 
+static json_t *salvo_body(const struct yk_options *options)
+{
+    if (options->wall_rows != 0) {
+        return wall_body(options, 1);
+    }
+    return json_pack("{s:o*, s:o}", "settings", options->with_settings ? json_true() : NULL,
+                     "record",
+                     options->word_count > 1 ? yk_client_words(options, 1) : json_pack("[s]", "*"));
+}
+
 static int run_salvo(const struct yk_options *options)
 {
+    bool is_wall = options->wall_rows != 0;
     char path[YK_CLIENT_PATH_MAX] = "";
     int status = YK_EXIT_OK;
     json_t *answer;
 
-    if (options->list + options->records + options->remove + options->dry_run > 1 ||
+    if (options->list + options->records + options->remove + options->dry_run + is_wall > 1 ||
         options->list != (options->word_count == 0) ||
-        (!options->records && (options->word_count > 1 || options->with_settings))) {
+        (!options->records && options->with_settings) ||
+        (is_wall ? options->word_count < 3 : !options->records && options->word_count > 1)) {
         return yk_client_usage(
-            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings], NAME --remove");
+            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings], NAME --remove, "
+            "NAME SCREEN... SOURCE --wall LAYOUT");
     }
     if (options->list) {
         return list_salvos(options);
     }
     yk_client_append(path, "/salvos/", options->words[0]);
-    if (!options->records && !options->remove) {
+    if (!options->records && !options->remove && !is_wall) {
         yk_client_append(path, "/run", "");
         return run_switching(options, path,
                              json_pack("{s:b, s:b}", "partial", true, "dry", options->dry_run));
     }
-    answer = options->remove
-                 ? yk_client_call(options, "DELETE", path, NULL, &status)
-                 : yk_client_call(options, "PUT", path,
-                                  json_pack("{s:o*, s:o}", "settings",
-                                            options->with_settings ? json_true() : NULL, "record",
-                                            options->word_count > 1 ? yk_client_words(options, 1)
-                                                                    : json_pack("[s]", "*")),
-                                  &status);
+    answer = options->remove ? yk_client_call(options, "DELETE", path, NULL, &status)
+                             : yk_client_call(options, "PUT", path, salvo_body(options), &status);
     if (answer != NULL && !options->json) {
         print_salvo(answer);
         yk_client_print_dependents(answer);
@@ -128,7 +167,11 @@ const struct yk_verb yk_verb_switch = {
              "\n"
              "SCREEN is an ID, a display name, a quoted pattern such as 'bar-*', or room:NAME.\n"
              "One result is printed per screen. Locked or offline screens do not block the\n"
-             "others.\n",
+             "others.\n"
+             "\n"
+             "With --wall, the screens show one picture together, and the last word is the\n"
+             "source unless --to is given. List the screens row by row from the top left. If\n"
+             "one of them cannot join the wall, none is switched.\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_switch,
 };
@@ -155,7 +198,10 @@ const struct yk_verb yk_verb_preset = {
     .summary = "run, record or list presets",
     .about = "Runs a preset, a saved list of screens with their sources and settings. All\n"
              "screens switch at the same time, and one result is printed per screen, and one\n"
-             "for its settings. To run a preset at set times, use \"yoke schedule\".\n",
+             "for its settings. To run a preset at set times, use \"yoke schedule\".\n"
+             "\n"
+             "--record includes video walls. \"NAME SCREEN... SOURCE --wall LAYOUT\" saves one\n"
+             "wall as the preset NAME without switching.\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_salvo,
 };

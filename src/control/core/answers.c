@@ -8,6 +8,7 @@
 #include "control/core/replacing.h"
 #include "control/core/route.h"
 #include "control/core/setting_sender.h"
+#include "control/core/tiles.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
@@ -53,22 +54,19 @@ static struct yk_switch *switch_for_heard(struct yk_control *control,
 }
 
 static struct yk_switch_line *add_heard(struct yk_control *control, const struct yk_device *screen,
-                                        struct yk_id source, json_t *who)
+                                        const struct yk_position *wanted, json_t *who)
 {
     struct yk_switch_line *line =
-        yk_switch_add(switch_for_heard(control, screen, who), screen, source);
+        yk_switch_add(switch_for_heard(control, screen, who), screen, wanted->source);
 
+    line->wanted.tile = wanted->tile;
     yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
     return line;
 }
 
 static void move_to(struct yk_device *screen, struct yk_position position)
 {
-    bool stays = yk_id_equal(&position.source, &screen->position.source);
-
-    position.before = stays ? screen->position.before : screen->position.source;
-    position.has_before = !stays || screen->position.has_before;
-    position.is_before_unset = stays ? screen->position.is_before_unset : screen->position.is_unset;
+    yk_position_follow(&position, &screen->position);
     screen->position = position;
 }
 
@@ -80,7 +78,7 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
         line != NULL || control->now >= control->heard_at; /* nothing is switched by a start */
 
     if (line == NULL) { /* it was asked long ago, or before a restart */
-        line = add_heard(control, screen, asked->position.source,
+        line = add_heard(control, screen, &asked->position,
                          json_pack("{s:o, s:s}", "account", yk_text_value(asked->account),
                                    "surface", "network"));
         line->of->undoes = asked->undoes;
@@ -108,16 +106,17 @@ static void log_foreign(struct yk_control *control, struct yk_device *screen,
                         const char *sender)
 {
     const uint8_t *ip = operation != NULL ? operation->from.ip : NULL;
+    const struct yk_position wanted = {.source = pairing->producer,
+                                       .tile = yk_tile_heard(control, screen, &pairing->version)};
     struct yk_switch_line *line = add_heard(
-        control, screen, pairing->producer,
+        control, screen, &wanted,
         json_pack("{s:s, s:s, s:o?}", "surface", "network", "sender", sender, "address",
                   ip != NULL ? json_sprintf("%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]) : NULL));
 
     if (yk_lock_against(control, screen, NULL) != NULL) {
         json_object_set(line->of->row, "past_lock", json_true());
     }
-    screen->position =
-        yk_position_after(&screen->position, &screen->position, pairing->producer, line->of);
+    screen->position = yk_position_after(&screen->position, &screen->position, &wanted, line->of);
     if (screen->checksum != 0 || operation != NULL) { /* else it was made before our start */
         yk_route_follow(line);
     }
@@ -159,8 +158,10 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
         return;
     }
     if (yk_author_is_ours(control, screen, &pairing->version)) { /* a line that was given up */
-        move_to(screen, (struct yk_position){.source = pairing->producer,
-                                             .request = yk_control_next_request(control)});
+        move_to(screen,
+                (struct yk_position){.source = pairing->producer,
+                                     .tile = yk_tile_heard(control, screen, &pairing->version),
+                                     .request = yk_control_next_request(control)});
     } else {
         log_foreign(control, screen, pairing, operation, sender);
     }
@@ -212,7 +213,8 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
     enum yk_result result = peer->state == YK_STATE_PENDING ? YK_RESULT_PENDING : YK_RESULT_ERROR;
     char trouble[YK_TROUBLE_MAX] = "";
 
-    if (peer->state == (screen->position.source.size > 0 ? YK_STATE_ACTIVE : YK_STATE_IDLE)) {
+    if (peer->state == (screen->position.source.size > 0 ? YK_STATE_ACTIVE : YK_STATE_IDLE) &&
+        !yk_tile_is_unconfirmed(control, screen)) {
         yk_switch_decide(screen->sent, YK_RESULT_ACTIVE, NULL, NULL);
         yk_switch_hold(&screen->sent, NULL);
     } else if ((peer->state == YK_STATE_PENDING || peer->state == YK_STATE_ERROR) &&
@@ -239,6 +241,7 @@ static void on_pairing(struct yk_control *control, struct yk_device *screen,
             screen->version.n > screen->last_counter ? screen->version.n : screen->last_counter;
         screen->version = peer->pairing.version;
         move_to(screen, (struct yk_position){.source = peer->pairing.producer,
+                                             .tile = yk_peer_tile(peer),
                                              .is_unset = screen->version.n == 0,
                                              .request = yk_control_next_request(control)});
         yk_switch_hold(&screen->sent, screen->asked.version.n != 0 ? screen->sent : NULL);
@@ -388,6 +391,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
         on_pairing(control, device, peer);
     }
     note_settings(control, device, peer, name);
+    yk_tile_review(control, device, peer);
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;

@@ -25,6 +25,7 @@ static const struct {
     [YK_ERROR_KIND_MISMATCH] = {409, "kind-mismatch"},
     [YK_ERROR_CANNOT_DECODE] = {409, "cannot-decode"},
     [YK_ERROR_NO_PREVIOUS] = {409, "no-previous"},
+    [YK_ERROR_WALL] = {409, "wall"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
     [YK_ERROR_TOO_LARGE] = {413, "too-large"},
     [YK_ERROR_WAIT] = {429, "wait"},
@@ -165,6 +166,7 @@ static const char *type_name(char type)
            : type == 'i' ? "an integer"
            : type == 'b' ? "true or false"
            : type == 'o' ? "an object"
+           : type == 't' ? "[rows, columns, row, column]"
            : type == 'l' ? "a list of at most 1000 strings"
                          : "a list of at most 1000 objects";
 }

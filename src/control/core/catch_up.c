@@ -63,7 +63,7 @@ static json_int_t request_at(const struct yk_timeline *timeline, const struct yk
 static bool is_set_since(const struct yk_setting_state *state, json_int_t request,
                          json_int_t first_stamp, json_int_t last_stamp)
 {
-    YK_EACH_SETTING (key, YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_NAME)) {
+    YK_EACH_SETTING (key, YK_LINE_SETTINGS) {
         const struct yk_setting_origin *origin = &state->origins[key];
         json_int_t stamp = (json_int_t)state->newest.stamps[key];
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
+#include "control/core/tiles.h"
 #include "diagnosis/label.h"
 
 struct yk_device *yk_device_find(const struct yk_control *control, const char *id)
@@ -129,22 +130,47 @@ const char *yk_role_word(enum yk_role role)
     return role == YK_ROLE_CONSUMER ? "screen" : "source";
 }
 
+bool yk_position_is_same(const struct yk_position *a, const struct yk_position *b)
+{
+    return yk_id_equal(&a->source, &b->source) && yk_tile_equal(a->tile, b->tile);
+}
+
+void yk_position_follow(struct yk_position *position, const struct yk_position *shown)
+{
+    bool stays = yk_position_is_same(position, shown);
+
+    position->before = stays ? shown->before : shown->source;
+    position->before_tile = stays ? shown->before_tile : shown->tile;
+    position->has_before = !stays || shown->has_before;
+    position->is_before_unset = stays ? shown->is_before_unset : shown->is_unset;
+}
+
 /* ---- for the store */
 
 json_t *yk_position_write(const struct yk_position *position)
 {
-    return json_pack("[s, s?, I, I, I, b, b]", position->source.text,
-                     position->has_before ? position->before.text : NULL, position->request,
-                     position->panel, position->others, position->is_unset,
-                     position->is_before_unset);
+    json_t *written =
+        json_pack("[s, s?, I, I, I, b, b]", position->source.text,
+                  position->has_before ? position->before.text : NULL, position->request,
+                  position->panel, position->others, position->is_unset, position->is_before_unset);
+
+    if (yk_tile_is_set(position->tile) || yk_tile_is_set(position->before_tile)) {
+        json_array_append_new(written,
+                              json_pack("{s:o*, s:o*}", "tile", yk_tile_value(position->tile),
+                                        "before_tile", yk_tile_value(position->before_tile)));
+    }
+    return written;
 }
 
 struct yk_position yk_position_read(const json_t *written)
 {
     const char *before = json_string_value(json_array_get(written, 1));
+    const json_t *tiles = json_array_get(written, 7);
 
     return (struct yk_position){.source = yk_id_from(json_string_value(json_array_get(written, 0))),
                                 .before = yk_id_from(before),
+                                .tile = yk_tile_from(json_object_get(tiles, "tile")),
+                                .before_tile = yk_tile_from(json_object_get(tiles, "before_tile")),
                                 .has_before = before != NULL,
                                 .request = json_integer_value(json_array_get(written, 2)),
                                 .panel = json_integer_value(json_array_get(written, 3)),

@@ -12,8 +12,9 @@
 
 /* What a screen shows, and how that came about. */
 struct yk_position {
-    struct yk_id source; /* "none": nothing */
-    struct yk_id before; /* for "previous" */
+    struct yk_id source;              /* "none": nothing */
+    struct yk_id before;              /* for "previous" */
+    struct yk_tile tile, before_tile; /* of a video wall; zeroed: the whole picture */
     bool has_before;
     /* The screen was never paired, so an appliance shows whatever it was tuned to. */
     bool is_unset, is_before_unset;
@@ -91,6 +92,11 @@ bool yk_is_foreign_route(const struct yk_control *control, const struct yk_devic
 bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked);
 /* "screen" or "source". */
 const char *yk_role_word(enum yk_role role);
+
+/* True when both have the same source and the same tile. */
+bool yk_position_is_same(const struct yk_position *a, const struct yk_position *b);
+/* Sets what "previous" means for a position that comes after `shown`. */
+void yk_position_follow(struct yk_position *position, const struct yk_position *shown);
 
 /* The forms for the store. What was heard of a device since counts more than its record. */
 json_t *yk_position_write(const struct yk_position *position);

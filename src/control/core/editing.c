@@ -3,7 +3,9 @@
 #include "control/core/name_check.h"
 #include "control/core/names.h"
 #include "control/core/setting_lines.h"
+#include "control/core/tiles.h"
 #include "control/core/views.h"
+#include "control/core/walls.h"
 
 /* ---- salvos */
 
@@ -51,13 +53,32 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
         if (source != NULL) {
             json_object_set_new(line, "source", json_string(yk_device_id(source)));
         }
+        if (json_is_null(json_object_get(line, "tile"))) {
+            json_object_del(line, "tile");
+        }
         if (set != NULL &&
             json_object_set_new(line, "set",
                                 yk_keep_settings(call, yk_text_of(line, "screen"), set)) != 0) {
             return false;
         }
     }
-    return true;
+    return yk_check_walls(call, json_object_get(salvo, "lines"), "give each tile to one screen");
+}
+
+static bool set_wall(struct yk_call *call, json_t *salvo)
+{
+    json_t *lines =
+        yk_call_check(call, call->body,
+                      "screens:l source:s wall:s ask:b name:s place:in create:b") &&
+                (json_object_get(call->body, "wall") != NULL ||
+                 yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "screens and source: only valid with \"wall\"; use \"lines\""))
+            ? yk_wall_lines(call)
+            : NULL;
+    bool good = lines != NULL && set_lines(call, salvo, lines);
+
+    json_decref(lines);
+    return good;
 }
 
 /* An appliance that yoke has never tuned is recorded without a source: "none" would darken it. */
@@ -80,15 +101,18 @@ static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *word
             yk_flag_of(call->body, "settings") ? yk_record_settings(call->control, screen) : NULL;
 
         if (source != NULL || set != NULL) {
-            json_array_append_new(
-                lines, json_pack("{s:s, s:o*, s:o*}", "screen", id, "source", source, "set", set));
+            json_array_append_new(lines, json_pack("{s:s, s:o*, s:o*, s:o*}", "screen", id,
+                                                   "source", source, "tile",
+                                                   yk_tile_value(shown->tile), "set", set));
         }
     }
     json_object_set_new(salvo, "lines", lines);
     json_decref(screens);
-    return json_array_size(lines) > 0 ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "nothing to record; switch these screens to a source first");
+    return json_array_size(lines) > 0
+               ? yk_check_walls(call, lines,
+                                "record all screens of a complete wall, or none of them")
+               : yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "nothing to record; switch these screens to a source first");
 }
 
 static bool check_keeper(struct yk_call *call, const json_t *salvo)
@@ -128,6 +152,10 @@ void yk_put_salvo(struct yk_call *call)
     } else if (good && json_object_get(call->body, "settings") != NULL) {
         good = yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "settings: only valid with \"record\"; a line takes \"set\"");
+    } else if (json_object_get(call->body, "wall") != NULL ||
+               json_object_get(call->body, "screens") != NULL ||
+               json_object_get(call->body, "source") != NULL) {
+        good = good && set_wall(call, salvo);
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
     }

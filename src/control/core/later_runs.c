@@ -1,5 +1,7 @@
 #include "control/core/later_runs.h"
 
+#include "control/core/tiles.h"
+
 #define SOURCE "source"
 #define PREVIOUS "previous"
 
@@ -13,7 +15,7 @@ static bool differs(const json_t *wanted, const char *member, json_t *value)
     return is_different;
 }
 
-/* It owns `value`. Two different values become a list, which differs from every value. */
+/* It owns `value`. Two different values become an empty list, which differs from every value. */
 static void add(json_t *wanted, const char *member, json_t *value)
 {
     if (differs(wanted, member, json_incref(value))) {
@@ -23,6 +25,11 @@ static void add(json_t *wanted, const char *member, json_t *value)
     json_object_set_new(wanted, member, value);
 }
 
+static json_t *picture_of(const struct yk_switch_line *line)
+{
+    return json_pack("[s, o*]", line->wanted.source.text, yk_tile_value(line->wanted.tile));
+}
+
 void yk_later_add(json_t *later, const struct yk_switch *run)
 {
     for (const struct yk_switch_line *line = run->lines; line != NULL; line = line->next) {
@@ -30,8 +37,7 @@ void yk_later_add(json_t *later, const struct yk_switch *run)
         if (line->goes_back) {
             add(yk_object_in(later, line->screen.text), PREVIOUS, json_true());
         } else if (line->result == YK_RESULT_OPEN && line->set == NULL) {
-            add(yk_object_in(later, line->screen.text), SOURCE,
-                json_string(line->wanted.source.text));
+            add(yk_object_in(later, line->screen.text), SOURCE, picture_of(line));
         } else if (line->result == YK_RESULT_OPEN) {
             YK_EACH_SETTING (key, line->set->keys) {
                 add(yk_object_in(later, line->screen.text), yk_setting_name(key),
@@ -72,8 +78,7 @@ void yk_later_skip(struct yk_switch *run, const json_t *later)
         /* Where a later run goes back to the previous source, every step counts. */
         if (line->set != NULL) {
             skip_settings(line, wanted);
-        } else if (!yk_flag_of(wanted, PREVIOUS) &&
-                   differs(wanted, SOURCE, json_string(line->wanted.source.text))) {
+        } else if (!yk_flag_of(wanted, PREVIOUS) && differs(wanted, SOURCE, picture_of(line))) {
             skip(line);
         }
     }

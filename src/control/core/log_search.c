@@ -245,6 +245,7 @@ static bool scan_line(struct search *search, const json_t *line)
     } else if (!yk_text_is(outcome, "forbidden") || !is_hidden(search, source)) {
         scan_device(search, source);
         scan(search, source == NULL ? "no source" : NULL);
+        scan(search, json_object_get(line, "tile") != NULL ? "video wall" : NULL);
     }
     return !yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active") &&
            !yk_text_is(outcome, "skipped");

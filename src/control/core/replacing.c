@@ -4,6 +4,7 @@
 #include "control/core/route.h"
 #include "control/core/spares.h"
 #include "control/core/switching.h"
+#include "control/core/tiles.h"
 
 /* An agent that starts is idle until it has tried its appliance. */
 #define IDLE_PROOF (30 * YK_SECOND)
@@ -108,11 +109,14 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
 /* ---- routes and settings */
 
 /* It owns `source` and `set`, and adds nothing if both are NULL. */
-static void add_line(json_t *lines, const struct yk_device *screen, json_t *source, json_t *set)
+static void add_line(json_t *lines, const struct yk_device *screen, json_t *source,
+                     struct yk_tile tile, json_t *set)
 {
     if (source != NULL || set != NULL) {
-        json_array_append_new(lines, json_pack("{s:s, s:o*, s:o*}", "screen", yk_device_id(screen),
-                                               "source", source, "set", set));
+        json_array_append_new(lines,
+                              json_pack("{s:s, s:o*, s:o*, s:o*}", "screen", yk_device_id(screen),
+                                        "source", source, "tile",
+                                        source != NULL ? yk_tile_value(tile) : NULL, "set", set));
     }
 }
 
@@ -126,7 +130,7 @@ static void add_screen_lines(struct yk_call *call, const struct yk_device *gone,
         YK_LINE_SETTINGS;
 
     add_line(call->lines, successor, goal->is_unset ? NULL : yk_text_value(goal->source.text),
-             keys != 0 ? yk_settings_value(&values, keys) : NULL);
+             goal->tile, keys != 0 ? yk_settings_value(&values, keys) : NULL);
 }
 
 /* Without a successor the screens keep waiting for their source, but lose the fallback. */
@@ -135,9 +139,11 @@ static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
 {
     for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
         struct yk_settings values = yk_settings_goal(&(*at)->setting_state);
-        bool shows = yk_id_equal(&yk_route_goal(call->control, *at)->source, &gone->entry.id);
+        const struct yk_position *goal = yk_route_goal(call->control, *at);
+        bool shows = yk_id_equal(&goal->source, &gone->entry.id);
 
         add_line(call->lines, *at, shows && successor != NULL ? json_string(successor) : NULL,
+                 goal->tile,
                  yk_id_equal(&values.fallback, &gone->entry.id)
                      ? json_pack("{s:s?}", "fallback", successor)
                      : NULL);
@@ -147,7 +153,8 @@ static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
 /* The screens go on showing the same thing, so their locks do not hold. */
 void yk_hand_over_finish(struct yk_call *call)
 {
-    const struct yk_run run = {.lines = call->lines, .is_partial = true, .passes_locks = true};
+    const struct yk_run run = {
+        .lines = call->lines, .is_partial = true, .passes_locks = true, .continues_walls = true};
     json_t *problem = json_array_size(call->lines) > 0
                           ? yk_run_own(call->control, call->who, call->panel, 0, &run)
                           : NULL;

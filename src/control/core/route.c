@@ -2,6 +2,7 @@
 
 #include "control/core/author.h"
 #include "control/core/setting_sender.h"
+#include "control/core/tiles.h"
 #include "core/site/resend.h"
 
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
@@ -33,30 +34,32 @@ static bool is_switched_since(const struct yk_switch *undo, const struct yk_devi
 }
 
 struct yk_position yk_position_after(const struct yk_position *shown,
-                                     const struct yk_position *goal, struct yk_id source,
+                                     const struct yk_position *goal,
+                                     const struct yk_position *wanted,
                                      const struct yk_switch *request)
 {
-    bool stays = yk_id_equal(&shown->source, &source);
-
-    return (struct yk_position){
-        .source = source,
-        .before = stays ? shown->before : shown->source,
-        .has_before = !stays || shown->has_before,
-        .is_before_unset = stays ? shown->is_before_unset : shown->is_unset,
+    struct yk_position after = {
+        .source = wanted->source,
+        .tile = wanted->tile,
         /* a follower may come after a newer request */
         .request = request->request > goal->request ? request->request : goal->request + 1,
         .panel = request->panel,
         .others = goal->panel == request->panel ? goal->others : goal->request};
+
+    yk_position_follow(&after, shown);
+    return after;
 }
 
 void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
                              const struct yk_version *version, struct yk_id source)
 {
     const struct yk_switch request = {.request = yk_control_next_request(control)};
+    const struct yk_position wanted = {.source = source,
+                                       .tile = yk_tile_heard(control, screen, version)};
 
     screen->foreign = (struct yk_asked){
         .version = *version,
-        .position = yk_position_after(&screen->position, &screen->position, source, &request),
+        .position = yk_position_after(&screen->position, &screen->position, &wanted, &request),
         .until = control->now + YK_INTENT_CACHE_TTL};
     yk_record_save(control, "devices", yk_device_id(screen));
 }
@@ -67,12 +70,11 @@ static void choose_position(struct yk_switch_line *line, const struct yk_device 
 {
     const struct yk_position *goal = yk_route_goal(line->of->control, screen),
                              *shown = &screen->position;
-    bool is_again = yk_id_equal(&goal->source, &line->wanted.source) &&
-                    (yk_id_equal(&shown->source, &goal->source) || goal->panel == line->of->panel);
+    bool is_again = yk_position_is_same(goal, &line->wanted) &&
+                    (yk_position_is_same(shown, goal) || goal->panel == line->of->panel);
 
     if (!line->restores) {
-        line->wanted =
-            is_again ? *goal : yk_position_after(shown, goal, line->wanted.source, line->of);
+        line->wanted = is_again ? *goal : yk_position_after(shown, goal, &line->wanted, line->of);
         line->wanted.is_unset = false;
         yk_switch_remember(line, is_again ? NULL : goal);
     }
@@ -97,6 +99,9 @@ void yk_route_repeat(struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_frame frame = intent_of(control, screen);
 
+    if (yk_tile_is_set(screen->asked.position.tile)) {
+        yk_settings_send_asked(control, screen);
+    }
     yk_control_send(control, &frame);
 }
 
@@ -122,6 +127,9 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
                                       .until = control->now + YK_INTENT_CACHE_TTL};
     yk_append(screen->asked.account, sizeof screen->asked.account, "", "%s",
               line->of->account != NULL ? line->of->account : "");
+    if (yk_tile_is_set(line->wanted.tile)) {
+        yk_tile_ask(control, screen, line->wanted.tile, &screen->asked.version);
+    }
     line->is_guessed = !yk_device_is_live(control, screen);
     line->superseded_at = 0;
     line->send_at = control->now;
@@ -190,7 +198,7 @@ static struct yk_rights rights_for(const struct yk_switch_line *line)
 }
 
 /* Asked at the last moment, for a line may have waited in the queue. */
-static bool may_leave(struct yk_switch_line *line, const struct yk_device *screen)
+bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen)
 {
     struct yk_rights rights = rights_for(line);
 
@@ -207,7 +215,7 @@ static void send_queued(struct yk_control *control, struct yk_device *screen)
     struct yk_switch_line *line = screen->queued;
 
     yk_switch_hold(&screen->queued, NULL);
-    if (!may_leave(line, screen)) {
+    if (!yk_route_may_leave(line, screen)) {
         yk_switch_remember(line, NULL);
         return;
     }
@@ -302,13 +310,13 @@ void yk_route_submit(struct yk_switch_line *line)
     struct yk_control *control = line->of->control;
     struct yk_device *screen = yk_device_find(control, line->screen.text);
 
-    if (!may_leave(line, screen)) {
+    if (!yk_route_may_leave(line, screen)) {
         return;
     }
     if (line->of->is_dry) {
         if (!decide_absent(control, line)) {
             yk_switch_decide(line,
-                             yk_id_equal(&screen->position.source, &line->wanted.source)
+                             yk_position_is_same(&screen->position, &line->wanted)
                                  ? YK_RESULT_ACTIVE
                                  : YK_RESULT_SAVED,
                              NULL, NULL);
@@ -341,6 +349,15 @@ static struct yk_id source_for(struct yk_control *control, const struct yk_devic
     return yk_id_from(NULL);
 }
 
+/* As when `yoke pair --wall` has given the leader and its follower a tile each. */
+static bool shares_wall(const struct yk_switch_line *leader, const struct yk_device *follower)
+{
+    const struct yk_position *goal = yk_route_goal(leader->of->control, follower);
+
+    return yk_tile_is_set(leader->wanted.tile) && yk_tile_is_set(goal->tile) &&
+           yk_id_equal(&goal->source, &leader->wanted.source);
+}
+
 void yk_route_follow(const struct yk_switch_line *leader)
 {
     struct yk_switch *request = leader->of;
@@ -354,7 +371,8 @@ void yk_route_follow(const struct yk_switch_line *leader)
         const json_t *way;
 
         if (!yk_text_is(yk_text_of((*at)->settings, "follows"), leader->screen.text) ||
-            (*at)->role != YK_ROLE_CONSUMER || yk_switch_find(request, *at) != NULL) {
+            (*at)->role != YK_ROLE_CONSUMER || yk_switch_find(request, *at) != NULL ||
+            shares_wall(leader, *at)) {
             continue;
         }
         line = yk_switch_add(request, *at, source_for(request->control, *at, leader));

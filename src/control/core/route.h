@@ -4,12 +4,14 @@
 
 #include "control/core/switch.h"
 
+/* Decides an open line that may not be sent now, and returns false; or true. */
+bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen);
 /* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it
  * gets the result that would come. */
 void yk_route_submit(struct yk_switch_line *line);
 /* Gives the screen's `sent` line a version above all that are known, and sends it. */
 void yk_route_author(struct yk_control *control, struct yk_device *screen);
-/* Sends what the screen is asked, once more. */
+/* Sends what the screen is asked, once more: its tile, then the intent. */
 void yk_route_repeat(struct yk_control *control, const struct yk_device *screen);
 /* Does what is due for one screen, or for all. */
 void yk_route_advance(struct yk_control *control, struct yk_device *screen);
@@ -29,7 +31,9 @@ void yk_route_expect_foreign(struct yk_control *control, struct yk_device *scree
 /* Where the screen will be when all that was asked has arrived. */
 const struct yk_position *yk_route_goal(const struct yk_control *control,
                                         const struct yk_device *screen);
-/* The position that a request leads to from `goal`, on a screen that shows `shown`. */
+/* The position that a request for the source and tile of `wanted` leads to from `goal`, on a screen
+ * that shows `shown`. */
 struct yk_position yk_position_after(const struct yk_position *shown,
-                                     const struct yk_position *goal, struct yk_id source,
+                                     const struct yk_position *goal,
+                                     const struct yk_position *wanted,
                                      const struct yk_switch *request);

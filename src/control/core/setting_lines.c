@@ -19,7 +19,9 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
         return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s%s; valid settings: %s", place,
                               strlen(name) <= YK_ID_MAX ? name : "...",
                               key == YK_SETTING_NAME ? " is set on the device, not by a switch"
-                                                     : " is not a setting",
+                              : key == YK_SETTING_TILE
+                                  ? " belongs beside \"source\", not in \"set\""
+                                  : " is not a setting",
                               yk_setting_names(names, YK_LINE_SETTINGS));
     }
     if (key == YK_SETTING_FALLBACK && json_is_string(value) &&

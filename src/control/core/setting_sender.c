@@ -121,12 +121,15 @@ void yk_settings_abandon(struct yk_device *device)
 
 /* ---- sending */
 
-static void send_asked(struct yk_control *control, const struct yk_device *device)
+void yk_settings_send_asked(struct yk_control *control, const struct yk_device *device)
 {
     struct yk_settings values = {0};
     uint8_t detail[YK_FRAME_MAX];
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
 
+    if (device->setting_state.asked == 0) {
+        return;
+    }
     yk_settings_copy(&values, &device->setting_state.newest, device->setting_state.asked);
     frame.as.evt.detail =
         (struct yk_slice){detail, yk_set_event_write(&device->entry.id, &values, detail)};
@@ -148,7 +151,7 @@ void yk_settings_advance(struct yk_control *control, struct yk_device *device)
     if (state->asked == 0) {
         state->send_at = 0;
     } else if (state->send_at != 0 && yk_control_is_due(control, state->send_at)) {
-        send_asked(control, device);
+        yk_settings_send_asked(control, device);
         state->send_at =
             is_open || control->now < state->send_until ? control->now + state->pause : 0;
         state->pause = yk_resend_next(state->pause);
@@ -164,8 +167,8 @@ static void send_now(const struct yk_control *control, struct yk_setting_state *
 }
 
 /* While copies are going out, new values wait for the next one, or for the node's answer. */
-static void enqueue(struct yk_control *control, struct yk_device *device,
-                    const struct yk_settings *values, yk_setting_set keys)
+void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
+                         const struct yk_settings *values, yk_setting_set keys)
 {
     struct yk_setting_state *state = &device->setting_state;
 
@@ -184,7 +187,7 @@ static void enqueue(struct yk_control *control, struct yk_device *device,
 void yk_settings_ask(struct yk_control *control, struct yk_device *device,
                      const struct yk_settings *values)
 {
-    enqueue(control, device, values, yk_settings_written(values));
+    yk_settings_enqueue(control, device, values, yk_settings_written(values));
     yk_settings_advance(control, device);
 }
 
@@ -223,7 +226,7 @@ void yk_settings_submit(struct yk_switch_line *line)
     YK_EACH_SETTING (key, set->keys) {
         set->values.stamps[key] = yk_setting_next_stamp(state->newest.stamps[key], unix_ms);
     }
-    enqueue(control, screen, &set->values, set->keys);
+    yk_settings_enqueue(control, screen, &set->values, set->keys);
     YK_EACH_SETTING (key, set->keys) {
         state->origins[key] = line->restores
                                   ? set->origins[key]

@@ -10,6 +10,11 @@ void yk_settings_submit(struct yk_switch_line *line);
 /* Sends values that no line waits for, with the stamps that they have. */
 void yk_settings_ask(struct yk_control *control, struct yk_device *device,
                      const struct yk_settings *values);
+/* Like yk_settings_ask for these keys, but they go out with the next yk_settings_advance. */
+void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
+                         const struct yk_settings *values, yk_setting_set keys);
+/* Sends one extra copy of all that is unconfirmed, if there is any. */
+void yk_settings_send_asked(struct yk_control *control, const struct yk_device *device);
 /* Does what is due. */
 void yk_settings_advance(struct yk_control *control, struct yk_device *device);
 /* Gives up all that was asked of a device that is being removed. */

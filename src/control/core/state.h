@@ -14,7 +14,8 @@
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
  * Those that switches make count at once, and are saved soon after:
  *   devices   ID: a struct yk_device
- *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before]}, settings
+ *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
+ *             settings
  * See schedule.h, alerts.h, alert_queue.h and alert_survey.h for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why

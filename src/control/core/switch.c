@@ -3,7 +3,9 @@
 #include <stdlib.h>
 
 #include "control/core/switch_results.h"
+#include "control/core/tiles.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/wall.h"
 
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
 #define REPORT_DELAY (100 * YK_MS) /* so that sixty screens make one change of a row */
@@ -97,6 +99,7 @@ static struct yk_switch_line *add(struct yk_switch *request, const struct yk_dev
 void yk_switch_note_before(struct yk_switch_line *line, const struct yk_device *screen)
 {
     line->before = screen->position.source;
+    line->before_tile = line->set == NULL ? screen->position.tile : (struct yk_tile){0};
     line->is_before_unknown =
         line->set == NULL &&
         yk_is_foreign_route(line->of->control, screen, &screen->position, &line->wanted.source);
@@ -240,13 +243,27 @@ static struct yk_objection pairing_objection(const struct yk_switch_line *line,
                                              const struct yk_rights *rights,
                                              const struct yk_device *screen)
 {
+    struct yk_objection objection;
+
     if (yk_is_foreign_route(rights->control, screen, &line->wanted, &screen->position.source)) {
         return refusal(
             "no-previous",
             json_string(
                 "not changed, because its earlier channel was not set by yoke; choose a source"));
     }
-    return yk_source_objection(rights, screen, &line->wanted.source);
+    objection = yk_source_objection(rights, screen, &line->wanted.source);
+    if (objection.text == NULL && yk_tile_is_set(line->wanted.tile) && screen->has_traits &&
+        !yk_setting_in(screen->traits.can, YK_SETTING_TILE)) {
+        const struct yk_peer *peer =
+            yk_peers_find(&rights->control->observer.site.peers, &line->screen);
+
+        return refusal(
+            yk_error_name(YK_ERROR_WALL),
+            json_string(peer != NULL
+                            ? yk_wall_remedy(peer)
+                            : "is offline, and did not support video walls when it was last seen"));
+    }
+    return objection;
 }
 
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights)
@@ -262,6 +279,7 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     if (rights->rank < YK_RANK_STAFF || !yk_sees_device(rights, screen)) {
         line->before = line->wanted.source =
             yk_id_from(NULL); /* nor may the account learn what it showed */
+        line->before_tile = line->wanted.tile = (struct yk_tile){0};
         yk_switch_decide(line, YK_RESULT_FORBIDDEN, NULL,
                          json_sprintf("%s is not allowed to switch this screen", rights->account));
     } else if (lock != NULL && objection.result != YK_RESULT_FORBIDDEN) {
@@ -347,8 +365,9 @@ void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, 
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position)
 {
     yk_switch_keep_undo(line, line->is_follower ? "followers" : "lines",
-                        position != NULL ? json_pack("[s, o]", line->wanted.source.text,
-                                                     yk_position_write(position))
+                        position != NULL ? json_pack("[s, o, o*]", line->wanted.source.text,
+                                                     yk_position_write(position),
+                                                     yk_tile_value(line->wanted.tile))
                                          : NULL);
 }
 

@@ -39,7 +39,8 @@ struct yk_switch_line {
     struct yk_switch *of;
     struct yk_id screen;
     struct yk_id before;
-    struct yk_position wanted; /* only its source, until it is submitted or `restores` */
+    struct yk_tile before_tile;
+    struct yk_position wanted; /* only its source and tile, until it is submitted or `restores` */
     bool restores;             /* an undo: `wanted` is as it was once */
     bool is_named, is_follower;
     bool goes_back;               /* to the previous source */

@@ -1,6 +1,7 @@
 #include "control/core/switch_results.h"
 
 #include "control/core/device_status.h"
+#include "control/core/tiles.h"
 
 const char *yk_result_name(enum yk_result result)
 {
@@ -69,6 +70,9 @@ static json_t *result_of(const struct yk_switch_line *line)
                                "follower", line->is_follower ? json_true() : NULL, "before_unknown",
                                line->is_before_unknown ? json_true() : NULL);
 
+    json_object_update_new(result,
+                           json_pack("{s:o*, s:o*}", "tile", yk_tile_value(line->wanted.tile),
+                                     "before_tile", yk_tile_value(line->before_tile)));
     if (set != NULL) {
         json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
     }

@@ -9,6 +9,8 @@
 #include "control/core/setting_sender.h"
 #include "control/core/setting_undo.h"
 #include "control/core/switch_results.h"
+#include "control/core/tiles.h"
+#include "control/core/walls.h"
 
 #define TIMEOUT_MAX_MS 60000
 #define MATCHES_MAX 10000 /* of all words of a request together */
@@ -106,7 +108,8 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
     json_array_foreach (lines, i, line) {
         json_t *set = json_object_get(line, "set");
 
-        if (!yk_call_check_item(call, "lines", i, line, "screen:s source:sn previous:b set:o") ||
+        if (!yk_call_check_item(call, "lines", i, line,
+                                "screen:s source:sn tile:tn previous:b set:o") ||
             (set != NULL && !yk_check_settings(call, i, set))) {
             return false;
         }
@@ -117,7 +120,8 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
                                   "none) or \"previous\": true, or \"set\"",
                                   i + 1);
         }
-        if (!yk_call_check_word(call, yk_text_of(line, "screen"))) {
+        if (!yk_call_check_word(call, yk_text_of(line, "screen")) ||
+            !yk_check_tile(call, i, line)) {
             return false;
         }
     }
@@ -144,25 +148,31 @@ static bool count_match(struct making *making)
 }
 
 static bool add_screen(struct making *making, const struct yk_device *screen,
-                       const struct yk_device *source, bool goes_back)
+                       const struct yk_device *source, const json_t *given)
 {
+    bool goes_back = yk_flag_of(given, "previous");
     const struct yk_position *goal = yk_route_goal(making->call->control, screen);
     struct yk_id wanted = goes_back ? goal->before : yk_id_from(yk_device_id(source));
+    struct yk_tile tile =
+        goes_back ? goal->before_tile : yk_tile_from(json_object_get(given, "tile"));
     struct yk_switch_line *line = yk_switch_find(making->request, screen);
 
     if (!count_match(making)) {
         return false;
     }
     if (line != NULL) {
+        bool has_source = yk_id_equal(&line->wanted.source, &wanted);
+
         return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
-               yk_id_equal(&line->wanted.source, &wanted) ||
+               (has_source && yk_tile_equal(line->wanted.tile, tile)) ||
                yk_call_refuse(making->call, YK_ERROR_TWICE,
-                              "%s is assigned two different sources; list it once, by name",
-                              yk_device_id(screen));
+                              "%s is assigned two different %s; list it once, by name",
+                              yk_device_id(screen), has_source ? "tiles" : "sources");
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
     line->goes_back = goes_back;
+    line->wanted.tile = tile;
     line->wanted.is_unset = goes_back && goal->is_before_unset;
     if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous", json_string("no previous source"));
@@ -188,14 +198,16 @@ static bool add_line(struct making *making, const json_t *given)
     }
     if (problem != NULL) {
         const struct yk_device *screen = yk_device_find(rights->control, word);
+        struct yk_switch_line *line =
+            yk_switch_add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL,
+                                  word, source_word, json_incref(json_object_get(problem, "text")));
 
-        yk_switch_add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL, word,
-                              source_word, json_incref(json_object_get(problem, "text")));
+        line->wanted.tile = yk_tile_from(json_object_get(given, "tile"));
     }
     for (size_t i = 0; good && i < json_array_size(ids); i++) {
         good = add_screen(
             making, yk_device_find(rights->control, json_string_value(json_array_get(ids, i))),
-            source, yk_flag_of(given, "previous"));
+            source, given);
     }
     json_decref(ids);
     json_decref(problem);
@@ -283,13 +295,14 @@ static bool add_lines(struct making *making, const json_t *lines)
  * not: settings never decide a pairing. */
 static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 {
-    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
-                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
-                                          YK_ERROR_NO_PREVIOUS,   YK_ERROR_UNKNOWN};
+    static const enum yk_error order[] = {
+        YK_ERROR_FORBIDDEN,   YK_ERROR_LOCKED,  YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
+        YK_ERROR_NO_PREVIOUS, YK_ERROR_UNKNOWN, YK_ERROR_WALL};
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
             if ((line->set == NULL || line->result != YK_RESULT_REFUSED) &&
+                json_object_get(line->more, "blocked_by") == NULL &&
                 yk_text_is(line->reason != NULL ? line->reason : yk_result_name(line->result),
                            yk_error_name(order[i]))) {
                 json_t *more = json_copy(line->more);
@@ -311,6 +324,7 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     struct making making = {
         .call = call, .is_stored = is_stored, .is_lenient = is_stored && run->is_partial};
     struct yk_switch *request;
+    bool is_good;
 
     if (!yk_check_lines(call, run->lines) ||
         (request = yk_switch_begin(call, run->preset != NULL ? "salvo" : "switch")) == NULL) {
@@ -325,7 +339,11 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     if (run->preset != NULL) {
         json_object_set_new(request->row, "salvo", json_string(run->preset));
     }
-    if (add_lines(&making, run->lines) && (run->is_partial || check_whole(call, request))) {
+    is_good = add_lines(&making, run->lines);
+    if (is_good && !run->continues_walls) {
+        yk_admit_walls(request, is_stored ? YK_WALL_STORED : YK_WALL_NOW);
+    }
+    if (is_good && (run->is_partial || check_whole(call, request))) {
         yk_later_skip(request, run->later);
         yk_switch_release(call, request);
     } else {
@@ -361,17 +379,39 @@ void yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines, j
                             .is_lenient = true};
 
     if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {
+        yk_admit_walls(making.request, YK_WALL_STORED);
         yk_later_add(later, making.request);
     }
     yk_switch_free(making.request);
     json_decref(refusal);
 }
 
+/* Returns new lines for a body with `screens`, or refuses the call and returns NULL. */
+static json_t *lines_of_screens(struct yk_call *call)
+{
+    json_t *lines =
+        json_object_get(call->body, "wall") != NULL ? yk_wall_lines(call) : json_array();
+    json_t *item;
+    size_t i;
+
+    if (json_object_get(call->body, "wall") == NULL) {
+        json_array_foreach (json_object_get(call->body, "screens"), i, item) {
+            json_array_append_new(lines, json_pack("{s:O, s:O*}", "screen", item, "source",
+                                                   json_object_get(call->body, "source")));
+        }
+    }
+    json_array_foreach (lines, i, item) {
+        json_object_update_new(item,
+                               json_pack("{s:O*, s:O*}", "set", json_object_get(call->body, "set"),
+                                         "previous", json_object_get(call->body, "previous")));
+    }
+    return lines;
+}
+
 void yk_post_switch(struct yk_call *call)
 {
-    json_t *lines = json_object_get(call->body, "lines"), *screen;
+    json_t *lines = json_object_get(call->body, "lines");
     bool is_partial = yk_flag_of(call->body, "partial");
-    size_t i;
 
     if (lines != NULL) {
         if (yk_call_check(call, call->body, "lines:a partial:b dry:b timeout_ms:i")) {
@@ -379,14 +419,9 @@ void yk_post_switch(struct yk_call *call)
         }
         return;
     }
-    lines = json_array();
-    json_array_foreach (json_object_get(call->body, "screens"), i, screen) {
-        json_array_append_new(lines, json_pack("{s:O, s:O*, s:O*, s:O*}", "screen", screen, "set",
-                                               json_object_get(call->body, "set"), "source",
-                                               json_object_get(call->body, "source"), "previous",
-                                               json_object_get(call->body, "previous")));
+    if ((lines = lines_of_screens(call)) != NULL) {
+        run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
     }
-    run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
     json_decref(lines);
 }
 

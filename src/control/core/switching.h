@@ -10,6 +10,7 @@ struct yk_run {
     json_t *row;        /* more members for the log; may be NULL */
     bool is_partial;
     bool passes_locks;
+    bool continues_walls; /* its tiles are taken over from screens, each on its own */
     const json_t *spared; /* this and `as_of_ms` as in struct yk_switch */
     json_int_t as_of_ms;
     const json_t *later; /* see later_runs.h; may be NULL */

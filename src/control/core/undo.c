@@ -7,15 +7,16 @@
 #include "control/core/setting_undo.h"
 #include "control/core/switch_results.h"
 #include "control/core/switching.h"
+#include "control/core/tiles.h"
 #include "control/core/views.h"
+#include "control/core/walls.h"
 
-/* Adds the line that takes a screen from `source` back to `before`. NULL: it stays. */
+/* Adds the line that takes a screen from `switched_to` back to `before`. NULL: it stays. */
 static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
-                                           const char *id, const char *source,
+                                           const char *id, const struct yk_position *switched_to,
                                            const struct yk_position *before)
 {
     const struct yk_device *screen = yk_device_find(call->control, id);
-    struct yk_id switched_to = yk_id_from(source);
     const struct yk_position *goal;
     struct yk_switch_line *line;
 
@@ -25,11 +26,12 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
         return NULL;
     }
     line = yk_switch_add(undo, screen, before->source);
+    line->wanted.tile = before->tile;
     line->wanted.is_unset = before->is_unset;
     goal = yk_route_goal(call->control, screen);
     /* Somebody else's undo leaves an older request there. */
     if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
-        !yk_id_equal(&goal->source, &switched_to) && !yk_id_equal(&goal->source, &before->source)) {
+        !yk_position_is_same(goal, switched_to) && !yk_position_is_same(goal, before)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
     }
@@ -38,6 +40,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
 
 static void release(struct yk_call *call, struct yk_switch *undo)
 {
+    yk_admit_walls(undo, YK_WALL_RESTORED);
     yk_admit_settings(undo, &call->rights);
     yk_undo_spare_settings(undo);
     yk_switch_release(call, undo);
@@ -60,8 +63,10 @@ static void undo_last(struct yk_call *call)
         undo->followers = json_incref(json_object_get(record, "followers"));
         json_object_foreach (json_object_get(record, "lines"), id, way) {
             struct yk_position before = yk_position_read(json_array_get(way, 1));
-            struct yk_switch_line *line =
-                add_way_back(call, undo, id, json_string_value(json_array_get(way, 0)), &before);
+            const struct yk_position after = {
+                .source = yk_id_from(json_string_value(json_array_get(way, 0))),
+                .tile = yk_tile_from(json_array_get(way, 2))};
+            struct yk_switch_line *line = add_way_back(call, undo, id, &after, &before);
 
             if (line != NULL) {
                 line->wanted = before;
@@ -74,15 +79,20 @@ static void undo_last(struct yk_call *call)
     }
 }
 
-static bool has_switched(const json_t *line)
+static struct yk_position logged_position(const json_t *line, const char *source, const char *tile)
+{
+    return (struct yk_position){.source = yk_id_from(yk_text_of(line, source)),
+                                .tile = yk_tile_from(json_object_get(line, tile))};
+}
+
+static bool was_sent(const json_t *line)
 {
     static const enum yk_result sent[] = {YK_RESULT_SAVED, YK_RESULT_ACTIVE,  YK_RESULT_PENDING,
                                           YK_RESULT_ERROR, YK_RESULT_WAITING, YK_RESULT_UNANSWERED};
 
     for (size_t i = 0; i < sizeof sent / sizeof *sent; i++) {
         if (yk_text_is(yk_text_of(line, "outcome"), yk_result_name(sent[i]))) {
-            return !yk_flag_of(line, "follower") &&
-                   !json_equal(json_object_get(line, "source"), json_object_get(line, "before"));
+            return !yk_flag_of(line, "follower");
         }
     }
     return false;
@@ -101,14 +111,14 @@ static void undo_logged(struct yk_call *call, json_t *result)
     } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
         undo->undoes = yk_integer_of(row, "request");
         json_array_foreach (json_object_get(row, "lines"), i, line) {
-            const struct yk_position before = {.source = yk_id_from(yk_text_of(line, "before")),
-                                               .is_unset = yk_flag_of(line, "before_unknown")};
+            struct yk_position before = logged_position(line, "before", "before_tile");
+            const struct yk_position after = logged_position(line, "source", "tile");
 
+            before.is_unset = yk_flag_of(line, "before_unknown");
             if (json_object_get(line, "set") != NULL) {
                 yk_undo_logged_settings(undo, line);
-            } else if (has_switched(line)) {
-                add_way_back(call, undo, yk_text_of(line, "screen"), yk_text_of(line, "source"),
-                             &before);
+            } else if (was_sent(line) && !yk_position_is_same(&before, &after)) {
+                add_way_back(call, undo, yk_text_of(line, "screen"), &after, &before);
             }
         }
         if (undo->lines != NULL) {

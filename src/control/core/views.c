@@ -9,6 +9,7 @@
 #include "control/core/schedule.h"
 #include "control/core/scheduler_state.h"
 #include "control/core/spares.h"
+#include "control/core/tiles.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
 
@@ -92,6 +93,10 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
         strcpy(why, "waiting for the screen to confirm the picture");
         return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
     }
+    if (verdict.fault == YK_FAULT_NONE && yk_tile_is_unconfirmed(rights->control, device)) {
+        strcpy(why, "waiting for the screen to confirm its part of the video wall");
+        return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
+    }
     if (verdict.is_inherited &&
         !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
         /* The name and the error text of another room's source are not for this account. */
@@ -122,7 +127,8 @@ static json_t *view_asked(const struct yk_control *control, const struct yk_devi
         !(asked->is_promised || (screen->sent != NULL && screen->sent->result == YK_RESULT_OPEN))) {
         return NULL;
     }
-    return json_pack("{s:o, s:f}", "source", yk_text_value(asked->position.source.text), "at",
+    return json_pack("{s:o, s:o*, s:f}", "source", yk_text_value(asked->position.source.text),
+                     "tile", yk_tile_value(asked->position.tile), "at",
                      seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
 }
 
@@ -160,7 +166,7 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
         yk_keys_value(device->traits.can), device->role == YK_ROLE_CONSUMER ? "decodes" : "formats",
         yk_formats_value(device->formats), "replaceable",
         yk_is_replaceable(rights->control, device), "spares", yk_spares_for(rights, device),
-        "asked_settings", yk_settings_value(&state->newest, state->asked));
+        "asked_settings", yk_settings_value(&state->newest, state->asked & YK_SETTINGS_TYPED));
 
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_update_new(
@@ -222,6 +228,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
                                      yk_text_value(device->position.before.text), "asked",
                                      view_asked(control, device), "lock",
                                      lock != NULL ? yk_lock_view(control, lock) : NULL));
+    json_object_update_new(view,
+                           json_pack("{s:o?, s:o?}", "tile", yk_tile_value(device->position.tile),
+                                     "before_tile", yk_tile_value(device->position.before_tile)));
     return view;
 }
 
