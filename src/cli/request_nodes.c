@@ -118,6 +118,14 @@ static bool is_format_open(const struct yk_request *operation)
     return true;
 }
 
+/* A screen that is offline stops a whole wall, so it gets the time to announce itself once more. */
+static bool awaits_screen(const struct yk_request *operation)
+{
+    return yk_tile_is_set(operation->options.tile) && !operation->options.accepts_offline &&
+           !operation->has_listened &&
+           !yk_peers_is_live(&operation->observer->site.peers, &operation->consumer.id);
+}
+
 void yk_request_learn(struct yk_request *operation, yk_time now)
 {
     bool last_chance = yk_request_is_last_chance(operation, now);
@@ -132,7 +140,7 @@ void yk_request_learn(struct yk_request *operation, yk_time now)
     if (is_pair && operation->phase == YK_PHASE_LEARN) {
         settled = settle(operation, producer, last_chance, now) && settled;
     }
-    if (!settled || operation->phase != YK_PHASE_LEARN ||
+    if (!settled || operation->phase != YK_PHASE_LEARN || awaits_screen(operation) ||
         (is_pair && !last_chance && is_format_open(operation))) {
         return;
     }

@@ -115,6 +115,24 @@ START_TEST(a_source_of_another_kind_is_refused_beforehand)
 }
 END_TEST
 
+START_TEST(an_offline_screen_gets_one_more_chance)
+{
+    for (int returns = 0; returns < 2; returns++) {
+        begin(YK_STATE_NONE);
+        pair.operation.options.is_complete = true;
+        pair_hear(cli_bye("dec-1"));
+        ck_assert_int_eq(yk_request_next(&pair.operation, pair.rig.now), YK_WANT_WAIT);
+        if (returns) {
+            announce("dec-1", (struct yk_version){6, cli_id("op-before")}, corner, 0);
+        } else {
+            pair.rig.now = yk_request_deadline(&pair.operation);
+        }
+        ck_assert_int_eq(yk_request_next(&pair.operation, pair.rig.now), YK_WANT_RELEASE);
+        ck_assert_int_eq(yk_request_check_wall(&pair.operation, pair.rig.now), returns);
+    }
+}
+END_TEST
+
 static void join(const char *id, struct yk_tile tile)
 {
     announce(id, (struct yk_version){1, cli_id("op")}, tile, 1);
@@ -152,6 +170,7 @@ int main(void)
                                   a_newer_tile_of_another_request_is_replaced,
                                   a_rewritten_intent_gets_a_new_tile,
                                   a_source_of_another_kind_is_refused_beforehand,
+                                  an_offline_screen_gets_one_more_chance,
                                   a_second_wall_does_not_hide_a_gap,
                                   NULL};
 
