@@ -28,7 +28,9 @@ return canvas.toDataURL("image/jpeg").split(",")[1]"""
 SHOWN = """return [...document.querySelectorAll(arguments[0])].map((e) => {
   const canvas = e.querySelector("canvas");
   if (!canvas?.checkVisibility()) return null;
-  const colour = [...canvas.getContext("2d").getImageData(150, 80, 1, 1).data].slice(0, 3).map((value) => value > 127 ? "f" : "0");
+  const copy = document.createElement("canvas").getContext("2d");
+  copy.drawImage(canvas, -150, -80);
+  const colour = [...copy.getImageData(0, 0, 1, 1).data].slice(0, 3).map((value) => value > 127 ? "f" : "0");
   return `${canvas.closest("[data-preview]").dataset.preview} #${colour.join("")}`;
 })"""
 # The texts that have no opaque background between themselves and a picture.

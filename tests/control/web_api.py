@@ -4,9 +4,11 @@ import json
 import re
 
 import api
+import case
 from api import Client, until
 from case import equal, true
 from control import Control
+from fake_previews import FakePreviews
 from lab import wait_for
 
 PATIENT = {"timeout_ms": 60000}
@@ -64,12 +66,19 @@ def go_well_and_badly(control, boss):
     true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 
 
+def get_a_preview(lab, control, boss):
+    FakePreviews(control.host).start()
+    case.encoder(lab, "camera", media={"group": "239.10.0.1", "port": 5004})
+    wait_for("a preview", lambda: isinstance(boss.call("GET", "/sources/camera/preview", status=None), bytes))
+
+
 def test_every_call_gives_every_status_of_the_openapi_document(lab):
     control = api.bar(lab)
     boss, stranger = Client(control.host, api.token(control)), Client(control.host)
     equal(stranger.send("GET", "/api/v1/openapi.json").getresponse().read(), api.OPENAPI.read_bytes(), "the document")
     stream = boss.call("GET", "/events")
     go_well_and_badly(control, boss)
+    get_a_preview(lab, control, boss)
     until(stream, account={"id": "den", "name": "den", "gone": True})
     for method, path in each_call():
         stranger.call(method, path, {"token": "0" * 32}, 401)

@@ -392,6 +392,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     }
     note_settings(control, device, peer, name);
     yk_tile_review(control, device, peer);
+    checksum = yk_checksum(checksum, text.media); /* a preview's series depends on them */
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;

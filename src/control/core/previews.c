@@ -13,6 +13,7 @@ enum barrier {
     SITE_OFF,
     DISABLED,
     OFFLINE,
+    OTHER_NETWORK,
     APPLIANCE_OFF,
     NO_STREAM,
     PRIVATE,
@@ -32,6 +33,8 @@ static const struct reason barriers[] = {
     [SITE_OFF] = {"site-off", "previews are turned off in control.json"},
     [DISABLED] = {"disabled", "an admin has turned this preview off"},
     [OFFLINE] = {"offline", "the source is offline"},
+    [OTHER_NETWORK] = {"other-network", "the source is in another network, and its stream does not "
+                                        "reach the control server's host"},
     [APPLIANCE_OFF] = {"appliance-off", "the transmitter does not offer a preview; set "
                                         "driver.preview to true in its configuration"},
     [NO_STREAM] = {"unsupported", "the source does not announce a video stream"},
@@ -45,6 +48,15 @@ static const struct yk_peer *peer_of(const struct yk_control *control,
                                      const struct yk_device *source)
 {
     return yk_peers_find(&control->observer.site.peers, &source->entry.id);
+}
+
+/* Otherwise its group, or its appliance's address, may belong to another source in this network. */
+static bool is_in_reach(const struct yk_peer *source)
+{
+    struct yk_place place = yk_peer_place(source);
+
+    place.is_confined |= source->stream.port == 0;
+    return yk_reaches(place, YK_OWN_NETWORK);
 }
 
 /* What a live source announces decides. An agent without `can` predates the trait `private`. */
@@ -62,6 +74,9 @@ static enum barrier barrier_of_live(const struct yk_control *control,
     }
     if (!peer->stream.is_usable) {
         return NO_STREAM;
+    }
+    if (!is_in_reach(peer)) {
+        return OTHER_NETWORK;
     }
     if (peer->stream.port == 0 && peer->traits.preview_port == 0) {
         return APPLIANCE_OFF;

@@ -1,0 +1,92 @@
+"""Previews on the Screens tab and in Setup. `make pictures` audits more states."""
+
+import sites
+from case import equal, true
+from looks import SCROLLING
+from preview_rig import ON_PICTURE, Previews
+from venue import SIZES, Venue
+
+RED, GREEN, BLUE, YELLOW = (f"fresh #{colour}" for colour in ("f00", "0f0", "00f", "ff0"))
+TILES, BUTTONS = ".tile", "#sources .button"
+# Counts the times that a picture disappears or is replaced by another element.
+WATCH = """window.flickers = 0;
+new MutationObserver((changes) => { flickers += changes.length; }).observe(document.querySelector(".tile"), {attributeFilter: ["data-preview"], childList: true})"""
+HIDE = "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true}); document.dispatchEvent(new Event('visibilitychange'))"
+
+
+def test_a_picture_is_shown_only_where_it_is_true(lab):
+    venue = Venue(lab, {"Bar": sites.numbered("TV", 4)}, ["Sat", "Laptop"], real=False, previews={"seconds": 2})
+    crowd = venue.crowd
+    venue.control.switch(["*"], "sat")
+    with venue.page("admin", "admin") as admin:
+        previews = Previews(venue, admin)
+        previews.service.start()
+        previews.send("sat", "#f00")
+        previews.send("laptop", "quarters", private=True)
+        previews.wait("#small-room [data-source=sat]", *[RED] * 5)
+        admin.open(admin.home + "?tiles")
+        previews.wait(TILES, *[RED] * 4)
+        equal(previews.shown(BUTTONS), [RED, None, None], "the source buttons")
+
+        admin.run(WATCH)
+        previews.send("sat", "#0f0")
+        previews.wait(TILES, *[GREEN] * 4)
+        equal(admin.run("return flickers"), 0, "flicker")
+
+        crowd.fail("bar-tv-2", "active", "packets are lost", ["packet-loss"])
+        crowd.faults["bar-tv-3"] = {"display": "off"}
+        crowd.faults["bar-tv-4"] = {"state": "pending", "faults": ["no-stream"], "showing": "laptop"}
+        previews.send("sat", None)
+        previews.wait(TILES, GREEN, None, None, None)
+        admin.wait("the failure", lambda: admin.run("return previewStatus('sat').reason") == "no-signal")
+        admin.run("previewStatus('sat').seconds = -4")  # two seconds, instead of 14
+        previews.wait(TILES, "stale #0f0", None, None, None)
+        true(admin.run("return document.querySelector('.tile .preview-age').checkVisibility()"), "the age is shown")
+        crowd.faults.clear()
+        crowd.stop("sat")
+        previews.wait(BUTTONS, None, None, None)
+
+        admin.tab("setup/previews")
+        admin.wait_text("#setup-previews", "The source shows a desktop")
+        admin.wait_text("#setup-previews", "The source is offline")
+        admin.run("document.querySelector('#setup-previews select').focus()")
+        admin.keys("Down")
+        previews.wait(".preview-cell", RED, None)
+        admin.tab("screens")
+        for number in range(4):
+            crowd.update(f"bar-tv-{number + 1}", can=["bezel", "tile"])
+        admin.wait("screens for a wall", lambda: admin.run("return screenList().every((screen) => screen.can.length)"))
+        venue.control.call("POST", "/switch", {"timeout_ms": 60000, "lines": [
+            {"screen": f"bar-tv-{number + 1}", "source": "laptop", "tile": [2, 2, number // 2 + 1, number % 2 + 1]} for number in range(4)]})
+        previews.wait(TILES, RED, GREEN, BLUE, YELLOW)
+
+        admin.run(HIDE, True)
+        admin.wait("no request in progress", lambda: not admin.run("return previews.isLoading"))
+        equal(admin.run("const real = fetch, asked = []; fetch = (url) => asked.push(url); previewOf('laptop').dueAt = 0; model.status = 'live';"
+                        "tickPreviews(); loadPreviews(); fetch = real; return asked"), [], "requests of a hidden page")
+
+
+def test_labels_stay_readable_on_sixty_screens_once_the_service_is_installed(lab):
+    venue = Venue(lab, {}, [])
+    for grow in sites.one, sites.six, sites.sixty:
+        grow(venue)
+    with venue.page() as anna:
+        previews = Previews(venue, anna)
+        previews.send_all("noise", "#fff", "#000")
+        anna.wait_text(".troubles", "5 problems")
+        equal((anna.texts(".preview, .has-previews"), [url for url in anna.requested() if "preview" in url]), ([], []), "without the service")
+        previews.service.start()
+        previews.wait("[data-screen=bar-tv-5]", "fresh #fff")
+        for size in SIZES:
+            anna.resize(size)
+            if size == SIZES[1]:
+                anna.press(".room-map")
+            elif size == SIZES[2]:
+                anna.press("[data-screen=bar-tv-1]")
+            previews.wait_all()
+            for scheme in ("light", "dark"):
+                anna.media(prefers_color_scheme=scheme)
+                anna.audit(f"{size}, {scheme}", axe=scheme == "light")
+                equal(anna.run(ON_PICTURE), [], f"text on a picture at {size}, {scheme}")
+            equal(anna.run(SCROLLING) if size != SIZES[2] else [], [], f"what scrolls at {size}")
+            equal(set(previews.shown(".tile:not([data-paint=source])")), {None}, f"pictures on screens with a fault at {size}")
