@@ -382,8 +382,10 @@ static void deliver(const struct flying *flying)
     uint8_t host = flying->sender < BAR_NODES ? bar.nodes[flying->sender].host : 0;
     struct yk_address from = {.ip = {10, 0, 0, host != 0 ? host : (uint8_t)(1 + flying->sender)},
                               .port = 9753};
+    uint16_t network = flying->sender < BAR_NODES ? bar.nodes[flying->sender].network : 0;
 
     for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+        from.network = network ^ node->network;
         if (node->core != NULL && !node->is_deaf && !dice_chance(&bar.dice, bar.loss)) {
             step_node(node,
                       (struct yk_input){.kind = YK_INPUT_DATAGRAM, .as.datagram = {bytes, from}});
@@ -395,6 +397,7 @@ static void deliver(const struct flying *flying)
 
             bar.on_heard(&frame);
         }
+        from.network = network;
         bar_step(
             (struct yk_control_input){.kind = YK_CONTROL_DATAGRAM, .as.datagram = {bytes, from}});
     }

@@ -29,7 +29,8 @@ struct bar_node {
     bool is_disk_full;           /* for settings */
     bool is_attached;
     bool is_deaf;
-    uint8_t host; /* the last byte of its address; 0: one of its own */
+    uint8_t host;     /* the last byte of its address; 0: one of its own */
+    uint16_t network; /* as control sees it */
 };
 
 struct bar {

@@ -1,6 +1,7 @@
 #include "control/core/alert_survey.h"
 
 #include "control/core/device_status.h"
+#include "diagnosis/location.h"
 
 const char *yk_host_of(const struct yk_control *control, const char *id)
 {
@@ -9,7 +10,7 @@ const char *yk_host_of(const struct yk_control *control, const char *id)
 
 static void remember_host(struct yk_control *control, const struct yk_peer *peer)
 {
-    const uint8_t *ip = peer->source.address.ip;
+    const uint8_t *ip = yk_peer_host(peer);
     const char *id = peer->entry.id.text;
     char address[sizeof "255.255.255.255"] = "";
 
@@ -34,15 +35,31 @@ static void forget_removed_hosts(struct yk_control *control)
     }
 }
 
-bool yk_host_is_up(struct yk_control *control, const char *address)
+bool yk_host_is_up(struct yk_control *control, const char *address, json_int_t network)
 {
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         if (yk_text_is(yk_host_of(control, yk_device_id(*at)), address) &&
-            yk_device_is_live(control, *at)) {
+            (*at)->place.network == network && yk_device_is_live(control, *at)) {
             return true;
         }
     }
     return false;
+}
+
+static void add_whereabouts(struct yk_control *control, json_t *finding,
+                            const struct yk_device *device, enum yk_fault fault)
+{
+    if (!yk_is_cut_off(fault)) {
+        json_object_set_new(finding, "host",
+                            json_string(yk_host_of(control, yk_device_id(device))));
+    } else {
+        json_object_set_new(finding, "cut_off", json_true());
+        json_object_set_new(finding, "subnet",
+                            yk_text_value(YK_SUBNET_TEXT(device->traits.address)));
+    }
+    if (fault != YK_FAULT_RELAY_DOWN) {
+        json_object_set_new(finding, "network", json_integer(device->place.network));
+    }
 }
 
 static void add_finding(struct yk_control *control, json_t *findings,
@@ -62,8 +79,7 @@ static void add_finding(struct yk_control *control, json_t *findings,
                                                   info->detail, "remedy", info->remedy));
     }
     if (is_own && !yk_device_is_live(control, device)) {
-        json_object_set_new(finding, "host",
-                            json_string(yk_host_of(control, yk_device_id(device))));
+        add_whereabouts(control, finding, device, verdict->fault);
     }
     if (is_problem) {
         json_object_del(finding, "excused");

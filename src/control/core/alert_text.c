@@ -83,6 +83,33 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     return out;
 }
 
+/* Returns the cause if one network is cut off, or all are; otherwise NULL. */
+static json_t *describe_cut(json_t *findings, const json_t *nodes)
+{
+    const json_t *first = json_object_iter_value(json_object_iter(findings));
+    const char *code = common(findings, "code"), *subnet = NULL, *id = NULL;
+    char summary[SUMMARY_SIZE] = "", names[NAMES_SIZE];
+    bool is_one = json_object_get(first, "network") != NULL;
+    json_t *finding = NULL;
+
+    if (code == NULL || !yk_flag_of(first, "cut_off")) {
+        return NULL;
+    }
+    json_object_foreach (findings, id, finding) {
+        is_one &= yk_integer_of(finding, "network") == yk_integer_of(first, "network");
+        subnet = subnet != NULL ? subnet : yk_text_of(finding, "subnet");
+    }
+    if (!is_one) {
+        yk_append(summary, sizeof summary, "", "several networks are cut off");
+    } else if (subnet != NULL) {
+        yk_append(summary, sizeof summary, "", "network %s is cut off", subnet);
+    } else {
+        yk_append(summary, sizeof summary, "", "a network is cut off");
+    }
+    yk_append(summary, sizeof summary, ", ", "with %s", list_names(names, nodes));
+    return cause_of(code, summary, yk_text_of(first, "remedy"), NULL);
+}
+
 /* Returns a new object with code, summary, remedy and host. */
 static json_t *describe_cause(struct yk_control *control, json_t *findings, const json_t *nodes)
 {
@@ -105,7 +132,10 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
         return cause_of(code, summary, write_remedy(remedy, control, general, nodes), host);
     }
     list_names(names, nodes);
-    if (host != NULL && !yk_host_is_up(control, host)) {
+    if (host != NULL &&
+        !yk_host_is_up(
+            control, host,
+            yk_integer_of(json_object_get(findings, yk_text_of(node, "id")), "network"))) {
         const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
         yk_append(summary, sizeof summary, "", "host %s is offline, with %s", host, names);
@@ -143,8 +173,9 @@ json_t *yk_alert_describe(struct yk_control *control, json_t *findings)
         }
     }
 
-    json_t *alert = describe_cause(control, findings, nodes);
+    json_t *alert = describe_cut(findings, nodes);
 
+    alert = alert != NULL ? alert : describe_cause(control, findings, nodes);
     json_object_set_new(alert, "nodes", nodes);
     json_object_set_new(alert, "screens", screens);
     return alert;

@@ -133,7 +133,7 @@ static void open_alert(struct yk_control *control, json_t *findings)
     publish(control, "problem", text, alert);
 }
 
-/* Returns a new object {GROUP: findings}: the offline nodes of a host, or a single node. */
+/* Returns a new object {GROUP: findings}: the offline nodes of a network or host, or a single node. */
 static json_t *group_by_host(json_t *findings)
 {
     json_t *groups = json_object();
@@ -142,10 +142,13 @@ static json_t *group_by_host(json_t *findings)
 
     json_object_foreach (findings, id, finding) {
         const char *host = yk_text_of(finding, "host");
-        char group[YK_ID_MAX + sizeof "node "] = "";
+        char group[YK_ID_MAX + sizeof "65535 node "] = "";
 
-        yk_append(group, sizeof group, "", "%s %s", host != NULL ? "host" : "node",
-                  host != NULL ? host : id);
+        yk_append(group, sizeof group, "", "%d", (int)yk_integer_of(finding, "network"));
+        if (!yk_flag_of(finding, "cut_off")) {
+            yk_append(group, sizeof group, " ", "%s %s", host != NULL ? "host" : "node",
+                      host != NULL ? host : id);
+        }
         if (!yk_flag_of(finding, "excused")) {
             json_object_set(yk_object_in(groups, group), id, finding);
         }

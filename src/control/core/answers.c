@@ -4,6 +4,7 @@
 
 #include "control/core/author.h"
 #include "control/core/colours.h"
+#include "control/core/device_place.h"
 #include "control/core/name_sync.h"
 #include "control/core/replacing.h"
 #include "control/core/route.h"
@@ -11,6 +12,7 @@
 #include "control/core/tiles.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
+#include "diagnosis/location.h"
 #include "diagnosis/trouble.h"
 
 #define NUMBER_DELAY (10 * YK_SECOND) /* what is first heard within it is numbered together */
@@ -105,7 +107,9 @@ static void log_foreign(struct yk_control *control, struct yk_device *screen,
                         const struct yk_pairing *pairing, const struct yk_operation *operation,
                         const char *sender)
 {
-    const uint8_t *ip = operation != NULL ? operation->from.ip : NULL;
+    /* The address of a relay says nothing about who switched. */
+    const uint8_t *ip =
+        operation != NULL && operation->from.network == YK_OWN_NETWORK ? operation->from.ip : NULL;
     const struct yk_position wanted = {.source = pairing->producer,
                                        .tile = yk_tile_heard(control, screen, &pairing->version)};
     struct yk_switch_line *line = add_heard(
@@ -293,6 +297,7 @@ static void note_traits(struct yk_control *control, struct yk_device *device,
     if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
         formats = device->formats;
     }
+    yk_device_place_note(control, device, peer);
     if (!device->has_traits || formats != device->formats ||
         !yk_traits_equal(&device->traits, &peer->traits)) {
         device->has_traits = true;
@@ -426,9 +431,9 @@ static void note_other_control(struct yk_control *control, const struct yk_frame
         !yk_id_equal(&frame->origin, &control->observer.site.self) &&
         !yk_author_is_ours(control, screen, &frame->as.intent.version)) {
         snprintf(text, sizeof text,
-                 "another control server is switching screens: %s at %u.%u.%u.%u; locks are not "
+                 "another control server is switching screens: %s at %s; locks are not "
                  "shared, so stop one of them",
-                 frame->origin.text, from.ip[0], from.ip[1], from.ip[2], from.ip[3]);
+                 frame->origin.text, YK_SENDER_TEXT(from));
         yk_control_note(control, "other-control", text);
     }
 }

@@ -24,6 +24,7 @@ static const struct {
     [YK_ERROR_LOCKED] = {409, "locked"},
     [YK_ERROR_KIND_MISMATCH] = {409, "kind-mismatch"},
     [YK_ERROR_CANNOT_DECODE] = {409, "cannot-decode"},
+    [YK_ERROR_OTHER_NETWORK] = {409, "other-network"},
     [YK_ERROR_NO_PREVIOUS] = {409, "no-previous"},
     [YK_ERROR_WALL] = {409, "wall"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},

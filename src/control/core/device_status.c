@@ -1,5 +1,7 @@
 #include "control/core/device_status.h"
 
+#include "control/core/device_place.h"
+
 static bool asks_for_source(const struct yk_control *control, const struct yk_asked *asked)
 {
     return yk_is_asked(control, asked) && asked->position.source.size > 0;
@@ -27,9 +29,10 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
 {
     const struct yk_peers *peers = &control->observer.site.peers;
     const struct yk_peer *peer = yk_peers_find(peers, &device->entry.id);
-    struct yk_node_verdict verdict =
-        peer != NULL ? yk_verdict_of(peers, peer)
-                     : yk_verdict_make(YK_FAULT_OFFLINE, &device->entry.id, device->role);
+    struct yk_node_verdict verdict = peer != NULL
+                                         ? yk_verdict_of(peers, peer)
+                                         : yk_verdict_make(yk_device_unheard_fault(control, device),
+                                                           &device->entry.id, device->role);
 
     if (peer == NULL) {
         verdict.is_appliance = device->traits.device[0] != 0;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
+#include "control/core/device_place.h"
 #include "control/core/tiles.h"
 #include "diagnosis/label.h"
 
@@ -232,6 +233,7 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
     json_object_update_new(record,
                            json_pack("{s:o*, s:o*}", "traits", write_traits(device), "settings",
                                      yk_setting_state_write(control, &device->setting_state)));
+    yk_device_place_write(device, record);
     return record;
 }
 
@@ -277,6 +279,7 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
         device->kind = yk_kind_from_string(slice_of(record, "kind"));
         yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
         read_traits(device, json_object_get(record, "traits"));
+        yk_device_place_read(device, record);
     }
     yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
     if (!is_new && (yk_version_compare(&kept.version, &device->version) != 0 ||
@@ -311,6 +314,12 @@ static void review_verdict(struct yk_control *control, const struct yk_peer *pee
     }
 }
 
+static bool may_share_outage(const struct yk_peer *a, const struct yk_peer *b)
+{
+    return yk_same_host(a, b) || (yk_peer_place(a).network != YK_OWN_NETWORK &&
+                                  yk_peer_place(b).network != YK_OWN_NETWORK);
+}
+
 void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
 {
     const struct yk_peers *peers = &control->observer.site.peers;
@@ -326,7 +335,7 @@ void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
     while (changed != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
         if (peer == changed ||
             (changed->role == YK_ROLE_PRODUCER && yk_id_equal(&peer->pairing.producer, id)) ||
-            (peer->presence == YK_PRESENCE_LOST && yk_same_host(peer, changed))) {
+            (peer->presence == YK_PRESENCE_LOST && may_share_outage(peer, changed))) {
             review_verdict(control, peer);
         }
     }

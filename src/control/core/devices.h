@@ -47,6 +47,7 @@ struct yk_device {
     bool has_traits; /* false: it was not heard since control keeps them */
     struct yk_traits traits;
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
+    struct yk_place place;
     struct yk_setting_state setting_state;
 
     bool is_unplugged;    /* its agent runs, but its appliance does not respond */

@@ -84,6 +84,7 @@ static json_t *current_cache(const struct yk_control *control)
 static bool fits(const struct yk_device *dead, const struct yk_device *spare)
 {
     return spare != NULL && spare->role == dead->role && spare->kind == dead->kind &&
+           spare->place.network == dead->place.network &&
            (spare->position.source.size == 0 || dead->room != NULL) &&
            yk_formats_fit(spare->formats, dead->formats);
 }

@@ -5,6 +5,7 @@
 #include "control/core/switch_results.h"
 #include "control/core/tiles.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/location.h"
 #include "diagnosis/wall.h"
 
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
@@ -232,6 +233,10 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
         return refusal("kind-mismatch", json_sprintf("requires a source of kind %s, but %s is %s",
                                                      yk_kind_name(screen->kind), id->text,
                                                      yk_kind_name(source->kind)));
+    }
+    if (!yk_reaches(source->place, screen->place.network)) {
+        return refusal(YK_OTHER_NETWORK, json_sprintf("cannot show %s: %s", yk_device_name(source),
+                                                      yk_reach_refusal(source->formats)));
     }
     why = yk_decoding_refusal(screen->formats, source->formats);
     return refusal(YK_CANNOT_DECODE,

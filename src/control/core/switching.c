@@ -295,9 +295,10 @@ static bool add_lines(struct making *making, const json_t *lines)
  * not: settings never decide a pairing. */
 static bool check_whole(struct yk_call *call, const struct yk_switch *request)
 {
-    static const enum yk_error order[] = {
-        YK_ERROR_FORBIDDEN,   YK_ERROR_LOCKED,  YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
-        YK_ERROR_NO_PREVIOUS, YK_ERROR_UNKNOWN, YK_ERROR_WALL};
+    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
+                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
+                                          YK_ERROR_OTHER_NETWORK, YK_ERROR_NO_PREVIOUS,
+                                          YK_ERROR_UNKNOWN,       YK_ERROR_WALL};
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {

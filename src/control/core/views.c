@@ -1,6 +1,7 @@
 #include "control/core/views.h"
 
 #include "base/natural.h"
+#include "control/core/device_place.h"
 #include "control/core/device_status.h"
 #include "control/core/edit_summary.h"
 #include "control/core/previews.h"
@@ -203,6 +204,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_set_new(view, "faults", view_faults(peer));
     json_object_set_new(view, "warnings", view_warnings(peer));
     json_object_update_new(view, view_traits(rights, device));
+    yk_device_place_view(device, view);
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict.off)));
         json_object_set_new(view, "identified",

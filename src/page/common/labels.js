@@ -15,16 +15,42 @@ const REJECTION_TEXTS = new Map([
   ["no-previous", "no previous source"],
 ]);
 
+/** @typedef {{id: string, network?: number, subnet?: string | null, verdict?: {code: string, node: string, remedy?: string}}} PlacedDevice */
+
+/** @param {PlacedDevice | undefined} device */
+const isCutOff = (device) => ["network-cut-off", "relay-down"].includes(device?.verdict?.code ?? "");
+
+/**
+ * Names the networks of a problem whose `own` device is cut off.
+ * @param {{own?: PlacedDevice, affected: PlacedDevice[]}} problem
+ */
+function cutOffTitle({ own, affected }) {
+  if (own?.verdict?.code === "relay-down") {
+    return "All other networks";
+  }
+  const subnet = [own, ...affected].find((device) => device?.network === own?.network && device?.subnet)?.subnet;
+  return subnet ? "Network " + subnet : "Network of " + own?.id;
+}
+
 /**
  * Groups faulty devices by the ID of the node to check: an offline source and its screens are one problem.
- * @template {{id: string, verdict?: {node: string}}} Device
+ * So is a network that is cut off; its first device stands for it.
+ * @template {PlacedDevice} Device
  * @param {Device[]} faulty
  * @returns {{id: string, own: Device | undefined, affected: Device[]}[]}
  */
 function groupProblems(faulty) {
   const problems = new Map();
+  const firstOfNetwork = new Map();
+  const standIns = new Map();
+  for (const device of faulty.filter(isCutOff)) {
+    const network = device.verdict?.code === "relay-down" ? "all" : device.network;
+    firstOfNetwork.set(network, firstOfNetwork.get(network) ?? device.id);
+    standIns.set(device.id, firstOfNetwork.get(network));
+  }
   for (const device of faulty) {
-    const id = device.verdict?.node ?? device.id;
+    const cause = device.verdict?.node ?? device.id;
+    const id = standIns.get(cause) ?? cause;
     const problem = problems.get(id) ?? { id, own: undefined, affected: [] };
     problems.set(id, problem);
     if (device.id === id) {

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string}}} FaultyDevice
  */
 
 const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
@@ -20,6 +20,12 @@ const applianceText = (appliance) => `${model.screens.has(appliance.id) ? "recei
 function adviceText(device) {
   const { code, detail } = device.verdict;
   const cause = sentence(device.why ?? detail);
+  if (isCutOff(device)) {
+    return sentence(device.verdict.remedy);
+  }
+  if (code === "other-network") {
+    return cause;
+  }
   if (!device.device) {
     return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;
   }
@@ -53,7 +59,7 @@ function faultText(screen) {
   const source = model.sources.get(screen.shows);
   const sourceAdvice = source?.verdict ? adviceText(source) : sentence(screen.why ?? detail);
   switch (code) {
-  case "offline": case "host-down":
+  case "offline": case "host-down": case "network-cut-off": case "relay-down":
     return screen.asked ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : deviceFaultText(screen);
   case "source-offline":
     return offlineText(screen.shows);

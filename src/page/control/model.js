@@ -165,11 +165,21 @@ function isOffered(screen, source) {
   return !ordered().sourcesInRooms.has(source.id) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
 }
 
-// A screen or source that does not announce its formats fits every other.
-function canDecode({ decodes }, sourceId) {
-  const formats = model.sources.get(sourceId)?.formats;
-  return !decodes || !formats || formats.some((format) => decodes.includes(format));
+/**
+ * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all others.
+ * @param {{decodes?: string[] | null, network?: number}} screen
+ * @param {string | null | undefined} sourceId
+ * @returns {"other-network" | "cannot-decode" | null}
+ */
+function playObstacle({ decodes, network }, sourceId) {
+  const source = model.sources.get(sourceId);
+  if (source?.routed === false && source.network !== network) {
+    return "other-network";
+  }
+  return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";
 }
+
+const canDecode = (screen, sourceId) => !playObstacle(screen, sourceId);
 
 // ---- the state of a screen
 

@@ -13,6 +13,10 @@ problemPopup.addEventListener("toggle", wantRender);
  * @returns {Problem}
  */
 function describeProblem({ id, own, affected }) {
+  if (own && isCutOff(own)) {
+    const cut = idsOf([own, ...affected]).filter((one) => model.screens.has(one));
+    return { id, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + (cut.length > 0 ? `\nAffected: ${screensText(cut)}` : ""), screens: cut };
+  }
   if (own && model.screens.has(id)) {
     return { id, title: screenName(id), text: faultText(own), screens: [id] };
   }

@@ -154,6 +154,8 @@ function refusalText(line) {
     return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
   case "cannot-decode":
     return "cannot decode " + sourceName(line.set?.fallback ?? line.source);
+  case "other-network":
+    return `cannot receive ${sourceName(line.set?.fallback ?? line.source)} from another network`;
   case "upgrade":
     return "needs an upgrade for settings";
   case "superseded":

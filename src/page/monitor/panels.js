@@ -64,11 +64,12 @@
       Media: node.media && plain(mediaText(node.media)),
       Revision: node.pairing?.version[0],
       Address: node.also_at ? node.address + " and " + node.also_at : node.address,
+      Network: node.relay && `${node.subnet ?? "Another network"}, through the relay ${node.relay}`,
       Device: node.device && plain(node.device),
       Fallback: node.showing && "Showing " + monitor.titleOf(node.showing),
       Key: node.key,
-      "Last seen": node.address && monitor.duration(node.age_ms) + " ago",
-      Messages: node.address && node.frames_per_s.toFixed(1) + " per second",
+      "Last seen": (node.address || node.relay) && monitor.duration(node.age_ms) + " ago",
+      Messages: (node.address || node.relay) && node.frames_per_s.toFixed(1) + " per second",
     });
   }
 
@@ -77,9 +78,9 @@
     setText(attention.aside, all.length > 0 ? shareText(ATTENTION_MAX, all.length) : monitor.verdict().text);
     setRows(attention.list, all.slice(0, ATTENTION_MAX), ({ id }) => id, () => make("button", "monitor-row"), (row, { id, own, affected }) => {
       const node = own ?? affected[0];
-      const impact = affected.length === 0 ? "" : "\nAffected: " + (affected.length === 1 ? affected[0].title : count(affected.length, "screen"));
+      const impact = affected.length === 0 ? "" : "\nAffected: " + (affected.length === 1 ? affected[0].title : count(affected.length, isCutOff(own) ? "more node" : "screen"));
       setAttribute(row, "data-id", node.id);
-      renderRow(row, node.severity, node.glyph, monitor.titleOf(id), `${node.word}: ${node.reason}${impact}`);
+      renderRow(row, node.severity, node.glyph, isCutOff(own) ? cutOffTitle({ own, affected }) : monitor.titleOf(id), `${node.word}: ${node.reason}${impact}`);
     });
   }
 

@@ -35,7 +35,7 @@
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
       unsay();
       if (!isHeld && unable.length > 0) {
-        say(idleWords()[0], `${screensText(unable)}: cannot decode ${sourceName(source)}, not queued`, "busy");
+        say(idleWords()[0], `${screensText(unable)}: ${refusalText({ screen: unable[0], source, outcome: playObstacle(model.screens.get(unable[0]), source) })}, not queued`, "busy");
       }
     } else {
       // The result names the screens that are left out.
@@ -155,7 +155,7 @@
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
     const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
-      [screen.shows, faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes])]);
+      [screen.shows, faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.network])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
         (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),

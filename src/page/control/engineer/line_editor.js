@@ -36,7 +36,7 @@ function leftOutText(screens, { source, set = {} }) {
   /** @type {(screen: ScreenView) => string} */
   const reasonOf = (screen) => {
     const lacking = SETTING_KEYS.filter((key) => key in set && !canSet(screen, key));
-    return [!canDecode(screen, source) && `cannot decode ${sourceName(source)}, keeps its source`,
+    return [!canDecode(screen, source) && `${refusalText({ screen: screen.id, source, outcome: playObstacle(screen, source) })}, keeps its source`,
       lacking.length > 0 && (screen.can.length === 0 ? "needs an upgrade for settings" : "does not support " + lacking.join(" or "))].filter(Boolean).join("; ");
   };
   return linesText(screens.filter(reasonOf).map(({ id }) => ({ screen: id })), (/** @type {Line} */ line) => reasonOf(model.screens.get(line.screen)));

@@ -9,7 +9,7 @@ const capitalised = (text) => text.replace(/^[a-z]/, (first) => first.toUpperCas
 // Why the server would refuse this source for this screen, or null.
 function misfitText(screen, sourceId) {
   const source = model.sources.get(sourceId);
-  const outcome = source && (source.kind !== screen.kind ? "kind-mismatch" : !isOffered(screen, source) ? "forbidden" : !canDecode(screen, sourceId) && "cannot-decode");
+  const outcome = source && (source.kind !== screen.kind ? "kind-mismatch" : !isOffered(screen, source) ? "forbidden" : playObstacle(screen, sourceId));
   return outcome ? refusalText({ screen: screen.id, source: sourceId, outcome }) : null;
 }
 

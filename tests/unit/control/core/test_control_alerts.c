@@ -131,6 +131,66 @@ START_TEST(a_dead_host_is_one_alert_also_when_it_died_while_control_was_down)
 }
 END_TEST
 
+static void move_to(const char *id, uint16_t network, const char *address)
+{
+    bar_node(id)->network = network;
+    bar_node(id)->traits.address = yk_host_address_parse(yk_slice_of(address));
+    bar_describe(id);
+}
+
+START_TEST(a_cut_off_network_is_one_alert_also_when_control_starts_during_the_cut)
+{
+    open_site();
+    move_to("tv-1", 1, "");
+    move_to("tv-2", 1, "10.3.0.2/24");
+    move_to("tv-10", 1, "10.3.0.10/24");
+    pass(NOTICED);
+    for (int restarts = 0; restarts < 2; restarts++) {
+        power_tvs(false);
+        if (restarts > 0) {
+            bar_control(true);
+        }
+        pass(NOTICED);
+        POSTED("problem network-cut-off tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+        MENTIONS(last_text(),
+                 "network 10.3.0.0/24 is cut off, with TV 1, TV 2, TV 10; check the link");
+        power_tvs(true);
+        pass(NOTICED);
+        POSTED("resolved network-cut-off tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    }
+    move_to("tv-2", 1, "");
+    move_to("tv-10", 1, "");
+    pass(YK_SECOND);
+    power_tvs(false);
+    pass(NOTICED);
+    MENTIONS(last_text(), "a network is cut off, with TV 1");
+}
+END_TEST
+
+START_TEST(a_dead_relay_is_one_alert_and_equal_addresses_are_not_one_host)
+{
+    open_site();
+    move_to("tv-1", 1, "10.0.0.1/24");
+    move_to("tv-2", 2, "10.0.0.1/24");
+    move_to("patio", 2, "10.0.0.4/24");
+    pass(NOTICED);
+    bar_power("tv-2", false);
+    bar_power("tv-10", false);
+    pass(NOTICED);
+    POSTED("problem offline tv-2 / tv-2, problem offline tv-10 / tv-10");
+    bar_power("tv-2", true);
+    bar_power("tv-10", true);
+    pass(NOTICED);
+    list_posts();
+    bar_power("tv-1", false);
+    bar_power("tv-2", false);
+    bar_power("patio", false);
+    pass(NOTICED);
+    POSTED("problem relay-down patio tv-1 tv-2 / patio tv-1 tv-2");
+    MENTIONS(last_text(), "several networks are cut off, with ");
+}
+END_TEST
+
 START_TEST(tvs_that_were_switched_off_raise_nothing_until_they_should_be_on)
 {
     open_site();
@@ -260,16 +320,19 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
-                                  a_dead_host_is_one_alert_also_when_it_died_while_control_was_down,
-                                  tvs_that_were_switched_off_raise_nothing_until_they_should_be_on,
-                                  a_dead_network_is_one_alert,
-                                  a_failing_webhook_gets_bounded_retries_and_keeps_the_order,
-                                  a_webhook_that_hangs_fills_only_its_queue,
-                                  a_test_alert_is_answered_with_its_result,
-                                  names_stay_text_in_a_chat,
-                                  an_alert_has_the_room_the_unit_and_the_address,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_dead_source_is_one_alert_with_its_screens_also_across_a_restart,
+        a_dead_host_is_one_alert_also_when_it_died_while_control_was_down,
+        a_cut_off_network_is_one_alert_also_when_control_starts_during_the_cut,
+        a_dead_relay_is_one_alert_and_equal_addresses_are_not_one_host,
+        tvs_that_were_switched_off_raise_nothing_until_they_should_be_on,
+        a_dead_network_is_one_alert,
+        a_failing_webhook_gets_bounded_retries_and_keeps_the_order,
+        a_webhook_that_hangs_fills_only_its_queue,
+        a_test_alert_is_answered_with_its_result,
+        names_stay_text_in_a_chat,
+        an_alert_has_the_room_the_unit_and_the_address,
+        NULL};
 
     return suite_main("control alerts", tests);
 }

@@ -1,0 +1,80 @@
+#include "control/core/device_place.h"
+
+#include "diagnosis/location.h"
+
+static bool is_relayed(const struct yk_device *device)
+{
+    return device->place.network != YK_OWN_NETWORK;
+}
+
+/* The verdict on unheard devices depends on whether their network is heard. */
+static void show_unheard(struct yk_control *control, uint16_t network)
+{
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if ((*at)->place.network == network && !yk_device_is_live(control, *at)) {
+            yk_record_show(control, "devices", yk_device_id(*at));
+        }
+    }
+}
+
+void yk_device_place_note(struct yk_control *control, struct yk_device *device,
+                          const struct yk_peer *peer)
+{
+    const struct yk_census *census = &control->observer.site.peers.census;
+    struct yk_place place = yk_peer_place(peer);
+
+    if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
+        place.is_confined = device->place.is_confined;
+    }
+    if (place.network != device->place.network || place.is_confined != device->place.is_confined) {
+        device->place = place;
+        yk_device_changed(control, device);
+    }
+    if (is_relayed(device) && device->checksum == 0 &&
+        yk_census_count(census, place.network).live == 1) {
+        show_unheard(control, place.network);
+    }
+}
+
+void yk_device_place_write(const struct yk_device *device, json_t *record)
+{
+    if (device->place.is_confined) {
+        json_object_set_new(record, "confined", json_true());
+    }
+    if (is_relayed(device)) {
+        json_object_update_new(record, json_pack("{s:i, s:s}", "network", device->place.network,
+                                                 "subnet", YK_SUBNET_TEXT(device->traits.address)));
+    }
+}
+
+void yk_device_place_read(struct yk_device *device, const json_t *record)
+{
+    const char *subnet = yk_text_of(record, "subnet");
+
+    device->place = (struct yk_place){.network = (uint16_t)yk_integer_of(record, "network"),
+                                      .is_confined = yk_flag_of(record, "confined")};
+    device->traits.address = yk_host_address_parse(yk_slice_of(subnet != NULL ? subnet : ""));
+}
+
+void yk_device_place_view(const struct yk_device *device, json_t *view)
+{
+    if (is_relayed(device)) {
+        json_object_update_new(view,
+                               json_pack("{s:i, s:o}", "network", device->place.network, "subnet",
+                                         yk_text_value(YK_SUBNET_TEXT(device->traits.address))));
+    }
+    if (device->place.is_confined) {
+        json_object_set_new(view, "routed", json_false());
+    }
+}
+
+enum yk_fault yk_device_unheard_fault(const struct yk_control *control,
+                                      const struct yk_device *device)
+{
+    const struct yk_census *census = &control->observer.site.peers.census;
+
+    if (!is_relayed(device) || yk_census_count(census, device->place.network).live > 0) {
+        return YK_FAULT_OFFLINE;
+    }
+    return yk_census_all_lost(census) ? YK_FAULT_RELAY_DOWN : YK_FAULT_NETWORK_CUT_OFF;
+}
