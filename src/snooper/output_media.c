@@ -18,7 +18,7 @@ struct output {
     yk_time report_due;
     int ifindex; /* the interface on which groups are joined */
     struct in_addr address;
-    bool received, full_reported;
+    bool received, full_reported, far_reported;
 };
 
 static bool is_wanted(const struct yk_options *options)
@@ -182,6 +182,25 @@ static bool is_chosen(const struct yk_snoop *snoop, const struct yk_frame *frame
     return yk_name_equal(producer, frame->origin.text) || yk_name_equal(producer, name);
 }
 
+/* Here, the group of such a source can only carry another one's stream. */
+static bool is_out_of_reach(struct output *output, const struct yk_snoop *snoop,
+                            const struct yk_received_frame *received)
+{
+    const struct yk_peer *peer =
+        yk_peers_find(&snoop->observer->site.peers, &received->frame.origin);
+
+    if (peer == NULL || yk_reaches(yk_peer_place(peer), YK_OWN_NETWORK)) {
+        return false;
+    }
+    if (!output->far_reported) {
+        yk_print_error("--media: %s is in another network and its stream is not routed; measure "
+                       "such sources in their own network",
+                       peer->entry.id.text);
+    }
+    output->far_reported = true;
+    return true;
+}
+
 static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timestamp at,
                      const struct yk_received_frame *received)
 {
@@ -195,6 +214,9 @@ static void on_frame(void *self, const struct yk_snoop *snoop, struct yk_timesta
         return;
     }
     output->received = true;
+    if (is_out_of_reach(output, snoop, received)) {
+        return;
+    }
     media =
         yk_stream_target_read(&target, received->frame.as.ann.media, snoop->access.network.group);
     stream = find(output, &received->frame.origin);

@@ -13,9 +13,11 @@ import wire
 class Crowd:
     """Its nodes announce themselves, and its screens obey each intent, and each setting that they list in `can`."""
 
-    def __init__(self, host):
+    def __init__(self, host, relay_port=None):
+        """With `relay_port`, its nodes seem to be in another network."""
         with host.entered():
             self.sock = peer.open_group(host.address)
+            self._out = peer.open_group(host.address, port=relay_port) if relay_port else self.sock
         self.nodes = {}  # id: the body of its announcement
         self.faults = {}  # id: what is announced in place of that
         self.refusals = {}  # id: the reason of its acknowledgments; None: it sends none
@@ -31,6 +33,7 @@ class Crowd:
         self._ending = True
         self._thread.join()
         self.sock.close()
+        self._out.close()
 
     def add(self, node_id, role, name, kind="hdmi"):
         is_screen = role == "consumer"
@@ -59,9 +62,13 @@ class Crowd:
             del self._due[node_id]
             self._send(node_id, "bye", {})
 
+    def silence(self):
+        with self._lock:
+            self._due.clear()
+
     def _send(self, node_id, kind, body):
         self._seq += 1
-        self.sock.sendto(wire.encode(agent.KEY, {"v": 1, "type": kind, "origin": node_id, "seq": self._seq,
+        self._out.sendto(wire.encode(agent.KEY, {"v": 1, "type": kind, "origin": node_id, "seq": self._seq,
                                                  "ts": round(time.time(), 3), "body": body}), (peer.GROUP, peer.PORT))
 
     def _answer(self, intent):

@@ -122,9 +122,11 @@ static void peer_changed(struct yk_node *node, const struct yk_id *peer, bool re
 static void report_two_senders(struct yk_node *node, const struct yk_peer *peer)
 {
     const uint8_t *a = peer->source.address.ip, *b = peer->source.other.ip;
-    char text[80];
-    int size = snprintf(text, sizeof text, "%u.%u.%u.%u and %u.%u.%u.%u; give one of them a new ID",
-                        a[0], a[1], a[2], a[3], b[0], b[1], b[2], b[3]);
+    bool is_relayed = (peer->source.address.network | peer->source.other.network) != YK_OWN_NETWORK;
+    char text[96];
+    int size = snprintf(text, sizeof text,
+                        "%u.%u.%u.%u and %u.%u.%u.%u%s; give one of them a new ID", a[0], a[1],
+                        a[2], a[3], b[0], b[1], b[2], b[3], is_relayed ? " (through a relay)" : "");
 
     yk_outbox_note(&node->outbox, YK_NOTE_TWO_SENDERS, &peer->entry.id,
                    (struct yk_slice){(const uint8_t *)text, (size_t)size});
