@@ -83,7 +83,7 @@ def test_foreign_formats_keep_shape_and_colours(lab):
         "MPEG-2, interlaced 4:3": (f"{halves('720x576', more=',setsar=16/15')} -c:v mpeg2video -q:v 2 -bf 2 -flags +ildct+ilme", 240),
         "MPEG-2, anamorphic": (f"{halves('720x576', more=',setsar=64/45')} -c:v mpeg2video -q:v 2", WIDTH),
         "HEVC, 10 bits": (f"{halves()} {X265} -pix_fmt yuv420p10le", WIDTH),
-        "MPEG-4, portrait": (f"{halves('360x640')} -c:v mpeg4 -q:v 2", 102),
+        "MPEG-4, portrait": (f"{halves('360x640', 'bt709')} -c:v mpeg4 -q:v 2", 102),
     }
     for what, (arguments, width) in formats.items():
         expect_halves(rig.client.picture(rig.ask(encode(arguments)), what), what, width)
