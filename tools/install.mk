@@ -14,14 +14,14 @@ MANDIR ?= $(PREFIX)/share/man
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
-MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL),$(wildcard docs/man/*.[1578]))
+MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
 .PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
-# Screen and encoder go where they were built.
-install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) ## install to PREFIX (default: /usr/local), under DESTDIR if set
+# Screen, encoder and previews go where they were built.
+install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs

@@ -264,6 +264,8 @@ static const struct yk_option rows[] = {
     {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host)},
     {YK_TAKES_ADD, "--video-wall", NULL, "appliance: let yoke set the receiver's video wall layout",
      FLAG(video_wall)},
+    {YK_TAKES_ADD, "--preview", NULL, "appliance, --csv: enable previews of transmitters",
+     FLAG(preview)},
     {YK_TAKES_ADD, "--csv", "FILE", "add or update the appliances in a spreadsheet (- for stdin)",
      FILE_NAME(csv)},
     {YK_TAKES_REPLACE, "--host", "ADDRESS", "IPv4 address of the new device", TEXT(host)},

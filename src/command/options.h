@@ -109,7 +109,7 @@ struct yk_options {
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *ttl;
     const char *csv, *room;
-    bool no_service, video_wall;
+    bool no_service, video_wall, preview;
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *since, *rooms;

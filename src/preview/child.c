@@ -22,7 +22,7 @@
 #define CPU_S 10
 #define MEMORY_MAX ((rlim_t)512 << 20)
 #define RUN_MAX (YK_PREVIEW_CHILD_TIME + 2 * YK_SECOND)
-#define READS_MAX 64 /* in one turn */
+#define REPORTS_MAX (RUN_MAX / YK_PREVIEW_PROGRESS_INTERVAL)
 #define REMEDY "check the source's encoder; screens may fail to play it too"
 
 _Static_assert(offsetof(struct yk_preview_child, message.pixels) ==
@@ -111,6 +111,7 @@ bool yk_preview_child_start(struct yk_preview_child *child,
     child->pipe = ends[0];
     child->started_at = child->heard_at = yk_now();
     child->bits_per_s = 0;
+    child->reports = 0;
     child->size = 0;
     return true;
 }
@@ -179,7 +180,7 @@ bool yk_preview_child_poll(struct yk_preview_child *child, struct yk_preview_ans
 {
     yk_time now = yk_now();
 
-    for (unsigned i = 0; i < READS_MAX; i++) {
+    while (child->reports <= REPORTS_MAX) {
         ssize_t size = read(child->pipe, (uint8_t *)&child->message + child->size,
                             expected_size(child) - child->size);
 
@@ -201,8 +202,10 @@ bool yk_preview_child_poll(struct yk_preview_child *child, struct yk_preview_ans
             return true;
         }
         child->size = 0;
+        child->reports++;
     }
-    if (now - child->heard_at < STALL_S * YK_SECOND && now - child->started_at < RUN_MAX) {
+    if (child->reports <= REPORTS_MAX && now - child->heard_at < STALL_S * YK_SECOND &&
+        now - child->started_at < RUN_MAX) {
         return false;
     }
     yk_preview_child_stop(child);

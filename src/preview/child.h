@@ -10,7 +10,8 @@ struct yk_preview_child {
     int pipe;
     yk_time started_at, heard_at;
     uint64_t bits_per_s; /* of its stream; 0: not measured yet */
-    size_t size;         /* bytes in `message` */
+    unsigned reports;
+    size_t size; /* bytes in `message` */
     struct {
         struct yk_preview_report report;
         uint8_t pixels[YK_PREVIEW_PIXELS_SIZE];

@@ -5,7 +5,7 @@ $(BUILD)/preview/%.o: FOLDER_PKGS = $(PREVIEW_PKGS)
 $(BUILD)/preview/queue.o: FOLDER_PKGS =
 $(BUILD)/tests/test_preview_queue: $(BUILD)/preview/queue.o
 
-.PHONY: preview
+.PHONY: preview install-preview
 
 preview: ## build the preview service (installs FFmpeg's libraries first)
 	$(Q)tools/deps preview
@@ -13,3 +13,10 @@ preview: ## build the preview service (installs FFmpeg's libraries first)
 
 $(BUILD)/yoke-preview: $(BUILD)/programs/preview.o $(call objects,preview) $(BUILD)/encoder/convert.o $(BUILD)/encoder/filter.o $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs $(PREVIEW_PKGS) libseccomp) -lm
+
+install-preview: $(BUILD)/yoke-preview
+	$(Q)install -D $< '$(DESTDIR)$(LIBEXECDIR)/yoke-preview'
+	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' systemd/yoke-preview.socket systemd/yoke-preview.service
+	$(Q)sed -i 's,/usr/libexec/yoke,$(LIBEXECDIR),' '$(DESTDIR)$(UNITDIR)/yoke-preview.service'
+	$(Q)install -D -m 644 systemd/sysusers-preview.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-preview.conf'
+	$(Q)install -D -m 644 docs/man/yoke-preview.8 '$(DESTDIR)$(MANDIR)/man8/yoke-preview.8'

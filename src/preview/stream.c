@@ -114,10 +114,10 @@ static void check_fault(const struct watch *watch, yk_time now)
     }
 }
 
-static void check_time(const struct watch *watch, yk_time now)
+static void check_time(const struct watch *watch, bool is_behind, yk_time now)
 {
     const struct yk_remux *remux = &watch->receiver.remux;
-    bool is_silent = now - watch->heard_at >= SILENCE_S * YK_SECOND;
+    bool is_silent = !is_behind && now - watch->heard_at >= SILENCE_S * YK_SECOND;
     bool is_waiting = !remux->is_open || remux->wants_restart;
 
     if (!is_silent && now - watch->started_at <
@@ -161,7 +161,7 @@ void yk_preview_watch(const struct yk_preview_request *request, int socket, unsi
         now = yk_now();
         yk_preview_progress(watch->bytes);
         check_rate(watch, now);
-        check_time(watch, now);
+        check_time(watch, is_behind, now);
         if (watch->receiver.fault != YK_FAULT_NONE) {
             check_fault(watch, now);
         }

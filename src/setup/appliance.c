@@ -109,3 +109,8 @@ bool yk_appliance_set_walls(json_t *document, bool has_walls)
     return has_walls ? set_member(driver, "wall", json_true())
                      : json_object_del(driver, "wall") == 0;
 }
+
+bool yk_appliance_enable_preview(json_t *document)
+{
+    return set_member(json_object_get(document, "driver"), "preview", json_true());
+}

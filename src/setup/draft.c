@@ -142,6 +142,13 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
         return yk_refuse(why, YK_EXIT_USAGE,
                          "--video-wall: %s is a transmitter; the option is for receivers", host);
     }
+    if (options->preview && device->role != YK_ROLE_PRODUCER) {
+        return yk_refuse(why, YK_EXIT_USAGE,
+                         "--preview: %s is a receiver; the option is for transmitters", host);
+    }
+    if (options->preview) {
+        yk_appliance_enable_preview(draft->document);
+    }
     yk_appliance_set_address(draft->document, &device->address);
     yk_appliance_set_walls(draft->document, options->video_wall);
     if (device->role == YK_ROLE_PRODUCER) {
@@ -165,7 +172,8 @@ static const struct recipe {
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
-    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --video-wall", make_appliance},
+    [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall",
+                          make_appliance},
 };
 
 /* Returns the first option that was given and is not in `allowed`; NULL: there is none. */
@@ -185,6 +193,7 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
                                     {"--power", options->power},
                                     {"--input", options->input},
                                     {"--ttl", options->ttl},
+                                    {"--preview", options->preview ? "" : NULL},
                                     {"--video-wall", options->video_wall ? "" : NULL}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
@@ -199,7 +208,7 @@ const char *yk_draft_first_option(const struct yk_options *options)
 {
     return options->name != NULL   ? "--name"
            : options->room != NULL ? "--room"
-                                   : find_option_outside("", options);
+                                   : find_option_outside("--preview", options);
 }
 
 static bool check_options(const struct recipe *recipe, const char *kind,

@@ -266,6 +266,9 @@ static void report_updated(const struct yk_import_item *item, const struct yk_im
     if (change->changes_channel) {
         yk_append(line, sizeof line, ", ", "channel %d", item->channel);
     }
+    if (change->changes_preview) {
+        yk_append(line, sizeof line, ", ", "preview enabled");
+    }
     if (change->changes_walls) {
         yk_append(line, sizeof line, ", ", "video walls %s",
                   item->row->has_walls ? "enabled" : "disabled");

@@ -11,8 +11,9 @@
 
 bool yk_import_edits(const struct yk_import_change *change)
 {
-    return change->file.before != NULL && (change->changes_name || change->changes_address ||
-                                           change->changes_channel || change->changes_walls);
+    return change->file.before != NULL &&
+           (change->changes_name || change->changes_address || change->changes_channel ||
+            change->changes_walls || change->changes_preview);
 }
 
 static bool is_in_folder(const struct yk_import_item *item)
@@ -111,6 +112,8 @@ void yk_import_draft(struct yk_import *import)
         }
         if (is_valid) {
             apply_row(change, item);
+            change->changes_preview = import->options->preview && item->role == YK_ROLE_PRODUCER &&
+                                      yk_appliance_enable_preview(change->file.document);
         }
         if (!is_valid || !yk_node_file_check(&change->file, &why)) {
             yk_roster_refuse(&import->roster, item->row, YK_FIELD_ID, "%s", why.text);

@@ -8,7 +8,7 @@
 /* What the import does for one row. */
 struct yk_import_change {
     struct yk_node_file file; /* zeroed unless the node is on this host */
-    bool changes_name, changes_address, changes_channel, changes_walls;
+    bool changes_name, changes_address, changes_channel, changes_walls, changes_preview;
     /* A node in the folder can lack its state after an interrupted import. */
     bool needs_state;
     struct yk_pairing pairing; /* for that state, or else as saved */

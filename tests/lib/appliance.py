@@ -36,7 +36,7 @@ FOREVER = object()  # nothing more is said
 NO_SIGNAL = "No Video from Source"  # the status of an encoder without an input
 # Commands that only some decoders have, by the start of their path.
 FEATURES = {"cec": "/command/cec/", "osd": "/command/osd", "rotate": "/command/videowall/rotate/",
-            "layout": "/command/videowall/layout", "bezel": "/command/videowall/bezel"}
+            "layout": "/command/videowall/layout", "bezel": "/command/videowall/bezel", "pull": "/command/imagepull"}
 LAYOUT_MEMBERS = ("totalRows", "totalColumns", "rowPosition", "columnPosition")
 
 Request = collections.namedtuple("Request", "at method path version headers body")
@@ -48,6 +48,13 @@ def http(status, body, *, more=(), length=None, version="HTTP/1.1", eol="\r\n"):
     lines = [f"{version} {status} {REASONS[status]}", "Content-Type: application/json",
              f"Content-Length: {length}", "Connection: close", *more]
     return (eol.join(lines) + eol + eol).encode() + body
+
+
+def bitmap(width, height, left, right=None):
+    """A BMP file of 24 bits in one colour, or in two halves."""
+    row = bytes(left[::-1]) * (width // 2) + bytes((right or left)[::-1]) * (width - width // 2)
+    pixels = (row + bytes(-len(row) % 4)) * height
+    return struct.pack("<2sI4xIIiiHH24x", b"BM", 54 + len(pixels), 54, 40, width, height, 1, 24) + pixels
 
 
 def packed(value):
@@ -138,6 +145,8 @@ class Appliance:
         self.cec = []   # what it has sent to the TV: "on", "off", or bytes like "EF 82 10 00"
         self.osd = ""
         self.rotation = 0
+        self.image_pull = False  # its parameters, until the next restart
+        self.image = bitmap(320, 180, (40, 90, 200))  # what /pull.bmp serves meanwhile
         self.layout = [1, 1, 1, 1]
         self.bezel = None  # after the first command: its outer and visible size
         self.channel = channel
@@ -221,6 +230,7 @@ class Appliance:
         with self._lock:
             if not self._closing:
                 self.channel = channel
+                self.image_pull = False
                 self._listener = self._listen(self.port)
 
     def _accepted(self, connection):
@@ -319,6 +329,11 @@ class Appliance:
                 return 400, failure("Invalid value", request.path)
             self._switch(int(request.body), name)
             return 200, packed({"data": "OK"})
+        if where == ("GET", "/pull.bmp"):
+            return (200, self.image) if self.image_pull else (404, b"Not found")
+        if where == ("POST", "/command/imagepull") and self.role == "encoder" and "pull" not in self.lacks:
+            self.image_pull = name != "stuck" and json.loads(request.body)
+            return 200, packed({"data": "OK"})
         if request.method == "POST":
             return self._command(request, name)
         value = self._tree()
@@ -356,7 +371,8 @@ class Appliance:
     def _tree(self):
         rotate = None if "rotate" in self.lacks else {"clockwise": self.rotation}
         layout = None if "layout" in self.lacks else dict(zip(LAYOUT_MEMBERS, self.layout))
-        return {"details": {"channel": self._reading(), "device": self._describe(), "videowall": {"layout": layout}},
+        return {"details": {"channel": self._reading(), "device": self._describe(), "videowall": {"layout": layout},
+                            "imagepull": None if "pull" in self.lacks else self.image_pull},
                 "settings": {"system": {"mode": self.system}, "device": {"name": self.name},
                              "videowall": {"rotate": rotate}}}
 

@@ -15,8 +15,8 @@ OTHER_USER = 1234
 
 
 def built():
-    """The names of all programs and modules; two of them are not in every build."""
-    return [*PROGRAMS, *(path.name for path in BUILD.glob("yoke-*") if path.name == "yoke-encoder" or path.suffix == ".so")]
+    """The names of all programs and modules; some of them are not in every build."""
+    return [*PROGRAMS, *(path.name for path in BUILD.glob("yoke-*") if path.name in ("yoke-encoder", "yoke-preview") or path.suffix == ".so")]
 
 
 def everything_writable(pid):
@@ -60,7 +60,7 @@ def test_every_library_that_is_linked_is_in_the_list_of_third_parties(lab):
     names = {"libc": "GNU C library", "libm": "GNU C library", "libncursesw": "ncurses", "libtinfo": "ncurses",
              "libjansson": "jansson", "libsqlite3": "SQLite", "libcrypt": "libxcrypt", "libavahi-client": "Avahi", "libavahi-common": "Avahi",
              "ld-linux-x86-64": "GNU C library", "libdl": "GNU C library", "libxcb": "XCB", "libxcb-dpms": "XCB",
-             "libxcb-xfixes": "XCB", "libxcb-shm": "XCB", "libz": "zlib", "libasound": "ALSA", "liblcms2": "Little CMS", "libsrt-gnutls": "libsrt",
+             "libxcb-xfixes": "XCB", "libxcb-shm": "XCB", "libz": "zlib", "libturbojpeg": "libjpeg-turbo", "libasound": "ALSA", "liblcms2": "Little CMS", "libsrt-gnutls": "libsrt",
              **dict.fromkeys(("libavcodec", "libavdevice", "libavfilter", "libavformat", "libavutil", "libswresample"), "FFmpeg")}
     for name in built():
         for needed in re.findall(r"NEEDED.*\[([^]]+)\]", command(["readelf", "-d", str(BUILD / name)])):

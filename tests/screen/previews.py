@@ -28,11 +28,11 @@ def encode(arguments, seconds=2):
                                        "-f", "mpegts", "-"], check=True, stdout=subprocess.PIPE).stdout)
 
 
-def expect_halves(picture, what, width=WIDTH, colours=(LEFT, RIGHT)):
+def expect_halves(picture, what, width=WIDTH, colours=(LEFT, RIGHT), tolerance=8):
     bar = (WIDTH - width) // 2
     for y in 2, HEIGHT // 2, HEIGHT - 3:
         for x, colour in (bar + 10, colours[0]), (140, colours[0]), (180, colours[1]), (WIDTH - bar - 10, colours[1]):
-            picture.expect(x, y, colour, what)
+            picture.expect(x, y, colour, what, tolerance)
         for x in (bar - 10, WIDTH - bar + 10) if bar else ():
             picture.expect(x, y, BLACK, what)
 
@@ -110,7 +110,8 @@ def test_intra_refresh_is_complete(lab):
                "HEVC": encode(f"{halves()} {X265}:intra-refresh=1:keyint=25:bframes=0:repeat-headers=1", 10)}
     asked = {what: rig.ask(ts.joined_at(stream, 0.5)) for what, stream in streams.items()}
     for what, number in asked.items():
-        expect_halves(rig.client.picture(number, what), what)
+        # x265's refresh leaks some of the initial grey, in every decoder. Grey itself is off by 88 or more.
+        expect_halves(rig.client.picture(number, what), what, tolerance=60 if what == "HEVC" else 8)
 
 
 def test_damaged_keyframe_is_not_shown(lab):
@@ -190,6 +191,6 @@ def test_broken_decoders_are_contained(lab):
     rig.client.refusal(asked[CRASH], "failed", "crashed (Illegal instruction)")
     rig.client.refusal(asked[SHORT], "failed", "crashed (unexpected exit)")
     rig.client.refusal(asked[STALL], "failed", "stalled")
-    case.equal(rig.client.answer(asked[ENDLESS]).result, "failed", "endless progress reports")
+    rig.client.refusal(asked[ENDLESS], "failed", "stalled")
     rig.service.wait_idle()
     case.equal(rig.service.process.end(), 0, "exit status")

@@ -4,6 +4,7 @@ import re
 import subprocess
 
 import installed_appliances
+import installed_previews
 import installed_sources
 import machine
 import manual
@@ -98,4 +99,5 @@ def test_control_serves_its_group_as_the_manual_shows(lab):
     origin = re.search(r"(https://.*)/#token=", said)[1]
     box.run(f"""curl -f --cacert /etc/yoke-control/authority.crt {origin}/api/v1/session --json '{{"name": "anna", "password": "secret"}}'""")
     true("Permission denied" in box.type("runuser -u yoke-control -- cat /etc/yoke-control/authority.key").err, "the authority is root's")
+    installed_previews.check_service(box)
     box.cut_power()

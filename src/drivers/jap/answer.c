@@ -239,6 +239,19 @@ static void read_rotation(struct yk_jap_answer *answer, const json_t *data)
     answer->rotation = (uint16_t)value;
 }
 
+/* false, or the parameters with which it runs. */
+static void read_pulling(struct yk_jap_answer *answer, const json_t *data)
+{
+    if (json_is_null(data)) {
+        refuse_null(answer);
+    } else if (json_is_boolean(data) || json_is_object(data)) {
+        answer->is_pulling = !json_is_false(data);
+    } else {
+        yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID,
+                           "reported an invalid image pull setting, %s", YK_SHOWN(data));
+    }
+}
+
 static void read_confirmation(struct yk_jap_answer *answer, const json_t *data)
 {
     if (json_is_null(data) && answer->ask != YK_JAP_ASK_SET) {
@@ -272,7 +285,11 @@ static void read_data(struct yk_jap_answer *answer, const json_t *data)
     case YK_JAP_ASK_LAYOUT:
         read_layout(answer, data);
         break;
+    case YK_JAP_ASK_PULLING:
+        read_pulling(answer, data);
+        break;
     case YK_JAP_ASK_SET:
+    case YK_JAP_ASK_PULL:
     case YK_JAP_ASK_POWER:
     case YK_JAP_ASK_CEC:
     case YK_JAP_ASK_ROTATE:

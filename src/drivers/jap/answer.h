@@ -20,12 +20,14 @@ enum yk_jap_ask {
     YK_JAP_ASK_NAME,       /* GET settings/device */
     YK_JAP_ASK_ROTATION,   /* GET settings/videowall/rotate */
     YK_JAP_ASK_LAYOUT,     /* GET details/videowall/layout */
+    YK_JAP_ASK_PULLING,    /* GET details/imagepull */
     YK_JAP_ASK_SET,        /* POST command/channel; this and all that follow are commands */
     YK_JAP_ASK_POWER,      /* POST command/cec/tv */
     YK_JAP_ASK_CEC,        /* POST command/cec/bytes */
     YK_JAP_ASK_ROTATE,     /* POST command/videowall/rotate/clockwise */
     YK_JAP_ASK_TILE,       /* POST command/videowall/layout */
     YK_JAP_ASK_BEZEL,      /* POST command/videowall/bezel */
+    YK_JAP_ASK_PULL,       /* POST command/imagepull */
     YK_JAP_ASK_OSD,        /* POST command/osd */
     YK_JAP_ASK_END
 };
@@ -57,6 +59,7 @@ struct yk_jap_answer {
     enum yk_jap_fate fate;
     char reason[YK_JAP_REASON_MAX]; /* valid UTF-8; "" when answered */
     bool is_unsupported;            /* REFUSED because this model or mode lacks the request */
+    bool is_pulling;                /* of ASK_PULLING: it serves /pull.bmp */
     uint16_t rotation;              /* of ASK_ROTATION: degrees clockwise */
     struct yk_tile tile; /* of ASK_LAYOUT; zeroed: the whole picture. It need not be valid. */
     char name[YK_JAP_NAME_MAX];   /* of ASK_NAME: valid UTF-8, not quoted; "" if it has none */

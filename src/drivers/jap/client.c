@@ -40,12 +40,14 @@ static const char *const paths[YK_JAP_ASK_END] = {
     [YK_JAP_ASK_NAME] = "settings/device",
     [YK_JAP_ASK_ROTATION] = "settings/videowall/rotate",
     [YK_JAP_ASK_LAYOUT] = "details/videowall/layout",
+    [YK_JAP_ASK_PULLING] = "details/imagepull",
     [YK_JAP_ASK_SET] = "command/channel",
     [YK_JAP_ASK_POWER] = "command/cec/tv",
     [YK_JAP_ASK_CEC] = "command/cec/bytes",
     [YK_JAP_ASK_ROTATE] = "command/videowall/rotate/clockwise",
     [YK_JAP_ASK_TILE] = "command/videowall/layout",
     [YK_JAP_ASK_BEZEL] = "command/videowall/bezel",
+    [YK_JAP_ASK_PULL] = "command/imagepull",
     [YK_JAP_ASK_OSD] = "command/osd",
 };
 

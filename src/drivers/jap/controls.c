@@ -5,6 +5,7 @@
 
 #include "core/wire/identify_event.h"
 #include "core/wire/json.h"
+#include "media/preview.h"
 
 #define UNREACHED_PAUSE (2 * YK_SECOND)
 #define PER_MILLE 1000u
@@ -71,6 +72,11 @@ void yk_jap_controls_check_wall(struct yk_jap_controls *controls)
     }
 }
 
+void yk_jap_controls_pull(struct yk_jap_controls *controls)
+{
+    start(&controls->jobs[YK_JAP_PULL], YK_JAP_ASK_PULLING);
+}
+
 /* The device's API is made of shell scripts, and its quoting is not documented. */
 static bool is_harmless(unsigned char byte, bool is_first)
 {
@@ -120,6 +126,9 @@ void yk_jap_controls_new_model(struct yk_jap_controls *controls)
     if (controls->jobs[YK_JAP_BEZEL].progress != YK_JAP_UNUSED) {
         start(&controls->jobs[YK_JAP_BEZEL], YK_JAP_ASK_BEZEL);
     }
+    if (controls->jobs[YK_JAP_PULL].progress != YK_JAP_UNUSED) {
+        yk_jap_controls_pull(controls);
+    }
 }
 
 /* ---- the next request */
@@ -147,6 +156,10 @@ static void write_body(char *body, const struct yk_jap_controls *controls, enum 
         snprintf(body, YK_JAP_COMMAND_MAX, "{\"ow\":%u,\"oh\":%u,\"vw\":%u,\"vh\":%u}",
                  PER_MILLE + controls->bezel.width, PER_MILLE + controls->bezel.height, PER_MILLE,
                  PER_MILLE);
+        break;
+    case YK_JAP_ASK_PULL: /* a new image every 3 s */
+        snprintf(body, YK_JAP_COMMAND_MAX, "{\"width\":%d,\"priority\":\"low\",\"frequency\":3}",
+                 YK_PREVIEW_WIDTH);
         break;
     case YK_JAP_ASK_OSD: /* the timeout removes the text if the agent stops first */
         snprintf(body, YK_JAP_COMMAND_MAX, "{\"string\":\"%s\",\"timeout\":%d}", controls->text,
@@ -207,10 +220,32 @@ static bool differs(const struct yk_jap_controls *controls, const struct yk_jap_
            (answer->ask == YK_JAP_ASK_LAYOUT && !yk_tile_equal(answer->tile, controls->tile));
 }
 
+static void check_pull_at(struct yk_jap_job *job, yk_time due)
+{
+    start(job, YK_JAP_ASK_PULLING);
+    job->due = due;
+}
+
+static void on_pull_success(struct yk_jap_job *job, const struct yk_jap_answer *answer, yk_time now)
+{
+    if (answer->ask == YK_JAP_ASK_PULL) {
+        job->ask = YK_JAP_ASK_PULLING;
+        job->due = now + YK_SECOND;
+    } else if (answer->is_pulling) {
+        check_pull_at(job, now + YK_JAP_PULL_CHECK);
+    } else {
+        job->ask = YK_JAP_ASK_PULL;
+        retry(job, now);
+        job->due = now;
+    }
+}
+
 static void on_success(struct yk_jap_controls *controls, struct yk_jap_job *job,
                        const struct yk_jap_answer *answer, yk_time now)
 {
-    if (answer->ask == YK_JAP_ASK_ROTATE || answer->ask == YK_JAP_ASK_TILE) {
+    if (job == &controls->jobs[YK_JAP_PULL]) {
+        on_pull_success(job, answer, now);
+    } else if (answer->ask == YK_JAP_ASK_ROTATE || answer->ask == YK_JAP_ASK_TILE) {
         job->ask = answer->ask == YK_JAP_ASK_TILE ? YK_JAP_ASK_LAYOUT : YK_JAP_ASK_ROTATION;
         job->due = now + YK_SECOND;
     } else if (differs(controls, answer)) {
@@ -246,6 +281,9 @@ void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_ja
         } else {
             retry(job, now);
         }
+        if (i == YK_JAP_PULL && job->progress == YK_JAP_FAILED) {
+            check_pull_at(job, now + YK_JAP_PULL_RETRY);
+        }
     }
 }
 
@@ -263,6 +301,9 @@ const char *yk_jap_control_name(enum yk_jap_ask ask)
         return "the wall layout";
     case YK_JAP_ASK_BEZEL:
         return "bezel compensation";
+    case YK_JAP_ASK_PULLING:
+    case YK_JAP_ASK_PULL:
+        return "image pull for previews";
     default:
         return "rotation";
     }

@@ -1,5 +1,5 @@
 /* controls.h - decides which requests a decoder gets apart from its channel: the TV's power and
- * input by CEC, rotation, its place in a video wall, and on-screen text.
+ * input by CEC, rotation, its place in a video wall, and on-screen text; and an encoder: image pull.
  * Like the tuner it has no I/O and no clock. The caller asks for a request only while the tuner is
  * free. */
 #pragma once
@@ -9,6 +9,9 @@
 #define YK_JAP_ATTEMPTS 4 /* of one command; the pauses between them are 1, 2 and 4 s */
 /* A TV that is still starting ignores the selection of its input, so that is sent twice. */
 #define YK_JAP_SELECT_AGAIN (10 * YK_SECOND)
+/* A device forgets image pull when it restarts, so it is read again. */
+#define YK_JAP_PULL_CHECK (30 * YK_SECOND)
+#define YK_JAP_PULL_RETRY (300 * YK_SECOND) /* after all attempts have failed */
 
 /* In the order of their priority. */
 enum yk_jap_control {
@@ -17,6 +20,7 @@ enum yk_jap_control {
     YK_JAP_BEZEL,
     YK_JAP_TILE,
     YK_JAP_ROTATE,
+    YK_JAP_PULL,
     YK_JAP_CONTROL_END
 };
 
@@ -60,6 +64,8 @@ void yk_jap_controls_tile(struct yk_jap_controls *controls, struct yk_tile tile)
 void yk_jap_controls_bezel(struct yk_jap_controls *controls, struct yk_bezel bezel);
 /* Reads the layout again, if yoke sets it, and retries a bezel that failed. */
 void yk_jap_controls_check_wall(struct yk_jap_controls *controls);
+/* Keeps image pull running. If it runs already, its parameters stay as they are. */
+void yk_jap_controls_pull(struct yk_jap_controls *controls);
 /* Shows a text (UTF-8) on one line, without characters that a shell would interpret; "" removes
  * it. The same text again changes nothing. */
 void yk_jap_controls_text(struct yk_jap_controls *controls, const char *text);

@@ -128,6 +128,7 @@ static void describe_device(struct jap *self)
         traits->decodes = YK_FORMAT_CHANNEL;
         traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
     }
+    traits->preview_port = self->settings.has_preview ? self->settings.port : 0;
     traits->can = abilities_of(self);
 }
 
@@ -293,6 +294,9 @@ static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
     yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
     if (health != YK_FAULT_NONE && self->tuner.health == YK_FAULT_NONE) {
         yk_jap_controls_check_wall(&self->controls); /* it may have been reset or replaced */
+        if (self->settings.has_preview) {
+            yk_jap_controls_pull(&self->controls);
+        }
     }
     /* With a route, the report is logged. */
     if (self->tuner.goal != YK_JAP_LEAVE || self->tuner.health == health) {
@@ -330,6 +334,9 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     }
     yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, seed);
     yk_jap_controls_init(&self->controls, self->settings.hdmi_input);
+    if (self->settings.has_preview) {
+        yk_jap_controls_pull(&self->controls);
+    }
     describe_device(self);
     self->client = yk_jap_client_open(env->loop, self->settings.host, self->settings.port, self,
                                       answered, why);

@@ -199,6 +199,31 @@ START_TEST(a_layout_is_written_only_if_it_differs_and_is_read_back)
 }
 END_TEST
 
+static void read_pulling(unsigned seconds, bool is_pulling)
+{
+    expect(seconds, YK_JAP_ASK_PULLING, "");
+    give((struct yk_jap_answer){.fate = YK_JAP_ANSWERED, .is_pulling = is_pulling});
+}
+
+START_TEST(image_pull_is_started_whenever_it_is_off)
+{
+    begin(1);
+    yk_jap_controls_pull(&controls);
+    read_pulling(0, true);
+    read_pulling(30, false);
+    for (unsigned i = 1; i < YK_JAP_ATTEMPTS; i++) {
+        expect(0, YK_JAP_ASK_PULL, "{\"width\":320,\"priority\":\"low\",\"frequency\":3}");
+        succeed(0);
+        read_pulling(1, false);
+    }
+    expect(300, YK_JAP_ASK_PULLING, "");
+    refuse_as_unsupported();
+    expect_end(YK_JAP_PULL, YK_JAP_UNSUPPORTED);
+    yk_jap_controls_new_model(&controls);
+    read_pulling(0, true);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {on_selects_the_input_twice_and_off_does_not,
@@ -208,6 +233,7 @@ int main(void)
                                   a_model_without_cec_is_asked_once,
                                   rotation_is_written_only_if_it_differs_and_is_read_back,
                                   a_name_stays_text_and_is_removed,
+                                  image_pull_is_started_whenever_it_is_off,
                                   a_layout_is_written_only_if_it_differs_and_is_read_back,
                                   NULL};
 
