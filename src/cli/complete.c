@@ -122,7 +122,8 @@ static void print_own_nodes(void)
     glob(YK_SITE_FOLDER "/*.json", 0, NULL, &found);
     glob(YK_APPLIANCE_FOLDER "/*.json", GLOB_APPEND, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
-        if (yk_config_id_of(found.gl_pathv[i], &id) && !yk_site_file_reserves(id.text)) {
+        if (yk_config_id_of(found.gl_pathv[i], &id) && !yk_site_file_reserves(id.text) &&
+            !yk_site_file_is_relay(found.gl_pathv[i])) {
             puts(id.text);
         }
     }

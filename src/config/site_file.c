@@ -31,6 +31,17 @@ bool yk_site_file_reserves(const char *name)
     return strcmp(name, "site") == 0 || strcmp(name, "snoop") == 0 || strcmp(name, "control") == 0;
 }
 
+bool yk_site_file_is_relay(const char *path)
+{
+    struct yk_refusal ignored;
+    json_t *root =
+        strcmp(yk_file_base(path), "relay.json") == 0 ? yk_config_read(path, &ignored) : NULL;
+    bool is_relay = root != NULL && json_object_get(root, "node") == NULL;
+
+    json_decref(root);
+    return is_relay;
+}
+
 bool yk_site_file_check(const char *folder, struct yk_refusal *why)
 {
     return faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) == 0 ||

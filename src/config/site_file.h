@@ -20,6 +20,9 @@ struct yk_site_file {
 /* True when NAME.json in the folder is not for a node. */
 bool yk_site_file_reserves(const char *name);
 
+/* True when a file is the relay's configuration. "relay" is not reserved: nodes have had that ID. */
+bool yk_site_file_is_relay(const char *path);
+
 /* Refuses, before anybody is asked for a key, a folder that is missing or closed to this user. */
 bool yk_site_file_check(const char *folder, struct yk_refusal *why);
 

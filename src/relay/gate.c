@@ -63,6 +63,19 @@ static void explain_unverified(struct yk_gate *gate, const struct yk_id *network
     }
 }
 
+static void note_twin(struct yk_gate *gate, struct yk_gate_origin *origin,
+                      const struct yk_id *network, yk_time now)
+{
+    if (!origin->has_twin || !yk_id_equal(network, &origin->network)) {
+        origin->twin_networks[0] = origin->network;
+        origin->twin_networks[1] = *network;
+    }
+    origin->has_twin = true;
+    NOTE(YK_RELAY_TWINS, "%s exists twice, in %s and in %s; give one of them another ID",
+         origin->entry.id.text, yk_gate_place(&origin->twin_networks[0]),
+         yk_gate_place(&origin->twin_networks[1]));
+}
+
 /* A copy of an earlier frame has an earlier time, and a number close to the current one. */
 static bool is_twin(const struct yk_gate_origin *origin, const struct yk_id *network,
                     const struct yk_frame *frame)
@@ -81,14 +94,9 @@ static void explain_repeat(struct yk_gate *gate, const struct yk_id *network, en
     if (origin == NULL) {
         return;
     }
+    origin->was_copied |= drop == YK_DROP_DUP && !yk_id_equal(network, &origin->network);
     if (drop == YK_DROP_STALE && is_twin(origin, network, frame)) {
-        if (!origin->has_twin || !yk_id_equal(network, &origin->network)) {
-            origin->twin_networks[0] = origin->network;
-            origin->twin_networks[1] = *network;
-        }
-        origin->has_twin = true;
-        NOTE(YK_RELAY_TWINS, "%s exists twice, in %s and in %s; give one of them another ID", id,
-             yk_gate_place(&origin->twin_networks[0]), yk_gate_place(&origin->twin_networks[1]));
+        note_twin(gate, origin, network, now);
     } else if (network->size == 0) {
         return; /* multicast may duplicate and reorder */
     } else if (yk_id_equal(network, &origin->network)) {
@@ -105,7 +113,7 @@ static void explain_repeat(struct yk_gate *gate, const struct yk_id *network, en
 }
 
 static void remember(struct yk_gate *gate, const struct yk_id *network,
-                     const struct yk_frame *frame)
+                     const struct yk_frame *frame, yk_time now)
 {
     struct yk_gate_origin *origin = yk_table_find(&gate->origins, &frame->origin);
 
@@ -114,7 +122,14 @@ static void remember(struct yk_gate *gate, const struct yk_id *network,
             yk_table_remove(&gate->origins, yk_table_oldest(&gate->origins));
         }
         origin = yk_table_add(&gate->origins, &frame->origin);
+    } else if (!yk_id_equal(network, &origin->network) && !origin->was_copied) {
+        /* Twins that started in the same second take turns with the highest number. */
+        if (origin->moved_at != 0 && now - origin->moved_at < YK_PEER_TIMEOUT) {
+            note_twin(gate, origin, network, now);
+        }
+        origin->moved_at = now;
     }
+    origin->was_copied = false;
     yk_table_touch(&gate->origins, origin);
     origin->network = *network;
     origin->seq = frame->seq;
@@ -135,7 +150,7 @@ bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_
     }
     age_ms = (int64_t)(yk_wall_at(&gate->receiver.wall, now) / YK_MS) - frame.ts_ms;
     if (drop == YK_DROP_NONE) {
-        remember(gate, network, &frame);
+        remember(gate, network, &frame, now);
     }
     if (network->size > 0 && age_ms > (int64_t)(YK_GATE_AGE_MAX / YK_MS)) {
         NOTE(YK_RELAY_REPLAY,

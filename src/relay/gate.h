@@ -15,6 +15,8 @@ struct yk_gate_origin {
     struct yk_id network; /* "none": this one */
     uint64_t seq;
     int64_t ts_ms;
+    bool was_copied;  /* the same frame came from another network too */
+    yk_time moved_at; /* when its frames last began to come from another network; 0: never */
     bool has_twin;
     struct yk_id twin_networks[2];
 };

@@ -55,7 +55,9 @@ static void disconnect(struct yk_link *link)
 
 static void fail(struct yk_link *link, int result, int error)
 {
-    if (link->trace.certificate != NULL || link->trace.protocol != NULL) {
+    if (link->trace.certificate != NULL || link->trace.protocol != NULL ||
+        (link->stage == YK_LINK_CONNECTION &&
+         (error == ECONNRESET || link->trace.error == ECONNRESET))) {
         link->stage = YK_LINK_CERTIFICATE;
     }
     if (link->trace.certificate != NULL || (link->refusal != 0 && link->stage != YK_LINK_UP)) {

@@ -153,13 +153,36 @@ static bool read_broker(struct yk_relay_settings *settings, const json_t *broker
     return good;
 }
 
-static bool read_members(struct yk_relay_settings *settings, const json_t *root,
+/* Relative paths start at the configuration's directory. */
+static void resolve_paths(const char *file, const json_t *broker)
+{
+    static const char *const members[] = {"ca_file", "password_file"};
+    char directory[YK_PATH_MAX], joined[2 * YK_PATH_MAX];
+
+    for (size_t i = 0; i < COUNT(members); i++) {
+        json_t *value = json_object_get(broker, members[i]);
+
+        if (json_string_length(value) > 0 && json_string_value(value)[0] != '/' &&
+            yk_file_directory(file, directory, sizeof directory)) {
+            snprintf(joined, sizeof joined, "%s/%s", directory, json_string_value(value));
+            json_string_set_nocheck(value, joined);
+        }
+    }
+}
+
+static bool read_members(struct yk_relay_settings *settings, const char *file,
                          struct yk_refusal *why)
 {
     static const char *const known[] = {"name",    "hear",     "broker",
                                         "network", "psk_file", "psk_file_next"};
-    const json_t *name = json_object_get(root, "name");
+    const json_t *root = settings->document, *name = json_object_get(root, "name");
 
+    if (json_object_get(root, "node") != NULL) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "belongs to a node; give that node another ID, or use --config with another file");
+    }
+    resolve_paths(file, json_object_get(root, "broker"));
     return yk_members_check(root, "", known, COUNT(known), why) &&
            (name != NULL ||
             yk_member_missing("", "name", "this network's name, such as \"hall-3\"", why)) &&
@@ -182,7 +205,7 @@ struct yk_relay_settings *yk_relay_settings_load(const char *path, struct yk_aut
 
     if (settings != NULL && (settings->document = yk_config_read(path, why)) != NULL &&
         yk_config_add_site(&settings->shared, settings->document, YK_SITE_FILE, why) &&
-        (read_members(settings, settings->document, why) || yk_config_refuse_in(path, why)) &&
+        (read_members(settings, path, why) || yk_config_refuse_in(path, why)) &&
         yk_config_load_keys(&settings->shared, auth, warn, why)) {
         return settings;
     }

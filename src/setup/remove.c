@@ -161,6 +161,11 @@ static int run_remove(const struct yk_options *options)
     size_t screens = count_screens(options, id);
     struct yk_refusal why;
 
+    if (strcmp(id, "relay") == 0 && yk_site_file_is_relay(YK_SITE_FOLDER "/relay.json")) {
+        yk_print_error(
+            "relay: not a node; to stop the relay, run \"systemctl disable --now yoke-relay\"");
+        return YK_EXIT_USAGE;
+    }
     if (!yk_service_check_id(id, &why) || !yk_site_file_check(YK_SITE_FOLDER, &why) ||
         !yk_inventory_lock(&why) || !yk_remove_node(id, options->dry_run, &why)) {
         yk_print_error("%s", why.text);

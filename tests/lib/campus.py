@@ -151,7 +151,7 @@ class Relay:
         self.password_file = agent.key_file(self.dir, f"{password_of(self.name)}\n".encode(), "relay.password")
         self.config = {"name": self.name, "psk_file": str(agent.key_file(self.dir, key + b"\n")), **({"hear": hear} if hear else {}),
                        "broker": {"host": BROKER_NAME, "ca_file": str(network.campus.broker.ca_file), "topic": TOPIC,
-                                  "password_file": str(self.password_file), **(broker or {})}, **more}
+                                  "password_file": self.password_file.name, **(broker or {})}, **more}
         self.process = None
         self.lives = 0
         self._status = ""

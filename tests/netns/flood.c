@@ -1,6 +1,7 @@
 /* flood - more datagrams a second than a site will ever see, to the control group.
  *
- *   flood --address IP --rate N [--seconds S] [--origins N] [--batch N] [--psk-file FILE] KIND...
+ *   flood --address IP --rate N [--seconds S] [--origins N] [--prefix ID] [--batch N]
+ *         [--psk-file FILE] KIND...
  *
  * KIND: "junk" (no frames at all), "nodes" (announcements that say the same each time), "changes"
  * (announcements of another state each time) or "forged" (announcements under another key); several take
@@ -31,6 +32,7 @@ struct flood {
     struct in_addr address;
     double rate, seconds; /* seconds 0: until told to stop */
     unsigned long origins, batch;
+    const char *prefix; /* of the origins */
     enum kind kinds[KINDS_MAX];
     size_t kind_count;
     struct yk_auth auth;
@@ -102,7 +104,7 @@ static size_t write_frame(struct flood *flood, enum kind kind, uint8_t *out)
                              .ts_ms = (int64_t)(clock_s(CLOCK_REALTIME) * 1e3)};
     char id[YK_ID_MAX];
 
-    snprintf(id, sizeof id, "enc-%05lu", flood->frame++ % flood->origins);
+    snprintf(id, sizeof id, "%s-%05lu", flood->prefix, flood->frame++ % flood->origins);
     if (!yk_id_parse(&frame.origin, yk_slice_of(id))) {
         die(YK_EXIT_INTERNAL, id, "is not a node id");
     }
@@ -214,13 +216,11 @@ static void add_kind(struct flood *flood, const char *word)
 
 static void read_options(struct flood *flood, int argc, char **argv)
 {
-    static const struct option options[] = {{"address", required_argument, NULL, 'a'},
-                                            {"rate", required_argument, NULL, 'r'},
-                                            {"seconds", required_argument, NULL, 's'},
-                                            {"origins", required_argument, NULL, 'o'},
-                                            {"psk-file", required_argument, NULL, 'k'},
-                                            {"batch", required_argument, NULL, 'b'},
-                                            {NULL, 0, NULL, 0}};
+    static const struct option options[] = {
+        {"address", required_argument, NULL, 'a'}, {"rate", required_argument, NULL, 'r'},
+        {"seconds", required_argument, NULL, 's'}, {"origins", required_argument, NULL, 'o'},
+        {"prefix", required_argument, NULL, 'p'},  {"psk-file", required_argument, NULL, 'k'},
+        {"batch", required_argument, NULL, 'b'},   {NULL, 0, NULL, 0}};
     int option;
 
     while ((option = getopt_long(argc, argv, "", options, NULL)) != -1) {
@@ -238,6 +238,9 @@ static void read_options(struct flood *flood, int argc, char **argv)
             break;
         case 'o':
             flood->origins = strtoul(optarg, NULL, 10);
+            break;
+        case 'p':
+            flood->prefix = optarg;
             break;
         case 'b':
             flood->batch = strtoul(optarg, NULL, 10);
@@ -261,7 +264,7 @@ static void read_options(struct flood *flood, int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    static struct flood flood = {.origins = 10000, .batch = BATCH};
+    static struct flood flood = {.origins = 10000, .batch = BATCH, .prefix = "enc"};
 
     yk_auth_init(&flood.auth, (struct yk_slice){NULL, 0}, (struct yk_slice){NULL, 0});
     read_options(&flood, argc, argv);

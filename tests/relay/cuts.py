@@ -61,7 +61,7 @@ def test_a_quiet_network_does_not_look_cut_off(lab):
     time.sleep(20)  # longer than the broker's keep-alive allows
     for relay in relays:
         equal(relay.status(), f"{relay.name}: connected, hears 2 networks; frames out 0, in 0", "status")
-        equal(len(relay.process.log().splitlines()), 2, "log lines: started and connected")
+        equal(len(relay.process.log().splitlines()), 3, "log lines: joined, started and connected")
 
 
 def test_a_relay_follows_a_change_of_its_address(lab):

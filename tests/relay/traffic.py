@@ -126,9 +126,11 @@ def test_hear_must_be_mutual(lab):
 
 def test_check_lists_ids_that_exist_twice_and_passes_nothing(lab):
     campus = Campus(lab)
-    for name, ids in (("centre", "tv-1 own"), ("hall-1", "tv-1 tv-2 stage"), ("hall-2", "tv-2")):
-        for node_id in ids.split():
-            campus[name].peer(node_id, "consumer")
+    for name, node_id in (("centre", "tv-1"), ("centre", "own"), ("hall-1", "tv-1")):
+        campus[name].peer(node_id, "consumer")  # their numbers follow the clock, so twins take turns
+    for name in ("hall-1", "hall-2"):  # of two agents, one stays ahead
+        case.decoder(lab, "tv-2", campus[name].host(name), state_dir=lab.dir / name)
+        time.sleep(1)
     for name in ("hall-1", "hall-2"):
         Relay(campus[name], hear=["centre"]).start()
     relay, listener, subscriber = Relay(campus["centre"]), campus["centre"].peer("listener"), campus.broker.subscribe("centre")
