@@ -100,6 +100,9 @@ size_t yk_coalescer_read(struct yk_coalescer *coalescer)
     size_t count = yk_socket_read(coalescer->socket);
 
     coalescer->pause_ms = yk_rx_rate_add(&coalescer->rate, count, uv_hrtime());
+    if (coalescer->pause_max_ms > 0 && coalescer->pause_ms > coalescer->pause_max_ms) {
+        coalescer->pause_ms = coalescer->pause_max_ms;
+    }
     if (coalescer->socket->read_error != 0) {
         /* A failed socket may stay readable and fail each time. */
         coalescer->pause_ms = YK_COALESCER_FAILED_MS;

@@ -34,7 +34,8 @@ struct yk_coalescer {
     void *owner;
     void (*ready)(void *owner); /* has to read the socket, or to call yk_coalescer_want(false) */
     struct yk_rx_rate rate;
-    int pause_ms; /* until the next read; -1: as soon as a datagram arrives */
+    int pause_ms;     /* until the next read; -1: as soon as a datagram arrives */
+    int pause_max_ms; /* the owner may set a lower limit than YK_COALESCER_PAUSE_MS; 0: none */
     bool wanted;
 };
 

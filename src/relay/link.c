@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <mosquitto.h>
 #include <mqtt_protocol.h>
+#include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -17,11 +18,11 @@
 #define STAGE_TIME (3 * YK_SECOND)
 #define BEAT_INTERVAL YK_SECOND
 #define BEAT_TIME (1500 * YK_MS)
+#define BEAT_TIME_MAX (5 * YK_SECOND) /* while messages still arrive */
 #define ATTEMPT_INTERVAL (500 * YK_MS)
 #define REFUSED_INTERVAL (5 * YK_SECOND)
 #define LOOK_UP_INTERVAL (5 * YK_SECOND)
 #define TICK_MS 100
-#define DEFERRED_TICK_MS 5
 #define KEEP_ALIVE_S 10
 #define BACKLOG_MAX (256 * 1024)
 #define PACKET_MAX (64 * 1024) /* the broker discards larger messages instead of sending them */
@@ -30,6 +31,7 @@
 struct yk_link_socket {
     uv_poll_t poll;
     int fd, events;
+    bool is_corked;
 };
 
 static void on_tick(uv_timer_t *timer);
@@ -156,6 +158,7 @@ static void on_message(struct mosquitto *client, void *owner,
     struct yk_id network;
 
     (void)client;
+    link->received++;
     if (!message->retain && strncmp(message->topic, link->topic, size) == 0 &&
         yk_id_parse(&network, yk_slice_of(message->topic + size))) {
         link->callbacks.message(link->owner, &network,
@@ -166,6 +169,32 @@ static void on_message(struct mosquitto *client, void *owner,
 /* ---- the socket */
 
 static void on_socket(uv_poll_t *poll, int status, int events);
+
+static bool may_read(const struct yk_link *link)
+{
+    return link->stage < YK_LINK_SUBSCRIBE ||
+           (!link->is_paused && link->callbacks.may_read(link->owner));
+}
+
+/* The library reads one packet in each call. */
+static int read_batch(struct yk_link *link)
+{
+    uint64_t first = link->received, before;
+    int result;
+
+    do {
+        before = link->received;
+        result = mosquitto_loop_read(link->client, 1);
+    } while (result == MOSQ_ERR_SUCCESS && link->received > before &&
+             link->received - first < YK_SOCKET_BATCH && may_read(link));
+    if (link->received > first && link->beat_id != 0 &&
+        yk_now() + BEAT_TIME < link->beat_at - BEAT_INTERVAL + BEAT_TIME_MAX) {
+        link->deadline = yk_now() + BEAT_TIME;
+    }
+    link->is_paused = yk_rx_rate_add(&link->rate, link->received - first, yk_now()) >= 0 &&
+                      link->received - first < YK_SOCKET_BATCH;
+    return result;
+}
 
 /* Ends each use of the library: handles its result, and waits for what it needs next. */
 static void settle(struct yk_link *link, int result, int error)
@@ -186,10 +215,10 @@ static void settle(struct yk_link *link, int result, int error)
     } else {
         link->backlog = 0;
     }
-    if (link->stage < YK_LINK_SUBSCRIBE || link->callbacks.may_read(link->owner)) {
+    if (may_read(link)) {
         events |= UV_READABLE;
-    } else {
-        uv_timer_start(&link->timer, on_tick, DEFERRED_TICK_MS, TICK_MS);
+    } else if (uv_timer_get_due_in(&link->timer) > YK_RELAY_PAUSE_MS) {
+        uv_timer_start(&link->timer, on_tick, YK_RELAY_PAUSE_MS, TICK_MS);
     }
     if (events != link->socket->events) {
         link->socket->events = events;
@@ -214,8 +243,8 @@ static void on_socket(uv_poll_t *poll, int status, int events)
     if (link->stage == YK_LINK_CONNECTION && link->trace.error == 0) {
         enter(link, YK_LINK_CERTIFICATE);
     }
-    if (link->stage < YK_LINK_SUBSCRIBE || link->callbacks.may_read(link->owner)) {
-        result = mosquitto_loop_read(link->client, 1);
+    if (may_read(link)) {
+        result = read_batch(link);
     }
     if (result == MOSQ_ERR_SUCCESS) {
         result = link->trace.error != 0 ? MOSQ_ERR_ERRNO : mosquitto_loop_write(link->client, 1);
@@ -303,8 +332,12 @@ static void on_tick(uv_timer_t *timer)
 {
     struct yk_link *link = timer->data;
     yk_time now = yk_now();
+    /* If this process was kept waiting, the answer may be there unread. */
+    bool is_late = now - link->ticked_at > 2 * TICK_MS * YK_MS;
 
-    if (link->client != NULL && now >= link->deadline) {
+    link->ticked_at = now;
+    link->is_paused = false;
+    if (link->client != NULL && now >= link->deadline && !is_late) {
         fail(link, YK_LINK_TIMED_OUT, 0);
     } else if (link->client != NULL) {
         bool is_due = link->stage == YK_LINK_UP && link->beat_id == 0 && now >= link->beat_at;
@@ -356,6 +389,14 @@ void yk_link_reconfigure(struct yk_link *link, const struct yk_relay_settings *s
     }
     link->settings = settings;
     link->trace = (struct yk_tls_trace){.host = settings->host};
+}
+
+void yk_link_cork(struct yk_link *link, bool is_corked)
+{
+    if (link->socket != NULL && link->socket->is_corked != is_corked) {
+        link->socket->is_corked = is_corked;
+        setsockopt(link->socket->fd, IPPROTO_TCP, TCP_CORK, &(int){is_corked}, sizeof(int));
+    }
 }
 
 bool yk_link_publish(struct yk_link *link, struct yk_slice frame)

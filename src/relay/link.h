@@ -2,9 +2,13 @@
  * and keeps nothing while it is down (docs/adr/0060-relay-frames-unchanged-through-an-mqtt-broker.md). */
 #pragma once
 
+#include "net/coalescer.h"
 #include "relay/resolver.h"
 #include "relay/settings.h"
 #include "relay/tls.h"
+
+/* Between two reads under load, on both sides. A switch waits for this four times. */
+#define YK_RELAY_PAUSE_MS 2
 
 /* What a connection is waiting for, in order. */
 enum yk_link_stage {
@@ -47,11 +51,14 @@ struct yk_link {
     struct mosquitto *client; /* NULL: between attempts */
     struct yk_link_socket *socket;
     uv_timer_t timer;
-    yk_time attempt_at, look_up_at, beat_at;
+    yk_time attempt_at, look_up_at, beat_at, ticked_at;
     yk_time deadline; /* of the stage, or of the heartbeat's acknowledgment */
     int beat_id;      /* the unacknowledged heartbeat; 0: none */
     int refusal;      /* a reason code from the broker; 0: none */
-    size_t backlog;   /* bytes published since the library's queue was last empty */
+    struct yk_rx_rate rate;
+    uint64_t received; /* messages */
+    bool is_paused;    /* until the next tick */
+    size_t backlog;    /* bytes published since the library's queue was last empty */
     char topic[YK_RELAY_TOPIC_MAX + 1 + YK_ID_MAX + 1];
 };
 
@@ -65,5 +72,7 @@ static inline bool yk_link_is_up(const struct yk_link *link)
     return link->client != NULL && link->stage == YK_LINK_UP;
 }
 
+/* While corked, published frames are collected into full TCP segments. */
+void yk_link_cork(struct yk_link *link, bool is_corked);
 /* Publishes at QoS 0, if connected. False when the frame was dropped because too much is waiting. */
 bool yk_link_publish(struct yk_link *link, struct yk_slice frame);

@@ -22,10 +22,11 @@ static bool mute(int fd)
 static void on_readable(void *owner)
 {
     struct yk_relay *relay = owner;
+    bool is_batch = relay->group.coalescer.pause_ms >= 0;
 
-    /* Reading in batches would add up to 16 ms to each direction of a switch. */
-    relay->group.coalescer.rate = (struct yk_rx_rate){.since = uv_hrtime()};
+    yk_link_cork(&relay->link, is_batch);
     yk_group_read(&relay->group, 1);
+    yk_link_cork(&relay->link, false);
 }
 
 static void on_network(void *owner)
@@ -64,6 +65,7 @@ bool yk_relay_open(struct yk_relay *relay, const char *path, bool is_check,
                                    .hears_everything = is_check,
                                    .owner = relay,
                                    .callbacks = callbacks};
+    relay->group.coalescer.pause_max_ms = YK_RELAY_PAUSE_MS;
     yk_link_open(&relay->link);
     return yk_group_open(&relay->group, &relay->network, is_check ? mute : NULL, why) &&
            yk_group_start(&relay->group, &relay->loop, relay, of_group, why);
