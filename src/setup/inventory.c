@@ -108,7 +108,8 @@ static bool add_folder(struct yk_inventory *inventory, const char *folder, struc
         return false;
     }
     for (size_t i = 0; i < list.count; i++) {
-        if (yk_config_id_of(list.paths[i], &id) && !yk_site_file_reserves(id.text)) {
+        if (yk_config_id_of(list.paths[i], &id) && !yk_site_file_reserves(id.text) &&
+            !yk_site_file_is_relay(list.paths[i])) {
             add_file(inventory, list.paths[i], is_in_folder);
         }
     }

@@ -5,9 +5,11 @@ import sys
 
 import agent
 import case
+import manual
 import peer
 import wire
-from campus import TOPIC, Campus, Relay
+from box import Box
+from campus import PAGE, TOPIC, Campus, Relay, password_of
 from case import equal, true
 
 IP_RECVTTL = 12
@@ -88,3 +90,16 @@ def test_bad_settings_are_refused_with_place_and_remedy(lab):
         relay.config = config
         relay.write_config()
         case.refused(agent.yoke(relay.host, "relay", "--config", relay.config_file), status, relay.config_file, *words)
+
+
+def test_the_manuals_file_works_beside_the_nodes_of_a_host(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    box = Box(lab, "box", campus["hall-1"].host("box"))
+    box.write("site.psk", agent.KEY.decode(), 0o600)
+    box.write("site.json", '{"psk_file": "/etc/yoke/site.psk"}')
+    box.write("broker.crt", campus.broker.ca_file.read_text())
+    box.write("relay.password", password_of("hall-1") + "\n", 0o600)
+    box.write("relay.json", manual.blocks(PAGE, "Set up a relay", "json")[0])
+    box.host.spawn("relay", [agent.YOKE, "relay"]).wait_log("publishing to yoke/campus/hall-1")
+    case.refused(box.yoke("remove", "relay"), 64, "not a node")
+    true((box.etc / "relay.json").exists(), "the relay's file was removed")
