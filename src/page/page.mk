@@ -11,6 +11,10 @@ CONTROL_STYLES += control/screens/tab.css control/screens/wall.css control/scree
 CONTROL_SCRIPTS += control/previews.js control/screens/pictures.js
 CONTROL_STYLES += control/previews.css
 
+# Video walls
+CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/wall_dialog.js engineer/wall_lines.js engineer/bezel.js)
+CONTROL_STYLES += control/video_wall.css
+
 # Grid, Salvos, Log, Set up
 CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js salvos.js log.js setup.js rooms.js devices.js links.js accounts.js site.js displays.js preview_setup.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)

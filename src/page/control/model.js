@@ -51,14 +51,14 @@ function handleState(state) {
 function handleScreen(screen, old) {
   const now = performance.now();
   screen.askedAt = old.asked ? old.askedAt : now;
-  screen.switchedAt = screen.shows === old.shows && !old.asked ? old.switchedAt : now;
+  screen.switchedAt = screen.shows === old.shows && isSameTile(screen.tile, old.tile) && !old.asked ? old.switchedAt : now;
   if (screen.shows !== old.shows) {
     if (now - model.switchedAt > QUIET_MS) {
       wantRender();
     }
     model.switchedAt = now;
   }
-  if (screen.asked || screen.look === "nostream") {
+  if (screen.asked || screen.look === "nostream" || screen.tile) {
     wantBatch(PICTURE_WITHIN_MS);
   }
   if (model.lists && ["name", "room", "place", "kind"].every((member) => screen[member] === old[member])) {

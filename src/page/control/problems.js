@@ -45,6 +45,7 @@ function renderProblems() {
   const [summary, list] = problemPopup.children;
   const affected = screenList().filter(hasProblem);
   const groups = groupProblems([...sourceList().filter(faultOf), ...affected]);
+  const walls = wallProblems();
   const create = () => {
     const row = nest(make("button"), make("b"), make("span"));
     return onPressOf(row, () => goToScreens(row.screens));
@@ -56,10 +57,10 @@ function renderProblems() {
     setText(row.lastChild, text);
   };
   // Without a network every device appears offline. A bar names the real cause.
-  setHidden(problemPopup, groups.length === 0 || model.notes.some((note) => note.what === "network"));
+  setHidden(problemPopup, groups.length + walls.length === 0 || model.notes.some((note) => note.what === "network"));
   problemPopup.open &&= !problemPopup.hidden;
-  setText(summary.lastChild.firstChild, count(groups.length, "problem"));
+  setText(summary.lastChild.firstChild, count(groups.length + walls.length, "problem"));
   setText(summary.lastChild.lastChild, affected.length > 0 ? "on " + count(affected.length, "screen") : "");
-  setRows(list, problemPopup.open ? groups.slice(0, PROBLEMS_MAX).map(describeProblem) : [],
+  setRows(list, problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
     (/** @type {Problem} */ problem) => problem.id, create, update);
 }

@@ -1,16 +1,16 @@
 // settings.js - a screen's settings and the state of its TV, as values and as text.
 
 /**
- * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback"} SettingKey
- * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string}} Settings null resets a key
+ * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback" | "bezel"} SettingKey
+ * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string, bezel?: string}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
- *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null,
+ *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
  *   warnings: {code: string, label: string, detail: string}[]}} ScreenView
- * @typedef {{screen: string, source?: string | null, previous?: boolean, set?: Settings}} Line
+ * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
 
 /** @type {Required<Settings>} */
-const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null };
+const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null, bezel: null };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_DEFAULTS));
 const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd"];
 
@@ -34,18 +34,25 @@ const canSet = (screen, key) => screen.can.includes(key);
  */
 const unsupportedLabel = (screens) => screens.every((screen) => screen.can.length === 0) ? "Needs upgrade" : "Not supported";
 
+/** @param {string | null} bezel such as "12,20", per mille of width and height */
+const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => Number(perMille) / 10);
+
+/** @param {string} bezel */
+const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%").join(" \u00d7 ");
+
 /**
  * "power on, volume 40, not muted"
  * @param {Settings} set
  */
 function settingsText(set) {
-  const { power, volume, mute, rotate, fallback } = set;
+  const { power, volume, mute, rotate, fallback, bezel } = set;
   const texts = {
     power: "power " + (power === "auto" ? "automatic" : power ?? "manual"),
     volume: `volume ${volume ?? SETTING_DEFAULTS.volume}`,
     mute: mute ? "muted" : "not muted",
     rotate: rotate ? `rotated ${rotate}\u00b0` : "not rotated",
     fallback: fallback ? "fallback " + sourceName(fallback) : "no fallback",
+    bezel: bezel ? "bezel " + bezelText(bezel) : "no bezel",
   };
   return SETTING_KEYS.filter((key) => key in set).map((key) => texts[key]).join(", ");
 }

@@ -6,7 +6,7 @@ let lastSwitch = {};
 const earlyRows = new Set();
 
 function changeText(line) {
-  return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line);
+  return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line) + wallSuffix(line);
 }
 
 // A line for each source: "All of Bar: Satellite 3\nTerrace TV 1: News"
@@ -131,7 +131,7 @@ onChange((what, row) => {
   }
 });
 
-// A line is {screen, source} or {screen, previous: true}, with ids.
+// A line is {screen, source}, with a tile in a video wall, or {screen, previous: true}, with ids.
 async function switchLines(lines) {
   const at = performance.now();
   const free = lines.filter((line) => model.screens.has(line.screen) && !lockedOut(model.screens.get(line.screen)));

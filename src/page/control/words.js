@@ -121,8 +121,14 @@ function noteOf(screen) {
   if (warning) {
     return { glyph: "failed", text: warning.label };
   }
+  if (wallGapText(screen)) {
+    return { glyph: "failed", text: "Wall incomplete" };
+  }
   if (screen.lock) {
     return { glyph: "locked", text: lockText(screen.lock) };
+  }
+  if (screen.tile) {
+    return { glyph: "wall", text: "Wall: " + tileText(screen.tile) };
   }
   return screen.settings.mute ? { glyph: "muted", text: "Muted" } : null;
 }
@@ -134,6 +140,7 @@ function sentencesOf(screen) {
   return [
     asked && `Switching to ${sourceName(asked.source)}.`,
     !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : tvStateOf(screen) ? "Source:" : "Showing"} ${sourceName(shows)}.`),
+    wallSentence(screen),
     faultText(screen),
     ...settingSentences(screen),
     lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
@@ -156,11 +163,16 @@ function refusalText(line) {
     return "cannot decode " + sourceName(line.set?.fallback ?? line.source);
   case "other-network":
     return `cannot receive ${sourceName(line.set?.fallback ?? line.source)} from another network`;
+  case "wall":
+    return wallRefusalText(line);
   case "upgrade":
     return "needs an upgrade for settings";
   case "superseded":
     if (isSettingResult(line)) {
       return "overridden by a later change";
+    }
+    if (line.blocked_by) {
+      return wallRefusalText(line);
     }
     if (line.outcome === "refused") {
       return given; // the version counter is exhausted

@@ -1,4 +1,4 @@
-// displays.js - the Displays part of Setup: automatic power, rotation and fallback.
+// displays.js - the Displays part of Setup: automatic power, rotation, fallback and bezel.
 {
   const UNCHANGED = "unchanged";
 
@@ -72,10 +72,10 @@
     title: "Displays",
     summary: () => "Power, rotation, fallback",
     hint: () => ["Set up each display", "Automatic power follows the source, until somebody presses On or Off."],
-    columns: ["Screen", ...FIELDS.map(({ title }) => title)],
+    columns: ["Screen", ...FIELDS.map(({ title }) => title), "Bezel"],
     items: displays,
     tools: { "Set several screens": setSeveral },
-    cells: (/** @type {string} */ id) => [nest(make("span"), make("b"), make("small", "verdict")), ...FIELDS.map((field) => createCell(id, field))],
+    cells: (/** @type {string} */ id) => [nest(make("span"), make("b"), make("small", "verdict")), ...FIELDS.map((field) => createCell(id, field)), createBezelCell(id)],
     /** @type {(cells: HTMLElement[], screen: ScreenView & FaultyDevice) => void} */
     update([heading, ...cells], screen) {
       const problem = faultOf(screen) ? screen.verdict : settingWarnings(screen)[0];
@@ -83,6 +83,7 @@
       setText(heading.lastChild, problem?.label ?? tvStateOf(screen)?.label ?? "");
       setAttribute(heading.lastChild, "data-severity", problem ? "bad" : null);
       FIELDS.forEach((field, index) => updateCell(cells[index], field, screen));
+      updateBezelCell(cells[FIELDS.length], screen);
     },
   });
 }

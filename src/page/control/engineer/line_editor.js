@@ -1,6 +1,6 @@
 // line_editor.js - the dialog that gives some screens of a preset a source and settings.
 
-/** @typedef {{source?: string | null, previous?: boolean, current?: boolean, set?: Settings}} Target as linesWith() takes it */
+/** @typedef {{source?: string | null, previous?: boolean, current?: boolean, tiles?: Map<string, Tile>, set?: Settings}} Target as linesWith() takes it */
 
 /**
  * Fields for power, volume and mute. Other settings of the line are kept.
@@ -50,7 +50,7 @@ function sourceField(line) {
   /** @type {[Target, string][]} */
   const targets = [[{ current: true }, "Each screen's current source"], [{}, "No change"],
     ...[...idsOf(sourceList()), null].map((source) => /** @type {[Target, string]} */ ([{ source }, sourceName(source)])), [{ previous: true }, "Previous source"]];
-  const select = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]), line && JSON.stringify(routeOf(line)));
+  const select = selectOf(targets.map(([target, text]) => [JSON.stringify(target), text]), line && JSON.stringify({ ...routeOf(line), tile: undefined }));
   select.required = true;
   return select;
 }
@@ -65,6 +65,7 @@ function askForLine(title, fields, row, save) {
   const picker = screenPicker(row?.ids ?? []);
   const source = sourceField(row?.lines[0]);
   const settings = settingFields(row?.lines[0].set ?? {});
+  const videoWall = wallFields(row?.lines ?? [], picker.picked);
   const warning = make("p", "form-warning");
   const screens = () => picker.picked().map((id) => model.screens.get(id)).filter(Boolean);
   /** @type {() => Target} */
@@ -73,12 +74,13 @@ function askForLine(title, fields, row, save) {
   const isUndecodable = (id) => screens().length > 0 && !screens().some((screen) => canDecode(screen, id));
   const update = () => {
     [...source.options].forEach((option) => { option.disabled = !option.selected && isUndecodable(JSON.parse(option.value).source); });
+    videoWall.update();
     setText(warning, leftOutText(screens(), target()));
   };
-  [source, settings.root, picker.root].forEach((part) => part.addEventListener("change", update));
+  [source, settings.root, picker.root, videoWall.root].forEach((part) => part.addEventListener("change", update));
   warning.setAttribute("role", "status");
   update();
-  openDialog(title, [...fields, labelled("Source", source), settings.root, picker.root], "Save", () => {
+  openDialog(title, [...fields, labelled("Source", source), settings.root, picker.root, videoWall.root], "Save", () => {
     const [ids, wanted] = [picker.picked(), target()];
     /** @type {(line: Line) => string | null} */
     const misfitOf = ({ screen }) => (isUndecodable(wanted.source) || canDecode(model.screens.get(screen), wanted.source)) && misfitText(model.screens.get(screen), wanted.source);
@@ -89,7 +91,10 @@ function askForLine(title, fields, row, save) {
     if (Object.keys(wanted).length === 0) {
       return pageError("select a source or a setting");
     }
-    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, wanted);
+    if (videoWall.problem(wanted)) {
+      return pageError(videoWall.problem(wanted));
+    }
+    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, { ...wanted, ...(videoWall.tiles() && { tiles: videoWall.tiles() }) });
   });
   picker.root.parentNode.after(warning); // always in view, and it moves no checkbox
 }

@@ -22,8 +22,8 @@ function screensOfLine({ screen: word, source }) {
   return idsOf(screenList().filter((screen) => screen.kind === kind && (word === "*" || (screen.room && word === ROOM_PREFIX + screen.room))));
 }
 
-// The part of a line that selects a source: {source}, {previous} or nothing.
-const routeOf = (line) => line.previous ? { previous: true } : hasRoute(line) ? { source: line.source } : {};
+// The part of a line that selects a source: {source} with its tile if any, {previous} or nothing.
+const routeOf = (line) => line.previous ? { previous: true } : hasRoute(line) ? { source: line.source, ...(line.tile && { tile: line.tile }) } : {};
 
 // Equal for lines that do the same.
 const actionOf = (line) => JSON.stringify([routeOf(line), settingsText(line.set ?? {})]);
@@ -32,8 +32,9 @@ const actionOf = (line) => JSON.stringify([routeOf(line), settingsText(line.set 
 // `also` are screens that have a source of their own, but get this row's settings.
 function rowsOfSalvo(salvo) {
   const byScreen = groupBy(salvo.lines, (line) => line.screen);
-  const keyOf = (line) => JSON.stringify([namesSeveral(line.screen) ? [line.screen] : model.screens.get(line.screen)?.room, actionOf(line)]);
-  return [...groupBy(salvo.lines, keyOf)].map(([key, lines]) => {
+  const split = splitWallLines(salvo.lines);
+  const keyOf = (line) => line.tile ? wallKeyOf(line, split) : JSON.stringify([namesSeveral(line.screen) ? [line.screen] : model.screens.get(line.screen)?.room, actionOf(line)]);
+  return [...groupBy(split, keyOf)].map(([key, lines]) => {
     const word = lines[0].screen;
     const all = lines.flatMap(screensOfLine);
     if (!namesSeveral(word)) {
@@ -73,9 +74,9 @@ function mergeLines(lines) {
   });
 }
 
-// The lines after these screens were given `target`: {source}, {previous} or {current}, and {set}.
+// The lines after these screens were given `target`: {source}, {previous} or {current}, and {set} and {tiles}.
 // A screen that cannot decode the source gets only the settings.
-function linesWith(lines, ids, { current, ...target }) {
+function linesWith(lines, ids, { current, tiles, ...target }) {
   const unable = ids.filter((id) => model.screens.has(id) && !canDecode(model.screens.get(id), target.source));
   if (unable.length > 0) {
     return linesWith(target.set ? linesWith(lines, ids, { set: target.set }) : lines, ids.filter((id) => !unable.includes(id)), routeOf(target));
@@ -84,8 +85,9 @@ function linesWith(lines, ids, { current, ...target }) {
   const kept = lines.flatMap((line) => isCovered(line) ? remainderOf(line, current ? { ...target, source: null } : target) : line);
   // The server refuses a room and a pattern that conflict; a screen that is named itself wins over both.
   const conflicts = (line) => isPattern(line.screen) && actionOf(remainderOf(line, target)[0] ?? {}) !== actionOf(line);
-  const words = current || kept.some(conflicts) ? ids : wordsForScreens(ids);
-  return mergeLines([...kept, ...words.map((screen) => ({ screen, ...target, ...(current && { source: model.screens.get(screen)?.shows ?? null }) }))]);
+  const words = current || tiles || kept.some(conflicts) ? ids : wordsForScreens(ids);
+  const ownRoute = (id) => current ? { source: model.screens.get(id)?.shows ?? null, tile: model.screens.get(id)?.tile } : { tile: tiles?.get(id) };
+  return mergeLines([...kept, ...words.map((screen) => ({ screen, ...target, ...ownRoute(screen) }))]);
 }
 
 // What became of a line, or would: {rank, severity, glyph, text, short}. The lowest rank is the worst; `short` is for sums.
@@ -119,7 +121,7 @@ function verdictOf(line, isDry) {
   if (line.outcome === "pending") {
     return verdict(2, "waiting", "nostream", "switched, no picture yet", "without a picture");
   }
-  if (isDry ? line.outcome === "active" : line.source === line.before) {
+  if (isDry ? line.outcome === "active" : line.source === line.before && isSameTile(line.tile, line.before_tile)) {
     return verdict(4, null, "done", "no change", isDry && "unchanged");
   }
   return isDry ? verdict(3, null, "asked", "will switch", "would switch") : verdict(3, "good", "done", "switched");

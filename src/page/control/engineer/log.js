@@ -17,7 +17,7 @@
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
   const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
-    (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before));
+    (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
@@ -100,7 +100,8 @@
     return (lines.length > 0 ? lines : [{}]).map((line) => csvLine([
       new Date(row.time * 1000).toISOString(), row.request, whoOf(row), row.panel, row.surface, row.address, row.what, row.salvo,
       line.screen, model.screens.get(line.screen)?.name, line.source, model.sources.get(line.source)?.name,
-      line.before, line.outcome, line.text ?? row.text, row.past_lock, line.set && settingsText(line.set), line.was && settingsText(line.was), row.schedule]));
+      line.before, line.outcome, line.text ?? row.text, row.past_lock, line.set && settingsText(line.set), line.was && settingsText(line.was), row.schedule,
+      line.tile && `${layoutText(line.tile)} ${tileText(line.tile)}`]));
   }
 
   async function saveCsv() {
@@ -114,7 +115,7 @@
       say("Export failed", sentence(answer.text), "bad");
       return;
     }
-    const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock,settings,settings_before,schedule\r\n";
+    const head = "\ufefftime,request,who,panel,surface,address,what,salvo,screen,screen_name,source,source_name,before,outcome,text,past_lock,settings,settings_before,schedule,tile\r\n";
     URL.revokeObjectURL(view.file);
     view.file = URL.createObjectURL(new Blob([head, lines.join("")], { type: "text/csv" }));
     Object.assign(make("a"), { href: view.file, download: "yoke-log.csv" }).click();
@@ -173,7 +174,7 @@
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line) : [];
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
-    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some(isSettingResult) ? linesText(row.lines) : screens));
+    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some((line) => line.set || line.tile) ? linesText(row.lines) : screens));
     show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => sourceChip(line.source, lineSourceName(line)))));
     answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);

@@ -38,7 +38,7 @@
   // The server saves no line of a device that it has forgotten, so those go too.
   function editLines(text, change) {
     const exists = ({ screen, source }) => (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
-    return edit(text, ({ lines }) => ({ lines: change(lines).filter(exists) }));
+    return edit(text, ({ lines }) => ({ lines: change(splitWallLines(lines)).filter(exists) }));
   }
 
   function rename(name) {
@@ -68,7 +68,7 @@
   // Without a row it adds one. A row whose screens stay keeps its words and its place.
   function changeRow(row) {
     askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editLines("The change takes effect when you run the preset.", (lines) =>
-      !target.current && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
+      !target.current && !target.tiles && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
         ? lines.map((line) => isInRow(line, row) ? { screen: line.screen, ...target } : line)
         : linesWith(lines.filter((line) => !isInRow(line, row)), ids, target)));
   }
@@ -121,14 +121,14 @@
 
   function renderReport({ isDry, lines, time }) {
     const judged = lines.map((line) => ({ ...line, ...verdictOf(line, isDry) })).sort((a, b) => a.rank - b.rank);
-    const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.set ?? line.source]));
+    const groups = groupBy(judged, (line) => JSON.stringify([line.text, line.set ?? line.source, wallSuffix(line)]));
     const sums = [...groupBy(judged.filter((line) => line.short), (line) => line.short)].map(([short, group]) => `${new Set(group.map((line) => line.screen)).size} ${short}`).join(", ");
     const failed = lines.filter(refusalText).length;
     setParts(view.report.body, JSON.stringify(judged), () => [...groups.values()].map((group) => {
       const verdict = nest(make("span", "verdict"), glyph(group[0].glyph), " " + group[0].text);
       setAttribute(verdict, "data-severity", group[0].severity);
       return view.report.row(make("b", "", screensText(group.map((line) => line.screen))),
-        group[0].set ? capitalised(settingsText(group[0].set)) : sourceChip(group[0].source), verdict);
+        group[0].set ? capitalised(settingsText(group[0].set)) : nest(make("span"), sourceChip(group[0].source), wallSuffix(group[0])), verdict);
     }));
     if (isDry) {
       showAnswer(view.box, "Dry run: nothing was switched", sums + ".", "busy");
@@ -152,7 +152,7 @@
       const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
       setText(screens.firstChild, row.title);
       if (hasNewInputs(show, ordered(), salvo)) {
-        show.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? sourceChip(line.source) : "",
+        show.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? sourceChip(line.source) : "", line.tile ? wallSummary(row.lines) : "",
           make("div", "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
       }
       setText(now, fewText(shown) || (isPattern(line.screen) ? "Use Dry run to list the screens" : "Screen not found"));

@@ -1,4 +1,4 @@
-// desk.js - what is beside the wall: the answer box, the four actions, and the sources or the times of a lock.
+// desk.js - what is beside the wall: the answer box, the actions, and the sources or the times of a lock.
 
 const NO_SOURCE = { id: null, look: "ok" };
 const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
@@ -87,11 +87,15 @@ function renderLocking() {
 
 // ---- all of it
 
-function renderActions() {
+function renderActions(hasRows) {
   const befores = [...new Set(selectedScreens().map((screen) => screen.before))];
   setUsable(desk.undo, mayUndo());
   setUsable(desk.previous, maySwitch() && befores.length > 0);
   setCutText(desk.previous.lastChild, befores.length === 1 && befores[0] !== null ? sourceName(befores[0]) : "");
+  setHidden(desk.videoWall, !offersVideoWall());
+  setUsable(desk.videoWall, maySwitch());
+  desk.videoWall.parentNode.classList.toggle("has-wall", !desk.videoWall.hidden);
+  desk.videoWall.parentNode.classList.toggle("has-rows", hasRows);
   setHidden(desk.lock, model.me.role === "staff");
   setUsable(desk.lock, mayOperate() && lockableScreens().length + releasableScreens().length > 0);
   setText(desk.lock.lastChild, releasableScreens().length > 0 ? "or unlock" : "");
@@ -110,7 +114,8 @@ function idleWords(hasRows) {
 function renderDesk(screens, sources, hasRows) {
   desk.element.classList.toggle("short", hasRows || (PHONE.matches && !hasSelection()));
   showAnswer(desk.answer, ...(hasSelection() ? [...selectionWords(hasRows), "busy"] : idleWords(hasRows)));
-  renderActions();
+  renderActions(hasRows);
+  wallDialog.render();
   if (!selection.isLocking && desk.locking.contains(document.activeElement)) {
     desk.lock.focus();
   }
@@ -127,6 +132,7 @@ function buildDesk() {
   const actions = {
     undo: twoLineButton("Undo", pressUndo),
     previous: twoLineButton("Previous", () => switchScreens([...selection.screens], { previous: true })),
+    videoWall: Object.assign(twoLineButton("Video wall", openWallDialog), { id: "video-wall" }),
     lock: twoLineButton("Lock", toggleLocking),
     clear: twoLineButton("Clear", clearSelection),
   };

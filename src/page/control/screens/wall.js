@@ -27,13 +27,13 @@ function wallRooms() {
 // Fills an element with a source's colour, unless `look` says that it is hollow, red or switched off.
 function paintSource(element, sourceId, look) {
   setStyle(element, "--source", colourOf(sourceId));
-  setAttribute(element, "data-paint", look === "unreached" ? "away" : look === "off" ? "off" : look ? "fault" : sourceId === null ? "none" : "source");
+  setAttribute(element, "data-paint", look === "unreached" ? "away" : look === "off" || look === "partial" ? look : look ? "fault" : sourceId === null ? "none" : "source");
 }
 
 // For paintSource(). The fault of a TV that was switched off is named, but not red.
 function lookOfScreen(screen) {
   const fault = faultOf(screen);
-  return isOff(screen) && !hasProblem(screen) && fault !== "unreached" ? "off" : fault;
+  return isOff(screen) && !hasProblem(screen) && fault !== "unreached" ? "off" : wallGapText(screen) ? "partial" : fault;
 }
 
 function setRemark(element, note) {
@@ -55,7 +55,7 @@ function paintScreen(element, screen) {
   const showsOther = selection.source !== undefined && selection.source !== screen.shows;
   const isUnable = !canDecode(screen, selection.source);
   const time = (fault || screen.lock) && server.heardAt; // "tomorrow" becomes today
-  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, showsOther, isUnable, time)) {
+  if (!hasNewInputs(element, screen, ordered(), asked?.source, fault, isSelected, showsOther, isUnable, time, wallGapText(screen))) {
     return false;
   }
   paintSource(element, screen.shows, lookOfScreen(screen));
@@ -93,7 +93,7 @@ function updateTile(tile, screen) {
     const content = state?.label ?? sourceName(screen.shows);
     const bottom = note ?? (state && { text: sourceName(screen.shows) });
     tile.findBy = shortName(screen);
-    setParts(name, tile.findBy + isMuteHidden, () => [isMuteHidden ? glyph("muted") : "", tile.findBy]);
+    setParts(name, tile.findBy + isMuteHidden + screen.tile, () => [screen.tile ? wallIcon(screen.tile) : "", isMuteHidden ? glyph("muted") : "", tile.findBy]);
     setText(source, content);
     setRemark(remark, bottom);
     source.classList.toggle("tv-state", Boolean(state));

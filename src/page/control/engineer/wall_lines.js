@@ -1,0 +1,63 @@
+// wall_lines.js - video walls in the preset editor.
+
+/**
+ * Gives the settings of a wall's screens lines of their own, so that the wall stays one row.
+ * @param {Line[]} lines
+ * @returns {Line[]}
+ */
+function splitWallLines(lines) {
+  return lines.flatMap(({ set, ...route }) => !set ? [route] : route.tile ? [route, { screen: route.screen, set }] : [{ ...route, set }]);
+}
+
+/**
+ * Equal for the lines of one wall. As on the server, the second line with some tile belongs to the second wall.
+ * @param {Line} line
+ * @param {Line[]} lines
+ */
+function wallKeyOf(line, lines) {
+  const alike = lines.filter((other) => other.source === line.source && isSameTile(other.tile, line.tile));
+  return JSON.stringify([line.source, layoutText(line.tile), alike.indexOf(line)]);
+}
+
+/**
+ * A picture of which screen goes where.
+ * @param {Line[]} lines of one wall
+ */
+function wallSummary(lines) {
+  const picture = nest(make("div", "wall-summary"), ...tilesOf(lines[0].tile).map((tile) => {
+    const id = lines.find((line) => isSameTile(line.tile, tile))?.screen;
+    const screen = model.screens.get(id);
+    return make("span", screen ? "" : "missing", screen ? shortName(screen) : "Missing");
+  }));
+  setStyle(picture, "--columns", lines[0].tile[1]);
+  return nest(make("div"), `${layoutText(lines[0].tile)} video wall`, picture);
+}
+
+/**
+ * The checkbox "Video wall" with the arrangement. `tiles` and `problem` are null while it is not checked.
+ * @param {Line[]} lines of the row that is edited
+ * @param {() => string[]} picked
+ * @returns {{root: HTMLElement, update: () => void, tiles: () => Map<string, Tile> | null, problem: (target: Target) => string | null}}
+ */
+function wallFields(lines, picked) {
+  const box = checkbox(lines.some((line) => line.tile));
+  const arranger = wallArranger(lines, wallMisfitText);
+  const root = nest(make("div"), labelled("Video wall", box), arranger.root);
+  setHidden(root, !box.checked && !offersVideoWall());
+  return {
+    root,
+    update() {
+      setHidden(arranger.root, !box.checked);
+      arranger.setScreens(box.checked ? picked() : []);
+    },
+    tiles: () => box.checked ? arranger.tiles() : null,
+    problem({ source }) {
+      const misfitOf = (/** @type {Line} */ { screen }) => wallMisfitText(screen) ?? misfitText(model.screens.get(screen), source);
+      if (!box.checked) {
+        return null;
+      }
+      return !arranger.tiles() ? noLayoutText(picked().length) : !source ? "select a source for the video wall"
+        : linesText(picked().map((screen) => ({ screen })).filter(misfitOf), misfitOf).replaceAll("\n", ". ") || null;
+    },
+  };
+}
