@@ -14,14 +14,14 @@ MANDIR ?= $(PREFIX)/share/man
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
-MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
+MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-relay.8 docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
-.PHONY: install install-control install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
+.PHONY: install install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen, encoder and previews go where they were built.
-install: install-control install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## install to PREFIX (default: /usr/local), under DESTDIR if set
+install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
@@ -46,6 +46,12 @@ install-control: programs
 	$(Q)sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' '$(DESTDIR)$(UNITDIR)/yoke-control.service'
 	$(Q)install -D -m 644 systemd/sysusers-control.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-control.conf'
 	$(Q)install -D -m 644 $(CONTROL_MANUAL) '$(DESTDIR)$(MANDIR)/man8/yoke-control.8'
+
+install-relay: programs
+	$(Q)install -D $(BUILD)/yoke-relay '$(DESTDIR)$(LIBEXECDIR)/yoke-relay'
+	$(Q)install -D -m 644 systemd/yoke-relay.service '$(DESTDIR)$(UNITDIR)/yoke-relay.service'
+	$(Q)sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' '$(DESTDIR)$(UNITDIR)/yoke-relay.service'
+	$(Q)install -D -m 644 docs/man/yoke-relay.8 '$(DESTDIR)$(MANDIR)/man8/yoke-relay.8'
 
 install-encoder: $(BUILD)/yoke-encoder
 	$(Q)install -d '$(DESTDIR)$(LIBEXECDIR)'

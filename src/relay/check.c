@@ -107,14 +107,14 @@ static void report_networks(struct check *check)
          one = yk_table_next(table, one)) {
         const char *name = one->entry.id.text;
         bool is_own = yk_id_equal(&one->entry.id, &settings->name);
-        bool is_heard = yk_hear_includes(&settings->hear, &one->entry.id);
+        bool is_heard = yk_relay_filter_includes(&settings->filter, &one->entry.id);
 
         if (one->has_two_relays) {
             FAIL("relays", "two relays are named %s; stop or rename one", name);
         }
-        if (!is_own && one->hears_us && is_heard) {
+        if (!is_own && one->receives_us && is_heard) {
             PASS("hear", "%s, in both directions", name);
-        } else if (!is_own && one->hears_us) {
+        } else if (!is_own && one->receives_us) {
             FAIL("hear", "%s hears %s, but is not heard here; add it to \"hear\"", name,
                  settings->name.text);
         }

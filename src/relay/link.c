@@ -16,9 +16,9 @@
  * re-issue take up to 3.7 s, so a new connection must be there within about a second. */
 #define CONNECT_TIME (700 * YK_MS)
 #define STAGE_TIME (3 * YK_SECOND)
-#define BEAT_INTERVAL YK_SECOND
-#define BEAT_TIME (1500 * YK_MS)
-#define BEAT_TIME_MAX (5 * YK_SECOND) /* while messages still arrive */
+#define HEARTBEAT_INTERVAL YK_SECOND
+#define ACK_TIME (1500 * YK_MS)
+#define ACK_TIME_MAX (5 * YK_SECOND) /* while messages still arrive */
 #define ATTEMPT_INTERVAL (500 * YK_MS)
 #define REFUSED_INTERVAL (5 * YK_SECOND)
 #define LOOK_UP_INTERVAL (5 * YK_SECOND)
@@ -78,11 +78,11 @@ static void enter(struct yk_link *link, enum yk_link_stage stage)
     link->deadline = yk_now() + (stage == YK_LINK_CONNECTION ? CONNECT_TIME : STAGE_TIME);
 }
 
-static int beat(struct yk_link *link)
+static int send_heartbeat(struct yk_link *link)
 {
-    link->beat_at = yk_now() + BEAT_INTERVAL;
-    link->deadline = yk_now() + BEAT_TIME;
-    return mosquitto_publish(link->client, &link->beat_id, link->topic,
+    link->heartbeat_at = yk_now() + HEARTBEAT_INTERVAL;
+    link->deadline = yk_now() + ACK_TIME;
+    return mosquitto_publish(link->client, &link->heartbeat_id, link->topic,
                              (int)strlen(link->heartbeat), link->heartbeat, 1, false);
 }
 
@@ -92,8 +92,8 @@ static void on_connect(struct mosquitto *client, void *owner, int reason)
 {
     struct yk_link *link = owner;
     const struct yk_relay_settings *settings = link->settings;
-    size_t listed = link->hears_everything ? 0 : settings->hear.count;
-    char texts[YK_RELAY_HEAR_MAX + 1][sizeof link->topic], *topics[YK_RELAY_HEAR_MAX + 1];
+    size_t listed = link->subscribes_to_all ? 0 : settings->filter.count;
+    char texts[YK_RELAY_FILTER_MAX + 1][sizeof link->topic], *topics[YK_RELAY_FILTER_MAX + 1];
 
     enter(link, reason == 0 ? YK_LINK_SUBSCRIBE : YK_LINK_ACCOUNT);
     link->refusal = reason;
@@ -106,11 +106,11 @@ static void on_connect(struct mosquitto *client, void *owner, int reason)
 
         topics[i] = texts[i];
         snprintf(texts[i], sizeof texts[i], "%s/%s", settings->topic,
-                 i < listed ? settings->hear.names[i].text : last);
+                 i < listed ? settings->filter.names[i].text : last);
     }
     mosquitto_subscribe_multiple(client, NULL, (int)listed + 1, topics, 0,
                                  MQTT_SUB_OPT_SEND_RETAIN_NEVER |
-                                     (link->hears_everything ? 0 : MQTT_SUB_OPT_NO_LOCAL),
+                                     (link->subscribes_to_all ? 0 : MQTT_SUB_OPT_NO_LOCAL),
                                  NULL);
 }
 
@@ -125,7 +125,8 @@ static void on_subscribe(struct mosquitto *client, void *owner, int id, int coun
     }
     if (link->refusal == 0 && link->stage == YK_LINK_SUBSCRIBE) {
         enter(link, YK_LINK_PUBLISH);
-        link->refusal = beat(link) == MOSQ_ERR_QOS_NOT_SUPPORTED ? MQTT_RC_QOS_NOT_SUPPORTED : 0;
+        link->refusal =
+            send_heartbeat(link) == MOSQ_ERR_QOS_NOT_SUPPORTED ? MQTT_RC_QOS_NOT_SUPPORTED : 0;
     }
 }
 
@@ -135,10 +136,10 @@ static void on_publish(struct mosquitto *client, void *owner, int id, int reason
     struct yk_link *link = owner;
 
     (void)client, (void)properties;
-    if (id != link->beat_id) {
+    if (id != link->heartbeat_id) {
         return;
     }
-    link->beat_id = 0;
+    link->heartbeat_id = 0;
     link->deadline = YK_TIME_NEVER;
     if (reason >= MQTT_RC_UNSPECIFIED) {
         link->refusal = reason;
@@ -187,9 +188,9 @@ static int read_batch(struct yk_link *link)
         result = mosquitto_loop_read(link->client, 1);
     } while (result == MOSQ_ERR_SUCCESS && link->received > before &&
              link->received - first < YK_SOCKET_BATCH && may_read(link));
-    if (link->received > first && link->beat_id != 0 &&
-        yk_now() + BEAT_TIME < link->beat_at - BEAT_INTERVAL + BEAT_TIME_MAX) {
-        link->deadline = yk_now() + BEAT_TIME;
+    if (link->received > first && link->heartbeat_id != 0 &&
+        yk_now() + ACK_TIME < link->heartbeat_at - HEARTBEAT_INTERVAL + ACK_TIME_MAX) {
+        link->deadline = yk_now() + ACK_TIME;
     }
     link->is_paused = yk_rx_rate_add(&link->rate, link->received - first, yk_now()) >= 0 &&
                       link->received - first < YK_SOCKET_BATCH;
@@ -310,7 +311,7 @@ static void attempt(struct yk_link *link, yk_time now)
         return;
     }
     link->attempt_at = now + ATTEMPT_INTERVAL;
-    link->refusal = link->beat_id = 0;
+    link->refusal = link->heartbeat_id = 0;
     enter(link, known->count == 0 ? YK_LINK_NAME : YK_LINK_CONNECTION);
     snprintf(link->topic, sizeof link->topic, "%s/%s", link->settings->topic,
              link->settings->name.text);
@@ -340,8 +341,9 @@ static void on_tick(uv_timer_t *timer)
     if (link->client != NULL && now >= link->deadline && !is_late) {
         fail(link, YK_LINK_TIMED_OUT, 0);
     } else if (link->client != NULL) {
-        bool is_due = link->stage == YK_LINK_UP && link->beat_id == 0 && now >= link->beat_at;
-        int result = is_due ? beat(link) : MOSQ_ERR_SUCCESS;
+        bool is_due =
+            link->stage == YK_LINK_UP && link->heartbeat_id == 0 && now >= link->heartbeat_at;
+        int result = is_due ? send_heartbeat(link) : MOSQ_ERR_SUCCESS;
 
         settle(link, result, errno);
     }

@@ -36,8 +36,8 @@ struct yk_link {
     uv_loop_t *loop;
     const struct yk_relay_settings *settings;
     const char *client_id;
-    const char *heartbeat; /* published every second; the broker has to acknowledge it */
-    bool hears_everything; /* all networks, and its own messages too */
+    const char *heartbeat;  /* published every second; the broker has to acknowledge it */
+    bool subscribes_to_all; /* all networks, and its own messages too */
     void *owner;
     struct yk_link_callbacks callbacks;
 
@@ -51,9 +51,9 @@ struct yk_link {
     struct mosquitto *client; /* NULL: between attempts */
     struct yk_link_socket *socket;
     uv_timer_t timer;
-    yk_time attempt_at, look_up_at, beat_at, ticked_at;
+    yk_time attempt_at, look_up_at, heartbeat_at, ticked_at;
     yk_time deadline; /* of the stage, or of the heartbeat's acknowledgment */
-    int beat_id;      /* the unacknowledged heartbeat; 0: none */
+    int heartbeat_id; /* the unacknowledged heartbeat; 0: none */
     int refusal;      /* a reason code from the broker; 0: none */
     struct yk_rx_rate rate;
     uint64_t received; /* messages */

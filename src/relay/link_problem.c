@@ -5,7 +5,7 @@
 #include <mqtt_protocol.h>
 #include <netdb.h>
 
-#define SAY(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)
+#define REPORT(...) yk_append(link->problem, sizeof link->problem, ": ", __VA_ARGS__)
 
 static void explain_refusal(struct yk_link *link)
 {
@@ -15,17 +15,17 @@ static void explain_refusal(struct yk_link *link)
                      link->refusal == MQTT_RC_BAD_USERNAME_OR_PASSWORD;
 
     if (link->stage == YK_LINK_ACCOUNT && is_denied) {
-        SAY("rejected the account \"%s\" or its password; check broker.user and "
-            "broker.password_file",
-            settings->user);
+        REPORT("rejected the account \"%s\" or its password; check broker.user and "
+               "broker.password_file",
+               settings->user);
     } else if (link->stage == YK_LINK_SUBSCRIBE) {
-        SAY("\"%s\" may not subscribe to %s/+ (%s); allow it in the broker's ACL", settings->user,
-            settings->topic, reason);
+        REPORT("\"%s\" may not subscribe to %s/+ (%s); allow it in the broker's ACL",
+               settings->user, settings->topic, reason);
     } else if (is_denied) {
-        SAY("\"%s\" may not publish to %s; allow it in the broker's ACL", settings->user,
-            link->topic);
+        REPORT("\"%s\" may not publish to %s; allow it in the broker's ACL", settings->user,
+               link->topic);
     } else {
-        SAY("refused the relay (%s); it needs MQTT 5 with QoS 1; see the broker's log", reason);
+        REPORT("refused the relay (%s); it needs MQTT 5 with QoS 1; see the broker's log", reason);
     }
 }
 
@@ -53,21 +53,22 @@ void yk_link_explain(struct yk_link *link, int result, int error)
 
     snprintf(link->problem, sizeof link->problem, "broker %s:%d", settings->host, settings->port);
     if (link->stage == YK_LINK_NAME) {
-        SAY("cannot resolve the name: %s; check broker.host and DNS",
-            gai_strerror(link->resolver.known.error));
+        REPORT("cannot resolve the name: %s; check broker.host and DNS",
+               gai_strerror(link->resolver.known.error));
     } else if (trace->certificate != NULL) {
-        SAY("certificate rejected: %s; check broker.host, broker.ca_file and this host's clock",
-            trace->certificate);
+        REPORT("certificate rejected: %s; check broker.host, broker.ca_file and this host's clock",
+               trace->certificate);
     } else if (link->refusal != 0) {
         explain_refusal(link);
     } else if (link->stage == YK_LINK_CONNECTION) {
-        SAY("cannot connect: %s; check that the broker is running and reachable", cause);
+        REPORT("cannot connect: %s; check that the broker is running and reachable", cause);
     } else if (link->stage == YK_LINK_CERTIFICATE) {
-        SAY("TLS handshake failed: %s; check that the broker responds, with TLS on this port",
-            trace->protocol != NULL ? trace->protocol : cause);
+        REPORT("TLS handshake failed: %s; check that the broker responds, with TLS on this port",
+               trace->protocol != NULL ? trace->protocol : cause);
     } else if (result == YK_LINK_TIMED_OUT) {
-        SAY("does not respond in time; the link is cut or too slow, or the broker is overloaded");
+        REPORT(
+            "does not respond in time; the link is cut or too slow, or the broker is overloaded");
     } else {
-        SAY("connection lost: %s; see the broker's log", cause);
+        REPORT("connection lost: %s; see the broker's log", cause);
     }
 }

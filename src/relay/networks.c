@@ -27,13 +27,13 @@ void yk_heartbeat_write(char out[YK_HEARTBEAT_MAX], const struct yk_relay_settin
                         const char *instance, bool is_check)
 {
     snprintf(out, YK_HEARTBEAT_MAX, "%s %s", is_check ? "check" : "relay", instance);
-    for (size_t i = 0; i < settings->hear.count && !is_check; i++) {
-        yk_append(out, YK_HEARTBEAT_MAX, " ", "%s", settings->hear.names[i].text);
+    for (size_t i = 0; i < settings->filter.count && !is_check; i++) {
+        yk_append(out, YK_HEARTBEAT_MAX, " ", "%s", settings->filter.names[i].text);
     }
 }
 
 /* Removes the first word from `rest`. False when there is none, or it is not a name. */
-static bool take_word(struct yk_slice *rest, struct yk_id *word)
+static bool next_word(struct yk_slice *rest, struct yk_id *word)
 {
     const uint8_t *space = rest->size > 0 ? memchr(rest->data, ' ', rest->size) : NULL;
     size_t size = space != NULL ? (size_t)(space - rest->data) : rest->size;
@@ -54,7 +54,7 @@ enum yk_heartbeat yk_networks_receive(struct yk_networks *networks, const struct
     struct yk_relay_network *record;
     struct yk_id kind, instance, heard;
 
-    if (!take_word(&message, &kind) || !take_word(&message, &instance)) {
+    if (!next_word(&message, &kind) || !next_word(&message, &instance)) {
         return YK_HEARTBEAT_NONE;
     }
     if (strcmp(kind.text, "relay") != 0) {
@@ -74,9 +74,9 @@ enum yk_heartbeat yk_networks_receive(struct yk_networks *networks, const struct
         record->instance = instance;
     }
     record->heard_at = now;
-    record->hears_us = message.size == 0;
-    while (take_word(&message, &heard)) {
-        record->hears_us |= yk_id_equal(&heard, own);
+    record->receives_us = message.size == 0;
+    while (next_word(&message, &heard)) {
+        record->receives_us |= yk_id_equal(&heard, own);
     }
     return YK_HEARTBEAT_RELAY;
 }
@@ -89,16 +89,17 @@ unsigned yk_networks_review(const struct yk_networks *networks,
     char silent[NAMES_MAX] = "", deaf[NAMES_MAX] = "";
     unsigned heard = 0;
 
-    for (size_t i = 0; i < settings->hear.count; i++) {
-        if (yk_table_find(table, &settings->hear.names[i]) == NULL) {
-            yk_append(silent, sizeof silent, ", ", "%s", settings->hear.names[i].text);
+    for (size_t i = 0; i < settings->filter.count; i++) {
+        if (yk_table_find(table, &settings->filter.names[i]) == NULL) {
+            yk_append(silent, sizeof silent, ", ", "%s", settings->filter.names[i].text);
         }
     }
     for (const struct yk_relay_network *one = yk_table_oldest(table); one != NULL;
          one = yk_table_next(table, one)) {
         const struct yk_id *name = &one->entry.id;
 
-        if (yk_id_equal(name, &settings->name) || !yk_hear_includes(&settings->hear, name)) {
+        if (yk_id_equal(name, &settings->name) ||
+            !yk_relay_filter_includes(&settings->filter, name)) {
             continue;
         }
         if (now - one->heard_at > YK_NETWORK_SILENCE) {
@@ -106,7 +107,7 @@ unsigned yk_networks_review(const struct yk_networks *networks,
             continue;
         }
         heard++;
-        if (!one->hears_us) {
+        if (!one->receives_us) {
             yk_append(deaf, sizeof deaf, ", ", "%s", name->text);
         }
     }

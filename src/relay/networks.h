@@ -8,7 +8,7 @@
 #include "relay/settings.h"
 
 #define YK_NETWORKS_MAX 256
-#define YK_HEARTBEAT_MAX ((YK_RELAY_HEAR_MAX + 2) * (YK_ID_MAX + 1))
+#define YK_HEARTBEAT_MAX ((YK_RELAY_FILTER_MAX + 2) * (YK_ID_MAX + 1))
 #define YK_NETWORK_SILENCE (5 * YK_SECOND)
 
 enum yk_heartbeat { YK_HEARTBEAT_NONE, YK_HEARTBEAT_RELAY, YK_HEARTBEAT_CHECK };
@@ -17,7 +17,7 @@ struct yk_relay_network {
     struct yk_entry entry;
     struct yk_id instance, earlier_instance;
     yk_time heard_at;
-    bool hears_us;
+    bool receives_us;
     bool has_two_relays; /* their heartbeats alternate */
 };
 

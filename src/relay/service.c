@@ -69,7 +69,8 @@ static void on_message(void *owner, const struct yk_id *network, struct yk_slice
                                   "for each network, and give each site its own broker.topic",
                                   relay->link.topic);
         }
-    } else if (kind == YK_HEARTBEAT_NONE && yk_hear_includes(&relay->settings->hear, network) &&
+    } else if (kind == YK_HEARTBEAT_NONE &&
+               yk_relay_filter_includes(&relay->settings->filter, network) &&
                yk_relay_admit(relay, network, payload)) {
         error = yk_outlets_send(&service->outlets, &relay->group.socket, network, payload);
         service->delivered += error == 0;

@@ -15,14 +15,14 @@
 #define MQTT_TLS_PORT 8883
 #define USER_MAX 256
 
-bool yk_hear_includes(const struct yk_hear *hear, const struct yk_id *network)
+bool yk_relay_filter_includes(const struct yk_relay_filter *filter, const struct yk_id *network)
 {
-    for (size_t i = 0; i < hear->count; i++) {
-        if (yk_id_equal(&hear->names[i], network)) {
+    for (size_t i = 0; i < filter->count; i++) {
+        if (yk_id_equal(&filter->names[i], network)) {
             return true;
         }
     }
-    return hear->count == 0;
+    return filter->count == 0;
 }
 
 static bool read_name(struct yk_id *name, const json_t *value, const char *json_path,
@@ -35,29 +35,31 @@ static bool read_name(struct yk_id *name, const json_t *value, const char *json_
                      json_path, YK_SHOWN(value));
 }
 
-static bool read_hear(struct yk_relay_settings *settings, const json_t *list,
-                      struct yk_refusal *why)
+static bool read_filter(struct yk_relay_settings *settings, const json_t *list,
+                        struct yk_refusal *why)
 {
-    struct yk_hear *hear = &settings->hear;
+    struct yk_relay_filter *filter = &settings->filter;
     struct yk_id name;
 
-    if (list != NULL && (json_array_size(list) == 0 || json_array_size(list) > YK_RELAY_HEAR_MAX)) {
+    if (list != NULL &&
+        (json_array_size(list) == 0 || json_array_size(list) > YK_RELAY_FILTER_MAX)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "hear: %s is not a list of 1 to %d network names; write [\"centre\"], or "
                          "remove the setting to hear all networks",
-                         YK_SHOWN(list), YK_RELAY_HEAR_MAX);
+                         YK_SHOWN(list), YK_RELAY_FILTER_MAX);
     }
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (!read_name(&name, json_array_get(list, i), "hear", why)) {
             return false;
         }
-        if (yk_id_equal(&name, &settings->name) || (i > 0 && yk_hear_includes(hear, &name))) {
+        if (yk_id_equal(&name, &settings->name) ||
+            (i > 0 && yk_relay_filter_includes(filter, &name))) {
             return yk_refuse(why, YK_EXIT_CONFIG,
                              "hear: \"%s\" is this network or is listed twice; list each of the "
                              "other networks once",
                              name.text);
         }
-        hear->names[hear->count++] = name;
+        filter->names[filter->count++] = name;
     }
     return true;
 }
@@ -69,8 +71,8 @@ static bool require(const json_t *broker, const char *name, size_t most, const c
            (*out != NULL || yk_member_missing("broker", name, remedy, why));
 }
 
-static bool check_spelling(const struct yk_relay_settings *settings, const json_t *broker,
-                           struct yk_refusal *why)
+static bool check_characters(const struct yk_relay_settings *settings, const json_t *broker,
+                             struct yk_refusal *why)
 {
 #define WORD "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
     const char *host = settings->host, *topic = settings->topic;
@@ -142,7 +144,7 @@ static bool read_broker(struct yk_relay_settings *settings, const json_t *broker
         !yk_member_integer(broker, "broker", "port", 1, UINT16_MAX, &port, why) ||
         !yk_member_string(broker, "broker", "user", USER_MAX, &settings->user, why) ||
         !yk_member_string(broker, "broker", "ca_file", YK_PATH_MAX - 1, &settings->ca_file, why) ||
-        !check_spelling(settings, broker, why)) {
+        !check_characters(settings, broker, why)) {
         return false;
     }
     settings->port = (int)port;
@@ -187,7 +189,7 @@ static bool read_members(struct yk_relay_settings *settings, const char *file,
            (name != NULL ||
             yk_member_missing("", "name", "this network's name, such as \"hall-3\"", why)) &&
            read_name(&settings->name, name, "name", why) &&
-           read_hear(settings, json_object_get(root, "hear"), why) &&
+           read_filter(settings, json_object_get(root, "hear"), why) &&
            yk_config_set_network(&settings->shared, root, why) &&
            yk_config_set_keys(&settings->shared, root, why) &&
            (settings->shared.psk_file[0] != 0 ||

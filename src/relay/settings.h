@@ -6,13 +6,13 @@
 #include "config/config.h"
 
 #define YK_RELAY_FILE "/etc/yoke/relay.json"
-#define YK_RELAY_HEAR_MAX 64
+#define YK_RELAY_FILTER_MAX 64
 #define YK_RELAY_TOPIC_MAX 200
 #define YK_RELAY_PASSWORD_MAX 1024
 
-/* The networks from which a relay receives. */
-struct yk_hear {
-    struct yk_id names[YK_RELAY_HEAR_MAX];
+/* The member "hear": the networks from which a relay receives. */
+struct yk_relay_filter {
+    struct yk_id names[YK_RELAY_FILTER_MAX];
     size_t count; /* 0: all */
 };
 
@@ -20,7 +20,7 @@ struct yk_relay_settings {
     struct yk_config shared; /* only its network and keys */
     json_t *document;        /* owns the strings below */
     struct yk_id name;
-    struct yk_hear hear;
+    struct yk_relay_filter filter;
     const char *host, *user, *topic;
     const char *ca_file; /* NULL: the system's authorities */
     int port;
@@ -28,7 +28,7 @@ struct yk_relay_settings {
     SSL_CTX *tls;
 };
 
-bool yk_hear_includes(const struct yk_hear *hear, const struct yk_id *network);
+bool yk_relay_filter_includes(const struct yk_relay_filter *filter, const struct yk_id *network);
 
 /* Reads the file and loads the site keys into `auth`; refuses open mode. Returns NULL and fills
  * `why` on failure, and `auth` is then unchanged. */
