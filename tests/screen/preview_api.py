@@ -14,7 +14,8 @@ def test_a_picture_is_taken_only_while_somebody_asks(lab):
     office = lab.host("office")
     service = Service(office)
     control = Control(office).start({"YOKE_PREVIEW_SOCKET": str(service.path)})
-    film = lab.agent_dir / "blue.ts"
+    film = lab.dir / "films/blue.ts"
+    film.parent.mkdir()
     make_picture(film, "blue")
     case.encoder(lab, "film", media={"group": "239.10.0.5", "port": PORT}, driver={"type": "igmp", "source": f"file:{film}"})
 
