@@ -4,6 +4,7 @@ Prints `name key=value` lines and applies no thresholds. The parts:
 
   latency   desktop to screen at 720p30 and 720p60, CPU time and SSIM, for yoke and for GStreamer
   sync      skew of three screens, wire-to-screen delay, lip sync and audio dropouts, for several senders
+  wall      skew of a 2x2 video wall, with and without sound
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
   cable     a healthy screen's picture while another screen loses 10 %
   switch    from `yoke pair` to the new picture, and black frames
@@ -22,15 +23,16 @@ sys.dont_write_bytecode = True
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import latency, loss, studio, switching, sync
+from media import latency, loss, studio, switching, sync, wall
 
-PARTS = {"latency": latency.run, "sync": sync.run, "loss": loss.run, "cable": loss.run_bad_cable, "switch": switching.run}
+PARTS = {"latency": latency.run, "sync": sync.run, "wall": wall.run, "loss": loss.run, "cable": loss.run_bad_cable,
+         "switch": switching.run}
 
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="bench/media", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", metavar="PART", nargs="*", help="default: all")
-    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes under 2 minutes")
+    parser.add_argument("--rounds", type=int, default=3, help="default: 3; a round of all parts takes under 3 minutes")
     options = parser.parse_args()
     for part in options.parts:
         if part not in PARTS:

@@ -13,6 +13,7 @@ SIZE = SMALL
 RATE = 30
 # The noise gives the audio a realistic bit rate, and lets the sound card tell playback from silence.
 AUDIO = "aevalsrc='if(lt(mod(t,1),0.04),0.6*cos(2*PI*1000*t),0.06*(random(0)-0.5))':s=48000:c=stereo"
+QUARTERS = ",scale=iw/2:ih/2:flags=area,split,hstack,split,vstack"
 
 
 def _ffmpeg(arguments: list[str], data: bytes) -> bytes:
@@ -23,15 +24,16 @@ def _ffmpeg(arguments: list[str], data: bytes) -> bytes:
 
 
 class Film:
-    """One video as two files, with and without audio."""
+    """One video as two files, with and without audio. For a 2x2 wall, each quarter has the picture and its stamp."""
 
-    def __init__(self, seconds: int, first_number: int = 0) -> None:
+    def __init__(self, seconds: int, first_number: int = 0, *, is_for_wall: bool = False) -> None:
         self.numbers = range(first_number, first_number + seconds * RATE)
         self._folder = pathlib.Path(tempfile.mkdtemp())
         self._folder.chmod(0o755)
         _ffmpeg(["-f", "rawvideo", "-pix_fmt", "gray", "-s", f"{stamp.CELLS}x1", "-r", str(RATE), "-i", "-", "-filter_complex",
                  f"testsrc2=s={SIZE.width}x{SIZE.height - stamp.HEIGHT}:r={RATE}[picture];"
-                 f"[0]scale={SIZE.width}:{stamp.HEIGHT}:flags=neighbor,format=yuv420p[stamp];[picture][stamp]vstack=shortest=1",
+                 f"[0]scale={SIZE.width}:{stamp.HEIGHT}:flags=neighbor,format=yuv420p[stamp];[picture][stamp]vstack=shortest=1"
+                 + (QUARTERS if is_for_wall else ""),
                  *f"-c:v libx264 -preset ultrafast -tune zerolatency -g {RATE} -b:v 1200k".split(), str(self.path(False))],
                 b"".join(map(stamp.encode, self.numbers)))
         _ffmpeg(["-i", str(self.path(False)), "-f", "lavfi", "-i", AUDIO, "-t", str(seconds), "-c:v", "copy", "-c:a", "pcm_s16le",

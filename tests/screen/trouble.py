@@ -80,7 +80,7 @@ def test_each_kind_of_stream_gives_a_moving_picture_without_black(lab):
         screen.eye.wait_moving()
         screen.wait_fact(options, lambda facts: (facts["codec"], facts["height"]) == (codec, height))
         source.process.kill()
-    case.true("black" not in screen.eye.seen_since(start), screen.eye.seen_since(start))
+    case.true("black" not in screen.eye.seen_since(start), f"{screen.eye.changes}; starts of the player: {screen.fact()['starts']}")
 
 
 def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
