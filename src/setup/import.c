@@ -40,8 +40,8 @@ static bool check_options(const struct yk_options *options, struct yk_refusal *w
 
 static bool read_roster(struct yk_import *import, struct yk_refusal *why)
 {
-    const char *file = import->options->csv;
-    char *text = yk_sheet_text_read(file, why);
+    const char *file = yk_sheet_name(import->options->csv);
+    char *text = yk_sheet_text_read(import->options->csv, why);
     bool is_usable = text != NULL && yk_roster_parse(&import->roster, text, file, why);
 
     free(text);
@@ -151,7 +151,7 @@ static bool prepare(struct yk_import *import, struct yk_placements *placements,
                     struct yk_refusal *why)
 {
     const struct yk_roster *roster = &import->roster;
-    const char *file = import->options->csv;
+    const char *file = yk_sheet_name(import->options->csv);
     bool is_checked = check_options(import->options, why) && read_roster(import, why) &&
                       survey(import, why) && check_rows(import, placements, why) &&
                       check_placements(import, placements, why);

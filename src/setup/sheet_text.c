@@ -121,10 +121,16 @@ char *yk_sheet_text_decode(struct yk_slice bytes, const char *file, struct yk_re
     return NULL;
 }
 
-char *yk_sheet_text_read(const char *file, struct yk_refusal *why)
+const char *yk_sheet_name(const char *path)
 {
+    return strcmp(path, "-") == 0 ? "standard input" : path;
+}
+
+char *yk_sheet_text_read(const char *path, struct yk_refusal *why)
+{
+    const char *file = yk_sheet_name(path);
     uint8_t *data = yk_array_new(YK_SHEET_BYTES_MAX, 1);
-    FILE *stream = strcmp(file, "-") == 0 ? stdin : fopen(file, "re");
+    FILE *stream = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
     size_t size = stream != NULL ? fread(data, 1, YK_SHEET_BYTES_MAX + 1, stream) : 0;
     char *text = NULL;
 

@@ -9,5 +9,7 @@
 /* Returns new text whose lines all end with LF. Reads UTF-8, UTF-16, UTF-32 and Windows-1252. NULL
  * and `why`, which starts with `file`, if the bytes are not text. */
 char *yk_sheet_text_decode(struct yk_slice bytes, const char *file, struct yk_refusal *why);
-/* The same for a file or pipe; "-" is standard input. */
-char *yk_sheet_text_read(const char *file, struct yk_refusal *why);
+/* What messages call the file at `path`, where "-" is standard input. */
+const char *yk_sheet_name(const char *path);
+/* Reads and decodes a file or pipe. */
+char *yk_sheet_text_read(const char *path, struct yk_refusal *why);

@@ -110,6 +110,9 @@ def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
                 "row 10, column A (host)", "row 11, column A (host)", "row 11, column B (id)", "row 11, column D (channel)",
                 "9 errors; nothing was changed"]), done.err)
     refused(server.yoke("add", "--csv", server.write_sheet(b"PK\3\4\0\0")), 78, ".xlsx", "save it as CSV")
+    for content in ("PK\\3\\4", "id,host\\nbar 1,10.78.0.3"):
+        done = server.host.call(["sh", "-c", f"printf '{content}' | {agent.YOKE} add --csv -"], server.systemd.env)
+        equal((done.returncode, {line.split(": ")[1] for line in done.stderr.splitlines()}), (78, {"standard input"}), done.stderr)
     refused(server.yoke("add", "appliance", "--csv", server.write_sheet(SMALL)), 64, "--csv")
     equal((server.snapshot(), server.systemd.commands), (before, []), "the host")
 
