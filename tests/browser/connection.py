@@ -1,11 +1,9 @@
 """Control's page and its server: signing in and out, and a server that is slow, away or restarted."""
 
 import json
-import re
 import signal
 
 from case import equal, true
-from lab import OUTSIDE, ROOT
 from venue import Person, Venue
 
 LOST = "Connection lost at HH:MM. Screens keep playing. Showing the last known state. Reconnecting automatically."
@@ -109,15 +107,3 @@ def test_people_sign_in_and_are_signed_out(lab):
         anna.devtools("Page.addScriptToEvaluateOnNewDocument", source="delete window.HTMLDialogElement")
         anna.open(anna.home + "?old")
         anna.wait_text("body", "requires JavaScript and at least Chrome")
-
-
-def test_the_demo_stays_and_its_address_is_signed_in(lab):
-    host = lab.host("desktop")
-    demo = host.spawn("demo", [ROOT / "tools/demo", "--stay"], {OUTSIDE: ""})
-    demo.wait_log("Ctrl+C")
-    with Person(lab, host) as guest:
-        guest.open(re.search(r"http://\S+", demo.log())[0])
-        guest.wait_text(".troubles", "1 problem")
-        guest.does("[data-screen='*'] [data-source=music]", answer="Done All screens: Music")
-    demo.signal(signal.SIGINT)
-    equal(demo.wait(), 0, "its end")

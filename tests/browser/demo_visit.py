@@ -1,0 +1,50 @@
+"""The site of `make demo STAY=1` on a host of the lab, with its sign-in link open in a browser."""
+
+import os
+import re
+import signal
+
+import case
+from lab import BUILD, OUTSIDE, ROOT, TOOL_LIMIT_S, wait_for
+from venue import Person
+
+SCREENS = 16
+LIVE_SOURCES = ["football", "harbour", "menu", "music", "news", "tennis"]
+FRESH = """return [...document.querySelectorAll("#sources [data-source]")]
+  .filter((e) => e.querySelector("[data-preview=fresh]")).map((e) => e.dataset.source).sort()"""
+
+
+class Visit:
+    """A context manager. The demo has a session of its own, as in a terminal, and its files are in `scratch`."""
+
+    def __init__(self, lab, size):
+        for program in ("ffmpeg", "Xvfb", "chromium", "chromedriver"):
+            case.need_program(program)
+        for name in ("yoke-encoder", "yoke-player.so", "yoke-preview"):
+            if not (BUILD / name).exists():
+                raise case.Skip(f"{name} is not built; run make screen encoder preview")
+        self.scratch = lab.dir / "scratch"
+        self.scratch.mkdir()
+        for folder in (lab.dir, self.scratch):
+            folder.chmod(0o711)
+        host = lab.host("desktop")
+        self.demo = host.spawn("demo", ["setsid", ROOT / "tools/demo", "--stay"], {OUTSIDE: "", "TMPDIR": str(self.scratch)})
+        wait_for("the demo starts", lambda: "Ctrl+C" in self.demo.log() or not self.demo.running(), TOOL_LIMIT_S, self.demo.log)
+        case.true(self.demo.running(), self.demo.log())
+        self.page = Person(lab, host, *size)
+
+    def __enter__(self):
+        self.page.open(re.search(r"http://\S+", self.demo.log())[0])
+        self.page.wait_status("live")
+        return self
+
+    def __exit__(self, *_):
+        self.page.close()
+        os.killpg(self.demo.pid, signal.SIGINT)  # as Ctrl+C does
+        case.equal(self.demo.wait(), 0, f"exit status of the demo: {self.demo.log()}")
+
+    def wait_previews(self):
+        """Until each live source has one, and so has each screen but that of the offline source."""
+        self.page.wait("previews of the sources", lambda: self.page.run(FRESH) == LIVE_SOURCES)
+        self.page.wait("previews on the screens", lambda: len(self.page.texts(".tile[data-preview=fresh]")) == SCREENS - 1)
+        self.page.wait_text(".troubles", "1 problem")

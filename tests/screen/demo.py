@@ -1,0 +1,53 @@
+"""`make demo STAY=1`, used as the README describes."""
+
+import contextlib
+import os
+import pathlib
+import sys
+
+from case import equal, true
+from file_source import ffmpeg
+from lab import BUILD, ROOT, wait_for
+from screen import need_everything
+
+sys.path.append(str(ROOT / "tests/browser"))
+
+from demo_visit import LIVE_SOURCES, Visit
+
+SCREENSHOT = BUILD / "demo/wall.png"
+PICTURE = "return document.querySelector(`#sources [data-source=${arguments[0]}] canvas`).toDataURL()"
+
+
+def wall_colours():
+    """The strongest of R, G and B on each of the four screens, in reading order."""
+    pixels = ffmpeg(f"-i {SCREENSHOT} -vf scale=2:2:flags=area+full_chroma_int+full_chroma_inp -pix_fmt rgb24 -f rawvideo") if SCREENSHOT.exists() else b""
+    return "".join(max(zip(pixels[at:at + 3], "RGB", strict=True))[1] for at in range(0, len(pixels), 3))
+
+
+def processes_with(scratch):
+    """Those that the demo started: they inherit its TMPDIR."""
+    found = []
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(OSError):
+            if f"TMPDIR={scratch}\0".encode() in pathlib.Path(f"/proc/{pid}/environ").read_bytes():
+                found.append(pid)
+    return found
+
+
+def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):
+    need_everything()
+    SCREENSHOT.unlink(missing_ok=True)
+    with Visit(lab, (1440, 810)) as visit:
+        page = visit.page
+        visit.wait_previews()
+        first = {source: page.run(PICTURE, source) for source in LIVE_SOURCES}
+        equal(len(set(first.values())), len(LIVE_SOURCES), "distinct previews")
+        page.wait_text("[data-screen=bar-3]", "Source offline")
+        wait_for("the pitch on the wall", lambda: wall_colours() == "GGGG", explain=wall_colours)
+        page.does("Sunset", answer="Sunset: done")
+        wait_for("the sky above the sea on the wall", lambda: wall_colours() == "RRBB", explain=wall_colours)
+        page.wait("a preview that has moved", lambda: page.run(PICTURE, "football") != first["football"])
+        page.tab("presets")
+        page.wait_text("#tab-presets", "Opening")
+        true(processes_with(visit.scratch), "the demo's processes can be found")
+    equal((processes_with(visit.scratch), os.listdir(visit.scratch)), ([], []), "processes and files that are left")

@@ -1,0 +1,170 @@
+"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, presets and a schedule."""
+
+import concurrent.futures
+import dataclasses
+import os
+import shutil
+import socket
+import time
+from typing import Any, NoReturn
+
+import channels
+import clips
+import video_wall
+from agent import Agent
+from control import Control
+from lab import BUILD, ROOT, Host, Lab, LabError, Process, wait_for
+
+Json = dict[str, Any]
+
+
+@dataclasses.dataclass(frozen=True)
+class Source:
+    id: str
+    name: str
+    note: str
+    channel: channels.Channel | None  # None: it goes offline after the start
+
+
+SOURCES = (
+    Source("football", "Football", "Rovers v United", channels.football),
+    Source("tennis", "Tennis", "Final, second set", channels.tennis),
+    Source("news", "News", "Local", channels.news),
+    Source("music", "Music", "Friday night mix", channels.music),
+    Source("harbour", "Harbour", "Roof camera", channels.harbour),
+    Source("menu", "Menu board", "Happy hour", channels.menu),
+    Source("racing", "Racing", "Afternoon card", None),
+)
+WALL = ("wall-1", "wall-2", "wall-3", "wall-4")
+ROOMS = {  # in the order of their tiles: with four columns, the wall's form a square
+    "Bar": {"wall-1": "Wall 1", "wall-2": "Wall 2", "bar-1": "TV 1", "bar-2": "TV 2",
+            "wall-3": "Wall 3", "wall-4": "Wall 4", "bar-3": "TV 3", "bar-4": "TV 4"},
+    "Lounge": {"lounge-1": "Sofa", "lounge-2": "Darts", "lounge-3": "Pool", "lounge-4": "Stage"},
+    "Terrace": {"terrace-1": "Grill", "terrace-2": "Lawn", "terrace-3": "Deck", "terrace-4": "Gate"},
+}
+SCREENS = {screen: name for room in ROOMS.values() for screen, name in room.items()}
+PREVIEW_ENV = {"YOKE_PREVIEW_SOCKET": "/run/yoke-preview.sock"}
+PROGRAMS = ("yoke-encoder", "yoke-player.so", "yoke-preview")  # beyond those of the plain demo
+QUIET = {"log_level": "info"}
+POLL_S = 1
+
+
+def say(text: str) -> None:
+    print(text, flush=True)
+
+
+def each(group: str, *sources: str) -> list[Json]:
+    """Lines of a preset for the screens GROUP-1, GROUP-2 and so on."""
+    return [{"screen": f"{group}-{number}", "source": source, "set": {"power": "on"}} for number, source in enumerate(sources, 1)]
+
+
+def wall_of(source: str) -> list[Json]:
+    rows, columns = video_wall.ROWS, video_wall.COLUMNS
+    return [{**line, "tile": [rows, columns, index // columns + 1, index % columns + 1]}
+            for index, line in enumerate(each("wall", *[source] * len(WALL)))]
+
+
+PRESETS: dict[str, Json] = {
+    "Open": {"lines": [*each("wall", "news", "tennis", "harbour", "menu"), *each("bar", "news", "music", "music", "menu"),
+                       *each("lounge", *["music"] * 4), *each("terrace", "menu", "music", "music", "harbour")]},
+    "Match day": {"lines": [*wall_of("football"), *each("bar", "tennis", "news", "racing", "menu"),
+                            *each("lounge", "harbour", "music", "football", "tennis"),
+                            *each("terrace", "menu", "news", "music", "harbour")]},
+    "Sunset": {"lines": [*wall_of("harbour"), *each("terrace", "menu", "music", "music", "harbour")]},
+    "Close": {"lines": [{"screen": "*", "source": None, "set": {"power": "off"}}], "ask": True},
+}
+SCHEDULES = {"Opening": ("Open", "11:00"), "Closing": ("Close", "01:00")}
+
+
+def render_clips(lab: Lab) -> None:
+    stale = [source.channel for source in SOURCES if source.channel and not clips.is_current(source.channel)]
+    if stale:
+        say(f"Rendering {len(stale)} video clips into {os.path.relpath(clips.FOLDER, ROOT)} (first run only)")
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        list(pool.map(lambda channel: clips.render(channel, lab.dir), stale))
+
+
+def start_source(host: Host, source: Source, number: int) -> Agent:
+    feed = "test"
+    if source.channel:  # the encoder's sandbox may have no access to the build directory
+        feed = f"file:{shutil.copy(clips.path_of(source.channel), host.lab.dir)}"
+    driver = {"type": "igmp", "source": feed, "size": f"{clips.WIDTH}x{clips.HEIGHT}", "frame_rate": clips.RATE}
+    return Agent(host, source.id, "producer", name=source.name, driver=driver, more=QUIET,
+                 media={"group": f"239.10.0.{number}", "port": 5004}).start(wait=False)
+
+
+def start_screens(lab: Lab) -> list[video_wall.Display]:
+    """Returns the displays of those that play video."""
+    if missing := video_wall.missing():
+        say(f"Starting {len(SCREENS)} simulated screens; real players on the wall require {missing} STAY=1")
+    else:
+        say(f"Starting {len(SCREENS)} screens: {len(WALL)} players on virtual displays, the others simulated")
+    displays = {} if missing else {screen: video_wall.Display(lab, screen) for screen in WALL}
+    simulated = lab.host("screens")
+    for screen, name in SCREENS.items():
+        host, driver = (displays[screen].host, {"type": "igmp", "player": "screen"}) if screen in displays else (simulated, None)
+        Agent(host, screen, "consumer", name=name, driver=driver, more=QUIET).start(wait=False)
+    return list(displays.values())
+
+
+def configure(control: Control) -> None:
+    for place, (room, screens) in enumerate(ROOMS.items(), 1):
+        control.call("PUT", f"/rooms/{room}", {"screens": list(screens), "place": place})
+    for place, screen in enumerate(SCREENS, 1):
+        control.call("PUT", f"/screens/{screen}", {"place": place})
+    for place, source in enumerate(SOURCES, 1):
+        control.call("PUT", f"/sources/{source.id}", {"note": source.note, "place": place})
+    for place, (name, preset) in enumerate(PRESETS.items(), 1):
+        control.call("PUT", f"/salvos/{name.replace(' ', '%20')}", {**preset, "place": place})
+    for name, (salvo, at) in SCHEDULES.items():
+        control.call("PUT", f"/schedules/{name}", {"salvo": salvo, "times": [at], "days": "mon tue wed thu fri sat sun".split()})
+
+
+class Site:
+    """Running once it is constructed. `listener` is the socket of the web UI."""
+
+    def __init__(self, lab: Lab, listener: socket.socket) -> None:
+        self.lab = lab
+        render_clips(lab)
+        say("Starting the control server and the preview service")
+        office = lab.host("office")
+        office.spawn("preview", [BUILD / "yoke-preview"], PREVIEW_ENV).wait_log("listening")
+        self.control = Control(office, site={"name": "Harbour Sports Bar"}).start(PREVIEW_ENV, listener.fileno())
+        self.displays = start_screens(lab)
+        say(f"Starting {len(SOURCES)} encoders")
+        rack = lab.host("rack")
+        agents = {source: start_source(rack, source, number) for number, source in enumerate(SOURCES, 1)}
+        self.control.wait_heard(*SCREENS, *(source.id for source in SOURCES))
+        say("Creating rooms, presets and schedules, and running the preset Match day")
+        configure(self.control)
+        self.control.call("POST", "/salvos/Match%20day/run", {"timeout_ms": 60000})
+        for source, agent in agents.items():
+            agent.wait_state("active")
+            if not source.channel:
+                say(f"Stopping the source {source.name}, to show a fault")
+                agent.stop()
+        self.services: list[Process] = [process for process in lab.processes if process.running()]
+        wait_for("the wall plays", self.wall_state)
+
+    def wall_state(self) -> list[tuple[Any, ...]] | None:
+        """What the wall's screens show; None while one of them is switching."""
+        devices = self.control.devices()
+        screens = [devices[screen] for screen in WALL]
+        if any(screen["asked"] for screen in screens):
+            return None
+        return [tuple(screen.get(member) for member in ("shows", "tile", "look", "settings")) for screen in screens]
+
+    def run(self) -> NoReturn:
+        """Keeps the wall's screenshot current. Raises LabError when a program exits."""
+        saved = previous = None
+        while True:
+            for process in self.services:
+                if not process.running():
+                    raise LabError(f"{process.name} exited with status {process.wait()}")
+            state = self.wall_state()
+            if self.displays and state and state == previous and state != saved:
+                video_wall.save_screenshot(self.displays)
+                say(f"Screenshot of the screens Wall 1 to 4: {os.path.relpath(video_wall.SCREENSHOT, ROOT)}")
+                saved = state
+            previous = state
+            time.sleep(POLL_S)
