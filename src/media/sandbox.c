@@ -325,6 +325,12 @@ static void allow_preview_calls(scmp_filter_ctx filter)
                         "rt_sigprocmask rt_sigaction rt_sigreturn sigreturn restart_syscall "
                         "exit exit_group");
     (void)seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(sendto), 1, SCMP_A4(SCMP_CMP_EQ, 0, 0));
+    /* libcurl sets a socket's flags, and 7.88 connects it again. That call now does nothing. */
+    allow_use(filter, SCMP_SYS(fcntl), 1, UINT32_MAX, F_GETFL);
+    allow_use(filter, SCMP_SYS(fcntl), 1, UINT32_MAX, F_SETFL);
+    allow_use(filter, SCMP_SYS(fcntl64), 1, UINT32_MAX, F_GETFL);
+    allow_use(filter, SCMP_SYS(fcntl64), 1, UINT32_MAX, F_SETFL);
+    (void)seccomp_rule_add(filter, SCMP_ACT_ERRNO(0), SCMP_SYS(connect), 0);
     allow_use(filter, SCMP_SYS(tgkill), 0, UINT32_MAX, (uint32_t)getpid()); /* abort() */
 }
 

@@ -24,6 +24,7 @@ def pull_commands(box):
 
 
 def test_a_transmitter_is_previewed_without_its_stream(lab):
+    service = Service(lab.host("control"))
     server, rack = Installer(lab), Rack(lab.host("rack"))
     sky, news, tuned, tv = rack.encoder(channel=1), rack.encoder(channel=2), rack.encoder(channel=3), rack.decoder(channel=1)
     sky.image = bitmap(320, 240, LEFT, RIGHT)
@@ -34,8 +35,7 @@ def test_a_transmitter_is_previewed_without_its_stream(lab):
     case.true("updated: sky, preview enabled" in case.exits(server.add_sheet(sheet, "--preview"), 0, "import with previews").out, "it says so")
     case.true("2 unchanged" in server.add_sheet(sheet).out, "an import without the option keeps it")
     server.succeed("add", "appliance", "tuned", "--host", tuned.address, "--preview")
-    service = Service(server.host)
-    control = Control(server.host).start({"YOKE_PREVIEW_SOCKET": str(service.path)})
+    control = Control(service.host).start({"YOKE_PREVIEW_SOCKET": str(service.path)})
     wait_for("image pull", lambda: sky.image_pull)
     jpeg = wait_for("the preview", lambda: isinstance(found := fetch(control, "sky"), bytes) and found)
     expect_halves(Picture(jpeg), "a 4:3 input", 240)

@@ -28,11 +28,11 @@ def encode(arguments, seconds=2):
                                        "-f", "mpegts", "-"], check=True, stdout=subprocess.PIPE).stdout)
 
 
-def expect_halves(picture, what, width=WIDTH, colours=(LEFT, RIGHT), tolerance=8):
+def expect_halves(picture, what, width=WIDTH, colours=(LEFT, RIGHT)):
     bar = (WIDTH - width) // 2
     for y in 2, HEIGHT // 2, HEIGHT - 3:
         for x, colour in (bar + 10, colours[0]), (140, colours[0]), (180, colours[1]), (WIDTH - bar - 10, colours[1]):
-            picture.expect(x, y, colour, what, tolerance)
+            picture.expect(x, y, colour, what)
         for x in (bar - 10, WIDTH - bar + 10) if bar else ():
             picture.expect(x, y, BLACK, what)
 
@@ -109,9 +109,9 @@ def test_intra_refresh_is_complete(lab):
     streams = {"H.264": encode(f"{halves()} {X264} -tune zerolatency -g 25 -intra-refresh 1", 6),
                "HEVC": encode(f"{halves()} {X265}:intra-refresh=1:keyint=25:bframes=0:repeat-headers=1", 10)}
     asked = {what: rig.ask(ts.joined_at(stream, 0.5)) for what, stream in streams.items()}
-    for what, number in asked.items():
-        # x265's refresh leaks some of the initial grey, in every decoder. Grey itself is off by 88 or more.
-        expect_halves(rig.client.picture(number, what), what, tolerance=60 if what == "HEVC" else 8)
+    expect_halves(rig.client.picture(asked["H.264"], "H.264"), "H.264")
+    # x265's refresh leaves grey patches in every decoder, but this corner is grey only in the first cycle.
+    rig.client.picture(asked["HEVC"], "HEVC").expect(140, 2, LEFT, "HEVC", tolerance=60)
 
 
 def test_damaged_keyframe_is_not_shown(lab):
@@ -129,9 +129,10 @@ def test_own_encoder_with_loss(lab):
     film = lab.dir / "film.mkv"
     subprocess.run(["ffmpeg", "-nostdin", "-loglevel", "error", *f"{halves(more=',noise=alls=4')} {X264} -t 1".split(), film], check=True)
     rig.service.host.lose(1, PORT)
-    rig.source.spawn("encoder", [BUILD / "yoke-encoder", f"file:{film}", "239.10.0.5", PORT, rig.source.address, "640x360", "10", "auto"])
+    encoder = rig.source.spawn("encoder", [BUILD / "yoke-encoder", f"file:{film}", "239.10.0.5", PORT, rig.source.address, "640x360", "10", "auto"])
     wait_for("the encoder sends", lambda: rig.client.answer(rig.client.ask("239.10.0.5", PORT)).result != "no-signal")
     expect_halves(rig.client.picture(rig.client.ask("239.10.0.5", PORT), "between two keyframes"), "yoke's encoder")
+    encoder.end()
     case.equal(rig.service.groups(), set(), "groups after the answer")
 
 

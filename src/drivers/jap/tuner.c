@@ -197,7 +197,11 @@ bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner)
 
 bool yk_jap_tuner_is_free(const struct yk_jap_tuner *tuner)
 {
-    return tuner->known && !tuner->asked && !yk_jap_tuner_is_switching(tuner);
+    /* An encoder is not `known` between its polls. */
+    bool is_encoder = tuner->role == YK_ROLE_PRODUCER && tuner->goal != YK_JAP_LEAVE &&
+                      tuner->device.kind == YK_JAP_ENCODER && tuner->health == YK_FAULT_NONE;
+
+    return (tuner->known || is_encoder) && !tuner->asked && !yk_jap_tuner_is_switching(tuner);
 }
 
 bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask *ask,
