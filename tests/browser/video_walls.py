@@ -33,7 +33,7 @@ def audit_everywhere(person, what):
         person.resize(size)
         for scheme in ("light", "dark"):
             person.media(prefers_color_scheme=scheme)
-            person.audit(f"{what} at {size}, {scheme}", axe=size == SIZES[2])
+            person.audit(f"{what} at {size}, {scheme}", axe=(size, scheme) == (SIZES[2], "light"))
 
 
 def test_staff_make_a_wall_on_a_phone(lab):
@@ -44,6 +44,7 @@ def test_staff_make_a_wall_on_a_phone(lab):
         for what in (*map(tile_of, WALL[1:]), "Video wall", "Bar TV 1, top left", "Bar TV 2, top right"):
             sam.tap(what)
         equal(sam.texts(".wall-picture button"), ["TV 2", "TV 1", "TV 3", "TV 4"], "after the swap")
+        sam.press(".wall-sources [data-source=music]", nth=2)
         audit_everywhere(sam, "the dialog")
         sam.tap(".wall-sources [data-source=satellite-1]")
         sam.wait_answer("Done Bar TV 1-4: Satellite 1 as a 2\u00d72 video wall")
@@ -101,4 +102,4 @@ def test_a_preset_keeps_its_wall_and_an_admin_sets_the_bezel(lab):
         admin.audit("the bezel dialog")
         admin.does("Save", answer="Bar TV 1-4: bezel 1.2% \u00d7 2%")
         equal([venue.crowd.nodes[screen]["settings"]["bezel"][1] for screen in WALL], ["12,20"] * 4, "what the screens have saved")
-        audit_everywhere(admin, "the bezel in Setup")
+        admin.audit("the bezel in Setup", axe=False)

@@ -99,7 +99,8 @@ void yk_route_repeat(struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_frame frame = intent_of(control, screen);
 
-    if (yk_tile_is_set(screen->asked.position.tile)) {
+    if (yk_tile_is_set(screen->asked.position.tile) &&
+        yk_setting_in(screen->setting_state.asked, YK_SETTING_TILE)) {
         yk_settings_send_asked(control, screen);
     }
     yk_control_send(control, &frame);

@@ -127,9 +127,6 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
     uint8_t detail[YK_FRAME_MAX];
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
 
-    if (device->setting_state.asked == 0) {
-        return;
-    }
     yk_settings_copy(&values, &device->setting_state.newest, device->setting_state.asked);
     frame.as.evt.detail =
         (struct yk_slice){detail, yk_set_event_write(&device->entry.id, &values, detail)};

@@ -13,7 +13,7 @@ void yk_settings_ask(struct yk_control *control, struct yk_device *device,
 /* Like yk_settings_ask for these keys, but they go out with the next yk_settings_advance. */
 void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
                          const struct yk_settings *values, yk_setting_set keys);
-/* Sends one extra copy of all that is unconfirmed, if there is any. */
+/* Sends one extra copy of the unconfirmed values; there must be some. */
 void yk_settings_send_asked(struct yk_control *control, const struct yk_device *device);
 /* Does what is due. */
 void yk_settings_advance(struct yk_control *control, struct yk_device *device);

@@ -190,7 +190,7 @@ bool yk_check_walls(struct yk_call *call, const json_t *lines, const char *remed
 {
     size_t capacity = json_array_size(lines) + 1, i;
     struct members all = {yk_allocate(capacity * sizeof *all.list), 0};
-    struct group group = {.members = yk_allocate(capacity * sizeof *group.members)};
+    struct group group = {.members = yk_allocate(capacity * sizeof(struct member *))};
     json_t *problem = NULL;
     const char *repeated;
     const json_t *line;
@@ -313,7 +313,7 @@ void yk_admit_walls(struct yk_switch *request, enum yk_wall_rule rule)
         capacity += yk_tile_is_set(line->wanted.tile);
     }
     all.list = yk_allocate(capacity * sizeof *all.list);
-    group.members = yk_allocate(capacity * sizeof *group.members);
+    group.members = yk_allocate(capacity * sizeof(struct member *));
     for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         const char *unknown = yk_text_of(line->more, "screen");
 

@@ -14,7 +14,7 @@ problemPopup.addEventListener("toggle", wantRender);
  */
 function describeProblem({ id, own, affected }) {
   if (own && isCutOff(own)) {
-    const cut = idsOf([own, ...affected]).filter((one) => model.screens.has(one));
+    const cut = idsOf([own, ...affected]).filter((/** @type {string} */ one) => model.screens.has(one));
     return { id, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + (cut.length > 0 ? `\nAffected: ${screensText(cut)}` : ""), screens: cut };
   }
   if (own && model.screens.has(id)) {

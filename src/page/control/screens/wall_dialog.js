@@ -22,7 +22,8 @@ function wallObstacleText(id) {
  */
 function renderWallSources(list, ids, choose) {
   const screens = ids.map((id) => model.screens.get(id)).filter(Boolean);
-  const create = (/** @type {{id: string}} */ { id }) => nest(button("", () => choose(id)), make("span", "swatch"),
+  // On a phone a source lies where "Video wall" was, and the second half of a double tap must not choose it.
+  const create = (/** @type {{id: string}} */ { id }) => nest(button("", (/** @type {MouseEvent} */ { detail }) => detail > 1 || choose(id)), make("span", "swatch"),
     nest(make("span", "source-words"), make("b", "cut wraps"), make("span", "remark")));
   setRows(list, sourceList().filter(isPicture), (/** @type {{id: string}} */ source) => source.id, create,
     (/** @type {HTMLElement} */ element, /** @type {{id: string, look: string}} */ source) => {
@@ -56,7 +57,7 @@ function openWallDialog() {
   const dialog = sources.closest("dialog");
   dialog.classList.add("wall-dialog");
   wallDialog.render = () => {
-    const blocked = ids.filter(wallObstacleText).map((screen) => ({ screen }));
+    const blocked = ids.filter(wallObstacleText).map((/** @type {string} */ screen) => ({ screen }));
     if (dialog.open && selection.screens.size === 0) { // the selection has timed out, or the page has reconnected
       dialog.close();
     } else if (dialog.open) {

@@ -256,6 +256,11 @@ START_TEST(one_screen_that_cannot_join_stops_its_wall_and_nothing_else)
          "patio: is too old for video walls");
     SHOWS("tv-1", "sat");
     ck_assert(json_is_null(json_object_get(screen_view("patio"), "tile")));
+    bar_power("patio", false);
+    bar_pass(YK_SECOND);
+    bar_control(true);
+    TEXT(result_of(LINES(LINE("tv-1", "news", 1) "," LINE("patio", "news", 2)), 1),
+         "did not support video walls when it was last seen");
 }
 END_TEST
 
