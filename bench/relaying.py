@@ -7,7 +7,7 @@ import tempfile
 import time
 
 import case
-from campus import Campus, Relay, memory_kib
+from campus import ROUTED_MEDIA, Campus, Relay, memory_kib
 from figures import BUILD, say
 from lab import Lab, Process
 from rest import cpu_s
@@ -24,7 +24,7 @@ def switch_delay(rounds: int) -> None:
         campus = Campus(lab, ("centre", "hall"))
         campus.start_relays()
         quiet = {"log_level": "info"}
-        source = case.encoder(lab, "source", campus["centre"].host("source"), more=quiet)
+        source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA, more=quiet)
         for name in campus.networks:
             screen = case.decoder(lab, name, campus[name].host(name), state_dir=pathlib.Path(directory) / name, more=quiet)
             case.wait_both(source, screen)

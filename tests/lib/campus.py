@@ -23,6 +23,7 @@ PAGE = "docs/install/several-networks.md"
 TOPIC = "yoke/campus"
 BROKER_NAME = "mqtt.example.org"
 BROKER_PORT = 8883
+ROUTED_MEDIA = {**case.MEDIA, "ttl": 8}  # screens in other networks accept such a source
 MOSQUITTO = "/usr/sbin/mosquitto"
 
 

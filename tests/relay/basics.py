@@ -9,7 +9,7 @@ import manual
 import peer
 import wire
 from box import Box
-from campus import PAGE, TOPIC, Campus, Relay, password_of
+from campus import PAGE, ROUTED_MEDIA, TOPIC, Campus, Relay, password_of
 from case import equal, true
 
 IP_RECVTTL = 12
@@ -19,7 +19,7 @@ EVENT = {"event": "probe", "detail": {}}
 def test_a_switch_crosses_and_hear_limits_what_arrives(lab):
     campus = Campus(lab)
     relays = campus.start_relays(star=True)
-    source = case.encoder(lab, "source", campus["centre"].host("source"))
+    source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA)
     near, far = (case.decoder(lab, f"tv-{n}", campus[f"hall-{n}"].host(f"tv-{n}")) for n in (1, 2))
     for screen in (near, far):
         case.wait_both(source, screen)

@@ -3,7 +3,7 @@
 import time
 
 import case
-from campus import Campus
+from campus import ROUTED_MEDIA, Campus
 from case import equal, exits, true
 from lab import wait_for
 
@@ -11,7 +11,7 @@ from lab import wait_for
 def switch_during_cut(lab, cut_network, seconds):
     campus = Campus(lab, ("centre", "hall-1"))
     relays = campus.start_relays(star=True)
-    source = case.encoder(lab, "source", campus["centre"].host("source"))
+    source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA)
     local = case.encoder(lab, "local", campus["hall-1"].host("local"), media=case.OTHER_MEDIA)
     screen, neighbour = (case.decoder(lab, name, campus["hall-1"].host(name)) for name in ("screen", "neighbour"))
     case.wait_both(source, screen)

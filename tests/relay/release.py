@@ -1,7 +1,7 @@
 """Agents and tools of release 9424c83, which know nothing of relays."""
 
 import case
-from campus import Campus
+from campus import ROUTED_MEDIA, Campus
 from case import equal, true
 from old_nodes import released_yoke, start_with
 
@@ -10,7 +10,7 @@ def test_released_agents_take_part_unchanged(lab):
     campus = Campus(lab)
     old_yoke = released_yoke(lab)
     campus.start_relays()
-    source = start_with(old_yoke, case.encoder(lab, "old-source", campus["centre"].host("old-source"), start=False))
+    source = start_with(old_yoke, case.encoder(lab, "old-source", campus["centre"].host("old-source"), media=ROUTED_MEDIA, start=False))
     screen = start_with(old_yoke, case.decoder(lab, "old-screen", campus["hall-1"].host("old-screen"), start=False))
     new = case.decoder(lab, "new-screen", campus["hall-2"].host("new-screen"))
     for first, second in ((source, screen), (source, new), (screen, new)):
