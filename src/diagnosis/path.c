@@ -11,7 +11,6 @@
 #include "diagnosis/path_network.h"
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
-#include "diagnosis/wall.h"
 #include "media/protocol.h"
 
 /* Fails if this host has a problem that `is_meant` selects, because all
@@ -248,25 +247,6 @@ static bool check_notes(struct yk_walk *walk)
     return true;
 }
 
-/* Another screen's problem is not this one's, so this only warns. */
-static bool check_wall(struct yk_walk *walk)
-{
-    char next[YK_CHECK_NEXT_MAX] = "switch all screens of the wall again, with --wall";
-    struct yk_wall_report wall;
-
-    if (!yk_wall_report(&wall, walk->peers, walk->consumer)) {
-        return true;
-    }
-    if (wall.gaps == 0) {
-        return yk_walk_ok(walk, "wall", "%s", wall.text);
-    }
-    if (wall.troubled.size > 0) {
-        snprintf(next, sizeof next, "yoke why %s%s", wall.troubled.text, walk->facts->options);
-    }
-    walk->checks->is_wall_incomplete = true;
-    return yk_walk_unchecked(walk, "wall", next, "%s", wall.text);
-}
-
 /* Writes the step that helps when a node's appliance has a fault. */
 static void at_device(const struct yk_walk *walk, const struct yk_peer *peer, char *next)
 {
@@ -472,9 +452,10 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     if (checks->is_of_source) {
         return check_own_health(&walk) && check_media(&walk) && check_screens(&walk);
     }
-    return check_notes(&walk) && check_wall(&walk) && check_version(&walk) && check_device(&walk) &&
-           check_paired(&walk) && check_producer(&walk) && yk_walk_reach(&walk) &&
-           check_source(&walk) && check_media(&walk) && yk_walk_playback(&walk);
+    return check_notes(&walk) && yk_walk_wall(&walk) && check_version(&walk) &&
+           check_device(&walk) && check_paired(&walk) && check_producer(&walk) &&
+           yk_walk_reach(&walk) && check_source(&walk) && check_media(&walk) &&
+           yk_walk_playback(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

@@ -29,3 +29,6 @@ void yk_walk_at_node(const struct yk_walk *walk, const struct yk_peer *peer, cha
 /* The same for a command about the systemd unit of node `id`, like "systemctl start". */
 void yk_walk_unit_command(const struct yk_walk *walk, const struct yk_peer *peer,
                           const struct yk_id *id, const char *verb, char *out);
+
+/* Adds a check if the consumer is part of a video wall. Always returns true. */
+bool yk_walk_wall(struct yk_walk *walk);
