@@ -61,8 +61,8 @@ def football(phase: float) -> str:
                for n in range(14)]
     parts += [athlete(x, y, ("#e5322d", "#fff")[n % 2], wave(phase, 16, n), 0.6 + y / 400) for y, x, n in sorted(players)]
     parts += [circle(ball_x, ball_y + 3, 6, "#0004"), circle(ball_x, ball_y - 18 * abs(wave(phase, 3)), 6, "#fff"),
-              rect((350, 16, 262, 40), "#0b1424", 6), rect((436, 16, 90, 40), "#fff"),
-              text(364, 45, 24, "ROV"), text(446, 45, 26, "2 - 1", "#0b1424"), text(540, 45, 24, "UTD")]
+              rect((350, 304, 262, 40), "#0b1424", 6), rect((436, 304, 90, 40), "#fff"),
+              text(364, 333, 24, "ROV"), text(446, 333, 26, "2 - 1", "#0b1424"), text(540, 333, 24, "UTD")]
     return "".join(parts)
 
 
@@ -87,8 +87,8 @@ def news(phase: float) -> str:
         parts.append(lines(f"M470 28A{abs(across):.1f} 112 0 0 {int(across > 0)} 470 252", "#8fc1ff", 2))
     parts += [lines(f"M{470 - math.sqrt(112**2 - y**2):.1f} {140 + y}h{2 * math.sqrt(112**2 - y**2):.1f}", "#8fc1ff", 2)
               for y in range(-84, 85, 42)]
-    parts += [text(36, 160, 84, "NEWS"), rect((42, 180, 96, 36), "#fff", 4), circle(60, 198, 6 + 2 * wave(phase, 6), "#c4162a"),
-              text(74, 205, 21, "LIVE", "#c4162a"), rect((0, 268, WIDTH, 54), "#fff"),
+    parts += [text(36, 204, 84, "NEWS"), rect((42, 218, 96, 36), "#fff", 4), circle(60, 236, 6 + 2 * wave(phase, 6), "#c4162a"),
+              text(74, 243, 21, "LIVE", "#c4162a"), rect((0, 268, WIDTH, 54), "#fff"),
               text(36, 305, 28, "Harbour bridge reopens today", "#14213d"), rect((0, 322, WIDTH, 38), "#14213d")]
     parts += [text(768 * (n - phase), 348, 19, "Ferries run on time  •  Sunny weekend ahead  •  Regatta on Sunday  •", "#ffd166")
               for n in range(2)]
