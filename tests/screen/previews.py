@@ -8,7 +8,7 @@ import time
 import case
 import transport as ts
 from lab import BUILD, wait_for
-from preview import HEIGHT, WIDTH, Client, Service
+from preview import HEIGHT, WIDTH, Client, Service, need_service
 from screen import PORT
 
 LEFT, RIGHT, BLACK = (200, 60, 30), (40, 180, 90), (0, 0, 0)  # a wrong matrix or range shifts these by over 15
@@ -180,6 +180,29 @@ def test_joins_are_limited_and_end_with_the_client(lab):
     wait_for("a group", rig.service.groups)
     rig.service.process.kill()
     wait_for("no group after the service was killed", lambda: not rig.service.groups())
+
+
+def test_activated_service_exits_after_its_client(lab):
+    need_service()
+    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
+        listener.bind(str(lab.dir / "activated.sock"))
+        listener.listen()
+        client = Client(lab.dir / "activated.sock")
+        service = lab.host("control").spawn("preview", ["sh", "-c", 'LISTEN_FDS=1 LISTEN_PID=$$ exec "$0" 3<&0 </dev/null', BUILD / "yoke-preview"],
+                                            stdin=listener)
+    client.refusal(client.ask("239.10.9.9", 0), "bad-request", "not the address of a stream")
+    client.socket.close()
+    case.equal(service.wait(), 0, "exit status")
+
+
+def test_bad_options_and_sockets_are_refused(lab):
+    running = Service(lab.host("control"))
+    for words, status, said in ((["--mbits", "0"], 64, '"0"; use an integer from 1 to 10000'), (["--joins=6x"], 64, '"6x"'),
+                                (["--joins"], 64, "--joins: unknown option or missing value"), (["eth0"], 64, "eth0: unknown"),
+                                ([], 73, "Address already in use")):
+        done = running.host.call([BUILD / "yoke-preview", *words], {"YOKE_PREVIEW_SOCKET": str(running.path)})
+        case.true(done.returncode == status and said in done.stderr, f"{words}: {done}")
+    case.true(running.path.exists(), "the running service keeps its socket")
 
 
 def test_broken_decoders_are_contained(lab):
