@@ -59,7 +59,7 @@ def measure(name: str, campus: Campus, shown: list[Relay], seconds: float, **fac
     before = [(cpu_s(relay.process.pid), *passed(relay)) for relay in shown]
     wait(seconds)
     elapsed = time.monotonic() - start
-    for relay, (cpu, published, delivered) in zip(shown, before):
+    for relay, (cpu, published, delivered) in zip(shown, before, strict=True):
         now_published, now_delivered = passed(relay)
         say(name, **facts, relay=relay.name, out_per_s=round((now_published - published) / elapsed),
             in_per_s=round((now_delivered - delivered) / elapsed), cores=(cpu_s(relay.process.pid) - cpu) / elapsed,

@@ -103,7 +103,6 @@ class Broker:
         self.config_file.write_text(f"user root\n{settings}")  # the lab's files are root's
         self.acl_file.write_text(acl)
         (self.dir / "yoke.passwd").touch(0o600)
-        self.process = None
         self.lives = 0
 
     def add_account(self, user):
@@ -153,19 +152,19 @@ class Relay:
         self.config = {"name": self.name, "psk_file": str(agent.key_file(self.dir, key + b"\n")), **({"hear": hear} if hear else {}),
                        "broker": {"host": BROKER_NAME, "ca_file": str(network.campus.broker.ca_file), "topic": TOPIC,
                                   "password_file": self.password_file.name, **(broker or {})}, **more}
-        self.process = None
         self.lives = 0
         self._status = ""
         self._manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM | socket.SOCK_NONBLOCK)
         self._manager.bind(str(self.dir / "notify"))
         lab.on_close(self._manager.close)
-        lab.agents.append(self)  # it has to stop in an orderly way
         self.write_config()
 
     def write_config(self):
         self.config_file.write_text(json.dumps(self.config, indent=1))
 
     def start(self, wait=True):
+        if self.lives == 0:
+            self.host.lab.agents.append(self)  # it has to stop in an orderly way
         self.lives += 1
         self.process = self.host.spawn(f"{self.id}.{self.lives}", [agent.YOKE, "relay", "--config", self.config_file],
                                        {**agent.SANITIZER_ENV, "NOTIFY_SOCKET": str(self.dir / "notify")})

@@ -25,7 +25,7 @@ def test_a_switch_crosses_and_hear_limits_what_arrives(lab):
         case.wait_both(source, screen)
         case.pair(source, screen.id, "source")
     equal({node["id"] for node in near.status()["nodes"]} - {"tv-1"}, {"source"}, "what a hall hears")
-    for relay, heard in zip(relays, ("2 networks", "1 network", "1 network")):
+    for relay, heard in zip(relays, ("2 networks", "1 network", "1 network"), strict=True):
         relay.wait_status(f"{relay.name}: connected, hears {heard};")
         true("warning" not in relay.process.log().lower(), relay.process.log())
     for node in (source, near, far):

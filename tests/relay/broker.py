@@ -4,10 +4,11 @@ import signal
 import socket
 import ssl
 import threading
-import time
 
 import agent
 import case
+import peer
+import wire
 from campus import BROKER_NAME, BROKER_PORT, TOPIC, Campus, Relay, make_certificate, memory_kib
 from case import equal, exits, true
 from lab import SANITIZED, wait_for
@@ -97,13 +98,13 @@ def test_a_stalled_broker_is_named_and_memory_stays_bounded(lab):
     campus.broker.restart()
     centre.wait_connected(2)
     sender = campus["centre"].peer("sender")
+    burst = [wire.canonical(sender.make("evt", {"event": "filler", "detail": {"text": "x" * 900}})) for _ in range(2000)]
+    peer.wait_for_listeners(5)
     campus.broker.process.signal(signal.SIGSTOP)
-    deadline = time.monotonic() + 60
-    while "TLS handshake failed: no response" not in centre.process.log() and time.monotonic() < deadline:
-        for _ in range(50):
-            sender.send("evt", {"event": "filler", "detail": {"text": "x" * 900}})
+    for raw in burst:
+        sender.send_raw(raw)
     for text in ("the broker does not take them fast enough", "does not respond in time", "TLS handshake failed: no response"):
-        true(text in centre.process.log(), f"{text!r} is not in the log")
+        centre.process.wait_log(text)
     stays_small(centre)
     campus.broker.process.signal(signal.SIGCONT)
     centre.wait_connected(3)

@@ -16,13 +16,12 @@ def test_released_agents_take_part_unchanged(lab):
     for first, second in ((source, screen), (source, new), (screen, new)):
         case.wait_both(first, second)
     true("can" not in screen.status()["self"], "the release's agent is running")
-    monitor = screen.host.spawn("snoop", [old_yoke, "snoop", "--check", "--config", screen.config_file])
+    monitor = screen.host.spawn("snoop", [old_yoke, "snoop", "--check", "--for", "8", "--config", screen.config_file])
 
     done = screen.host.call([old_yoke, "pair", "new-screen", "old-source", "--wait", "active", "--timeout", "40", "--config", screen.config_file])
     equal(done.returncode, 0, f"the release's pair: {done.stderr}")
     case.pair(new, "old-screen", "old-source")
-    monitor.wait_log("old-screen")
-    equal(monitor.end(), 0, f"the release's conformance check: {monitor.log()}")
+    equal(monitor.wait(), 0, f"the release's conformance check: {monitor.log()}")
     for node in (source, screen):
         equal({reason: count for reason, count in case.drops(node).items() if count}, {}, f"drops of {node.id}")
 
