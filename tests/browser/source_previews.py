@@ -59,6 +59,10 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
         venue.control.call("POST", "/switch", {"timeout_ms": 60000, "lines": [
             {"screen": f"bar-tv-{number + 1}", "source": "laptop", "tile": [2, 2, number // 2 + 1, number % 2 + 1]} for number in range(4)]})
         previews.wait(TILES, RED, GREEN, BLUE, YELLOW)
+        admin.press(".room-all")
+        admin.press("Video wall")
+        previews.wait(".wall-sources .button", None, RED)
+        admin.press("Close")
 
         admin.run(HIDE, True)
         admin.wait("no request in progress", lambda: not admin.run("return previews.isLoading"))

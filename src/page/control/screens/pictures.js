@@ -11,10 +11,10 @@ const pictures = {
 };
 
 /**
- * Only a screen that has confirmed its source, and that people can see, has a picture.
+ * Only a screen that has confirmed its source, and that people can see, has a picture. A video wall with a gap counts as a fault.
  * @param {(ScreenView & {asked?: object | null}) | undefined} screen
  */
-const pictureOn = (screen) => screen?.look === "ok" && !askedOf(screen) && !tvStateOf(screen) ? screen.shows : null;
+const pictureOn = (screen) => screen?.look === "ok" && !askedOf(screen) && !tvStateOf(screen) && !wallGapText(screen) ? screen.shows : null;
 
 /**
  * The frame in this element, which is added when it is missing. The first and last child stay what they are.

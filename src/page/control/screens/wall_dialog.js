@@ -32,6 +32,9 @@ function renderWallSources(list, ids, choose) {
       element.dataset.source = source.id;
       element.classList.toggle("troubled", fits && source.look !== "ok");
       paintSource(swatch, source.id, source.look !== "ok" && "failed");
+      if (pictures.isOn) {
+        showPreview(frameIn(swatch), source.id);
+      }
       setCutText(words.firstChild, sourceName(source.id));
       setRemark(words.lastChild, fits ? sourceNote(source) : { text: "Not available" });
       setUsable(element, fits && maySwitch() && !ids.some(wallObstacleText));
@@ -51,6 +54,7 @@ function openWallDialog() {
     clearSelection();
     switchLines([...arranger.tiles()].map(([screen, tile]) => ({ screen, source, tile })));
   };
+  sources.classList.toggle("has-previews", pictures.isOn);
   warning.setAttribute("role", "status");
   arranger.setScreens(ids);
   openDialog("Video wall", [arranger.root, warning, make("h3", "", "Select a source"), sources]);

@@ -104,6 +104,21 @@ START_TEST(a_source_needs_video_and_good_health)
 }
 END_TEST
 
+START_TEST(another_network_needs_a_routed_stream)
+{
+    open_site();
+    bar_node("sat")->network = bar_node("news")->network = bar_node("pc")->network = 3;
+    bar_node("news")->traits.preview_port = 80;
+    announce("sat", STREAM(1));
+    announce("pc", "{\"group\":\"239.10.0.2\",\"port\":5004,\"ttl\":8}");
+    announce("news", "{\"channel\":7,\"group\":\"239.92.0.7\",\"ttl\":8}");
+    bar_pass(YK_PEER_TIMEOUT);
+    REASON("sat", "other-network");
+    REASON("news", "other-network");
+    REASON("pc", "pending");
+}
+END_TEST
+
 START_TEST(a_desktop_or_an_old_agent_needs_an_admin)
 {
     open_site();
@@ -196,6 +211,7 @@ int main(void)
 {
     const TTest *const tests[] = {the_service_comes_and_goes,
                                   a_source_needs_video_and_good_health,
+                                  another_network_needs_a_routed_stream,
                                   a_desktop_or_an_old_agent_needs_an_admin,
                                   a_replacement_inherits_off_but_not_on,
                                   rooms_apply_and_polling_is_no_use_of_a_session,
