@@ -1,0 +1,51 @@
+"""One page for several networks."""
+
+import os
+import pathlib
+
+from case import equal
+from crowd import Crowd
+from monitor import Monitor, page
+from venue import Venue
+
+OFFERED = """return [...document.querySelectorAll(".room-row [data-source=hall-sat]:not(.unavailable)")]
+  .map((button) => button.ariaLabel.split(":")[0])"""
+
+
+def far_network(venue, port, subnet, screens, source):
+    crowd = Crowd(venue.host, relay_port=port)
+    for number, (node_id, role) in enumerate([(source, "producer"), *((screen, "consumer") for screen in screens)], 11):
+        crowd.add(node_id, role, node_id.replace("-", " ").title())
+        crowd.update(node_id, address=f"{subnet}.{number}/24")
+    crowd.update(source, media={"channel": 7, "group": "239.92.0.7"})
+    venue.control.wait_heard(source, *screens)
+    return crowd
+
+
+def keep(person, name):
+    if "YOKE_PICTURES" in os.environ:
+        person.picture(pathlib.Path(os.environ["YOKE_PICTURES"], f"{name}.png"))
+
+
+def test_a_distant_source_is_not_offered_and_a_cut_is_one_problem(lab):
+    venue = Venue(lab, {"Centre": ["TV 1", "TV 2"]}, ["Stage"], real=False)
+    hall = far_network(venue, 20500, "10.2.0", ["hall-1", "hall-2"], "hall-sat")
+    annex = far_network(venue, 20501, "10.3.0", ["annex-1", "annex-2"], "annex-sat")
+    venue.put("rooms", "Hall", screens=["hall-1", "hall-2"])
+    venue.put("rooms", "Annex", screens=["annex-1", "annex-2"])
+    monitor = Monitor(lab)
+    with venue.page() as anna:
+        anna.does("Hall 1: Hall Sat", answer="Done")
+        equal(sorted(anna.run(OFFERED)), ["All screens", "Hall 1", "Hall 2"], "the rows that are offered the hall's source")
+        hall.silence()
+        anna.wait_text("[aria-label^='Hall 2:']", "Network cut off")
+        anna.press("1 problem")
+        anna.wait_text(".popup", "Network 10.2.0.0/24 Network cut off")
+        anna.wait_text(".popup", "Check the link to that network")
+        keep(anna, "cut-off")
+        anna.audit(axe=False)
+        annex.silence()
+        anna.wait_text(".popup", "1 problem on 4 screens All other networks Relay down")
+    with page(monitor) as seen:
+        seen.wait_text(".monitor-row", "All other networks Relay down")
+        keep(seen, "monitor")
