@@ -63,8 +63,9 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
          * attached is released here. */
         yk_attachment_cancel_next(&consumer->attachment);
         if (consumer->readiness == YK_READINESS_OTHER_NETWORK && before != consumer->readiness) {
-            /* In this network, its group can only carry the picture of another source. */
-            yk_attachment_release(&consumer->attachment, YK_DETACH_REPLACE, outbox);
+            /* In this network, its group can only carry the picture of another source. As for
+             * an unpairing, the last picture goes and an appliance leaves its channel. */
+            yk_attachment_demand_release(&consumer->attachment, YK_DETACH_UNPAIR, outbox);
         }
         if (is_mismatch(consumer->readiness) && before != consumer->readiness) {
             report_mismatch(consumer, outbox);

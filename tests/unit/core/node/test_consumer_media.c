@@ -52,6 +52,7 @@ START_TEST(a_relayed_source_is_attached_only_while_its_stream_is_routed)
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
     ck_assert_uint_eq(rig_count(&rig, "detach "), 1);
+    rig_expect_has(&rig, " unpair\n");
     ck_assert_uint_eq(rig_count(&rig, "evt driver-error"), 1);
     rig_expect_not(&rig, "attach");
 }
