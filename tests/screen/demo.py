@@ -47,7 +47,7 @@ def test_the_site_has_previews_a_wall_and_schedules_and_stops_cleanly(lab):
         page.does("Sunset", answer="Sunset: done")
         wait_for("the sky above the sea on the wall", lambda: wall_colours() == "RRBB", explain=wall_colours)
         page.wait("a preview that has moved", lambda: page.run(PICTURE, "football") != first["football"])
-        page.tab("salvos")
+        page.tab("salvos/schedules")
         page.wait_text("#tab-salvos", "Opening")
         true(processes_with(visit.scratch), "the demo's processes can be found")
     equal((processes_with(visit.scratch), os.listdir(visit.scratch)), ([], []), "processes and files that are left")
