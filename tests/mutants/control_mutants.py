@@ -19,7 +19,7 @@ CONTROL_MUTANTS = [
     Mutant("operator-edits-rooms", "api.c", '"PUT", "/rooms/#", YK_RANK_ADMIN', '"PUT", "/rooms/#", YK_RANK_OPERATOR'),
     Mutant("staff-locks", "api.c", '"PUT", "/locks", YK_RANK_OPERATOR', '"PUT", "/locks", YK_RANK_STAFF'),
     Mutant("queued-switch-is-not-checked-again", "route.c",
-           "    if (!may_leave(line, screen)) {\n        yk_switch_remember(line, NULL);",
+           "    if (!yk_route_may_leave(line, screen)) {\n        yk_switch_remember(line, NULL);",
            "    if (false) {\n        yk_switch_remember(line, NULL);"),
     # sessions
     Mutant("sessions-survive-a-new-secret", "sessions.c",

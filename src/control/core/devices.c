@@ -4,7 +4,6 @@
 
 #include "base/natural.h"
 #include "control/core/device_place.h"
-#include "control/core/tiles.h"
 #include "diagnosis/label.h"
 
 struct yk_device *yk_device_find(const struct yk_control *control, const char *id)

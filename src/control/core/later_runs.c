@@ -1,7 +1,5 @@
 #include "control/core/later_runs.h"
 
-#include "control/core/tiles.h"
-
 #define SOURCE "source"
 #define PREVIOUS "previous"
 

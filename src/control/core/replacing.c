@@ -4,7 +4,6 @@
 #include "control/core/route.h"
 #include "control/core/spares.h"
 #include "control/core/switching.h"
-#include "control/core/tiles.h"
 
 /* An agent that starts is idle until it has tried its appliance. */
 #define IDLE_PROOF (30 * YK_SECOND)

@@ -125,3 +125,28 @@ yk_formats yk_formats_from(const json_t *list)
     }
     return formats;
 }
+
+#define TILE_NUMBERS 4
+
+json_t *yk_tile_value(struct yk_tile tile)
+{
+    return yk_tile_is_set(tile)
+               ? json_pack("[i, i, i, i]", tile.rows, tile.columns, tile.row, tile.column)
+               : NULL;
+}
+
+static uint8_t number_at(const json_t *list, size_t index)
+{
+    json_int_t number = json_integer_value(json_array_get(list, index));
+
+    return number > 0 && number <= YK_WALL_SIDE_MAX ? (uint8_t)number : 0;
+}
+
+struct yk_tile yk_tile_from(const json_t *value)
+{
+    struct yk_tile tile = {number_at(value, 0), number_at(value, 1), number_at(value, 2),
+                           number_at(value, 3)};
+
+    return json_array_size(value) == TILE_NUMBERS && yk_tile_is_valid(tile) ? tile
+                                                                            : (struct yk_tile){0};
+}

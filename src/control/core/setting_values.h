@@ -37,3 +37,8 @@ json_t *yk_keys_value(yk_setting_set keys);
 yk_setting_set yk_keys_from(const json_t *list);
 json_t *yk_formats_value(yk_formats formats);
 yk_formats yk_formats_from(const json_t *list);
+
+/* Returns the new list [rows, columns, row, column], or NULL for the whole picture. */
+json_t *yk_tile_value(struct yk_tile tile);
+/* Anything but a valid list is the whole picture. */
+struct yk_tile yk_tile_from(const json_t *value);

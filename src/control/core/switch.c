@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "control/core/switch_results.h"
-#include "control/core/tiles.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
 #include "diagnosis/wall.h"

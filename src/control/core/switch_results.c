@@ -1,7 +1,6 @@
 #include "control/core/switch_results.h"
 
 #include "control/core/device_status.h"
-#include "control/core/tiles.h"
 
 const char *yk_result_name(enum yk_result result)
 {

@@ -9,7 +9,6 @@
 #include "control/core/setting_sender.h"
 #include "control/core/setting_undo.h"
 #include "control/core/switch_results.h"
-#include "control/core/tiles.h"
 #include "control/core/walls.h"
 
 #define TIMEOUT_MAX_MS 60000

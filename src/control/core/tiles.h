@@ -4,11 +4,6 @@
 
 #include "control/core/devices.h"
 
-/* Returns the new list [rows, columns, row, column], or NULL for the whole picture. */
-json_t *yk_tile_value(struct yk_tile tile);
-/* Anything but a valid list is the whole picture. */
-struct yk_tile yk_tile_from(const json_t *value);
-
 /* The tile that was announced or sent for this version of the screen's pairing. */
 struct yk_tile yk_tile_heard(const struct yk_control *control, const struct yk_device *screen,
                              const struct yk_version *version);

@@ -7,7 +7,6 @@
 #include "control/core/setting_undo.h"
 #include "control/core/switch_results.h"
 #include "control/core/switching.h"
-#include "control/core/tiles.h"
 #include "control/core/views.h"
 #include "control/core/walls.h"
 

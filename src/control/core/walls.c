@@ -5,7 +5,6 @@
 #include "base/members.h"
 #include "control/core/names.h"
 #include "control/core/route.h"
-#include "control/core/tiles.h"
 
 #define CELLS_MAX (YK_WALL_SIDE_MAX * YK_WALL_SIDE_MAX)
 
