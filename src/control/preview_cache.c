@@ -35,8 +35,7 @@ struct yk_preview_entry *yk_preview_want(struct yk_preview_cache *cache, const s
         yk_preview_forget(entry);
         entry->id = *id;
         entry->series = series;
-    }
-    if (now >= entry->taken_at + YK_PREVIEW_KEPT_TIME) {
+    } else if (now >= entry->taken_at + YK_PREVIEW_KEPT_TIME) {
         free(entry->jpeg);
         entry->jpeg = NULL;
     }

@@ -33,8 +33,8 @@ function renderTilePictures() {
 
 // The first row offers each source. In a screen's own row, the highlighted button stands for the screen.
 function renderRowPictures() {
-  [...byId("small-room").children].forEach((/** @type {HTMLElement} */ row, index) => {
-    const screen = model.screens.get(row.dataset.screen);
+  [...byId("small-room").children].forEach((row, index) => {
+    const screen = model.screens.get(row.getAttribute("data-screen"));
     for (const element of row.lastElementChild.children) {
       const id = element.getAttribute("data-source") || null;
       if (screen?.shows === id) {
@@ -47,19 +47,19 @@ function renderRowPictures() {
 }
 
 function renderSourcePictures() {
-  /** @type {HTMLElement[]} */
-  const buttons = [...desk.sources.children].filter((element) => element.dataset.source);
+  const list = byId("sources");
+  const buttons = [...list.children].filter((element) => element.getAttribute("data-source"));
   const rows = Math.ceil(buttons.length / 2);
   if (!pictures.observer) {
     pictures.observer = new ResizeObserver(([{ contentRect }]) => {
       pictures.sourcesHeight = contentRect.height || pictures.sourcesHeight;
       wantRender();
     });
-    pictures.observer.observe(desk.sources);
+    pictures.observer.observe(list);
   }
-  desk.sources.classList.toggle("cards", !PHONE.matches && (pictures.sourcesHeight - NO_SOURCE_ROW_PX) / rows >= SOURCE_CARD_PX);
-  setStyle(desk.sources, "--rows", rows);
-  buttons.forEach((element) => showPreview(frameIn(element.firstElementChild), element.dataset.source));
+  list.classList.toggle("cards", !PHONE.matches && (pictures.sourcesHeight - NO_SOURCE_ROW_PX) / rows >= SOURCE_CARD_PX);
+  setStyle(list, "--rows", rows);
+  buttons.forEach((element) => showPreview(frameIn(element.firstElementChild), element.getAttribute("data-source")));
 }
 
 /** @param {HTMLElement} root */
