@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "core/site/reach.h"
 #include "core/wire/stream_address.h"
 #include "media/announced.h"
 #include "media/protocol.h"

@@ -4,7 +4,7 @@
 
 #include "control/core/author.h"
 #include "control/core/colours.h"
-#include "control/core/device_place.h"
+#include "control/core/device_status.h"
 #include "control/core/name_sync.h"
 #include "control/core/replacing.h"
 #include "control/core/route.h"
@@ -297,7 +297,7 @@ static void note_traits(struct yk_control *control, struct yk_device *device,
     if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
         formats = device->formats;
     }
-    yk_device_place_note(control, device, peer);
+    yk_device_note_place(control, device, peer);
     if (!device->has_traits || formats != device->formats ||
         !yk_traits_equal(&device->traits, &peer->traits)) {
         device->has_traits = true;

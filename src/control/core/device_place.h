@@ -4,8 +4,6 @@
 
 #include "control/core/devices.h"
 
-void yk_device_place_note(struct yk_control *control, struct yk_device *device,
-                          const struct yk_peer *peer);
 /* Adds the members to a stored record, and reads them. */
 void yk_device_place_write(const struct yk_device *device, json_t *record);
 void yk_device_place_read(struct yk_device *device, const json_t *record);

@@ -56,3 +56,32 @@ void yk_device_read_back(const struct yk_control *control, const struct yk_devic
         values->power = YK_POWER_ON;
     }
 }
+
+/* The verdict on unheard devices depends on whether their network is heard. */
+static void show_unheard(struct yk_control *control, uint16_t network)
+{
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if ((*at)->place.network == network && !yk_device_is_live(control, *at)) {
+            yk_record_show(control, "devices", yk_device_id(*at));
+        }
+    }
+}
+
+void yk_device_note_place(struct yk_control *control, struct yk_device *device,
+                          const struct yk_peer *peer)
+{
+    const struct yk_census *census = &control->observer.site.peers.census;
+    struct yk_place place = yk_peer_place(peer);
+
+    if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
+        place.is_confined = device->place.is_confined;
+    }
+    if (place.network != device->place.network || place.is_confined != device->place.is_confined) {
+        device->place = place;
+        yk_device_changed(control, device);
+    }
+    if (place.network != YK_OWN_NETWORK && device->checksum == 0 &&
+        yk_census_count(census, place.network).live == 1) {
+        show_unheard(control, place.network);
+    }
+}

@@ -12,8 +12,6 @@ struct yk_place {
     bool is_confined; /* it sends multicast that no router forwards */
 };
 
-/* The member "ttl" of media (canonical JSON); 0 when it is absent or not from 1 to 255. */
-uint8_t yk_media_ttl(struct yk_slice media);
 /* True for a multicast stream or channel without a TTL above 1. */
 bool yk_media_is_confined(struct yk_slice media);
 bool yk_reaches(struct yk_place source, uint16_t network);

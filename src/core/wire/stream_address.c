@@ -105,3 +105,15 @@ bool yk_stream_selections_differ(struct yk_slice a, struct yk_slice b)
            !yk_slice_equal(one.program, other.program) ||
            !yk_slice_equal(one.language, other.language);
 }
+
+uint8_t yk_media_ttl(struct yk_slice media)
+{
+    struct yk_json json;
+    uint64_t ttl;
+
+    if (yk_json_index_object(&json, media, YK_DEPTH_MAX).size == 0 ||
+        !yk_json_get_uint(&json, yk_json_member(&json, 0, "ttl"), &ttl) || ttl > UINT8_MAX) {
+        return 0;
+    }
+    return (uint8_t)ttl;
+}
