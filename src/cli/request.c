@@ -11,13 +11,6 @@ static void report_progress(struct yk_request *operation, enum yk_progress_step 
     operation->progress_bits |= 1u << what;
 }
 
-void yk_request_finish(struct yk_request *operation, enum yk_outcome outcome, yk_time now)
-{
-    operation->phase = YK_PHASE_OVER;
-    operation->outcome = outcome;
-    operation->ended = now;
-}
-
 static void refuse(struct yk_request *operation, enum yk_reason reason, yk_time now)
 {
     operation->reason = reason;

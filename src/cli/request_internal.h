@@ -3,7 +3,14 @@
 
 #include "cli/request.h"
 
-void yk_request_finish(struct yk_request *operation, enum yk_outcome outcome, yk_time now);
+static inline void yk_request_finish(struct yk_request *operation, enum yk_outcome outcome,
+                                     yk_time now)
+{
+    operation->phase = YK_PHASE_OVER;
+    operation->outcome = outcome;
+    operation->ended = now;
+}
+
 void yk_request_refuse_usage(struct yk_request *operation, enum yk_usage_error usage_error,
                              const struct yk_endpoint_arg *wrong_endpoint, yk_time now);
 /* True when every node had the time to announce itself. */

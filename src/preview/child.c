@@ -148,7 +148,7 @@ static void measure(struct yk_preview_child *child)
     }
 }
 
-static void take_outcome(struct yk_preview_child *child, struct yk_preview_answer *answer)
+static void handle_outcome(struct yk_preview_child *child, struct yk_preview_answer *answer)
 {
     struct yk_preview_report *report = &child->message.report;
 
@@ -198,7 +198,7 @@ bool yk_preview_child_poll(struct yk_preview_child *child, struct yk_preview_ans
         }
         measure(child);
         if (child->message.report.is_final) {
-            take_outcome(child, answer);
+            handle_outcome(child, answer);
             return true;
         }
         child->size = 0;

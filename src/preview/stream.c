@@ -87,7 +87,7 @@ static void receive(struct watch *watch, int socket)
 }
 
 /* A damaged picture gets one more try, at the next keyframe. */
-static void take_picture(struct watch *watch, AVFrame *frame)
+static void handle_picture(struct watch *watch, AVFrame *frame)
 {
     bool is_damaged = frame->decode_error_flags != 0 && frame->pict_type == AV_PICTURE_TYPE_I;
 
@@ -168,7 +168,7 @@ void yk_preview_watch(const struct yk_preview_request *request, int socket, unsi
         is_behind = !watch->receiver.remux.wants_restart &&
                     yk_preview_video_step(&watch->video, &watch->receiver.remux, now, &picture);
         if (picture != NULL) {
-            take_picture(watch, picture);
+            handle_picture(watch, picture);
         }
     }
 }

@@ -5,7 +5,7 @@
 #include "base/nearest.h"
 #include "base/pattern.h"
 #include "control/core/name_index.h"
-#include "control/core/views.h"
+#include "control/core/visibility.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
 #define PATTERN_BYTES_MAX 64

@@ -1,11 +1,8 @@
 /* views.h - records and rows as one account sees them. State, answers and events all show these. */
 #pragma once
 
-#include "control/core/rights.h"
+#include "control/core/visibility.h"
 
-/* What the API calls this record, like "screen" or "lock"; NULL: it is not there, or not for this
- * account. */
-const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key);
 /* Returns a new object for a record that has a type. */
 json_t *yk_view(const struct yk_rights *rights, const char *table, const char *key);
 /* Returns the new object that says that it is gone. */
