@@ -278,6 +278,21 @@ def test_a_tile_gives_way_to_texts_and_the_fallback(lab: Lab) -> None:
     panel.wait_tile("first", tile)
 
 
+def test_a_screen_is_active_only_with_its_new_tile(lab: Lab) -> None:
+    """A new tile needs a keyframe, and the source is paused before that."""
+    source = send(lab, "first")
+    panel = Panel(lab, "tv-1", has_agent=True)
+    agent = case.decoder(lab, panel.name, panel.host, driver=DRIVER)
+    case.wait_both(agent, case.decoder(lab, "tv-2"))
+    case.pair(agent, panel.name, "first")
+    for words, tile in ((("tv-2", "first", "--wall", "1x2"), Tile(1, 2, 1, 1)), (("first",), WHOLE)):
+        source.process.signal(signal.SIGSTOP)
+        case.exits(agent.yoke("pair", panel.name, *words, "--wait", "active", "--timeout", "3"), 75, f"pair {words}")
+        source.process.signal(signal.SIGCONT)
+        panel.wait_tile("first", tile)
+        agent.wait_state("active")
+
+
 def test_only_a_player_that_shows_tiles_is_announced_so(lab: Lab) -> None:
     host = lab.host("tv")
     (host.root / FOLDER).mkdir()

@@ -159,6 +159,14 @@ void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *p
     }
 }
 
+void yk_consumer_reconfirm(struct yk_consumer *consumer, const struct yk_peers *peers,
+                           struct yk_outbox *outbox)
+{
+    if (consumer->attachment.phase == YK_ATTACHMENT_ATTACHED) {
+        follow_producer(consumer, true, peers, outbox);
+    }
+}
+
 void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer, bool renewed,
                               const struct yk_peers *peers, struct yk_outbox *outbox)
 {

@@ -46,6 +46,11 @@ enum yk_intent_verdict yk_consumer_check_intent(const struct yk_consumer *consum
 void yk_consumer_commit(struct yk_consumer *consumer, const struct yk_pairing *pairing,
                         const struct yk_peers *peers, struct yk_outbox *outbox);
 
+/* The picture changes although the media do not. The consumer is pending until the driver has
+ * confirmed the route again. */
+void yk_consumer_reconfirm(struct yk_consumer *consumer, const struct yk_peers *peers,
+                           struct yk_outbox *outbox);
+
 /* To be called when a peer announced, timed out or left. Does nothing unless it is the paired
  * producer. `renewed`: the peer returned, or its media changed. */
 void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer, bool renewed,

@@ -37,6 +37,11 @@ void yk_node_settings_saved(struct yk_node *node, bool ok)
         yk_node_announce_by(node, node->outbox.now); /* with the fault */
         return;
     }
+    if (yk_setting_in(changed, YK_SETTING_TILE) &&
+        yk_tile_is_set(
+            yk_settings_tile(&node->own_settings.saved, &node->consumer.pairing.version))) {
+        yk_consumer_reconfirm(&node->consumer, &node->site.peers, &node->outbox);
+    }
     yk_node_update_extras(node);
     node->extras.next = (enum yk_setting)__builtin_ctz(changed);
     node->announce_pending = true;

@@ -32,10 +32,17 @@ static void report_applied(struct yk_node *node, const struct yk_pairing *pairin
 void yk_node_commit(struct yk_node *node, const struct yk_intent *intent)
 {
     struct yk_pairing pairing = yk_pairing_of(intent);
+    const struct yk_settings *settings = &node->own_settings.wanted;
+    /* A tile of the old pairing ends here, and one of the new pairing begins. */
+    bool may_change_tile = yk_tile_is_set(settings->tile) &&
+                           settings->tile_version.n >= node->consumer.pairing.version.n;
 
     node->return_announces_left = 0; /* it has received what it missed */
     yk_node_pin(node, &pairing.producer);
     yk_consumer_commit(&node->consumer, &pairing, &node->site.peers, &node->outbox);
+    if (may_change_tile) {
+        yk_consumer_reconfirm(&node->consumer, &node->site.peers, &node->outbox);
+    }
     acknowledge(node, &pairing.version, true, YK_REASON_APPLIED);
     report_applied(node, &pairing);
     node->announce_pending = true;

@@ -448,6 +448,52 @@ START_TEST(only_a_paired_screen_without_its_picture_announces_a_fallback)
 }
 END_TEST
 
+static void save_tile_for(uint64_t n)
+{
+    struct yk_version version = {.n = n};
+    char value[64], object[128];
+
+    ck_assert(yk_id_parse(&version.author, yk_slice_of("op-a")));
+    yk_tile_format(value, sizeof value, (struct yk_tile){2, 2, 1, 2}, yk_version_tag(&version));
+    snprintf(object, sizeof object, "{\"tile\":[%u,\"%s\"]}", (unsigned)n, value);
+    rig_forget(&rig);
+    hear_set("dec-1", object);
+    rig_settings_saved(&rig, true);
+}
+
+static void pair_again(uint64_t n)
+{
+    rig_forget(&rig);
+    rig_intent(&rig, "dec-1", "enc-1", n, "op-a");
+}
+
+static void expect_new_picture(void)
+{
+    rig_expect_has(&rig, "ann pending");
+    rig_expect_not(&rig, "ann active");
+    rig_expect_not(&rig, "detach");
+    ck_assert_uint_eq(rig_count(&rig, "attach "), 1);
+    rig_report(&rig, YK_REPORT_ACTIVE, "");
+    ck_assert_int_eq(rig.last.state, YK_STATE_ACTIVE);
+}
+
+START_TEST(another_tile_of_the_same_source_is_pending_until_the_driver_confirms_it)
+{
+    rig_start_paired(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTING_BIT(YK_SETTING_TILE)}, 0);
+    save_tile_for(8);
+    rig_expect_not(&rig, "ann pending");
+    pair_again(8);
+    expect_new_picture();
+    pair_again(9); /* the whole picture */
+    expect_new_picture();
+    pair_again(10);
+    rig_expect_not(&rig, "ann pending");
+    save_tile_for(10); /* it has arrived after its pairing */
+    expect_new_picture();
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -470,6 +516,7 @@ int main(void)
         the_paired_source_sends_key_frames_when_the_fallback_ends,
         a_screen_with_a_fallback_requests_key_frames_in_any_state,
         only_a_paired_screen_without_its_picture_announces_a_fallback,
+        another_tile_of_the_same_source_is_pending_until_the_driver_confirms_it,
         NULL,
     };
 
