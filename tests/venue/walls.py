@@ -132,12 +132,15 @@ def test_receivers_form_a_wall_only_if_enabled(lab):
     wait_for("it can", lambda: "tile" in server.nodes()["right"]["can"])
     server.succeed("set", "left", "right", "bezel=12,20", "rotate=180", "--timeout", "60")
     server.succeed("pair", "left", "right", "sky", "--wall", "1x2", *WAIT)
+    equal((left.layout, right.layout), ([1, 2, 1, 1], [1, 2, 1, 2]), "the layouts of active receivers")
     wanted = ({"ow": 1012, "oh": 1020, "vw": 1000, "vh": 1000}, 180)
     wait_for("the wall", lambda: [(box.layout, box.bezel, box.rotation) for box in (left, right)] ==
              [([1, 2, 1, 1], *wanted), ([1, 2, 1, 2], *wanted)])
+    left.layout, left.bezel, left.rotation = [1, 1, 1, 1], None, 0  # as after a factory reset
     server.succeed("pair", "left", "right", "sky", "--wall", "1x2", *WAIT)
+    wait_for("the repair", lambda: (left.layout, left.bezel, left.rotation) == ([1, 2, 1, 1], *wanted))
     server.succeed("pair", "left", "sky", *WAIT)
-    wait_for("the whole picture", lambda: left.layout == [1, 1, 1, 1])
+    equal(left.layout, [1, 1, 1, 1], "the whole picture")
     equal(sorted(wall_commands(right)), ["bezel", "clockwise", "layout"], "what was written")
 
     server.succeed("replace", "right", "--host", spare.address)

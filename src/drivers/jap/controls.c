@@ -44,6 +44,7 @@ void yk_jap_controls_tile(struct yk_jap_controls *controls, struct yk_tile tile)
 
     controls->tile = tile;
     if (is_new && job->progress != YK_JAP_UNSUPPORTED) {
+        controls->tile_seen_at = 0;
         start(job, YK_JAP_ASK_LAYOUT);
     }
 }
@@ -70,6 +71,21 @@ void yk_jap_controls_check_wall(struct yk_jap_controls *controls)
     if (bezel->progress == YK_JAP_FAILED) {
         start(bezel, YK_JAP_ASK_BEZEL);
     }
+}
+
+void yk_jap_controls_watch_wall(struct yk_jap_controls *controls, yk_time now)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_TILE];
+
+    if (job->progress == YK_JAP_DONE && yk_tile_is_set(controls->tile) &&
+        now >= controls->tile_seen_at + YK_JAP_LAYOUT_CHECK) {
+        start(job, YK_JAP_ASK_LAYOUT);
+    }
+}
+
+bool yk_jap_controls_is_tile_pending(const struct yk_jap_controls *controls)
+{
+    return controls->jobs[YK_JAP_TILE].progress == YK_JAP_WORKING && controls->tile_seen_at == 0;
 }
 
 void yk_jap_controls_pull(struct yk_jap_controls *controls)
@@ -240,9 +256,26 @@ static void on_pull_success(struct yk_jap_job *job, const struct yk_jap_answer *
     }
 }
 
+/* A device that has lost its layout has probably lost its bezel and rotation too. */
+static void note_layout(struct yk_jap_controls *controls, bool is_right, yk_time now)
+{
+    bool is_lost = !is_right && controls->tile_seen_at != 0;
+
+    controls->tile_seen_at = is_right ? now : 0;
+    if (is_lost && controls->jobs[YK_JAP_BEZEL].progress == YK_JAP_DONE) {
+        start(&controls->jobs[YK_JAP_BEZEL], YK_JAP_ASK_BEZEL);
+    }
+    if (is_lost && controls->jobs[YK_JAP_ROTATE].progress == YK_JAP_DONE) {
+        start(&controls->jobs[YK_JAP_ROTATE], YK_JAP_ASK_ROTATION);
+    }
+}
+
 static void on_success(struct yk_jap_controls *controls, struct yk_jap_job *job,
                        const struct yk_jap_answer *answer, yk_time now)
 {
+    if (answer->ask == YK_JAP_ASK_LAYOUT) {
+        note_layout(controls, !differs(controls, answer), now);
+    }
     if (job == &controls->jobs[YK_JAP_PULL]) {
         on_pull_success(job, answer, now);
     } else if (answer->ask == YK_JAP_ASK_ROTATE || answer->ask == YK_JAP_ASK_TILE) {

@@ -11,7 +11,8 @@
 #define YK_JAP_SELECT_AGAIN (10 * YK_SECOND)
 /* A device forgets image pull when it restarts, so it is read again. */
 #define YK_JAP_PULL_CHECK (30 * YK_SECOND)
-#define YK_JAP_PULL_RETRY (300 * YK_SECOND) /* after all attempts have failed */
+#define YK_JAP_PULL_RETRY (300 * YK_SECOND)  /* after all attempts have failed */
+#define YK_JAP_LAYOUT_CHECK (15 * YK_SECOND) /* between reads of the layout in a wall */
 
 /* In the order of their priority. */
 enum yk_jap_control {
@@ -47,6 +48,7 @@ struct yk_jap_controls {
     unsigned selections; /* of the input, that are still to be sent */
     uint16_t degrees;
     struct yk_tile tile;
+    yk_time tile_seen_at; /* the last read that found `tile`; 0: the device may have another */
     struct yk_bezel bezel;
     char text[YK_JAP_COMMAND_MAX - 64]; /* leaves room for the rest of the command */
 };
@@ -60,10 +62,15 @@ void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on);
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees);
 /* Likewise for the wall layout. A model that has refused it is not asked again. */
 void yk_jap_controls_tile(struct yk_jap_controls *controls, struct yk_tile tile);
-/* The bezel cannot be read back, so each new value is written once. */
+/* The bezel cannot be read back, so each new value is written once. It is written again, and the
+ * rotation checked, when the device has lost its layout. */
 void yk_jap_controls_bezel(struct yk_jap_controls *controls, struct yk_bezel bezel);
 /* Reads the layout again, if yoke sets it, and retries a bezel that failed. */
 void yk_jap_controls_check_wall(struct yk_jap_controls *controls);
+/* To be called regularly. Reads the layout again while the device is in a wall. */
+void yk_jap_controls_watch_wall(struct yk_jap_controls *controls, yk_time now);
+/* True while the device may show another tile, and that is being corrected. */
+bool yk_jap_controls_is_tile_pending(const struct yk_jap_controls *controls);
 /* Keeps image pull running. If it runs already, its parameters stay as they are. */
 void yk_jap_controls_pull(struct yk_jap_controls *controls);
 /* Shows a text (UTF-8) on one line, without characters that a shell would interpret; "" removes

@@ -29,6 +29,7 @@ struct jap {
     yk_time control_sent; /* when the controls' request in progress was sent; 0: there is none */
     bool has_rotation;    /* the last output had one */
     bool has_bezel;       /* one was set since the start, so that a reset has to be written */
+    bool awaits_tile;     /* the last report was pending only because of the layout */
     struct yk_driver_traits described;       /* kept ready, because the shell asks very often */
     struct yk_jap_client *client;            /* from open to close */
     uv_timer_t timer;                        /* fires when the next request is due */
@@ -153,9 +154,21 @@ static void note_changes(struct jap *self)
 
 static void answered(void *context, const struct yk_jap_answer *answer);
 
+static bool awaits_tile(const struct jap *self)
+{
+    return self->tuner.status == YK_REPORT_ACTIVE &&
+           yk_jap_controls_is_tile_pending(&self->controls);
+}
+
 static void report(struct jap *self)
 {
     self->tuner.event_log = false;
+    self->awaits_tile = awaits_tile(self);
+    if (self->awaits_tile) {
+        self->env.report(self->env.host, self->generation, YK_REPORT_PENDING, 0,
+                         "setting the wall layout");
+        return;
+    }
     self->env.report(self->env.host, self->generation, self->tuner.status,
                      YK_FAULT_BIT(self->tuner.fault), self->tuner.detail);
 }
@@ -237,7 +250,7 @@ static void advance(struct jap *self)
         }
     }
     note_changes(self);
-    if (self->tuner.event_log) {
+    if (self->tuner.event_log || self->awaits_tile != awaits_tile(self)) {
         report(self);
     }
     wait_until(self, next_deadline(self));
@@ -387,7 +400,11 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
 
 static void poll_driver(void *context)
 {
-    report(context);
+    struct jap *self = context;
+
+    yk_jap_controls_watch_wall(&self->controls, uv_hrtime());
+    wait_until(self, next_deadline(self));
+    report(self);
 }
 
 /* Only the name is shown: without a route the device shows its own image. */

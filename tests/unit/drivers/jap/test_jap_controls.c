@@ -199,6 +199,44 @@ START_TEST(a_layout_is_written_only_if_it_differs_and_is_read_back)
 }
 END_TEST
 
+START_TEST(a_lost_layout_is_noticed_and_restored_with_bezel_and_rotation)
+{
+    static const struct yk_tile whole, tile = {1, 2, 1, 2};
+    static const char bezel[] = "{\"ow\":1012,\"oh\":1020,\"vw\":1000,\"vh\":1000}";
+
+    begin(1);
+    yk_jap_controls_bezel(&controls, (struct yk_bezel){12, 20});
+    yk_jap_controls_tile(&controls, tile);
+    yk_jap_controls_rotate(&controls, 90);
+    ck_assert(yk_jap_controls_is_tile_pending(&controls));
+    expect(0, YK_JAP_ASK_BEZEL, bezel);
+    succeed(0);
+    read_layout(0, tile);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+    succeed(90);
+    yk_jap_controls_watch_wall(&controls, now + YK_JAP_LAYOUT_CHECK - 1);
+    expect_end(YK_JAP_TILE, YK_JAP_DONE);
+
+    yk_jap_controls_watch_wall(&controls, now += YK_JAP_LAYOUT_CHECK);
+    ck_assert(!yk_jap_controls_is_tile_pending(&controls));
+    read_layout(0, whole);
+    ck_assert(yk_jap_controls_is_tile_pending(&controls));
+    expect(0, YK_JAP_ASK_BEZEL, bezel);
+    succeed(0);
+    expect(0, YK_JAP_ASK_TILE, "[1,2,1,2]");
+    succeed(0);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+    succeed(90);
+    read_layout(1, tile);
+    ck_assert(!yk_jap_controls_is_tile_pending(&controls));
+
+    yk_jap_controls_tile(&controls, whole);
+    read_layout(0, whole);
+    yk_jap_controls_watch_wall(&controls, now + YK_JAP_LAYOUT_CHECK);
+    expect_end(YK_JAP_TILE, YK_JAP_DONE);
+}
+END_TEST
+
 static void read_pulling(unsigned seconds, bool is_pulling)
 {
     expect(seconds, YK_JAP_ASK_PULLING, "");
@@ -235,6 +273,7 @@ int main(void)
                                   a_name_stays_text_and_is_removed,
                                   image_pull_is_started_whenever_it_is_off,
                                   a_layout_is_written_only_if_it_differs_and_is_read_back,
+                                  a_lost_layout_is_noticed_and_restored_with_bezel_and_rotation,
                                   NULL};
 
     return suite_main("jap controls", tests);
