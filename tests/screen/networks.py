@@ -4,17 +4,17 @@ import json
 import os
 import shlex
 import shutil
-import sys
 
 import agent
 import case
 import manual
+import smcroute
 from box import Box
 from campus import Campus
 from case import equal, exits, true
 from control import Control
 from encoding import need_encoder
-from lab import ROOT, wait_for
+from lab import wait_for
 from screen import Screen, make_displays_private, make_picture, need_everything
 
 PAGE = "docs/install/media-across-routers.md"
@@ -26,19 +26,6 @@ def open_campus(lab, *names):
     need_encoder()
     make_displays_private()
     return Campus(lab, *names)
-
-
-def route_multicast(campus):
-    routes = campus.lab.agent_dir / "smcroute.conf"
-    routes.write_text(manual.blocks(PAGE, "Routed multicast", "ini")[0])
-    if os.path.exists("/proc/net/ip_mr_vif"):
-        case.need_program("smcrouted")
-        argv = ["smcrouted", "-n", "-f", routes, "-u", "/run/smcroute.sock", "-P", "/run/smcroute.pid"]
-    else:
-        print("this kernel cannot route multicast: multicast_router.py replaces smcroute")
-        argv = [sys.executable, ROOT / "tests/lib/multicast_router.py",
-                *(word for word in routes.read_text().split() if word not in ("mroute", "from", "group", "to"))]
-    campus.router.spawn("smcroute", argv).wait_log("Ready")
 
 
 def joined_box(lab, network, name):
@@ -86,8 +73,8 @@ def wait_test_picture(screen):
 
 def test_a_picture_crosses_a_router_only_with_a_ttl(lab):
     campus = open_campus(lab)
+    read_routes = smcroute.start(campus, manual.blocks(PAGE, "Routed multicast", "ini")[0])
     campus.start_relays()
-    route_multicast(campus)
     stage = run_add(joined_box(lab, campus["centre"], "stage"), manual.blocks(PAGE, "Routed multicast")[0])
     far = start_film(lab, campus["centre"], "far", "blue", case.MEDIA)
     near = start_film(lab, campus["hall-1"], "near", "red", case.MEDIA)
@@ -101,6 +88,14 @@ def test_a_picture_crosses_a_router_only_with_a_ttl(lab):
     wait_test_picture(screen)
     tv.wait_state("active")
     keep(screen, "routed")
+    true(smcroute.packets(read_routes(), stage.status()["self"]["media"]["group"]) > 0, f"smcroute's routes: {read_routes()}")
+
+    campus.broker.process.end()
+    tv.wait_status("the source has timed out", lambda status: not any(node["live"] for node in status["nodes"] if node["id"] == "stage"))
+    wait_test_picture(screen)
+    campus.broker.start()
+    control.wait_heard("stage", "far", "near", "screen-1")
+    tv.wait_hears("far")
 
     control.switch(["screen-1"], "near")
     start = screen.eye.wait("red")
