@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/duration.h"
+#include "core/wire/relay_port.h"
 
 #define NOTE(kind, ...) yk_relay_problem_note(gate->problems, kind, now, __VA_ARGS__)
 
@@ -134,6 +135,39 @@ static void remember(struct yk_gate *gate, const struct yk_id *network,
     origin->network = *network;
     origin->seq = frame->seq;
     origin->ts_ms = frame->ts_ms;
+    origin->passed_ms = frame->ts_ms > origin->passed_ms ? frame->ts_ms : origin->passed_ms;
+}
+
+/* Nodes and tools recognize a second sender by its stale announcements, so those pass too. Each
+ * must be later than every frame that has passed, which no copy is. */
+static bool admit_twin(struct yk_gate *gate, const struct yk_frame *frame)
+{
+    struct yk_gate_origin *origin = yk_table_find(&gate->origins, &frame->origin);
+
+    if (origin == NULL || frame->type != YK_TYPE_ANN || frame->ts_ms <= origin->passed_ms) {
+        return false;
+    }
+    origin->passed_ms = frame->ts_ms;
+    return true;
+}
+
+static void explain_age(struct yk_gate *gate, const struct yk_id *network, const char *id,
+                        int64_t age_ms, yk_time now)
+{
+    char age[YK_DURATION_MAX];
+
+    yk_duration(age, yk_time_of_ms((uint64_t)age_ms));
+    if (network->size == 0) {
+        NOTE(YK_RELAY_BEHIND,
+             "the clock of %s is %s behind this host's, and other networks drop frames that are "
+             "over 5 min old; check NTP there and here",
+             id, age);
+    } else {
+        NOTE(YK_RELAY_REPLAY,
+             "dropping frames of %s from %s that are %s old; its clock is wrong, or the broker "
+             "replays them: check NTP there and here",
+             id, network->text, age);
+    }
 }
 
 bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_slice raw,
@@ -141,7 +175,6 @@ bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_
 {
     struct yk_frame frame;
     enum yk_drop drop = yk_receiver_admit(&gate->receiver, raw, now, &frame);
-    char text[YK_DURATION_MAX];
     int64_t age_ms;
 
     if (!yk_drop_is_verified(drop)) {
@@ -152,12 +185,10 @@ bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_
     if (drop == YK_DROP_NONE) {
         remember(gate, network, &frame, now);
     }
-    if (network->size > 0 && age_ms > (int64_t)(YK_GATE_AGE_MAX / YK_MS)) {
-        NOTE(YK_RELAY_REPLAY,
-             "dropping frames of %s from %s that are %s old; the broker replays them, or a clock "
-             "is wrong: check NTP there and here",
-             frame.origin.text, network->text, yk_duration(text, yk_time_of_ms((uint64_t)age_ms)));
-        return false;
+    if (age_ms > (int64_t)(YK_RELAY_AGE_MAX / YK_MS) &&
+        (network->size > 0 || drop == YK_DROP_NONE)) {
+        explain_age(gate, network, frame.origin.text, age_ms, now);
+        return network->size == 0; /* this host's clock may be the wrong one */
     }
     if (drop == YK_DROP_STALE && yk_receiver_is_ahead(&gate->receiver, frame.seq, now)) {
         NOTE(YK_RELAY_CLOCK,
@@ -165,6 +196,7 @@ bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_
              frame.origin.text, yk_gate_place(network));
     } else if (drop != YK_DROP_NONE) {
         explain_repeat(gate, network, drop, &frame, now);
+        return drop == YK_DROP_STALE && admit_twin(gate, &frame);
     }
     return drop == YK_DROP_NONE;
 }

@@ -6,17 +6,16 @@
 #include "relay/problems.h"
 
 #define YK_GATE_TRACKED 16384
-/* A new relay has no sequence numbers to compare a replayed frame with, only the frame's age. */
-#define YK_GATE_AGE_MAX (300 * YK_SECOND)
 
-/* The last frame accepted from a sender. Used only to explain later frames that are dropped. */
+/* The last frame accepted from a sender. Used to explain later frames that are dropped. */
 struct yk_gate_origin {
     struct yk_entry entry;
     struct yk_id network; /* "none": this one */
     uint64_t seq;
     int64_t ts_ms;
-    bool was_copied;  /* the same frame came from another network too */
-    yk_time moved_at; /* when its frames last began to come from another network; 0: never */
+    int64_t passed_ms; /* the latest time in any frame that was passed with this ID */
+    bool was_copied;   /* the same frame came from another network too */
+    yk_time moved_at;  /* when its frames last began to come from another network; 0: never */
     bool has_twin;
     struct yk_id twin_networks[2];
 };

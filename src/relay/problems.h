@@ -14,6 +14,7 @@ enum yk_relay_problem {
     YK_RELAY_OTHER_KEY,
     YK_RELAY_LOCAL_KEY,
     YK_RELAY_CLOCK,
+    YK_RELAY_BEHIND,
     YK_RELAY_TWINS,
     YK_RELAY_ONE_WAY,
     YK_RELAY_SILENT,

@@ -6,6 +6,9 @@
 
 #define YK_RELAY_PORT_FIRST 20480 /* below the ephemeral ports of all common systems */
 #define YK_RELAY_PORTS 4096
+/* A relay drops older frames from other networks. When it is new, it has no sequence numbers to
+ * compare a replayed frame with, only the frame's age. */
+#define YK_RELAY_AGE_MAX (300 * YK_SECOND)
 
 /* The network that a datagram to `control_port` comes from; see struct yk_address. */
 static inline uint16_t yk_relay_network(uint16_t source_port, uint16_t control_port)
