@@ -60,8 +60,14 @@ void yk_device_read_back(const struct yk_control *control, const struct yk_devic
 /* The verdict on unheard devices depends on whether their network is heard. */
 static void show_unheard(struct yk_control *control, uint16_t network)
 {
+    bool is_first = yk_census_total(&control->observer.site.peers.census).live == 1;
+
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        if ((*at)->place.network == network && !yk_device_is_live(control, *at)) {
+        uint16_t other = (*at)->place.network;
+
+        /* The first relayed node also ends "relay-down" for all other networks. */
+        if ((other == network || (is_first && other != YK_OWN_NETWORK)) &&
+            !yk_device_is_live(control, *at)) {
             yk_record_show(control, "devices", yk_device_id(*at));
         }
     }

@@ -278,7 +278,7 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
         device->kind = yk_kind_from_string(slice_of(record, "kind"));
         yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
         read_traits(device, json_object_get(record, "traits"));
-        yk_device_place_read(device, record);
+        yk_device_place_read(control, device, record);
     }
     yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
     if (!is_new && (yk_version_compare(&kept.version, &device->version) != 0 ||

@@ -54,6 +54,17 @@ struct yk_network_count yk_census_count(const struct yk_census *census, uint16_t
     return at < YK_CENSUS_MAX ? census->list[at] : (struct yk_network_count){0};
 }
 
+struct yk_network_count yk_census_total(const struct yk_census *census)
+{
+    struct yk_network_count total = {0};
+
+    for (size_t i = 0; i < YK_CENSUS_MAX; i++) {
+        total.live += census->list[i].live;
+        total.lost += census->list[i].lost;
+    }
+    return total;
+}
+
 bool yk_census_all_lost(const struct yk_census *census)
 {
     unsigned lost = 0;

@@ -20,5 +20,7 @@ bool yk_census_add(struct yk_census *census, struct yk_network_count node);
 void yk_census_remove(struct yk_census *census, struct yk_network_count node);
 /* Both counts are 0 for an unknown network. */
 struct yk_network_count yk_census_count(const struct yk_census *census, uint16_t network);
+/* The sums over all relayed networks; both are 0 in a site of one network. */
+struct yk_network_count yk_census_total(const struct yk_census *census);
 /* True when several relayed networks have lost nodes, and none has a live one. */
 bool yk_census_all_lost(const struct yk_census *census);

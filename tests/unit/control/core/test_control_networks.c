@@ -37,6 +37,9 @@ START_TEST(no_path_sends_a_source_from_another_network)
          "tv-1>sat saved, tv-2>sat other-network, tv-10>sat other-network");
     CALL(SWITCH("anna", "tv-*", "pc"), "tv-1>pc saved, tv-2>pc saved, tv-10>pc saved");
     CALL(SWITCH("root", "seat", "keys"), "seat>keys saved");
+    CALL("anna POST /switch {'screens':['tv-1','tv-2'],'source':'sat','wall':'1x2'}",
+         "409 other-network, tv-1>sat wall, tv-2>sat other-network");
+    SHOWS("tv-1", "pc");
     CALL("root PUT /salvos/s {'lines':[{'screen':'tv-2','source':'sat','set':{'fallback':'sat'}}]}",
          "ok");
     CALL("root POST /salvos/s/run {'partial':true}",
@@ -75,10 +78,30 @@ START_TEST(the_networks_of_offline_devices_survive_a_restart)
 }
 END_TEST
 
+START_TEST(a_start_without_the_broker_is_one_problem)
+{
+    open_campus();
+    bar_power("sat", false);
+    bar_power("pc", false);
+    bar_power("keys", false);
+    bar_power("tv-1", false);
+    bar_power("tv-2", false);
+    bar_control(true);
+    bar_pass(YK_PEER_TIMEOUT);
+    ck_assert_str_eq(code_of("sat"), "relay-down");
+    ck_assert_str_eq(code_of("tv-2"), "relay-down");
+    bar_power("tv-1", true);
+    bar_pass(YK_PEER_TIMEOUT);
+    ck_assert_str_eq(code_of("sat"), "offline");
+    ck_assert_str_eq(code_of("tv-2"), "network-cut-off");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {no_path_sends_a_source_from_another_network,
-                                  the_networks_of_offline_devices_survive_a_restart, NULL};
+                                  the_networks_of_offline_devices_survive_a_restart,
+                                  a_start_without_the_broker_is_one_problem, NULL};
 
     return suite_main("control networks", tests);
 }
