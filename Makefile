@@ -170,7 +170,7 @@ venue-test: ## test appliance racks, screen settings, displays, schedules and al
 
 relay-test: ## test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
 	$(Q)tools/deps relay-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/preload/clock.so
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
 DEMO_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-player.so $(BUILD)/yoke-preview

@@ -151,6 +151,9 @@ static void print_clock(FILE *out, const struct yk_roster *roster, const struct 
                  yk_duration(apart, yk_clock_distance(peer->clock_ahead_ms)),
                  peer->clock_ahead_ms > 0 ? "ahead of" : "behind");
     }
+    if (yk_is_too_late_for_relays(roster->problems.peers, peer)) {
+        yk_print(out, "    %s; set it (\"timedatectl\")", YK_TOO_LATE_TEXT);
+    }
 }
 
 static void print_problems(FILE *out, const struct yk_problems *problems)

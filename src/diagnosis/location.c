@@ -2,6 +2,9 @@
 
 #include <stdio.h>
 
+#include "core/site/clocks.h"
+#include "core/wire/relay_port.h"
+
 static const char *write_ip(char *out, const char *before, const uint8_t ip[4])
 {
     snprintf(out, YK_LOCATION_MAX, "%s%u.%u.%u.%u", before, ip[0], ip[1], ip[2], ip[3]);
@@ -43,6 +46,25 @@ bool yk_can_reach(const struct yk_peer *source, const struct yk_peer *screen)
 {
     return source == NULL || screen == NULL ||
            yk_reaches(yk_peer_place(source), yk_peer_place(screen).network);
+}
+
+bool yk_has_relays(const struct yk_peers *peers)
+{
+    struct yk_network_count total = yk_census_total(&peers->census);
+
+    return total.live + total.lost > 0;
+}
+
+bool yk_is_too_late_for_relays(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    struct yk_clocks ours;
+
+    if (peer->presence != YK_PRESENCE_LIVE || !peer->has_clock ||
+        yk_peer_place(peer).network != YK_OWN_NETWORK || !yk_has_relays(peers)) {
+        return false;
+    }
+    yk_clocks_compare(&ours, peers, 0); /* this host's clock may be the wrong one */
+    return peer->clock_ahead_ms + ours.ahead_ms < -(int64_t)(YK_RELAY_AGE_MAX / YK_MS);
 }
 
 const char *yk_reach_refusal(yk_formats formats)

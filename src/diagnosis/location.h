@@ -23,5 +23,10 @@ const char *yk_subnet_text(char out[YK_LOCATION_MAX], struct yk_host_address add
 
 /* True unless both are known and the source's stream cannot reach the screen's network. */
 bool yk_can_reach(const struct yk_peer *source, const struct yk_peer *screen);
+/* True when nodes of other networks are known. */
+bool yk_has_relays(const struct yk_peers *peers);
+/* True for a node of this network whose clock is so far behind that other networks ignore it. */
+bool yk_is_too_late_for_relays(const struct yk_peers *peers, const struct yk_peer *peer);
+#define YK_TOO_LATE_TEXT "its clock is over 5 min behind, so it is offline for all other networks"
 /* Why a source with these formats cannot reach a screen, and the remedy; without names. */
 const char *yk_reach_refusal(yk_formats formats);

@@ -115,11 +115,11 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
         !check_silence(walk, peer, id, name)) {
         return false;
     }
-    if (peer == NULL) {
-        return unheard(walk, id, name);
-    }
     if (!yk_walk_relayed(walk, peer, name)) {
         return false;
+    }
+    if (peer == NULL) {
+        return unheard(walk, id, name);
     }
     yk_label(label, walk->peers, id);
     yk_duration(age, walk->facts->now - peer->last_ann);
@@ -446,7 +446,8 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
                           : yk_verdict_make(YK_FAULT_OFFLINE, &facts->consumer, YK_ROLE_CONSUMER);
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
-        !check_one_sender(&walk, consumer) || !check_clock(&walk)) {
+        !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||
+        !check_clock(&walk)) {
         return false;
     }
     if (checks->is_of_source) {

@@ -7,13 +7,33 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 
+static bool hint_at_relays(struct yk_walk *walk, const struct yk_peer *peer)
+{
+    char next[YK_CHECK_NEXT_MAX];
+
+    if (peer == NULL && yk_has_relays(walk->peers)) {
+        return yk_walk_unchecked(walk, "relay", "on this network's relay: yoke relay --check",
+                                 "a node of another network is not seen if that network is "
+                                 "missing from \"hear\", or if its clock is over 5 min behind");
+    }
+    if (peer == NULL || peer->presence == YK_PRESENCE_LIVE ||
+        yk_peer_place(peer).network == YK_OWN_NETWORK) {
+        return true;
+    }
+    snprintf(next, sizeof next, "on %s: yoke relay --check", YK_RELAY_TEXT(peer));
+    return yk_walk_unchecked(walk, "relay", next,
+                             "%s is in another network, and is not seen if its clock is over 5 min "
+                             "behind",
+                             peer->entry.id.text);
+}
+
 bool yk_walk_relayed(struct yk_walk *walk, const struct yk_peer *peer, const char *name)
 {
-    enum yk_fault fault = yk_verdict_of(walk->peers, peer).fault;
+    enum yk_fault fault = peer != NULL ? yk_verdict_of(walk->peers, peer).fault : YK_FAULT_OFFLINE;
     char label[YK_LABEL_MAX], age[YK_DURATION_MAX], next[YK_CHECK_NEXT_MAX];
 
     if (!yk_is_cut_off(fault)) {
-        return true;
+        return hint_at_relays(walk, peer);
     }
     snprintf(next, sizeof next, "on %s%s: yoke relay --check", YK_RELAY_TEXT(peer),
              fault == YK_FAULT_NETWORK_CUT_OFF ? ", then on the relay of that network" : "");
@@ -21,6 +41,17 @@ bool yk_walk_relayed(struct yk_walk *walk, const struct yk_peer *peer, const cha
                           yk_label(label, walk->peers, &peer->entry.id),
                           yk_duration(age, walk->facts->now - peer->last_ann), YK_HOST_TEXT(peer),
                           yk_fault_info(fault)->detail);
+}
+
+bool yk_walk_relayed_clock(struct yk_walk *walk)
+{
+    char next[YK_CHECK_NEXT_MAX];
+
+    if (!yk_is_too_late_for_relays(walk->peers, walk->consumer)) {
+        return true;
+    }
+    yk_walk_at_node(walk, walk->consumer, next, "timedatectl");
+    return yk_walk_broken(walk, "clock", next, YK_TOO_LATE_TEXT);
 }
 
 bool yk_walk_reach(struct yk_walk *walk)
@@ -34,8 +65,16 @@ bool yk_walk_reach(struct yk_walk *walk)
         return yk_walk_broken(walk, "network", next, "%s cannot reach this screen: %s",
                               source->entry.id.text, yk_reach_refusal(yk_formats_of(source)));
     }
-    if (yk_peer_place(source).network == yk_peer_place(screen).network ||
-        !source->stream.is_usable) {
+    if (yk_peer_place(source).network == yk_peer_place(screen).network) {
+        return true;
+    }
+    if (walk->checks->verdict.fault == YK_FAULT_SOURCE_UNREACHABLE) {
+        return yk_walk_broken(walk, "network",
+                              "on both relays: add the other network to \"hear\" in relay.json",
+                              "%s is online, but its announcements do not reach the network of %s",
+                              source->entry.id.text, screen->entry.id.text);
+    }
+    if (!source->stream.is_usable) {
         return true;
     }
     return yk_walk_unchecked(walk, "network", "",

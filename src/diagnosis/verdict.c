@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/refusal.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 
@@ -170,6 +171,8 @@ static struct yk_node_verdict located(struct yk_node_verdict verdict, const stru
 {
     verdict.is_appliance =
         verdict.fault != YK_FAULT_NONE && node != NULL && node->traits.device[0] != '\0';
+    verdict.is_relayed = verdict.fault != YK_FAULT_NONE && node != NULL &&
+                         yk_peer_place(node).network != YK_OWN_NETWORK;
     return verdict;
 }
 
@@ -312,8 +315,19 @@ const char *yk_fault_owner_name(enum yk_fault_owner owner)
 
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 {
-    return yk_remedy_fill(yk_fault_info(verdict->fault)->remedy, verdict->node.text,
-                          verdict->is_appliance);
+    enum yk_fault fault = verdict->fault;
+    struct yk_remedy remedy =
+        yk_remedy_fill(yk_fault_info(fault)->remedy, verdict->node.text, verdict->is_appliance);
+
+    if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
+                                fault == YK_FAULT_SOURCE_OFFLINE)) {
+        yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
+                  "relays also drop its frames if its clock is over 5 min behind");
+    } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
+        yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
+                  "if they are in two networks, each relay must hear the other");
+    }
+    return remedy;
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

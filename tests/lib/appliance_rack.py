@@ -18,11 +18,11 @@ NETWORK = ipaddress.IPv4Network("10.78.0.0/22")
 
 
 class Rack:
-    def __init__(self, host: lab.Host) -> None:
+    def __init__(self, host: lab.Host, clients: list[lab.Host] | None = None) -> None:
         self.host = host
         self.devices: list[appliance.Appliance] = []
         host.run(["ip", "route", "add", "local", NETWORK, "dev", "lo"])
-        for other in host.lab.hosts:
+        for other in clients or host.lab.hosts:
             if other is not host:
                 self.connect(other)
 

@@ -10,7 +10,7 @@ from box import Box
 from case import equal, exits
 from control import Control
 from fake_systemd import FakeSystemd
-from lab import Lab, wait_for
+from lab import Host, Lab, wait_for
 
 SHEET = "/run/site.csv"
 
@@ -18,8 +18,8 @@ SHEET = "/run/site.csv"
 class Installer:
     """With `has_key`, the host has joined the site of the lab's other programs."""
 
-    def __init__(self, lab: Lab, name: str = "server", *, has_key: bool = True) -> None:
-        self.box = Box(lab, name)
+    def __init__(self, lab: Lab, name: str = "server", *, has_key: bool = True, host: Host | None = None) -> None:
+        self.box = Box(lab, name, host)
         self.host = self.box.host
         self.systemd = FakeSystemd(self.box)
         if has_key:

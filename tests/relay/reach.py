@@ -1,12 +1,19 @@
 """What all programs say about sources in other networks, and about networks that are cut off."""
 
+import functools
+import os
+
 import agent
 import case
+from appliance_rack import Rack
 from box import Box
 from campus import Campus
 from case import equal, exits, true
+from clock import Clock
 from control import Control
+from installer import Installer
 from lab import wait_for
+from panel import ROUTING, Hub, Line, wait_surface
 
 ROUTED = {**case.OTHER_MEDIA, "ttl": 8}
 
@@ -102,6 +109,109 @@ def test_a_cut_off_network_and_a_dead_broker_are_one_problem_each(lab):
     campus.broker.process.end()
     wait_verdicts(lobby, control, {**healthy, "lobby": "source-offline", **dict.fromkeys(("sat", "tv-1", "tv-2", "tv-3"), "relay-down")})
     expect_text(lobby.yoke("list"), "1 problem, 4 screens affected", f"check the relay {campus['centre'].relay.host.address} and the broker")
+
+
+def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    near, far = campus.start_relays()
+    stage = case.encoder(lab, "stage", campus["centre"].host("stage"), media=ROUTED)
+    good, pi = (case.decoder(lab, name, campus["hall-1"].host(name)) for name in ("good", "pi"))
+    control = Control(stage.host).start()
+    control.wait_heard("good", "pi")
+    pi.stop()
+    clock = Clock(lab, "pi", -1200)
+    pi.start(env=clock.env)
+
+    far.wait_problem("the clock of pi is 20 min behind this host's")
+    near.wait_problem("dropping frames of pi from hall-1")
+    expect_text(exits(far.check(), 1, "check"), "the clock of pi")
+    cause = "its clock is over 5 min behind"
+    for node, options in ((good, {}), (pi, {"env": clock.env})):
+        expect_text(exits(node.yoke("why", "pi", **options), 1, "why"), f"BROKEN  clock     {cause}", "timedatectl")
+    equal(good.yoke("list").out.count(cause), 1, "such nodes in the list")
+    expect_text(pi.yoke("list", env=clock.env), "this host's clock is")
+    expect_text(exits(stage.yoke("why", "pi"), 1, "why"), cause, f"on {near.host.address}: yoke relay --check")
+    expect_text(exits(stage.yoke("why", "never-seen"), 1, "why"), cause)
+    true(cause in control.devices()["pi"]["verdict"]["remedy"], repr(control.devices()["pi"]))
+
+    lab.on_close(functools.partial(os.close, clock.set(0)))
+    control.wait_heard("pi")
+
+
+def test_why_names_hear_when_two_halls_do_not_hear_each_other(lab):
+    campus = Campus(lab)
+    campus.start_relays(star=True)
+    lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
+    case.encoder(lab, "sat", campus["hall-1"].host("sat"), media=ROUTED)
+    screen = case.decoder(lab, "tv", campus["hall-2"].host("tv"))
+    control = Control(lobby.host).start()
+    control.wait_heard("sat", "tv")
+    control.switch(["tv"], "sat")
+    wait_verdicts(lobby, control, {"lobby": None, "sat": None, "tv": "source-unreachable"})
+    expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "do not reach the network of tv", 'add the other network to "hear"')
+    expect_text(exits(screen.yoke("why", "tv"), 1, "why"), 'missing from "hear"')
+    true("must hear the other" in control.devices()["tv"]["verdict"]["remedy"], repr(control.devices()["tv"]))
+
+    for name, other in (("hall-1", "hall-2"), ("hall-2", "hall-1")):
+        campus[name].relay.config["hear"].append(other)
+        campus[name].relay.reload()
+    screen.wait_state("active")
+
+
+def test_list_and_why_name_an_id_that_exists_in_two_halls(lab):
+    campus = Campus(lab)
+    campus.start_relays(star=True)
+    lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
+    for name in ("hall-1", "hall-2"):
+        case.decoder(lab, "tv", campus[name].host(name), state_dir=lab.dir / name)
+        lobby.wait_hears("tv")
+    wait_for("list names both", lambda: "two nodes use this ID" in lobby.yoke("list").out, explain=lambda: lobby.yoke("list"))
+    expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "two nodes use the ID tv")
+
+
+def test_panels_refuse_a_source_in_another_network(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    campus.start_relays()
+    office, desk = (campus["centre"].host(name) for name in ("office", "desk"))
+    surfaces = {name: {"listen": f"{office.address}:{kind.PORT}", "account": "panels", "allow": [desk.address]}
+                for name, kind in (("videohub", Hub), ("line", Line))}
+    control = Control(office, **surfaces).start()
+    case.encoder(lab, "routed", office, media=ROUTED)
+    case.encoder(lab, "confined", office)
+    screen = case.decoder(lab, "tv", campus["hall-1"].host("tv"))
+    control.wait_heard("routed", "confined", "tv")
+    for path, number in (("screens/tv", 1), ("sources/routed", 1), ("sources/confined", 2)):
+        control.call("PUT", f"/{path}", {"number": number})
+    control.call("PUT", "/accounts/panels", {"role": "operator"})
+    for name in surfaces:
+        wait_surface(control, name)
+    control.switch(["tv"], "routed")
+
+    answer = Line(desk, office.address).ask("ROUTE 1 2")
+    true(answer.startswith('ERR other-network "') and "TTL 1" in answer, answer)
+    hub = Hub(desk, office.address)
+    hub.until("END PRELUDE:")
+    equal(hub.ask(ROUTING, "0 2"), ["0 1"], "the route that a Videohub panel is told")
+    newest = control.call("GET", "/log")["rows"][:2]
+    equal([row["lines"][0]["reason"] for row in newest], ["other-network"] * 2, "the log")
+    equal(screen.saved()["pairing"]["producer"], "routed", "the screen's source")
+
+
+def test_a_receiver_adopts_only_a_transmitter_of_its_own_network(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    campus.start_relays()
+    far = case.encoder(lab, "far", campus["centre"].host("far"), media={"channel": 7, "group": "239.92.0.7"})
+    server = Installer(lab, host=campus["hall-1"].host("server"))
+    rack = Rack(campus["hall-1"].host("rack"), clients=[server.host])
+    receiver, transmitter = rack.decoder(channel=7), rack.encoder(channel=7)
+    wait_for("the hall hears the centre", lambda: "far" in server.nodes())
+
+    expect_text(server.succeed("add", "appliance", "tv", "--host", receiver.address), "channel 7, which no known source uses")
+    equal(server.nodes()["tv"]["pairing"]["producer"], None, "the receiver's source")
+    expect_text(server.succeed("add", "appliance", "near", "--host", transmitter.address), "adopted: tv is showing near")
+    server.wait_showing({"tv": "near"})
+    far.wait_hears("near")
+    equal(verdicts(far), dict.fromkeys(("far", "near", "tv")), "verdicts in the centre")
 
 
 def test_add_checks_the_ttl_and_the_groups_of_other_networks(lab):

@@ -36,6 +36,7 @@ struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
 
     if (peer == NULL) {
         verdict.is_appliance = device->traits.device[0] != 0;
+        verdict.is_relayed = device->place.network != YK_OWN_NETWORK;
     }
     if (!yk_device_is_live(control, device)) {
         verdict.off = off_while_offline(control, device, verdict.off);
