@@ -4,6 +4,7 @@
 #include <mosquitto.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "base/members.h"
@@ -203,8 +204,16 @@ struct yk_relay_settings *yk_relay_settings_load(const char *path, struct yk_aut
                                                  void (*warn)(const char *line),
                                                  struct yk_refusal *why)
 {
-    struct yk_relay_settings *settings = yk_new(sizeof *settings, why);
+    struct yk_relay_settings *settings;
 
+    if (access(path, F_OK) != 0 && errno == ENOENT) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "%s: does not exist; write it as docs/install/several-networks.md describes, or "
+                  "specify another file with --config",
+                  path);
+        return NULL;
+    }
+    settings = yk_new(sizeof *settings, why);
     if (settings != NULL && (settings->document = yk_config_read(path, why)) != NULL &&
         yk_config_add_site(&settings->shared, settings->document, YK_SITE_FILE, why) &&
         (read_members(settings, path, why) || yk_config_refuse_in(path, why)) &&
