@@ -78,6 +78,23 @@ START_TEST(the_networks_of_offline_devices_survive_a_restart)
 }
 END_TEST
 
+/* The last verdict on a screen that open pages were sent. */
+static const char *code_in_events(const char *id)
+{
+    const char *code = "none";
+    const json_t *event;
+    size_t i;
+
+    json_array_foreach (bar.events, i, event) {
+        const json_t *screen = json_object_get(json_array_get(event, 1), "screen");
+
+        if (yk_text_is(yk_text_of(screen, "id"), id)) {
+            code = yk_text_of(json_object_get(screen, "verdict"), "code");
+        }
+    }
+    return code;
+}
+
 START_TEST(a_start_without_the_broker_is_one_problem)
 {
     open_campus();
@@ -90,10 +107,13 @@ START_TEST(a_start_without_the_broker_is_one_problem)
     bar_pass(YK_PEER_TIMEOUT);
     ck_assert_str_eq(code_of("sat"), "relay-down");
     ck_assert_str_eq(code_of("tv-2"), "relay-down");
+    CALL("root GET /events", "ok");
+    json_array_clear(bar.events);
     bar_power("tv-1", true);
     bar_pass(YK_PEER_TIMEOUT);
     ck_assert_str_eq(code_of("sat"), "offline");
     ck_assert_str_eq(code_of("tv-2"), "network-cut-off");
+    ck_assert_str_eq(code_in_events("tv-2"), "network-cut-off");
 }
 END_TEST
 
