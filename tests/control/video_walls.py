@@ -29,7 +29,7 @@ def test_the_shell_makes_a_wall_and_a_panel_ends_it(lab: Lab) -> None:
         done = exits(control.yoke(*words), status, " ".join(words))
         true(part in done.out + done.err, done.out + done.err)
 
-    says(["switch", *WALL[:3], "sat", "--wall", "2x2"], 1, "needs 4 different screens, but got 3: wall-1, wall-2, wall-3")
+    says(["switch", *WALL[:3], "sat", "--wall", "2x2"], 1, 'needs 4 different screens, but got 3: wall-1, wall-2, wall-3 (source: "sat")')
     says(["switch", *WALL, "--off", "--wall", "2x2"], 64, "SCREEN... SOURCE --wall LAYOUT")
     says(["switch", *WALL, "sat", "--wall", "2x2"], 0, "saved: wall-2 to sat (row 1, column 2 of a 2x2 wall)")
     wait_tiles(TILES)

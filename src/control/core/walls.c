@@ -54,8 +54,9 @@ static void refuse_count(struct yk_call *call, json_t *screens, unsigned rows, u
         yk_append(ids, sizeof ids, ", ", "%s", id);
     }
     yk_call_refuse(call, YK_ERROR_SYNTAX,
-                   "a %ux%u video wall needs %u different screens, but got %zu: %s", rows, columns,
-                   rows * columns, json_object_size(screens), ids);
+                   "a %ux%u video wall needs %u different screens, but got %zu: %s (source: %s)",
+                   rows, columns, rows * columns, json_object_size(screens), ids,
+                   YK_SHOWN(json_object_get(call->body, "source")));
 }
 
 /* The screens are in the order of the words, those of a pattern in the order of their names. */
