@@ -367,6 +367,10 @@ static void explain_wall(const struct yk_request *operation, struct yk_context *
     if (operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED) {
         yk_print_error("%s: %s", consumer,
                        screen != NULL ? yk_wall_remedy(screen) : "cannot show a tile");
+    } else if (operation->outcome == YK_OUTCOME_WALL_UNREACHED) {
+        yk_print_error("%s cannot show %s: %s", consumer, operation->producer.id.text,
+                       yk_reach_refusal(yk_formats_of(yk_peers_find(
+                           &operation->observer->site.peers, &operation->producer.id))));
     } else if (operation->outcome == YK_OUTCOME_TILE_UNCONFIRMED) {
         yk_print_error("%s: shows the whole picture until it has saved its tile, which other nodes "
                        "resend; see yoke why %s",
@@ -408,6 +412,7 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
         break;
     case YK_OUTCOME_WALL_OFFLINE:
     case YK_OUTCOME_WALL_UNSUPPORTED:
+    case YK_OUTCOME_WALL_UNREACHED:
     case YK_OUTCOME_TILE_UNCONFIRMED:
         explain_wall(operation, context, consumer);
         break;

@@ -159,6 +159,7 @@ static int exit_status(const struct yk_request *operation)
     case YK_OUTCOME_REFUSED:
     case YK_OUTCOME_CANNOT_DECODE:
     case YK_OUTCOME_WALL_UNSUPPORTED:
+    case YK_OUTCOME_WALL_UNREACHED:
         return YK_EXIT_NO;
     case YK_OUTCOME_UNANSWERED:
     case YK_OUTCOME_WALL_OFFLINE:
@@ -275,7 +276,9 @@ static int explain(struct run *run)
             yk_explain_failed_device(&run->targets[i].operation);
         }
     }
-    warn_of_other_networks(run);
+    if (!is_wall(run) || run->is_released) {
+        warn_of_other_networks(run);
+    }
     warn_of_tvs_that_are_off(run);
     if (worst == YK_EXIT_OK && run->screens.count > 0) {
         yk_explain_failed_producer(&run->targets[0].operation);

@@ -60,8 +60,9 @@ const struct yk_verb yk_verb_pair = {
              "\n"
              "With --wall, the screens show one picture together. List them in reading order;\n"
              "a pattern lists its screens in natural order (tv-2 before tv-10). Nothing is\n"
-             "sent if a screen cannot show a tile (exit status 1), or if one is offline (69)\n"
-             "and --blind is not given. Any pairing without --wall restores the whole picture.\n"
+             "sent if a screen cannot show a tile or the source (exit status 1), or if one is\n"
+             "offline (69) and --blind is not given. Any pairing without --wall restores the\n"
+             "whole picture.\n"
              "\n"
              "  yoke pair tv-1 tv-2 tv-3 tv-4 sat-3 --wall 2x2\n",
     .exit_statuses =

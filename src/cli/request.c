@@ -5,6 +5,7 @@
 #include "cli/request_internal.h"
 #include "core/site/resend.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/location.h"
 
 static void report_progress(struct yk_request *operation, enum yk_progress_step what)
 {
@@ -343,6 +344,7 @@ const char *yk_request_reason(const struct yk_request *operation)
     return operation->outcome == YK_OUTCOME_CANNOT_DECODE      ? YK_CANNOT_DECODE
            : operation->outcome == YK_OUTCOME_WALL_OFFLINE     ? "offline"
            : operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED ? "wall-unsupported"
+           : operation->outcome == YK_OUTCOME_WALL_UNREACHED   ? YK_OTHER_NETWORK
                                                                : yk_reason_name(operation->reason);
 }
 
@@ -360,6 +362,7 @@ const char *yk_outcome_name(enum yk_outcome outcome)
     case YK_OUTCOME_CANNOT_DECODE:
     case YK_OUTCOME_WALL_OFFLINE:
     case YK_OUTCOME_WALL_UNSUPPORTED:
+    case YK_OUTCOME_WALL_UNREACHED:
         return "refused";
     case YK_OUTCOME_TILE_UNCONFIRMED:
         return "tile-unconfirmed";

@@ -23,6 +23,7 @@ enum yk_outcome {
     YK_OUTCOME_CANNOT_DECODE,    /* the producer's media; nothing was sent */
     YK_OUTCOME_WALL_OFFLINE,     /* a screen of a wall is offline; nothing was sent */
     YK_OUTCOME_WALL_UNSUPPORTED, /* the screen cannot show a tile; nothing was sent */
+    YK_OUTCOME_WALL_UNREACHED,   /* the wall's source is in another network; nothing was sent */
     YK_OUTCOME_TILE_UNCONFIRMED, /* the pairing was saved, but the tile was not announced */
     YK_OUTCOME_USAGE_ERROR       /* the arguments make no valid request; nothing was sent */
 };

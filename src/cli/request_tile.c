@@ -1,6 +1,7 @@
 /* What a request does for a screen of a video wall (docs/control/video-walls.md). */
 #include "cli/request_internal.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/location.h"
 #include "diagnosis/verdict.h"
 
 static const struct yk_peer *screen_of(const struct yk_request *operation)
@@ -26,6 +27,9 @@ static enum yk_outcome find_obstacle(struct yk_request *operation)
     }
     if (!yk_can_decode(screen, source)) {
         return YK_OUTCOME_CANNOT_DECODE;
+    }
+    if (!yk_can_reach(source, screen)) {
+        return YK_OUTCOME_WALL_UNREACHED;
     }
     return yk_observer_version(operation->observer, &operation->consumer.id, NULL).n >= YK_INT_MAX
                ? YK_OUTCOME_EXHAUSTED

@@ -1,6 +1,7 @@
 /* JSON lines for programs. Members may be added but never renamed; unknown values are null. */
 #include "cli/writer.h"
 #include "diagnosis/decoding.h"
+#include "diagnosis/wall.h"
 #include "monitor/line.h"
 
 static void result(FILE *out, const struct yk_request *operation)
@@ -82,6 +83,7 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
 {
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
+    struct yk_wall_report wall;
 
     yk_line_open(&line, bytes, sizeof bytes, "node");
     yk_line_node(&line, peer, roster->now);
@@ -95,6 +97,9 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
            roster->local != NULL ? yk_local_stream_of(roster->local, &peer->entry.id) : NULL);
     yk_line_verdict(&line, yk_verdict_of(&roster->context->observer->site.peers, peer));
     problem(&line, yk_problem_of(&roster->problems, &peer->entry.id));
+    if (yk_wall_report(&wall, roster->problems.peers, peer) && wall.gaps > 0) {
+        yk_line_bool(&line, "wall_incomplete", true);
+    }
     yk_line_close(&line, out);
 }
 

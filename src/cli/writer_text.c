@@ -156,18 +156,31 @@ static void print_clock(FILE *out, const struct yk_roster *roster, const struct 
     }
 }
 
-static void print_problems(FILE *out, const struct yk_problems *problems)
+static void print_problems(FILE *out, const struct yk_roster *roster)
 {
+    const struct yk_problems *problems = &roster->problems;
+    size_t count = problems->count, screens = problems->screen_count;
     char text[YK_PROBLEM_TEXT_MAX];
+    struct yk_wall_problem wall;
 
-    if (problems->count == 0) {
+    for (size_t i = 0; i < roster->count; i++) {
+        if (yk_wall_problem(&wall, problems->peers, roster->peers[i])) {
+            count++;
+            screens += wall.screen_count;
+        }
+    }
+    if (count == 0) {
         return;
     }
-    yk_print(out, "%zu problem%s, %zu screen%s affected", problems->count,
-             problems->count == 1 ? "" : "s", problems->screen_count,
-             problems->screen_count == 1 ? "" : "s");
+    yk_print(out, "%zu problem%s, %zu screen%s affected", count, count == 1 ? "" : "s", screens,
+             screens == 1 ? "" : "s");
     for (size_t i = 0; i < problems->count; i++) {
         yk_print(out, "  check %s", yk_problem_text(text, problems, &problems->list[i]));
+    }
+    for (size_t i = 0; count > problems->count && i < roster->count; i++) {
+        if (yk_wall_problem(&wall, problems->peers, roster->peers[i])) {
+            yk_print(out, "  check %s", wall.text);
+        }
     }
 }
 
@@ -214,7 +227,7 @@ static void roster(FILE *out, const struct yk_roster *roster)
         print_reasons(out, roster, roster->peers[i]);
         print_clock(out, roster, roster->peers[i]);
     }
-    print_problems(out, &roster->problems);
+    print_problems(out, roster);
     print_summary(out, roster);
 }
 
@@ -250,6 +263,9 @@ static void print_refusal(FILE *out, const struct yk_request *operation, const c
         yk_print(out, "refused: %s is offline; nothing was sent", consumer);
     } else if (operation->outcome == YK_OUTCOME_WALL_UNSUPPORTED) {
         yk_print(out, "refused: %s cannot be part of a video wall; nothing was sent", consumer);
+    } else if (operation->outcome == YK_OUTCOME_WALL_UNREACHED) {
+        yk_print(out, "refused: %s does not reach the network of %s; nothing was sent",
+                 operation->producer.id.text, consumer);
     } else {
         yk_print(out, "refused: %s cannot decode %s; nothing was sent", consumer,
                  operation->producer.id.text);
@@ -282,6 +298,7 @@ static void result(FILE *out, const struct yk_request *operation)
     case YK_OUTCOME_EXHAUSTED:
     case YK_OUTCOME_WALL_OFFLINE:
     case YK_OUTCOME_WALL_UNSUPPORTED:
+    case YK_OUTCOME_WALL_UNREACHED:
         print_refusal(out, operation, consumer);
         break;
     case YK_OUTCOME_TILE_UNCONFIRMED:

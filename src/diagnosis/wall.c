@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/natural.h"
 #include "base/refusal.h"
 
 #define GAPS_LISTED 3
@@ -36,42 +37,60 @@ struct place {
     const struct yk_peer *troubled;
 };
 
-/* A fault of the source is the same for every tile, and so is no gap. */
-static bool has_own_problem(const struct yk_peers *peers, const struct yk_peer *screen)
-{
-    struct yk_node_verdict verdict = yk_verdict_of(peers, screen);
+struct wall {
+    struct place places[YK_WALL_SIDE_MAX * YK_WALL_SIDE_MAX]; /* in reading order */
+    unsigned count;              /* of walls with this layout and source */
+    unsigned working;            /* screens */
+    const struct yk_peer *first; /* of those, in natural order */
+};
 
-    return yk_verdict_is_problem(&verdict) && !verdict.is_inherited;
+static bool is_working(const struct yk_node_verdict *verdict)
+{
+    return verdict->off == YK_OFF_NO && !yk_verdict_is_problem(verdict);
 }
 
-/* Fills `places` in reading order, and returns the number of walls. */
-static unsigned find_places(struct place *places, const struct yk_peers *peers,
-                            const struct yk_peer *screen)
+static void add_screen(struct wall *wall, const struct yk_peers *peers,
+                       const struct yk_peer *screen)
+{
+    struct yk_tile tile = yk_peer_tile(screen);
+    struct place *place = &wall->places[(tile.row - 1) * tile.columns + tile.column - 1];
+    struct yk_node_verdict verdict = yk_verdict_of(peers, screen);
+
+    place->screens++;
+    wall->count = place->screens > wall->count ? place->screens : wall->count;
+    if (!is_working(&verdict)) {
+        place->troubled = screen;
+    } else if (wall->working++ == 0 ||
+               yk_natural_compare(screen->entry.id.text, wall->first->entry.id.text) < 0) {
+        wall->first = screen;
+    }
+}
+
+static bool is_in_wall(const struct yk_peer *screen)
+{
+    return yk_tile_is_set(yk_peer_tile(screen)) && screen->pairing.producer.size > 0;
+}
+
+/* Fills the zeroed `wall`. False when `screen` itself is not working. */
+static bool find_wall(struct wall *wall, const struct yk_peers *peers, const struct yk_peer *screen)
 {
     struct yk_tile own = yk_peer_tile(screen);
     const struct yk_peer *peer = NULL;
-    unsigned walls = 1;
 
-    /* An agent's own node is not among its peers. */
-    places[(own.row - 1) * own.columns + own.column - 1] =
-        (struct place){1, has_own_problem(peers, screen) ? screen : NULL};
+    add_screen(wall, peers, screen); /* an agent's own node is not among its peers */
+    if (wall->working == 0) {
+        return false;
+    }
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
         struct yk_tile tile = yk_peer_tile(peer);
-        struct place *place;
 
-        if (tile.rows != own.rows || tile.columns != own.columns ||
-            !yk_id_equal(&peer->pairing.producer, &screen->pairing.producer) ||
-            yk_id_equal(&peer->entry.id, &screen->entry.id)) {
-            continue;
+        if (tile.rows == own.rows && tile.columns == own.columns &&
+            yk_id_equal(&peer->pairing.producer, &screen->pairing.producer) &&
+            !yk_id_equal(&peer->entry.id, &screen->entry.id)) {
+            add_screen(wall, peers, peer);
         }
-        place = &places[(tile.row - 1) * tile.columns + tile.column - 1];
-        place->screens++;
-        if (has_own_problem(peers, peer)) {
-            place->troubled = peer;
-        }
-        walls = place->screens > walls ? place->screens : walls;
     }
-    return walls;
+    return true;
 }
 
 static void add_gap(struct yk_wall_report *report, struct yk_tile tile,
@@ -90,7 +109,9 @@ static void add_gap(struct yk_wall_report *report, struct yk_tile tile,
         yk_append(report->text, sizeof report->text, " ", "is missing");
     } else {
         yk_append(report->text, sizeof report->text, " ", "(%s) %s", troubled->entry.id.text,
-                  yk_is_offline(troubled) ? "is offline" : "has a fault");
+                  yk_is_offline(troubled)            ? "is offline"
+                  : yk_off_of(troubled) != YK_OFF_NO ? "is off"
+                                                     : "has a fault");
     }
 }
 
@@ -100,25 +121,53 @@ bool yk_wall_report(struct yk_wall_report *report, const struct yk_peers *peers,
     struct yk_tile own = yk_peer_tile(screen);
 
     *report = (struct yk_wall_report){0};
-    if (!yk_tile_is_set(own) || screen->pairing.producer.size == 0) {
+    if (!is_in_wall(screen)) {
         return false;
     }
-    struct place places[YK_WALL_SIDE_MAX * YK_WALL_SIDE_MAX] = {{0}};
-    unsigned walls = find_places(places, peers, screen);
+    struct wall wall = {0};
 
     yk_wall_place(report->text, own);
+    if (!find_wall(&wall, peers, screen)) {
+        return true;
+    }
     for (unsigned i = 0; i < (unsigned)own.rows * own.columns; i++) {
-        if (places[i].troubled != NULL || places[i].screens < walls) {
-            add_gap(report, yk_tile_at(own.rows, own.columns, i), places[i].troubled);
+        if (wall.places[i].troubled != NULL || wall.places[i].screens < wall.count) {
+            add_gap(report, yk_tile_at(own.rows, own.columns, i), wall.places[i].troubled);
         }
     }
     if (report->gaps > GAPS_LISTED) {
         yk_append(report->text, sizeof report->text, "; ", "and %u more",
                   report->gaps - GAPS_LISTED);
     }
-    if (report->gaps > 0 && walls > 1) {
+    if (report->gaps > 0 && wall.count > 1) {
         yk_append(report->text, sizeof report->text, " ", "(of %u such walls on this source)",
-                  walls);
+                  wall.count);
     }
     return true;
+}
+
+bool yk_wall_problem(struct yk_wall_problem *problem, const struct yk_peers *peers,
+                     const struct yk_peer *screen)
+{
+    struct yk_tile own = yk_peer_tile(screen);
+    unsigned missing = 0;
+
+    if (!is_in_wall(screen)) {
+        return false;
+    }
+    struct wall wall = {0};
+
+    if (!find_wall(&wall, peers, screen) || wall.first != screen) {
+        return false;
+    }
+    for (unsigned i = 0; i < (unsigned)own.rows * own.columns; i++) {
+        missing += wall.count - wall.places[i].screens;
+    }
+    problem->screen_count = wall.working;
+    snprintf(problem->text, sizeof problem->text,
+             "the %ux%u video wall with %s: %u tile%s missing; affects %u screen%s; switch all "
+             "its screens again, with or without --wall",
+             own.rows, own.columns, screen->entry.id.text, missing, missing == 1 ? " is" : "s are",
+             wall.working, wall.working == 1 ? "" : "s");
+    return missing > 0;
 }

@@ -53,12 +53,19 @@ def test_a_wall_changes_without_a_whole_picture_and_any_switch_ends_it(lab):
     wait_for("the list has the wall", lambda: [tile[:2] for tile in tiles(desk).values()] == [[1, 4]] * 4)
     has(exits(desk.yoke("why", "tv-1"), 0, "why"), "ok      wall      row 1, column 1 of a 1x4 wall")
 
+    exits(desk.yoke("set", "tv-3", "power=off"), 0, "off")
+    wait_for("why names it", lambda: "row 1, column 3 (tv-3) is off\n" in desk.yoke("why", "tv-1").out)
+    listed = desk.yoke("list").out
+    equal((listed.count("the wall is incomplete"), "problem" in listed), (3, False), listed)
+
     case.pair(desk, "tv-2", "news")
     exits(desk.yoke("unpair", "tv-3"), 0, "unpair")
     wait_pictures(second, "2x2:1,2, bezel 12,20", "1x4:1,2, bezel 12,20", "whole")
     wait_pictures(third, "2x2:2,1, bezel 12,20", "1x4:1,3, bezel 12,20", "whole")
     wait_for("the list has the rest", lambda: set(tiles(desk)) == {"tv-1", "tv-10"})
     has(desk.yoke("why", "tv-1"), "row 1, column 2 is missing; row 1, column 3 is missing", "tv-1: warning: the video wall is incomplete")
+    has(desk.yoke("list"), "1 problem, 2 screens affected", "check the 1x4 video wall with tv-1: 2 tiles are missing")
+    equal([node["id"] for node in desk.yoke("list", "--json").json() if node.get("wall_incomplete")], ["tv-1", "tv-10"], "in JSON")
     snoop.signal(signal.SIGINT)
     equal(snoop.wait(), 0, f"snoop --check: {snoop.log()[-2000:]}")
     frames = exits(desk.yoke("snoop", "--read", lab.dir / "wall.pcap"), 0, "snoop").out.splitlines()
@@ -81,6 +88,8 @@ def test_a_wall_survives_a_power_cut_and_an_offline_screen_can_join_later(lab):
     wait_for("the tile is saved", lambda: "right" in tiles(desk))
     right.stop()
     wait_for("why names it", lambda: "row 1, column 2 (right) is offline" in desk.yoke("why", "left").out)
+    listed = desk.yoke("list").out
+    equal((listed.count("the wall is incomplete"), "1 problem, 1 screen affected" in listed), (1, True), listed)
     for node in (desk, left):
         node.kill()
     wait_pictures(left.start(), "1x2:1,1, bezel 0,0")

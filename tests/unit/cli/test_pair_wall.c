@@ -115,6 +115,19 @@ START_TEST(a_source_of_another_kind_is_refused_beforehand)
 }
 END_TEST
 
+START_TEST(a_source_in_another_network_is_refused_beforehand)
+{
+    begin(YK_STATE_NONE);
+    pair.rig.from.network = 20501;
+    pair_hear(cli_producer("far", "Far", YK_KIND_HDMI, "{\"group\":\"239.10.0.9\",\"port\":5004}"));
+    pair_start(YK_OP_PAIR, "dec-1", "far", YK_STATE_NONE, 5 * YK_SECOND);
+    pair.operation.options.tile = corner;
+    ck_assert_int_eq(yk_request_next(&pair.operation, pair.rig.now), YK_WANT_RELEASE);
+    ck_assert(!yk_request_check_wall(&pair.operation, pair.rig.now));
+    ck_assert_str_eq(yk_request_reason(&pair.operation), "other-network");
+}
+END_TEST
+
 START_TEST(an_offline_screen_gets_one_more_chance)
 {
     for (int returns = 0; returns < 2; returns++) {
@@ -163,6 +176,35 @@ START_TEST(a_second_wall_does_not_hide_a_gap)
 }
 END_TEST
 
+static bool reports_problem(const char *id, struct yk_wall_problem *problem)
+{
+    const struct yk_peers *peers = &pair.rig.observer.site.peers;
+    struct yk_id screen = cli_id(id);
+
+    return yk_wall_problem(problem, peers, yk_peers_find(peers, &screen));
+}
+
+START_TEST(missing_tiles_are_one_problem_but_an_offline_screen_is_its_own)
+{
+    struct yk_wall_problem problem;
+
+    pair_room();
+    pair.operation = (struct yk_request){0};
+    join("tv-10", (struct yk_tile){1, 3, 1, 1});
+    join("tv-9", (struct yk_tile){1, 3, 1, 2});
+    ck_assert(!reports_problem("dec-1", &problem) && !reports_problem("tv-10", &problem));
+    ck_assert(reports_problem("tv-9", &problem));
+    ck_assert_uint_eq(problem.screen_count, 2);
+    ck_assert_ptr_nonnull(strstr(problem.text, "1x3 video wall with tv-9: 1 tile is missing"));
+
+    join("tv-1", (struct yk_tile){1, 3, 1, 3});
+    pair_hear(cli_bye("tv-1"));
+    ck_assert(!reports_problem("tv-1", &problem) && !reports_problem("tv-9", &problem));
+    ck_assert_ptr_nonnull(strstr(report_of("tv-9"), "(tv-1) is offline"));
+    ck_assert_str_eq(report_of("tv-1"), "row 1, column 3 of a 1x3 wall");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {it_succeeds_only_when_the_tile_is_announced,
@@ -170,8 +212,10 @@ int main(void)
                                   a_newer_tile_of_another_request_is_replaced,
                                   a_rewritten_intent_gets_a_new_tile,
                                   a_source_of_another_kind_is_refused_beforehand,
+                                  a_source_in_another_network_is_refused_beforehand,
                                   an_offline_screen_gets_one_more_chance,
                                   a_second_wall_does_not_hide_a_gap,
+                                  missing_tiles_are_one_problem_but_an_offline_screen_is_its_own,
                                   NULL};
 
     return suite_main("pair wall", tests);
