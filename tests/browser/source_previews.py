@@ -11,6 +11,8 @@ TILES, BUTTONS = ".tile", "#sources .button"
 # Counts the times that a picture disappears or is replaced by another element.
 WATCH = """window.flickers = 0;
 new MutationObserver((changes) => { flickers += changes.length; }).observe(document.querySelector(".tile"), {attributeFilter: ["data-preview"], childList: true})"""
+EMPTY = "return [...document.querySelectorAll('#sources .preview')].map((e) => getComputedStyle(e, '::after').content)"
+AGED = "previewOf('sat').takenAt = Date.now() - 1000 * arguments[0]; refreshFrames(); return document.querySelector('.tile').dataset.preview"
 HIDE = "Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true}); document.dispatchEvent(new Event('visibilitychange'))"
 
 
@@ -27,6 +29,7 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
         admin.open(admin.home + "?tiles")
         previews.wait(TILES, *[RED] * 4)
         equal(previews.shown(BUTTONS), [RED, None, None], "the source buttons")
+        equal(admin.run(EMPTY), ["none", '"No preview"'], "the words on the buttons")
 
         admin.run(WATCH)
         previews.send("sat", "#0f0")
@@ -36,10 +39,12 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
         crowd.fail("bar-tv-2", "active", "packets are lost", ["packet-loss"])
         crowd.faults["bar-tv-3"] = {"display": "off"}
         crowd.faults["bar-tv-4"] = {"state": "pending", "faults": ["no-stream"], "showing": "laptop"}
-        previews.send("sat", None)
         previews.wait(TILES, GREEN, None, None, None)
+        equal(admin.run(AGED, 0), "fresh", "a new picture")
+        equal(admin.run(AGED, 14), "stale", "an old picture")
+        previews.send("sat", None)
         admin.wait("the failure", lambda: admin.run("return previewStatus('sat').reason") == "no-signal")
-        admin.run("previewStatus('sat').seconds = -4")  # two seconds, instead of 14
+        equal(admin.run(AGED, 0), "stale", "a new picture of a source that has since lost its signal")
         previews.wait(TILES, "stale #0f0", None, None, None)
         true(admin.run("return document.querySelector('.tile .preview-age').checkVisibility()"), "the age is shown")
         crowd.faults.clear()
@@ -63,6 +68,8 @@ def test_a_picture_is_shown_only_where_it_is_true(lab):
         admin.press("Video wall")
         previews.wait(".wall-sources .button", None, RED)
         admin.press("Close")
+        previews.send("laptop", None, private=True, media={"group": "239.10.0.99", "port": 5004})
+        admin.wait("that a source has no picture", lambda: admin.run(EMPTY) == ["none", '"No picture"'])
 
         admin.run(HIDE, True)
         admin.wait("no request in progress", lambda: not admin.run("return previews.isLoading"))

@@ -13,6 +13,7 @@ const PREVIEW_TICK_MS = 500;
 const PREVIEW_SOON_MS = 1500; // between requests while a picture is expected
 const PREVIEW_POLL_MAX_MS = 20000; // the server stops 30 s after the last request
 const PREVIEW_LIMIT_MS = 5000;
+const PREVIEW_SOURCE_FAILURES = ["no-signal", "no-picture", "too-large", "failed"]; // the source was tried, and gave no picture
 
 const previews = {
   /** @type {Map<string, Preview>} */
@@ -54,16 +55,32 @@ function previewOf(id) {
 }
 
 /**
- * "45 s" or "3 min" for a stale picture, otherwise "".
+ * "45 s" or "3 min" for a picture that is old, or whose source has since failed to give one; otherwise "".
  * @param {string | null} id
  */
 function staleText(id) {
   const preview = previewOf(id);
-  const seconds = preview?.picture ? Math.abs(Date.now() - preview.takenAt) / 1000 : 0;
-  if (seconds === 0 || seconds * 1000 < staleAfterMs(previewStatus(id))) {
+  if (!preview?.picture) {
     return "";
   }
-  return seconds < 60 ? `${Math.floor(seconds / 5) * 5} s` : seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`;
+  const status = previewStatus(id);
+  const seconds = Math.abs(Date.now() - preview.takenAt) / 1000;
+  if (seconds * 1000 < staleAfterMs(status) && !PREVIEW_SOURCE_FAILURES.includes(status.reason)) {
+    return "";
+  }
+  return seconds < 60 ? `${Math.floor(seconds / 5) * 5 || Math.floor(seconds)} s` : seconds < 3600 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3600)} h`;
+}
+
+/**
+ * What an empty frame says. Not "No signal": screens may receive a stream that does not reach the server.
+ * @param {string | null} id
+ */
+function emptyText(id) {
+  const reason = previewStatus(id)?.reason;
+  if (PREVIEW_SOURCE_FAILURES.includes(reason)) {
+    return "No picture";
+  }
+  return reason || model.status !== "live" ? "No preview" : "Loading";
 }
 
 // ---- frames
@@ -109,6 +126,7 @@ function showPreview(element, sourceId, part = null) {
   }
   Object.assign(state, { sourceId, part, drawn: picture });
   element.classList.toggle("part", Boolean(part));
+  setAttribute(element, "data-empty", picture || !sourceId ? null : emptyText(sourceId));
   setAttribute(element.lastElementChild, "data-age", age || null);
   setAttribute(element.parentElement, "data-preview", picture && (age ? "stale" : "fresh"));
 }
