@@ -79,7 +79,8 @@ def test_the_service_is_installed_later_and_an_admin_allows_a_desktop(lab):
     site.wait("sat", jpeg(SAT.encode()))
     site.wait("laptop", "private")
     equal(exits(site.control.yoke("previews"), 0, "the list").out.splitlines(),
-          ["laptop  auto  the source shows a desktop; an admin can turn its preview on", "news    auto  available", "sat     auto  available"], "the list")
+          ["laptop  auto  the source shows a desktop; an admin can turn its preview on",
+           "news    auto  no known problem", "sat     auto  no known problem"], "the list")
     equal(site.service.asked("239.10.0.3"), [], "requests for the desktop")
     exits(site.control.yoke("previews", "laptop", "on"), 0, "on")
     site.wait("laptop", jpeg(b"239.10.0.3"))
@@ -87,7 +88,7 @@ def test_the_service_is_installed_later_and_an_admin_allows_a_desktop(lab):
     equal(site.get("sat"), "disabled", "once it is off")
     exits(site.control.yoke("previews", "sat", "auto"), 0, "auto")
     equal(site.get("sat"), "pending", "the picture from before")
-    refused(site.control.yoke("previews", "sat", "yes"), 64, "on|off|auto")
+    refused(site.control.yoke("previews", "sat", "yes"), 64, '"yes"', "on, off or auto")
     refused(site.control.yoke("previews", "sta", "on"), 1, "sat")
 
 

@@ -15,7 +15,7 @@ static void print_source(const json_t *source, int width)
              json_is_true(choice)    ? "on"
              : json_is_false(choice) ? "off"
                                      : "auto",
-             yk_client_text(json_object_get(source, "preview_status"), "text", "available"));
+             yk_client_text(json_object_get(source, "preview_status"), "text", "no known problem"));
 }
 
 static int list_previews(const struct yk_options *options)
@@ -56,7 +56,8 @@ static int set_preview(const struct yk_options *options, const char *source, con
     json_t *answer;
 
     if (choice == NULL) {
-        return yk_client_usage(USAGE);
+        yk_print_error("\"%s\": invalid preview setting; use on, off or auto", word);
+        return YK_EXIT_USAGE;
     }
     yk_client_append(path, "/sources/", source);
     answer = yk_client_call(options, "PUT", path, json_pack("{s:o}", "preview", choice), &status);
