@@ -2,7 +2,7 @@
 
 from case import equal, true
 from lab import wait_for
-from preview import Client
+from preview import PULL, Client
 
 
 def is_running(box):
@@ -19,4 +19,29 @@ def check_service(box):
     true("Permission denied" in box.type("runuser -u yoke-preview -- cat /etc/yoke/site.psk").err, "the key is closed to it")
     client.socket.close()
     wait_for("the service exits", lambda: not is_running(box))
-    box.run("apt remove -y yoke-preview && test ! -e /run/yoke-preview.sock")
+    check_maintainer_scripts(box)
+
+
+def connect(box):
+    """A client that has had an answer, and keeps the service running."""
+    client = Client(box.root / "run/yoke-preview.sock")
+    client.refusal(client.ask("239.92.0.1", 80, PULL), "bad-request", "not the address of an appliance")
+    return client
+
+
+def check_maintainer_scripts(box):
+    """debhelper generates them. Installing the same version again runs them as an upgrade does."""
+    install, gone = "dpkg -i yoke-preview_*.deb", "test ! -e /run/yoke-preview.sock"
+    process = "systemctl show --value -p MainPID yoke-preview.service"
+    with connect(box).socket:
+        old = box.run(process)
+        box.run(install)
+        with connect(box).socket:
+            true(box.run(process) != old, "the old program runs after an upgrade")
+            box.run(f"dpkg -r yoke-preview && {gone}")
+            true(not is_running(box), "the service runs after its removal")
+    box.run(install)
+    connect(box).socket.close()
+    box.run(f"systemctl disable --now yoke-preview.socket && {install} && {gone}")
+    box.run("systemctl enable --now yoke-preview.socket && dpkg -P yoke-preview")
+    equal(box.run("find /etc /run -name 'yoke-preview*'"), "", "what is left after a purge")
