@@ -90,7 +90,7 @@ def test_bad_settings_are_refused_with_place_and_remedy(lab):
         relay.config = config
         relay.write_config()
         case.refused(agent.yoke(relay.host, "relay", "--config", relay.config_file), status, relay.config_file, *words)
-    case.refused(agent.yoke(relay.host, "relay", "--check"), 78, "/etc/yoke/relay.json: does not exist", "several-networks.md")
+    case.refused(agent.yoke(relay.host, "relay", "--check"), 78, "/etc/yoke/relay.json: does not exist", "docs/install/several-networks.md")
 
 
 def test_the_manuals_file_works_beside_the_nodes_of_a_host(lab):
