@@ -65,7 +65,7 @@ static void play(struct player *player, const struct yk_screen_request *request,
     player->picture.facts.decoder_errors = player->picture.facts.dropped_frames = 0;
     player->picture.is_oversized = false;
     player->watchdog = (struct yk_watchdog){0};
-    player->servo = (struct yk_servo){.has_fixed_hold = yk_tile_is_set(request->selection.tile)};
+    player->servo = (struct yk_servo){.is_tile = yk_tile_is_set(request->selection.tile)};
     player->damage = (struct yk_damage){0};
     yk_feed_start(&player->feed, preferences);
     if (stream < 0) {
@@ -235,6 +235,9 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
     const double ends[] = {
         [YK_SLOT_VIDEO] = supply->video_ready, [YK_SLOT_AUDIO] = supply->audio_end};
 
+    if (supply->is_timed) {
+        yk_servo_see_clock(&player->servo, supply->due, at);
+    }
     for (enum yk_slot slot = YK_SLOT_VIDEO; slot <= YK_SLOT_AUDIO; slot++) {
         struct yk_servo_sample sample = {
             .is_audio = slot == YK_SLOT_AUDIO,

@@ -27,6 +27,8 @@
 #define AUDIO_ERROR_START_S 0.008 /* the same at the start, and after a jump */
 #define AUDIO_TIMEOUT (600 * YK_MS)
 
+#define CLOCK_STEP_S 0.004
+
 #define SKIP_MIN_S 0.12
 #define SKIP_SPEED_MAX 2.5
 #define SKIP_MUTED_S 0.015       /* a shorter skip is less noticeable than a gap */
@@ -195,14 +197,31 @@ void yk_servo_see(struct yk_servo *servo, const struct yk_servo_sample *sample, 
     }
 }
 
+/* The clock steps when a busy sender catches up. Tiles without audio follow at once, so one with
+ * audio must not take seconds. */
+void yk_servo_see_clock(struct yk_servo *servo, double due, yk_time now)
+{
+    double offset = due - seconds_of(now);
+    bool is_measuring = servo->phase == YK_SERVO_FOLLOWING ||
+                        (servo->phase == YK_SERVO_CHECKING && now >= servo->since);
+
+    if (!servo->is_tile || fabs(offset - servo->clock_offset) <= CLOCK_STEP_S) {
+        return;
+    }
+    servo->clock_offset = offset;
+    if (servo->audio_at != 0 && is_measuring) {
+        servo->pace.speed = 1;
+        measure_from(servo, YK_SERVO_CHECKING, now);
+    }
+}
+
 /* One underrun may be a stall. Repeated ones mean that this host needs more time than the hold. */
 void yk_servo_underrun(struct yk_servo *servo, yk_time now)
 {
     if (servo->underrun_at != 0 && now - servo->underrun_at < UNDERRUN_APART) {
         return;
     }
-    if (!servo->has_fixed_hold && servo->underrun_at != 0 &&
-        now - servo->underrun_at < UNDERRUN_MEMORY) {
+    if (!servo->is_tile && servo->underrun_at != 0 && now - servo->underrun_at < UNDERRUN_MEMORY) {
         servo->slack = yk_clamp(servo->slack + SLACK_STEP_S, 0, SLACK_MAX_S);
     }
     servo->underrun_at = now;

@@ -30,7 +30,8 @@ enum yk_servo_phase {
 
 /* Zero this for each order, except for the first member. */
 struct yk_servo {
-    bool has_fixed_hold; /* no slack: the screen has to stay in step with the rest of its wall */
+    bool
+        is_tile; /* the screen has to stay in step with the rest of its wall, so it gets no slack */
     struct yk_pace pace;
     enum yk_servo_phase phase;
     yk_time until;    /* the end of waiting or skipping; YK_TIME_NEVER: not known yet */
@@ -39,6 +40,7 @@ struct yk_servo {
     yk_time audio_at; /* the last audio sample */
     unsigned jumps;   /* consecutive waits and skips */
     yk_time may_jump_at;
+    double clock_offset; /* at the last step of the stream clock */
 
     double slack; /* added to the hold, because the sound card keeps running dry */
     yk_time underrun_at;
@@ -47,6 +49,8 @@ struct yk_servo {
 /* Call this before the player loads a stream, which it has to start at `pace`. */
 void yk_servo_start(struct yk_servo *servo, bool is_immediate);
 void yk_servo_see(struct yk_servo *servo, const struct yk_servo_sample *sample, yk_time now);
+/* `due` is the position that the stream clock gives for `now`. */
+void yk_servo_see_clock(struct yk_servo *servo, double due, yk_time now);
 /* The sound card has run dry. */
 void yk_servo_underrun(struct yk_servo *servo, yk_time now);
 /* Call this at the deadline, which may be YK_TIME_NEVER. */

@@ -11,6 +11,7 @@ static yk_time now = YK_HOUR;
 static struct {
     bool has_audio;
     double lag;     /* true, behind the clock */
+    double step;    /* the sum of the clock's steps */
     double drift;   /* of the clock against the player */
     double buffers; /* seconds; mpv's audio position assumes that they play at the current speed */
     double top_speed;
@@ -35,6 +36,7 @@ static void run(unsigned ms)
         if (!pace.is_muted && fabs(pace.speed - 1) > player.audible_change) {
             player.audible_change = fabs(pace.speed - 1);
         }
+        yk_servo_see_clock(&servo, (double)now / YK_SECOND + player.step, now);
         if (now / YK_MS % FRAME_MS == 0) {
             sample.lag = player.lag + (pace.is_paused ? 0 : delay);
             yk_servo_see(&servo, &sample, now);
@@ -174,13 +176,29 @@ END_TEST
 START_TEST(underruns_do_not_change_a_fixed_hold)
 {
     start(true, 0);
-    servo.has_fixed_hold = true;
+    servo.is_tile = true;
     for (int i = 0; i < 3; i++) {
         run(2000);
         yk_servo_underrun(&servo, now);
     }
     run(3000);
     ck_assert_double_eq_tol(player.lag, 0, 0.002);
+}
+END_TEST
+
+START_TEST(only_a_tile_skips_audio_to_follow_a_step_of_the_clock)
+{
+    for (int is_tile = 0; is_tile <= 1; is_tile++) {
+        start(true, 0);
+        servo.is_tile = is_tile;
+        run(3000);
+        ck_assert_uint_eq(player.muted_ms, 0);
+        player.step += 0.05;
+        player.lag += 0.05;
+        run(500);
+        ck_assert_double_eq_tol(player.lag, is_tile ? 0 : 0.048, 0.004);
+        ck_assert_int_eq(player.muted_ms > 0, is_tile);
+    }
 }
 END_TEST
 
@@ -214,6 +232,7 @@ int main(void)
                                   a_player_without_data_is_not_hurried,
                                   repeated_underruns_buy_time_for_a_while,
                                   underruns_do_not_change_a_fixed_hold,
+                                  only_a_tile_skips_audio_to_follow_a_step_of_the_clock,
                                   without_a_hold_only_the_newest_frame_is_drawn,
                                   NULL};
 
