@@ -5,8 +5,8 @@
 #include "base/file.h"
 #include "base/saver.h"
 #include "core/node/node.h"
+#include "core/node/tile_in_force.h"
 #include "drivers/driver.h"
-#include "shell/tile_in_force.h"
 
 struct yk_agent_node;
 

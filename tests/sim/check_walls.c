@@ -1,7 +1,7 @@
 /* Video walls (docs/control/video-walls.md): runs the shell's choice of the tile on every screen. */
 #include <string.h>
 
-#include "shell/tile_in_force.h"
+#include "core/node/tile_in_force.h"
 #include "sim/check.h"
 
 struct record {

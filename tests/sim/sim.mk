@@ -18,7 +18,7 @@ sim-shrink: $(SIM) ## minimize a failing simulation: SEED=n [NODES=n] [HOURS=n]
 # Core and simulator are optimized together, so that a simulated hour takes little time. Instrumented
 # builds are not.
 SIM_OPT = $(if $(SAN),,-O3 $(if $(IS_CLANG),,-flto=auto))
-SIM_CORE := $(patsubst src/%.c,$(BUILD)/tests/sim/%.o,$(call sources,core) src/shell/tile_in_force.c)
+SIM_CORE := $(patsubst src/%.c,$(BUILD)/tests/sim/%.o,$(call sources,core))
 
 $(BUILD)/tests/sim/%.o: tests/sim/%.c
 	@mkdir -p $(@D)

@@ -1,5 +1,5 @@
+#include "core/node/tile_in_force.h"
 #include "lib/suite.h"
-#include "shell/tile_in_force.h"
 #include "unit/cli_rig.h"
 
 static const struct yk_tile whole, left = {1, 2, 1, 1}, top = {2, 1, 1, 1};

@@ -1,4 +1,4 @@
-#include "shell/tile_in_force.h"
+#include "core/node/tile_in_force.h"
 
 struct yk_tile yk_tile_in_force_update(struct yk_tile_in_force *in_force,
                                        const struct yk_pairing *pairing,
