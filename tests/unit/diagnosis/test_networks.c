@@ -114,6 +114,10 @@ START_TEST(equal_media_conflict_only_where_both_streams_arrive)
         hear(2, 5, source("b", CHANNEL_7));
         hear(2, 6, source("c", CHANNEL_7));
         ck_assert_str_eq(code("b"), "shared-group");
+        hear(1, 7, source("d", "{\"url\":\"x\"}"));
+        ck_assert_ptr_null(yk_peers_with_media(peers, yk_slice_of("{\"url\":\"x\"}"), peer("b")));
+        ck_assert_ptr_eq(yk_peers_with_media(peers, yk_slice_of("{\"url\":\"x\"}"), peer("a")),
+                         peer("d"));
         cli_rig_fini(&rig);
     }
 }
@@ -162,6 +166,22 @@ START_TEST(a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it
 }
 END_TEST
 
+START_TEST(a_node_of_a_network_beyond_the_table_is_only_offline)
+{
+    observer = 0;
+    cli_rig_init(&rig);
+    for (uint16_t network = 1; network <= YK_CENSUS_MAX; network++) {
+        ck_assert(yk_census_add(&rig.observer.site.peers.census,
+                                (struct yk_network_count){network, 1, 0}));
+    }
+    hear(1, 6, screen("a", NULL));
+    hear(1, 7, screen("b", NULL));
+    time_out();
+    ck_assert_str_eq(code("a"), "offline");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(networks_beyond_the_table_are_not_counted)
 {
     struct yk_census census = {0};
@@ -199,6 +219,7 @@ int main(void)
         equal_media_conflict_only_where_both_streams_arrive,
         an_outage_is_blamed_on_the_widest_cause,
         a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it,
+        a_node_of_a_network_beyond_the_table_is_only_offline,
         networks_beyond_the_table_are_not_counted,
         only_reserved_ports_other_than_the_control_port_mark_a_relay,
         NULL};

@@ -364,6 +364,22 @@ START_TEST(a_second_sender_of_an_id_is_said_once_and_one_that_moved_is_not)
 }
 END_TEST
 
+START_TEST(a_second_sender_behind_a_relay_is_named_as_such)
+{
+    started(YK_ROLE_PRODUCER);
+    rig_hear_producer(&rig, "enc-2", YK_KIND_HDMI, MEDIA_6);
+    rig.peer_ip = 2;
+    rig.peer_network = 20501;
+    for (uint64_t i = 1; i <= 2; i++) {
+        struct yk_frame frame = {.type = YK_TYPE_BYE, .seq = i};
+
+        rig.now += YK_MS;
+        rig_hear(&rig, "enc-2", &frame);
+    }
+    ck_assert_ptr_nonnull(strstr(rig.note, "(through a relay)"));
+}
+END_TEST
+
 /* --- anti-entropy ---------------------------------------------------------------------------- */
 
 START_TEST(consumer_that_is_behind_is_offered_the_cached_intent_after_200_to_1200_ms)
@@ -536,6 +552,7 @@ int main(void)
         full_table_forgets_the_least_recent_but_never_the_paired_producer,
         full_table_keeps_the_paired_producers_sequence_too,
         a_second_sender_of_an_id_is_said_once_and_one_that_moved_is_not,
+        a_second_sender_behind_a_relay_is_named_as_such,
         consumer_that_is_behind_is_offered_the_cached_intent_after_200_to_1200_ms,
         reissue_is_a_fresh_frame_under_our_origin_each_time,
         reissue_is_suppressed_by_an_intent_of_that_or_a_higher_version,

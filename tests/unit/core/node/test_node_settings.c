@@ -300,6 +300,22 @@ START_TEST(a_screen_that_returns_gets_what_it_missed_and_supports)
 }
 END_TEST
 
+START_TEST(a_node_without_sequence_numbers_resends_nothing)
+{
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig.disk.seq = YK_INT_MAX - 2;
+    rig.wall_ns = INT64_MAX / 2;
+    rig_start(&rig);
+    rig_report(&rig, YK_REPORT_ACTIVE, "streaming");
+    hear_set("tv", "{\"power\":[5,\"off\"]}");
+    hear_screen("tv", able, 5);
+    ck_assert_uint_eq(view().seq_left, 0);
+    ck_assert_uint_eq(resends_within(10 * YK_SECOND), 0);
+    rig_expect_not(&rig, "settings-resent");
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_lost_file_is_restored_from_announcements_for_a_day)
 {
     rig_start_consumer(&rig);
@@ -508,6 +524,7 @@ int main(void)
         a_source_whose_media_leave_no_room_keeps_its_media_and_its_name,
         a_desktop_stays_marked_private_while_the_mark_fits,
         a_screen_that_returns_gets_what_it_missed_and_supports,
+        a_node_without_sequence_numbers_resends_nothing,
         a_lost_file_is_restored_from_announcements_for_a_day,
         a_resend_is_suppressed_key_by_key,
         a_partial_announcement_says_nothing_of_the_other_keys,

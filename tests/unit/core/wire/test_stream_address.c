@@ -101,6 +101,15 @@ START_TEST(senders_programs_and_languages_can_share_an_address)
 }
 END_TEST
 
+START_TEST(only_a_byte_in_an_object_is_a_ttl)
+{
+    ck_assert_uint_eq(yk_media_ttl(yk_slice_of("{\"ttl\":255}")), 255);
+    ck_assert_uint_eq(yk_media_ttl(yk_slice_of("{\"ttl\":264}")), 0);
+    ck_assert_uint_eq(yk_media_ttl(yk_slice_of("{\"ttl\":\"8\"}")), 0);
+    ck_assert_uint_eq(yk_media_ttl(yk_slice_of("[8]")), 0);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -108,6 +117,7 @@ int main(void)
         groups_are_parsed_like_inet_pton,
         addresses_differ_by_port_and_by_usability,
         senders_programs_and_languages_can_share_an_address,
+        only_a_byte_in_an_object_is_a_ttl,
         NULL,
     };
 
