@@ -146,12 +146,48 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
     return view;
 }
 
+static void add_source(json_t *view, const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_control *control = rights->control;
+    const json_t *settings = device->settings;
+
+    json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
+    json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
+    json_object_update_new(view,
+                           json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
+                                     "arrival", json_object_get(settings, "arrival")));
+    json_object_update_new(view,
+                           json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
+                                     "preview_status", yk_preview_status(control, device)));
+}
+
+static void add_screen(json_t *view, const struct yk_rights *rights, const struct yk_device *device,
+                       const struct yk_node_verdict *verdict)
+{
+    const struct yk_control *control = rights->control;
+    const json_t *lock = yk_record(control, "locks", yk_device_id(device));
+
+    json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict->off)));
+    json_object_set_new(view, "identified",
+                        device->identified_ms != 0 ? json_real((double)device->identified_ms / 1000)
+                                                   : json_null());
+    json_object_update_new(view,
+                           json_pack("{s:s?, s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
+                                     "follows", linked(rights, device, "follows"), "shows",
+                                     yk_text_value(device->position.source.text), "before",
+                                     yk_text_value(device->position.before.text), "asked",
+                                     view_asked(control, device), "lock",
+                                     lock != NULL ? yk_lock_view(control, lock) : NULL));
+    json_object_update_new(view,
+                           json_pack("{s:o?, s:o?}", "tile", yk_tile_value(device->position.tile),
+                                     "before_tile", yk_tile_value(device->position.before_tile)));
+}
+
 static json_t *view_device(const struct yk_rights *rights, const struct yk_device *device)
 {
     const struct yk_control *control = rights->control;
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
-    const json_t *settings = device->settings,
-                 *lock = yk_record(control, "locks", yk_device_id(device));
+    const json_t *settings = device->settings;
     char why[YK_TROUBLE_MAX] = "";
     struct yk_node_verdict verdict = verdict_of(rights, device, peer, why);
     json_t *since =
@@ -171,33 +207,10 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_update_new(view, view_traits(rights, device));
     yk_device_place_view(device, view);
     if (device->role == YK_ROLE_CONSUMER) {
-        json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict.off)));
-        json_object_set_new(view, "identified",
-                            device->identified_ms != 0
-                                ? json_real((double)device->identified_ms / 1000)
-                                : json_null());
+        add_screen(view, rights, device, &verdict);
+    } else {
+        add_source(view, rights, device);
     }
-    if (device->role != YK_ROLE_CONSUMER) {
-        json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
-        json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
-        json_object_update_new(view, json_pack("{s:O?, s:O?}", "colour",
-                                               json_object_get(settings, "colour"), "arrival",
-                                               json_object_get(settings, "arrival")));
-        json_object_update_new(
-            view, json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
-                            "preview_status", yk_preview_status(control, device)));
-        return view;
-    }
-    json_object_update_new(view,
-                           json_pack("{s:s?, s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
-                                     "follows", linked(rights, device, "follows"), "shows",
-                                     yk_text_value(device->position.source.text), "before",
-                                     yk_text_value(device->position.before.text), "asked",
-                                     view_asked(control, device), "lock",
-                                     lock != NULL ? yk_lock_view(control, lock) : NULL));
-    json_object_update_new(view,
-                           json_pack("{s:o?, s:o?}", "tile", yk_tile_value(device->position.tile),
-                                     "before_tile", yk_tile_value(device->position.before_tile)));
     return view;
 }
 
