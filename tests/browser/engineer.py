@@ -240,7 +240,7 @@ def check_staff_tablet(venue, tablet):
     wait_device(venue, "enc-2", note="Election")
 
     press(tablet, "#person", "Tile view")
-    tablet.wait_text("#actions", "Undo Previous Clear")
+    tablet.wait_text("#actions", "Undo Previous Video wall Clear")
     before = tablet.run(SOURCE_COLOURS)
     venue.add("camera", "producer", "Camera", real=False)
     tablet.wait_text("#sources", "Camera")

@@ -13,7 +13,7 @@ from text_audit import EVENTS, FAULT_LABELS, REASONS
 from venue import SIZES, Venue
 
 ALL_SIZES = (*SIZES, (1180, 820), (1024, 768), (768, 1024))
-OBSERVED = ("host-down", "offline", "source-offline", "source-failed")  # no node reports these itself
+OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "source-offline", "source-failed")  # no node reports these itself
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())
 
 
