@@ -10,6 +10,7 @@ from lab import ROOT
 
 CONFIG = "--config /etc/yoke/tv.json"
 DROP_INS = "/etc/systemd/system/yoke-agent@tv.service.d"
+CABLE = "hdmi_000_0_is_connected_to"  # newer kernels start with the input unplugged; 2 is the first HDMI output
 
 
 def set_up(guest: Guest) -> None:
@@ -17,6 +18,8 @@ def set_up(guest: Guest) -> None:
     (guest.shared / "tv.json").write_text(json.dumps(node))
     shutil.copy(ROOT / "systemd/drop-ins/cec.conf", guest.shared)
     guest.run("rmmod vivid && insmod /shared/vivid.ko num_inputs=1 input_types=3 num_outputs=1 output_types=1 node_types=0x101")
+    if CABLE in guest.run("v4l2-ctl -d0 --list-ctrls"):
+        guest.run(f"v4l2-ctl -d0 --set-ctrl {CABLE}=2")
     guest.run("chgrp video /dev/cec* && chmod 660 /dev/cec*")  # as udev does
     guest.run("cec-ctl -d0 --tv && (cec-follower -d0 --standby >/dev/null 2>&1 &)")
     # The guest's other agents have stream.conf, which would allow all devices.
