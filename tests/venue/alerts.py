@@ -65,6 +65,7 @@ def start(host: Host, url: str, **more: object) -> Control:
 
 
 def has_curl(control: Control) -> bool:
+    control.call("GET", "/state")  # the server logs its start before it loads modules, but responds only afterwards
     return "libcurl" in pathlib.Path(f"/proc/{control.process.pid}/maps").read_text()
 
 
