@@ -27,10 +27,10 @@ struct yk_preview_cache {
     struct yk_preview_entry entries[YK_PREVIEWS_MAX];
 };
 
-#define YK_EACH_PREVIEW(entry, cache)                         \
-    for (struct yk_preview_entry *entry = (cache)->entries;   \
-         entry < (cache)->entries + YK_PREVIEWS_MAX; entry++) \
-        if (entry->id.size > 0)
+#define YK_EACH_PREVIEW(entry, cache)                             \
+    for (struct yk_preview_entry * (entry) = (cache)->entries;    \
+         (entry) < (cache)->entries + YK_PREVIEWS_MAX; (entry)++) \
+        if ((entry)->id.size > 0)
 
 /* Notes a viewer's request. The entry has no picture of another series, and none that is too old.
  * NULL: all entries are wanted for other sources. */
