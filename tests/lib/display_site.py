@@ -28,6 +28,7 @@ def wait_display(made: Agent, state: str | None, *faults: str) -> dict[str, Any]
 
 def output(made: Agent) -> str:
     """The null driver's last output settings."""
+    made.status()  # the agent announces a change before it sets the output, but responds only afterwards
     return made.process.log().rsplit("output: ", 1)[1].splitlines()[0]
 
 
