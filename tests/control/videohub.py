@@ -135,7 +135,9 @@ def test_the_router_follows_names_numbers_and_rooms(lab):
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-3"]})
     site.call("PUT", "/accounts/panels", {"rooms": ["Bar"]})
     equal(hub.ask(OUTPUTS), ["0 Output 1", "1 Output 2", "2 tv-3"], "other rooms")
-    equal((hub.ask(ROUTING, "0 1", "2 1"), site.saved()), (["0 0", "2 1"], [3, 0, 1]), "they are neither shown nor switched")
+    equal(hub.ask(ROUTING, "0 1", "2 1")[0], "0 0", "they are not shown")
+    hub.wait_routes([0, 0, 1])  # in a later block if the screen is slow
+    equal(site.saved(), [3, 0, 1], "they are not switched")
 
 
 @case.alone
