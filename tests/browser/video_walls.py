@@ -59,7 +59,7 @@ def test_staff_make_a_wall_on_a_phone(lab):
         sam.does("Undo", answer="Undone")
         wait_tiles(sam, venue, swapped)
 
-        sam.does(*map(tile_of, WALL), "Video wall", ".wall-sources [data-source=satellite-2]", answer="Satellite 2 as a 2\u00d72")
+        sam.does(*map(tile_of, WALL), "Video wall", ".wall-sources [data-source=satellite-2]", answer="Done Bar TV 1-4: Satellite 2 as a 2\u00d72")
         wait_tiles(sam, venue, swapped)  # it has kept the arrangement
         venue.crowd.stop(WALL[2])
         sam.wait_text(tile_of(WALL[0]), "Wall incomplete")
@@ -75,7 +75,7 @@ def test_a_preset_keeps_its_wall_and_an_admin_sets_the_bezel(lab):
     row = [[1, 4, 1, column] for column in range(1, 5)]
     with venue.page("admin", size=SIZES[1]) as admin:
         admin.does(*(tile_of(screen) + " .row-name" for screen in WALL), "Video wall", ".wall-layouts [aria-label^='1']",
-                   ".wall-sources [data-source=satellite-1]", answer="as a 1\u00d74 video wall")
+                   ".wall-sources [data-source=satellite-1]", answer="Done Bar TV 1-4: Satellite 1 as a 1\u00d74 video wall")
         admin.wait_text(tile_of(WALL[1]), "Wall: row 1, column 2")
         admin.audit("the button view")
 
@@ -100,6 +100,6 @@ def test_a_preset_keeps_its_wall_and_an_admin_sets_the_bezel(lab):
         admin.press("Bezel of bar-tv-1: None")
         admin.run("document.querySelectorAll('dialog [type=number]').forEach((field, index) => { field.value = [1.2, 2][index]; })")
         admin.audit("the bezel dialog")
-        admin.does("Save", answer="Bar TV 1-4: bezel 1.2% \u00d7 2%")
+        admin.does("Save", answer="Done Bar TV 1-4: bezel 1.2% \u00d7 2%")
         equal([venue.crowd.nodes[screen]["settings"]["bezel"][1] for screen in WALL], ["12,20"] * 4, "what the screens have saved")
         admin.audit("the bezel in Setup", axe=False)
