@@ -71,6 +71,10 @@ class Crowd:
         self._out.sendto(wire.encode(agent.KEY, {"v": 1, "type": kind, "origin": node_id, "seq": self._seq,
                                                  "ts": round(time.time(), 3), "body": body}), (peer.GROUP, peer.PORT))
 
+    def _announce(self, node_id):
+        self._due[node_id] = time.monotonic() + peer.ANN_INTERVAL_S
+        self._send(node_id, "ann", {**self.nodes[node_id], **self.faults.get(node_id, {})})
+
     def _answer(self, intent):
         node_id, version, producer = intent["consumer"], intent["version"], intent.get("producer")
         reason = self.refusals.get(node_id, "applied")
@@ -79,7 +83,7 @@ class Crowd:
         self._send(node_id, "ack", {"version": version, "applied": reason == "applied", "reason": reason})
         if reason == "applied":
             self.nodes[node_id].update(pairing={"producer": producer, "version": version}, state="active" if producer else "idle")
-            self._due[node_id] = 0
+            self._announce(node_id)  # before the next intent, so that switches complete in the order of their requests
 
     def _set(self, detail):
         node = self.nodes.get(detail.get("screen"), {})
@@ -100,5 +104,4 @@ class Crowd:
                         self._set(json.loads(raw)["body"]["detail"])
                 now = time.monotonic()
                 for node_id in [node_id for node_id, due in self._due.items() if due < now]:
-                    self._due[node_id] = now + peer.ANN_INTERVAL_S
-                    self._send(node_id, "ann", {**self.nodes[node_id], **self.faults.get(node_id, {})})
+                    self._announce(node_id)
