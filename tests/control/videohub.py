@@ -135,7 +135,8 @@ def test_the_router_follows_names_numbers_and_rooms(lab):
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-3"]})
     site.call("PUT", "/accounts/panels", {"rooms": ["Bar"]})
     equal(hub.ask(OUTPUTS), ["0 Output 1", "1 Output 2", "2 tv-3"], "other rooms")
-    equal(hub.ask(ROUTING, "0 1", "2 1")[0], "0 0", "they are not shown")
+    block = hub.ask(ROUTING, "0 1", "2 1")
+    true(block in (["0 0", "2 1"], ["0 0"]), f"they are not shown: {block}")
     hub.wait_routes([0, 0, 1])  # in a later block if the screen is slow
     equal(site.saved(), [3, 0, 1], "they are not switched")
 
