@@ -24,16 +24,30 @@ static void *open_driver(const struct yk_display_settings *settings,
 static void start_driver(void *self, enum yk_display_request request)
 {
     const struct yk_display_env *env = self;
+    const struct yk_display_result result = {.is_accepted = true,
+                                             .is_queued = env->set_power != NULL};
 
     assert(request == YK_REQUEST_ON || request == YK_REQUEST_OFF);
     if (env->set_power != NULL) {
-        env->set_power(env->owner, request == YK_REQUEST_ON);
+        env->set_power(env->owner, request == YK_REQUEST_ON ? YK_POWER_ON : YK_POWER_OFF);
     }
-    env->done(env->owner, &(struct yk_display_result){.is_accepted = true});
+    env->done(env->owner, &result);
 }
 
-static const struct yk_display_ops by_driver = {
-    .advice = "check the driver's log", .open = open_driver, .start = start_driver, .close = free};
+static void close_driver(void *self)
+{
+    const struct yk_display_env *env = self;
+
+    if (env->set_power != NULL) {
+        env->set_power(env->owner, YK_POWER_UNSET);
+    }
+    free(self);
+}
+
+static const struct yk_display_ops by_driver = {.advice = "check the driver's log",
+                                                .open = open_driver,
+                                                .start = start_driver,
+                                                .close = close_driver};
 
 /* ---- all types */
 

@@ -4,6 +4,7 @@
 
 #include <uv.h>
 
+#include "core/wire/settings.h"
 #include "display/request.h"
 #include "display/settings.h"
 
@@ -14,8 +15,8 @@ struct yk_display_env {
     void (*done)(void *owner, const struct yk_display_result *result);
     /* The display may have changed its state. NULL: nobody watches it. */
     void (*notice)(void *owner);
-    /* Switches the display through the node's driver. NULL: the driver cannot. */
-    void (*set_power)(void *owner, bool is_on);
+    /* Queues ON or OFF in the node's driver; UNSET withdraws it. NULL: the driver cannot. */
+    void (*set_power)(void *owner, enum yk_power power);
 };
 
 struct yk_display_ops {

@@ -17,7 +17,13 @@ static bool order_equal(const struct yk_power_order *a, const struct yk_power_or
 
 bool yk_power_mark_equal(const struct yk_power_mark *a, const struct yk_power_mark *b)
 {
-    return order_equal(&a->order, &b->order) && a->is_confirmed == b->is_confirmed;
+    return order_equal(&a->order, &b->order) && a->is_confirmed == b->is_confirmed &&
+           a->expires_at == b->expires_at;
+}
+
+static bool is_queued(const struct yk_power_machine *machine, const struct yk_power_order *order)
+{
+    return machine->mark.expires_at != 0 && order_equal(&machine->mark.order, order);
 }
 
 static bool is_at_target(const struct yk_power_machine *machine)
@@ -128,6 +134,7 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
                                    is_auto && order->is_paired};
     enum yk_power target =
         fresh.power == YK_POWER_ON || fresh.is_paired ? YK_POWER_ON : YK_POWER_OFF;
+    bool was_queued = is_queued(machine, &fresh); /* by an earlier run, whose queue is lost */
 
     if (order_equal(&machine->order, &fresh)) {
         return false;
@@ -139,9 +146,9 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
         machine->is_stale = true;
         forget_display(machine);
         watch_from(machine, YK_TIME_NEVER);
-    } else if (order_equal(&machine->mark.order, &fresh)) {
+    } else if (order_equal(&machine->mark.order, &fresh) && !was_queued) {
         resume(machine, target, now);
-    } else if (is_auto && !fresh.is_paired) {
+    } else if (is_auto && !fresh.is_paired && !was_queued) {
         machine->off_at = now + YK_POWER_AUTO_DELAY;
         watch_from(machine, now);
     } else {
@@ -154,7 +161,8 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
 
 static void set_mark(struct yk_power_machine *machine)
 {
-    machine->mark = (struct yk_power_mark){machine->attempt.order, machine->attempt.has_reacted};
+    machine->mark = (struct yk_power_mark){.order = machine->attempt.order,
+                                           .is_confirmed = machine->attempt.has_reacted};
 }
 
 static void end_attempt(struct yk_power_machine *machine, bool is_overdue, yk_time now)
@@ -236,6 +244,17 @@ yk_time yk_power_deadline(const struct yk_power_machine *machine)
 {
     return yk_earlier(yk_earlier(machine->off_at, limit_of(&machine->attempt)),
                       machine->in_flight == YK_REQUEST_NONE ? machine->next_at : YK_TIME_NEVER);
+}
+
+yk_time yk_power_expiry(const struct yk_power_machine *machine, yk_time now)
+{
+    return is_queued(machine, &machine->attempt.order) ? machine->mark.expires_at
+                                                       : now + YK_POWER_QUEUE_LIMIT;
+}
+
+void yk_power_dequeued(struct yk_power_machine *machine)
+{
+    machine->mark.expires_at = 0;
 }
 
 void yk_power_notice(struct yk_power_machine *machine, yk_time now)
@@ -324,6 +343,7 @@ void yk_power_done(struct yk_power_machine *machine, const struct yk_display_res
                    yk_time now)
 {
     enum yk_display_request request = machine->in_flight;
+    yk_time expires_at = yk_power_expiry(machine, now);
 
     assert(request != YK_REQUEST_NONE);
     machine->in_flight = YK_REQUEST_NONE;
@@ -346,6 +366,10 @@ void yk_power_done(struct yk_power_machine *machine, const struct yk_display_res
     case YK_POWER_SELECTING:
         after_selecting(machine, result->is_accepted, now);
         break;
+    }
+    if (result->is_queued) {
+        assert(result->is_accepted && !machine->can_read);
+        machine->mark.expires_at = expires_at;
     }
 }
 

@@ -16,6 +16,7 @@
 #define YK_POWER_LIMIT (120 * YK_SECOND)     /* of an attempt */
 #define YK_POWER_POLL (30 * YK_SECOND)       /* between reads at other times */
 #define YK_POWER_AUTO_DELAY (60 * YK_SECOND) /* auto: from unpairing to off */
+#define YK_POWER_QUEUE_LIMIT YK_HOUR /* how long a driver may hold a command for its device */
 
 /* The power setting, and the pairing that "auto" follows. */
 struct yk_power_order {
@@ -25,10 +26,11 @@ struct yk_power_order {
     bool is_paired;
 };
 
-/* The last order that was carried out. It outlives the agent, but not the boot. */
+/* The last order that was carried out or queued. It outlives the agent, but not the boot. */
 struct yk_power_mark {
     struct yk_power_order order;
-    bool is_confirmed; /* the display was seen to follow it */
+    bool is_confirmed;  /* the display was seen to follow it */
+    yk_time expires_at; /* while the command is queued; otherwise 0 */
 };
 
 enum yk_power_phase { YK_POWER_WATCHING, YK_POWER_SWITCHING, YK_POWER_SELECTING };
@@ -74,6 +76,11 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
 enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time now);
 void yk_power_done(struct yk_power_machine *machine, const struct yk_display_result *result,
                    yk_time now);
+/* The time at which a driver must drop the command that is being started. A restart of the agent
+ * does not extend it. */
+yk_time yk_power_expiry(const struct yk_power_machine *machine, yk_time now);
+/* The driver has sent the queued command, or has given up. */
+void yk_power_dequeued(struct yk_power_machine *machine);
 /* The display hinted at a change: reads it soon. */
 void yk_power_notice(struct yk_power_machine *machine, yk_time now);
 /* When yk_power_next has to be called; YK_TIME_NEVER if only another input can change anything. */

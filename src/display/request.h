@@ -25,6 +25,7 @@ enum yk_display_reading {
 
 struct yk_display_result {
     bool is_accepted; /* the display acknowledged ON, OFF or SELECT */
+    bool is_queued;   /* accepted by a driver, which has yet to send it */
     enum yk_display_reading reading;
     bool is_on_other_input;         /* READ only; `text` then says which one */
     enum yk_fault fault;            /* none, or one of YK_FAULT_DISPLAY_* */

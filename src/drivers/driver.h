@@ -10,6 +10,7 @@
 #include "base/refusal.h"
 #include "core/wire/protocol.h"
 #include "core/wire/report.h"
+#include "core/wire/settings.h"
 #include "core/wire/traits.h"
 #include "core/wire/types.h"
 #include "drivers/probe.h"
@@ -41,6 +42,9 @@ struct yk_driver_env {
     void (*request_key_frame)(void *host);
     /* What `describe` returns has changed. Not needed beside a report. */
     void (*changed)(void *host);
+    /* The device has taken the last command of `set_power`, or the driver has given up on it.
+     * Never called from inside `set_power`, nor for a command that was withdrawn. */
+    void (*power_done)(void *host);
     /* True when a live consumer announces a pairing with this producer. */
     bool (*is_paired)(void *host);
     /* Writes one line to the local log. */
@@ -113,8 +117,9 @@ struct yk_driver_ops {
     /* The media to show while the paired source has no picture (borrowed for the call); size 0:
      * none. Called at each change. */
     void (*stand_by)(void *self, struct yk_slice media);
-    /* Switches the display through the appliance. `describe` tells the progress. */
-    void (*set_power)(void *self, bool is_on);
+    /* Switches the display ON or OFF through the appliance, as soon as that responds, but not after
+     * `expires_at` (uv_hrtime). UNSET withdraws the command. `describe` reports a failure. */
+    void (*set_power)(void *self, enum yk_power power, yk_time expires_at);
     /* Releases everything (child processes, groups, handles), then calls `closed`. */
     void (*close)(void *self, void (*closed)(void *host));
     void (*free)(void *self);

@@ -124,12 +124,23 @@ static void on_notice(void *owner)
     settle(control);
 }
 
-static void set_driver_power(void *owner, bool is_on)
+static void set_driver_power(void *owner, enum yk_power power)
 {
-    const struct yk_driver_host *host = &((struct yk_display_control *)owner)->node->host;
+    const struct yk_display_control *control = owner;
+    const struct yk_driver_host *host = &control->node->host;
 
-    if (host->ops->set_power != NULL && !host->closing) {
-        host->ops->set_power(host->self, is_on);
+    if (!host->closing) {
+        host->ops->set_power(host->self, power, yk_power_expiry(&control->machine, uv_hrtime()));
+    }
+}
+
+static void on_driver_power_done(void *owner)
+{
+    struct yk_display_control *control = ((struct yk_agent_node *)owner)->display.control;
+
+    if (control != NULL) {
+        yk_power_dequeued(&control->machine);
+        save_mark(control);
     }
 }
 
@@ -137,8 +148,9 @@ static void start(struct yk_display_control *control, enum yk_display_request re
 {
     if (control->self == NULL) {
         const struct yk_display_settings settings = settings_of(control->node);
+        bool can_switch = control->node->host.ops->set_power != NULL;
         const struct yk_display_env env = {control->timer.loop, control, on_done, on_notice,
-                                           set_driver_power};
+                                           can_switch ? set_driver_power : NULL};
 
         control->self = control->ops->open(&settings, &env);
     }
@@ -225,6 +237,7 @@ static void follow(struct yk_agent_node *node, const struct yk_settings *setting
 void yk_agent_display_open(struct yk_agent_node *node)
 {
     node->display.is_open = true;
+    node->host.power_done = on_driver_power_done;
     node->display.config = json_incref(json_object_get(node->config->document, "display"));
     follow(node, &node->settings.loaded, &node->state.pairing);
 }

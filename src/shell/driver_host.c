@@ -63,6 +63,13 @@ static void on_change(void *host_)
     }
 }
 
+static void on_power_done(void *host_)
+{
+    struct yk_driver_host *host = host_;
+
+    host->power_done(host->owner);
+}
+
 static bool is_paired(void *host_)
 {
     struct yk_driver_host *host = host_;
@@ -106,6 +113,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .announce = on_media,
                                 .request_key_frame = on_damage,
                                 .changed = on_change,
+                                .power_done = on_power_done,
                                 .is_paired = is_paired,
                                 .log = log_line};
     int error;

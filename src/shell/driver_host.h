@@ -51,6 +51,7 @@ struct yk_driver_host {
     uint8_t media[YK_FRAME_MAX];
     bool (*is_paired)(void *owner);   /* set by the owner after yk_driver_host_open */
     void (*will_attach)(void *owner); /* likewise; called directly before the driver's attach */
+    void (*power_done)(void *owner);  /* likewise; must not call the driver */
     void (*closed)(void *owner);
 };
 

@@ -71,6 +71,9 @@ static struct yk_display_result respond(struct power_rig *rig, enum yk_display_r
     if (result.fault != YK_FAULT_NONE) {
         return result;
     }
+    if (rig->model.queues) {
+        return (struct yk_display_result){.is_accepted = true, .is_queued = true};
+    }
     if (is_ready && (request == YK_REQUEST_ON || request == YK_REQUEST_OFF)) {
         result.is_accepted = true;
         power_rig_press(rig, rig->model.ignores ? rig->is_on : request == YK_REQUEST_ON);

@@ -11,6 +11,7 @@ struct power_model {
     bool is_mute;         /* never reports its state */
     bool sleeps;          /* does not respond in standby, except to ON */
     bool refuses_input;   /* SELECT is a fault */
+    bool queues;          /* a driver accepts each command for later */
     enum yk_fault broken; /* every request fails with this */
 };
 

@@ -1,10 +1,14 @@
 """Display control by command, appliance and blanking; projectors.py has PJLink, tests/lab/cec.py CEC."""
 
+import json
+import pathlib
 import signal
 
 import case
+from agent import Agent
 from appliance import Appliance
-from display_site import output, reload, screen, set_power, wait_display
+from appliance_rack import NETWORK, Rack
+from display_site import output, reboot, reload, screen, set_power, wait_display
 from lab import Lab, wait_for
 
 
@@ -88,12 +92,71 @@ def test_an_appliance_switches_its_tv_once_per_stamp(lab: Lab) -> None:
     wait_for("the TV is on", lambda: device.tv == "on")
     wait_display(tv, "unknown")
     set_power(tv, "off")
-    wait_for("the TV is off", lambda: device.tv == "off")
+    tv.process.wait_log('sent the power command "off"')
+    case.equal(device.tv, "off", "the TV")
     tv.stop()
     device.tv = "on"  # with the remote control
     tv.start().wait_state("idle")
     wait_display(tv, "unknown")
     case.equal(device.tv, "on", "the TV after a restart")
+
+
+def mark_file(tv: Agent) -> pathlib.Path:
+    return tv.host.root / "run/yoke/tv.display"
+
+
+def offline_receiver(lab: Lab, power: str) -> tuple[Agent, Rack]:
+    """Sets the power of a receiver that refuses connections until rack.decoder() starts it."""
+    host = lab.host("agent")
+    rack = Rack(lab.host("rack"))
+    tv = case.decoder(lab, "tv", host, driver={"type": "jap", "host": str(NETWORK[1]), "hdmi_input": 0})
+    set_power(tv, power)
+    wait_for("the driver has the command", mark_file(tv).exists)
+    return tv, rack
+
+
+def commands_so_far(tv: Agent, device: Appliance) -> list[str]:
+    """A waiting power command is sent before a rotation."""
+    degrees = (device.rotation + 90) % 360
+    case.exits(tv.yoke("set", "tv", f"rotate={degrees}", "--timeout", "40"), 0, "rotate")
+    wait_for("the rotation", lambda: device.rotation == degrees)
+    return device.cec
+
+
+def test_a_command_for_an_offline_receiver_survives_a_restart_and_is_sent_once(lab: Lab) -> None:
+    tv, rack = offline_receiver(lab, "off")
+    tv.stop()
+    tv.start()
+    wait_display(tv, "unknown", "device-offline")
+    device = rack.decoder()
+    tv.process.wait_log("sent the power command")
+    case.equal(device.cec, ["off"], "commands after the receiver has returned")
+    tv.kill()
+    case.equal(commands_so_far(tv.start(), device), ["off"], "commands after another restart")
+
+
+def test_a_command_for_an_offline_receiver_survives_a_crash_and_a_power_cut(lab: Lab) -> None:
+    tv, rack = offline_receiver(lab, "off")
+    tv.kill()
+    device = rack.decoder()
+    case.equal(commands_so_far(tv.start(), device), ["off"], "commands after a crash")
+    rack.unplug(device)
+    set_power(tv, "on")
+    tv.kill()
+    rack.plug(device)
+    reboot(tv)
+    wait_for("the TV is on", lambda: device.cec == ["off", "on"])
+
+
+def test_an_expired_command_is_a_fault_and_is_not_sent(lab: Lab) -> None:
+    tv, rack = offline_receiver(lab, "off")
+    tv.stop()
+    mark_file(tv).write_text(json.dumps({**json.loads(mark_file(tv).read_text()), "expires_at": 1}))
+    device = rack.decoder()
+    wait_display(tv.start(), "unknown", "display-not-switched")
+    case.equal(commands_so_far(tv, device), [], "commands")
+    set_power(tv, "")
+    wait_display(tv, "unknown")
 
 
 def test_only_a_screen_has_a_display_and_a_bad_reload_changes_nothing(lab: Lab) -> None:

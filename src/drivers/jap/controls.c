@@ -20,11 +20,26 @@ static void start(struct yk_jap_job *job, enum yk_jap_ask ask)
     *job = (struct yk_jap_job){.progress = YK_JAP_WORKING, .ask = ask};
 }
 
-void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on)
+void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time expires_at)
 {
     controls->is_on = is_on;
+    controls->power_expires_at = expires_at;
     controls->selections = is_on && controls->hdmi_input != 0 ? 2 : 0;
     start(&controls->jobs[YK_JAP_POWER], YK_JAP_ASK_POWER);
+}
+
+void yk_jap_controls_cancel_power(struct yk_jap_controls *controls)
+{
+    if (controls->jobs[YK_JAP_POWER].progress != YK_JAP_UNSUPPORTED) {
+        controls->jobs[YK_JAP_POWER] = (struct yk_jap_job){0};
+    }
+}
+
+bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls)
+{
+    const struct yk_jap_job *job = &controls->jobs[YK_JAP_POWER];
+
+    return job->progress == YK_JAP_WORKING && job->ask == YK_JAP_ASK_POWER;
 }
 
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees)
@@ -190,8 +205,13 @@ static void write_body(char *body, const struct yk_jap_controls *controls, enum 
 bool yk_jap_controls_next(struct yk_jap_controls *controls, yk_time now, enum yk_jap_ask *ask,
                           char body[YK_JAP_COMMAND_MAX])
 {
+    struct yk_jap_job *power = &controls->jobs[YK_JAP_POWER];
     bool is_found = false;
 
+    /* Selecting the input expires too, because it wakes many TVs. */
+    if (power->progress == YK_JAP_WORKING && now >= controls->power_expires_at) {
+        power->progress = power->ask == YK_JAP_ASK_POWER ? YK_JAP_FAILED : YK_JAP_DONE;
+    }
     for (size_t i = 0; i < YK_JAP_CONTROL_END; i++) {
         struct yk_jap_job *job = &controls->jobs[i];
 

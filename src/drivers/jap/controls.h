@@ -45,6 +45,7 @@ struct yk_jap_controls {
     struct yk_jap_job jobs[YK_JAP_CONTROL_END];
     uint8_t hdmi_input;
     bool is_on;
+    yk_time power_expires_at;
     unsigned selections; /* of the input, that are still to be sent */
     uint16_t degrees;
     struct yk_tile tile;
@@ -55,8 +56,12 @@ struct yk_jap_controls {
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input);
 
-/* Switches the TV, even if the last command was the same. */
-void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on);
+/* Switches the TV, even if the last command was the same. Fails if it is not sent in time. */
+void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time expires_at);
+/* Withdraws that command, or forgets that it failed. */
+void yk_jap_controls_cancel_power(struct yk_jap_controls *controls);
+/* True until the device has taken that command, or it has failed. */
+bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls);
 /* The device saves its rotation, so it is written only if it reads back differently. The same
  * value again changes nothing. */
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees);

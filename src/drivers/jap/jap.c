@@ -30,6 +30,7 @@ struct jap {
     bool has_rotation;    /* the last output had one */
     bool has_bezel;       /* one was set since the start, so that a reset has to be written */
     bool awaits_tile;     /* the last report was pending only because of the layout */
+    bool owes_power;      /* the host waits for `power_done` */
     struct yk_driver_traits described;       /* kept ready, because the shell asks very often */
     struct yk_jap_client *client;            /* from open to close */
     uv_timer_t timer;                        /* fires when the next request is due */
@@ -152,6 +153,25 @@ static void note_changes(struct jap *self)
 
 /* ---- requests and reports */
 
+static void note_power(struct jap *self, yk_time now)
+{
+    enum yk_jap_progress progress = progress_of(self, YK_JAP_POWER);
+
+    if (!self->owes_power || yk_jap_controls_is_power_pending(&self->controls)) {
+        return;
+    }
+    self->owes_power = false;
+    self->env.power_done(self->env.host);
+    if (progress == YK_JAP_WORKING || progress == YK_JAP_DONE) {
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: sent the power command \"%s\"",
+                      self->settings.host, self->controls.is_on ? "on" : "off");
+    } else if (now >= self->controls.power_expires_at) {
+        self->env.log(self->env.host, YK_LOG_WARNING,
+                      "%s: the power command expired before it could be sent; set the power again",
+                      self->settings.host);
+    }
+}
+
 static void answered(void *context, const struct yk_jap_answer *answer);
 
 static bool awaits_tile(const struct jap *self)
@@ -249,6 +269,7 @@ static void advance(struct jap *self)
             control(self, now);
         }
     }
+    note_power(self, now);
     note_changes(self);
     if (self->tuner.event_log || self->awaits_tile != awaits_tile(self)) {
         report(self);
@@ -420,14 +441,18 @@ static bool say(void *context, const char *text, bool is_large)
     return is_large && progress_of(self, YK_JAP_TEXT) == YK_JAP_DONE;
 }
 
-static void set_power(void *context, bool is_on)
+static void set_power(void *context, enum yk_power power, yk_time expires_at)
 {
     struct jap *self = context;
 
-    if (self->site.role == YK_ROLE_CONSUMER) {
-        yk_jap_controls_power(&self->controls, is_on);
-        advance(self);
+    self->owes_power = self->site.role == YK_ROLE_CONSUMER && power != YK_POWER_UNSET;
+    if (self->owes_power) {
+        yk_jap_controls_power(&self->controls, power == YK_POWER_ON, expires_at);
+    } else {
+        yk_jap_controls_cancel_power(&self->controls);
     }
+    note_changes(self);
+    wait_until(self, next_deadline(self));
 }
 
 /* Without the setting, a rotation or bezel that was set on the device itself stays. */

@@ -130,6 +130,47 @@ START_TEST(a_restart_before_the_command_was_delivered_does_not_lose_it)
 }
 END_TEST
 
+START_TEST(a_restart_repeats_a_queued_command_with_its_expiry_until_it_was_sent)
+{
+    static const struct {
+        enum yk_power power;
+        bool is_paired;
+        enum yk_display_request request;
+    } cases[] = {{YK_POWER_ON, false, YK_REQUEST_ON},
+                 {YK_POWER_OFF, true, YK_REQUEST_OFF},
+                 {YK_POWER_AUTO, true, YK_REQUEST_ON},
+                 {YK_POWER_AUTO, false, YK_REQUEST_OFF}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        yk_time expiry;
+
+        power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
+        power_rig_pair(&rig, cases[i].is_paired);
+        set_and_run(cases[i].power, SECONDS(600));
+        expiry = rig.last_at[cases[i].request] + SECONDS(3600);
+        for (unsigned commands = 2; commands <= 3; commands++) {
+            power_rig_restart(&rig, false);
+            ck_assert_uint_eq(yk_power_expiry(&rig.machine, rig.now), expiry);
+            power_rig_run(&rig, YK_POWER_SPREAD);
+            ck_assert_uint_eq(rig.counts[cases[i].request], commands);
+        }
+        yk_power_dequeued(&rig.machine);
+        power_rig_restart(&rig, false);
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert_uint_eq(power_rig_commands(&rig), 3);
+    }
+}
+END_TEST
+
+START_TEST(a_new_order_does_not_inherit_the_expiry_of_a_queued_one)
+{
+    power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
+    set_and_run(YK_POWER_OFF, 2 * YK_HOUR);
+    power_rig_set(&rig, YK_POWER_OFF);
+    ck_assert_uint_eq(yk_power_expiry(&rig.machine, rig.now), rig.now + YK_HOUR);
+}
+END_TEST
+
 START_TEST(auto_follows_each_pairing_and_switches_off_after_a_minute)
 {
     OPEN(0);
@@ -300,6 +341,8 @@ int main(void)
         a_display_that_ignores_off_stays_muted,
         each_stamp_and_each_boot_acts_but_a_restart_does_not,
         a_restart_before_the_command_was_delivered_does_not_lose_it,
+        a_restart_repeats_a_queued_command_with_its_expiry_until_it_was_sent,
+        a_new_order_does_not_inherit_the_expiry_of_a_queued_one,
         auto_follows_each_pairing_and_switches_off_after_a_minute,
         a_display_that_ignores_commands_gets_them_for_two_minutes,
         a_remote_control_ends_an_attempt,

@@ -116,12 +116,18 @@ END_TEST
 
 START_TEST(a_mark_is_kept_and_a_damaged_one_counts_as_none)
 {
-    const struct yk_power_mark mark = {{YK_POWER_AUTO, YK_STAMP_MAX, INT64_MAX, true}, true};
+    const struct yk_power_mark mark = {
+        {YK_POWER_AUTO, YK_STAMP_MAX, INT64_MAX, true}, true, INT64_MAX};
     struct yk_power_mark loaded;
 
     ck_assert_int_eq(yk_power_mark_save(&mark, files_path("mark")), 0);
     yk_power_mark_load(&loaded, files_path("mark"));
     ck_assert(yk_power_mark_equal(&loaded, &mark));
+    yk_power_mark_load(&loaded,
+                       files_text("no-expiry", "{\"power\":\"on\",\"stamp\":7,\"pairing\":0,"
+                                               "\"paired\":false,\"confirmed\":false}"));
+    ck_assert(yk_power_mark_equal(
+        &loaded, &(struct yk_power_mark){.order = {.power = YK_POWER_ON, .stamp = 7}}));
     yk_power_mark_load(&loaded, files_text("cut", "{\"power\":\"on\""));
     ck_assert(yk_power_mark_equal(&loaded, &(struct yk_power_mark){0}));
 }

@@ -51,7 +51,7 @@ START_TEST(on_selects_the_input_twice_and_off_does_not)
 {
     begin(2);
     expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
-    yk_jap_controls_power(&controls, true);
+    yk_jap_controls_power(&controls, true, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "on");
     succeed(0);
     expect(0, YK_JAP_ASK_CEC, "\"EF 82 20 00\"");
@@ -59,7 +59,7 @@ START_TEST(on_selects_the_input_twice_and_off_does_not)
     expect(10, YK_JAP_ASK_CEC, "\"EF 82 20 00\"");
     succeed(0);
     expect_end(YK_JAP_POWER, YK_JAP_DONE);
-    yk_jap_controls_power(&controls, false);
+    yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "off");
     succeed(0);
     expect_end(YK_JAP_POWER, YK_JAP_DONE);
@@ -69,7 +69,7 @@ END_TEST
 START_TEST(input_zero_is_never_selected)
 {
     begin(0);
-    yk_jap_controls_power(&controls, true);
+    yk_jap_controls_power(&controls, true, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "on");
     succeed(0);
     expect_end(YK_JAP_POWER, YK_JAP_DONE);
@@ -79,9 +79,9 @@ END_TEST
 START_TEST(an_answer_to_an_older_value_does_not_count)
 {
     begin(1);
-    yk_jap_controls_power(&controls, true);
+    yk_jap_controls_power(&controls, true, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "on");
-    yk_jap_controls_power(&controls, false);
+    yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
     succeed(0);
     expect(0, YK_JAP_ASK_POWER, "off");
 }
@@ -92,7 +92,7 @@ START_TEST(retries_are_bounded_but_wait_for_an_unreachable_device)
     static const unsigned pauses[] = {2, 1, 2, 4};
 
     begin(1);
-    yk_jap_controls_power(&controls, false);
+    yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
     for (unsigned i = 0; i < 10; i++) {
         expect(i == 0 ? 0 : 2, YK_JAP_ASK_POWER, "off");
         give((struct yk_jap_answer){.fate = YK_JAP_UNSENT});
@@ -105,12 +105,45 @@ START_TEST(retries_are_bounded_but_wait_for_an_unreachable_device)
 }
 END_TEST
 
+START_TEST(power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_its_expiry)
+{
+    char body[YK_JAP_COMMAND_MAX];
+
+    begin(1);
+    yk_jap_controls_power(&controls, true, now + 2 * YK_SECOND + 1);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    give((struct yk_jap_answer){.fate = YK_JAP_UNSENT});
+    expect(2, YK_JAP_ASK_POWER, "on");
+    ck_assert(yk_jap_controls_is_power_pending(&controls));
+    succeed(0);
+    ck_assert(!yk_jap_controls_is_power_pending(&controls));
+    ck_assert(!yk_jap_controls_next(&controls, ++now, &asked, body));
+    expect_end(YK_JAP_POWER, YK_JAP_DONE);
+
+    yk_jap_controls_power(&controls, false, now);
+    ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
+    expect_end(YK_JAP_POWER, YK_JAP_FAILED);
+}
+END_TEST
+
+START_TEST(a_withdrawn_power_command_is_not_repeated)
+{
+    begin(1);
+    yk_jap_controls_power(&controls, true, YK_TIME_NEVER);
+    expect(0, YK_JAP_ASK_POWER, "on");
+    yk_jap_controls_cancel_power(&controls);
+    give((struct yk_jap_answer){.fate = YK_JAP_UNSENT});
+    expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
+}
+END_TEST
+
 START_TEST(a_model_without_cec_is_asked_once)
 {
     begin(1);
-    yk_jap_controls_power(&controls, true);
+    yk_jap_controls_power(&controls, true, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "on");
     refuse_as_unsupported();
+    yk_jap_controls_cancel_power(&controls);
     expect_end(YK_JAP_POWER, YK_JAP_UNSUPPORTED);
     yk_jap_controls_new_model(&controls);
     expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
@@ -264,17 +297,20 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {on_selects_the_input_twice_and_off_does_not,
-                                  input_zero_is_never_selected,
-                                  an_answer_to_an_older_value_does_not_count,
-                                  retries_are_bounded_but_wait_for_an_unreachable_device,
-                                  a_model_without_cec_is_asked_once,
-                                  rotation_is_written_only_if_it_differs_and_is_read_back,
-                                  a_name_stays_text_and_is_removed,
-                                  image_pull_is_started_whenever_it_is_off,
-                                  a_layout_is_written_only_if_it_differs_and_is_read_back,
-                                  a_lost_layout_is_noticed_and_restored_with_bezel_and_rotation,
-                                  NULL};
+    const TTest *const tests[] = {
+        on_selects_the_input_twice_and_off_does_not,
+        input_zero_is_never_selected,
+        an_answer_to_an_older_value_does_not_count,
+        retries_are_bounded_but_wait_for_an_unreachable_device,
+        power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_its_expiry,
+        a_withdrawn_power_command_is_not_repeated,
+        a_model_without_cec_is_asked_once,
+        rotation_is_written_only_if_it_differs_and_is_read_back,
+        a_name_stays_text_and_is_removed,
+        image_pull_is_started_whenever_it_is_off,
+        a_layout_is_written_only_if_it_differs_and_is_read_back,
+        a_lost_layout_is_noticed_and_restored_with_bezel_and_rotation,
+        NULL};
 
     return suite_main("jap controls", tests);
 }
