@@ -4,39 +4,16 @@
 #include <stdlib.h>
 
 #include "base/module.h"
-#include "drivers/jap/client.h"
-#include "drivers/jap/controls.h"
 #include "drivers/jap/firmware.h"
 #include "drivers/jap/inspect.h"
+#include "drivers/jap/jap_internal.h"
 #include "drivers/jap/media.h"
 #include "drivers/jap/probe.h"
-#include "drivers/jap/settings.h"
-#include "drivers/jap/tuner.h"
 
 /* At a stop the device stays as it is. The driver waits only for a parking command in progress. */
 #define STOP_LIMIT_MS 1000
 /* A request of the controls that takes longer than this is abandoned when a switch waits. */
 #define CONTROL_GRACE YK_SECOND
-
-struct jap {
-    struct yk_jap_settings settings;
-    struct yk_driver_facts site;
-    struct yk_driver_env env;
-    int announced; /* a producer's configured channel; -1: not configured */
-    uint64_t generation;
-    struct yk_jap_tuner tuner;
-    struct yk_jap_controls controls;
-    yk_time control_sent; /* when the controls' request in progress was sent; 0: there is none */
-    bool has_rotation;    /* the last output had one */
-    bool has_bezel;       /* one was set since the start, so that a reset has to be written */
-    bool awaits_tile;     /* the last report was pending only because of the layout */
-    bool owes_power;      /* the host waits for `power_done` */
-    struct yk_driver_traits described;       /* kept ready, because the shell asks very often */
-    struct yk_jap_client *client;            /* from open to close */
-    uv_timer_t timer;                        /* fires when the next request is due */
-    char known_as[2 * YK_JAP_WORD_MAX + 16]; /* model and firmware, as last logged */
-    void (*closed)(void *host);
-};
 
 static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk_refusal *why)
 {
@@ -65,90 +42,6 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
     }
     self->announced = read.channel;
     return true;
-}
-
-/* ---- what the node announces about its device */
-
-static enum yk_jap_progress progress_of(const struct jap *self, enum yk_jap_control control)
-{
-    return self->controls.jobs[control].progress;
-}
-
-/* A decoder's health is included because there may be no route whose report would show it. */
-static yk_faults faults_of(const struct jap *self)
-{
-    yk_faults faults = self->site.role == YK_ROLE_CONSUMER ? YK_FAULT_BIT(self->tuner.health) : 0;
-
-    if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
-        faults |= YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED);
-    }
-    if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
-        faults |= YK_FAULT_BIT(YK_FAULT_ROTATE_FAILED);
-    }
-    if (progress_of(self, YK_JAP_TILE) == YK_JAP_FAILED ||
-        (progress_of(self, YK_JAP_BEZEL) == YK_JAP_FAILED && yk_tile_is_set(self->controls.tile))) {
-        faults |= YK_FAULT_BIT(YK_FAULT_WALL_FAILED);
-    }
-    if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
-        faults |= YK_FAULT_BIT(YK_FAULT_NO_OSD);
-    }
-    return faults;
-}
-
-static yk_setting_set unless_refused(const struct jap *self, enum yk_jap_control control,
-                                     enum yk_setting key)
-{
-    return progress_of(self, control) != YK_JAP_UNSUPPORTED ? YK_SETTING_BIT(key) : 0;
-}
-
-static yk_setting_set abilities_of(const struct jap *self)
-{
-    yk_setting_set can = 0;
-
-    if (self->site.role == YK_ROLE_CONSUMER) {
-        can |= unless_refused(self, YK_JAP_POWER, YK_SETTING_POWER);
-        can |= unless_refused(self, YK_JAP_ROTATE, YK_SETTING_ROTATE);
-    }
-    if (self->settings.has_walls && progress_of(self, YK_JAP_TILE) != YK_JAP_UNSUPPORTED) {
-        can |= YK_SETTING_BIT(YK_SETTING_TILE);
-        can |= unless_refused(self, YK_JAP_BEZEL, YK_SETTING_BEZEL);
-    }
-    return can;
-}
-
-static void describe_device(struct jap *self)
-{
-    struct yk_traits *traits = &self->described.traits;
-
-    if (self->settings.port == YK_JAP_PORT) {
-        snprintf(traits->device, sizeof traits->device, "%s", self->settings.host);
-    } else {
-        snprintf(traits->device, sizeof traits->device, "%s:%u", self->settings.host,
-                 self->settings.port);
-    }
-    if (self->site.role == YK_ROLE_CONSUMER) {
-        traits->decodes = YK_FORMAT_CHANNEL;
-        traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
-    }
-    traits->preview_port = self->settings.has_preview ? self->settings.port : 0;
-    traits->can = abilities_of(self);
-}
-
-static void describe(void *context, struct yk_driver_traits *out)
-{
-    *out = ((const struct jap *)context)->described;
-}
-
-static void note_changes(struct jap *self)
-{
-    yk_faults faults = faults_of(self);
-    yk_setting_set can = abilities_of(self);
-
-    if (faults != self->described.faults || can != self->described.traits.can) {
-        self->described.faults = faults;
-        self->described.traits.can = can;
-        self->env.changed(self->env.host);
-    }
 }
 
 /* ---- requests and reports */
@@ -270,7 +163,7 @@ static void advance(struct jap *self)
         }
     }
     note_power(self, now);
-    note_changes(self);
+    yk_jap_note_changes(self);
     if (self->tuner.event_log || self->awaits_tile != awaits_tile(self)) {
         report(self);
     }
@@ -371,7 +264,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     if (self->settings.has_preview) {
         yk_jap_controls_pull(&self->controls);
     }
-    describe_device(self);
+    yk_jap_describe_device(self);
     self->client = yk_jap_client_open(env->loop, self->settings.host, self->settings.port, self,
                                       answered, why);
     if (self->client == NULL) {
@@ -451,7 +344,7 @@ static void set_power(void *context, enum yk_power power, yk_time expires_at)
     } else {
         yk_jap_controls_cancel_power(&self->controls);
     }
-    note_changes(self);
+    yk_jap_note_changes(self);
     wait_until(self, next_deadline(self));
 }
 
@@ -517,7 +410,7 @@ const struct yk_driver_ops yk_driver_jap = {
     .detach = detach,
     .poll = poll_driver,
     .say = say,
-    .describe = describe,
+    .describe = yk_jap_describe,
     .set_output = set_output,
     .set_power = set_power,
     .close = close_driver,

@@ -1,0 +1,81 @@
+/* What the node announces about its device: address, abilities and faults. */
+#include <stdio.h>
+
+#include "drivers/jap/jap_internal.h"
+
+/* A decoder's health is included because there may be no route whose report would show it. */
+static yk_faults faults_of(const struct jap *self)
+{
+    yk_faults faults = self->site.role == YK_ROLE_CONSUMER ? YK_FAULT_BIT(self->tuner.health) : 0;
+
+    if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
+        faults |= YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED);
+    }
+    if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
+        faults |= YK_FAULT_BIT(YK_FAULT_ROTATE_FAILED);
+    }
+    if (progress_of(self, YK_JAP_TILE) == YK_JAP_FAILED ||
+        (progress_of(self, YK_JAP_BEZEL) == YK_JAP_FAILED && yk_tile_is_set(self->controls.tile))) {
+        faults |= YK_FAULT_BIT(YK_FAULT_WALL_FAILED);
+    }
+    if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
+        faults |= YK_FAULT_BIT(YK_FAULT_NO_OSD);
+    }
+    return faults;
+}
+
+static yk_setting_set unless_refused(const struct jap *self, enum yk_jap_control control,
+                                     enum yk_setting key)
+{
+    return progress_of(self, control) != YK_JAP_UNSUPPORTED ? YK_SETTING_BIT(key) : 0;
+}
+
+static yk_setting_set abilities_of(const struct jap *self)
+{
+    yk_setting_set can = 0;
+
+    if (self->site.role == YK_ROLE_CONSUMER) {
+        can |= unless_refused(self, YK_JAP_POWER, YK_SETTING_POWER);
+        can |= unless_refused(self, YK_JAP_ROTATE, YK_SETTING_ROTATE);
+    }
+    if (self->settings.has_walls && progress_of(self, YK_JAP_TILE) != YK_JAP_UNSUPPORTED) {
+        can |= YK_SETTING_BIT(YK_SETTING_TILE);
+        can |= unless_refused(self, YK_JAP_BEZEL, YK_SETTING_BEZEL);
+    }
+    return can;
+}
+
+void yk_jap_describe_device(struct jap *self)
+{
+    struct yk_traits *traits = &self->described.traits;
+
+    if (self->settings.port == YK_JAP_PORT) {
+        snprintf(traits->device, sizeof traits->device, "%s", self->settings.host);
+    } else {
+        snprintf(traits->device, sizeof traits->device, "%s:%u", self->settings.host,
+                 self->settings.port);
+    }
+    if (self->site.role == YK_ROLE_CONSUMER) {
+        traits->decodes = YK_FORMAT_CHANNEL;
+        traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
+    }
+    traits->preview_port = self->settings.has_preview ? self->settings.port : 0;
+    traits->can = abilities_of(self);
+}
+
+void yk_jap_describe(void *context, struct yk_driver_traits *out)
+{
+    *out = ((const struct jap *)context)->described;
+}
+
+void yk_jap_note_changes(struct jap *self)
+{
+    yk_faults faults = faults_of(self);
+    yk_setting_set can = abilities_of(self);
+
+    if (faults != self->described.faults || can != self->described.traits.can) {
+        self->described.faults = faults;
+        self->described.traits.can = can;
+        self->env.changed(self->env.host);
+    }
+}
