@@ -1,5 +1,6 @@
 """The recorded releases, and their packages as built from git history."""
 
+import fcntl
 import pathlib
 import shutil
 import subprocess
@@ -22,16 +23,21 @@ def recorded():
 
 def build(commit):
     """Returns a cached folder with the release's packages, static libraries and src/."""
-    cached = CACHE / commit
-    if cached.exists():
-        return cached
+    CACHE.mkdir(parents=True, exist_ok=True)
+    with open(CACHE / f"{commit}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # tests that run side by side wait for one build
+        if not (CACHE / commit).exists():
+            _build(commit)
+    return CACHE / commit
+
+
+def _build(commit):
     for program in ("git", "dpkg-buildpackage", "dh"):
         case.need_program(program)
     git = ["git", "-C", ROOT]
     found = subprocess.run([*git, "rev-parse", "--short=12", f"{commit}^{{commit}}"], capture_output=True, text=True, check=False)
     if found.returncode != 0:
         raise case.Skip(f"commit {commit} is not in the git history here; use a full clone")
-    CACHE.mkdir(parents=True, exist_ok=True)
     # The tree stays outside build/, where make would include its dependency files.
     with tempfile.TemporaryDirectory(prefix="yoke-release-") as name, tempfile.TemporaryDirectory(dir=CACHE) as staging:
         work, result = pathlib.Path(name), pathlib.Path(staging) / commit
@@ -44,5 +50,4 @@ def build(commit):
         shutil.copytree(work / "yoke/src", result / "src")
         for path in (*work.glob("*.deb"), *work.glob("yoke/build/*.a")):
             shutil.copy(path, result)
-        result.rename(cached)
-    return cached
+        result.rename(CACHE / commit)
