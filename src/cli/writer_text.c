@@ -134,10 +134,6 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
         strcmp(peer->key, roster->context->access.auth.next.fingerprint) == 0) {
         yk_print(out, "    signs with the second key, %s (psk_file_next)", peer->key);
     }
-    if (peer->source.is_two) {
-        yk_print(out, "    two nodes use this ID, at %s and at %s; give one of them another ID",
-                 YK_SENDER_TEXT(peer->source.address), YK_SENDER_TEXT(peer->source.other));
-    }
 }
 
 /* Prints a warning about a node whose clock is far from this host's. When this host's own clock

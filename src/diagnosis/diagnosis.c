@@ -359,8 +359,7 @@ static void check_senders(struct yk_findings *findings, const struct yk_peers *p
             report(findings, YK_CAUSE_TWO_SENDERS, &peer->entry.id,
                    "two senders use the ID %s, at %s and %s; give one of them "
                    "another ID",
-                   peer->entry.id.text, YK_SENDER_TEXT(peer->source.address),
-                   YK_SENDER_TEXT(peer->source.other));
+                   peer->entry.id.text, YK_HOST_TEXT(peer), YK_TWIN_TEXT(peer));
         }
     }
 }

@@ -23,6 +23,13 @@ const char *yk_host_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer)
     return ip[0] != 0 ? write_ip(out, "", ip) : yk_sender_text(out, peer->source.address);
 }
 
+const char *yk_twin_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer)
+{
+    const uint8_t *ip = yk_peer_twin_host(peer);
+
+    return ip[0] != 0 ? write_ip(out, "", ip) : yk_sender_text(out, peer->source.other);
+}
+
 const char *yk_relay_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer)
 {
     out[0] = '\0';

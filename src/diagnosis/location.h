@@ -12,12 +12,15 @@
 const char *yk_sender_text(char out[YK_LOCATION_MAX], struct yk_address from);
 /* The node's own address if that is known, otherwise like yk_sender_text. */
 const char *yk_host_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer);
+/* The same for the second node with its ID. */
+const char *yk_twin_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer);
 /* The address of the relay that passes on the node's frames; "" in our own network. */
 const char *yk_relay_text(char out[YK_LOCATION_MAX], const struct yk_peer *peer);
 /* "10.3.0.0/24"; "" without an address. */
 const char *yk_subnet_text(char out[YK_LOCATION_MAX], struct yk_host_address address);
 #define YK_SENDER_TEXT(from) yk_sender_text((char[YK_LOCATION_MAX]){0}, from)
 #define YK_HOST_TEXT(peer) yk_host_text((char[YK_LOCATION_MAX]){0}, peer)
+#define YK_TWIN_TEXT(peer) yk_twin_text((char[YK_LOCATION_MAX]){0}, peer)
 #define YK_RELAY_TEXT(peer) yk_relay_text((char[YK_LOCATION_MAX]){0}, peer)
 #define YK_SUBNET_TEXT(address) yk_subnet_text((char[YK_LOCATION_MAX]){0}, address)
 

@@ -166,14 +166,12 @@ static bool check_key(struct yk_walk *walk)
 
 static bool check_one_sender(struct yk_walk *walk, const struct yk_peer *peer)
 {
-    const struct yk_source *place = &peer->source;
-
-    if (!place->is_two) {
+    if (!peer->source.is_two) {
         return true; /* only a problem is reported */
     }
     return yk_walk_broken(walk, "id", "give one of them another node.id, and commission it",
                           "two nodes use the ID %s, at %s and at %s", peer->entry.id.text,
-                          YK_SENDER_TEXT(place->address), YK_SENDER_TEXT(place->other));
+                          YK_HOST_TEXT(peer), YK_TWIN_TEXT(peer));
 }
 
 static bool check_distance(struct yk_walk *walk, const char *what, int64_t ahead_ms)

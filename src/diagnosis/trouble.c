@@ -230,6 +230,14 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
     return false;
 }
 
+static void describe_twins(char *out, const struct yk_peer *twin, bool is_inherited)
+{
+    snprintf(out, YK_TROUBLE_MAX,
+             "two nodes use %s%s, at %s and at %s; give one of them another ID",
+             is_inherited ? "the ID of the source " : "this ID",
+             is_inherited ? twin->entry.id.text : "", YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
+}
+
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now)
 {
@@ -242,7 +250,9 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
     if (!verdict->is_inherited && describe_unmentioned(out, &site->peers, peer, verdict->fault)) {
         return true;
     }
-    if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
+    if (verdict->fault == YK_FAULT_DUPLICATE_ID) {
+        describe_twins(out, verdict->is_inherited ? source : peer, verdict->is_inherited);
+    } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(out, site, source, now);
     } else if (describe_own(out, site, peer, now)) {
         if ((verdict->fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(verdict->fault)) &&

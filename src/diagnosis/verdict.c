@@ -157,6 +157,9 @@ static struct yk_node_verdict source_fault(const struct yk_peer *source)
     if (source->presence != YK_PRESENCE_LIVE) {
         return inherit(YK_FAULT_SOURCE_OFFLINE, &source->entry.id);
     }
+    if (source->source.is_two) {
+        return inherit(YK_FAULT_DUPLICATE_ID, &source->entry.id);
+    }
     fault = worst(yk_faults_of(source));
     if (fault == YK_FAULT_NONE || fault == YK_FAULT_NOT_READY) {
         return (struct yk_node_verdict){0};
@@ -186,6 +189,17 @@ static bool shares_group(const struct yk_peers *peers, const struct yk_peer *sou
     return source != NULL && yk_peers_with_media(peers, yk_peer_text(source).media, source) != NULL;
 }
 
+/* A node's state can show that a fault is worse than it usually is. */
+static struct yk_node_verdict with_state(struct yk_node_verdict verdict, const struct yk_peer *peer)
+{
+    if (peer->state == YK_STATE_ERROR && verdict.impact != YK_IMPACT_OFFLINE) {
+        verdict.impact = YK_IMPACT_FAILED;
+    } else if (peer->state == YK_STATE_PENDING && verdict.impact == YK_IMPACT_DEGRADED) {
+        verdict.impact = YK_IMPACT_WAITING;
+    }
+    return verdict;
+}
+
 /* `source` is the node itself for a producer. */
 static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const struct yk_peer *peer,
                                           const struct yk_peer *source)
@@ -197,12 +211,7 @@ static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const st
     if (verdict.owner == YK_BLAME_SOURCE && source != NULL) {
         verdict.node = source->entry.id;
     }
-    if (peer->state == YK_STATE_ERROR && verdict.impact != YK_IMPACT_OFFLINE) {
-        verdict.impact = YK_IMPACT_FAILED;
-    } else if (peer->state == YK_STATE_PENDING && verdict.impact == YK_IMPACT_DEGRADED) {
-        verdict.impact = YK_IMPACT_WAITING;
-    }
-    return verdict;
+    return with_state(verdict, peer);
 }
 
 static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
@@ -212,8 +221,10 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     const struct yk_peer *source = yk_peers_find(peers, id);
     struct yk_node_verdict verdict = yk_verdict_from_source(source);
 
-    /* An old agent joins the group anyway, and may report another source's picture as active. */
-    if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
+    if (verdict.fault == YK_FAULT_DUPLICATE_ID) { /* the screen may be playing the other one */
+        verdict = with_state(verdict, screen);
+    } else if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
+        /* An old agent joins the group anyway, and may report another source's picture as active. */
         verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);
     }
     if (verdict.fault != YK_FAULT_NONE && (yk_faults_of(screen) & BROKEN_SCREEN) == 0) {
@@ -236,6 +247,10 @@ static struct yk_node_verdict find_fault(const struct yk_peers *peers, const str
         return yk_verdict_make(peer->presence == YK_PRESENCE_LOST ? cause_of_loss(peers, peer)
                                                                   : YK_FAULT_OFFLINE,
                                &peer->entry.id, peer->role);
+    }
+    if (peer->source.is_two) {
+        return with_state(yk_verdict_make(YK_FAULT_DUPLICATE_ID, &peer->entry.id, peer->role),
+                          peer);
     }
     if (peer->role == YK_ROLE_PRODUCER) {
         return own_verdict(peers, peer, peer);

@@ -182,7 +182,9 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
         inet_ntop(AF_INET, yk_peer_host(peer), address, sizeof address);
     }
     if (peer->source.is_two) {
-        inet_ntop(AF_INET, peer->source.other.ip, other, sizeof other);
+        const uint8_t *twin = yk_peer_twin_host(peer);
+
+        inet_ntop(AF_INET, twin[0] != 0 ? twin : peer->source.other.ip, other, sizeof other);
     }
     yk_line_name(line, "id", peer->entry.id.text);
     yk_line_name(line, "role", yk_role_name(peer->role));

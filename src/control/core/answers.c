@@ -369,6 +369,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
     struct yk_peer_text text = yk_peer_text(peer);
     struct yk_slice faults = {(const uint8_t *)&peer->faults, sizeof peer->faults};
+    struct yk_slice twin = {yk_peer_twin_host(peer), peer->source.is_two ? 4 : 0};
     json_int_t checksum = yk_checksum(
         yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence),
         faults);
@@ -398,6 +399,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     note_settings(control, device, peer, name);
     yk_tile_review(control, device, peer);
     checksum = yk_checksum(checksum, text.media); /* a preview's series depends on them */
+    checksum = yk_checksum(checksum, twin);
     if (checksum != device->checksum) {
         device->checksum = checksum;
         device->checksum_since = control->now;

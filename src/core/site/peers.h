@@ -78,6 +78,8 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
 struct yk_place yk_peer_place(const struct yk_peer *peer);
 /* The four bytes of the peer's own address, never its relay's; zero: not known. */
 const uint8_t *yk_peer_host(const struct yk_peer *peer);
+/* The same for the second node with its ID, if `source.is_two`. */
+const uint8_t *yk_peer_twin_host(const struct yk_peer *peer);
 /* The peer's settings, with its name. */
 struct yk_settings yk_peer_settings(const struct yk_peer *peer);
 /* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */

@@ -67,6 +67,9 @@ static bool note_stale(struct yk_source *source, const struct yk_frame *frame,
         source->latest_ms = frame->ts_ms;
     }
     source->other = is_same(source->address, from) ? source->accepted_at : from;
+    if (frame->type == YK_TYPE_ANN) {
+        memcpy(source->stale_host, frame->as.ann.traits.address.ip, sizeof source->stale_host);
+    }
     source->is_two |= source->is_suspect; /* only the second such frame is enough */
     source->is_suspect = true;
     source->proved = now;

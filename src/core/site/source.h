@@ -14,6 +14,7 @@
 struct yk_source {
     struct yk_address address; /* ip[0] is 0: not known */
     struct yk_address other;   /* the second sender, when `is_two` */
+    uint8_t stale_host[4];     /* the announced address of the one whose frames are dropped */
     bool is_two;
     /* Only source.c uses the rest. */
     bool is_suspect;               /* one frame indicates two senders; a second one is needed */

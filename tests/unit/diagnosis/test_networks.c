@@ -3,6 +3,7 @@
 #include "core/wire/relay_port.h"
 #include "diagnosis/location.h"
 #include "diagnosis/problems.h"
+#include "diagnosis/trouble.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
 
@@ -166,6 +167,74 @@ START_TEST(a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it
 }
 END_TEST
 
+/* The twin in network 2 started later, so that observers drop the other's frames. */
+static void hear_twins(struct yk_frame frame, uint8_t earlier_host, uint8_t later_host)
+{
+    struct yk_address earlier;
+
+    frame.seq = 1;
+    hear(1, earlier_host, frame);
+    earlier = rig.from;
+    frame.seq = 100;
+    hear(2, later_host, frame);
+    if (earlier_host != 0) {
+        frame.as.ann.traits.address = (struct yk_host_address){{10, 0, 0, earlier_host}, 24};
+    }
+    for (frame.seq = 2; frame.seq < 4; frame.seq++) {
+        frame.ts_ms += 1000;
+        yk_peers_note_source(&rig.observer.site.peers, &frame, YK_DROP_STALE, earlier, rig.now);
+    }
+}
+
+static const char *trouble(const char *id)
+{
+    static char text[YK_TROUBLE_MAX];
+
+    ck_assert(yk_trouble_of(text, &rig.observer.site, peer(id), rig.now));
+    return text;
+}
+
+START_TEST(a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens)
+{
+    for (observer = 0; observer < 2; observer++) {
+        struct yk_frame waiting = cli_consumer("waiting", "", YK_STATE_PENDING, "sat", 1, "op");
+
+        cli_rig_init(&rig);
+        hear_twins(source("sat", CHANNEL_7), 5, 6);
+        hear(1, 7, screen("one", "sat"));
+        hear(2, 7, screen("two", "sat"));
+        hear(2, 8, waiting);
+        for (int round = 0; round < 2; round++) { /* before and after its address has moved */
+            struct yk_frame later = source("sat", CHANNEL_7);
+
+            ck_assert_ptr_nonnull(strstr(trouble("one"), "two nodes use the ID of the source sat"));
+            ck_assert_ptr_nonnull(strstr(trouble("sat"), "at 10.0.0.6"));
+            ck_assert_msg(strstr(trouble("sat"), "at 10.0.0.5") != NULL, "%s", trouble("sat"));
+            expect_one_problem("sat: Duplicate ID; affects 3 screens", "two");
+            rig.now += YK_SOURCE_HOLD;
+            later.seq = 101;
+            hear(2, 6, later);
+        }
+        ck_assert_int_eq(yk_verdict_of(peers, peer("one")).impact, YK_IMPACT_DEGRADED);
+        ck_assert_int_eq(yk_verdict_of(peers, peer("waiting")).impact, YK_IMPACT_WAITING);
+        cli_rig_fini(&rig);
+    }
+}
+END_TEST
+
+START_TEST(old_agents_with_one_id_are_placed_behind_the_relay)
+{
+    observer = 0;
+    cli_rig_init(&rig);
+    hear_twins(screen("tv", NULL), 0, 0);
+    ck_assert_str_eq(code("tv"), "duplicate-id");
+    ck_assert_str_eq(YK_TWIN_TEXT(peer("tv")), "a host behind the relay 10.0.0.1");
+    time_out();
+    ck_assert_str_eq(code("tv"), "offline");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_node_of_a_network_beyond_the_table_is_only_offline)
 {
     observer = 0;
@@ -219,6 +288,8 @@ int main(void)
         equal_media_conflict_only_where_both_streams_arrive,
         an_outage_is_blamed_on_the_widest_cause,
         a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it,
+        a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens,
+        old_agents_with_one_id_are_placed_behind_the_relay,
         a_node_of_a_network_beyond_the_table_is_only_offline,
         networks_beyond_the_table_are_not_counted,
         only_reserved_ports_other_than_the_control_port_mark_a_relay,
