@@ -58,6 +58,7 @@ local words = {
     ["identify"] = "a tool asks screens to show their names",
     ["identified"] = "the screen shows its name",
     ["set"] = "new settings for a node",
+    ["network"] = "a relay names its network and those that it hears",
   },
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/handle.h"
+#include "relay/describer.h"
 #include "relay/outlets.h"
 #include "relay/relay.h"
 #include "service/log.h"
@@ -18,6 +19,7 @@ struct service {
     struct yk_relay relay; /* first: the callbacks' owner */
     const char *path;
     struct yk_outlets outlets;
+    struct yk_describer describer;
     uv_timer_t review;
     uv_signal_t signals[SIGNALS];
     struct yk_notify notify;
@@ -108,6 +110,24 @@ static void on_problem(const char *text)
     yk_log_kind(YK_LOG_WARNING, "traffic", "%s", text);
 }
 
+/* The event returns by loopback, and is then passed on like any other frame of this network. */
+static void describe_network(struct service *service, yk_time now)
+{
+    struct yk_relay *relay = &service->relay;
+    const struct yk_describer_input input = {
+        .settings = relay->settings,
+        .auth = relay->auth,
+        .is_unheard = yk_relay_problem_text(&relay->problems, YK_RELAY_ONE_WAY, now) != NULL,
+        .now = now,
+        .wall_ns = yk_wall_now()};
+    uint8_t frame[YK_FRAME_MAX];
+    size_t size = may_read(service) ? yk_describer_next(&service->describer, &input, frame) : 0;
+
+    if (size > 0) { /* one that is lost is repeated soon */
+        yk_socket_send(&relay->group.socket, (struct yk_slice){frame, size});
+    }
+}
+
 static void on_review(uv_timer_t *timer)
 {
     struct service *service = timer->data;
@@ -131,6 +151,7 @@ static void on_review(uv_timer_t *timer)
              relay->settings->name.text, heard, heard == 1 ? "" : "s", service->published,
              service->delivered);
     yk_notify_status_text(&service->notify, problem != NULL ? problem : line, now);
+    describe_network(service, now);
     yk_replay_expire(&relay->gate.receiver.replay, now, EXPIRED_AT_ONCE);
     yk_log_flush(now);
 }
@@ -190,6 +211,7 @@ bool yk_relay_serve(const char *path, struct yk_refusal *why)
     bool good;
 
     service.path = path;
+    service.describer.instance = service.relay.instance;
     service.relay.problems.began = on_problem;
     yk_log_init(YK_LOG_INFO);
     good = yk_relay_open(&service.relay, path, false, on_datagram,

@@ -16,16 +16,6 @@
 #define MQTT_TLS_PORT 8883
 #define USER_MAX 256
 
-bool yk_relay_filter_includes(const struct yk_relay_filter *filter, const struct yk_id *network)
-{
-    for (size_t i = 0; i < filter->count; i++) {
-        if (yk_id_equal(&filter->names[i], network)) {
-            return true;
-        }
-    }
-    return filter->count == 0;
-}
-
 static bool read_name(struct yk_id *name, const json_t *value, const char *json_path,
                       struct yk_refusal *why)
 {

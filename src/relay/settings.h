@@ -4,17 +4,11 @@
 #include <openssl/types.h>
 
 #include "config/config.h"
+#include "core/wire/network_event.h"
 
 #define YK_RELAY_FILE "/etc/yoke/relay.json"
-#define YK_RELAY_FILTER_MAX 64
 #define YK_RELAY_TOPIC_MAX 200
 #define YK_RELAY_PASSWORD_MAX 1024
-
-/* The member "hear": the networks from which a relay receives. */
-struct yk_relay_filter {
-    struct yk_id names[YK_RELAY_FILTER_MAX];
-    size_t count; /* 0: all */
-};
 
 struct yk_relay_settings {
     struct yk_config shared; /* only its network and keys */
@@ -27,8 +21,6 @@ struct yk_relay_settings {
     char password[YK_RELAY_PASSWORD_MAX + 1];
     SSL_CTX *tls;
 };
-
-bool yk_relay_filter_includes(const struct yk_relay_filter *filter, const struct yk_id *network);
 
 /* Reads the file and loads the site keys into `auth`; refuses open mode. Returns NULL and fills
  * `why` on failure, and `auth` is then unchanged. */

@@ -5,6 +5,7 @@ import pathlib
 
 from case import equal
 from crowd import Crowd
+from lab import wait_for
 from monitor import Monitor, page
 from venue import Venue
 
@@ -22,6 +23,11 @@ def far_network(venue, port, subnet, screens, source):
     return crowd
 
 
+def wait_offered(person, *others):
+    wanted = sorted(["All screens", "Hall 1", "Hall 2", *others])
+    wait_for("the rows that are offered the hall's source", lambda: sorted(person.run(OFFERED)) == wanted, explain=lambda: person.run(OFFERED))
+
+
 def keep(person, name):
     if "YOKE_PICTURES" in os.environ:
         person.picture(pathlib.Path(os.environ["YOKE_PICTURES"], f"{name}.png"))
@@ -37,6 +43,12 @@ def test_a_distant_source_is_not_offered_and_a_cut_is_one_problem(lab):
     with venue.page() as anna:
         anna.does("Hall 1: Hall Sat", answer="Done")
         equal(sorted(anna.run(OFFERED)), ["All screens", "Hall 1", "Hall 2"], "the rows that are offered the hall's source")
+        hall.update("hall-sat", media={"group": "239.10.0.7", "port": 5004, "ttl": 8})
+        wait_offered(anna, "Annex 1", "Annex 2", "Centre TV 1", "Centre TV 2")
+        hall.state_network("hall", ["centre"])
+        annex.state_network("annex", ["centre"])
+        wait_offered(anna, "Centre TV 1", "Centre TV 2")
+        keep(anna, "unheard")
         hall.silence()
         anna.wait_text("[aria-label^='Hall 2:']", "Network cut off")
         anna.press("1 problem")

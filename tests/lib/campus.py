@@ -162,12 +162,12 @@ class Relay:
     def write_config(self):
         self.config_file.write_text(json.dumps(self.config, indent=1))
 
-    def start(self, wait=True):
+    def start(self, wait=True, env=None):
         if self.lives == 0:
             self.host.lab.agents.append(self)  # it has to stop in an orderly way
         self.lives += 1
         self.process = self.host.spawn(f"{self.id}.{self.lives}", [agent.YOKE, "relay", "--config", self.config_file],
-                                       {**agent.SANITIZER_ENV, "NOTIFY_SOCKET": str(self.dir / "notify")})
+                                       {**agent.SANITIZER_ENV, **(env or {}), "NOTIFY_SOCKET": str(self.dir / "notify")})
         return self.wait_connected() if wait else self
 
     def connections(self):

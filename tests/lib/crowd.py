@@ -22,6 +22,7 @@ class Crowd:
         self.faults = {}  # id: what is announced in place of that
         self.refusals = {}  # id: the reason of its acknowledgments; None: it sends none
         self._due = {}
+        self._network = None
         self._seq = time.time_ns()
         self._lock = threading.RLock()
         self._ending = False
@@ -62,9 +63,15 @@ class Crowd:
             del self._due[node_id]
             self._send(node_id, "bye", {})
 
+    def state_network(self, name, hear):
+        """From now on its relay sends the event `network`."""
+        with self._lock:
+            self._network, self._network_due = {"name": name, "hear": hear}, 0
+
     def silence(self):
         with self._lock:
             self._due.clear()
+            self._network = None
 
     def _send(self, node_id, kind, body):
         self._seq += 1
@@ -105,3 +112,6 @@ class Crowd:
                 now = time.monotonic()
                 for node_id in [node_id for node_id, due in self._due.items() if due < now]:
                     self._announce(node_id)
+                if self._network and self._network_due < now:
+                    self._network_due = now + peer.ANN_INTERVAL_S
+                    self._send(f"relay-{self._network['name']}", "evt", {"event": "network", "detail": self._network})

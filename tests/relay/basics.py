@@ -19,6 +19,7 @@ EVENT = {"event": "probe", "detail": {}}
 def test_a_switch_crosses_and_hear_limits_what_arrives(lab):
     campus = Campus(lab)
     relays = campus.start_relays(star=True)
+    listener = campus["centre"].peer("listener")
     source = case.encoder(lab, "source", campus["centre"].host("source"), media=ROUTED_MEDIA)
     near, far = (case.decoder(lab, f"tv-{n}", campus[f"hall-{n}"].host(f"tv-{n}")) for n in (1, 2))
     for screen in (near, far):
@@ -30,6 +31,10 @@ def test_a_switch_crosses_and_hear_limits_what_arrives(lab):
         true("warning" not in relay.process.log().lower(), relay.process.log())
     for node in (source, near, far):
         equal({reason: count for reason, count in case.drops(node).items() if count}, {}, f"drops of {node.id}")
+    for name in ("hall-1", "hall-2"):
+        stated = {"event": "network", "detail": {"hear": ["centre"], "name": name}}
+        listener.wait(f"the event of {name}", "evt", where=stated.__eq__)
+    equal(listener.select("evt", where=lambda body: body["detail"].get("name") == "centre"), [], "events of a relay without a filter")
 
 
 def test_only_verified_frames_pass_once_and_unchanged_with_ttl_1(lab):

@@ -138,34 +138,20 @@ def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
     control.wait_heard("pi")
 
 
-def test_why_names_hear_when_two_halls_do_not_hear_each_other(lab):
+def test_an_id_that_exists_in_two_halls_is_never_healthy(lab):
     campus = Campus(lab)
     campus.start_relays(star=True)
     lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
-    case.encoder(lab, "sat", campus["hall-1"].host("sat"), media=ROUTED)
-    screen = case.decoder(lab, "tv", campus["hall-2"].host("tv"))
     control = Control(lobby.host).start()
-    control.wait_heard("sat", "tv")
-    control.switch(["tv"], "sat")
-    wait_verdicts(lobby, control, {"lobby": None, "sat": None, "tv": "source-unreachable"})
-    expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "do not reach the network of tv", 'add the other network to "hear"')
-    expect_text(exits(screen.yoke("why", "tv"), 1, "why"), 'missing from "hear"')
-    true("must hear the other" in control.devices()["tv"]["verdict"]["remedy"], repr(control.devices()["tv"]))
-
-    for name, other in (("hall-1", "hall-2"), ("hall-2", "hall-1")):
-        campus[name].relay.config["hear"].append(other)
-        campus[name].relay.reload()
-    screen.wait_state("active")
-
-
-def test_list_and_why_name_an_id_that_exists_in_two_halls(lab):
-    campus = Campus(lab)
-    campus.start_relays(star=True)
-    lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
+    screens = []
     for name in ("hall-1", "hall-2"):
-        case.decoder(lab, "tv", campus[name].host(name), state_dir=lab.dir / name)
+        screens.append(case.decoder(lab, "tv", campus[name].host(name), state_dir=lab.dir / name))
         lobby.wait_hears("tv")
-    wait_for("list names both", lambda: "two nodes use this ID" in lobby.yoke("list").out, explain=lambda: lobby.yoke("list"))
+    wait_verdicts(lobby, control, {"lobby": None, "tv": "duplicate-id"})
+    addresses = [screen.host.address for screen in screens]
+    wait_for("both addresses", lambda: all(address in control.devices()["tv"]["why"] for address in addresses), explain=control.devices)
+    wait_for("both addresses in the list", lambda: all(address in lobby.yoke("list").out for address in addresses), explain=lambda: lobby.yoke("list"))
+    expect_text(lobby.yoke("list"), "two nodes use this ID", "[duplicate-id]")
     expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "two nodes use the ID tv")
 
 

@@ -30,3 +30,17 @@ def test_released_agents_take_part_unchanged(lab):
     equal(source.yoke("unpair", "old-screen", "--timeout", "1").exit, 69, "a switch across the cut")
     campus["hall-1"].mend()
     screen.wait_shows(None)
+
+
+def test_released_agents_ignore_the_relays_event(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    old_yoke = released_yoke(lab)
+    campus.start_relays(star=True)
+    source = start_with(old_yoke, case.encoder(lab, "old-source", campus["centre"].host("old-source"), media=ROUTED_MEDIA, start=False))
+    screen = start_with(old_yoke, case.decoder(lab, "old-screen", campus["hall-1"].host("old-screen"), start=False))
+    case.wait_both(source, screen)
+    campus["centre"].peer("listener").wait("two events", "evt", where=lambda body: body["event"] == "network", count=2)
+    case.pair(source, "old-screen", "old-source")
+    for node, other in ((source, screen), (screen, source)):
+        equal({known["id"] for known in node.status()["nodes"]} - {node.id}, {other.id}, f"the nodes that {node.id} knows")
+        equal({reason: count for reason, count in case.drops(node).items() if count}, {}, f"drops of {node.id}")

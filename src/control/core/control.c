@@ -6,6 +6,7 @@
 #include "control/core/answers.h"
 #include "control/core/api.h"
 #include "control/core/events.h"
+#include "control/core/networks.h"
 #include "control/core/passwords.h"
 #include "control/core/previews.h"
 #include "control/core/route.h"
@@ -97,6 +98,7 @@ void yk_control_free(struct yk_control *control)
     json_decref(control->outcomes);
     json_decref(control->leaders);
     yk_alerts_free(control->alerts);
+    yk_stated_networks_free(control);
     free(control->scheduler);
     free(control->order);
     free(control->memory);
@@ -114,6 +116,7 @@ static void on_datagram(struct yk_control *control, struct yk_slice bytes, struc
     yk_control_observed(control);
     yk_clock_receive(control, received);
     if (received->verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
+        yk_stated_networks_receive(control, &received->frame, from.network);
         yk_answers_receive(control, &received->frame, from);
     }
 }

@@ -56,6 +56,7 @@ struct yk_control {
     struct yk_node_clocks clocks;
     uint16_t stored_network;  /* the first relayed one among the devices in the store */
     bool has_stored_networks; /* those devices are in several relayed networks */
+    struct yk_stated_network *stated_networks; /* a list; see networks.h */
     json_t *site;
     json_t *notes; /* {WORD: text}: what is wrong now */
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/networks.h"
 #include "control/core/switch_results.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
@@ -217,6 +218,7 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
 {
     const struct yk_device *source = yk_device_find(rights->control, id->text);
     const char *why;
+    json_t *unheard;
 
     if (id->size == 0) {
         return (struct yk_objection){.text = NULL};
@@ -236,6 +238,10 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
     if (!yk_reaches(source->place, screen->place.network)) {
         return refusal(YK_OTHER_NETWORK, json_sprintf("cannot show %s: %s", yk_device_name(source),
                                                       yk_reach_refusal(source->formats)));
+    }
+    unheard = yk_hearing_refusal(rights->control, screen, source);
+    if (unheard != NULL) {
+        return refusal(YK_OTHER_NETWORK, unheard);
     }
     why = yk_decoding_refusal(screen->formats, source->formats);
     return refusal(YK_CANNOT_DECODE,

@@ -4,6 +4,7 @@
 #include "control/core/device_place.h"
 #include "control/core/device_status.h"
 #include "control/core/edit_summary.h"
+#include "control/core/networks.h"
 #include "control/core/previews.h"
 #include "control/core/record_types.h"
 #include "control/core/route.h"
@@ -206,6 +207,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     json_object_set_new(view, "warnings", view_warnings(peer));
     json_object_update_new(view, view_traits(rights, device));
     yk_device_place_view(device, view);
+    yk_hearing_view(control, device, view);
     if (device->role == YK_ROLE_CONSUMER) {
         add_screen(view, rights, device, &verdict);
     } else {

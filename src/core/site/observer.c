@@ -148,7 +148,9 @@ static void record(struct yk_observer *observer, const struct yk_received_frame 
         }
         break;
     case YK_TYPE_EVT:
-        on_event(observer, peer->peer, &received->frame);
+        if (received->frame.as.evt.event != YK_EVENT_NETWORK) { /* periodic, so no change */
+            on_event(observer, peer->peer, &received->frame);
+        }
         break;
     case YK_TYPE_BYE:
         if (peer->has_left) {

@@ -167,13 +167,14 @@ function isOffered(screen, source) {
 
 /**
  * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all others.
- * @param {{decodes?: string[] | null, network?: number}} screen
+ * @param {{decodes?: string[] | null, network?: number, network_name?: string, receives_from?: string[]}} screen
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
-function playObstacle({ decodes, network }, sourceId) {
+function playObstacle({ decodes, network, network_name: here, hears }, sourceId) {
   const source = model.sources.get(sourceId);
-  if (source?.routed === false && source.network !== network) {
+  const isUnheard = hears && source?.network_name && ![here, ...hears].includes(source.network_name);
+  if (isUnheard || (source?.routed === false && source.network !== network)) {
     return "other-network";
   }
   return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";

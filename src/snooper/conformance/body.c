@@ -2,6 +2,7 @@
  * does not check. */
 #include "core/node/node.h"
 #include "core/wire/identify_event.h"
+#include "core/wire/network_event.h"
 #include "snooper/conformance/internal.h"
 
 static bool is(const struct yk_rule_context *context, size_t token, enum yk_json_type type)
@@ -227,6 +228,16 @@ bool yk_rule_set_form(struct yk_rule_context *context)
 
     return evt->event == YK_EVENT_SET && !yk_set_event_read(evt->detail, &screen, &settings) &&
            yk_rule_report(context, "no node, or no setting that this version accepts");
+}
+
+bool yk_rule_network_form(struct yk_rule_context *context)
+{
+    const struct yk_evt *evt = &context->received->frame.as.evt;
+    struct yk_relay_filter filter;
+    struct yk_id name;
+
+    return evt->event == YK_EVENT_NETWORK && !yk_network_event_read(evt->detail, &name, &filter) &&
+           yk_rule_report(context, "name is not a name, or hear is not a list of names");
 }
 
 bool yk_rule_ack_reason(struct yk_rule_context *context)

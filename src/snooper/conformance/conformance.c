@@ -43,6 +43,7 @@ static const struct {
     [YK_RULE_DROPS_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_drops_form},
     [YK_RULE_IDENTIFY_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_identify_form},
     [YK_RULE_SET_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_set_form},
+    [YK_RULE_NETWORK_FORM] = {YK_ASKED_ACCEPTED, YK_TYPE_EVT, yk_rule_network_form},
     [YK_RULE_ACK_REASON] = {YK_ASKED_ACCEPTED, YK_TYPE_ACK, yk_rule_ack_reason},
     [YK_RULE_EVIDENCE] = {YK_ASKED_ACCEPTED, YK_TYPE_ANN, yk_rule_evidence},
     [YK_RULE_MEDIA_BUDGET] = {YK_ASKED_ACCEPTED, YK_TYPE_ANN, yk_rule_media_budget},

@@ -64,9 +64,9 @@ yk_rule_check yk_rule_oversize, yk_rule_json, yk_rule_canonical, yk_rule_non_int
     yk_rule_unsigned, yk_rule_signed_open, yk_rule_signature, yk_rule_future;
 yk_rule_check yk_rule_pairing_version, yk_rule_zero_paired, yk_rule_name, yk_rule_name_length,
     yk_rule_producer_pairing, yk_rule_consumer_media, yk_rule_slug_form, yk_rule_body,
-    yk_rule_event, yk_rule_drops_form, yk_rule_identify_form, yk_rule_set_form, yk_rule_ack_reason,
-    yk_rule_evidence, yk_rule_media_budget, yk_rule_self_pair, yk_rule_active_unpaired,
-    yk_rule_idle_paired;
+    yk_rule_event, yk_rule_drops_form, yk_rule_identify_form, yk_rule_set_form,
+    yk_rule_network_form, yk_rule_ack_reason, yk_rule_evidence, yk_rule_media_budget,
+    yk_rule_self_pair, yk_rule_active_unpaired, yk_rule_idle_paired;
 /* Rules on the conduct of a sender (conduct.c). */
 yk_rule_check yk_rule_seq_back, yk_rule_seq_reused, yk_rule_repeated, yk_rule_foreign,
     yk_rule_two_senders, yk_rule_silent, yk_rule_hasty, yk_rule_drops_rate, yk_rule_after_bye;

@@ -1,5 +1,6 @@
 /* Control sends no source to a screen that its stream cannot reach. */
 #include "control/core/device_status.h"
+#include "control/core/networks.h"
 #include "unit/control_trace.h"
 
 #define CONFINED "{\"group\":\"239.10.0.5\",\"port\":5004}"
@@ -117,11 +118,159 @@ START_TEST(a_start_without_the_broker_is_one_problem)
 }
 END_TEST
 
+/* Gives control a frame from this network, which no node receives. */
+static void receive_from(uint16_t network, struct yk_frame frame)
+{
+    static const struct yk_auth open_mode;
+    struct yk_address from = {.ip = {10, 1, 0, 1}, .network = network};
+    uint8_t bytes[YK_FRAME_MAX];
+    struct yk_slice raw;
+
+    frame.ts_ms = yk_control_wall_ms(bar.control);
+    raw = (struct yk_slice){bytes, yk_frame_encode(&frame, &open_mode, bytes)};
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_DATAGRAM, .as.datagram = {raw, from}});
+}
+
+static void state_network(uint16_t network, const char *detail)
+{
+    static uint64_t seq;
+
+    receive_from(network, (struct yk_frame){.type = YK_TYPE_EVT,
+                                            .origin = yk_id_from("relay"),
+                                            .seq = ++seq,
+                                            .as.evt = {.event = YK_EVENT_NETWORK,
+                                                       .detail = yk_slice_of(detail)}});
+}
+
+#define HALL(number, hear) "{\"hear\":[\"centre\"" hear "],\"name\":\"hall-" #number "\"}"
+
+START_TEST(no_path_sends_a_source_that_the_screens_network_does_not_hear)
+{
+    open_campus();
+    state_network(2, HALL(2, ""));
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved"); /* its network has no name yet */
+    CALL(SWITCH("anna", "tv-2", "news"), "tv-2>news saved");
+    state_network(1, HALL(1, ""));
+    STATE("anna", "screens", "network_name", "hall-1 hall-2 -");
+    STATE("anna", "screens", "receives_from", "[\"centre\"] [\"centre\"] -");
+    CALL(SWITCH("anna", "tv-*", "pc"), "tv-1>pc saved, tv-2>pc other-network, tv-10>pc saved");
+    CALL("anna POST /switch {'screens':['tv-1','tv-2'],'source':'pc','wall':'1x2'}",
+         "409 other-network, tv-1>pc wall, tv-2>pc other-network");
+    CALL("root PUT /salvos/s {'lines':[{'screen':'tv-2','source':'pc','set':{'fallback':'pc'}}]}",
+         "ok");
+    CALL("root POST /salvos/s/run {'partial':true}",
+         "tv-2>pc other-network, tv-2 fallback=pc other-network");
+    SHOWS("tv-2", "news");
+    state_network(0, "{\"name\":\"office\"}");
+    CALL(SWITCH("anna", "tv-*", "news"),
+         "tv-1>news other-network, tv-2>news other-network, tv-10>news saved");
+}
+END_TEST
+
+START_TEST(pages_are_told_of_a_changed_filter_only)
+{
+    open_campus();
+    state_network(1, HALL(1, ""));
+    state_network(2, HALL(2, ""));
+    CALL("root GET /events", "ok");
+    bar_pass(YK_SECOND);
+    json_array_clear(bar.events);
+    state_network(2, HALL(2, ""));
+    ck_assert_uint_eq(bar.control->observer.change_count, 0);
+    state_network(2, "{}");
+    bar_pass(YK_SECOND);
+    ck_assert_uint_eq(json_array_size(bar.events), 0);
+    state_network(2, HALL(2, ",\"hall-3\""));
+    bar_pass(YK_SECOND);
+    ck_assert_uint_eq(json_array_size(bar.events), 1);
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc other-network");
+    state_network(2, HALL(2, ",\"hall-1\""));
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+}
+END_TEST
+
+START_TEST(a_statement_outlasts_a_cut_but_not_its_relays_silence)
+{
+    open_campus();
+    state_network(2, HALL(2, ""));
+    bar_power("tv-2", false);
+    bar_pass(10 * YK_NETWORK_STATEMENT_LIFE);
+    state_network(1, HALL(1, ""));
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc other-network");
+    bar_power("tv-2", true);
+    bar_pass(YK_NETWORK_STATEMENT_LIFE / 2);
+    state_network(1, HALL(1, ""));
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc other-network");
+    bar_pass(YK_NETWORK_STATEMENT_LIFE - YK_SECOND);
+    STATE("anna", "screens", "network_name", "hall-1 - -");
+    CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+}
+END_TEST
+
+START_TEST(the_oldest_statement_makes_room)
+{
+    open_campus();
+    state_network(1, HALL(1, ""));
+    bar_pass(YK_MS);
+    state_network(2, HALL(2, ""));
+    bar_pass(YK_MS);
+    for (uint16_t network = 3; network <= YK_STATED_NETWORKS_MAX; network++) {
+        state_network(network, HALL(3, ""));
+    }
+    STATE("anna", "screens", "network_name", "hall-1 hall-2 -");
+    state_network(999, HALL(3, ""));
+    STATE("anna", "screens", "network_name", "- hall-2 -");
+}
+END_TEST
+
+/* A second node with this ID in network 3. It started earlier, so its frames are dropped. */
+static void announce_twin(const char *id)
+{
+    static uint64_t seq;
+    struct yk_ann ann = {.role = bar_node(id)->role,
+                         .kind = YK_KIND_HDMI,
+                         .state = YK_STATE_IDLE,
+                         .traits.address = {{10, 4, 0, 9}, 24}};
+
+    for (int i = 0; i < 3; i++) {
+        receive_from(
+            3, (struct yk_frame){
+                   .type = YK_TYPE_ANN, .origin = yk_id_from(id), .seq = ++seq, .as.ann = ann});
+        bar_pass(2 * YK_ANN_INTERVAL);
+    }
+}
+
+START_TEST(an_id_that_exists_twice_is_a_fault_until_one_is_gone)
+{
+    open_campus();
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    bar_pass(YK_SECOND);
+    CALL("root GET /events", "ok");
+    announce_twin("tv-2");
+    ck_assert_str_eq(code_in_events("tv-2"), "duplicate-id");
+    STATE("anna", "screens", "why",
+          "- two nodes use this ID, at 10.3.0.21 and at 10.4.0.9; give one of them another ID -");
+    announce_twin("sat");
+    ck_assert_str_eq(code_of("sat"), "duplicate-id");
+    ck_assert_str_eq(code_in_events("tv-1"), "duplicate-id");
+    STATE("anna", "screens", "look", "broken broken ok");
+    bar_pass(YK_SOURCE_MEMORY + YK_PEER_TIMEOUT);
+    ck_assert_pstr_eq(code_in_events("tv-1"), NULL);
+    ck_assert_pstr_eq(code_in_events("tv-2"), NULL);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {no_path_sends_a_source_from_another_network,
                                   the_networks_of_offline_devices_survive_a_restart,
-                                  a_start_without_the_broker_is_one_problem, NULL};
+                                  a_start_without_the_broker_is_one_problem,
+                                  no_path_sends_a_source_that_the_screens_network_does_not_hear,
+                                  pages_are_told_of_a_changed_filter_only,
+                                  a_statement_outlasts_a_cut_but_not_its_relays_silence,
+                                  the_oldest_statement_makes_room,
+                                  an_id_that_exists_twice_is_a_fault_until_one_is_gone,
+                                  NULL};
 
     return suite_main("control networks", tests);
 }

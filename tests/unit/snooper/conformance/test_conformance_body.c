@@ -142,6 +142,16 @@ static void set_with_a_newer_key(void)
                "{\"screen\":\"dec\",\"settings\":{\"tile\":[5,1],\"volume\":[5,40]}}");
 }
 
+static void network_without_a_name(void)
+{
+    conf_event(YK_EVENT_NETWORK, "{\"hear\":[\"centre\"]}");
+}
+
+static void network_with_a_name(void)
+{
+    conf_event(YK_EVENT_NETWORK, "{\"hear\":[\"centre\"],\"name\":\"hall-1\"}");
+}
+
 static void applied_superseded(void)
 {
     conf_acknowledge("dec", 1, "op", true, YK_REASON_SUPERSEDED);
@@ -248,6 +258,7 @@ static const struct conf_case cases[YK_RULE_END] = {
     [YK_RULE_DROPS_FORM] = {four_counters, five_counters},
     [YK_RULE_IDENTIFY_FORM] = {identify_for_too_long, identify_as_it_should_be},
     [YK_RULE_SET_FORM] = {set_out_of_range, set_with_a_newer_key},
+    [YK_RULE_NETWORK_FORM] = {network_without_a_name, network_with_a_name},
     [YK_RULE_ACK_REASON] = {both_odd_acks, refused_self_pair},
     [YK_RULE_EVIDENCE] = {odd_evidence, evidence},
     [YK_RULE_MEDIA_BUDGET] = {media_too_large, media_large},
