@@ -132,7 +132,8 @@ static bool store_text(struct yk_peer *peer, const struct yk_ann *ann)
     media_changed = !yk_slice_equal(media, yk_peer_text(peer).media);
     if (media_changed) {
         yk_stream_address_read(&peer->stream, media, NULL);
-        peer->is_confined = media.size > 0 ? yk_media_is_confined(media) : peer->is_confined;
+        peer->is_confined =
+            media.size > 0 ? yk_media_is_confined(&peer->stream, media) : peer->is_confined;
     }
     peer->has_err = ann->has_err;
     peer->has_evidence = ann->has_evidence;
@@ -478,10 +479,11 @@ const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8
     return peer;
 }
 
-static bool can_meet(const struct yk_peer *peer, struct yk_slice media, uint16_t network)
+static bool can_meet(const struct yk_peer *peer, const struct yk_stream_address *address,
+                     struct yk_slice media, uint16_t network)
 {
     return peer->source.address.network == network ||
-           (peer->stream.is_usable && !(peer->is_confined && yk_media_is_confined(media)));
+           (peer->stream.is_usable && !(peer->is_confined && yk_media_is_confined(address, media)));
 }
 
 const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct yk_slice media,
@@ -500,7 +502,7 @@ const struct yk_peer *yk_peers_with_media(const struct yk_peers *peers, struct y
             (address.is_usable ? yk_stream_address_equal(&peer->stream, &address) &&
                                      !yk_stream_selections_differ(yk_peer_text(peer).media, media)
                                : yk_slice_equal(yk_peer_text(peer).media, media)) &&
-            can_meet(peer, media, network)) {
+            can_meet(peer, &address, media, network)) {
             return peer;
         }
     }
