@@ -171,9 +171,9 @@ function isOffered(screen, source) {
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
-function playObstacle({ decodes, network, network_name: here, hears }, sourceId) {
+function playObstacle({ decodes, network, network_name: here, receives_from: others }, sourceId) {
   const source = model.sources.get(sourceId);
-  const isUnheard = hears && source?.network_name && ![here, ...hears].includes(source.network_name);
+  const isUnheard = others && source?.network_name && ![here, ...others].includes(source.network_name);
   if (isUnheard || (source?.routed === false && source.network !== network)) {
     return "other-network";
   }
