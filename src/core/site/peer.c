@@ -1,0 +1,81 @@
+#include "core/site/peer.h"
+
+#include <assert.h>
+#include <string.h>
+
+struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
+{
+    const uint8_t *at = peer->text;
+    struct yk_peer_text text = {.media = {at, peer->media_size}};
+
+    text.name = (struct yk_slice){at += peer->media_size, peer->name_size};
+    text.err = (struct yk_slice){at += peer->name_size, peer->err_size};
+    text.evidence = (struct yk_slice){at + peer->err_size, peer->evidence_size};
+    return text;
+}
+
+struct yk_place yk_peer_place(const struct yk_peer *peer)
+{
+    return (struct yk_place){peer->source.address.network, peer->is_confined};
+}
+
+const uint8_t *yk_peer_host(const struct yk_peer *peer)
+{
+    return peer->source.address.network == YK_OWN_NETWORK ? peer->source.address.ip
+                                                          : peer->traits.address.ip;
+}
+
+const uint8_t *yk_peer_twin_host(const struct yk_peer *peer)
+{
+    const struct yk_source *source = &peer->source;
+
+    if (source->other.network == YK_OWN_NETWORK) {
+        return source->other.ip;
+    }
+    /* For YK_SOURCE_HOLD, `address` may still be that of the sender whose frames are dropped. */
+    return memcmp(source->stale_host, yk_peer_host(peer), 4) != 0 ? source->stale_host
+                                                                  : peer->traits.address.ip;
+}
+
+struct yk_settings yk_peer_settings(const struct yk_peer *peer)
+{
+    const struct yk_peer_settings *kept = &peer->settings;
+    struct yk_settings settings = {.tile_version = kept->tile_version,
+                                   .tile = kept->tile,
+                                   .bezel = kept->bezel,
+                                   .power = kept->power,
+                                   .rotate = kept->rotate,
+                                   .volume = kept->volume,
+                                   .mute = kept->mute,
+                                   .has_value = kept->has_value,
+                                   .fallback = kept->fallback};
+
+    memcpy(settings.stamps, kept->stamps, sizeof settings.stamps);
+    if (yk_setting_in(kept->has_value, YK_SETTING_NAME)) {
+        assert(peer->name_size <= YK_NAME_BYTES_MAX);
+        memcpy(settings.name, yk_peer_text(peer).name.data, peer->name_size);
+    }
+    return settings;
+}
+
+struct yk_tile yk_peer_tile(const struct yk_peer *peer)
+{
+    bool is_bound = peer->pairing.producer.size > 0 &&
+                    yk_version_tag_names(peer->settings.tile_version, &peer->pairing.version);
+
+    return is_bound ? peer->settings.tile : (struct yk_tile){0};
+}
+
+void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings)
+{
+    peer->settings = (struct yk_peer_settings){.tile_version = settings->tile_version,
+                                               .tile = settings->tile,
+                                               .bezel = settings->bezel,
+                                               .power = settings->power,
+                                               .rotate = settings->rotate,
+                                               .volume = settings->volume,
+                                               .mute = settings->mute,
+                                               .has_value = settings->has_value,
+                                               .fallback = settings->fallback};
+    memcpy(peer->settings.stamps, settings->stamps, sizeof settings->stamps);
+}

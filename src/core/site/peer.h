@@ -1,0 +1,87 @@
+/* peer.h - the record of one known node. peers.h has the table of all. */
+#pragma once
+
+#include "core/site/lru_table.h"
+#include "core/site/reach.h"
+#include "core/site/source.h"
+#include "core/wire/auth.h"
+#include "core/wire/frame.h"
+#include "core/wire/stream_address.h"
+
+/* Hash indexes, so that a verdict on every node does not compare every pair of nodes. */
+enum yk_peer_index { YK_BY_MEDIA, YK_BY_HOST, YK_PEER_INDEXES };
+#define YK_PEER_BUCKETS 251
+struct yk_peer_link {
+    uint32_t bucket; /* counted from 1; 0: not in this index */
+    uint32_t previous, next;
+};
+
+enum yk_presence {
+    YK_PRESENCE_LIVE = 1, /* announced within YK_PEER_TIMEOUT */
+    YK_PRESENCE_LOST,     /* timed out */
+    YK_PRESENCE_GONE      /* sent a bye */
+};
+
+/* A struct yk_settings without the text of the name, which the peer has already. */
+struct yk_peer_settings {
+    uint64_t stamps[YK_SETTING_END];
+    struct yk_version_tag tile_version;
+    struct yk_tile tile;
+    struct yk_bezel bezel;
+    enum yk_power power;
+    uint16_t rotate;
+    uint8_t volume;
+    bool mute;
+    yk_setting_set has_value;
+    struct yk_id fallback;
+};
+
+/* Every announcement has at least this many bytes beside its name, err, evidence and media. */
+#define YK_ANN_OVERHEAD_MIN 96
+
+struct yk_peer {
+    struct yk_entry entry; /* entry.id is the peer's id */
+    /* neighbours in the list of live peers; only peers.c uses them */
+    uint32_t live_newer, live_older;
+    enum yk_presence presence;
+    bool has_clock; /* `clock_ahead_ms` is set */
+    bool has_err, has_evidence, has_media, has_faults;
+    bool is_confined;       /* see struct yk_place; kept while it announces no media */
+    bool is_counted;        /* in yk_peers.census */
+    bool is_asked_on;       /* a newer power=on was heard since its last announcement */
+    yk_faults faults;       /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
+    int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
+    yk_time last_ann;
+    struct yk_source source;       /* where its frames come from */
+    char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
+    enum yk_role role;
+    enum yk_kind kind;
+    enum yk_state state;
+    /* the state that its last event reported, if that came after the last announcement */
+    enum yk_state event_state;
+    yk_time state_since;   /* when it first announced this state for this pairing */
+    yk_time showing_since; /* when traits.showing last changed; 0: never */
+    struct yk_traits traits;
+    struct yk_peer_settings settings; /* saved by the peer, as announced */
+    struct yk_pairing pairing;        /* only for consumers */
+    struct yk_stream_address stream;  /* from its media */
+    struct yk_peer_link links[YK_PEER_INDEXES];
+    uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
+    uint8_t text[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];
+};
+
+/* The texts of a peer. Valid until its next announcement. */
+struct yk_peer_text {
+    struct yk_slice name, err, evidence, media;
+};
+struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
+struct yk_place yk_peer_place(const struct yk_peer *peer);
+/* The four bytes of the peer's own address, never its relay's; zero: not known. */
+const uint8_t *yk_peer_host(const struct yk_peer *peer);
+/* The same for the second node with its ID, if `source.is_two`. */
+const uint8_t *yk_peer_twin_host(const struct yk_peer *peer);
+/* The peer's settings, with its name. */
+struct yk_settings yk_peer_settings(const struct yk_peer *peer);
+/* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */
+struct yk_tile yk_peer_tile(const struct yk_peer *peer);
+void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settings);
