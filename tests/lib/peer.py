@@ -131,10 +131,10 @@ class Peer:
 
     # ---- hearing
 
-    def catch_up(self):
+    def catch_up(self, timeout=DEADLINE_S):
         """Waits until all that has arrived is heard."""
         with self._news:
-            self._news.wait_for(lambda: self._ending or not self._is_readable(0), DEADLINE_S)
+            self._news.wait_for(lambda: self._ending or not self._is_readable(0), timeout)
 
     def mark(self):
         """A place in what was heard: later questions can be about what came after it."""
@@ -143,6 +143,7 @@ class Peer:
 
     def select(self, kind=None, origin=None, where=None, since=0):
         """Accepted frames heard since a mark that are of this kind, origin and shape of body."""
+        self.catch_up(timeout=2)  # a flood never pauses
         with self._news:
             return self._select(kind, origin, where, since)
 
