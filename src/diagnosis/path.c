@@ -169,7 +169,7 @@ static bool check_one_sender(struct yk_walk *walk, const struct yk_peer *peer)
     if (!peer->source.is_two) {
         return true; /* only a problem is reported */
     }
-    return yk_walk_broken(walk, "id", "give one of them another node.id, and commission it",
+    return yk_walk_broken(walk, "id", "give one of them another ID, then restart the other's agent",
                           "two nodes use the ID %s, at %s and at %s", peer->entry.id.text,
                           YK_HOST_TEXT(peer), YK_TWIN_TEXT(peer));
 }

@@ -72,7 +72,8 @@ static void note_twin(struct yk_gate *gate, struct yk_gate_origin *origin,
         origin->twin_networks[1] = *network;
     }
     origin->has_twin = true;
-    NOTE(YK_RELAY_TWINS, "%s exists twice, in %s and in %s; give one of them another ID",
+    NOTE(YK_RELAY_TWINS,
+         "%s exists twice, in %s and in %s; give one of them another ID, then restart the other",
          origin->entry.id.text, yk_gate_place(&origin->twin_networks[0]),
          yk_gate_place(&origin->twin_networks[1]));
 }

@@ -138,14 +138,14 @@ def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
     control.wait_heard("pi")
 
 
-def test_an_id_that_exists_in_two_halls_is_never_healthy(lab):
+def start_twins(lab, *networks):
     campus = Campus(lab)
     campus.start_relays(star=True)
     lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
     control = Control(lobby.host).start()
     screens = []
-    for name in ("hall-1", "hall-2"):
-        screens.append(case.decoder(lab, "tv", campus[name].host(name), state_dir=lab.dir / name))
+    for number, name in enumerate(networks):
+        screens.append(case.decoder(lab, "tv", campus[name].host(f"tv-{number}"), state_dir=lab.dir / f"tv-{number}"))
         lobby.wait_hears("tv")
     wait_verdicts(lobby, control, {"lobby": None, "tv": "duplicate-id"})
     addresses = [screen.host.address for screen in screens]
@@ -153,6 +153,22 @@ def test_an_id_that_exists_in_two_halls_is_never_healthy(lab):
     wait_for("both addresses in the list", lambda: all(address in lobby.yoke("list").out for address in addresses), explain=lambda: lobby.yoke("list"))
     expect_text(lobby.yoke("list"), "two nodes use this ID", "[duplicate-id]")
     expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "two nodes use the ID tv")
+    return lobby, control, screens
+
+
+def test_an_id_that_exists_twice_in_one_hall_is_not_healthy_in_the_centre(lab):
+    start_twins(lab, "hall-1", "hall-1")
+
+
+def test_an_id_that_exists_in_two_halls_is_a_fault_until_the_remedy_is_applied(lab):
+    lobby, control, (first, second) = start_twins(lab, "hall-1", "hall-2")
+    true("then restart the other" in control.devices()["tv"]["verdict"]["remedy"], repr(control.devices()["tv"]))
+    second.stop()
+    first.stop()
+    first.start()
+    wait_for("the fault has ended", lambda: control.devices()["tv"]["verdict"] is None, timeout=120, explain=control.devices)
+    wait_verdicts(lobby, control, {"lobby": None, "tv": None})
+    equal(control.devices()["tv"]["subnet"], "10.2.0.0/24", "the remaining screen's network")
 
 
 def test_panels_refuse_a_source_in_another_network(lab):

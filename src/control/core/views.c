@@ -81,7 +81,8 @@ static yk_time look_since(const struct yk_device *device, const struct yk_peer *
     if (peer->presence != YK_PRESENCE_LIVE) {
         return peer->last_ann;
     }
-    return peer->state == YK_STATE_ACTIVE && verdict->fault != YK_FAULT_NONE
+    return verdict->fault == YK_FAULT_DUPLICATE_ID ||
+                   (peer->state == YK_STATE_ACTIVE && verdict->fault != YK_FAULT_NONE)
                ? device->checksum_since
                : peer->state_since;
 }

@@ -29,12 +29,7 @@ const uint8_t *yk_peer_twin_host(const struct yk_peer *peer)
 {
     const struct yk_source *source = &peer->source;
 
-    if (source->other.network == YK_OWN_NETWORK) {
-        return source->other.ip;
-    }
-    /* For YK_SOURCE_HOLD, `address` may still be that of the sender whose frames are dropped. */
-    return memcmp(source->stale_host, yk_peer_host(peer), 4) != 0 ? source->stale_host
-                                                                  : peer->traits.address.ip;
+    return source->hosts[memcmp(source->hosts[1], yk_peer_host(peer), 4) != 0];
 }
 
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)

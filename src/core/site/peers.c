@@ -273,6 +273,8 @@ void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uin
             .address = peer->source.address, .received = now, .proved = now, .is_two = true};
         memcpy(peer->source.address.ip, here, sizeof peer->source.address.ip);
         memcpy(peer->source.other.ip, there, sizeof peer->source.other.ip);
+        memcpy(peer->source.hosts[0], yk_peer_host(peer), sizeof peer->source.hosts[0]);
+        memcpy(peer->source.hosts[1], there, sizeof peer->source.hosts[1]);
         reindex(peers, peer, YK_BY_HOST, bucket_of(0, yk_peer_host(peer), 4));
     }
 }

@@ -1,8 +1,37 @@
 #include "core/site/source.h"
 
+#include "core/site/reach.h"
+
 static bool is_same(struct yk_address a, struct yk_address b)
 {
     return memcmp(a.ip, b.ip, sizeof a.ip) == 0 && a.network == b.network;
+}
+
+/* The sender's own address. Behind a relay, only an announcement states it; NULL: not known. */
+static const uint8_t *host_of(const struct yk_frame *frame, const struct yk_address *from)
+{
+    if (from->network == YK_OWN_NETWORK) {
+        return from->ip;
+    }
+    return frame->type == YK_TYPE_ANN && frame->as.ann.traits.address.ip[0] != 0
+               ? frame->as.ann.traits.address.ip
+               : NULL;
+}
+
+/* True when the frame comes from the sender of the last accepted one. All nodes of another network
+ * come from one address, so their hosts are compared too. */
+static bool is_accepted_sender(const struct yk_source *source, const struct yk_frame *frame,
+                               struct yk_address from)
+{
+    const uint8_t *host = host_of(frame, &from);
+
+    return is_same(source->accepted_at, from) &&
+           (host == NULL || memcmp(host, source->accepted_host, sizeof source->accepted_host) == 0);
+}
+
+static void set_host(uint8_t out[4], const uint8_t *host)
+{
+    memcpy(out, host != NULL ? host : (const uint8_t[4]){0}, 4);
 }
 
 static void move(struct yk_source *source, struct yk_address to, yk_time now)
@@ -33,12 +62,17 @@ static void note_address(struct yk_source *source, enum yk_drop drop, struct yk_
 static void note_accepted(struct yk_source *source, const struct yk_frame *frame,
                           struct yk_address from)
 {
+    bool is_another = !is_accepted_sender(source, frame, from);
+
     if (frame->ts_ms > source->latest_ms) {
         source->latest_ms = frame->ts_ms;
     }
-    if (source->mark_seq == 0 || !is_same(source->accepted_at, from)) {
+    if (source->mark_seq == 0 || is_another) {
         source->mark_seq = frame->seq;
         source->mark_ms = source->latest_ms;
+    }
+    if (is_another) {
+        set_host(source->accepted_host, host_of(frame, &from));
     }
     source->accepted_at = from;
 }
@@ -52,7 +86,7 @@ static bool note_stale(struct yk_source *source, const struct yk_frame *frame,
 {
     bool was_two = source->is_two;
 
-    if (is_same(source->accepted_at, from) || source->mark_seq == 0) {
+    if (is_accepted_sender(source, frame, from) || source->mark_seq == 0) {
         return false;
     }
     if (frame->seq > source->mark_seq) {
@@ -67,9 +101,8 @@ static bool note_stale(struct yk_source *source, const struct yk_frame *frame,
         source->latest_ms = frame->ts_ms;
     }
     source->other = is_same(source->address, from) ? source->accepted_at : from;
-    if (frame->type == YK_TYPE_ANN) {
-        memcpy(source->stale_host, frame->as.ann.traits.address.ip, sizeof source->stale_host);
-    }
+    set_host(source->hosts[0], source->accepted_host);
+    set_host(source->hosts[1], host_of(frame, &from));
     source->is_two |= source->is_suspect; /* only the second such frame is enough */
     source->is_suspect = true;
     source->proved = now;

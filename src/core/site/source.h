@@ -14,13 +14,14 @@
 struct yk_source {
     struct yk_address address; /* ip[0] is 0: not known */
     struct yk_address other;   /* the second sender, when `is_two` */
-    uint8_t stale_host[4];     /* the announced address of the one whose frames are dropped */
+    uint8_t hosts[2][4]; /* the two senders' own addresses, never a relay's; zero: not known */
     bool is_two;
     /* Only source.c uses the rest. */
     bool is_suspect;               /* one frame indicates two senders; a second one is needed */
     yk_time received;              /* when the last accepted frame came from `address` */
     yk_time proved;                /* when a frame last indicated two senders */
     struct yk_address accepted_at; /* the address of the last accepted frame */
+    uint8_t accepted_host[4];      /* and its sender's own address */
     /* number of the remembered frame from there; 0: the next one is remembered */
     uint64_t mark_seq;
     int64_t mark_ms;   /* the latest timestamp seen until then */

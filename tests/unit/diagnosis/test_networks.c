@@ -167,8 +167,9 @@ START_TEST(a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it
 }
 END_TEST
 
-/* The twin in network 2 started later, so that observers drop the other's frames. */
-static void hear_twins(struct yk_frame frame, uint8_t earlier_host, uint8_t later_host)
+/* The twin in `later_network` started later, so that observers drop the other's frames. */
+static void hear_twins(struct yk_frame frame, uint8_t earlier_host, unsigned later_network,
+                       uint8_t later_host)
 {
     struct yk_address earlier;
 
@@ -176,7 +177,7 @@ static void hear_twins(struct yk_frame frame, uint8_t earlier_host, uint8_t late
     hear(1, earlier_host, frame);
     earlier = rig.from;
     frame.seq = 100;
-    hear(2, later_host, frame);
+    hear(later_network, later_host, frame);
     if (earlier_host != 0) {
         frame.as.ann.traits.address = (struct yk_host_address){{10, 0, 0, earlier_host}, 24};
     }
@@ -200,7 +201,7 @@ START_TEST(a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens
         struct yk_frame waiting = cli_consumer("waiting", "", YK_STATE_PENDING, "sat", 1, "op");
 
         cli_rig_init(&rig);
-        hear_twins(source("sat", CHANNEL_7), 5, 6);
+        hear_twins(source("sat", CHANNEL_7), 5, 2, 6);
         hear(1, 7, screen("one", "sat"));
         hear(2, 7, screen("two", "sat"));
         hear(2, 8, waiting);
@@ -222,11 +223,35 @@ START_TEST(a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens
 }
 END_TEST
 
+START_TEST(twins_are_told_apart_by_their_hosts_wherever_the_observer_is)
+{
+    for (unsigned run = 0; run < 2 * NETWORKS; run++) {
+        observer = run / 2;
+        cli_rig_init(&rig);
+        hear_twins(screen("tv", NULL), 5, 1 + run % 2, 6);
+        ck_assert_str_eq(code("tv"), "duplicate-id");
+        ck_assert_msg(strstr(trouble("tv"), "at 10.0.0.5") && strstr(trouble("tv"), "at 10.0.0.6"),
+                      "%s", trouble("tv"));
+        cli_rig_fini(&rig);
+    }
+}
+END_TEST
+
+START_TEST(a_relayed_node_whose_numbers_went_back_is_not_two)
+{
+    observer = 0;
+    cli_rig_init(&rig);
+    hear_twins(screen("tv", NULL), 5, 1, 5);
+    ck_assert_str_eq(code("tv"), "ok");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(old_agents_with_one_id_are_placed_behind_the_relay)
 {
     observer = 0;
     cli_rig_init(&rig);
-    hear_twins(screen("tv", NULL), 0, 0);
+    hear_twins(screen("tv", NULL), 0, 2, 0);
     ck_assert_str_eq(code("tv"), "duplicate-id");
     ck_assert_str_eq(YK_TWIN_TEXT(peer("tv")), "a host behind the relay 10.0.0.1");
     time_out();
@@ -289,6 +314,8 @@ int main(void)
         an_outage_is_blamed_on_the_widest_cause,
         a_network_of_old_agents_is_named_by_a_node_and_a_moved_node_leaves_it,
         a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens,
+        twins_are_told_apart_by_their_hosts_wherever_the_observer_is,
+        a_relayed_node_whose_numbers_went_back_is_not_two,
         old_agents_with_one_id_are_placed_behind_the_relay,
         a_node_of_a_network_beyond_the_table_is_only_offline,
         networks_beyond_the_table_are_not_counted,
