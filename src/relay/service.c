@@ -121,7 +121,10 @@ static void describe_network(struct service *service, yk_time now)
         .now = now,
         .wall_ns = yk_wall_now()};
     uint8_t frame[YK_FRAME_MAX];
-    size_t size = may_read(service) ? yk_describer_next(&service->describer, &input, frame) : 0;
+    /* A second relay may give this network another name, and other networks may hear only that. */
+    bool may_send =
+        may_read(service) && yk_relay_problem_text(&relay->problems, YK_RELAY_SECOND, now) == NULL;
+    size_t size = may_send ? yk_describer_next(&service->describer, &input, frame) : 0;
 
     if (size > 0) { /* one that is lost is repeated soon */
         yk_socket_send(&relay->group.socket, (struct yk_slice){frame, size});

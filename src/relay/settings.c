@@ -190,6 +190,16 @@ static bool read_members(struct yk_relay_settings *settings, const char *file,
            read_broker(settings, json_object_get(root, "broker"), why);
 }
 
+static void warn_of_long_filter(const struct yk_relay_settings *settings,
+                                void (*warn)(const char *line))
+{
+    if (!yk_network_event_fits(&settings->name, &settings->filter)) {
+        warn(
+            "hear: the list is too long to be sent to the control server, which therefore does not "
+            "refuse sources from other networks; keep it below 800 characters");
+    }
+}
+
 struct yk_relay_settings *yk_relay_settings_load(const char *path, struct yk_auth *auth,
                                                  void (*warn)(const char *line),
                                                  struct yk_refusal *why)
@@ -208,6 +218,7 @@ struct yk_relay_settings *yk_relay_settings_load(const char *path, struct yk_aut
         yk_config_add_site(&settings->shared, settings->document, YK_SITE_FILE, why) &&
         (read_members(settings, path, why) || yk_config_refuse_in(path, why)) &&
         yk_config_load_keys(&settings->shared, auth, warn, why)) {
+        warn_of_long_filter(settings, warn);
         return settings;
     }
     yk_relay_settings_free(settings);

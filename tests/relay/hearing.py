@@ -90,3 +90,35 @@ def test_the_event_continues_after_a_clock_that_was_ahead_is_set(lab):
     wait_for("an event from the future", lambda: "frames out 0," not in relay.status())
     lab.on_close(functools.partial(os.close, clock.set(0)))
     listener.wait("the event", "evt", where=is_network, count=2)
+
+
+def test_control_names_a_hall_that_does_not_hear_it(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    Relay(campus["centre"]).start()
+    relay = Relay(campus["hall-1"], hear=["center"]).start()
+    control = Control(campus["centre"].host("office")).start()
+
+    def notes():
+        return [note["text"] for note in control.call("GET", "/state")["notes"] if note["what"] == "one-way"]
+    true("hall-1 cannot be switched, because it does not hear centre" in wait_for("the note", notes)[0], "its text")
+    relay.config["hear"] = ["centre", *(f"a-long-name-of-building-{number}" for number in range(60))]
+    relay.reload()
+    relay.process.wait_log("hear: the list is too long")
+    wait_for("the note has ended", lambda: not notes())
+
+
+def test_a_second_relay_with_another_name_causes_no_lasting_refusal(lab):
+    campus = Campus(lab, ("centre", "hall-1", "spare"))
+    Relay(campus["centre"]).start()
+    Relay(campus["hall-1"], hear=["centre"]).start()
+    stage = case.encoder(lab, "stage", campus["centre"].host("stage"), media=ROUTED_MEDIA)
+    case.decoder(lab, "tv", campus["hall-1"].host("tv"))
+    control = Control(stage.host).start()
+    second = Relay(campus["centre"], "spare").start()
+    second.wait_problem("a second relay")
+    second.process.wait_log("spare is not heard by hall-1")
+    listener = campus["centre"].peer("listener")
+    listener.wait("three events of the hall", "evt", where=lambda body: body["detail"].get("name") == "hall-1", count=3)
+    equal(listener.select("evt", where=lambda body: body["detail"].get("name") == "spare"), [], "events of the second relay")
+    wait_hears(control, "tv", "stage", ["centre"], None)
+    equal(control.switch(["tv"], "stage"), {"tv": "saved"}, "the switch")

@@ -12,8 +12,34 @@ static struct yk_stated_network *find(const struct yk_control *control, uint16_t
     return network;
 }
 
-static void show_devices(struct yk_control *control, uint16_t number)
+static bool hears(const struct yk_stated_network *network, const struct yk_stated_network *other)
 {
+    return yk_id_equal(&network->name, &other->name) ||
+           yk_relay_filter_includes(&network->filter, &other->name);
+}
+
+/* Screens that do not hear the server look healthy, but never get a switch. */
+static void review_note(struct yk_control *control)
+{
+    const struct yk_stated_network *own = find(control, YK_OWN_NETWORK),
+                                   *other = own != NULL ? control->stated_networks : NULL;
+    char text[YK_REFUSAL_MAX] = "";
+
+    while (other != NULL && hears(other, own)) {
+        other = other->next;
+    }
+    if (other != NULL) {
+        yk_append(text, sizeof text, "",
+                  "screens in the network %s cannot be switched, because it does not hear %s; add "
+                  "that name to \"hear\" in its relay.json",
+                  other->name.text, own->name.text);
+    }
+    yk_control_note(control, "one-way", text);
+}
+
+static void publish(struct yk_control *control, uint16_t number)
+{
+    review_note(control);
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         if ((*at)->place.network == number) {
             yk_record_show(control, "devices", yk_device_id(*at));
@@ -29,7 +55,7 @@ static void forget(struct yk_control *control, struct yk_stated_network *network
         link = &(*link)->next;
     }
     *link = network->next;
-    show_devices(control, network->number);
+    publish(control, network->number);
     free(network);
 }
 
@@ -75,7 +101,7 @@ static void on_event(struct yk_control *control, struct yk_slice detail, uint16_
     if (!yk_id_equal(&name, &network->name) || !is_same_filter(&filter, &network->filter)) {
         network->name = name;
         network->filter = filter;
-        show_devices(control, number);
+        publish(control, number);
     }
     network->stated_at = network->heard_at = control->now;
 }
@@ -121,8 +147,7 @@ json_t *yk_hearing_refusal(const struct yk_control *control, const struct yk_dev
     const struct yk_stated_network *here = find(control, screen->place.network),
                                    *there = find(control, source->place.network);
 
-    if (here == NULL || there == NULL || yk_id_equal(&here->name, &there->name) ||
-        yk_relay_filter_includes(&here->filter, &there->name)) {
+    if (here == NULL || there == NULL || hears(here, there)) {
         return NULL;
     }
     return json_sprintf("cannot show %s: it is in the network %s, which %s does not hear; add each "

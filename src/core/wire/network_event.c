@@ -32,6 +32,13 @@ static size_t write_detail(const struct yk_id *name, const struct yk_id *heard, 
     return writer.full ? 0 : writer.size;
 }
 
+bool yk_network_event_fits(const struct yk_id *name, const struct yk_relay_filter *filter)
+{
+    uint8_t out[YK_NETWORK_DETAIL_MAX];
+
+    return write_detail(name, filter->names, filter->count, out) > 0;
+}
+
 size_t yk_network_event_write(const struct yk_id *name, const struct yk_relay_filter *filter,
                               uint8_t out[YK_NETWORK_DETAIL_MAX])
 {

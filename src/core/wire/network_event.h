@@ -16,6 +16,7 @@ struct yk_relay_filter {
 
 bool yk_relay_filter_includes(const struct yk_relay_filter *filter, const struct yk_id *network);
 
+bool yk_network_event_fits(const struct yk_id *name, const struct yk_relay_filter *filter);
 /* Writes the event's detail, and returns its size. A filter that does not fit is left out. */
 size_t yk_network_event_write(const struct yk_id *name, const struct yk_relay_filter *filter,
                               uint8_t out[YK_NETWORK_DETAIL_MAX]);

@@ -166,15 +166,32 @@ function isOffered(screen, source) {
 }
 
 /**
+ * @typedef {{id?: string, verdict?: {code: string, node: string} | null, network?: number, network_name?: string,
+ *   receives_from?: string[], routed?: boolean}} PlacedDevice
+ */
+
+/**
+ * The network of an ID that exists twice is not known.
+ * @param {PlacedDevice} screen
+ * @param {PlacedDevice} source
+ */
+function isOutOfReach(screen, source) {
+  const others = screen.receives_from;
+  const isUnheard = others && source.network_name && ![screen.network_name, ...others].includes(source.network_name);
+  const isAmbiguous = [screen, source].some(({ id, verdict }) => verdict?.code === "duplicate-id" && verdict.node === id);
+  return !isAmbiguous && Boolean(isUnheard || (source.routed === false && source.network !== screen.network));
+}
+
+/**
  * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all others.
- * @param {{decodes?: string[] | null, network?: number, network_name?: string, receives_from?: string[]}} screen
+ * @param {PlacedDevice & {decodes?: string[] | null}} screen
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
-function playObstacle({ decodes, network, network_name: here, receives_from: others }, sourceId) {
+function playObstacle(screen, sourceId) {
   const source = model.sources.get(sourceId);
-  const isUnheard = others && source?.network_name && ![here, ...others].includes(source.network_name);
-  if (isUnheard || (source?.routed === false && source.network !== network)) {
+  const { decodes } = screen;
+  if (source && isOutOfReach(screen, source)) {
     return "other-network";
   }
   return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";

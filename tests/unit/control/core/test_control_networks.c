@@ -164,6 +164,10 @@ START_TEST(no_path_sends_a_source_that_the_screens_network_does_not_hear)
     state_network(0, "{\"name\":\"office\"}");
     CALL(SWITCH("anna", "tv-*", "news"),
          "tv-1>news other-network, tv-2>news other-network, tv-10>news saved");
+    ck_assert_ptr_nonnull(strstr(yk_text_of(bar.control->notes, "one-way"),
+                                 "cannot be switched, because it does not hear office"));
+    state_network(0, "{\"name\":\"centre\"}");
+    ck_assert_ptr_null(yk_text_of(bar.control->notes, "one-way"));
 }
 END_TEST
 
@@ -249,11 +253,13 @@ START_TEST(an_id_that_exists_twice_is_a_fault_until_one_is_gone)
     announce_twin("tv-2");
     ck_assert_str_eq(code_in_events("tv-2"), "duplicate-id");
     STATE("anna", "screens", "why",
-          "- two nodes use this ID, at 10.3.0.21 and at 10.4.0.9; give one of them another ID -");
+          "- two nodes use this ID, at 10.3.0.21 and at 10.4.0.9; give one of them another ID, "
+          "then restart the other -");
     announce_twin("sat");
     ck_assert_str_eq(code_of("sat"), "duplicate-id");
     ck_assert_str_eq(code_in_events("tv-1"), "duplicate-id");
     STATE("anna", "screens", "look", "broken broken ok");
+    CALL(SWITCH("anna", "tv-10", "sat"), "tv-10>sat saved"); /* the other one may be near */
     bar_pass(YK_SOURCE_MEMORY + YK_PEER_TIMEOUT);
     ck_assert_pstr_eq(code_in_events("tv-1"), NULL);
     ck_assert_pstr_eq(code_in_events("tv-2"), NULL);

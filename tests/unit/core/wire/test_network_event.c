@@ -8,6 +8,7 @@
 static struct yk_id name;
 static struct yk_relay_filter filter;
 static uint8_t detail[YK_NETWORK_DETAIL_MAX];
+static bool fits; /* the last filter that was written */
 
 /* A name of `size` digits. */
 static struct yk_id numbered(size_t number, int size)
@@ -28,6 +29,7 @@ static struct yk_slice write_filter(size_t count, int size)
     for (size_t i = 0; i < count; i++) {
         written.names[i] = numbered(i, size);
     }
+    fits = yk_network_event_fits(&own, &written);
     return (struct yk_slice){detail, yk_network_event_write(&own, &written, detail)};
 }
 
@@ -54,8 +56,10 @@ START_TEST(a_filter_is_stated_whole_or_not_at_all)
     ck_assert_uint_eq(filter.count, YK_RELAY_FILTER_MAX);
     ck_assert(yk_network_event_read(write_filter(12, YK_ID_MAX), &name, &filter));
     ck_assert_uint_eq(filter.count, 12);
+    ck_assert(fits);
     ck_assert(yk_network_event_read(write_filter(13, YK_ID_MAX), &name, &filter));
     ck_assert_uint_eq(filter.count, 0);
+    ck_assert(!fits);
 }
 END_TEST
 
