@@ -70,7 +70,8 @@ def two_relays_stay_bounded(campus, second, cause):
     far.wait("the last frame", "bye")
     for raw, node in sent:
         copies = [[heard.raw for heard in one.heard].count(raw) for one in (near, far)] + [subscriber.log().count(raw.decode())]
-        true(copies[0] <= (1 if node is near else 2) and copies[1] == 1 and copies[2] <= (2 if node is near else 1),
+        # Each of the two passes a frame once. A slow one may get the other's copy first, and pass it back.
+        true(copies[0] + copies[2] <= 3 and copies[1] == 1 and (node is near or copies[2] == 1),
              f"copies of a frame of {node.id} in the centre, the hall and the broker: {copies}")
     equal([relay.connections() for relay in (first, second)], [1, 1], "connections")
 
