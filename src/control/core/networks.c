@@ -12,7 +12,7 @@ static struct yk_stated_network *find(const struct yk_control *control, uint16_t
     return network;
 }
 
-static bool hears(const struct yk_stated_network *network, const struct yk_stated_network *other)
+static bool receives(const struct yk_stated_network *network, const struct yk_stated_network *other)
 {
     return yk_id_equal(&network->name, &other->name) ||
            yk_relay_filter_includes(&network->filter, &other->name);
@@ -25,7 +25,7 @@ static void review_note(struct yk_control *control)
                                    *other = own != NULL ? control->stated_networks : NULL;
     char text[YK_REFUSAL_MAX] = "";
 
-    while (other != NULL && hears(other, own)) {
+    while (other != NULL && receives(other, own)) {
         other = other->next;
     }
     if (other != NULL) {
@@ -147,7 +147,7 @@ json_t *yk_hearing_refusal(const struct yk_control *control, const struct yk_dev
     const struct yk_stated_network *here = find(control, screen->place.network),
                                    *there = find(control, source->place.network);
 
-    if (here == NULL || there == NULL || hears(here, there)) {
+    if (here == NULL || there == NULL || receives(here, there)) {
         return NULL;
     }
     return json_sprintf("cannot show %s: it is in the network %s, which %s does not hear; add each "
