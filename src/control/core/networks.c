@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "diagnosis/location.h"
+
 static struct yk_stated_network *find(const struct yk_control *control, uint16_t number)
 {
     struct yk_stated_network *network = control->stated_networks;
@@ -141,8 +143,8 @@ void yk_stated_networks_free(struct yk_control *control)
     }
 }
 
-json_t *yk_hearing_refusal(const struct yk_control *control, const struct yk_device *screen,
-                           const struct yk_device *source)
+static json_t *hearing_refusal(const struct yk_control *control, const struct yk_device *screen,
+                               const struct yk_device *source)
 {
     const struct yk_stated_network *here = find(control, screen->place.network),
                                    *there = find(control, source->place.network);
@@ -153,6 +155,26 @@ json_t *yk_hearing_refusal(const struct yk_control *control, const struct yk_dev
     return json_sprintf("cannot show %s: it is in the network %s, which %s does not hear; add each "
                         "network to \"hear\" in the other's relay.json",
                         yk_device_name(source), there->name.text, here->name.text);
+}
+
+static bool exists_twice(const struct yk_control *control, const struct yk_device *device)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+
+    return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->source.is_two;
+}
+
+/* The network of an ID that exists twice is not known. */
+json_t *yk_network_refusal(const struct yk_control *control, const struct yk_device *screen,
+                           const struct yk_device *source)
+{
+    if (exists_twice(control, screen) || exists_twice(control, source)) {
+        return NULL;
+    }
+    return yk_reaches(source->place, screen->place.network)
+               ? hearing_refusal(control, screen, source)
+               : json_sprintf("cannot show %s: %s", yk_device_name(source),
+                              yk_reach_refusal(source->formats));
 }
 
 void yk_hearing_view(const struct yk_control *control, const struct yk_device *device, json_t *view)

@@ -22,8 +22,9 @@ void yk_stated_networks_receive(struct yk_control *control, const struct yk_fram
                                 uint16_t number);
 void yk_stated_networks_free(struct yk_control *control);
 
-/* A new string that says why the screen does not hear the source; NULL if it does, or may. */
-json_t *yk_hearing_refusal(const struct yk_control *control, const struct yk_device *screen,
+/* A new string that says why the source's stream or announcements cannot reach the screen's
+ * network; NULL if they can, or may. */
+json_t *yk_network_refusal(const struct yk_control *control, const struct yk_device *screen,
                            const struct yk_device *source);
 /* Adds `network_name` and `receives_from` to a view, where they apply. */
 void yk_hearing_view(const struct yk_control *control, const struct yk_device *device,

@@ -213,26 +213,6 @@ static struct yk_objection refusal(const char *reason, json_t *text)
     return (struct yk_objection){YK_RESULT_REFUSED, reason, text};
 }
 
-static bool exists_twice(const struct yk_control *control, const struct yk_device *device)
-{
-    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
-
-    return peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->source.is_two;
-}
-
-/* A new string, or NULL. The network of an ID that exists twice is not known. */
-static json_t *network_refusal(const struct yk_control *control, const struct yk_device *screen,
-                               const struct yk_device *source)
-{
-    if (exists_twice(control, screen) || exists_twice(control, source)) {
-        return NULL;
-    }
-    return yk_reaches(source->place, screen->place.network)
-               ? yk_hearing_refusal(control, screen, source)
-               : json_sprintf("cannot show %s: %s", yk_device_name(source),
-                              yk_reach_refusal(source->formats));
-}
-
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                         const struct yk_device *screen, const struct yk_id *id)
 {
@@ -255,7 +235,7 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                                      yk_kind_name(screen->kind), id->text,
                                                      yk_kind_name(source->kind)));
     }
-    unreached = network_refusal(rights->control, screen, source);
+    unreached = yk_network_refusal(rights->control, screen, source);
     if (unreached != NULL) {
         return refusal(YK_OTHER_NETWORK, unreached);
     }
