@@ -13,7 +13,8 @@ from text_audit import EVENTS, FAULT_LABELS, REASONS
 from venue import SIZES, Venue
 
 ALL_SIZES = (*SIZES, (1180, 820), (1024, 768), (768, 1024))
-OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "source-offline", "source-failed")  # no node reports these itself
+# No node reports these itself.
+OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "duplicate-id", "source-offline", "source-failed")
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())
 
 
@@ -131,11 +132,13 @@ def test_every_event_and_rejection_has_a_label(lab):
     crowd_of(lab, 1, 1).fail("tv-1", "active", "no audio (device busy)", ["sound-busy"])
     node = case.join(lab, lab.host("py"), "lobby", None)
     with page(Monitor(lab)) as seen:
-        for event in EVENTS:
+        node.send("evt", {"event": "network", "detail": {"name": "hall"}})  # periodic, so it is not listed
+        for event in (event for event in EVENTS if event != "network"):
             seen.wait(event, lambda event=event: node.send("evt", {"event": event, "detail": {"count": 1}}) and
                       seen.run("return monitor.state.events.some((e) => e.said && e.what === arguments[0])", event))
             true("Other event" not in seen.text("#monitor-events"), f"{event} has a label")
             equal(text_audit.findings(seen, ())["jargon"], [], event)
+            true(not seen.run("return monitor.state.events.some((e) => e.what === 'network')"), "a relay's event is listed")
         equal(seen.run("return arguments[0].filter((reason) => !REJECTION_TEXTS.has(reason))", REASONS), ["applied"], "reasons without a text")
         for node_id in ("sat-1", "tv-1"):
             seen.press(card(node_id))
