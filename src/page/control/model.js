@@ -167,13 +167,13 @@ function isOffered(screen, source) {
 
 /**
  * @typedef {{id?: string, verdict?: {code: string, node: string} | null, network?: number, network_name?: string,
- *   receives_from?: string[], routed?: boolean}} PlacedDevice
+ *   receives_from?: string[], routed?: boolean}} DeviceInNetwork
  */
 
 /**
  * The network of an ID that exists twice is not known.
- * @param {PlacedDevice} screen
- * @param {PlacedDevice} source
+ * @param {DeviceInNetwork} screen
+ * @param {DeviceInNetwork} source
  */
 function isOutOfReach(screen, source) {
   const others = screen.receives_from;
@@ -184,7 +184,7 @@ function isOutOfReach(screen, source) {
 
 /**
  * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all others.
- * @param {PlacedDevice & {decodes?: string[] | null}} screen
+ * @param {DeviceInNetwork & {decodes?: string[] | null}} screen
  * @param {string | null | undefined} sourceId
  * @returns {"other-network" | "cannot-decode" | null}
  */
