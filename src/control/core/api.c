@@ -12,6 +12,7 @@
 #include "control/core/schedule_calls.h"
 #include "control/core/sessions.h"
 #include "control/core/site_settings.h"
+#include "control/core/switching.h"
 #include "control/core/views.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"

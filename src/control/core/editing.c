@@ -3,6 +3,7 @@
 #include "control/core/name_check.h"
 #include "control/core/names.h"
 #include "control/core/setting_lines.h"
+#include "control/core/switching.h"
 #include "control/core/views.h"
 #include "control/core/walls.h"
 

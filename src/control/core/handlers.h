@@ -5,12 +5,6 @@
 
 #include "control/core/call.h"
 
-/* switching.c */
-void yk_post_switch(struct yk_call *call);
-void yk_run_salvo(struct yk_call *call);
-/* Refuses a list that does not have the form of a switch's lines. */
-bool yk_check_lines(struct yk_call *call, const json_t *lines);
-
 /* identify.c */
 void yk_post_identify(struct yk_call *call);
 
@@ -55,7 +49,5 @@ void yk_get_log(struct yk_call *call);
 void yk_get_record(struct yk_call *call);
 /* The same after an edit, which may have deleted it. */
 void yk_answer_record(struct yk_call *call, json_t *result);
-/* True when there is such a record, and the account sees it; else the call is refused. */
-bool yk_check_record(struct yk_call *call);
 /* Has the call's changes kept and logged as an edit, and then answers with what it names. */
 void yk_keep_edit(struct yk_call *call);

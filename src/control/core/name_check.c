@@ -4,7 +4,7 @@
 #include "base/pattern.h"
 #include "control/core/edit_summary.h"
 #include "control/core/name_index.h"
-#include "control/core/views.h"
+#include "control/core/visibility.h"
 
 #define RECORDS_MAX 256 /* rooms, salvos or accounts */
 

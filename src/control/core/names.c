@@ -4,6 +4,7 @@
 
 #include "base/nearest.h"
 #include "base/pattern.h"
+#include "control/core/edit_summary.h"
 #include "control/core/name_index.h"
 #include "control/core/visibility.h"
 
@@ -287,4 +288,33 @@ json_t *yk_call_screens(struct yk_call *call, const json_t *words, enum yk_kind 
         json_decref(screens);
     }
     return good ? screens : NULL;
+}
+
+bool yk_check_record(struct yk_call *call)
+{
+    json_t *near, *record;
+    const char *key;
+
+    if (yk_view_type(&call->rights, call->table, call->name) != NULL) {
+        return true;
+    }
+    if (!call->control->is_loaded) {
+        return yk_call_refuse_database(call);
+    }
+    near = json_array();
+    json_object_foreach (yk_records(call->control, call->table), key, record) {
+        if (yk_view_type(&call->rights, call->table, key) != NULL &&
+            yk_nearest(call->name, &key, 1) != NULL) {
+            json_array_append_new(near, json_string(key));
+        }
+    }
+    key = json_string_value(json_array_get(near, 0));
+    return yk_call_refuse_with(
+        call, YK_ERROR_UNKNOWN,
+        json_pack("{s:o, s:o}", "text",
+                  key != NULL ? json_sprintf("%s: unknown %s; did you mean %s?", call->name,
+                                             yk_record_noun(call->table), key)
+                              : json_sprintf("%s: unknown %s; check the name", call->name,
+                                             yk_record_noun(call->table)),
+                  "near", near));
 }

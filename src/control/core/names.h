@@ -33,3 +33,6 @@ const char *yk_call_record(struct yk_call *call, const char *table, const char *
 const char *yk_name_key(struct yk_control *control, const char *table, const char *word);
 /* The same for an account, which may be root. */
 const char *yk_name_account(struct yk_control *control, const char *word);
+
+/* True when there is such a record, and the account sees it; else the call is refused. */
+bool yk_check_record(struct yk_call *call);

@@ -1,38 +1,9 @@
-/* What the calls for one record share: finding it, answering with it, and logging its edit. */
-#include "base/nearest.h"
+/* What the calls for one record share: answering with it, and logging its edit. */
 #include "control/core/edit_summary.h"
 #include "control/core/handlers.h"
+#include "control/core/names.h"
 #include "control/core/schedule.h"
 #include "control/core/views.h"
-
-bool yk_check_record(struct yk_call *call)
-{
-    json_t *near, *record;
-    const char *key;
-
-    if (yk_view_type(&call->rights, call->table, call->name) != NULL) {
-        return true;
-    }
-    if (!call->control->is_loaded) {
-        return yk_call_refuse_database(call);
-    }
-    near = json_array();
-    json_object_foreach (yk_records(call->control, call->table), key, record) {
-        if (yk_view_type(&call->rights, call->table, key) != NULL &&
-            yk_nearest(call->name, &key, 1) != NULL) {
-            json_array_append_new(near, json_string(key));
-        }
-    }
-    key = json_string_value(json_array_get(near, 0));
-    return yk_call_refuse_with(
-        call, YK_ERROR_UNKNOWN,
-        json_pack("{s:o, s:o}", "text",
-                  key != NULL ? json_sprintf("%s: unknown %s; did you mean %s?", call->name,
-                                             yk_record_noun(call->table), key)
-                              : json_sprintf("%s: unknown %s; check the name", call->name,
-                                             yk_record_noun(call->table)),
-                  "near", near));
-}
 
 void yk_answer_record(struct yk_call *call, json_t *result)
 {

@@ -128,6 +128,26 @@ bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo)
     return rights->rooms == NULL || is_within(rights, salvo, false);
 }
 
+static bool is_own_or_all(const struct yk_rights *rights, const json_t *record)
+{
+    return rights->rooms == NULL || yk_text_is(yk_text_of(record, "owner"), rights->account);
+}
+
+bool yk_sees_schedule(const struct yk_rights *rights, const json_t *record)
+{
+    const json_t *salvo = yk_record(rights->control, "salvos", yk_text_of(record, "salvo"));
+
+    return is_own_or_all(rights, record) || (salvo != NULL && yk_sees_salvo(rights, salvo));
+}
+
+bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record)
+{
+    const json_t *salvo = yk_record(rights->control, "salvos", yk_text_of(record, "salvo"));
+
+    return rights->rank >= YK_RANK_OPERATOR &&
+           (is_own_or_all(rights, record) || (salvo != NULL && yk_keeps_salvo(rights, salvo)));
+}
+
 const char *yk_lock_owner(char out[YK_LOCK_OWNER_SIZE], const json_t *who)
 {
     if (!yk_text_is(yk_text_of(who, "surface"), "videohub")) {

@@ -28,6 +28,8 @@ bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *scree
 bool yk_sees_salvo(const struct yk_rights *rights, const json_t *salvo);
 /* True when the account may change the salvo too. */
 bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo);
+bool yk_sees_schedule(const struct yk_rights *rights, const json_t *record);
+bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record);
 /* Whose locks those of a caller are: the account's, but a Videohub client has its own, as
  * ACCOUNT@ADDRESS. `who` is as in a call or a row of the log; NULL for a foreign switch. */
 #define YK_LOCK_OWNER_SIZE (YK_NAME_BYTES_MAX + sizeof "@255.255.255.255")

@@ -176,26 +176,6 @@ json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule
 
 /* ---- in the API */
 
-static bool is_own_or_all(const struct yk_rights *rights, const json_t *record)
-{
-    return rights->rooms == NULL || yk_text_is(yk_text_of(record, "owner"), rights->account);
-}
-
-bool yk_sees_schedule(const struct yk_rights *rights, const json_t *record)
-{
-    const json_t *salvo = yk_record(rights->control, "salvos", yk_text_of(record, "salvo"));
-
-    return is_own_or_all(rights, record) || (salvo != NULL && yk_sees_salvo(rights, salvo));
-}
-
-bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record)
-{
-    const json_t *salvo = yk_record(rights->control, "salvos", yk_text_of(record, "salvo"));
-
-    return rights->rank >= YK_RANK_OPERATOR &&
-           (is_own_or_all(rights, record) || (salvo != NULL && yk_keeps_salvo(rights, salvo)));
-}
-
 json_t *yk_schedules_using(const struct yk_call *call)
 {
     const char *member = member_for(call->table);

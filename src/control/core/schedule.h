@@ -51,8 +51,6 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
 /* The same, but also for what only delays it; NULL if it is disabled or over. */
 json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule *schedule);
 
-bool yk_sees_schedule(const struct yk_rights *rights, const json_t *record);
-bool yk_may_edit_schedule(const struct yk_rights *rights, const json_t *record);
 /* Returns a new object with the members that the API shows, except the name. */
 json_t *yk_schedule_view(const struct yk_rights *rights, const char *name);
 /* Returns a new list of the schedules that depend on the call's preset or account; NULL: none. */

@@ -1,7 +1,6 @@
 /* The calls that switch: from words to lines, and whether they may go. */
 #include "control/core/switching.h"
 
-#include "control/core/handlers.h"
 #include "control/core/later_runs.h"
 #include "control/core/names.h"
 #include "control/core/route.h"

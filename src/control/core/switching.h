@@ -37,3 +37,9 @@ void yk_switch_release(struct yk_call *call, struct yk_switch *request);
 struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
                                              const struct yk_device *screen, const char *word,
                                              const char *source, json_t *text);
+
+/* The handlers of the calls that switch; see handlers.h. */
+void yk_post_switch(struct yk_call *call);
+void yk_run_salvo(struct yk_call *call);
+/* Refuses a list that does not have the form of a switch's lines. */
+bool yk_check_lines(struct yk_call *call, const json_t *lines);

@@ -1,7 +1,6 @@
 #include "control/core/visibility.h"
 
 #include "control/core/record_types.h"
-#include "control/core/schedule.h"
 #include "diagnosis/label.h"
 
 static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibility,
