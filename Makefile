@@ -318,8 +318,8 @@ $(BUILD)/tests/unit/%.o: tests/unit/%.c VERSION
 	$(Q)$(CC) $(ALL_CPPFLAGS) -Itests $(PKG_CFLAGS) $(shell pkg-config --cflags check) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
 $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
-$(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network_timeline.o
-$(BUILD)/encoder/network_timeline.o: FOLDER_PKGS =
+$(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network/network_timeline.o
+$(BUILD)/encoder/network/network_timeline.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 

@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "command/place.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 
 #define BYTES_MAX (1024 * 1024)
 

@@ -12,7 +12,7 @@
 
 #include "base/file.h"
 #include "command/place.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/page.h"
 
 #define LOCK YK_CONTROL_FOLDER "/lock"

@@ -2,7 +2,7 @@
  * server runs, and follows a jump of the wall clock only when there is reason to trust it. */
 #pragma once
 
-#include "control/core/clock_check.h"
+#include "control/core/model/clock_check.h"
 
 #define YK_DAY_MS (INT64_C(24) * 3600 * 1000)
 #define YK_LOG_CLOCK_PROBATION_MS (7 * YK_DAY_MS) /* running time until a jump is trusted */

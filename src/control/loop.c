@@ -9,7 +9,7 @@
 #include "base/time_zone.h"
 #include "base/work.h"
 #include "control/backup.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/local.h"
 #include "control/log_clock.h"
 #include "control/panels/server.h"

@@ -3,7 +3,7 @@
 #include "base/build.h"
 #include "base/handle.h"
 #include "command/place.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "monitor/metrics.h"
 #include "service/wall.h"
 

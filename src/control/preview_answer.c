@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "command/place.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/preview_client.h"
 
 static void refuse(struct yk_exchange *exchange, const char *reason, const char *text)

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 
 /* The source's entry, else a free one, else the one that was requested longest ago. */
 static struct yk_preview_entry *choose_entry(struct yk_preview_cache *cache, const struct yk_id *id)

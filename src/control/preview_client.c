@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "base/handle.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "service/log.h"
 
 #define BUSY_TICK_MS 200

@@ -8,7 +8,7 @@
 #include "base/turns.h"
 #include "command/place.h"
 #include "control/body.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/preview_answer.h"
 #include "control/share.h"
 #include "monitor/metrics.h"

@@ -1,7 +1,7 @@
 #include "control/share.h"
 
 #include "command/place.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 
 #define SHARE_STREAMS 300
 #define SHARE_CALLS 128

@@ -11,8 +11,8 @@
 #include "base/file.h"
 #include "command/place.h"
 #include "control/backup.h"
-#include "control/core/log_search.h"
-#include "control/core/values.h"
+#include "control/core/calls/log_search.h"
+#include "control/core/model/values.h"
 #include "control/log_clock.h"
 
 #define APPLICATION_ID 2037345125 /* "yoke" */

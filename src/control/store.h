@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 #include "base/refusal.h"
-#include "control/core/clock_check.h"
+#include "control/core/model/clock_check.h"
 
 /* Zeroed, except the first four members. */
 struct yk_store {

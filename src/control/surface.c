@@ -1,7 +1,7 @@
 #include "control/surface.h"
 
 #include "base/handle.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "service/log.h"
 
 #define RETRY_MS 1000

@@ -9,7 +9,7 @@
 #include "base/listen.h"
 #include "command/place.h"
 #include "control/authority.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/page.h"
 #include "control/unencrypted.h"
 #include "service/log.h"

@@ -14,7 +14,7 @@
 #include "config/guard.h"
 #include "control/certificate.h"
 #include "control/core/control.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/loop.h"
 #include "control/store.h"
 #include "control/web.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "control/body.h"
-#include "control/core/state.h"
+#include "control/core/model/state.h"
 #include "fuzz/control/site.h"
 #include "fuzz/fuzz.h"
 

@@ -69,8 +69,8 @@ def catcher_of(mutant: Mutant) -> str | None:
     folder = ROOT / BUILD.parent / mutant.name
     folder.mkdir()
     source, archive = f"src/control/core/{mutant.file}", f"{BUILD}/libcontrol.a"
-    original = f"{BUILD}/control/core/{pathlib.Path(mutant.file).stem}.o"
-    changed, mutated = folder / mutant.file, str(folder / "mutant.o")
+    original = f"{BUILD}/control/core/{pathlib.Path(mutant.file).with_suffix('.o')}"
+    changed, mutated = folder / pathlib.Path(mutant.file).name, str(folder / "mutant.o")
     changed.write_text(mutated_text(mutant))
     build(command_of(original, source), {source: [str(changed)], original: [mutated]})
     for program, *arguments in checks():

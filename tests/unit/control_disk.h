@@ -1,7 +1,7 @@
 /* control_disk.h - the database of control_rig.h, in memory: {records, log}. */
 #pragma once
 
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 
 static inline void disk_write(const json_t *job, json_t *records, json_t *log)
 {

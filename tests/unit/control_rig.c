@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "control/core/setting_values.h"
+#include "control/core/model/setting_values.h"
 #include "control_disk.h"
 
 #define EPOCH_NS (INT64_C(1800000000) * (int64_t)YK_SECOND)

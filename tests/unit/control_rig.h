@@ -6,7 +6,7 @@
 #pragma once
 
 #include "control/core/control.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "core/node/node.h"
 #include "sim/dice.h"
 

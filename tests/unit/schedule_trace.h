@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/timestamp.h"
-#include "control/core/calendar.h"
+#include "control/core/schedules/calendar.h"
 #include "control/zone_file.h"
 #include "control_trace.h"
 

@@ -1,7 +1,7 @@
 /* api.h - the table of the API's calls. */
 #pragma once
 
-#include "control/core/call.h"
+#include "control/core/access/call.h"
 
 /* Returns a new call; NULL: there is no such call, and that was answered. */
 struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input);

@@ -2,16 +2,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "control/core/alerts.h"
-#include "control/core/answers.h"
+#include "control/core/access/passwords.h"
+#include "control/core/alerts/alerts.h"
 #include "control/core/api.h"
-#include "control/core/events.h"
-#include "control/core/networks.h"
-#include "control/core/passwords.h"
-#include "control/core/previews.h"
-#include "control/core/route.h"
+#include "control/core/calls/events.h"
+#include "control/core/calls/previews.h"
+#include "control/core/model/networks.h"
 #include "control/core/saving.h"
-#include "control/core/scheduler.h"
+#include "control/core/schedules/scheduler.h"
+#include "control/core/switching/answers.h"
+#include "control/core/switching/route.h"
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
  * (docs/protocol.md#sequence-numbers). A new origin begins at the clock. */

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "control/core/zone.h"
+#include "control/core/model/zone.h"
 #include "core/site/observer.h"
 
 #define YK_CONTROL_ROOT "root"     /* the account that is always an admin */

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "control/core/names.h"
+#include "control/core/access/names.h"
 
 static struct yk_rights rights_of(const struct yk_matrix *matrix)
 {

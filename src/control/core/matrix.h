@@ -4,7 +4,7 @@
 #pragma once
 
 #include "control/core/control.h"
-#include "control/core/labels.h"
+#include "control/core/model/labels.h"
 
 enum yk_column {
     YK_COLUMN_INPUT_LABELS,

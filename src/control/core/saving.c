@@ -1,12 +1,12 @@
 #include "control/core/saving.h"
 
-#include "control/core/answers.h"
 #include "control/core/api.h"
-#include "control/core/handlers.h"
-#include "control/core/record_types.h"
-#include "control/core/route.h"
-#include "control/core/scheduler.h"
-#include "control/core/setting_sender.h"
+#include "control/core/calls/handlers.h"
+#include "control/core/model/record_types.h"
+#include "control/core/schedules/scheduler.h"
+#include "control/core/switching/answers.h"
+#include "control/core/switching/route.h"
+#include "control/core/switching/setting_sender.h"
 
 #define RETRY_PAUSE (2 * YK_SECOND) /* after a job that failed */
 #define SLOW (10 * YK_SECOND)       /* a job that takes longer has hung */

@@ -3,7 +3,7 @@
  * was kept, and one that is refused has changed nothing. No other call waits for the disk. */
 #pragma once
 
-#include "control/core/call.h"
+#include "control/core/access/call.h"
 
 /* Takes over a call, which yk_saving_advance handles when its turn has come. Accounts, and the
  * addresses of strangers, take turns at store and passwords; the calls of each keep their order. */

@@ -5,7 +5,7 @@
 
 #include "base/charset.h"
 #include "base/escape.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/panels/panel.h"
 
 #define DIGITS "0123456789"

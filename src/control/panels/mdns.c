@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "base/interface.h"
-#include "control/core/labels.h"
-#include "control/core/values.h"
+#include "control/core/model/labels.h"
+#include "control/core/model/values.h"
 #include "service/log.h"
 
 #define LOOK_MS 1000 /* at `is_stopped` */

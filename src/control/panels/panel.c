@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "service/log.h"
 
 #define REQUESTS_MAX 128 /* of one panel that are not answered; the next ones wait in the kernel */

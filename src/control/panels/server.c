@@ -10,7 +10,7 @@
 #include "base/listen.h"
 #include "base/members.h"
 #include "base/turns.h"
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/panels/mdns.h"
 #include "service/log.h"
 

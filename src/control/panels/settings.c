@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "base/members.h"
-#include "control/core/labels.h"
-#include "control/core/values.h"
+#include "control/core/model/labels.h"
+#include "control/core/model/values.h"
 
 static bool read_allow(struct yk_panel_settings *settings, const json_t *list,
                        struct yk_refusal *why)

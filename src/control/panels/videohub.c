@@ -1,7 +1,7 @@
 /* The server's side of Blackmagic's Videohub Ethernet protocol (docs/reference/panel-protocols.md#videohub). */
 #include <stdlib.h>
 
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/panels/panel.h"
 #include "service/log.h"
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "control/core/switch.h"
+#include "control/core/switching/switch.h"
 #include "setting_laws.h"
 
 #define EVENTS_MAX 4096 /* of one screen */

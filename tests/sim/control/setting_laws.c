@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-#include "control/core/setting_values.h"
+#include "control/core/model/setting_values.h"
 
 #define KEY_SIZE (YK_ID_MAX + YK_SETTING_TEXT_MAX + 16)
 

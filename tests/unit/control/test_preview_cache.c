@@ -1,7 +1,7 @@
 /* When control asks the preview service, and which pictures it keeps; and the configuration. */
 #include "control/preview_cache.h"
 
-#include "control/core/values.h"
+#include "control/core/model/values.h"
 #include "control/preview_config.h"
 #include "lib/suite.h"
 

@@ -3,7 +3,7 @@
 
 #include "base/refusal.h"
 #include "base/timestamp.h"
-#include "control/core/calendar.h"
+#include "control/core/schedules/calendar.h"
 #include "control/zone_file.h"
 #include "lib/suite.h"
 

@@ -1,5 +1,5 @@
 /* The timestamps of network sources. */
-#include "encoder/network_timeline.h"
+#include "encoder/network/network_timeline.h"
 
 #include "lib/suite.h"
 

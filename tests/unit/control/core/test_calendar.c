@@ -1,5 +1,5 @@
 /* Occurrences of a schedule, and the spans of those that were handled. */
-#include "control/core/calendar.h"
+#include "control/core/schedules/calendar.h"
 #include "lib/suite.h"
 #include "sim/dice.h"
 

@@ -1,6 +1,6 @@
 /* One cause is one alert, with one end; and a failing webhook costs nothing but messages. */
-#include "control/core/alert_queue.h"
-#include "control/core/alert_text.h"
+#include "control/core/alerts/alert_queue.h"
+#include "control/core/alerts/alert_text.h"
 #include "unit/schedule_trace.h"
 
 #define AFTER (10 * YK_SECOND)

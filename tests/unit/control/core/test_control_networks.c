@@ -1,6 +1,6 @@
 /* Control sends no source to a screen that its stream cannot reach. */
-#include "control/core/device_status.h"
-#include "control/core/networks.h"
+#include "control/core/model/device_status.h"
+#include "control/core/model/networks.h"
 #include "unit/control_trace.h"
 
 #define CONFINED "{\"group\":\"239.10.0.5\",\"port\":5004}"

@@ -1,5 +1,5 @@
 /* Each occurrence runs once: through daylight saving, outages, clock steps and a full disk. */
-#include "control/core/schedule.h"
+#include "control/core/schedules/schedule.h"
 #include "unit/schedule_trace.h"
 
 #define HOUR_S INT64_C(3600)

@@ -1,5 +1,5 @@
 /* Editing schedules: what is accepted, who may, and what follows other records. */
-#include "control/core/log_search.h"
+#include "control/core/calls/log_search.h"
 #include "unit/schedule_trace.h"
 
 #define PROBLEM(name) json_string_value(SCHEDULE(name, "problem"))

@@ -1,5 +1,5 @@
 /* Which log rows a search finds. tests/control has the search through the database. */
-#include "control/core/log_search.h"
+#include "control/core/calls/log_search.h"
 #include "unit/control_trace.h"
 
 #define FINDS(account, text, wanted) ck_assert_str_eq(found(account, text, false), wanted)

@@ -1,5 +1,5 @@
 /* Screen settings through control (docs/control/screen-settings.md), rule by rule. */
-#include "control/core/log_search.h"
+#include "control/core/calls/log_search.h"
 #include "unit/control_trace.h"
 
 #define SET(who, screens, set) \

@@ -1,6 +1,6 @@
 /* Video walls through control: tiles in switches, presets, undo and Previous. */
-#include "control/core/log_search.h"
-#include "control/core/tiles.h"
+#include "control/core/calls/log_search.h"
+#include "control/core/model/tiles.h"
 #include "unit/schedule_trace.h"
 
 #define WALL(who, source)                                            \

@@ -1,0 +1,14 @@
+/* passwords.h - hashes the `password` of a call, and slows down guessing. The shell hashes one at a
+ * time; meanwhile the call waits, and its handler runs again afterwards. */
+#pragma once
+
+#include "control/core/access/call.h"
+
+/* True when it is the password of this account. Otherwise the call is refused, or waits. */
+bool yk_password_check(struct yk_call *call, const char *account);
+/* The same for the body's `old_password` and the caller's own account. */
+bool yk_password_check_old(struct yk_call *call);
+/* True when the call has the `hash` of a new password. Otherwise it is refused, or waits. */
+bool yk_password_make(struct yk_call *call);
+/* Handles YK_CONTROL_HASHED. */
+void yk_password_hashed(struct yk_control *control, const char *hash);

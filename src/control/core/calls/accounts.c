@@ -1,0 +1,126 @@
+/* The calls that change accounts. What a call leaves out stays. */
+#include "base/name.h"
+#include "control/core/access/name_check.h"
+#include "control/core/access/names.h"
+#include "control/core/access/passwords.h"
+#include "control/core/access/sessions.h"
+#include "control/core/calls/handlers.h"
+#include "control/core/calls/views.h"
+
+static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words)
+{
+    json_t *rooms;
+
+    if (json_is_null(words)) {
+        json_object_del(account, "rooms");
+        return true;
+    }
+    rooms = json_array();
+    json_object_set_new(account, "rooms", rooms);
+    for (size_t i = 0; i < json_array_size(words); i++) {
+        const char *room =
+            yk_call_record(call, "rooms", json_string_value(json_array_get(words, i)));
+
+        if (room == NULL) {
+            return false;
+        }
+        if (yk_record(call->control, "rooms", room) == NULL) {
+            return yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s: no such room; create it first",
+                                  room);
+        }
+        if (!yk_list_has(rooms, room)) {
+            json_array_append_new(rooms, json_string(room));
+        }
+    }
+    return true;
+}
+
+static void answer_token(struct yk_call *call, json_t *result)
+{
+    json_t *view = yk_view(&call->rights, "accounts", call->name);
+
+    (void)result;
+    json_object_set_new(view, "token", json_string(call->secret));
+    yk_call_answer(call, "account", view);
+}
+
+/* A password of null and a token of false remove them. */
+static void set_secrets(struct yk_call *call, json_t *account)
+{
+    char digest[YK_DIGEST_TEXT];
+
+    if (json_object_get(call->body, "password") != NULL) {
+        json_object_set(account, "password", call->hash != NULL ? call->hash : json_null());
+    }
+    if (json_object_get(call->body, "token") != NULL) {
+        json_object_del(account, "token");
+    }
+    if (yk_flag_of(call->body, "token")) {
+        json_object_set_new(account, "token",
+                            json_string(yk_secret_digest(digest, "token", call->secret)));
+        call->then = answer_token;
+    }
+}
+
+/* `name` may be NULL. An existing account keeps its name, even one like "Root". */
+static bool check_reserved(struct yk_call *call, const char *name)
+{
+    return name == NULL || yk_record(call->control, "accounts", name) != NULL ||
+           (strchr(name, '@') == NULL && !yk_name_equal(name, YK_CONTROL_ROOT)) ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "%s: invalid account name; it must not be root or contain @", name);
+}
+
+static bool check_role(struct yk_call *call, const json_t *account)
+{
+    return yk_rank_from(yk_text_of(account, "role")) != YK_RANK_NONE ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "%s: role must be viewer, staff, operator or admin", call->name);
+}
+
+static void edit_account(struct yk_call *call)
+{
+    json_t *account = yk_call_edit(call, "accounts", call->name),
+           *rooms = json_object_get(call->body, "rooms");
+
+    json_object_set(account, "role", json_object_get(call->body, "role"));
+    if (json_object_get(call->body, "password") != NULL ||
+        json_object_get(call->body, "token") != NULL) {
+        yk_sessions_end(call, call->name);
+    }
+    if (check_reserved(call, call->name) && check_reserved(call, yk_text_of(call->body, "name")) &&
+        yk_check_new_record(call) && yk_rename(call) && check_role(call, account) &&
+        (rooms == NULL || set_rooms(call, account, rooms))) {
+        yk_call_omit(call, "old_password");
+        yk_keep_edit(call);
+        set_secrets(call, account);
+    }
+}
+
+void yk_put_account(struct yk_call *call)
+{
+    bool is_own = !call->creates && yk_text_is(call->name, call->rights.account);
+    bool has_password = yk_text_of(call->body, "password") != NULL;
+    size_t password_members = 1 + (json_object_get(call->body, "old_password") != NULL);
+
+    if (!(is_own && has_password && json_object_size(call->body) == password_members) &&
+        !yk_call_check_rank(call, YK_RANK_ADMIN)) {
+        return;
+    }
+    if (is_own && json_object_get(call->body, "password") != NULL &&
+        yk_session_needs_old_password(call) && !yk_password_check_old(call)) {
+        return;
+    }
+    if (!has_password || yk_password_make(call)) {
+        edit_account(call);
+    }
+}
+
+void yk_delete_account(struct yk_call *call)
+{
+    if (yk_check_record(call)) {
+        yk_sessions_end(call, call->name);
+        yk_call_put(call, "accounts", call->name, NULL);
+        yk_keep_edit(call);
+    }
+}

@@ -1,0 +1,278 @@
+/* The calls that change salvos and rooms. What a call leaves out stays. */
+#include "control/core/access/name_check.h"
+#include "control/core/access/names.h"
+#include "control/core/calls/handlers.h"
+#include "control/core/calls/views.h"
+#include "control/core/switching/setting_lines.h"
+#include "control/core/switching/switching.h"
+#include "control/core/switching/walls.h"
+
+/* ---- salvos */
+
+/* Returns the new word that a salvo keeps for screens. Names become ids, for names change. */
+static json_t *keep_screens(struct yk_call *call, const char *word)
+{
+    const struct yk_device *screen;
+    const char *room = yk_room_in(word);
+
+    if (yk_names_one(&call->rights, word)) {
+        screen = yk_call_device(call, word, YK_ROLE_CONSUMER);
+        return screen != NULL ? json_string(yk_device_id(screen)) : NULL;
+    }
+    if (room == NULL) {
+        return json_string(word);
+    }
+    room = yk_call_record(call, "rooms", room);
+    return room != NULL && (yk_has_room(&call->rights, room) ||
+                            yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                                           "room %s is not accessible to %s; ask an admin",
+                                           yk_room_in(word), call->rights.account))
+               ? json_sprintf(YK_ROOM_PREFIX "%s", room)
+               : NULL;
+}
+
+static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
+{
+    json_t *line;
+    size_t i;
+
+    if (!yk_check_lines(call, given)) {
+        return false;
+    }
+    json_object_set_new(salvo, "lines", json_deep_copy(given));
+    json_array_foreach (json_object_get(salvo, "lines"), i, line) {
+        const char *word = yk_text_of(line, "source");
+        const json_t *set = json_object_get(line, "set");
+        const struct yk_device *source = NULL;
+
+        if (json_object_set_new(line, "screen", keep_screens(call, yk_text_of(line, "screen"))) !=
+                0 ||
+            (word != NULL && (source = yk_call_device(call, word, YK_ROLE_PRODUCER)) == NULL)) {
+            return false;
+        }
+        if (source != NULL) {
+            json_object_set_new(line, "source", json_string(yk_device_id(source)));
+        }
+        if (json_is_null(json_object_get(line, "tile"))) {
+            json_object_del(line, "tile");
+        }
+        if (set != NULL &&
+            json_object_set_new(line, "set",
+                                yk_keep_settings(call, yk_text_of(line, "screen"), set)) != 0) {
+            return false;
+        }
+    }
+    return yk_check_walls(call, json_object_get(salvo, "lines"), "give each tile to one screen");
+}
+
+static bool set_wall(struct yk_call *call, json_t *salvo)
+{
+    json_t *lines =
+        yk_call_check(call, call->body,
+                      "screens:l source:s wall:s ask:b name:s place:in create:b") &&
+                (json_object_get(call->body, "wall") != NULL ||
+                 yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "screens and source: only valid with \"wall\"; use \"lines\""))
+            ? yk_wall_lines(call)
+            : NULL;
+    bool good = lines != NULL && set_lines(call, salvo, lines);
+
+    json_decref(lines);
+    return good;
+}
+
+/* An appliance that yoke has never tuned is recorded without a source: "none" would darken it. */
+static bool record_lines(struct yk_call *call, json_t *salvo, const json_t *words)
+{
+    json_t *screens = yk_call_screens(call, words, YK_KIND_HDMI), *lines, *value;
+    const char *id;
+
+    if (screens == NULL) {
+        return false;
+    }
+    lines = json_array();
+    json_object_foreach (screens, id, value) {
+        const struct yk_device *screen = yk_device_find(call->control, id);
+        const struct yk_position *shown = &screen->position;
+        json_t *source = yk_is_foreign_route(call->control, screen, shown, &shown->source)
+                             ? NULL
+                             : yk_text_value(shown->source.text);
+        json_t *set =
+            yk_flag_of(call->body, "settings") ? yk_record_settings(call->control, screen) : NULL;
+
+        if (source != NULL || set != NULL) {
+            json_array_append_new(lines, json_pack("{s:s, s:o*, s:o*, s:o*}", "screen", id,
+                                                   "source", source, "tile",
+                                                   yk_tile_value(shown->tile), "set", set));
+        }
+    }
+    json_object_set_new(salvo, "lines", lines);
+    json_decref(screens);
+    return json_array_size(lines) > 0
+               ? yk_check_walls(call, lines,
+                                "record all screens of a complete wall, or none of them")
+               : yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                "nothing to record; switch these screens to a source first");
+}
+
+static bool check_keeper(struct yk_call *call, const json_t *salvo)
+{
+    return yk_keeps_salvo(&call->rights, salvo) ||
+           yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "preset %s is not limited to the rooms of %s; editing it requires access "
+                          "to all rooms",
+                          call->name, call->rights.account);
+}
+
+/* Renaming needs a preset that exists; anything else may create one. */
+static bool check_name(struct yk_call *call)
+{
+    const char *name = yk_text_of(call->body, "name");
+
+    return (name == NULL || yk_text_is(name, call->name) || yk_check_record(call)) &&
+           yk_check_new_record(call);
+}
+
+void yk_put_salvo(struct yk_call *call)
+{
+    json_t *salvo = yk_call_edit(call, "salvos", call->name),
+           *words = json_object_get(call->body, "record");
+    const json_t *lines = json_object_get(call->body, "lines");
+    bool good;
+
+    /* A preset of other rooms counts as a new one, until its name turns out to be taken. */
+    if (yk_view_type(&call->rights, "salvos", call->name) == NULL) {
+        json_object_clear(salvo);
+    }
+    good = check_keeper(call, salvo);
+    if (words != NULL) {
+        good = good &&
+               yk_call_check(call, call->body, "record:l settings:b ask:b name:s place:in") &&
+               record_lines(call, salvo, words);
+    } else if (good && json_object_get(call->body, "settings") != NULL) {
+        good = yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "settings: only valid with \"record\"; a line takes \"set\"");
+    } else if (json_object_get(call->body, "wall") != NULL ||
+               json_object_get(call->body, "screens") != NULL ||
+               json_object_get(call->body, "source") != NULL) {
+        good = good && set_wall(call, salvo);
+    } else if (lines != NULL || json_object_size(salvo) == 0) {
+        good = good && set_lines(call, salvo, lines);
+    }
+    if (good && check_keeper(call, salvo) && check_name(call) && yk_rename(call)) {
+        json_object_set(
+            salvo, "ask",
+            json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,
+                                    "ask")));
+        json_object_set(salvo, "place", json_object_get(call->body, "place"));
+        yk_keep_edit(call);
+    }
+}
+
+void yk_delete_salvo(struct yk_call *call)
+{
+    if (yk_check_record(call) &&
+        check_keeper(call, yk_record(call->control, "salvos", call->name))) {
+        yk_call_put(call, "salvos", call->name, NULL);
+        yk_keep_edit(call);
+    }
+}
+
+/* ---- rooms */
+
+static void remove_from(json_t *record, const char *member, const char *item)
+{
+    json_object_set_new(record, member,
+                        yk_list_replace(json_object_get(record, member), item, NULL));
+}
+
+/* Takes the screens, which are keys of an object, out of another room. */
+static void leave_room(struct yk_call *call, const char *name, const json_t *screens)
+{
+    json_t *room = yk_call_edit(call, "rooms", name), *kept = json_array(), *id;
+    size_t i;
+
+    json_array_foreach (json_object_get(room, "screens"), i, id) {
+        if (json_object_get(screens, json_string_value(id)) == NULL) {
+            json_array_append(kept, id);
+        }
+    }
+    json_object_set_new(room, "screens", kept);
+}
+
+static bool set_screens(struct yk_call *call, json_t *room, const json_t *words)
+{
+    json_t *screens =
+        json_array_size(words) > 0 ? yk_call_screens(call, words, YK_KIND_NONE) : json_object();
+    json_t *ids = json_array(), *value;
+    bool good = screens != NULL;
+    const char *id;
+
+    json_object_foreach (screens, id, value) {
+        const char *before = yk_device_find(call->control, id)->room;
+
+        /* A screen is in one room at most. The rooms that the call has edited are done. */
+        if (before != NULL &&
+            json_object_get(json_object_get(call->changes, "rooms"), before) == NULL) {
+            leave_room(call, before, screens);
+        }
+        json_array_append_new(ids, json_string(id));
+    }
+    json_object_set_new(room, "screens", ids);
+    json_decref(screens);
+    return good;
+}
+
+static bool set_sources(struct yk_call *call, json_t *room, const json_t *words)
+{
+    json_t *ids = json_array();
+
+    json_object_set_new(room, "sources", ids);
+    for (size_t i = 0; i < json_array_size(words); i++) {
+        const struct yk_device *source =
+            yk_call_device(call, json_string_value(json_array_get(words, i)), YK_ROLE_PRODUCER);
+
+        if (source == NULL) {
+            return false;
+        }
+        if (!yk_list_has(ids, yk_device_id(source))) {
+            json_array_append_new(ids, json_string(yk_device_id(source)));
+            json_object_set(yk_call_edit(call, "settings", yk_device_id(source)), "was_in_room",
+                            json_true());
+        }
+    }
+    return true;
+}
+
+void yk_put_room(struct yk_call *call)
+{
+    const json_t *screens = json_object_get(call->body, "screens"),
+                 *sources = json_object_get(call->body, "sources");
+    json_t *room = yk_call_edit(call, "rooms", call->name);
+
+    json_object_set(room, "place", json_object_get(call->body, "place"));
+    json_object_update_missing_new(room,
+                                   json_pack("{s:[], s:[], s:n}", "screens", "sources", "place"));
+    if (yk_check_new_record(call) && (screens == NULL || set_screens(call, room, screens)) &&
+        (sources == NULL || set_sources(call, room, sources)) && yk_rename(call)) {
+        yk_keep_edit(call);
+    }
+}
+
+void yk_delete_room(struct yk_call *call)
+{
+    const char *name;
+    json_t *account;
+
+    if (!yk_check_record(call)) {
+        return;
+    }
+    json_object_foreach (yk_records(call->control, "accounts"), name, account) {
+        if (yk_list_has(json_object_get(account, "rooms"),
+                        call->name)) { /* an empty list is no room, not all */
+            remove_from(yk_call_edit(call, "accounts", name), "rooms", call->name);
+        }
+    }
+    yk_call_put(call, "rooms", call->name, NULL);
+    yk_keep_edit(call);
+}

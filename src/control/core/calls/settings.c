@@ -1,0 +1,254 @@
+/* The calls that set what people say of a screen or a source: name, number, follows, successor. */
+#include "control/core/access/name_check.h"
+#include "control/core/access/names.h"
+#include "control/core/calls/handlers.h"
+#include "control/core/switching/colours.h"
+#include "control/core/switching/name_sync.h"
+#include "control/core/switching/replacing.h"
+
+#define NOTE_MAX 200 /* characters */
+
+/* Sets a member of a device's settings, and owns `value`; null removes it. */
+static void set(struct yk_call *call, const struct yk_device *device, const char *member,
+                json_t *value)
+{
+    json_t *settings = yk_call_edit(call, "settings", yk_device_id(device));
+
+    if (value == NULL || json_is_null(value)) {
+        json_object_del(settings, member);
+    } else {
+        json_object_set_new(settings, member, value);
+    }
+}
+
+/* Another device of this role whose settings have this value; NULL: there is none. */
+static struct yk_device *find_other(struct yk_call *call, const struct yk_device *device,
+                                    const char *member, const json_t *value)
+{
+    struct yk_device **at = yk_devices_in_order(call->control);
+
+    while (*at != NULL && (*at == device || (*at)->role != device->role ||
+                           !json_equal(json_object_get((*at)->settings, member), value))) {
+        at++;
+    }
+    return *at;
+}
+
+/* Permission to preview one device is not permission for the next, which may be a desktop. */
+static bool hand_over(struct yk_call *call, const struct yk_device *gone,
+                      const struct yk_device *device)
+{
+    bool is_done = yk_hand_over(call, gone, device);
+
+    if (is_done && yk_flag_of(gone->settings, "preview")) {
+        set(call, device, "preview", NULL);
+    }
+    return is_done;
+}
+
+static bool replace(struct yk_call *call, const struct yk_device *device, const char *word)
+{
+    const struct yk_device *gone = yk_call_device(call, word, device->role);
+
+    return gone != NULL && yk_call_check(call, call->body, "replaces:s name:sn note:sn place:in") &&
+           (gone != device ||
+            yk_call_refuse(call, YK_ERROR_SYNTAX,
+                           "%s cannot replace itself; specify the offline device", word)) &&
+           (gone->kind == device->kind ||
+            yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
+                           "%s: the replacement must be of the same kind (HDMI or USB)", word)) &&
+           hand_over(call, gone, device);
+}
+
+/* ---- numbers */
+
+static bool set_number(struct yk_call *call, const struct yk_device *device, json_t *value)
+{
+    const struct yk_device *holder = find_other(call, device, "number", value);
+    json_int_t number;
+
+    if (json_is_null(value)) {
+        return yk_call_check(call, call->body, "number:in") && yk_hand_over(call, device, NULL);
+    }
+    if (device->kind != YK_KIND_HDMI) {
+        return yk_call_refuse(
+            call, YK_ERROR_KIND_MISMATCH,
+            "%s: only HDMI devices have numbers; set the USB port to follow a screen instead",
+            yk_device_id(device));
+    }
+    if (holder != NULL) {
+        set(call, holder, "number", json_incref(json_object_get(device->settings, "number")));
+    }
+    set(call, device, "number", json_incref(value));
+    return yk_call_integer(call, "number", 1, YK_CONTROL_NUMBER_MAX, &number);
+}
+
+static void number_role(struct yk_call *call, enum yk_role role)
+{
+    bool is_used[YK_CONTROL_NUMBER_MAX + 2] = {true};
+    json_int_t next = 0;
+
+    for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
+        json_int_t number = yk_integer_of((*at)->settings, "number");
+
+        is_used[(*at)->role == role && number > 0 && number <= YK_CONTROL_NUMBER_MAX ? number : 0] =
+            true;
+    }
+    for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
+        while (is_used[next]) {
+            next++;
+        }
+        if ((*at)->role == role && (*at)->kind == YK_KIND_HDMI &&
+            yk_integer_of((*at)->settings, "number") == 0 && next <= YK_CONTROL_NUMBER_MAX) {
+            set(call, *at, "number", json_integer(next++));
+        }
+    }
+}
+
+void yk_give_numbers(struct yk_call *call)
+{
+    number_role(call, YK_ROLE_CONSUMER);
+    number_role(call, YK_ROLE_PRODUCER);
+    yk_give_colours(call);
+}
+
+/* ---- follows and belongs */
+
+static bool check_follows(struct yk_call *call, const struct yk_device *device,
+                          const struct yk_device *leader)
+{
+    json_t *id = json_string(yk_device_id(device));
+    bool leads = find_other(call, device, "follows", id) != NULL;
+
+    json_decref(id);
+    if (leads || leader == device || yk_text_of(leader->settings, "follows") != NULL) {
+        return yk_call_refuse(
+            call, YK_ERROR_SYNTAX,
+            "%s: followers cannot be chained; set them all to follow the same screen",
+            yk_device_id(device));
+    }
+    return device->kind == YK_KIND_USB || leader->kind == YK_KIND_HDMI ||
+           yk_call_refuse(
+               call, YK_ERROR_KIND_MISMATCH,
+               "%s: a screen cannot follow a USB port; set the port to follow the screen instead",
+               yk_device_id(device));
+}
+
+static bool set_link(struct yk_call *call, const struct yk_device *device, const char *member)
+{
+    const char *word = yk_text_of(call->body, member);
+    const struct yk_device *other = word != NULL ? yk_call_device(call, word, device->role) : NULL,
+                           *holder;
+    json_t *id = yk_text_value(yk_device_id(other));
+
+    set(call, device, member, id);
+    if (other == NULL) {
+        return word == NULL;
+    }
+    if (device->role == YK_ROLE_CONSUMER) {
+        return check_follows(call, device, other);
+    }
+    if ((holder = find_other(call, device, member, id)) != NULL) { /* a port takes one source */
+        set(call, holder, member, NULL);
+    }
+    return (device->kind == YK_KIND_USB && other->kind == YK_KIND_HDMI) ||
+           yk_call_refuse(
+               call, YK_ERROR_KIND_MISMATCH,
+               "%s: \"belongs\" must be set on a USB source and must name an HDMI source",
+               yk_device_id(device));
+}
+
+/* ---- the calls */
+
+/* A form that sends the stored name again has not renamed anything. */
+static bool set_name(struct yk_call *call, const struct yk_device *device, const char *text)
+{
+    json_t *name = NULL, *stored;
+
+    if (text != NULL && text[0] != 0 && (name = yk_check_device_name(call, device, text)) == NULL) {
+        return false;
+    }
+    stored = json_object_get(yk_call_edit(call, "settings", yk_device_id(device)), "name");
+    if (name != stored && !json_equal(name, stored)) {
+        yk_name_give(call, device, json_string_value(name));
+    }
+    json_decref(name);
+    return true;
+}
+
+static bool set_member(struct yk_call *call, const struct yk_device *device, const char *member,
+                       json_t *value)
+{
+    const char *text = json_string_value(value);
+
+    if (yk_text_is(member, "number")) {
+        return set_number(call, device, value);
+    }
+    if (yk_text_is(member, "everywhere")) {
+        if (json_is_true(value)) {
+            yk_hand_over_rooms(call, device, NULL); /* it leaves its rooms */
+        }
+        set(call, device, "was_in_room", json_is_true(value) ? NULL : json_true());
+        return true;
+    }
+    if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {
+        return set_link(call, device, member);
+    }
+    if (yk_text_is(member, "preview") && device->kind != YK_KIND_HDMI) {
+        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH, "%s: only HDMI sources have previews",
+                              yk_device_id(device));
+    }
+    if (yk_text_is(member, "name")) {
+        return set_name(call, device, text);
+    }
+    set(call, device, member, yk_text_is(text, "") ? NULL : json_incref(value));
+    return yk_text_is(text, "") || yk_call_check_text(call, member, text, NOTE_MAX);
+}
+
+static void after_put(struct yk_call *call, json_t *result)
+{
+    struct yk_device *device = yk_device_find(call->control, call->name);
+
+    yk_hand_over_finish(call);
+    if (device != NULL) {
+        yk_name_sync(call->control, device);
+    }
+    yk_answer_record(call, result);
+}
+
+static void put_device(struct yk_call *call, enum yk_role role)
+{
+    const struct yk_device *device = yk_call_device(call, call->name, role);
+    const char *replaced = yk_text_of(call->body, "replaces"), *member;
+    bool is_note = json_object_size(call->body) == 1 && json_object_get(call->body, "note") != NULL;
+    json_t *value;
+
+    if (device == NULL || (!is_note && !yk_call_check_rank(call, YK_RANK_ADMIN)) ||
+        (replaced != NULL && !replace(call, device, replaced))) {
+        return;
+    }
+    json_object_foreach (call->body, member, value) {
+        if (!yk_text_is(member, "replaces") && !set_member(call, device, member, value)) {
+            return;
+        }
+    }
+    strcpy(call->name, yk_device_id(device));
+    yk_keep_edit(call);
+    if (json_object_get(call->body, "name") != NULL) {
+        json_object_set_new(
+            call->row, "renamed",
+            json_pack("{s:s, s:s?}", "from", yk_device_name(device), "to",
+                      yk_text_of(yk_call_edit(call, "settings", yk_device_id(device)), "name")));
+    }
+    call->then = after_put;
+}
+
+void yk_put_screen(struct yk_call *call)
+{
+    put_device(call, YK_ROLE_CONSUMER);
+}
+
+void yk_put_source(struct yk_call *call)
+{
+    put_device(call, YK_ROLE_PRODUCER);
+}

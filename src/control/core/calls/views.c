@@ -1,0 +1,380 @@
+#include "control/core/calls/views.h"
+
+#include "base/natural.h"
+#include "control/core/calls/previews.h"
+#include "control/core/model/device_place.h"
+#include "control/core/model/device_status.h"
+#include "control/core/model/edit_summary.h"
+#include "control/core/model/networks.h"
+#include "control/core/model/record_types.h"
+#include "control/core/model/spares.h"
+#include "control/core/model/tiles.h"
+#include "control/core/schedules/schedule.h"
+#include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/route.h"
+#include "diagnosis/label.h"
+#include "diagnosis/trouble.h"
+
+/* ---- devices */
+
+static double seconds_ago(const struct yk_control *control, yk_time age)
+{
+    return (double)(yk_control_wall_ms(control) - (json_int_t)(age / YK_MS)) / 1000;
+}
+
+static const char *const looks[] = {
+    [YK_IMPACT_NONE] = "ok",
+    [YK_IMPACT_DEGRADED] = "broken",
+    [YK_IMPACT_WAITING] = "nostream",
+    [YK_IMPACT_FAILED] = "failed",
+    [YK_IMPACT_NO_SOURCE] = "nosource",
+    [YK_IMPACT_OFFLINE] = "unreached",
+};
+
+static json_t *view_faults(const struct yk_peer *peer)
+{
+    json_t *codes = json_array();
+
+    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : 0; faults != 0;) {
+        json_array_append_new(codes, json_string(yk_fault_info(yk_faults_next(&faults))->code));
+    }
+    return codes;
+}
+
+/* Returns the verdict on a device, and writes why it is not healthy. */
+static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
+                                         const struct yk_device *device, const struct yk_peer *peer,
+                                         char why[YK_TROUBLE_MAX])
+{
+    const struct yk_site *site = &rights->control->observer.site;
+    struct yk_node_verdict verdict = yk_device_verdict(rights->control, device);
+
+    if (peer == NULL) {
+        if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
+            strcpy(why, "offline");
+        }
+        return verdict;
+    }
+    if (peer->presence == YK_PRESENCE_LIVE && device->role == YK_ROLE_CONSUMER &&
+        yk_version_compare(&peer->pairing.version, &device->version) < 0) {
+        strcpy(why, "waiting for the screen to confirm the picture");
+        return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
+    }
+    if (verdict.fault == YK_FAULT_NONE && yk_tile_is_unconfirmed(rights->control, device)) {
+        strcpy(why, "waiting for the screen to confirm its part of the video wall");
+        return yk_verdict_make(YK_FAULT_NO_PICTURE, &device->entry.id, device->role);
+    }
+    if (verdict.is_inherited &&
+        !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
+        /* The name and the error text of another room's source are not for this account. */
+        yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_fault_info(verdict.fault)->detail);
+    } else {
+        yk_verdict_text(why, site, peer, &verdict, rights->control->now);
+    }
+    return verdict;
+}
+
+/* A picture breaks, or a source fails, while the screen stays active. */
+static yk_time look_since(const struct yk_device *device, const struct yk_peer *peer,
+                          const struct yk_node_verdict *verdict)
+{
+    if (peer->presence != YK_PRESENCE_LIVE) {
+        return peer->last_ann;
+    }
+    return verdict->fault == YK_FAULT_DUPLICATE_ID ||
+                   (peer->state == YK_STATE_ACTIVE && verdict->fault != YK_FAULT_NONE)
+               ? device->checksum_since
+               : peer->state_since;
+}
+
+static json_t *view_asked(const struct yk_control *control, const struct yk_device *screen)
+{
+    const struct yk_asked *asked = &screen->asked;
+
+    if (!yk_is_asked(control, &screen->asked) ||
+        !(asked->is_promised || (screen->sent != NULL && screen->sent->result == YK_RESULT_OPEN))) {
+        return NULL;
+    }
+    return json_pack("{s:o, s:o*, s:f}", "source", yk_text_value(asked->position.source.text),
+                     "tile", yk_tile_value(asked->position.tile), "at",
+                     seconds_ago(control, control->now + YK_INTENT_CACHE_TTL - asked->until));
+}
+
+/* The id in a member of the settings, unless that device is another account's. */
+static const char *linked(const struct yk_rights *rights, const struct yk_device *device,
+                          const char *member)
+{
+    const char *id = yk_text_of(device->settings, member);
+
+    return yk_sees_device(rights, yk_device_find(rights->control, id)) ? id : NULL;
+}
+
+static json_t *view_warnings(const struct yk_peer *peer)
+{
+    json_t *warnings = json_array();
+    bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
+
+    for (yk_faults faults = is_live ? yk_faults_of(peer) : 0; faults != 0;) {
+        struct yk_node_verdict warning =
+            yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
+
+        if (warning.fault != YK_FAULT_NONE && warning.impact == YK_IMPACT_NONE) {
+            json_array_append_new(warnings, yk_verdict_value(&warning));
+        }
+    }
+    return warnings;
+}
+
+static json_t *view_traits(const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_setting_state *state = &device->setting_state;
+    bool is_live = yk_device_is_live(rights->control, device);
+    json_t *view = json_pack(
+        "{s:o, s:o, s:o, s:b, s:o, s:o}", "device", yk_text_value(device->traits.device), "can",
+        yk_keys_value(device->traits.can), device->role == YK_ROLE_CONSUMER ? "decodes" : "formats",
+        yk_formats_value(device->formats), "replaceable",
+        yk_is_replaceable(rights->control, device), "spares", yk_spares_for(rights, device),
+        "asked_settings", yk_settings_value(&state->newest, state->asked & YK_SETTINGS_TYPED));
+
+    if (device->role == YK_ROLE_CONSUMER) {
+        json_object_update_new(
+            view,
+            json_pack(
+                "{s:o, s:o, s:o}", "settings",
+                yk_settings_value(&state->confirmed, state->confirmed.has_value & YK_LINE_SETTINGS),
+                "display", yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
+                "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+    }
+    return view;
+}
+
+static void add_source(json_t *view, const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_control *control = rights->control;
+    const json_t *settings = device->settings;
+
+    json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
+    json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
+    json_object_update_new(view,
+                           json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
+                                     "arrival", json_object_get(settings, "arrival")));
+    json_object_update_new(view,
+                           json_pack("{s:O?, s:o}", "preview", json_object_get(settings, "preview"),
+                                     "preview_status", yk_preview_status(control, device)));
+}
+
+static void add_screen(json_t *view, const struct yk_rights *rights, const struct yk_device *device,
+                       const struct yk_node_verdict *verdict)
+{
+    const struct yk_control *control = rights->control;
+    const json_t *lock = yk_record(control, "locks", yk_device_id(device));
+
+    json_object_set_new(view, "off", yk_text_value(yk_off_name(verdict->off)));
+    json_object_set_new(view, "identified",
+                        device->identified_ms != 0 ? json_real((double)device->identified_ms / 1000)
+                                                   : json_null());
+    json_object_update_new(view,
+                           json_pack("{s:s?, s:s?, s:o, s:o, s:o?, s:o?}", "room", device->room,
+                                     "follows", linked(rights, device, "follows"), "shows",
+                                     yk_text_value(device->position.source.text), "before",
+                                     yk_text_value(device->position.before.text), "asked",
+                                     view_asked(control, device), "lock",
+                                     lock != NULL ? yk_lock_view(control, lock) : NULL));
+    json_object_update_new(view,
+                           json_pack("{s:o?, s:o?}", "tile", yk_tile_value(device->position.tile),
+                                     "before_tile", yk_tile_value(device->position.before_tile)));
+}
+
+static json_t *view_device(const struct yk_rights *rights, const struct yk_device *device)
+{
+    const struct yk_control *control = rights->control;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+    const json_t *settings = device->settings;
+    char why[YK_TROUBLE_MAX] = "";
+    struct yk_node_verdict verdict = verdict_of(rights, device, peer, why);
+    json_t *since =
+        peer == NULL
+            ? NULL
+            : json_real(seconds_ago(control, control->now - look_since(device, peer, &verdict)));
+    json_t *view =
+        json_pack("{s:s, s:s, s:O?, s:O?, s:O?, s:s, s:s, s:o, s:o?}", "id", yk_device_id(device),
+                  "name", yk_device_name(device), "number", json_object_get(settings, "number"),
+                  "place", json_object_get(settings, "place"), "note",
+                  json_object_get(settings, "note"), "kind", yk_kind_name(device->kind), "look",
+                  looks[verdict.impact], "why", yk_text_value(why), "since", since);
+
+    json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
+    json_object_set_new(view, "faults", view_faults(peer));
+    json_object_set_new(view, "warnings", view_warnings(peer));
+    json_object_update_new(view, view_traits(rights, device));
+    yk_device_place_view(device, view);
+    yk_hearing_view(control, device, view);
+    if (device->role == YK_ROLE_CONSUMER) {
+        add_screen(view, rights, device, &verdict);
+    } else {
+        add_source(view, rights, device);
+    }
+    return view;
+}
+
+/* ---- all tables */
+
+json_t *yk_site_settings(const struct yk_control *control)
+{
+    json_t *view = json_copy(control->site);
+
+    json_object_update(view, yk_record(control, YK_SITE_TABLE, YK_SITE_RECORD));
+    json_object_set_new(view, "schedule_time_zone",
+                        yk_text_value(yk_scheduler_zone(control)->name));
+    return view;
+}
+
+static json_t *view_account(const json_t *record)
+{
+    return json_pack("{s:s?, s:O?, s:b, s:b}", "role", yk_text_of(record, "role"), "rooms",
+                     json_object_get(record, "rooms"), "has_password",
+                     yk_text_of(record, "password") != NULL, "has_token",
+                     yk_text_of(record, "token") != NULL);
+}
+
+/* Returns a new object with the key and `members`, which it takes over. */
+static json_t *with_key(const struct yk_record_type *type, const char *key, json_t *members)
+{
+    json_t *view = json_pack("{s:s}", "id", key);
+
+    if (type->key_member != NULL) {
+        json_object_set_new(view, type->key_member, json_string(key));
+    }
+    json_object_update_new(view, members);
+    return view;
+}
+
+json_t *yk_view(const struct yk_rights *rights, const char *table, const char *key)
+{
+    const struct yk_record_type *type = yk_record_type_of(table);
+    json_t *record = yk_record(rights->control, table, key);
+
+    switch (type->view) {
+    case YK_VIEW_AS_DEVICE:
+        return view_device(rights, yk_device_find(rights->control, key));
+    case YK_VIEW_AS_LOCK:
+        return with_key(type, key, yk_lock_view(rights->control, record));
+    case YK_VIEW_AS_ACCOUNT:
+        return with_key(type, key, view_account(record));
+    case YK_VIEW_AS_SITE:
+        return with_key(type, key, yk_site_settings(rights->control));
+    case YK_VIEW_AS_SCHEDULE:
+        return with_key(type, key, yk_schedule_view(rights, key));
+    case YK_VIEW_AS_STORED:
+        break;
+    }
+    return with_key(type, key, json_incref(record));
+}
+
+json_t *yk_view_gone(const char *table, const char *key)
+{
+    return with_key(yk_record_type_of(table), key, json_pack("{s:b}", "gone", true));
+}
+
+/* Rooms and presets with a place come first, in that order. */
+static bool is_before(const json_t *records, const char *a, const char *b)
+{
+    const json_t *left = json_object_get(json_object_get(records, a), "place"),
+                 *right = json_object_get(json_object_get(records, b), "place");
+
+    if ((!json_is_integer(left) && !json_is_integer(right)) || json_equal(left, right)) {
+        return yk_natural_compare(a, b) < 0;
+    }
+    return json_is_integer(left) &&
+           (!json_is_integer(right) || json_integer_value(left) < json_integer_value(right));
+}
+
+json_t *yk_view_keys(struct yk_control *control, const char *table)
+{
+    json_t *keys = json_array(), *records = yk_records(control, table), *record;
+    const char *key;
+
+    if (yk_record_type_of(table)->visibility == YK_VISIBLE_WITH_DEVICE) {
+        for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+            json_array_append_new(keys, json_string(yk_device_id(*at)));
+        }
+        return keys;
+    }
+    json_object_foreach (records, key, record) {
+        size_t place = json_array_size(keys);
+
+        while (place > 0 &&
+               is_before(records, key, json_string_value(json_array_get(keys, place - 1)))) {
+            place--;
+        }
+        json_array_insert_new(keys, place, json_string(key));
+    }
+    return keys;
+}
+
+/* A try to show another room's source does not tell this room of it. */
+static json_t *view_line(const struct yk_rights *rights, json_t *line)
+{
+    const struct yk_device *source = yk_device_find(rights->control, yk_text_of(line, "source"));
+
+    if (source == NULL || !yk_text_is(yk_text_of(line, "outcome"), "forbidden") ||
+        yk_sees_device(rights, source)) {
+        return json_incref(line);
+    }
+    line = json_copy(line);
+    json_object_update_new(line, json_pack("{s:n, s:b, s:s}", "source", "source_hidden", true,
+                                           "text", "the source is not available in this room"));
+    return line;
+}
+
+json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
+{
+    json_t *view, *lines, *line;
+    size_t i;
+
+    if (rights->rooms == NULL) {
+        json_t *summary = yk_edit_summary(rights->control, row);
+
+        if (summary == NULL) {
+            return json_incref(row);
+        }
+        view = json_copy(row);
+        json_object_set_new(view, "summary", summary);
+        return view;
+    }
+    lines = json_array();
+    json_array_foreach (json_object_get(row, "lines"), i, line) {
+        if (yk_sees_device(rights, yk_device_find(rights->control, yk_text_of(line, "screen")))) {
+            json_array_append_new(lines, view_line(rights, line));
+        }
+    }
+    view = json_array_size(lines) > 0 ? json_copy(row) : NULL;
+    json_object_set_new(view, "lines", lines);
+    if (yk_view_type(rights, "salvos", yk_text_of(row, "salvo")) == NULL) {
+        json_object_del(view, "salvo");
+        json_object_del(view, "schedule");
+    }
+    return view;
+}
+
+json_t *yk_view_notes(const struct yk_rights *rights)
+{
+    json_t *notes = json_array(), *value;
+    const char *key;
+
+    json_object_foreach (rights->control->notes, key, value) {
+        json_t *text =
+            yk_text_is(key, YK_SCHEDULES) ? yk_schedules_note(rights) : json_incref(value);
+
+        if (text != NULL) {
+            json_array_append_new(notes, json_pack("{s:s, s:o}", "what", key, "text", text));
+        }
+    }
+    json_object_foreach (yk_records(rights->control, "notices"), key, value) {
+        if (yk_text_is(yk_text_of(value, "account"), rights->account)) {
+            json_array_append_new(notes, json_pack("{s:s, s:s, s:s?}", "what", "lock-ended", "id",
+                                                   key, "text", yk_text_of(value, "text")));
+        }
+    }
+    return notes;
+}

@@ -1,0 +1,94 @@
+#include "control/core/model/device_status.h"
+
+#include "control/core/model/device_place.h"
+
+static bool asks_for_source(const struct yk_control *control, const struct yk_asked *asked)
+{
+    return yk_is_asked(control, asked) && asked->position.source.size > 0;
+}
+
+/* An offline screen is off on purpose if its newest setting says so, whether or not it got that. */
+static enum yk_off off_while_offline(const struct yk_control *control,
+                                     const struct yk_device *screen, enum yk_off announced)
+{
+    enum yk_power power = screen->setting_state.newest.power;
+
+    if (power == YK_POWER_AUTO) {
+        return asks_for_source(control, &screen->asked) ||
+                       asks_for_source(control, &screen->foreign)
+                   ? YK_OFF_NO
+                   : announced;
+    }
+    return power == YK_POWER_OFF && yk_setting_in(screen->traits.can, YK_SETTING_POWER)
+               ? YK_OFF_BY_SETTING
+               : YK_OFF_NO;
+}
+
+struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
+                                         const struct yk_device *device)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *peer = yk_peers_find(peers, &device->entry.id);
+    struct yk_node_verdict verdict = peer != NULL
+                                         ? yk_verdict_of(peers, peer)
+                                         : yk_verdict_make(yk_device_unheard_fault(control, device),
+                                                           &device->entry.id, device->role);
+
+    if (peer == NULL) {
+        verdict.is_appliance = device->traits.device[0] != 0;
+        verdict.is_relayed = device->place.network != YK_OWN_NETWORK;
+    }
+    if (!yk_device_is_live(control, device)) {
+        verdict.off = off_while_offline(control, device, verdict.off);
+    }
+    return verdict;
+}
+
+void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
+                         struct yk_settings *values)
+{
+    if (!yk_device_is_live(control, screen) || values->power == YK_POWER_AUTO) {
+        return;
+    }
+    if (screen->traits.display == YK_DISPLAY_OFF) {
+        values->power = YK_POWER_OFF;
+        values->has_value |= YK_SETTING_BIT(YK_SETTING_POWER);
+    } else if (screen->traits.display == YK_DISPLAY_ON && values->power == YK_POWER_OFF) {
+        values->power = YK_POWER_ON;
+    }
+}
+
+/* The verdict on unheard devices depends on whether their network is heard. */
+static void show_unheard(struct yk_control *control, uint16_t network)
+{
+    bool is_first = yk_census_total(&control->observer.site.peers.census).live == 1;
+
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        uint16_t other = (*at)->place.network;
+
+        /* The first relayed node also ends "relay-down" for all other networks. */
+        if ((other == network || (is_first && other != YK_OWN_NETWORK)) &&
+            !yk_device_is_live(control, *at)) {
+            yk_record_show(control, "devices", yk_device_id(*at));
+        }
+    }
+}
+
+void yk_device_note_place(struct yk_control *control, struct yk_device *device,
+                          const struct yk_peer *peer)
+{
+    const struct yk_census *census = &control->observer.site.peers.census;
+    struct yk_place place = yk_peer_place(peer);
+
+    if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
+        place.is_confined = device->place.is_confined;
+    }
+    if (place.network != device->place.network || place.is_confined != device->place.is_confined) {
+        device->place = place;
+        yk_device_changed(control, device);
+    }
+    if (place.network != YK_OWN_NETWORK && device->checksum == 0 &&
+        yk_census_count(census, place.network).live == 1) {
+        show_unheard(control, place.network);
+    }
+}

@@ -1,0 +1,16 @@
+/* device_status.h - how a device is doing, from its announcements and from what control has asked
+ * of it. Views, results and alerts all use these, so that they agree. */
+#pragma once
+
+#include "control/core/model/devices.h"
+
+/* Like yk_verdict_of, but also for a device that was not heard since the start. */
+struct yk_node_verdict yk_device_verdict(const struct yk_control *control,
+                                         const struct yk_device *device);
+/* Corrects the power in `values` where the display reports something else, as after the use of its
+ * remote control. `auto` stays. */
+void yk_device_read_back(const struct yk_control *control, const struct yk_device *screen,
+                         struct yk_settings *values);
+/* Records the network that an announcement came from. */
+void yk_device_note_place(struct yk_control *control, struct yk_device *device,
+                          const struct yk_peer *peer);

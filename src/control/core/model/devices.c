@@ -1,0 +1,371 @@
+#include "control/core/model/devices.h"
+
+#include <stdlib.h>
+
+#include "base/natural.h"
+#include "control/core/model/device_place.h"
+#include "diagnosis/label.h"
+
+struct yk_device *yk_device_find(const struct yk_control *control, const char *id)
+{
+    struct yk_id parsed = yk_id_from(id);
+
+    return yk_table_find(&control->devices, &parsed);
+}
+
+struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *id)
+{
+    struct yk_device *device = yk_table_add(&control->devices, id);
+
+    if (device != NULL) {
+        device->serial = ++control->last_serial;
+    }
+    control->is_ordered = false;
+    yk_control_note(
+        control, "full",
+        device != NULL
+            ? ""
+            : "node limit reached, ignoring new nodes; remove unused offline devices in Setup");
+    return device;
+}
+
+static int by_name(const void *a, const void *b)
+{
+    const struct yk_device *const *left = a, *const *right = b;
+    int order = yk_natural_compare(yk_device_name(*left), yk_device_name(*right));
+
+    return order != 0 ? order : yk_natural_compare(yk_device_id(*left), yk_device_id(*right));
+}
+
+struct yk_device **yk_devices_in_order(struct yk_control *control)
+{
+    size_t count = 0;
+
+    if (!control->is_ordered) {
+        for (void *at = yk_table_oldest(&control->devices); at != NULL;
+             at = yk_table_next(&control->devices, at)) {
+            control->order[count++] = at;
+        }
+        control->order[count] = NULL;
+        qsort(control->order, count, sizeof *control->order, by_name);
+        control->is_ordered = true;
+    }
+    return control->order;
+}
+
+static void index_members(struct yk_control *control, const char *room, const json_t *ids,
+                          enum yk_role role)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        struct yk_device *device =
+            yk_device_find(control, json_string_value(json_array_get(ids, i)));
+
+        if (device != NULL && device->role == role) {
+            device->room = room;
+        }
+    }
+}
+
+void yk_devices_index(struct yk_control *control)
+{
+    const char *name;
+    json_t *room;
+
+    control->is_ordered = false;
+    json_object_clear(control->leaders);
+    for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        at->settings = yk_record(control, "settings", yk_device_id(at));
+        at->room = NULL;
+        json_object_set(control->leaders, yk_text_of(at->settings, "follows"), json_true());
+    }
+    json_object_foreach (yk_records(control, "rooms"), name, room) {
+        index_members(control, name, json_object_get(room, "screens"), YK_ROLE_CONSUMER);
+        index_members(control, name, json_object_get(room, "sources"), YK_ROLE_PRODUCER);
+    }
+}
+
+void yk_device_changed(struct yk_control *control, const struct yk_device *device)
+{
+    yk_record_save(control, "devices", yk_device_id(device));
+    yk_record_show(control, "devices", yk_device_id(device));
+}
+
+const char *yk_device_id(const struct yk_device *device)
+{
+    return device != NULL ? device->entry.id.text : "";
+}
+
+const char *yk_device_name(const struct yk_device *device)
+{
+    const char *given = yk_text_of(device->settings, "name");
+
+    return given != NULL                    ? given
+           : device->announced_name[0] != 0 ? device->announced_name
+                                            : yk_device_id(device);
+}
+
+bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device)
+{
+    return yk_peers_is_live(&control->observer.site.peers, &device->entry.id);
+}
+
+/* An older agent announces no traits, but only an appliance is switched to a channel. */
+bool yk_is_foreign_route(const struct yk_control *control, const struct yk_device *screen,
+                         const struct yk_position *position, const struct yk_id *other)
+{
+    const struct yk_device *source = yk_table_find(&control->devices, other);
+    yk_formats formats = screen->formats != 0 || source == NULL ? screen->formats : source->formats;
+
+    return position->is_unset && (screen->traits.device[0] != 0 || formats == YK_FORMAT_CHANNEL);
+}
+
+bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked)
+{
+    return asked->version.n != 0 && control->now < asked->until;
+}
+
+const char *yk_role_word(enum yk_role role)
+{
+    return role == YK_ROLE_CONSUMER ? "screen" : "source";
+}
+
+bool yk_position_is_same(const struct yk_position *a, const struct yk_position *b)
+{
+    return yk_id_equal(&a->source, &b->source) && yk_tile_equal(a->tile, b->tile);
+}
+
+void yk_position_follow(struct yk_position *position, const struct yk_position *shown)
+{
+    bool stays = yk_position_is_same(position, shown);
+
+    position->before = stays ? shown->before : shown->source;
+    position->before_tile = stays ? shown->before_tile : shown->tile;
+    position->has_before = !stays || shown->has_before;
+    position->is_before_unset = stays ? shown->is_before_unset : shown->is_unset;
+}
+
+/* ---- for the store */
+
+json_t *yk_position_write(const struct yk_position *position)
+{
+    json_t *written =
+        json_pack("[s, s?, I, I, I, b, b]", position->source.text,
+                  position->has_before ? position->before.text : NULL, position->request,
+                  position->panel, position->others, position->is_unset, position->is_before_unset);
+
+    if (yk_tile_is_set(position->tile) || yk_tile_is_set(position->before_tile)) {
+        json_array_append_new(written,
+                              json_pack("{s:o*, s:o*}", "tile", yk_tile_value(position->tile),
+                                        "before_tile", yk_tile_value(position->before_tile)));
+    }
+    return written;
+}
+
+struct yk_position yk_position_read(const json_t *written)
+{
+    const char *before = json_string_value(json_array_get(written, 1));
+    const json_t *tiles = json_array_get(written, 7);
+
+    return (struct yk_position){.source = yk_id_from(json_string_value(json_array_get(written, 0))),
+                                .before = yk_id_from(before),
+                                .tile = yk_tile_from(json_object_get(tiles, "tile")),
+                                .before_tile = yk_tile_from(json_object_get(tiles, "before_tile")),
+                                .has_before = before != NULL,
+                                .request = json_integer_value(json_array_get(written, 2)),
+                                .panel = json_integer_value(json_array_get(written, 3)),
+                                .others = json_integer_value(json_array_get(written, 4)),
+                                .is_unset = json_is_true(json_array_get(written, 5)),
+                                .is_before_unset = json_is_true(json_array_get(written, 6))};
+}
+
+static json_t *write_pairing(const struct yk_version *version, const struct yk_position *position)
+{
+    return json_pack("{s:I, s:s, s:o}", "counter", (json_int_t)version->n, "author",
+                     version->author.text, "position", yk_position_write(position));
+}
+
+static void read_pairing(struct yk_control *control, struct yk_version *version,
+                         struct yk_position *position, const json_t *written)
+{
+    version->n = (uint64_t)yk_integer_of(written, "counter");
+    version->author = yk_id_from(yk_text_of(written, "author"));
+    *position = yk_position_read(json_object_get(written, "position"));
+    if (position->request > control->last_request) { /* it may have no row in the log */
+        control->last_request = position->request;
+    }
+}
+
+static json_t *write_asked(const struct yk_control *control, const struct yk_asked *asked)
+{
+    json_t *written;
+
+    if (!yk_is_asked(control, asked)) {
+        return NULL;
+    }
+    written = write_pairing(&asked->version, &asked->position);
+    json_object_update_new(written,
+                           json_pack("{s:s, s:I, s:b, s:I}", "account", asked->account, "undoes",
+                                     asked->undoes, "promised", asked->is_promised, "until_ms",
+                                     yk_control_wall_ms(control) +
+                                         (json_int_t)((asked->until - control->now) / YK_MS)));
+    return written;
+}
+
+static json_t *write_traits(const struct yk_device *device)
+{
+    return device->has_traits
+               ? json_pack("{s:o, s:o, s:s}", "can", yk_keys_value(device->traits.can), "formats",
+                           yk_formats_value(device->formats), "device", device->traits.device)
+               : NULL;
+}
+
+json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device)
+{
+    json_t *record = write_pairing(&device->version, &device->position);
+
+    json_object_update_new(
+        record, json_pack("{s:s, s:s, s:s, s:o*, s:o*}", "role", yk_role_name(device->role), "kind",
+                          yk_kind_name(device->kind), "name", device->announced_name, "asked",
+                          write_asked(control, &device->asked), "foreign",
+                          write_asked(control, &device->foreign)));
+    json_object_update_new(record,
+                           json_pack("{s:o*, s:o*}", "traits", write_traits(device), "settings",
+                                     yk_setting_state_write(control, &device->setting_state)));
+    yk_device_place_write(device, record);
+    return record;
+}
+
+static struct yk_slice slice_of(const json_t *object, const char *member)
+{
+    const char *text = yk_text_of(object, member);
+
+    return yk_slice_of(text != NULL ? text : "");
+}
+
+static void read_asked(struct yk_control *control, struct yk_asked *asked, const json_t *written)
+{
+    json_int_t left_ms = yk_integer_of(written, "until_ms") - yk_control_wall_ms(control);
+    yk_time left = left_ms > 0 ? yk_time_of_ms((uint64_t)left_ms) : 0;
+
+    read_pairing(control, &asked->version, &asked->position, written);
+    yk_plain(asked->account, sizeof asked->account, slice_of(written, "account"));
+    asked->undoes = yk_integer_of(written, "undoes");
+    asked->is_promised = yk_flag_of(written, "promised");
+    asked->until = control->now + (left < YK_INTENT_CACHE_TTL ? left : YK_INTENT_CACHE_TTL);
+}
+
+static void read_traits(struct yk_device *device, const json_t *written)
+{
+    device->has_traits = written != NULL;
+    device->traits.can = yk_keys_from(json_object_get(written, "can"));
+    device->formats = yk_formats_from(json_object_get(written, "formats"));
+    yk_traits_set_device(&device->traits, slice_of(written, "device"));
+}
+
+void yk_device_read(struct yk_control *control, const char *id, const json_t *record)
+{
+    struct yk_device *device = yk_device_find(control, id), kept = {.entry.id = yk_id_from(id)};
+    bool is_new = device == NULL;
+
+    read_pairing(control, &kept.version, &kept.position, record);
+    kept.position.is_unset = kept.version.n == 0;
+    if (is_new) {
+        if (kept.entry.id.size == 0 || (device = yk_device_add(control, &kept.entry.id)) == NULL) {
+            return;
+        }
+        device->role = yk_role_from_string(slice_of(record, "role"));
+        device->kind = yk_kind_from_string(slice_of(record, "kind"));
+        yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
+        read_traits(device, json_object_get(record, "traits"));
+        yk_device_place_read(control, device, record);
+    }
+    yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
+    if (!is_new && (yk_version_compare(&kept.version, &device->version) != 0 ||
+                    device->last_counter != 0 || device->foreign.version.n != 0)) {
+        /* It was switched while the store was away: no undo may go back past that. */
+        device->position.request = device->position.others = device->asked.position.others =
+            yk_control_next_request(control);
+        return;
+    }
+    device->version = kept.version;
+    device->position = kept.position;
+    read_asked(control, &device->asked, json_object_get(record, "asked"));
+    read_asked(control, &device->foreign, json_object_get(record, "foreign"));
+    device->last_counter = device->asked.version.n;
+}
+
+static void review_verdict(struct yk_control *control, const struct yk_peer *peer)
+{
+    struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
+    struct yk_node_verdict verdict = yk_verdict_of(&control->observer.site.peers, peer);
+
+    if (device == NULL) {
+        return;
+    }
+    /* An inherited verdict quotes the source, whose text may have changed. */
+    if (verdict.fault != device->fault || verdict.is_inherited) {
+        yk_record_show(control, "devices", yk_device_id(device));
+    }
+    if (verdict.fault != device->fault) {
+        device->fault = verdict.fault;
+        device->checksum_since = control->now;
+    }
+}
+
+static bool may_share_outage(const struct yk_peer *a, const struct yk_peer *b)
+{
+    return yk_same_host(a, b) || (yk_peer_place(a).network != YK_OWN_NETWORK &&
+                                  yk_peer_place(b).network != YK_OWN_NETWORK);
+}
+
+void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *changed = yk_peers_find(peers, id), *peer = NULL;
+
+    yk_record_show(control, "devices", id->text);
+    /* A screen affects only the verdicts of offline nodes, so usually there is nothing to scan. */
+    if (changed != NULL && changed->role != YK_ROLE_PRODUCER &&
+        peers->live_count == peers->table.count) {
+        review_verdict(control, changed);
+        return;
+    }
+    while (changed != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
+        if (peer == changed ||
+            (changed->role == YK_ROLE_PRODUCER && yk_id_equal(&peer->pairing.producer, id)) ||
+            (peer->presence == YK_PRESENCE_LOST && may_share_outage(peer, changed))) {
+            review_verdict(control, peer);
+        }
+    }
+}
+
+void yk_control_observed(struct yk_control *control)
+{
+    for (size_t i = 0; i < control->observer.change_count; i++) {
+        struct yk_change *change = yk_allocate(sizeof *change);
+
+        *change = control->observer.changes[i];
+        yk_control_emit(control, YK_CONTROL_OBSERVED, NULL)->change = change;
+        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
+            change->kind == YK_CHANGE_RETURNED) {
+            yk_device_show_health(control, &change->id);
+        }
+    }
+}
+
+json_t *yk_verdict_value(const struct yk_node_verdict *verdict)
+{
+    struct yk_verdict_members members;
+    json_t *view;
+
+    if (verdict->fault == YK_FAULT_NONE) {
+        return json_null();
+    }
+    yk_verdict_members(&members, verdict);
+    view = json_object();
+    for (size_t i = 0; i < YK_VERDICT_MEMBERS; i++) {
+        json_object_set_new(view, members.list[i].name, json_string(members.list[i].value));
+    }
+    return view;
+}

@@ -1,0 +1,112 @@
+/* devices.h - the screens and sources that were ever heard. What a node announces now is in its
+ * peer (core/site/peers.h); here is what outlasts that, and a restart. */
+#pragma once
+
+#include "control/core/model/setting_state.h"
+#include "diagnosis/verdict.h"
+
+/* Faults of a screen that no switch cures, apart from an offline appliance. */
+#define YK_OWN_FAULTS                                                                \
+    (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | \
+     YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+
+/* What a screen shows, and how that came about. */
+struct yk_position {
+    struct yk_id source;              /* "none": nothing */
+    struct yk_id before;              /* for "previous" */
+    struct yk_tile tile, before_tile; /* of a video wall; zeroed: the whole picture */
+    bool has_before;
+    /* The screen was never paired, so an appliance shows whatever it was tuned to. */
+    bool is_unset, is_before_unset;
+    json_int_t request; /* that changed the source last; an undo puts the earlier one back */
+    json_int_t panel;   /* of that request (yk_call.panel); 0: it did not come through control */
+    json_int_t others;  /* the last request before it that was not of this panel */
+};
+
+/* An intent for a screen, until the screen has answered it or another one has won. */
+struct yk_asked {
+    struct yk_version version; /* n 0: there is none */
+    struct yk_position position;
+    char account[YK_NAME_BYTES_MAX + 1];
+    json_int_t undoes; /* the request that it takes back; 0: none */
+    yk_time until;     /* when the agents forget it */
+    bool is_promised;  /* somebody was told that the screen follows when it is back */
+};
+
+struct yk_device {
+    struct yk_entry entry; /* entry.id is the node's */
+    uint64_t serial;       /* unique in this run, even if a node is forgotten and returns */
+    enum yk_role role;
+    enum yk_kind kind;
+    char announced_name[YK_NAME_BYTES_MAX + 1];
+    json_int_t checksum;    /* of what it announced last; 0: nothing since the start */
+    yk_time checksum_since; /* or since another node changed its verdict */
+    enum yk_fault fault;    /* its verdict when it was last published */
+
+    /* As last announced, also while it is offline. */
+    bool has_traits; /* false: it was not heard since control keeps them */
+    struct yk_traits traits;
+    yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
+    struct yk_place place;
+    struct yk_setting_state setting_state;
+
+    bool is_unplugged;    /* its agent runs, but its appliance does not respond */
+    yk_faults own_faults; /* those of YK_OWN_FAULTS, also while its driver tries again */
+    struct yk_id played;  /* the source with which a screen last worked */
+
+    /* From the records, by yk_devices_index. */
+    const json_t *settings;
+    const char *room; /* of a screen; any one of a source; NULL: none */
+
+    /* Screens only; see route.h. */
+    struct yk_version version; /* that it has confirmed */
+    struct yk_position position;
+    yk_time confirmed_at;
+    json_int_t
+        identified_ms;       /* when it last confirmed that it shows its name; 0: not in this run */
+    uint64_t last_counter;   /* of the versions that we wrote */
+    struct yk_asked asked;   /* our last one */
+    struct yk_asked foreign; /* the newest one that was sent past control */
+    struct yk_switch_line *sent, *queued;
+};
+
+/* NULL: there is none; `id` may be NULL. */
+struct yk_device *yk_device_find(const struct yk_control *control, const char *id);
+/* Adds a device; NULL when there is no room. */
+struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *id);
+/* All devices in the natural order of their names, then NULL. Valid until one changes. */
+struct yk_device **yk_devices_in_order(struct yk_control *control);
+/* To be called after settings or rooms have changed. */
+void yk_devices_index(struct yk_control *control);
+/* Saves the device soon, and shows it again. */
+void yk_device_changed(struct yk_control *control, const struct yk_device *device);
+
+/* Its id; "" for NULL. */
+const char *yk_device_id(const struct yk_device *device);
+const char *yk_device_name(const struct yk_device *device);
+bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device);
+/* True when this position stands for a channel that yoke did not set, and so cannot restore.
+ * `other` is a source that the screen is switched to or from. */
+bool yk_is_foreign_route(const struct yk_control *control, const struct yk_device *screen,
+                         const struct yk_position *position, const struct yk_id *other);
+/* True while the intent may still reach its screen. */
+bool yk_is_asked(const struct yk_control *control, const struct yk_asked *asked);
+/* "screen" or "source". */
+const char *yk_role_word(enum yk_role role);
+
+/* True when both have the same source and the same tile. */
+bool yk_position_is_same(const struct yk_position *a, const struct yk_position *b);
+/* Sets what "previous" means for a position that comes after `shown`. */
+void yk_position_follow(struct yk_position *position, const struct yk_position *shown);
+
+/* The forms for the store. What was heard of a device since counts more than its record. */
+json_t *yk_position_write(const struct yk_position *position);
+struct yk_position yk_position_read(const json_t *written);
+json_t *yk_device_write(const struct yk_control *control, const struct yk_device *device);
+void yk_device_read(struct yk_control *control, const char *id, const json_t *record);
+/* Publishes a device whose state or presence changed, and the devices whose verdict changes with it: its screens, and offline nodes on its host. */
+void yk_device_show_health(struct yk_control *control, const struct yk_id *id);
+/* Passes on the changes that the last call of the observer has reported. */
+void yk_control_observed(struct yk_control *control);
+/* A verdict as the API shows it: JSON null when healthy. */
+json_t *yk_verdict_value(const struct yk_node_verdict *verdict);

@@ -1,0 +1,100 @@
+#include "control/core/model/edit_summary.h"
+
+#include <string.h>
+
+#include "base/refusal.h"
+#include "control/core/model/record_types.h"
+#include "control/core/model/values.h"
+
+/* Record types and API members that the pages call something else. */
+static const char *term_for(const char *word)
+{
+    static const struct {
+        const char *word, *term;
+    } terms[] = {
+        {"salvo", "preset"},
+        {"lines", "screens and sources"},
+        {"record", "current routing recorded"},
+        {"ask", "confirmation"},
+        {"place", "order"},
+        {"token", "sign-in link"},
+        {"follows", "followed screen"},
+        {"belongs", "linked source"},
+        {"everywhere", "rooms"},
+        {"replaces", "replaces another device"},
+    };
+
+    for (size_t i = 0; i < sizeof terms / sizeof *terms; i++) {
+        if (yk_text_is(word, terms[i].word)) {
+            return terms[i].term;
+        }
+    }
+    return word;
+}
+
+const char *yk_record_noun(const char *table)
+{
+    const char *name = yk_record_type_of(table)->name;
+
+    return name != NULL ? term_for(name) : "device";
+}
+
+/* Splits a stored "TYPE NAME: MEMBER, MEMBER" in place. Only the name can contain a colon. */
+static bool split(char *text, char **name, char **members)
+{
+    char *space = strchr(text, ' '), *colon = NULL;
+
+    for (char *at = space; at != NULL && (at = strstr(at, ": ")) != NULL; at++) {
+        colon = at;
+    }
+    if (colon == NULL) {
+        return false;
+    }
+    *space = *colon = 0;
+    *name = space + 1;
+    *members = colon + 2;
+    return true;
+}
+
+/* `renamed` may be NULL. */
+static void list_terms(char out[YK_REFUSAL_MAX], char *members, const json_t *renamed)
+{
+    const char *from = yk_text_of(renamed, "from"), *to = yk_text_of(renamed, "to");
+
+    while (*members != 0) {
+        char *end = members + strcspn(members, ","), *next = end + strspn(end, ", ");
+
+        *end = 0;
+        yk_append(out, YK_REFUSAL_MAX, ", ", "%s", term_for(members));
+        if (from != NULL && yk_text_is(members, "name") && !yk_text_is(from, to)) {
+            yk_append(out, YK_REFUSAL_MAX, " ", "(from %s to %s)", from,
+                      to != NULL ? to : "the default");
+        }
+        members = next;
+    }
+}
+
+json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
+{
+    const char *text = yk_text_of(row, "text"), *action = yk_text_of(row, "action");
+    char type[2 * YK_REFUSAL_MAX] = "", changes[YK_REFUSAL_MAX] = "", *name, *members;
+    const struct yk_device *device;
+
+    if (text == NULL || !yk_text_is(yk_text_of(row, "what"), "edit")) {
+        return NULL;
+    }
+    yk_append(type, sizeof type, "", "%s", text);
+    if (!split(type, &name, &members)) {
+        return json_string(text);
+    }
+    if (action == NULL) { /* release 0.1.0 did not store it */
+        action = yk_text_is(members, "removed") ? "deleted" : "saved";
+    }
+    if (!yk_text_is(action, "created") && !yk_text_is(action, "deleted")) {
+        list_terms(changes, members, json_object_get(row, "renamed"));
+    }
+    device = control != NULL && yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
+    return json_sprintf(
+        "%s %s %s%s%s", action, device != NULL ? yk_role_word(device->role) : term_for(type),
+        device != NULL ? yk_device_name(device) : name, changes[0] != 0 ? ": " : "", changes);
+}

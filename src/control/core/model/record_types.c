@@ -1,0 +1,44 @@
+#include "control/core/model/record_types.h"
+
+#include <string.h>
+
+const struct yk_record_type yk_record_types[] = {
+    {"rooms", "room", "name", YK_VISIBLE_WITH_ROOM, .is_saved = true, .changes_rights = true},
+    {"devices", NULL, NULL, YK_VISIBLE_WITH_DEVICE, YK_VIEW_AS_DEVICE, .is_saved = true,
+     .is_device = true},
+    {"salvos", "salvo", "name", YK_VISIBLE_WITH_LINES, .is_saved = true},
+    {"schedules", "schedule", "name", YK_VISIBLE_WITH_PRESET, YK_VIEW_AS_SCHEDULE,
+     .is_saved = true},
+    {"locks", "lock", "screen", YK_VISIBLE_WITH_DEVICE, YK_VIEW_AS_LOCK, .is_saved = true,
+     .expires = true, .is_part_of_device = true},
+    {"accounts", "account", "name", YK_VISIBLE_TO_OWNER, YK_VIEW_AS_ACCOUNT, .is_saved = true,
+     .changes_rights = true},
+    {"surfaces", "surface", "name", YK_VISIBLE_ALWAYS, .is_saved = false},
+    {"sites", "site", NULL, YK_VISIBLE_ALWAYS, YK_VIEW_AS_SITE, .is_saved = true},
+    {"settings", .is_saved = true, .is_part_of_device = true},
+    {"notices", .is_saved = true, .expires = true},
+    {"undo", .is_saved = true, .expires = true},
+    {"sessions", .is_saved = true, .expires = true},
+    {"schedule_runs", .is_saved = true},
+    {"alerts", .is_saved = true},
+    {"alert_queue", .is_saved = true},
+    {"hosts", .is_saved = true},
+    {"links", .is_saved = false},
+    {"tries", .is_saved = false},
+    {"names", .is_saved = false},
+    {"replaced", .is_saved = true},
+    {"sliders", .is_saved = false},
+    {"spares", .is_saved = false},
+    {"preview_problems", .is_saved = false},
+    {NULL, .is_saved = true},
+};
+
+const struct yk_record_type *yk_record_type_of(const char *table)
+{
+    const struct yk_record_type *type = yk_record_types;
+
+    while (type->table != NULL && strcmp(type->table, table) != 0) {
+        type++;
+    }
+    return type;
+}

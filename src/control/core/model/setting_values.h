@@ -1,0 +1,44 @@
+/* setting_values.h - settings and traits in the JSON of the API and the store. */
+#pragma once
+
+#include "control/core/model/values.h"
+#include "core/wire/traits.h"
+
+#define YK_EACH_SETTING(key, keys)                                 \
+    for (enum yk_setting key = 0; (key) < YK_SETTING_END; (key)++) \
+        if (yk_setting_in(keys, key))
+
+/* The keys that a line can set; a name is set on its device. */
+#define YK_LINE_SETTINGS ((yk_setting_set)(YK_SETTINGS_TYPED & ~YK_SETTING_BIT(YK_SETTING_NAME)))
+/* Those that need no admin. */
+#define YK_STAFF_SETTINGS                                                                  \
+    ((yk_setting_set)(YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \
+                      YK_SETTING_BIT(YK_SETTING_VOLUME)))
+
+/* Returns a new value; null stands for the default. */
+json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
+/* Takes such a value, or its text as on the command line. False, and nothing is changed, when it
+ * is not valid for the key. */
+bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value);
+/* Compares the values, but not the stamps. */
+bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,
+                        enum yk_setting key);
+
+/* Returns the new object {KEY: value}. */
+json_t *yk_settings_value(const struct yk_settings *settings, yk_setting_set keys);
+/* Takes the valid members of such an object, and returns their keys. */
+yk_setting_set yk_settings_from_value(struct yk_settings *settings, const json_t *object);
+
+/* Writes "mute, volume" and returns `out`. */
+#define YK_SETTING_NAMES_MAX 64
+const char *yk_setting_names(char out[YK_SETTING_NAMES_MAX], yk_setting_set keys);
+/* Return a new list of names, and read one. No formats are null. */
+json_t *yk_keys_value(yk_setting_set keys);
+yk_setting_set yk_keys_from(const json_t *list);
+json_t *yk_formats_value(yk_formats formats);
+yk_formats yk_formats_from(const json_t *list);
+
+/* Returns the new list [rows, columns, row, column], or NULL for the whole picture. */
+json_t *yk_tile_value(struct yk_tile tile);
+/* Anything but a valid list is the whole picture. */
+struct yk_tile yk_tile_from(const json_t *value);

@@ -1,0 +1,136 @@
+/* state.h - all that the control core knows, its records, and its effects.
+ *
+ * A record is a JSON object with a key in a table. Those that people make are on the disk before
+ * they count (yk_call_put):
+ *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
+ *             preview, name_stamp (see name_sync.h)
+ *   replaced  ID: device; see yk_stays_replaced
+ *   sites     settings: name
+ *   rooms     NAME: screens, sources, place
+ *   salvos    NAME: lines, ask, place
+ *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest)
+ *   sessions  DIGEST: account, panel, lasts, used_ms, by_link
+ *   locks     SCREEN: by, reason
+ *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
+ * Those that switches make count at once, and are saved soon after:
+ *   devices   ID: a struct yk_device
+ *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
+ *             settings
+ * See schedule.h, alerts.h, alert_queue.h and alert_survey.h for their tables.
+ * Never saved:
+ *   surfaces  NAME: listen, read_only, open, why
+ *   links     DIGEST: its end, as a yk_time
+ *   tries     ADDRESS: see passwords.c
+ *   names     INDEX: see name_index.c
+ *   sliders   PANEL: see yk_slider_continue
+ *   spares    see spares.c
+ *   preview_problems  ID: series, reason, text
+ * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. One
+ * that had ended when it was loaded is `held`: it does not count, but is kept until the nodes
+ * confirm the clock, and counts again if the clock is set back. */
+#pragma once
+
+#include "base/refusal.h"
+#include "control/core/control.h"
+#include "control/core/model/clock_check.h"
+#include "control/core/model/values.h"
+#include "core/node/rng.h"
+#include "core/site/observer.h"
+
+#define YK_MINUTE_MS INT64_C(60000)
+#define YK_UNDO_MS (12 * 60 * YK_MINUTE_MS)
+#define YK_SAVE_DELAY (200 * YK_MS) /* from a switch until its save begins */
+
+struct yk_control {
+    struct yk_observer observer;       /* `site.self` is the origin of our frames */
+    void *memory;                      /* of observer and devices */
+    struct yk_received_frame received; /* in this step */
+    struct yk_rng rng;
+    char host[40];
+    uint64_t author_secret[2]; /* see author.h */
+    uint64_t seq;              /* the last one used */
+    yk_time now;
+    yk_time due;      /* of the next tick */
+    yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
+    yk_time old_node_heard_at; /* the last announcement of a node that is too old for settings */
+    struct yk_node_clocks clocks;
+    uint16_t stored_network;  /* the first relayed one among the devices in the store */
+    bool has_stored_networks; /* those devices are in several relayed networks */
+    struct yk_stated_network *stated_networks; /* a list; see networks.h */
+    json_t *site;
+    json_t *notes; /* {WORD: text}: what is wrong now */
+
+    json_t *records; /* {TABLE: {KEY: record}}, except devices */
+    struct yk_table devices;
+    uint64_t last_serial;     /* given to a device */
+    struct yk_device **order; /* see yk_devices_in_order */
+    bool is_ordered;
+    json_t *leaders; /* {SCREEN: true} for those that have followers; see yk_devices_index */
+    uint64_t revision;
+    yk_time number_at; /* when new devices get their numbers */
+
+    struct yk_switch *switches; /* that can still change, oldest first */
+    json_int_t last_request;
+    json_t *outcomes;      /* see yk_control_outcomes */
+    struct yk_call *calls; /* that wait for the store, oldest first */
+    uint64_t hashing;      /* the ticket of the call whose password is being hashed; 0: none */
+
+    struct yk_scheduler *scheduler;
+    struct yk_alerts *alerts;
+    struct yk_preview_service previews;
+
+    /* See saving.h. */
+    bool is_loaded, is_stopping;
+    yk_time open_at; /* calls wait until then; YK_TIME_NEVER: for the first load */
+    json_t *unsaved; /* {TABLE: {KEY: true}} */
+    json_t *rows;    /* of the log that are not saved, by request */
+    yk_time save_at;
+    json_t *job; /* that the store does now; NULL: none */
+    yk_time job_at;
+    struct yk_call *served; /* for which it does that; NULL: none */
+
+    /* See events.h. */
+    json_t *changed;   /* {TABLE: {KEY: true}}, in this step */
+    json_t *new_rows;  /* of the log, in this step */
+    json_t *audiences; /* {ACCOUNT: {streams, TABLE: {KEY: type}}} */
+
+    struct yk_control_effect *effects, **effects_end;
+};
+
+/* Appends an effect, which owns `json`. */
+struct yk_control_effect *yk_control_emit(struct yk_control *control,
+                                          enum yk_control_effect_kind kind, json_t *json);
+/* Signs and sends a frame whose type and body are set. */
+void yk_control_send(struct yk_control *control, struct yk_frame *frame);
+/* Sets a note, or removes it for "". A new text is logged. */
+void yk_control_note(struct yk_control *control, const char *word, const char *text);
+/* True when the time has come; otherwise a tick will come then. */
+bool yk_control_is_due(struct yk_control *control, yk_time at);
+json_int_t yk_control_wall_ms(const struct yk_control *control);
+/* Returns the number of a new request: above all before, also of those that a crash has lost. */
+json_int_t yk_control_next_request(struct yk_control *control);
+#define YK_KEY_OF(request) yk_request_key((char[24]){0}, request)
+const char *yk_request_key(char out[24], json_int_t request);
+
+json_t *yk_records(const struct yk_control *control, const char *table);
+/* NULL: there is none, or its time is over. */
+json_t *yk_record(const struct yk_control *control, const char *table, const char *key);
+/* Gives a new record its end, and returns it. */
+json_t *yk_record_limit(struct yk_control *control, json_t *record, json_int_t for_ms);
+/* Schedules a save, unless one is scheduled. */
+void yk_save_soon(struct yk_control *control);
+/* Notes that a record has to be saved, or shown again. */
+void yk_record_save(struct yk_control *control, const char *table, const char *key);
+void yk_record_show(struct yk_control *control, const char *table, const char *key);
+/* Removes a record now, and from the disk soon. */
+void yk_record_drop(struct yk_control *control, const char *table, const char *key);
+/* Removes the records whose time is over. */
+void yk_records_expire(struct yk_control *control);
+/* Marks the loaded `records` whose time is over as held. */
+void yk_records_hold(struct yk_control *control, json_t *records);
+/* Moves the ends in `records` by a step of the wall clock. None lasts longer than it was made
+ * for. */
+void yk_records_shift(struct yk_control *control, json_t *records, json_int_t step_ms);
+
+/* Saves a row of the log soon. */
+void yk_control_log(struct yk_control *control, json_t *row);

@@ -1,0 +1,188 @@
+#include "control/core/schedules/calendar.h"
+
+#include <assert.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/refusal.h"
+#include "base/timestamp.h"
+
+#define THURSDAY 3 /* the weekday of 1970-01-01 */
+#define DIGITS "0123456789"
+
+const char *yk_weekday_name(int weekday)
+{
+    static const char *const names[] = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
+
+    assert(weekday >= 0 && weekday < 7);
+    return names[weekday];
+}
+
+int yk_weekday_parse(const char *text)
+{
+    static const char *const names[] = {"monday", "tuesday",  "wednesday", "thursday",
+                                        "friday", "saturday", "sunday"};
+    size_t size = text != NULL ? strlen(text) : 0;
+
+    for (int weekday = 0; weekday < 7 && size >= 3; weekday++) {
+        if (strncasecmp(text, names[weekday], size) == 0) {
+            return weekday;
+        }
+    }
+    return -1;
+}
+
+int yk_time_of_day_parse(const char *text)
+{
+    size_t digits = text != NULL ? strspn(text, DIGITS) : 0;
+
+    if (digits < 1 || digits > 2 || text[digits] != ':' || strspn(text + digits + 1, DIGITS) != 2 ||
+        text[digits + 3] != 0) {
+        return -1;
+    }
+
+    int hour = (digits == 2 ? 10 * (text[0] - '0') : 0) + text[digits - 1] - '0';
+    int minute = 10 * (text[digits + 1] - '0') + text[digits + 2] - '0';
+
+    return hour < 24 && minute < 60 ? 60 * hour + minute : -1;
+}
+
+int64_t yk_date_parse(const char *text)
+{
+    char midnight[YK_LOCAL_TEXT_SIZE] = "";
+    int64_t unix_ms = -1;
+
+    if (text == NULL || strlen(text) != strlen("2026-12-31")) {
+        return -1;
+    }
+    yk_append(midnight, sizeof midnight, "", "%sT00:00Z", text);
+    return yk_timestamp_parse(midnight, &unix_ms) && unix_ms >= 0
+               ? unix_ms / (YK_DAY_MINUTES * 60 * 1000)
+               : -1;
+}
+
+static int days_in_month(int year, int month)
+{
+    int days = 31;
+
+    while (!yk_date_exists(year, month, days)) {
+        days--;
+    }
+    return days;
+}
+
+const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local)
+{
+    int64_t day = local / YK_DAY_MINUTES;
+    int minute = (int)(local % YK_DAY_MINUTES);
+    int year = 1970;
+    int month = 1;
+
+    for (; day >= 365 + yk_date_exists(year, 2, 29); year++) {
+        day -= 365 + yk_date_exists(year, 2, 29);
+    }
+    for (; day >= days_in_month(year, month); month++) {
+        day -= days_in_month(year, month);
+    }
+    out[0] = 0;
+    yk_append(out, YK_LOCAL_TEXT_SIZE, "", "%04d-%02d-%02d %02d:%02d", year, month, (int)day + 1,
+              minute / 60, minute % 60);
+    return out;
+}
+
+/* ---- occurrences */
+
+bool yk_timing_add(struct yk_timing *timing, uint16_t minute)
+{
+    size_t place = 0;
+
+    while (place < timing->count && timing->times[place] < minute) {
+        place++;
+    }
+    if (place < timing->count && timing->times[place] == minute) {
+        return true;
+    }
+    if (timing->count == YK_TIMES_MAX) {
+        return false;
+    }
+    memmove(&timing->times[place + 1], &timing->times[place],
+            (timing->count++ - place) * sizeof *timing->times);
+    timing->times[place] = minute;
+    return true;
+}
+
+yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after)
+{
+    bool is_once = timing->weekdays == 0;
+    int64_t first = is_once ? timing->date : after / YK_DAY_MINUTES;
+
+    for (int64_t day = first; day <= first + (is_once ? 0 : 7); day++) {
+        bool is_chosen = is_once || (timing->weekdays >> (day + THURSDAY) % 7 & 1) != 0;
+
+        for (size_t i = 0; is_chosen && i < timing->count; i++) {
+            if (day * YK_DAY_MINUTES + timing->times[i] > after) {
+                return day * YK_DAY_MINUTES + timing->times[i];
+            }
+        }
+    }
+    return YK_LOCAL_NEVER;
+}
+
+/* ---- spans */
+
+yk_local_time yk_handled_next(const struct yk_handled *handled, const struct yk_timing *timing,
+                              yk_local_time after)
+{
+    yk_local_time next = yk_timing_next(timing, after);
+
+    for (size_t i = 0; i < handled->count; i++) {
+        if (handled->spans[i].after < next && next <= handled->spans[i].until) {
+            next = yk_timing_next(timing, handled->spans[i].until);
+        }
+    }
+    return next;
+}
+
+yk_local_time yk_handled_until(const struct yk_handled *handled, yk_local_time local,
+                               yk_local_time least)
+{
+    for (size_t i = 0; i < handled->count && handled->spans[i].after <= local; i++) {
+        least = handled->spans[i].until > least ? handled->spans[i].until : least;
+    }
+    return least;
+}
+
+static int64_t gap_after(const struct yk_handled *handled, size_t span)
+{
+    return handled->spans[span + 1].after - handled->spans[span].until;
+}
+
+static void join_with_next(struct yk_handled *handled, size_t index)
+{
+    struct yk_span *span = &handled->spans[index];
+
+    span->until = span[1].until > span->until ? span[1].until : span->until;
+    memmove(span + 1, span + 2, (--handled->count - index - 1) * sizeof *span);
+}
+
+void yk_handled_add(struct yk_handled *handled, struct yk_span span)
+{
+    size_t place = handled->count++;
+
+    assert(span.after <= span.until && place <= YK_SPANS_MAX);
+    for (; place > 0 && handled->spans[place - 1].after > span.after; place--) {
+        handled->spans[place] = handled->spans[place - 1];
+    }
+    handled->spans[place] = span;
+    while (handled->count > 1) {
+        size_t smallest = 0;
+
+        for (size_t i = 1; i + 1 < handled->count; i++) {
+            smallest = gap_after(handled, i) < gap_after(handled, smallest) ? i : smallest;
+        }
+        if (gap_after(handled, smallest) > 0 && handled->count <= YK_SPANS_MAX) {
+            break;
+        }
+        join_with_next(handled, smallest);
+    }
+}

@@ -1,0 +1,59 @@
+/* calendar.h - when a schedule is due, and which of its occurrences have been handled.
+ *
+ * An occurrence is identified by its local time, so neither a repeated hour nor another time zone
+ * makes a second one (ADR 53). */
+#pragma once
+
+#include <stdbool.h>
+
+#include "control/core/model/zone.h"
+
+#define YK_TIMES_MAX 24
+#define YK_SPANS_MAX 16
+#define YK_DAY_MINUTES INT64_C(1440)
+#define YK_LOCAL_NEVER INT64_MAX
+#define YK_LOCAL_TEXT_SIZE 40
+
+struct yk_timing {
+    uint8_t weekdays; /* bit 0 is Monday; 0: once, on `date` */
+    int64_t date;     /* days since 1970-01-01 */
+    size_t count;
+    uint16_t times[YK_TIMES_MAX]; /* minutes after midnight, ascending */
+};
+
+/* The occurrences after `after`, up to and including `until`. */
+struct yk_span {
+    yk_local_time after, until;
+};
+
+/* The spans whose occurrences have been handled: ascending, and apart from each other. Normally
+ * there is one. Missed occurrences stay in a gap, so they still run if the clock was only ahead. */
+struct yk_handled {
+    size_t count;
+    struct yk_span spans[YK_SPANS_MAX + 1];
+};
+
+/* "mon" for 0, up to "sun". */
+const char *yk_weekday_name(int weekday);
+/* Each returns -1 for an invalid text. A weekday is "mon" or "Monday", in any case; a time is
+ * "07:30" or "7:30"; a date is "2026-12-31". */
+int yk_weekday_parse(const char *text);
+int yk_time_of_day_parse(const char *text);
+int64_t yk_date_parse(const char *text);
+/* Writes "2026-12-31 07:30" and returns `out`. */
+const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local);
+#define YK_LOCAL_TEXT(local) yk_local_text((char[YK_LOCAL_TEXT_SIZE]){0}, local)
+
+/* Inserts a time in order, unless it is there. False: there are too many. */
+bool yk_timing_add(struct yk_timing *timing, uint16_t minute);
+/* The first occurrence after `after`; YK_LOCAL_NEVER: there is none. */
+yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after);
+
+/* The first occurrence after `after` that has not been handled. */
+yk_local_time yk_handled_next(const struct yk_handled *handled, const struct yk_timing *timing,
+                              yk_local_time after);
+/* The end of the last span that has begun by `local`, and `least` at least. */
+yk_local_time yk_handled_until(const struct yk_handled *handled, yk_local_time local,
+                               yk_local_time least);
+/* Adds a span, which may be empty. If there are too many, the smallest gap is closed. */
+void yk_handled_add(struct yk_handled *handled, struct yk_span span);

@@ -1,0 +1,252 @@
+#include "control/core/schedules/schedule.h"
+
+#include "control/core/schedules/scheduler_state.h"
+
+#define HOUR_MS (60 * YK_MINUTE_MS)
+#define NOTE_NAMES_MAX 4
+
+const char *yk_run_result_name(enum yk_run_result result)
+{
+    static const char *const names[] = {
+        [YK_RUN_RUNNING] = "running", [YK_RUN_OK] = "ok",           [YK_RUN_PARTIAL] = "partial",
+        [YK_RUN_FAILED] = "failed",   [YK_RUN_SKIPPED] = "skipped", [YK_RUN_MISSED] = "missed"};
+
+    return names[result];
+}
+
+/* ---- records */
+
+struct yk_timing yk_timing_read(const json_t *record)
+{
+    struct yk_timing timing = {.date = yk_date_parse(yk_text_of(record, "date"))};
+    const json_t *item = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(record, "days"), i, item) {
+        int weekday = yk_weekday_parse(json_string_value(item));
+
+        timing.weekdays |= weekday >= 0 ? 1U << weekday : 0;
+    }
+    json_array_foreach (json_object_get(record, "times"), i, item) {
+        int minute = yk_time_of_day_parse(json_string_value(item));
+
+        if (minute >= 0) {
+            yk_timing_add(&timing, (uint16_t)minute);
+        }
+    }
+    return timing;
+}
+
+static json_t *progress_of(const struct yk_control *control, json_int_t serial)
+{
+    return yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
+}
+
+struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name)
+{
+    const json_t *record = yk_record(control, YK_SCHEDULES, name);
+    struct yk_schedule schedule = {.name = name,
+                                   .salvo = yk_text_of(record, "salvo"),
+                                   .owner = yk_text_of(record, "owner"),
+                                   .is_enabled = yk_flag_of(record, "enabled"),
+                                   .serial = yk_integer_of(record, "serial"),
+                                   .from_ms = yk_integer_of(record, "from_ms"),
+                                   .timing = yk_timing_read(record)};
+    const json_t *progress = progress_of(control, schedule.serial);
+    const json_t *pair = NULL;
+    size_t i = 0;
+
+    if (yk_integer_of(progress, "from_ms") != schedule.from_ms) {
+        return schedule;
+    }
+    json_array_foreach (json_object_get(progress, "handled"), i, pair) {
+        struct yk_span span = {json_integer_value(json_array_get(pair, 0)),
+                               json_integer_value(json_array_get(pair, 1))};
+
+        if (span.after <= span.until) {
+            yk_handled_add(&schedule.handled, span);
+        }
+    }
+    return schedule;
+}
+
+json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_schedule *schedule)
+{
+    const char *key = YK_KEY_OF(schedule->serial);
+    json_t *progress = yk_object_in(yk_records(control, YK_SCHEDULE_RUNS), key);
+    json_t *spans = json_array();
+
+    for (size_t i = 0; i < schedule->handled.count; i++) {
+        const struct yk_span *span = &schedule->handled.spans[i];
+
+        json_array_append_new(
+            spans, json_pack("[I, I]", (json_int_t)span->after, (json_int_t)span->until));
+    }
+    json_object_set_new(progress, "from_ms", json_integer(schedule->from_ms));
+    json_object_set_new(progress, "handled", spans);
+    yk_record_save(control, YK_SCHEDULE_RUNS, key);
+    control->save_at = control->now;
+    return progress;
+}
+
+/* The member of a schedule that names a record of this table; NULL: there is none. */
+static const char *member_for(const char *table)
+{
+    if (yk_text_is(table, "salvos")) {
+        return "salvo";
+    }
+    return yk_text_is(table, "accounts") ? "owner" : NULL;
+}
+
+void yk_schedules_follow(struct yk_call *call, const char *name)
+{
+    const char *member = member_for(call->table);
+    const char *key = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(call->control, YK_SCHEDULES), key, record) {
+        if (member != NULL && yk_text_is(yk_text_of(record, member), call->name)) {
+            json_object_set_new(yk_call_edit(call, YK_SCHEDULES, key), member, json_string(name));
+        }
+    }
+}
+
+/* ---- the next run */
+
+yk_local_time yk_catch_up_start(const struct yk_control *control)
+{
+    return yk_zone_reached(yk_scheduler_zone(control),
+                           yk_control_wall_ms(control) - YK_CATCH_UP_HOURS * HOUR_MS);
+}
+
+yk_local_time yk_schedule_next(const struct yk_control *control, const struct yk_schedule *schedule)
+{
+    yk_local_time from = yk_zone_reached(yk_scheduler_zone(control), schedule->from_ms);
+    yk_local_time start = yk_catch_up_start(control);
+
+    return schedule->is_enabled
+               ? yk_handled_next(&schedule->handled, &schedule->timing, from > start ? from : start)
+               : YK_LOCAL_NEVER;
+}
+
+json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedule *schedule)
+{
+    const json_t *salvo = yk_record(control, "salvos", schedule->salvo);
+    struct yk_rights rights = yk_rights_of(control, schedule->owner);
+
+    if (salvo == NULL) {
+        return json_sprintf("preset %s was deleted; choose another preset, or remove the schedule",
+                            schedule->salvo);
+    }
+    if (rights.rank < YK_RANK_OPERATOR || !yk_sees_salvo(&rights, salvo)) {
+        return json_sprintf("its owner %s %s; save the schedule again to take it over",
+                            schedule->owner,
+                            rights.rank == YK_RANK_NONE ? "no longer has an account"
+                                                        : "may no longer schedule this preset");
+    }
+    return NULL;
+}
+
+json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule *schedule)
+{
+    const struct yk_zone *zone = yk_scheduler_zone(control);
+    yk_local_time next = yk_schedule_next(control, schedule);
+    json_int_t wall_ms = yk_control_wall_ms(control);
+
+    if (next == YK_LOCAL_NEVER) {
+        return NULL;
+    }
+    if (zone->count == 0) {
+        return json_sprintf("unknown time zone %s; correct site.time_zone, or install tzdata",
+                            zone->name);
+    }
+    if (schedule->from_ms > wall_ms + HOUR_MS) {
+        return json_sprintf("the server's clock is earlier than when this was saved (%s); set the "
+                            "clock or, if it is right, save the schedule again",
+                            YK_LOCAL_TEXT(yk_zone_reached(zone, schedule->from_ms)));
+    }
+
+    json_t *obstacle = yk_schedule_obstacle(control, schedule);
+    const char *delay = yk_scheduler_delay(control);
+
+    return obstacle == NULL && delay != NULL && yk_zone_instant(zone, next) <= wall_ms
+               ? json_string(delay)
+               : obstacle;
+}
+
+/* ---- in the API */
+
+json_t *yk_schedules_using(const struct yk_call *call)
+{
+    const char *member = member_for(call->table);
+    json_t *names = NULL;
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(call->control, YK_SCHEDULES), name, record) {
+        if (member != NULL && yk_text_is(yk_text_of(record, member), call->name)) {
+            names = names != NULL ? names : json_array();
+            json_array_append_new(names, json_string(name));
+        }
+    }
+    return names;
+}
+
+json_t *yk_schedules_note(const struct yk_rights *rights)
+{
+    char text[YK_REFUSAL_MAX] = "";
+    const char *name = NULL;
+    json_t *record = NULL;
+    size_t count = 0;
+
+    json_object_foreach (yk_records(rights->control, YK_SCHEDULES), name, record) {
+        struct yk_schedule schedule = yk_schedule_read(rights->control, name);
+        json_t *problem = yk_may_edit_schedule(rights, record)
+                              ? yk_schedule_problem(rights->control, &schedule)
+                              : NULL;
+
+        if (problem != NULL && ++count == 1) {
+            yk_append(text, sizeof text, "", "schedule %s: %s", name, json_string_value(problem));
+        } else if (problem != NULL && count <= NOTE_NAMES_MAX) {
+            yk_append(text, sizeof text, count == 2 ? "; also check " : ", ", "%s", name);
+        }
+        json_decref(problem);
+    }
+    if (count > NOTE_NAMES_MAX) {
+        yk_append(text, sizeof text, " ", "and %zu more", count - NOTE_NAMES_MAX);
+    }
+    return count > 0 ? yk_text_value(text) : NULL;
+}
+
+static json_t *view_last(const struct yk_control *control, json_int_t serial)
+{
+    json_t *last = json_copy(json_object_get(progress_of(control, serial), "last"));
+
+    if (yk_text_is(yk_text_of(last, "result"), yk_run_result_name(YK_RUN_RUNNING)) &&
+        !yk_scheduler_is_running(control, serial)) {
+        json_object_update_new(
+            last, json_pack("{s:s, s:s}", "result", yk_run_result_name(YK_RUN_PARTIAL), "text",
+                            "the control server stopped before the screens had confirmed"));
+    }
+    return last;
+}
+
+json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
+{
+    struct yk_control *control = rights->control;
+    const struct yk_zone *zone = yk_scheduler_zone(control);
+    const json_t *record = yk_record(control, YK_SCHEDULES, name);
+    struct yk_schedule schedule = yk_schedule_read(control, name);
+    yk_local_time next = yk_schedule_next(control, &schedule);
+    bool has_next = next != YK_LOCAL_NEVER && zone->count > 0;
+    int64_t next_ms = has_next ? yk_zone_instant(zone, next) : 0;
+
+    return json_pack(
+        "{s:s?, s:b, s:O?, s:O?, s:O?, s:s?, s:b, s:o, s:o?, s:s?, s:o?, s:o?}", "salvo",
+        schedule.salvo, "enabled", schedule.is_enabled, "days", json_object_get(record, "days"),
+        "date", json_object_get(record, "date"), "times", json_object_get(record, "times"), "owner",
+        schedule.owner, "may_edit", yk_may_edit_schedule(rights, record), "time_zone",
+        yk_text_value(zone->name), "next", has_next ? json_real((double)next_ms / 1000) : NULL,
+        "next_local", has_next ? YK_LOCAL_TEXT(yk_zone_reached(zone, next_ms)) : NULL, "problem",
+        yk_schedule_problem(control, &schedule), "last", view_last(control, schedule.serial));
+}

@@ -1,0 +1,60 @@
+/* schedule.h - one schedule: its records, its next run, and how the API shows it.
+ *
+ *   schedules      NAME: salvo, owner, enabled, days or date, times, serial, and from_ms: when its
+ *                  timing was set or it was enabled; earlier occurrences do not count
+ *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last
+ *
+ * People edit the first and the scheduler the second, so neither overwrites the other. */
+#pragma once
+
+#include "control/core/access/call.h"
+#include "control/core/schedules/calendar.h"
+
+#define YK_SCHEDULES "schedules"
+#define YK_SCHEDULE_RUNS "schedule_runs"
+#define YK_CATCH_UP_HOURS 12
+
+/* Valid until the records change. */
+struct yk_schedule {
+    const char *name, *salvo, *owner;
+    bool is_enabled;
+    json_int_t serial, from_ms;
+    struct yk_timing timing;
+    struct yk_handled handled;
+};
+
+enum yk_run_result {
+    YK_RUN_RUNNING,
+    YK_RUN_OK,
+    YK_RUN_PARTIAL,
+    YK_RUN_FAILED,
+    YK_RUN_SKIPPED, /* every screen was changed since */
+    YK_RUN_MISSED
+};
+const char *yk_run_result_name(enum yk_run_result result);
+
+struct yk_timing yk_timing_read(const json_t *record);
+/* `name` must be the key of a schedule. */
+struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name);
+/* Returns its record in schedule_runs, with the current `handled`, and has it saved at once. */
+json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_schedule *schedule);
+/* For a call that renames a preset or an account: its schedules get the new name. */
+void yk_schedules_follow(struct yk_call *call, const char *name);
+
+/* The latest local time that is too old to catch up. */
+yk_local_time yk_catch_up_start(const struct yk_control *control);
+/* The occurrence to run next, which may be overdue; YK_LOCAL_NEVER: none. */
+yk_local_time yk_schedule_next(const struct yk_control *control,
+                               const struct yk_schedule *schedule);
+/* Returns a new string that says why its preset cannot run, or NULL. */
+json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedule *schedule);
+/* The same, but also for what only delays it; NULL if it is disabled or over. */
+json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule *schedule);
+
+/* Returns a new object with the members that the API shows, except the name. */
+json_t *yk_schedule_view(const struct yk_rights *rights, const char *name);
+/* Returns a new list of the schedules that depend on the call's preset or account; NULL: none. */
+json_t *yk_schedules_using(const struct yk_call *call);
+/* Returns a new sentence about the schedules that have a problem and that the account may edit;
+ * NULL: there are none. */
+json_t *yk_schedules_note(const struct yk_rights *rights);

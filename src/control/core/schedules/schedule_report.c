@@ -1,0 +1,201 @@
+#include "control/core/schedules/schedule_report.h"
+
+#include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/later_runs.h"
+#include "control/core/switching/switch.h"
+#include "control/core/switching/switch_results.h"
+
+/* Returns the schedule's new `last`. */
+static json_t *set_last(struct yk_control *control, const struct yk_schedule *schedule,
+                        yk_local_time due, enum yk_run_result result, json_t *text)
+{
+    int64_t due_ms = yk_zone_instant(yk_scheduler_zone(control), due);
+    json_t *last =
+        json_pack("{s:f, s:s, s:f, s:n, s:s, s:o}", "due", (double)due_ms / 1000, "due_local",
+                  YK_LOCAL_TEXT(due), "time", (double)yk_control_wall_ms(control) / 1000, "request",
+                  "result", yk_run_result_name(result), "text", text);
+
+    json_object_set_new(yk_schedule_save_progress(control, schedule), "last", last);
+    yk_record_show(control, YK_SCHEDULES, schedule->name);
+    return last;
+}
+
+void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due, enum yk_run_result result, json_t *text)
+{
+    json_t *last = set_last(control, schedule, due, result, text);
+    json_t *summary = json_sprintf("schedule %s did not run at %s: %s", schedule->name,
+                                   YK_LOCAL_TEXT(due), json_string_value(text));
+    json_t *members =
+        json_pack("{s:s?, s:s, s:s, s:s?, s:O, s:O, s:O}", "account", schedule->owner, "surface",
+                  "schedule", "schedule", schedule->name, "salvo", schedule->salvo, "due",
+                  json_object_get(last, "due"), "text", summary, "summary", summary);
+    json_t *row = yk_row_new(control, members, "schedule");
+
+    json_object_set(last, "request", json_object_get(row, "request"));
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+    yk_control_emit(control, YK_CONTROL_NOTE, summary);
+    json_decref(members);
+}
+
+void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due)
+{
+    set_last(control, schedule, due, YK_RUN_RUNNING, json_string("waiting for the screens"));
+}
+
+/* ---- the result of a run */
+
+/* What became of a screen. Of its several results, the last in this order counts. */
+enum fate {
+    LACKING,
+    LATER,
+    DONE,
+    CHANGED,
+    OFFLINE,
+    NO_SOURCE,
+    FAULTY,
+    LOCKED,
+    UNANSWERED,
+    FORBIDDEN,
+    REFUSED,
+    FATES
+};
+
+struct tally {
+    size_t total, screens[FATES];
+    bool has_effect;     /* something was saved, will be, or was left alone on purpose */
+    const char *refusal; /* the first one's text; borrowed */
+    size_t lacking;      /* screens that skipped a setting, whatever else became of them */
+    yk_setting_set lacked;
+};
+
+static enum fate fate_of(const json_t *result)
+{
+    static const struct {
+        enum yk_result result;
+        enum fate fate;
+    } fates[] = {{YK_RESULT_SAVED, DONE},      {YK_RESULT_SUPERSEDED, CHANGED},
+                 {YK_RESULT_WAITING, OFFLINE}, {YK_RESULT_UNANSWERED, UNANSWERED},
+                 {YK_RESULT_LOCKED, LOCKED},   {YK_RESULT_FORBIDDEN, FORBIDDEN}};
+    const char *failed = yk_text_of(json_object_get(result, "verdict"), "node");
+    enum fate fault = yk_text_is(failed, yk_text_of(result, "screen")) ? FAULTY : NO_SOURCE;
+
+    if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(YK_RESULT_SKIPPED))) {
+        return yk_text_is(yk_text_of(result, "reason"), YK_LATER_RUN) ? LATER : LACKING;
+    }
+    for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
+        if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(fates[i].result))) {
+            return fates[i].fate == DONE && failed != NULL ? fault : fates[i].fate;
+        }
+    }
+    return REFUSED;
+}
+
+static struct tally count_fates(const json_t *results)
+{
+    struct tally tally = {0};
+    json_t *screens = json_object();
+    const char *screen = NULL;
+    json_t *item = NULL;
+    size_t i = 0;
+
+    json_array_foreach (results, i, item) {
+        enum fate fate = fate_of(item);
+
+        screen = yk_text_of(item, "screen");
+        tally.has_effect = tally.has_effect || (fate >= LATER && fate <= FAULTY);
+        if (fate == LACKING) {
+            tally.lacking++;
+            tally.lacked |=
+                yk_settings_from_value(&(struct yk_settings){0}, json_object_get(item, "set"));
+        }
+        if (fate == REFUSED && tally.refusal == NULL) {
+            tally.refusal = yk_text_of(item, "text");
+        }
+        if (fate >= yk_integer_of(screens, screen)) {
+            json_object_set_new(screens, screen, json_integer(fate));
+        }
+    }
+    json_object_foreach (screens, screen, item) {
+        tally.screens[json_integer_value(item)]++;
+        tally.total++;
+    }
+    json_decref(screens);
+    return tally;
+}
+
+static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
+{
+    static const char *const words[FATES] = {
+        [LATER] = "left to a later run",      [CHANGED] = "changed since", [OFFLINE] = "offline",
+        [NO_SOURCE] = "with a failed source", [FAULTY] = "with a fault",   [LOCKED] = "locked",
+        [UNANSWERED] = "no response",         [FORBIDDEN] = "not allowed", [REFUSED] = "refused"};
+    struct tally tally = count_fates(results);
+    size_t left = tally.screens[LACKING] + tally.screens[LATER];
+    const char *separator = "; ";
+    char names[YK_SETTING_NAMES_MAX];
+
+    yk_append(text, YK_REFUSAL_MAX, "", "%zu of %zu screen%s", tally.screens[DONE], tally.total,
+              tally.total == 1 ? "" : "s");
+    for (enum fate fate = LATER; fate < FATES; fate++) {
+        if (fate != DONE && tally.screens[fate] > 0) {
+            yk_append(text, YK_REFUSAL_MAX, separator, "%zu %s", tally.screens[fate], words[fate]);
+            separator = ", ";
+        }
+    }
+    if (tally.refusal != NULL) {
+        yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", tally.refusal);
+    }
+    if (tally.lacking > 0) {
+        yk_append(text, YK_REFUSAL_MAX, "; ", "skipped on %zu without support: %s", tally.lacking,
+                  yk_setting_names(names, tally.lacked));
+    }
+    if (!tally.has_effect) {
+        return YK_RUN_FAILED;
+    }
+    if (left + tally.screens[CHANGED] == tally.total) {
+        return YK_RUN_SKIPPED;
+    }
+    return left + tally.screens[DONE] == tally.total ? YK_RUN_OK : YK_RUN_PARTIAL;
+}
+
+void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer)
+{
+    char text[YK_REFUSAL_MAX] = "";
+    enum yk_run_result result = summarize(json_object_get(answer, "results"), text);
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        if (yk_integer_of(record, "serial") != serial) {
+            continue;
+        }
+
+        struct yk_schedule schedule = yk_schedule_read(control, name);
+        json_t *last = json_object_get(yk_schedule_save_progress(control, &schedule), "last");
+
+        json_object_update_new(
+            last, json_pack("{s:O?, s:s, s:o}", "request", json_object_get(answer, "request"),
+                            "result", yk_run_result_name(result), "text", yk_text_value(text)));
+        yk_record_show(control, YK_SCHEDULES, name);
+        /* The journal is then the only place that keeps it. */
+        if (json_object_get(control->notes, "database") != NULL) {
+            yk_control_emit(control, YK_CONTROL_NOTE,
+                            json_sprintf("schedule %s ran (%s), but the database cannot record it",
+                                         name, text));
+        }
+    }
+}
+
+/* This text is for the journal; each account gets its own (yk_view_notes). */
+void yk_report_problems(struct yk_control *control)
+{
+    struct yk_rights rights = yk_rights_of(control, YK_CONTROL_ROOT);
+    json_t *note = yk_schedules_note(&rights);
+
+    yk_control_note(control, YK_SCHEDULES, note != NULL ? json_string_value(note) : "");
+    json_decref(note);
+}

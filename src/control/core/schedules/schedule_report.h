@@ -1,0 +1,14 @@
+/* schedule_report.h - puts what became of an occurrence into its schedule, the log and the notes. */
+#pragma once
+
+#include "control/core/schedules/schedule.h"
+
+/* These two also save the schedule's `handled`. The first takes over `text`. */
+void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due, enum yk_run_result result, json_t *text);
+void yk_report_started(struct yk_control *control, const struct yk_schedule *schedule,
+                       yk_local_time due);
+/* `answer` is that of the switch. The schedule may have been deleted meanwhile. */
+void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer);
+/* Updates the note about schedules that cannot run. */
+void yk_report_problems(struct yk_control *control);

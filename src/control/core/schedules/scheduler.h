@@ -1,0 +1,20 @@
+/* scheduler.h - runs the schedules that are due, oldest first and one at a time (ADR 53).
+ *
+ * A run does not wait for the disk. If its record is lost, the screens have versions and stamps
+ * that the database does not know, so the next start finds them changed and leaves them alone. */
+#pragma once
+
+#include "control/core/model/state.h"
+#include "control/core/model/zone.h"
+
+/* Returns a scheduler for UTC, to be freed with free(). */
+struct yk_scheduler *yk_scheduler_new(void);
+void yk_scheduler_set_zone(struct yk_control *control, const struct yk_zone *zone);
+/* To be called when the records are loaded, before any announcement is applied to them. */
+void yk_scheduler_loaded(struct yk_control *control);
+/* To be called when the wall clock was set. */
+void yk_scheduler_wake(struct yk_control *control);
+/* Starts what is due. To be called in each step, before yk_saving_advance. */
+void yk_scheduler_advance(struct yk_control *control);
+/* Records the result of a run, and notices edits. To be called after yk_saving_advance. */
+void yk_scheduler_collect(struct yk_control *control);

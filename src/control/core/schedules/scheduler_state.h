@@ -1,0 +1,19 @@
+/* scheduler_state.h - what the scheduler knows, and whether it may run anything now. */
+#pragma once
+
+#include "control/core/model/zone.h"
+#include "control/core/schedules/catch_up.h"
+
+struct yk_scheduler {
+    struct yk_zone zone;
+    struct yk_timeline timeline;
+    yk_time review_at;
+    yk_time heard_since; /* some node, without a break; YK_TIME_NEVER: none is heard */
+    json_int_t running;  /* the serial of the schedule whose answer is awaited; 0: none */
+    bool is_delayed;     /* at the last review, something due had to wait */
+};
+
+const struct yk_zone *yk_scheduler_zone(const struct yk_control *control);
+/* Why nothing that is due can run now; NULL: it can. */
+const char *yk_scheduler_delay(struct yk_control *control);
+bool yk_scheduler_is_running(const struct yk_control *control, json_int_t serial);

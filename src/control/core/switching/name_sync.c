@@ -1,0 +1,96 @@
+#include "control/core/switching/name_sync.h"
+
+#include "control/core/switching/setting_sender.h"
+
+#define NAME YK_SETTING_NAME
+#define LEGACY_STAMP 1 /* of a name that 0.2.0 or earlier has stored; any other name wins over it */
+
+void yk_name_give(struct yk_call *call, const struct yk_device *device, const char *name)
+{
+    json_t *settings = yk_call_edit(call, "settings", yk_device_id(device));
+    uint64_t stored = (uint64_t)yk_integer_of(settings, "name_stamp"),
+             known = device->setting_state.newest.stamps[NAME];
+    uint64_t stamp =
+        yk_setting_next_stamp(stored > known ? stored : known, yk_control_wall_ms(call->control));
+
+    json_object_set_new(settings, "name_stamp", json_integer((json_int_t)stamp));
+    if (name != NULL) {
+        json_object_set_new(settings, "name", json_string(name));
+    } else {
+        json_object_del(settings, "name");
+    }
+}
+
+/* The stored name as a setting; without a stamp if there is none that a node would accept. */
+static struct yk_settings stored_name(const struct yk_device *device)
+{
+    const char *name = yk_text_of(device->settings, "name");
+    uint64_t stamp = (uint64_t)yk_integer_of(device->settings, "name_stamp");
+    struct yk_settings stored = {0};
+
+    if (yk_setting_parse(&stored, NAME, yk_slice_of(name != NULL ? name : ""))) {
+        stored.stamps[NAME] = stamp == 0 && name != NULL ? LEGACY_STAMP : stamp;
+    }
+    return stored;
+}
+
+static void adopt(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_settings *confirmed = &device->setting_state.confirmed;
+    const char *id = yk_device_id(device);
+    json_t *settings = device->settings != NULL ? json_deep_copy(device->settings) : json_object();
+
+    json_object_set_new(settings, "name_stamp", json_integer((json_int_t)confirmed->stamps[NAME]));
+    if (yk_setting_in(confirmed->has_value, NAME)) {
+        json_object_set_new(settings, "name", yk_text_value(device->announced_name));
+    } else {
+        json_object_del(settings, "name");
+    }
+    json_object_set_new(yk_records(control, "settings"), id, settings);
+    device->settings = settings;
+    control->is_ordered = false;
+    yk_record_save(control, "settings", id);
+    yk_record_show(control, "settings", id);
+}
+
+/* `yoke snoop --check` of 0.1.0 reports a `set` event as an error. An upgrade of control alone must
+ * not cause one, so old names wait until no node has been heard without `can` for a while. */
+static bool may_send_legacy(const struct yk_control *control)
+{
+    return control->now >= control->heard_at + YK_PEER_TIMEOUT &&
+           control->now > control->old_node_heard_at + YK_PEER_TIMEOUT;
+}
+
+void yk_name_log(struct yk_control *control, const struct yk_device *device, json_t *who,
+                 const char *earlier)
+{
+    json_t *row = yk_row_new(control, who, "edit");
+
+    json_object_update_new(row, json_pack("{s:o, s:s, s:{s:s, s:s}}", "text",
+                                          json_sprintf("device %s: name", yk_device_id(device)),
+                                          "action", "updated", "renamed", "from", earlier, "to",
+                                          yk_device_name(device)));
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+    json_decref(who);
+}
+
+void yk_name_sync(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_setting_state *state = &device->setting_state;
+    struct yk_settings stored = stored_name(device);
+    int order = yk_setting_compare(&stored, &state->confirmed, NAME);
+    int newness = yk_setting_compare(&stored, &state->newest, NAME);
+
+    if (!control->is_loaded || !yk_setting_in(device->traits.can, NAME)) {
+        return;
+    }
+    if (order < 0) {
+        adopt(control, device);
+    } else if (order > 0 && stored.stamps[NAME] != 0 &&
+               (newness > 0 || (newness == 0 && !yk_setting_in(state->asked, NAME))) &&
+               (stored.stamps[NAME] != LEGACY_STAMP || may_send_legacy(control))) {
+        yk_settings_ask(control, device, &stored);
+    }
+}

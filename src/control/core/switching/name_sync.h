@@ -1,0 +1,13 @@
+/* name_sync.h - keeps the name that a device has in control and its `name` setting equal. The newer
+ * stamp wins. */
+#pragma once
+
+#include "control/core/access/call.h"
+
+/* Stores a name, or NULL for the node's own, among the call's changes. */
+void yk_name_give(struct yk_call *call, const struct yk_device *device, const char *name);
+/* Sends the stored name, or takes over a newer one. To be called when either may have changed. */
+void yk_name_sync(struct yk_control *control, struct yk_device *device);
+/* Logs that the device was renamed past control. It owns `who`. */
+void yk_name_log(struct yk_control *control, const struct yk_device *device, json_t *who,
+                 const char *earlier);

@@ -1,0 +1,217 @@
+#include "control/core/switching/replacing.h"
+
+#include "control/core/model/spares.h"
+#include "control/core/switching/name_sync.h"
+#include "control/core/switching/route.h"
+#include "control/core/switching/switching.h"
+
+/* An agent that starts is idle until it has tried its appliance. */
+#define IDLE_PROOF (30 * YK_SECOND)
+
+/* ---- records */
+
+void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, const char *successor)
+{
+    const char *id = yk_device_id(gone), *name;
+    const char *members = gone->role == YK_ROLE_CONSUMER ? "screens" : "sources";
+    json_t *record;
+
+    json_object_foreach (yk_records(call->control, "rooms"), name, record) {
+        const json_t *ids = json_object_get(record, members);
+
+        if (yk_list_has(ids, id) || yk_list_has(ids, successor)) {
+            json_object_set_new(yk_call_edit(call, "rooms", name), members,
+                                yk_list_replace(ids, id, successor));
+        }
+    }
+}
+
+/* Returns true when the line has changed. */
+static bool hand_over_line(json_t *line, const struct yk_device *gone, const char *successor)
+{
+    const char *id = yk_device_id(gone), *word = yk_role_word(gone->role);
+    json_t *set = json_object_get(line, "set");
+    bool is_named = yk_text_is(yk_text_of(line, word), id),
+         is_fallback = yk_text_is(yk_text_of(set, "fallback"), id);
+
+    if (is_named) {
+        json_object_set_new(line, word, json_string(successor));
+    }
+    if (is_fallback) {
+        json_object_set_new(set, "fallback", json_string(successor));
+    }
+    return is_named || is_fallback;
+}
+
+/* The successor's own lines go, or it would be there twice. */
+static void hand_over_presets(struct yk_call *call, const struct yk_device *gone,
+                              const char *successor)
+{
+    const char *name;
+    json_t *preset;
+
+    json_object_foreach (yk_records(call->control, "salvos"), name, preset) {
+        json_t *lines = json_array(), *line;
+        bool has_changed = false;
+        size_t i;
+
+        json_array_foreach (json_object_get(preset, "lines"), i, line) {
+            if (!yk_text_is(yk_text_of(line, "screen"), successor)) {
+                line = json_deep_copy(line);
+                has_changed |= hand_over_line(line, gone, successor);
+                json_array_append_new(lines, line);
+            }
+        }
+        if (has_changed) {
+            json_object_set(yk_call_edit(call, "salvos", name), "lines", lines);
+        }
+        json_decref(lines);
+    }
+}
+
+static void hand_over_links(struct yk_call *call, const struct yk_device *gone,
+                            const char *successor)
+{
+    const char *link = gone->role == YK_ROLE_CONSUMER ? "follows" : "belongs";
+
+    for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
+        const char *linked = yk_text_of((*at)->settings, link);
+        bool is_to_gone = yk_text_is(linked, yk_device_id(gone));
+
+        if (is_to_gone && successor != NULL) {
+            json_object_set_new(yk_call_edit(call, "settings", yk_device_id(*at)), link,
+                                json_string(successor));
+        } else if (is_to_gone || yk_text_is(linked, successor)) {
+            json_object_del(yk_call_edit(call, "settings", yk_device_id(*at)), link);
+        }
+    }
+}
+
+static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
+                            const struct yk_device *successor)
+{
+    const char *id = yk_device_id(gone), *name = yk_device_name(gone);
+    const json_t *lock = yk_record(call->control, "locks", id);
+    json_t *settings = json_deep_copy(yk_call_edit(call, "settings", id));
+
+    json_object_del(settings, "name_stamp");
+    yk_call_put(call, "settings", yk_device_id(successor), settings);
+    if (!yk_text_is(name, id) || yk_text_of(settings, "name") != NULL) {
+        yk_name_give(call, successor, name);
+    }
+    if (lock != NULL) {
+        yk_call_put(call, "locks", yk_device_id(successor), json_deep_copy(lock));
+    }
+    hand_over_presets(call, gone, yk_device_id(successor));
+}
+
+/* ---- routes and settings */
+
+/* It owns `source` and `set`, and adds nothing if both are NULL. */
+static void add_line(json_t *lines, const struct yk_device *screen, json_t *source,
+                     struct yk_tile tile, json_t *set)
+{
+    if (source != NULL || set != NULL) {
+        json_array_append_new(lines,
+                              json_pack("{s:s, s:o*, s:o*, s:o*}", "screen", yk_device_id(screen),
+                                        "source", source, "tile",
+                                        source != NULL ? yk_tile_value(tile) : NULL, "set", set));
+    }
+}
+
+static void add_screen_lines(struct yk_call *call, const struct yk_device *gone,
+                             const struct yk_device *successor)
+{
+    const struct yk_position *goal = yk_route_goal(call->control, gone);
+    struct yk_settings values = yk_settings_goal(&gone->setting_state);
+    yk_setting_set keys =
+        (values.has_value | yk_settings_goal(&successor->setting_state).has_value) &
+        YK_LINE_SETTINGS;
+
+    add_line(call->lines, successor, goal->is_unset ? NULL : yk_text_value(goal->source.text),
+             goal->tile, keys != 0 ? yk_settings_value(&values, keys) : NULL);
+}
+
+/* Without a successor the screens keep waiting for their source, but lose the fallback. */
+static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
+                             const char *successor)
+{
+    for (struct yk_device **at = yk_devices_in_order(call->control); *at != NULL; at++) {
+        struct yk_settings values = yk_settings_goal(&(*at)->setting_state);
+        const struct yk_position *goal = yk_route_goal(call->control, *at);
+        bool shows = yk_id_equal(&goal->source, &gone->entry.id);
+
+        add_line(call->lines, *at, shows && successor != NULL ? json_string(successor) : NULL,
+                 goal->tile,
+                 yk_id_equal(&values.fallback, &gone->entry.id)
+                     ? json_pack("{s:s?}", "fallback", successor)
+                     : NULL);
+    }
+}
+
+/* The screens go on showing the same thing, so their locks do not hold. */
+void yk_hand_over_finish(struct yk_call *call)
+{
+    const struct yk_run run = {
+        .lines = call->lines, .is_partial = true, .passes_locks = true, .continues_walls = true};
+    json_t *problem = json_array_size(call->lines) > 0
+                          ? yk_run_own(call->control, call->who, call->panel, 0, &run)
+                          : NULL;
+
+    if (problem != NULL) {
+        yk_control_emit(call->control, YK_CONTROL_NOTE,
+                        json_sprintf("%s: routes and settings were not transferred: %s", call->name,
+                                     json_string_value(problem)));
+        json_decref(problem);
+    }
+}
+
+bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
+                  const struct yk_device *successor)
+{
+    const char *id = yk_device_id(gone), *next = successor != NULL ? yk_device_id(successor) : NULL;
+
+    if (!yk_is_replaceable(call->control, gone) || call->control->now < call->control->heard_at) {
+        return yk_call_refuse(
+            call, YK_ERROR_SYNTAX,
+            "%s may still be online; turn it off and wait until it is shown as offline", id);
+    }
+    call->lines = json_array();
+    if (gone->role == YK_ROLE_PRODUCER) {
+        add_source_lines(call, gone, next);
+    } else if (successor != NULL) {
+        add_screen_lines(call, gone, successor);
+    }
+    yk_hand_over_rooms(call, gone, next);
+    hand_over_links(call, gone, next);
+    if (successor != NULL) {
+        hand_over_place(call, gone, successor);
+    }
+    if (gone->is_unplugged || gone->traits.device[0] != 0) {
+        yk_call_put(call, "replaced", id, json_pack("{s:s}", "device", gone->traits.device));
+    }
+    yk_call_put(call, "settings", id, NULL);
+    yk_call_put(call, "locks", id, NULL);
+    yk_call_put(call, "devices", id, NULL);
+    return json_array_size(call->lines) == 0 || yk_switch_check_ready(call);
+}
+
+bool yk_stays_replaced(struct yk_control *control, const struct yk_peer *peer)
+{
+    const json_t *record = yk_record(control, "replaced", peer->entry.id.text);
+    const char *address = yk_text_of(record, "device");
+    bool is_unproven =
+        peer->state == YK_STATE_PENDING ||
+        (peer->state == YK_STATE_IDLE && control->now < peer->state_since + IDLE_PROOF);
+
+    if (address == NULL) {
+        return false;
+    }
+    /* An older agent announces no address. */
+    if ((address[0] == 0 || yk_text_is(address, peer->traits.device)) &&
+        (is_unproven || (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0)) {
+        return true;
+    }
+    yk_record_drop(control, "replaced", peer->entry.id.text);
+    return false;
+}

@@ -1,0 +1,17 @@
+/* replacing.h - removes a dead device, or gives its place to another one. */
+#pragma once
+
+#include "control/core/access/call.h"
+
+/* Puts the removal among the call's changes, and what has to be switched then into its `lines`.
+ * `successor` gets the place of `gone` instead of its own; NULL: nobody does. False: refused. */
+bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
+                  const struct yk_device *successor);
+/* Only puts `successor`, an ID or NULL, in the place of `gone` in all rooms. */
+void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, const char *successor);
+/* Switches the call's `lines`, once its changes count. */
+void yk_hand_over_finish(struct yk_call *call);
+
+/* The agent of a removed appliance goes on announcing itself. True while it has to be ignored:
+ * until the appliance works again, or the node drives another one. */
+bool yk_stays_replaced(struct yk_control *control, const struct yk_peer *peer);

@@ -1,0 +1,387 @@
+#include "control/core/switching/route.h"
+
+#include "control/core/model/author.h"
+#include "control/core/model/tiles.h"
+#include "control/core/switching/setting_sender.h"
+#include "core/site/resend.h"
+
+#define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
+#define WINNER_WAIT (500 * YK_MS)   /* for the announcement after "superseded" */
+#define ABSENT_SENDING \
+    YK_SECOND /* for a screen that is not there: until the agents have heard it */
+
+/* ---- where a screen is going */
+
+const struct yk_position *yk_route_goal(const struct yk_control *control,
+                                        const struct yk_device *screen)
+{
+    const struct yk_asked *newest =
+        yk_version_compare(&screen->foreign.version, &screen->asked.version) > 0 ? &screen->foreign
+                                                                                 : &screen->asked;
+
+    return screen->queued != NULL         ? &screen->queued->wanted
+           : yk_is_asked(control, newest) ? &newest->position
+                                          : &screen->position;
+}
+
+/* True when another panel, or somebody past control, has switched the screen after what `undo`
+ * takes back. */
+static bool is_switched_since(const struct yk_switch *undo, const struct yk_device *screen)
+{
+    const struct yk_position *goal = yk_route_goal(undo->control, screen);
+
+    return (goal->panel == undo->panel ? goal->others : goal->request) > undo->undoes;
+}
+
+struct yk_position yk_position_after(const struct yk_position *shown,
+                                     const struct yk_position *goal,
+                                     const struct yk_position *wanted,
+                                     const struct yk_switch *request)
+{
+    struct yk_position after = {
+        .source = wanted->source,
+        .tile = wanted->tile,
+        /* a follower may come after a newer request */
+        .request = request->request > goal->request ? request->request : goal->request + 1,
+        .panel = request->panel,
+        .others = goal->panel == request->panel ? goal->others : goal->request};
+
+    yk_position_follow(&after, shown);
+    return after;
+}
+
+void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
+                             const struct yk_version *version, struct yk_id source)
+{
+    const struct yk_switch request = {.request = yk_control_next_request(control)};
+    const struct yk_position wanted = {.source = source,
+                                       .tile = yk_tile_heard(control, screen, version)};
+
+    screen->foreign = (struct yk_asked){
+        .version = *version,
+        .position = yk_position_after(&screen->position, &screen->position, &wanted, &request),
+        .until = control->now + YK_INTENT_CACHE_TTL};
+    yk_record_save(control, "devices", yk_device_id(screen));
+}
+
+/* What is shown already, or what this panel has asked for already, is sent again, and changes
+ * neither previous nor undo. */
+static void choose_position(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    const struct yk_position *goal = yk_route_goal(line->of->control, screen),
+                             *shown = &screen->position;
+    bool is_again = yk_position_is_same(goal, &line->wanted) &&
+                    (yk_position_is_same(shown, goal) || goal->panel == line->of->panel);
+
+    if (!line->restores) {
+        line->wanted = is_again ? *goal : yk_position_after(shown, goal, &line->wanted, line->of);
+        line->wanted.is_unset = false;
+        yk_switch_remember(line, is_again ? NULL : goal);
+    }
+}
+
+/* ---- sending */
+
+static struct yk_frame intent_of(const struct yk_control *control, const struct yk_device *screen)
+{
+    const struct yk_asked *asked = &screen->asked;
+
+    return (struct yk_frame){
+        .type = YK_TYPE_INTENT,
+        .origin = control->observer.site.self,
+        .as.intent = {.op = asked->position.source.size > 0 ? YK_OP_PAIR : YK_OP_UNPAIR,
+                      .consumer = screen->entry.id,
+                      .producer = asked->position.source,
+                      .version = asked->version}};
+}
+
+void yk_route_repeat(struct yk_control *control, const struct yk_device *screen)
+{
+    struct yk_frame frame = intent_of(control, screen);
+
+    if (yk_tile_is_set(screen->asked.position.tile) &&
+        yk_setting_in(screen->setting_state.asked, YK_SETTING_TILE)) {
+        yk_settings_send_asked(control, screen);
+    }
+    yk_control_send(control, &frame);
+}
+
+void yk_route_author(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->sent;
+    uint64_t n = yk_observer_version(&control->observer, &screen->entry.id, NULL).n;
+    struct yk_frame frame;
+
+    n = n > screen->version.n ? n : screen->version.n;
+    n = n > screen->last_counter ? n : screen->last_counter;
+    n = n > screen->foreign.version.n ? n : screen->foreign.version.n;
+    if (n >= YK_INT_MAX) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "superseded",
+                         json_string("version counter exhausted; add the screen with a new ID"));
+        yk_switch_remember(line, NULL);
+        yk_switch_hold(&screen->sent, NULL);
+        return;
+    }
+    screen->asked = (struct yk_asked){.version = yk_author_new_version(control, screen, n + 1),
+                                      .position = line->wanted,
+                                      .undoes = line->of->undoes,
+                                      .until = control->now + YK_INTENT_CACHE_TTL};
+    yk_append(screen->asked.account, sizeof screen->asked.account, "", "%s",
+              line->of->account != NULL ? line->of->account : "");
+    if (yk_tile_is_set(line->wanted.tile)) {
+        yk_tile_ask(control, screen, line->wanted.tile, &screen->asked.version);
+    }
+    line->is_guessed = !yk_device_is_live(control, screen);
+    line->superseded_at = 0;
+    line->send_at = control->now;
+    line->pause = YK_RESEND_MIN;
+    frame = intent_of(control, screen); /* so that even a late acknowledgment has its meaning */
+    yk_observer_learn(&control->observer, &frame, (struct yk_address){.port = 0}, "", control->now);
+    yk_control_observed(control);
+    yk_device_changed(control, screen);
+}
+
+void yk_route_supersede(struct yk_switch_line **place, const char *by)
+{
+    struct yk_switch_line *line = *place;
+
+    if (line != NULL && (line->result == YK_RESULT_OPEN || line->result == YK_RESULT_WAITING ||
+                         line->result == YK_RESULT_UNANSWERED)) {
+        yk_switch_decide(
+            line, YK_RESULT_SUPERSEDED, NULL,
+            json_sprintf("overridden by a later switch from %s", by != NULL ? by : "somebody"));
+    }
+    yk_switch_hold(place, NULL);
+}
+
+/* Ends an operation that the screen answered with "superseded" without announcing the winner. */
+static void end_superseded(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_id sender;
+    struct yk_version newest = yk_observer_version(&control->observer, &screen->entry.id, &sender);
+    bool is_known = sender.size > 0 && yk_version_compare(&newest, &screen->asked.version) > 0;
+
+    if (yk_version_compare(&screen->foreign.version, &screen->asked.version) < 0) {
+        /* A placeholder for the unknown winner, so that undo does not override it. */
+        yk_route_expect_foreign(control, screen, &screen->asked.version, screen->position.source);
+    }
+    screen->asked.version.n = 0;
+    yk_device_changed(control, screen);
+    if (screen->sent != NULL) {
+        yk_switch_decide(screen->sent, YK_RESULT_SUPERSEDED, yk_reason_name(YK_REASON_SUPERSEDED),
+                         json_sprintf("overridden by a later switch from %s",
+                                      is_known ? sender.text : "somebody"));
+        yk_switch_hold(&screen->sent, NULL);
+    }
+}
+
+void yk_route_on_superseded(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->sent;
+
+    if (line == NULL || line->result != YK_RESULT_OPEN) {
+        end_superseded(control, screen);
+    } else if (line->superseded_at == 0) {
+        line->superseded_at = control->now;
+        yk_switch_changed(line->of);
+    }
+}
+
+/* Following needs no right to the follower. */
+static struct yk_rights rights_for(const struct yk_switch_line *line)
+{
+    const struct yk_switch *request = line->of;
+
+    return line->is_follower ? (struct yk_rights){.control = request->control,
+                                                  .account = request->account,
+                                                  .rank = YK_RANK_OPERATOR}
+                             : yk_rights_of(request->control, request->account);
+}
+
+/* Asked at the last moment, for a line may have waited in the queue. */
+bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    struct yk_rights rights = rights_for(line);
+
+    if (yk_switch_admit(line, &rights) && line->of->undoes != 0 &&
+        is_switched_since(line->of, screen)) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_string("overridden by a later switch"));
+    }
+    return line->result == YK_RESULT_OPEN;
+}
+
+static void send_queued(struct yk_control *control, struct yk_device *screen)
+{
+    struct yk_switch_line *line = screen->queued;
+
+    yk_switch_hold(&screen->queued, NULL);
+    if (!yk_route_may_leave(line, screen)) {
+        yk_switch_remember(line, NULL);
+        return;
+    }
+    choose_position(line, screen); /* somebody else may have come between */
+    yk_route_supersede(&screen->sent, line->of->account);
+    yk_switch_hold(&screen->sent, line);
+    line->sent_at = control->now;
+    yk_route_author(control, screen);
+}
+
+/* Decides a line for a screen that is not there; false when it may be. */
+static bool decide_absent(struct yk_control *control, struct yk_switch_line *line)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+
+    if (yk_peers_is_live(peers, &line->screen) || !yk_control_is_due(control, control->heard_at)) {
+        return false;
+    }
+    if (peers->live_count > 0) { /* they remember the intent */
+        yk_switch_decide(line, YK_RESULT_WAITING, NULL,
+                         json_string("offline; will switch if it reconnects within 24 h"));
+    } else {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL,
+                         json_string("offline; try again when it reconnects"));
+    }
+    return true;
+}
+
+static void advance_sent(struct yk_control *control, struct yk_device *screen,
+                         struct yk_switch_line *line)
+{
+    if (yk_control_is_due(control, line->send_at)) {
+        bool goes_on =
+            line->result == YK_RESULT_OPEN || control->now < line->sent_at + ABSENT_SENDING;
+
+        yk_route_repeat(control, screen);
+        line->send_at = goes_on ? control->now + line->pause : YK_TIME_NEVER;
+        line->pause = yk_resend_next(line->pause);
+        yk_control_is_due(control, line->send_at);
+    }
+    if (line->result != YK_RESULT_OPEN) {
+        return;
+    }
+    if (line->superseded_at != 0) {
+        /* A guessed version is retried above the winner, which is worth a longer wait. */
+        yk_time wait = line->is_guessed ? YK_LISTEN_TIME : WINNER_WAIT;
+
+        if (yk_control_is_due(control, line->superseded_at + wait) ||
+            yk_control_is_due(control, line->sent_at + line->of->timeout)) {
+            end_superseded(control, screen);
+        }
+    } else if (decide_absent(control, line)) {
+        screen->asked.is_promised = line->result == YK_RESULT_WAITING;
+        yk_device_changed(control, screen);
+    } else if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
+        line->send_at = YK_TIME_NEVER;
+        yk_device_changed(control, screen);
+    }
+}
+
+static bool is_under_way(struct yk_control *control, const struct yk_switch_line *line)
+{
+    return line != NULL && line->result == YK_RESULT_OPEN &&
+           !yk_control_is_due(control, line->sent_at + UNDER_WAY_MAX);
+}
+
+void yk_route_advance(struct yk_control *control, struct yk_device *screen)
+{
+    if (screen->sent != NULL) {
+        advance_sent(control, screen, screen->sent);
+    }
+    if (screen->queued != NULL && !is_under_way(control, screen->sent)) {
+        send_queued(control, screen);
+        yk_route_advance(control, screen);
+    }
+}
+
+void yk_routes_advance(struct yk_control *control)
+{
+    for (void *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        yk_route_advance(control, at);
+        yk_settings_advance(control, at);
+    }
+}
+
+/* ---- new lines */
+
+void yk_route_submit(struct yk_switch_line *line)
+{
+    struct yk_control *control = line->of->control;
+    struct yk_device *screen = yk_device_find(control, line->screen.text);
+
+    if (!yk_route_may_leave(line, screen)) {
+        return;
+    }
+    if (line->of->is_dry) {
+        if (!decide_absent(control, line)) {
+            yk_switch_decide(line,
+                             yk_position_is_same(&screen->position, &line->wanted)
+                                 ? YK_RESULT_ACTIVE
+                                 : YK_RESULT_SAVED,
+                             NULL, NULL);
+            yk_route_follow(line);
+        }
+        return;
+    }
+    if (screen->queued != NULL) {
+        yk_switch_remember(screen->queued, NULL);
+        yk_route_supersede(&screen->queued, line->of->account);
+    }
+    choose_position(line, screen);
+    yk_switch_hold(&screen->queued, line);
+    yk_route_advance(control, screen);
+}
+
+/* A follower of the source's kind shows the same; a USB port gets the devices that belong to it. */
+static struct yk_id source_for(struct yk_control *control, const struct yk_device *follower,
+                               const struct yk_switch_line *leader)
+{
+    if (yk_device_find(control, leader->screen.text)->kind == follower->kind) {
+        return leader->wanted.source;
+    }
+    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
+        if ((*at)->kind == follower->kind &&
+            yk_text_is(yk_text_of((*at)->settings, "belongs"), leader->wanted.source.text)) {
+            return (*at)->entry.id;
+        }
+    }
+    return yk_id_from(NULL);
+}
+
+/* As when `yoke pair --wall` has given the leader and its follower a tile each. */
+static bool shares_wall(const struct yk_switch_line *leader, const struct yk_device *follower)
+{
+    const struct yk_position *goal = yk_route_goal(leader->of->control, follower);
+
+    return yk_tile_is_set(leader->wanted.tile) && yk_tile_is_set(goal->tile) &&
+           yk_id_equal(&goal->source, &leader->wanted.source);
+}
+
+void yk_route_follow(const struct yk_switch_line *leader)
+{
+    struct yk_switch *request = leader->of;
+
+    if (json_object_get(request->control->leaders, leader->screen.text) == NULL) {
+        return;
+    }
+    for (struct yk_device **at = yk_devices_in_order(request->control); *at != NULL; at++) {
+        struct yk_switch_line *line;
+        struct yk_position before;
+        const json_t *way;
+
+        if (!yk_text_is(yk_text_of((*at)->settings, "follows"), leader->screen.text) ||
+            (*at)->role != YK_ROLE_CONSUMER || yk_switch_find(request, *at) != NULL ||
+            shares_wall(leader, *at)) {
+            continue;
+        }
+        line = yk_switch_add(request, *at, source_for(request->control, *at, leader));
+        line->is_follower = true;
+        way = json_object_get(request->followers, yk_device_id(*at));
+        before = yk_position_read(json_array_get(way, 1));
+        line->restores = way != NULL && yk_id_equal(&before.source, &line->wanted.source);
+        line->wanted = line->restores ? before : line->wanted;
+        yk_route_submit(line);
+    }
+}

@@ -1,0 +1,319 @@
+#include "control/core/switching/setting_sender.h"
+
+#include <assert.h>
+
+#include "control/core/model/device_status.h"
+#include "control/core/switching/setting_lines.h"
+#include "control/core/switching/setting_undo.h"
+#include "core/site/resend.h"
+
+#define SENDING_MIN YK_SECOND /* for an offline node: until the agents have heard the event */
+/* For a node that announces itself but does not confirm, such as one with a full disk. */
+#define RETRY_MIN YK_SECOND
+#define RETRY_MAX (64 * YK_SECOND)
+
+/* ---- the lines that wait */
+
+/* A line is decided with its last key. */
+static void conclude(struct yk_switch_line *line)
+{
+    char names[YK_SETTING_NAMES_MAX];
+
+    if (line->set->open == 0 && line->set->overridden == 0) {
+        yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
+    } else if (line->set->open == 0) {
+        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                         json_sprintf("%s overridden by a later change",
+                                      yk_setting_names(names, line->set->overridden)));
+    }
+}
+
+/* Ends the wait for a key. Returns the line that waited for it, or NULL. */
+static struct yk_switch_line *release(struct yk_setting_state *state, enum yk_setting key)
+{
+    struct yk_switch_line *line = state->lines[key];
+
+    state->asked &= (yk_setting_set)~YK_SETTING_BIT(key);
+    yk_switch_hold(&state->lines[key], NULL);
+    if (line != NULL) {
+        line->set->open &= (yk_setting_set)~YK_SETTING_BIT(key);
+    }
+    return line;
+}
+
+static void settle(struct yk_setting_state *state, yk_setting_set keys, bool are_saved)
+{
+    YK_EACH_SETTING (key, keys) {
+        struct yk_switch_line *line = release(state, key);
+
+        if (line != NULL) {
+            line->set->overridden |= are_saved ? 0 : YK_SETTING_BIT(key);
+            conclude(line);
+        }
+    }
+}
+
+/* Gives up keys that the node turns out not to support. */
+static void refuse(struct yk_device *device, yk_setting_set keys)
+{
+    YK_EACH_SETTING (key, keys) {
+        struct yk_switch_line *line = release(&device->setting_state, key), *part;
+
+        if (line != NULL) {
+            part = yk_switch_split(line, YK_SETTING_BIT(key));
+            yk_settings_decide_unsupported(part, device);
+            if (part != line) {
+                conclude(line);
+            }
+        }
+    }
+}
+
+static bool decide_offline(struct yk_control *control, struct yk_switch_line *line)
+{
+    if (yk_peers_is_live(&control->observer.site.peers, &line->screen) ||
+        !yk_control_is_due(control, control->heard_at)) {
+        return false;
+    }
+    yk_switch_decide(line, YK_RESULT_WAITING, NULL,
+                     json_string("offline; will be set if it reconnects within 24 h"));
+    return true;
+}
+
+static void decide_unanswered(const struct yk_control *control, struct yk_switch_line *line)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &line->screen);
+    const struct yk_fault_info *info = yk_fault_info(YK_FAULT_SETTINGS_NOT_SAVED);
+    bool is_unsaved =
+        peer != NULL && (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)) != 0;
+
+    yk_switch_decide(line, YK_RESULT_UNANSWERED, is_unsaved ? info->code : NULL,
+                     is_unsaved
+                         ? json_sprintf("%s; %s", info->detail,
+                                        yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text)
+                         : json_string("no response yet"));
+}
+
+/* Returns true while a line has no result. */
+static bool review_lines(struct yk_control *control, struct yk_setting_state *state)
+{
+    bool is_open = false;
+
+    YK_EACH_SETTING (key, state->asked) {
+        struct yk_switch_line *line = state->lines[key];
+
+        if (line == NULL || line->result != YK_RESULT_OPEN || decide_offline(control, line)) {
+            continue;
+        }
+        if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {
+            decide_unanswered(control, line);
+        } else {
+            is_open = true;
+        }
+    }
+    return is_open;
+}
+
+void yk_settings_abandon(struct yk_device *device)
+{
+    settle(&device->setting_state, device->setting_state.asked, false);
+}
+
+/* ---- sending */
+
+void yk_settings_send_asked(struct yk_control *control, const struct yk_device *device)
+{
+    struct yk_settings values = {0};
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
+
+    yk_settings_copy(&values, &device->setting_state.newest, device->setting_state.asked);
+    frame.as.evt.detail =
+        (struct yk_slice){detail, yk_set_event_write(&device->entry.id, &values, detail)};
+    yk_control_send(control, &frame);
+    yk_peers_note_set(&control->observer.site.peers, &device->entry.id, &values);
+}
+
+void yk_settings_advance(struct yk_control *control, struct yk_device *device)
+{
+    struct yk_setting_state *state = &device->setting_state;
+    bool is_open = review_lines(control, state);
+
+    if (state->asked != 0 && yk_control_is_due(control, state->asked_until)) {
+        YK_EACH_SETTING (key, state->asked) {
+            release(state, key);
+        }
+        yk_device_changed(control, device);
+    }
+    if (state->asked == 0) {
+        state->send_at = 0;
+    } else if (state->send_at != 0 && yk_control_is_due(control, state->send_at)) {
+        yk_settings_send_asked(control, device);
+        state->send_at =
+            is_open || control->now < state->send_until ? control->now + state->pause : 0;
+        state->pause = yk_resend_next(state->pause);
+        state->retry_at = control->now + state->retry_pause;
+        yk_control_is_due(control, state->send_at);
+    }
+}
+
+static void send_now(const struct yk_control *control, struct yk_setting_state *state)
+{
+    state->send_at = control->now;
+    state->pause = YK_RESEND_MIN;
+}
+
+/* While copies are going out, new values wait for the next one, or for the node's answer. */
+void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
+                         const struct yk_settings *values, yk_setting_set keys)
+{
+    struct yk_setting_state *state = &device->setting_state;
+
+    settle(state, keys, false);
+    yk_settings_copy(&state->newest, values, keys);
+    state->asked |= keys;
+    state->asked_until = control->now + YK_INTENT_CACHE_TTL;
+    state->send_until = control->now + SENDING_MIN;
+    state->retry_pause = RETRY_MIN;
+    if (state->send_at == 0) {
+        send_now(control, state);
+    }
+    yk_device_changed(control, device);
+}
+
+void yk_settings_ask(struct yk_control *control, struct yk_device *device,
+                     const struct yk_settings *values)
+{
+    yk_settings_enqueue(control, device, values, yk_settings_written(values));
+    yk_settings_advance(control, device);
+}
+
+static void predict(struct yk_switch_line *line, const struct yk_device *screen)
+{
+    bool is_same = true;
+
+    YK_EACH_SETTING (key, line->set->keys) {
+        is_same &= yk_setting_is_same(&line->set->values, &screen->setting_state.confirmed, key);
+    }
+    if (!decide_offline(line->of->control, line)) {
+        yk_switch_decide(line, is_same ? YK_RESULT_ACTIVE : YK_RESULT_SAVED, NULL, NULL);
+    }
+}
+
+void yk_settings_submit(struct yk_switch_line *line)
+{
+    const struct yk_switch *request = line->of;
+    struct yk_control *control = request->control;
+    struct yk_device *screen = yk_device_find(control, line->screen.text);
+    struct yk_setting_state *state = &screen->setting_state;
+    struct yk_line_settings *set = line->set;
+    json_int_t unix_ms = request->as_of_ms != 0 ? request->as_of_ms : yk_control_wall_ms(control);
+
+    assert(line->result == YK_RESULT_OPEN && set->keys != 0);
+    if (request->is_dry) {
+        predict(line, screen);
+        return;
+    }
+    set->earlier = yk_settings_goal(state);
+    if (!yk_setting_in(state->asked, YK_SETTING_POWER)) {
+        yk_device_read_back(control, screen, &set->earlier);
+    }
+    set->has_earlier = true;
+    yk_settings_remember(line, state);
+    YK_EACH_SETTING (key, set->keys) {
+        set->values.stamps[key] = yk_setting_next_stamp(state->newest.stamps[key], unix_ms);
+    }
+    yk_settings_enqueue(control, screen, &set->values, set->keys);
+    YK_EACH_SETTING (key, set->keys) {
+        state->origins[key] = line->restores
+                                  ? set->origins[key]
+                                  : (struct yk_setting_origin){request->request, request->panel};
+        yk_switch_hold(&state->lines[key], line);
+    }
+    set->open = set->keys;
+    line->sent_at = control->now;
+    yk_settings_advance(control, screen);
+}
+
+/* ---- receiving */
+
+/* Takes the values that win over all that we know, and returns their keys. */
+static yk_setting_set learn(struct yk_control *control, struct yk_setting_state *state,
+                            const struct yk_settings *values)
+{
+    yk_setting_set keys = yk_settings_merge(&state->newest, values);
+
+    settle(state, keys, false);
+    YK_EACH_SETTING (key, keys) {
+        state->origins[key] = (struct yk_setting_origin){yk_control_next_request(control), 0};
+    }
+    return keys;
+}
+
+void yk_settings_overhear(struct yk_control *control, const struct yk_frame *frame)
+{
+    struct yk_settings values = {0};
+    struct yk_device *device;
+    struct yk_id id;
+
+    if (yk_set_event_read(frame->as.evt.detail, &id, &values) &&
+        (device = yk_table_find(&control->devices, &id)) != NULL &&
+        learn(control, &device->setting_state, &values) != 0) {
+        device->setting_state.sender = frame->origin;
+        yk_device_changed(control, device);
+    }
+}
+
+/* The node has announced itself without a value that we have asked for. */
+static void retry(const struct yk_control *control, struct yk_setting_state *state,
+                  bool has_progress)
+{
+    bool has_returned = state->heard_at == 0 || control->now > state->heard_at + YK_PEER_TIMEOUT;
+
+    if (has_progress || has_returned) {
+        state->retry_pause = RETRY_MIN;
+        send_now(control, state);
+    } else if (state->send_at == 0 && control->now >= state->retry_at) {
+        state->retry_pause =
+            2 * state->retry_pause < RETRY_MAX ? 2 * state->retry_pause : RETRY_MAX;
+        send_now(control, state);
+    }
+}
+
+static yk_setting_set keys_set_past_control(const struct yk_setting_state *state)
+{
+    yk_setting_set keys = 0;
+
+    YK_EACH_SETTING (key, YK_SETTINGS_ALL) {
+        keys |= state->origins[key].panel == 0 ? YK_SETTING_BIT(key) : 0;
+    }
+    return keys;
+}
+
+yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_device *device,
+                                     const struct yk_peer *peer)
+{
+    struct yk_setting_state *state = &device->setting_state;
+    struct yk_settings announced = yk_peer_settings(peer);
+    yk_setting_set asked = state->asked, newer = yk_settings_newer(&announced, &state->confirmed);
+    yk_setting_set lost = yk_settings_newer(&state->confirmed, &announced);
+    yk_setting_set unheard = learn(control, state, &announced);
+    yk_setting_set current = (yk_setting_set)~yk_settings_newer(&state->newest, &announced);
+    yk_setting_set ours = state->asked & current, unsupported = (yk_setting_set)~peer->traits.can;
+
+    state->confirmed = announced;
+    if (unheard != 0) {
+        state->sender = yk_id_from(NULL);
+    }
+    refuse(device, state->asked & unsupported);
+    settle(state, state->asked & ours, true);
+    if (state->asked != 0) {
+        retry(control, state, (newer & asked) != 0);
+    }
+    state->heard_at = control->now;
+    if (newer != 0 || lost != 0 || asked != state->asked) {
+        yk_device_changed(control, device);
+    }
+    yk_settings_advance(control, device);
+    return newer & current & (yk_setting_set)~ours & keys_set_past_control(state);
+}

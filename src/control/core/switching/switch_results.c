@@ -1,0 +1,188 @@
+#include "control/core/switching/switch_results.h"
+
+#include "control/core/model/device_status.h"
+
+const char *yk_result_name(enum yk_result result)
+{
+    static const char *const words[] = {
+        [YK_RESULT_OPEN] = "unanswered",       [YK_RESULT_SAVED] = "saved",
+        [YK_RESULT_ACTIVE] = "active",         [YK_RESULT_PENDING] = "pending",
+        [YK_RESULT_ERROR] = "error",           [YK_RESULT_REFUSED] = "refused",
+        [YK_RESULT_SUPERSEDED] = "superseded", [YK_RESULT_WAITING] = "waiting",
+        [YK_RESULT_UNANSWERED] = "unanswered", [YK_RESULT_LOCKED] = "locked",
+        [YK_RESULT_FORBIDDEN] = "forbidden",   [YK_RESULT_SKIPPED] = "skipped"};
+
+    return words[result];
+}
+
+static bool is_acknowledged(const struct yk_switch_line *line)
+{
+    return line->result >= YK_RESULT_SAVED && line->result <= YK_RESULT_ERROR;
+}
+
+/* Returns a new sentence with the device to check: "Sky 2 at 10.0.5.3: ...". */
+static json_t *describe_fault(const struct yk_device *device, enum yk_fault fault)
+{
+    const char *address = device->traits.device;
+
+    return json_sprintf("%s%s%s: %s", yk_device_name(device), address[0] != 0 ? " at " : "",
+                        address, yk_fault_info(fault)->detail);
+}
+
+void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result)
+{
+    const struct yk_control *control = line->of->control;
+    const struct yk_id *id = &line->wanted.source;
+    const struct yk_device *source = yk_device_find(control, id->text);
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, id);
+    struct yk_node_verdict verdict =
+        peer == NULL && id->size > 0
+            ? yk_verdict_make(YK_FAULT_SOURCE_OFFLINE, id, YK_ROLE_PRODUCER)
+            : yk_verdict_from_source(peer);
+
+    if (line->set != NULL || !is_acknowledged(line) || verdict.fault == YK_FAULT_NONE) {
+        return;
+    }
+    json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+    if (source != NULL) {
+        bool is_unplugged = source->is_unplugged && verdict.fault == YK_FAULT_SOURCE_FAILED;
+
+        json_object_set_new(
+            result, "text",
+            describe_fault(source, is_unplugged ? YK_FAULT_DEVICE_OFFLINE : verdict.fault));
+    }
+}
+
+static json_t *result_of(const struct yk_switch_line *line)
+{
+    const struct yk_switch *request = line->of;
+    const struct yk_line_settings *set = line->set;
+    yk_time end = line->result == YK_RESULT_OPEN ? request->control->now : line->decided_at;
+    enum yk_result outcome = line->result == YK_RESULT_OPEN && line->superseded_at != 0
+                                 ? YK_RESULT_SUPERSEDED
+                                 : line->result;
+    json_t *result = json_pack("{s:s, s:o, s:o, s:s, s:s?, s:n, s:I, s:o*, s:o*}", "screen",
+                               line->screen.text, "source", yk_text_value(line->wanted.source.text),
+                               "before", yk_text_value(line->before.text), "outcome",
+                               yk_result_name(outcome), "reason", line->reason, "text",
+                               "elapsed_ms", (json_int_t)((end - request->started) / YK_MS),
+                               "follower", line->is_follower ? json_true() : NULL, "before_unknown",
+                               line->is_before_unknown ? json_true() : NULL);
+
+    json_object_update_new(result,
+                           json_pack("{s:o*, s:o*}", "tile", yk_tile_value(line->wanted.tile),
+                                     "before_tile", yk_tile_value(line->before_tile)));
+    if (set != NULL) {
+        json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
+    }
+    if (set != NULL && set->has_earlier) {
+        json_object_set_new(result, "was", yk_settings_value(&set->earlier, set->keys));
+    }
+    json_object_update(result, line->more);
+    return result;
+}
+
+json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
+{
+    json_t *results = json_array();
+
+    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (has_open || line->result != YK_RESULT_OPEN) {
+            json_array_append_new(results, result_of(line));
+        }
+    }
+    return results;
+}
+
+/* The agent has saved the change, but nothing happens until its appliance is back. */
+static void report_unplugged(const struct yk_device *screen, json_t *result)
+{
+    struct yk_node_verdict verdict =
+        yk_verdict_make(YK_FAULT_DEVICE_OFFLINE, &screen->entry.id, screen->role);
+    const char *address = screen->traits.device;
+
+    json_object_update_new(
+        result,
+        json_pack("{s:s, s:s, s:o, s:o}", "outcome", yk_result_name(YK_RESULT_WAITING), "reason",
+                  yk_fault_info(verdict.fault)->code, "verdict", yk_verdict_value(&verdict), "text",
+                  json_sprintf("the device%s%s is offline; the change applies when it reconnects",
+                               address[0] != 0 ? " at " : "", address)));
+}
+
+/* Returns a new object {SCREEN: true} of the screens whose power the request sets. */
+static json_t *find_powered(const struct yk_switch *request)
+{
+    json_t *screens = json_object();
+
+    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->set != NULL && yk_setting_in(line->set->keys, YK_SETTING_POWER)) {
+            json_object_set(screens, line->screen.text, json_true());
+        }
+    }
+    return screens;
+}
+
+/* True when the line is to give the screen a picture, and leaves its TV's power as it is. */
+static bool needs_tv_on(const struct yk_switch_line *line, const struct yk_device *screen,
+                        const json_t *powered)
+{
+    bool wakes =
+        yk_settings_goal(&screen->setting_state).power == YK_POWER_AUTO && line->before.size == 0;
+
+    return line->set == NULL && line->wanted.source.size > 0 && !wakes &&
+           !yk_flag_of(powered, line->screen.text);
+}
+
+/* The change is saved, but nobody may see it. A fault of the screen comes before that of its
+ * source, since another source would not help. */
+static void report_screen(const struct yk_switch_line *line, const struct yk_device *screen,
+                          const json_t *powered, json_t *result)
+{
+    const struct yk_control *control = line->of->control;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &line->screen);
+    bool is_watched = peer != NULL && needs_tv_on(line, screen, powered);
+    enum yk_off off = is_watched ? yk_device_verdict(control, screen).off : YK_OFF_NO;
+    yk_faults faults = screen->own_faults;
+
+    if (is_watched && json_object_get(result, "verdict") == NULL) {
+        faults |= peer->faults & YK_DISPLAY_FAULTS;
+    }
+    if (faults != 0) {
+        struct yk_node_verdict verdict =
+            yk_verdict_make(yk_faults_next(&faults), &line->screen, screen->role);
+
+        verdict.is_appliance = screen->traits.device[0] != 0;
+        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+        json_object_set_new(result, "text", describe_fault(screen, verdict.fault));
+    }
+    if (off != YK_OFF_NO) {
+        json_object_set_new(result, "off", json_string(yk_off_name(off)));
+    }
+    if (off != YK_OFF_NO && yk_text_of(result, "text") == NULL) {
+        json_object_set_new(result, "text", json_string("the TV is off"));
+    }
+}
+
+json_t *yk_switch_answer_results(const struct yk_switch *request)
+{
+    json_t *results = json_array(), *powered = find_powered(request);
+
+    for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        const struct yk_device *screen = yk_device_find(request->control, line->screen.text);
+        json_t *result = result_of(line);
+
+        if (!request->is_dry && is_acknowledged(line)) {
+            json_object_update_new(result, json_pack("{s:s, s:n}", "outcome",
+                                                     yk_result_name(YK_RESULT_SAVED), "text"));
+        }
+        yk_result_add_source_verdict(line, result);
+        if (is_acknowledged(line) && screen != NULL && screen->is_unplugged) {
+            report_unplugged(screen, result);
+        } else if (is_acknowledged(line) && screen != NULL) {
+            report_screen(line, screen, powered, result);
+        }
+        json_array_append_new(results, result);
+    }
+    json_decref(powered);
+    return results;
+}

@@ -1,0 +1,14 @@
+/* switch_results.h - the lines of a switch as its answer and its row in the log show them. */
+#pragma once
+
+#include "control/core/switching/switch.h"
+
+const char *yk_result_name(enum yk_result result);
+/* Returns the new list of its lines; `has_open`: also those without a result. */
+json_t *yk_switch_results(const struct yk_switch *request, bool has_open);
+/* The same for its answer, which is about acknowledgments, however far the first screens have got
+ * meanwhile. */
+json_t *yk_switch_answer_results(const struct yk_switch *request);
+/* A switch to a source that does not work is saved, but gives no picture. This adds the `verdict`,
+ * and a `text` that names the source. */
+void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result);

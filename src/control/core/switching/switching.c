@@ -1,0 +1,438 @@
+/* The calls that switch: from words to lines, and whether they may go. */
+#include "control/core/switching/switching.h"
+
+#include "control/core/access/names.h"
+#include "control/core/switching/later_runs.h"
+#include "control/core/switching/route.h"
+#include "control/core/switching/setting_lines.h"
+#include "control/core/switching/setting_sender.h"
+#include "control/core/switching/setting_undo.h"
+#include "control/core/switching/switch_results.h"
+#include "control/core/switching/walls.h"
+
+#define TIMEOUT_MAX_MS 60000
+#define MATCHES_MAX 10000 /* of all words of a request together */
+
+/* A switch while its lines are made. */
+struct making {
+    struct yk_call *call;
+    struct yk_switch *request;
+    bool is_stored;  /* the lines come from a preset or from the core, not from the caller */
+    bool is_lenient; /* what is unknown gets a line, and stops nothing */
+    bool is_named;   /* the words that are read now name one screen each */
+    size_t matches;
+};
+
+bool yk_check_network(struct yk_call *call)
+{
+    const char *problem = yk_text_of(call->control->notes, "network");
+
+    return problem == NULL || yk_call_refuse(call, YK_ERROR_NETWORK, "%s", problem);
+}
+
+static void refuse_until(struct yk_call *call, yk_time end)
+{
+    yk_time now = call->control->now;
+    int seconds = end > now ? (int)((end - now + YK_SECOND - 1) / YK_SECOND) : 1;
+
+    yk_call_refuse_with(
+        call, YK_ERROR_WAIT,
+        json_pack("{s:o, s:i}", "text",
+                  json_sprintf("too many switches in progress; try again in %d s", seconds),
+                  "retry_after", seconds));
+}
+
+bool yk_switch_check_ready(struct yk_call *call)
+{
+    if (!yk_flag_of(call->body, "dry") && !yk_check_network(call)) {
+        return false;
+    }
+    if (yk_switches_are_many(call->control)) {
+        refuse_until(call, yk_switches_next_end(call->control));
+        return false;
+    }
+    return true;
+}
+
+struct yk_switch *yk_switch_begin(struct yk_call *call, const char *what)
+{
+    struct yk_switch *request;
+    json_int_t timeout_ms = 0;
+
+    if (!yk_call_integer(call, "timeout_ms", 1, TIMEOUT_MAX_MS, &timeout_ms) ||
+        !yk_switch_check_ready(call)) {
+        return NULL;
+    }
+    request = yk_switch_new(call->control, call->who, what);
+    request->panel = call->panel;
+    request->is_dry = yk_flag_of(call->body, "dry");
+    request->is_undoable = call->refusal == NULL;
+    request->timeout = timeout_ms != 0 ? (yk_time)timeout_ms * YK_MS : request->timeout;
+    return request;
+}
+
+void yk_switch_release(struct yk_call *call, struct yk_switch *request)
+{
+    request->ticket = call->ticket;
+    call->ticket = 0;
+    if (!request->is_dry) {
+        yk_slider_continue(request);
+    }
+    yk_switch_keep(request);
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->result == YK_RESULT_OPEN && line->set == NULL) {
+            yk_route_submit(line);
+        }
+    }
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->result == YK_RESULT_OPEN && line->set != NULL) {
+            yk_settings_submit(line);
+        }
+    }
+}
+
+/* ---- from words to lines */
+
+static bool has_pairing(const json_t *line)
+{
+    return json_object_get(line, "source") != NULL || yk_flag_of(line, "previous");
+}
+
+bool yk_check_lines(struct yk_call *call, const json_t *lines)
+{
+    json_t *line;
+    size_t i;
+
+    json_array_foreach (lines, i, line) {
+        json_t *set = json_object_get(line, "set");
+
+        if (!yk_call_check_item(call, "lines", i, line,
+                                "screen:s source:sn tile:tn previous:b set:o") ||
+            (set != NULL && !yk_check_settings(call, i, set))) {
+            return false;
+        }
+        if (json_object_get(line, "screen") == NULL || (!has_pairing(line) && set == NULL) ||
+            (json_object_get(line, "source") != NULL && yk_flag_of(line, "previous"))) {
+            return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                  "line %zu: requires \"screen\" and either \"source\" (null for "
+                                  "none) or \"previous\": true, or \"set\"",
+                                  i + 1);
+        }
+        if (!yk_call_check_word(call, yk_text_of(line, "screen")) ||
+            !yk_check_tile(call, i, line)) {
+            return false;
+        }
+    }
+    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "at least one screen is required");
+}
+
+struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
+                                             const struct yk_device *screen, const char *word,
+                                             const char *source, json_t *text)
+{
+    struct yk_switch_line *line = yk_switch_add(request, screen, yk_id_from(source));
+
+    line->is_named = true;
+    yk_switch_decide(line, YK_RESULT_REFUSED, "unknown", text);
+    json_object_set_new(line->more, "screen", json_string(word));
+    return line;
+}
+
+static bool count_match(struct making *making)
+{
+    return ++making->matches <= MATCHES_MAX ||
+           yk_call_refuse(making->call, YK_ERROR_TOO_LARGE,
+                          "too many overlapping patterns; use fewer");
+}
+
+static bool add_screen(struct making *making, const struct yk_device *screen,
+                       const struct yk_device *source, const json_t *given)
+{
+    bool goes_back = yk_flag_of(given, "previous");
+    const struct yk_position *goal = yk_route_goal(making->call->control, screen);
+    struct yk_id wanted = goes_back ? goal->before : yk_id_from(yk_device_id(source));
+    struct yk_tile tile =
+        goes_back ? goal->before_tile : yk_tile_from(json_object_get(given, "tile"));
+    struct yk_switch_line *line = yk_switch_find(making->request, screen);
+
+    if (!count_match(making)) {
+        return false;
+    }
+    if (line != NULL) {
+        bool has_source = yk_id_equal(&line->wanted.source, &wanted);
+
+        return line->is_named != making->is_named || line->result == YK_RESULT_FORBIDDEN ||
+               (has_source && yk_tile_equal(line->wanted.tile, tile)) ||
+               yk_call_refuse(making->call, YK_ERROR_TWICE,
+                              "%s is assigned two different %s; list it once, by name",
+                              yk_device_id(screen), has_source ? "tiles" : "sources");
+    }
+    line = yk_switch_add(making->request, screen, wanted);
+    line->is_named = making->is_named;
+    line->goes_back = goes_back;
+    line->wanted.tile = tile;
+    line->wanted.is_unset = goes_back && goal->is_before_unset;
+    if (yk_switch_admit(line, &making->call->rights) && goes_back && !goal->has_before) {
+        yk_switch_decide(line, YK_RESULT_REFUSED, "no-previous", json_string("no previous source"));
+    }
+    return true;
+}
+
+static bool add_line(struct making *making, const json_t *given)
+{
+    const struct yk_rights *rights = &making->call->rights;
+    const char *word = yk_text_of(given, "screen"), *source_word = yk_text_of(given, "source");
+    json_t *problem = NULL, *ids = NULL;
+    const struct yk_device *source =
+        source_word != NULL ? yk_name_device(rights, source_word, YK_ROLE_PRODUCER, &problem)
+                            : NULL;
+    bool good = true;
+
+    if (problem == NULL) {
+        ids = yk_name_screens(rights, word, source != NULL ? source->kind : YK_KIND_HDMI, &problem);
+    }
+    if (problem != NULL && !making->is_lenient) {
+        return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);
+    }
+    if (problem != NULL) {
+        const struct yk_device *screen = yk_device_find(rights->control, word);
+        struct yk_switch_line *line =
+            yk_switch_add_unknown(making->request, yk_sees_device(rights, screen) ? screen : NULL,
+                                  word, source_word, json_incref(json_object_get(problem, "text")));
+
+        line->wanted.tile = yk_tile_from(json_object_get(given, "tile"));
+    }
+    for (size_t i = 0; good && i < json_array_size(ids); i++) {
+        good = add_screen(
+            making, yk_device_find(rights->control, json_string_value(json_array_get(ids, i))),
+            source, given);
+    }
+    json_decref(ids);
+    json_decref(problem);
+    return good;
+}
+
+static bool add_screen_settings(struct making *making, const struct yk_device *screen,
+                                const struct yk_settings *values, yk_setting_set keys)
+{
+    yk_setting_set conflicts =
+        yk_add_settings(making->request, screen, values, keys, making->is_named);
+    char names[YK_SETTING_NAMES_MAX];
+
+    return count_match(making) &&
+           (conflicts == 0 ||
+            yk_call_refuse(making->call, YK_ERROR_TWICE,
+                           "%s is assigned two different values for %s; list it once, by name",
+                           yk_device_id(screen), yk_setting_names(names, conflicts)));
+}
+
+static bool add_settings_line(struct making *making, const json_t *given)
+{
+    const struct yk_rights *rights = &making->call->rights;
+    const char *word = yk_text_of(given, "screen");
+    struct yk_settings values = {0};
+    json_t *problem = NULL, *ids = NULL;
+    yk_setting_set keys =
+        yk_read_settings(rights, json_object_get(given, "set"), &values, &problem);
+    bool good = true;
+
+    if (problem != NULL && making->is_stored) { /* a deleted fallback gets a line of its own */
+        json_decref(problem);
+        problem = NULL;
+    }
+    if (problem == NULL) {
+        ids = yk_name_screens(rights, word, YK_KIND_HDMI, &problem);
+    }
+    if (problem != NULL && !making->is_lenient) {
+        return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);
+    }
+    if (problem != NULL && !has_pairing(given)) {
+        struct yk_switch_line *line = yk_switch_add_unknown(
+            making->request, NULL, word, NULL, json_incref(json_object_get(problem, "text")));
+
+        json_object_set_new(line->more, "set", yk_settings_value(&values, keys));
+    }
+    for (size_t i = 0; good && i < json_array_size(ids); i++) {
+        good = add_screen_settings(
+            making, yk_device_find(rights->control, json_string_value(json_array_get(ids, i))),
+            &values, keys);
+    }
+    json_decref(ids);
+    json_decref(problem);
+    return good;
+}
+
+static bool add_pass(struct making *making, const json_t *lines, bool are_settings, bool are_named)
+{
+    const json_t *line;
+    size_t i;
+
+    making->is_named = are_named;
+    json_array_foreach (lines, i, line) {
+        if ((are_settings ? json_object_get(line, "set") != NULL : has_pairing(line)) &&
+            yk_names_one(&making->call->rights, yk_text_of(line, "screen")) == are_named &&
+            !(are_settings ? add_settings_line : add_line)(making, line)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Named screens come first: they are no part of the patterns beside them. */
+static bool add_lines(struct making *making, const json_t *lines)
+{
+    if (!add_pass(making, lines, false, true) || !add_pass(making, lines, false, false) ||
+        !add_pass(making, lines, true, true) || !add_pass(making, lines, true, false)) {
+        return false;
+    }
+    yk_admit_settings(making->request, &making->call->rights);
+    return true;
+}
+
+/* Without `partial`, one line that may not go stops all. A setting that a screen cannot take does
+ * not: settings never decide a pairing. */
+static bool check_whole(struct yk_call *call, const struct yk_switch *request)
+{
+    static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
+                                          YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
+                                          YK_ERROR_OTHER_NETWORK, YK_ERROR_NO_PREVIOUS,
+                                          YK_ERROR_UNKNOWN,       YK_ERROR_WALL};
+
+    for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
+        for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+            if ((line->set == NULL || line->result != YK_RESULT_REFUSED) &&
+                json_object_get(line->more, "blocked_by") == NULL &&
+                yk_text_is(line->reason != NULL ? line->reason : yk_result_name(line->result),
+                           yk_error_name(order[i]))) {
+                json_t *more = json_copy(line->more);
+
+                json_object_set_new(more, "text",
+                                    json_sprintf("%s: %s; nothing was switched", line->screen.text,
+                                                 yk_text_of(line->more, "text")));
+                json_object_set_new(more, "results", yk_switch_results(request, false));
+                return yk_call_refuse_with(call, order[i], more);
+            }
+        }
+    }
+    return true;
+}
+
+static void run_lines(struct yk_call *call, const struct yk_run *run)
+{
+    bool is_stored = run->preset != NULL || call->refusal != NULL;
+    struct making making = {
+        .call = call, .is_stored = is_stored, .is_lenient = is_stored && run->is_partial};
+    struct yk_switch *request;
+    bool is_good;
+
+    if (!yk_check_lines(call, run->lines) ||
+        (request = yk_switch_begin(call, run->preset != NULL ? "salvo" : "switch")) == NULL) {
+        return;
+    }
+    making.request = request;
+    request->is_preset = run->preset != NULL;
+    request->passes_locks = run->passes_locks;
+    request->spared = json_deep_copy(run->spared);
+    request->as_of_ms = run->as_of_ms;
+    json_object_update(request->row, run->row);
+    if (run->preset != NULL) {
+        json_object_set_new(request->row, "salvo", json_string(run->preset));
+    }
+    is_good = add_lines(&making, run->lines);
+    if (is_good && !run->continues_walls) {
+        yk_admit_walls(request, is_stored ? YK_WALL_STORED : YK_WALL_NOW);
+    }
+    if (is_good && (run->is_partial || check_whole(call, request))) {
+        yk_later_skip(request, run->later);
+        yk_switch_release(call, request);
+    } else {
+        yk_switch_free(request);
+    }
+}
+
+json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, uint64_t ticket,
+                   const struct yk_run *run)
+{
+    json_t *refusal = NULL;
+    struct yk_call call = {.control = control,
+                           .who = who,
+                           .panel = panel,
+                           .ticket = ticket,
+                           .rights = yk_rights_of(control, yk_text_of(who, "account")),
+                           .refusal = &refusal};
+
+    run_lines(&call, run);
+    return refusal;
+}
+
+void yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines, json_t *later)
+{
+    json_t *refusal = NULL;
+    struct yk_call call = {.control = control,
+                           .who = who,
+                           .rights = yk_rights_of(control, yk_text_of(who, "account")),
+                           .refusal = &refusal};
+    struct making making = {.call = &call,
+                            .request = yk_switch_new(control, who, "salvo"),
+                            .is_stored = true,
+                            .is_lenient = true};
+
+    if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {
+        yk_admit_walls(making.request, YK_WALL_STORED);
+        yk_later_add(later, making.request);
+    }
+    yk_switch_free(making.request);
+    json_decref(refusal);
+}
+
+/* Returns new lines for a body with `screens`, or refuses the call and returns NULL. */
+static json_t *lines_of_screens(struct yk_call *call)
+{
+    json_t *lines =
+        json_object_get(call->body, "wall") != NULL ? yk_wall_lines(call) : json_array();
+    json_t *item;
+    size_t i;
+
+    if (json_object_get(call->body, "wall") == NULL) {
+        json_array_foreach (json_object_get(call->body, "screens"), i, item) {
+            json_array_append_new(lines, json_pack("{s:O, s:O*}", "screen", item, "source",
+                                                   json_object_get(call->body, "source")));
+        }
+    }
+    json_array_foreach (lines, i, item) {
+        json_object_update_new(item,
+                               json_pack("{s:O*, s:O*}", "set", json_object_get(call->body, "set"),
+                                         "previous", json_object_get(call->body, "previous")));
+    }
+    return lines;
+}
+
+void yk_post_switch(struct yk_call *call)
+{
+    json_t *lines = json_object_get(call->body, "lines");
+    bool is_partial = yk_flag_of(call->body, "partial");
+
+    if (lines != NULL) {
+        if (yk_call_check(call, call->body, "lines:a partial:b dry:b timeout_ms:i")) {
+            run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
+        }
+        return;
+    }
+    if ((lines = lines_of_screens(call)) != NULL) {
+        run_lines(call, &(struct yk_run){.lines = lines, .is_partial = is_partial});
+    }
+    json_decref(lines);
+}
+
+void yk_run_salvo(struct yk_call *call)
+{
+    if (yk_check_record(call)) {
+        /* A dry run answers for every line. */
+        const struct yk_run run = {
+            .lines = json_object_get(yk_record(call->control, "salvos", call->name), "lines"),
+            .preset = call->name,
+            .is_partial = yk_flag_of(call->body, "partial") || yk_flag_of(call->body, "dry")};
+
+        run_lines(call, &run);
+    }
+}

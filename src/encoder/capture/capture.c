@@ -1,0 +1,255 @@
+/* The source "capture:DEVICE": a V4L2 capture card or camera. */
+#include <errno.h>
+#include <libavutil/time.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "encoder/audio_input.h"
+#include "encoder/capture/v4l2_edid.h"
+#include "encoder/capture/v4l2_unpack.h"
+#include "encoder/decoder.h"
+#include "encoder/load.h"
+
+#define CHECK_PERIOD_US 500000 /* not every driver sends events */
+#define SETTLE_US 1000000      /* starting a receiver can itself cause an event */
+#define STALL_US 2000000       /* without a frame, until that is reported */
+#define REOPEN_US 8000000      /* without a frame, until the device is reopened */
+
+struct capture {
+    struct stat node; /* the device node that the sandbox allows; zeroed if there was none */
+    struct yk_audio_input *audio;
+};
+
+/* Lasts from opening the device until it fails or its mode changes. */
+struct session {
+    struct yk_source *source;
+    struct yk_v4l2 device;
+    struct yk_signal signal;
+    struct yk_unpacker unpacker;
+    int64_t started_at, checked_at, buffer_at, frame_at;
+    bool is_sending;
+    struct yk_load load;
+    int64_t missed; /* time for which no frame was sent, below one frame */
+    int reported_error, output_error;
+};
+
+/* ---- failures */
+
+static const struct cause {
+    int error;
+    enum yk_fault fault;
+    const char *text;
+} causes[] = {
+    {AVERROR(ENOLINK), YK_FAULT_NO_SIGNAL,
+     "no input signal; check the cable and the connected device"},
+    {AVERROR(ENOLCK), YK_FAULT_NO_SIGNAL,
+     "the input signal is unstable; check the cable, or lower the connected device's resolution"},
+    {AVERROR(ERANGE), YK_FAULT_NO_SIGNAL,
+     "the input signal is out of range; lower the connected device's resolution or refresh rate"},
+    {AVERROR(ETIME), YK_FAULT_NO_SIGNAL,
+     "no frames are received; check the cable and the connected device"},
+    {AVERROR_INVALIDDATA, YK_FAULT_INPUT_FAILED,
+     "all frames are damaged; check the cable, try another USB port, or lower driver.size"},
+    {AVERROR(ENOENT), YK_FAULT_INPUT_FAILED,
+     "device not found; plug it in, or choose another one (ls /dev/video*)"},
+    {AVERROR(ENODEV), YK_FAULT_INPUT_FAILED, "device was unplugged; plug it in again"},
+    {AVERROR(ESTALE), YK_FAULT_INPUT_FAILED, "device was plugged in; restarting the encoder"},
+    {AVERROR(EACCES), YK_FAULT_INPUT_FAILED,
+     "permission denied; add the agent's user to the group video, and restart the agent"},
+    {AVERROR(EBUSY), YK_FAULT_INPUT_FAILED,
+     "device is busy; stop the program that is using it (fuser -v /dev/video*)"},
+    {AVERROR(ENOTTY), YK_FAULT_INPUT_FAILED,
+     "not a video capture device; choose another one (v4l2-ctl --list-devices)"},
+    {AVERROR(ENOSPC), YK_FAULT_INPUT_FAILED,
+     "not enough USB bandwidth; use a port on another controller, or lower driver.size"},
+    {AVERROR_DECODER_NOT_FOUND, YK_FAULT_INPUT_FAILED,
+     "no supported pixel format; use a device with YUV, RGB, MJPEG or H.264 output"},
+    {AVERROR(EFBIG), YK_FAULT_PICTURE_TOO_LARGE,
+     "the video exceeds " AV_STRINGIFY(
+         YK_VIDEO_MEGAPIXELS_MAX) " megapixels; lower its resolution"},
+};
+
+static void describe(struct yk_failure *failure, const char *path, int error)
+{
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(causes); i++) {
+        if (causes[i].error == error) {
+            yk_fail(failure, causes[i].fault, "%s: %s", path, causes[i].text);
+            return;
+        }
+    }
+    yk_fail(failure, YK_FAULT_INPUT_FAILED,
+            "%s: cannot capture video: %s; check the kernel log (dmesg)", path, av_err2str(error));
+}
+
+/* Landlock rules belong to inodes, so only a new process can open a device plugged in later. */
+static bool is_new_node(const struct capture *capture, const char *path)
+{
+    struct stat node;
+
+    return stat(path, &node) == 0 &&
+           (node.st_ino != capture->node.st_ino || node.st_dev != capture->node.st_dev);
+}
+
+/* ---- a session */
+
+static int open_session(struct session *session)
+{
+    const struct yk_encoder_settings *settings = session->source->settings;
+    struct yk_v4l2 *device = &session->device;
+    struct yk_v4l2_format format;
+    int error = yk_v4l2_open(device, session->source->path);
+
+    if (error < 0) {
+        return error;
+    }
+    /* An input that rejects the EDID may still have a signal. */
+    (void)yk_v4l2_provide_edid(device, settings->height > 720 && settings->frame_rate <= 30);
+    if ((error = yk_signal_lock(&session->signal, device)) < 0 ||
+        (error = yk_v4l2_format_select(&format, device, &session->signal, settings)) < 0 ||
+        (error = yk_unpacker_open(&session->unpacker, &format)) < 0) {
+        return error;
+    }
+    error = yk_v4l2_start(device);
+    session->started_at = session->frame_at = av_gettime_relative();
+    return error;
+}
+
+static int check_input(struct session *session, bool has_event)
+{
+    int64_t now = av_gettime_relative();
+    int error;
+
+    if (!has_event && now - session->checked_at < CHECK_PERIOD_US) {
+        return 0;
+    }
+    session->checked_at = now;
+    error = yk_signal_check(&session->signal, &session->device);
+    /* Many receivers need a restart after an event, even if the mode is the same. */
+    if (error == 0 && ((has_event && now - session->started_at > SETTLE_US) ||
+                       yk_v4l2_format_has_changed(&session->unpacker.format, &session->device))) {
+        return AVERROR_INPUT_CHANGED;
+    }
+    return error;
+}
+
+static int send_frame(struct session *session, const AVFrame *frame)
+{
+    int frame_rate = session->source->settings->frame_rate;
+    int64_t period = AV_TIME_BASE / frame_rate, busy;
+    int error = session->is_sending ? 0 : yk_audio_input_start_output(session->source);
+
+    session->is_sending = true;
+    session->output_error = error < 0 ? error : yk_output_video(session->source->output, frame);
+    session->frame_at = av_gettime_relative();
+    busy = session->frame_at - session->buffer_at;
+    /* Of what the card has delivered meanwhile, only the newest frame is used. */
+    session->missed += FFMIN(FFMAX(busy - period, 0), AV_TIME_BASE);
+    yk_load_count_live(&session->load, (int)(session->missed / period), frame_rate,
+                       session->source->path);
+    session->missed %= period;
+    return session->output_error;
+}
+
+/* Reports a stall well before giving up, because some cameras take seconds to start. */
+static int check_stall(struct session *session)
+{
+    int64_t now = av_gettime_relative();
+    int error = now - session->buffer_at < STALL_US / 2 ? AVERROR_INVALIDDATA : AVERROR(ETIME);
+    struct yk_failure failure;
+
+    if (session->signal.is_lost) {
+        error = AVERROR(ENOLINK);
+    } else if (now - session->frame_at < STALL_US) {
+        return 0;
+    }
+    if (session->is_sending || error != session->reported_error) {
+        session->is_sending = false;
+        session->load = (struct yk_load){0};
+        session->reported_error = error;
+        yk_output_stop(session->source->output);
+        describe(&failure, session->source->path, error);
+        yk_status_failed(&failure);
+    }
+    return now - session->frame_at < REOPEN_US ? 0 : error;
+}
+
+static int step(struct session *session)
+{
+    const AVFrame *frame = NULL;
+    struct yk_v4l2_batch batch;
+    int error = yk_v4l2_dequeue(&session->device, CHECK_PERIOD_US / 1000, &batch);
+    /* Some drivers fail the queue when the signal is lost, so the signal is the better cause. */
+    int input_error = check_input(session, batch.has_source_change || error == AVERROR(EIO));
+
+    if (error < 0 || input_error < 0) {
+        return input_error < 0 ? input_error : error;
+    }
+    if (batch.count > 0 && !session->signal.is_lost) {
+        session->buffer_at = av_gettime_relative();
+        frame = yk_unpacker_newest(&session->unpacker, &batch);
+    }
+    error = yk_v4l2_requeue(&session->device, &batch);
+    if (error < 0) {
+        return error;
+    }
+    return frame != NULL ? send_frame(session, frame) : check_stall(session);
+}
+
+/* Returns the libav error that ended the session. */
+static int run_session(struct session *session)
+{
+    int error = open_session(session);
+
+    while (error >= 0) {
+        error = step(session);
+    }
+    yk_status_overload(NULL);
+    yk_unpacker_close(&session->unpacker);
+    yk_v4l2_close(&session->device);
+    if (error == AVERROR_INPUT_CHANGED &&
+        av_gettime_relative() - session->started_at < CHECK_PERIOD_US) {
+        return AVERROR(ENOLCK);
+    }
+    return error;
+}
+
+/* ---- the source */
+
+static bool prepare(struct yk_source *source, struct yk_failure *failure)
+{
+    struct capture *capture = calloc(1, sizeof *capture);
+
+    if (capture == NULL) {
+        return yk_fail_encoding(failure, AVERROR(ENOMEM));
+    }
+    source->state = capture;
+    (void)stat(source->path, &capture->node);
+    capture->audio = yk_audio_input_confine(source, (const char *const[]){source->path, NULL});
+    return true;
+}
+
+static void run(struct yk_source *source, struct yk_failure *failure)
+{
+    struct capture *capture = source->state;
+    struct session session;
+    int error;
+
+    do {
+        session = (struct session){.source = source};
+        error = run_session(&session);
+    } while (error == AVERROR_INPUT_CHANGED);
+
+    if (session.output_error < 0) {
+        yk_fail_encoding(failure, error);
+    } else if (error == AVERROR(EACCES) && is_new_node(capture, source->path)) {
+        describe(failure, source->path, AVERROR(ESTALE));
+        failure->needs_restart = true;
+        yk_audio_input_close(capture->audio);
+        free(capture);
+        source->state = NULL;
+    } else {
+        describe(failure, source->path, error);
+    }
+}
+
+const struct yk_source_ops yk_capture_source = {prepare, run};

@@ -1,0 +1,26 @@
+/* v4l2_format.h - selects a device's pixel format, size and frame rate. */
+#pragma once
+
+#include <libavcodec/avcodec.h>
+
+#include "encoder/capture/v4l2_signal.h"
+#include "media/encoder_settings.h"
+
+struct yk_v4l2_encoding {
+    uint32_t fourcc;
+    enum AVCodecID codec;
+    enum AVPixelFormat pixel_format; /* of raw video */
+};
+
+struct yk_v4l2_format {
+    struct v4l2_pix_format pix;
+    const struct yk_v4l2_encoding *encoding;
+    AVRational pixel_aspect;
+    bool is_bottom_field_first;
+};
+
+/* Returns 0 or a libav error: AVERROR_DECODER_NOT_FOUND if the device has no supported format. */
+int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *device,
+                          const struct yk_signal *signal, const struct yk_encoder_settings *wanted);
+/* True if the driver now reports another size, pixel format or color space. */
+bool yk_v4l2_format_has_changed(const struct yk_v4l2_format *format, const struct yk_v4l2 *device);

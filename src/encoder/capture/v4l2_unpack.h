@@ -1,0 +1,18 @@
+/* v4l2_unpack.h - turns a device's buffers into frames that carry their color space, pixel aspect
+ * ratio and field order. */
+#pragma once
+
+#include "encoder/capture/v4l2_format.h"
+
+struct yk_unpacker {
+    struct yk_v4l2_format format;
+    AVCodecContext *decoder; /* NULL for raw video */
+    AVFrame *partial;        /* between calls: empty, or waiting for its second field */
+    AVFrame *complete;
+};
+
+/* Returns 0 or a libav error: EFBIG above the size limit. Call yk_unpacker_close in any case. */
+int yk_unpacker_open(struct yk_unpacker *unpacker, const struct yk_v4l2_format *format);
+void yk_unpacker_close(struct yk_unpacker *unpacker);
+/* The newest intact frame of the batch, or NULL. It is a copy, valid until the next call. */
+const AVFrame *yk_unpacker_newest(struct yk_unpacker *unpacker, const struct yk_v4l2_batch *batch);

@@ -1,0 +1,296 @@
+#include "encoder/file/clip.h"
+
+#include <libavutil/time.h>
+#include <limits.h>
+#include <unistd.h>
+
+#include "encoder/convert.h"
+#include "encoder/file/file_error.h"
+#include "encoder/file/image.h"
+#include "encoder/file/reader.h"
+#include "encoder/file/signature.h"
+
+#define FIRST_FRAME_READS_MAX 200
+#define SLIDE_MIN_US 1000000 /* a video of one frame that is no longer than this is an image */
+
+struct track {
+    struct yk_reader reader;
+    AVFrame *next; /* read ahead; may be empty */
+    int result;    /* negative once the track has ended */
+};
+
+struct yk_clip {
+    char path[PATH_MAX];
+    int fd;
+    const struct yk_encoder_settings *settings;
+    struct track video, audio;
+    struct yk_filter deinterlacer, converter;
+    AVFrame *due;      /* the frame to show; empty once it was taken */
+    bool is_converted; /* `due` */
+    bool is_still, has_audio;
+    int64_t offset; /* of the current repetition of an animation */
+};
+
+static bool has_data(const AVFrame *frame)
+{
+    return frame->buf[0] != NULL;
+}
+
+static int64_t image_duration(const struct yk_clip *clip)
+{
+    return clip->settings->seconds * (int64_t)AV_TIME_BASE;
+}
+
+/* ---- reading ahead */
+
+/* An animated image repeats until it has been shown as long as a still one. */
+static int read_repeating(struct yk_clip *clip, AVFrame *frame)
+{
+    struct yk_reader *reader = &clip->video.reader;
+    int result = yk_reader_read(reader, frame);
+
+    if (result == AVERROR_EOF && !clip->is_still &&
+        yk_container_is(&reader->container, "gif,apng") && reader->end > 0 &&
+        clip->offset + reader->end < image_duration(clip)) {
+        clip->offset += reader->end;
+        yk_reader_close(reader);
+        result = yk_reader_open(reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
+        if (result >= 0) {
+            result = yk_reader_read(reader, frame);
+        }
+    }
+    if (result >= 0) {
+        frame->pts += clip->offset;
+    }
+    return result;
+}
+
+static int read_deinterlaced(struct yk_clip *clip, AVFrame *frame)
+{
+    struct yk_filter *filter = &clip->deinterlacer;
+    int result;
+
+    while ((result = yk_filter_receive(filter, frame)) == AVERROR(EAGAIN)) {
+        result = read_repeating(clip, frame);
+        if (result == AVERROR_EOF && filter->graph != NULL) {
+            result = yk_filter_flush(filter);
+        } else if (result >= 0 && yk_needs_deinterlacing(filter, frame) &&
+                   !clip->video.reader.container.is_image && /* PNG flags its progressive loading */
+                   !yk_container_is(&clip->video.reader.container, "apng")) {
+            result = yk_deinterlace(filter, frame, clip->settings->frame_rate);
+            av_frame_unref(frame);
+        } else {
+            return result;
+        }
+        if (result < 0) {
+            return result;
+        }
+    }
+    return result;
+}
+
+/* True if track->next has a frame. */
+static bool peek(struct yk_clip *clip, struct track *track)
+{
+    if (track->result >= 0 && !has_data(track->next)) {
+        int result = track == &clip->video ? read_deinterlaced(clip, track->next)
+                                           : yk_reader_read(&track->reader, track->next);
+
+        track->result = result == AVERROR(EAGAIN) ? 0 : result;
+    }
+    return track->result >= 0 && has_data(track->next);
+}
+
+static void move_frame(AVFrame *to, AVFrame *from)
+{
+    av_frame_unref(to);
+    av_frame_move_ref(to, from);
+}
+
+/* ---- opening */
+
+static int read_first_frames(struct yk_clip *clip)
+{
+    struct track *video = &clip->video;
+
+    clip->is_still = true; /* until a second frame is found */
+    for (int i = 0; !peek(clip, video); i++) {
+        if (video->result < 0 || i == FIRST_FRAME_READS_MAX) {
+            return video->result < 0 ? video->result : AVERROR_INVALIDDATA;
+        }
+    }
+    move_frame(clip->due, video->next);
+    clip->audio.result =
+        video->reader.audio == NULL
+            ? AVERROR_EOF
+            : yk_reader_open(&clip->audio.reader, clip->fd, clip->path, AVMEDIA_TYPE_AUDIO);
+    clip->has_audio = clip->audio.result >= 0;
+    clip->is_still = !peek(clip, video) && video->result == AVERROR_EOF && !clip->has_audio;
+    return 0;
+}
+
+static int convert(struct yk_clip *clip)
+{
+    int width = clip->settings->width, height = clip->settings->height;
+
+    clip->is_converted = true;
+    return clip->is_still ? yk_image_convert(clip->due, width, height)
+                          : yk_convert(&clip->converter, clip->due, width, height, AVCOL_SPC_BT709);
+}
+
+static int load(struct yk_clip *clip)
+{
+    int result;
+
+    clip->due = av_frame_alloc();
+    clip->video.next = av_frame_alloc();
+    clip->audio.next = av_frame_alloc();
+    if (clip->due == NULL || clip->video.next == NULL || clip->audio.next == NULL) {
+        return AVERROR(ENOMEM);
+    }
+    result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
+    if (result < 0 || (result = read_first_frames(clip)) < 0) {
+        return result;
+    }
+    if (clip->is_still) {
+        yk_reader_close(&clip->video.reader); /* its decoder holds the full-size image */
+    }
+    return convert(clip);
+}
+
+static bool may_be_unsupported(int error)
+{
+    return error != YK_ERROR_INCOMPLETE && error != YK_ERROR_CHANGED && error != YK_ERROR_TILED &&
+           error != AVERROR(ENOMEM);
+}
+
+struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_settings *settings,
+                             struct yk_failure *failure)
+{
+    struct yk_clip *clip = calloc(1, sizeof *clip);
+    int result;
+
+    if (clip == NULL) {
+        close(fd);
+        yk_fail_file(failure, path, AVERROR(ENOMEM));
+        return NULL;
+    }
+    snprintf(clip->path, sizeof clip->path, "%s", path);
+    clip->fd = fd;
+    clip->settings = settings;
+    yk_oversize_reset();
+    result = load(clip);
+    if (result >= 0) {
+        return clip;
+    }
+    if (!yk_oversize_found(failure, path) &&
+        !(may_be_unsupported(result) && yk_signature_explain(fd, path, failure))) {
+        yk_fail_file(failure, path, result);
+    }
+    yk_clip_close(clip);
+    return NULL;
+}
+
+void yk_clip_close(struct yk_clip *clip)
+{
+    if (clip == NULL) {
+        return;
+    }
+    yk_reader_close(&clip->video.reader);
+    yk_reader_close(&clip->audio.reader);
+    yk_filter_reset(&clip->deinterlacer);
+    yk_filter_reset(&clip->converter);
+    av_frame_free(&clip->video.next);
+    av_frame_free(&clip->audio.next);
+    av_frame_free(&clip->due);
+    close(clip->fd);
+    free(clip);
+}
+
+/* ---- state */
+
+const char *yk_clip_path(const struct yk_clip *clip)
+{
+    return clip->path;
+}
+
+bool yk_clip_is_still(const struct yk_clip *clip)
+{
+    return clip->is_still;
+}
+
+bool yk_clip_has_audio(const struct yk_clip *clip)
+{
+    return clip->has_audio;
+}
+
+static bool has_failed(const struct track *track)
+{
+    return track->result < 0 && track->result != AVERROR_EOF;
+}
+
+int64_t yk_clip_end(const struct yk_clip *clip)
+{
+    int64_t end = FFMAX(clip->offset + clip->video.reader.end, clip->audio.reader.end);
+
+    if (clip->video.result >= 0 || clip->audio.result >= 0) {
+        return INT64_MAX;
+    }
+    return clip->is_still && end <= SLIDE_MIN_US ? image_duration(clip) : end;
+}
+
+bool yk_clip_failed(const struct yk_clip *clip, struct yk_failure *failure)
+{
+    if (has_failed(&clip->video)) {
+        yk_fail_file(failure, clip->path, clip->video.result);
+    }
+    return has_failed(&clip->video);
+}
+
+bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning)
+{
+    if (!has_failed(&clip->audio) || clip->audio.result == YK_ERROR_CHANGED) {
+        return false;
+    }
+    yk_fail_at(warning, YK_FAULT_AUDIO_INPUT_FAILED, clip->path,
+               clip->audio.result == AVERROR_STREAM_NOT_FOUND
+                   ? "the audio track is empty or scrambled; remove or replace it"
+                   : "the audio track is damaged or unsupported; convert it to AAC");
+    return true;
+}
+
+/* ---- playing */
+
+int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us)
+{
+    int64_t deadline = av_gettime_relative() + budget_us;
+
+    while (peek(clip, &clip->video) && clip->video.next->pts <= time) {
+        move_frame(clip->due, clip->video.next);
+        clip->is_converted = false;
+        if (av_gettime_relative() > deadline) {
+            return clip->due->pts;
+        }
+    }
+    return time;
+}
+
+bool yk_clip_next_video(struct yk_clip *clip, AVFrame *frame)
+{
+    int result = clip->is_converted ? 0 : convert(clip);
+
+    if (result < 0) {
+        clip->video.result = result;
+    }
+    move_frame(frame, clip->due);
+    return has_data(frame);
+}
+
+bool yk_clip_next_audio(struct yk_clip *clip, int64_t time, AVFrame *frame)
+{
+    if (!peek(clip, &clip->audio) || clip->audio.next->pts >= time) {
+        return false;
+    }
+    move_frame(frame, clip->audio.next);
+    return true;
+}

@@ -1,0 +1,229 @@
+/* The source "file:PATH": plays a file or folder in a loop, at a constant frame rate. */
+#include <errno.h>
+#include <libavutil/time.h>
+#include <string.h>
+
+#include "encoder/file/file_error.h"
+#include "encoder/file/playlist.h"
+#include "encoder/load.h"
+#include "encoder/source.h"
+
+#define FIRST_CLIP_POLL_US 10000
+#define GRACE_US 2000000   /* for a file that is being replaced, before the source fails */
+#define LATE_MAX_US 200000 /* frames that are later than this are dropped */
+
+struct player {
+    struct yk_source *source;
+    struct yk_playlist *playlist;
+    struct yk_playlist_state state;
+    struct yk_output_format format;
+    struct yk_clip *clip;
+    bool is_rejected; /* the clip */
+    AVFrame *frame;
+    int64_t origin, tick, period; /* frame number `tick` is sent next */
+    /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
+    int64_t audio_start, video_start;
+    int64_t playable_at; /* when the playlist last had something to play */
+    struct yk_load load;
+};
+
+static bool prepare(struct yk_source *source, struct yk_failure *failure)
+{
+    struct yk_broker broker;
+
+    if (yk_broker_start(&broker, source->path)) {
+        yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
+        yk_oversize_watch();
+        source->state = yk_playlist_start(&broker, source->settings);
+    }
+    return source->state != NULL ||
+           yk_fail(failure, YK_FAULT_PROCESS_FAILED,
+                   "cannot start the file reader: %s; check the service's task and memory limits",
+                   strerror(errno));
+}
+
+/* ---- pacing */
+
+static int64_t tick_time(const struct player *player)
+{
+    return player->origin + av_rescale(player->tick, AV_TIME_BASE, player->format.frame_rate);
+}
+
+static void next_tick(struct player *player)
+{
+    int64_t late = av_gettime_relative() - tick_time(player) - LATE_MAX_US;
+    int64_t dropped = FFMAX(late / player->period, 0);
+    int rate = player->format.frame_rate;
+
+    player->tick += 1 + dropped;
+    yk_load_count(&player->load, (int)FFMIN(dropped, rate), rate);
+}
+
+/* ---- clips */
+
+/* A folder always has an audio track, because screens pause when the tracks change. */
+static bool needs_audio(const struct player *player)
+{
+    return player->state.is_folder || yk_clip_has_audio(player->clip);
+}
+
+static int start_output(struct player *player)
+{
+    player->format.has_audio = needs_audio(player);
+    return yk_output_start(player->source->output, &player->format);
+}
+
+/* A new version of an image only gets the remaining time, or one that is updated regularly would
+ * never give way to the next file. */
+static bool is_update(const struct yk_clip *old, const struct yk_clip *new)
+{
+    return yk_clip_is_still(old) && yk_clip_is_still(new) &&
+           strcmp(yk_clip_path(old), yk_clip_path(new)) == 0;
+}
+
+static int switch_if_due(struct player *player, int64_t time)
+{
+    int64_t end = av_sat_add64(player->audio_start, yk_clip_end(player->clip));
+    struct yk_failure failure;
+    struct yk_clip *next;
+
+    if (!player->is_rejected && yk_clip_failed(player->clip, &failure)) {
+        player->is_rejected = true;
+        yk_playlist_reject(player->playlist, &failure);
+    }
+    if (!player->state.is_outdated && (player->is_rejected || time + player->period / 2 < end)) {
+        return 0;
+    }
+    next = yk_playlist_next(player->playlist);
+    if (next == NULL) {
+        return 0;
+    }
+    if (!is_update(player->clip, next)) {
+        player->video_start = time;
+        player->audio_start = llabs(end - time) <= player->period ? end : time;
+    }
+    yk_clip_close(player->clip);
+    player->clip = next;
+    player->is_rejected = false;
+    return needs_audio(player) && !player->format.has_audio ? start_output(player) : 0;
+}
+
+/* If even decoding alone cannot keep up, the clip plays more slowly. */
+static void decode_until(struct player *player, int64_t time)
+{
+    /* The quarter period absorbs rounded timestamps. */
+    int64_t wanted = time - player->video_start + player->period / 4;
+    int64_t behind =
+        wanted - yk_clip_advance(player->clip, wanted, LATE_MAX_US + 2 * player->period);
+
+    if (behind > LATE_MAX_US) {
+        player->video_start += behind;
+        player->audio_start += behind;
+    }
+}
+
+static int send_audio(struct player *player, int64_t until)
+{
+    AVFrame *frame = player->frame;
+    int result = 0;
+
+    while (result >= 0 && yk_clip_next_audio(player->clip, until - player->audio_start, frame)) {
+        frame->pts += player->audio_start;
+        result = yk_output_audio(player->source->output, frame);
+    }
+    return result;
+}
+
+/* Decodes while there is time, and sends when the tick is due. */
+static int play_tick(struct player *player)
+{
+    struct yk_output *output = player->source->output;
+    int64_t time = tick_time(player);
+    bool is_new;
+    int result;
+
+    decode_until(player, time);
+    result = send_audio(player, time + player->period / 2);
+    if (result < 0 || (result = switch_if_due(player, time)) < 0 ||
+        (result = send_audio(player, time + player->period / 2)) < 0) {
+        return result;
+    }
+    is_new = yk_clip_next_video(player->clip, player->frame);
+    player->frame->pts = time;
+    yk_sleep_until(time);
+    return is_new ? yk_output_video(output, player->frame) : yk_output_repeat(output, time);
+}
+
+/* ---- the loop */
+
+static void report_warning(const struct player *player)
+{
+    struct yk_failure warning = player->state.skipped;
+
+    if (player->load.is_too_slow) {
+        yk_fail_at(&warning, YK_FAULT_SOURCE_TOO_SLOW, yk_clip_path(player->clip),
+                   "this host is too slow to play it in real time; scale it down, or lower "
+                   "driver.size or driver.frame_rate");
+    } else if (warning.fault == YK_FAULT_NONE) {
+        (void)yk_clip_audio_failed(player->clip, &warning);
+    }
+    yk_status_warn(warning.fault == YK_FAULT_NONE ? NULL : &warning);
+}
+
+static bool has_something_to_play(struct player *player)
+{
+    int64_t now = av_gettime_relative();
+
+    yk_playlist_state(player->playlist, &player->state);
+    if (player->state.failure.fault == YK_FAULT_NONE) {
+        player->playable_at = now;
+        return true;
+    }
+    return player->clip != NULL && !player->state.failure.needs_restart &&
+           now - player->playable_at < GRACE_US;
+}
+
+/* Returns a libav error of the output, or 0 when the playlist has failed. */
+static int play(struct player *player)
+{
+    int result;
+
+    while (has_something_to_play(player) &&
+           (player->clip = yk_playlist_next(player->playlist)) == NULL) {
+        av_usleep(FIRST_CLIP_POLL_US);
+    }
+    if (player->clip == NULL) {
+        return 0;
+    }
+    yk_playlist_state(player->playlist, &player->state);
+    result = start_output(player);
+    player->origin = player->audio_start = player->video_start =
+        yk_sender_now(player->source->sender);
+    while (result >= 0 && has_something_to_play(player)) {
+        result = play_tick(player);
+        report_warning(player);
+        next_tick(player);
+    }
+    return result;
+}
+
+static void run(struct yk_source *source, struct yk_failure *failure)
+{
+    struct player player = {.source = source,
+                            .playlist = source->state,
+                            .format = yk_source_format(source),
+                            .period = AV_TIME_BASE / source->settings->frame_rate,
+                            .frame = av_frame_alloc()};
+    int result = player.frame == NULL ? AVERROR(ENOMEM) : play(&player);
+
+    *failure = player.state.failure;
+    if (result < 0) {
+        yk_fail_encoding(failure, result);
+    }
+    yk_status_warn(NULL);
+    yk_playlist_stopped(player.playlist);
+    yk_clip_close(player.clip);
+    av_frame_free(&player.frame);
+}
+
+const struct yk_source_ops yk_file_source = {prepare, run};

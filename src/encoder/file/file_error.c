@@ -1,0 +1,111 @@
+#include "encoder/file/file_error.h"
+
+#include <libavutil/avstring.h>
+
+#include "encoder/decoder.h"
+#include "encoder/file/container.h"
+#include "encoder/file/listing.h"
+
+#define PATH_SHOWN_MAX 100
+#define CAUSE_MAX 200
+
+static const struct {
+    int error;
+    enum yk_fault fault;
+    const char *cause;
+} causes[] = {
+    {AVERROR(ENOENT), YK_FAULT_FILE_UNREADABLE,
+     "No such file or directory; copy a video or image there, or correct the path"},
+    {AVERROR(EACCES), YK_FAULT_FILE_UNREADABLE,
+     "Permission denied; make it readable by the agent's user"},
+    {AVERROR(E2BIG), YK_FAULT_FILE_UNREADABLE,
+     "the folder has more than " AV_STRINGIFY(YK_LISTING_MAX) " files; remove some"},
+    {AVERROR(EFBIG), YK_FAULT_PICTURE_TOO_LARGE,
+     "the image file exceeds " AV_STRINGIFY(YK_IMAGE_MIB_MAX) " MiB; scale it down"},
+    {AVERROR(ENOMEM), YK_FAULT_FILE_UNREADABLE, "out of memory; scale it down"},
+    {AVERROR_STREAM_NOT_FOUND, YK_FAULT_NO_VIDEO,
+     "the file contains no video; use a video, an image, or audio with cover art"},
+    {AVERROR_DECODER_NOT_FOUND, YK_FAULT_FILE_UNREADABLE,
+     "unsupported video codec; convert it to H.264"},
+    {YK_ERROR_INCOMPLETE, YK_FAULT_FILE_UNREADABLE,
+     "the file is incomplete; wait for the copy to finish, or copy it again"},
+    {YK_ERROR_CHANGED, YK_FAULT_FILE_UNREADABLE,
+     "the file is still being written; wait for the copy to finish"},
+    {YK_ERROR_TILED, YK_FAULT_FILE_UNREADABLE,
+     "tiled HEIF and AVIF images are not supported; convert it to JPEG"},
+};
+
+void yk_fail_at(struct yk_failure *failure, enum yk_fault fault, const char *path,
+                const char *cause)
+{
+    const char *shown = path;
+
+    while (strlen(shown) > PATH_SHOWN_MAX || (*shown & 0xc0) == 0x80) {
+        shown++;
+    }
+    yk_fail(failure, fault, "%s%s: %s", shown == path ? "" : "...", shown, cause);
+}
+
+/* Decoders also return EINVAL and -1 for bad data. libav's own codes are four letters. */
+static bool is_system_error(int error)
+{
+    return error != AVERROR(EINVAL) && error != -1 && AVUNERROR(error) <= UINT8_MAX;
+}
+
+void yk_fail_file(struct yk_failure *failure, const char *path, int error)
+{
+    char cause[CAUSE_MAX] = "the file is incomplete, damaged or in an unsupported format; copy it "
+                            "again, or convert it to MP4, JPEG or PNG";
+
+    for (size_t i = 0; i < FF_ARRAY_ELEMS(causes); i++) {
+        if (causes[i].error == error) {
+            yk_fail_at(failure, causes[i].fault, path, causes[i].cause);
+            return;
+        }
+    }
+    if (is_system_error(error)) {
+        snprintf(cause, sizeof cause, "%s; check the file and its disk", av_err2str(error));
+    }
+    yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path, cause);
+    failure->needs_restart = error == AVERROR(EPIPE); /* the broker has exited */
+}
+
+/* ---- frames above the size limit */
+
+static _Thread_local struct {
+    unsigned width, height;
+} oversize;
+
+static void record_oversize(void *context, int level, const char *format, va_list arguments)
+{
+    (void)context;
+    (void)level;
+    if (oversize.width == 0 && av_strstart(format, "Picture size %ux%u ", NULL)) {
+        oversize.width = va_arg(arguments, unsigned);
+        oversize.height = va_arg(arguments, unsigned);
+    }
+}
+
+void yk_oversize_watch(void)
+{
+    av_log_set_callback(record_oversize);
+}
+
+void yk_oversize_reset(void)
+{
+    oversize.width = 0;
+}
+
+bool yk_oversize_found(struct yk_failure *failure, const char *path)
+{
+    char cause[CAUSE_MAX];
+
+    if (oversize.width == 0 || oversize.height == 0) {
+        return false;
+    }
+    snprintf(cause, sizeof cause,
+             "%ux%u exceeds the limit of %d megapixels (video: %d); scale it down", oversize.width,
+             oversize.height, YK_IMAGE_MEGAPIXELS_MAX, YK_VIDEO_MEGAPIXELS_MAX);
+    yk_fail_at(failure, YK_FAULT_PICTURE_TOO_LARGE, path, cause);
+    return true;
+}

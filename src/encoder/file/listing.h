@@ -1,0 +1,44 @@
+/* listing.h - the files of a source, in playing order, and what is known about each. */
+#pragma once
+
+#include <stdint.h>
+#include <sys/stat.h>
+
+#include "encoder/file/broker.h"
+#include "encoder/status.h"
+
+#define YK_LISTING_MAX 10000
+
+/* One version of a file. */
+struct yk_file {
+    char name[NAME_MAX + 1]; /* "" if the source is a single file */
+    struct stat info;        /* zeroed for a dangling link */
+};
+
+struct yk_entry {
+    struct yk_file file;
+    bool is_checked;
+    struct yk_failure *failure; /* owned; NULL unless it cannot be played */
+    int64_t retry_at;           /* when to try again although it has not changed */
+};
+
+/* Starts zeroed. */
+struct yk_listing {
+    bool is_folder;
+    struct yk_entry *entries;
+    size_t count;
+};
+
+/* Natural order: ignores case, and compares numbers by value. 0 only for equal names. */
+int yk_compare_names(const char *a, const char *b);
+/* True if both describe the same inode with the same size and modification time. */
+bool yk_same_content(const struct stat *a, const struct stat *b);
+bool yk_same_file(const struct yk_file *a, const struct yk_file *b);
+
+/* Lists the source again, and keeps what is known about unchanged files. Returns 0, or an errno
+ * with an empty listing: E2BIG for too many files. */
+int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker);
+/* The index of the first entry that does not sort before `name`; may be the count. */
+size_t yk_listing_position(const struct yk_listing *listing, const char *name);
+/* NULL if the file was changed or removed. */
+struct yk_entry *yk_listing_find(const struct yk_listing *listing, const struct yk_file *file);

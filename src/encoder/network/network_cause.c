@@ -1,0 +1,240 @@
+#include "encoder/network/network_cause.h"
+
+#include <assert.h>
+#include <libavutil/avstring.h>
+#include <libavutil/crc.h>
+#include <srt/srt.h>
+#include <string.h>
+
+#include "encoder/decoder.h"
+#include "media/url.h"
+
+struct yk_clues yk_clues;
+
+/* ---- logs */
+
+struct clue {
+    const char *text; /* NULL ends a table */
+    enum yk_cause cause;
+};
+
+static const struct clue libav_clues[] = {
+    {"Failed to resolve hostname", YK_CAUSE_UNKNOWN_HOST},
+    {"Peer certificate failed verification", YK_CAUSE_UNTRUSTED},
+    {"Unable to verify peer certificate", YK_CAUSE_UNTRUSTED},
+    {"does not match hostname", YK_CAUSE_WRONG_NAME},
+    {"Protocol '%s' not on whitelist", YK_CAUSE_FORBIDDEN_URL},
+    {"is not a common multimedia extension", YK_CAUSE_FORBIDDEN_URL},
+    {"Format not on whitelist", YK_CAUSE_FORMAT},
+    {"Empty playlist", YK_CAUSE_EMPTY},
+    {NULL, YK_CAUSE_NONE},
+};
+
+static const struct clue srt_clues[] = {
+    {"BADSECRET", YK_CAUSE_PASSPHRASE},
+    {"Incorrect passphrase", YK_CAUSE_PASSPHRASE},
+    {"UNSECURE", YK_CAUSE_ENCRYPTION},
+    {"Password required or unexpected", YK_CAUSE_ENCRYPTION},
+    {"REJECT reported", YK_CAUSE_REJECTED},
+    {NULL, YK_CAUSE_NONE},
+};
+
+static void match(const struct clue *clues, const char *text)
+{
+    for (; clues->text != NULL && yk_clues.cause == YK_CAUSE_NONE; clues++) {
+        if (strstr(text, clues->text) != NULL) {
+            yk_clues.cause = clues->cause;
+        }
+    }
+}
+
+static void set_status(int status)
+{
+    yk_clues.status = status;
+    yk_clues.cause = YK_CAUSE_STATUS;
+}
+
+/* The MP4 demuxer ignores all but the first EXT-X-MAP. Each reload of a live playlist fetches the
+ * map again, possibly with a new token in the query. */
+static void watch_maps(const char *format, va_list arguments)
+{
+    static uint32_t location;
+    static unsigned playlist;
+
+    if (av_strstart(format, "HLS request for url '%s', offset %" PRId64 ", playlist %d", NULL)) {
+        const char *url = va_arg(arguments, const char *);
+        uint32_t offset = (uint32_t)va_arg(arguments, int64_t);
+
+        location = av_crc(av_crc_get_table(AV_CRC_32_IEEE), offset, (const uint8_t *)url,
+                          strcspn(url, "?"));
+        playlist = (unsigned)va_arg(arguments, int);
+    } else if (av_strstart(format, "Downloading an initialization section", NULL) &&
+               playlist < FF_ARRAY_ELEMS(yk_clues.maps)) {
+        yk_clues.has_new_map |= yk_clues.maps[playlist] != 0 && yk_clues.maps[playlist] != location;
+        yk_clues.maps[playlist] = location;
+    }
+}
+
+/* Matches format strings, which a server cannot influence. */
+static void read_libav_log(void *context, int level, const char *format, va_list arguments)
+{
+    (void)context;
+    watch_maps(format, arguments);
+    if (level > AV_LOG_VERBOSE) {
+        return;
+    }
+    if (av_strstart(format, "Starting connection attempt", NULL)) {
+        yk_clues.is_connecting = true;
+    } else if (av_strstart(format, "Successfully connected", NULL) ||
+               av_strstart(format, "Connection to %s failed", NULL)) {
+        yk_clues.is_connecting = false;
+    } else if (av_strstart(format, "HTTP error %d", NULL)) {
+        set_status(va_arg(arguments, int));
+    } else if (av_strstart(format, "method %s failed: %d", NULL)) {
+        yk_clues.needs_fallback = strcmp(va_arg(arguments, const char *), "SETUP") == 0;
+        set_status(va_arg(arguments, int));
+    } else if (av_strstart(format, "Nonmatching transport", NULL) ||
+               av_strstart(format, "Not detecting m3u8/hls", NULL)) {
+        yk_clues.needs_fallback = true;
+    } else if (av_strstart(format, "Picture size %u", NULL)) {
+        yk_clues.has_oversized_frames = va_arg(arguments, unsigned) > 0;
+    } else {
+        match(libav_clues, format);
+    }
+}
+
+static void read_srt_log(void *context, int level, const char *file, int line, const char *area,
+                         const char *message)
+{
+    (void)context, (void)level, (void)file, (void)line, (void)area;
+    match(srt_clues, message);
+}
+
+void yk_clues_collect(void)
+{
+    av_log_set_callback(read_libav_log);
+    srt_setloghandler(NULL, read_srt_log);
+}
+
+/* ---- messages */
+
+static const struct {
+    enum yk_fault fault;
+    const char *text;
+} causes[] = {
+    [YK_CAUSE_UNKNOWN_HOST] =
+        {YK_FAULT_SERVER_UNREACHABLE,
+         "cannot resolve the host name; check the URL and this host's DNS settings"},
+    [YK_CAUSE_NO_ANSWER] = {YK_FAULT_SERVER_UNREACHABLE,
+                            "connection timed out; check the address, the port and the firewall"},
+    [YK_CAUSE_REFUSED] = {YK_FAULT_SERVER_UNREACHABLE,
+                          "connection refused; check the port and that the server is running"},
+    [YK_CAUSE_NO_ROUTE] = {YK_FAULT_SERVER_UNREACHABLE,
+                           "no route to host; check the address and the network connection"},
+    [YK_CAUSE_PORT_IN_USE] =
+        {YK_FAULT_INPUT_FAILED,
+         "cannot listen on this address; use a local address and a free port above 1023"},
+    [YK_CAUSE_NO_CALLER] =
+        {YK_FAULT_NO_SIGNAL,
+         "waiting for an SRT caller; start the sender and allow the UDP port in the firewall"},
+    [YK_CAUSE_CLOSED] =
+        {YK_FAULT_SERVER_UNREACHABLE,
+         "the server closed the connection; check its log and its connection limit"},
+    [YK_CAUSE_STALLED] =
+        {YK_FAULT_SERVER_STALLED,
+         "the server stalled and sends no video; check the server and the network"},
+    [YK_CAUSE_NOT_STARTED] =
+        {YK_FAULT_SERVER_STALLED,
+         "no video received yet; if this persists, check the server and its keyframe interval"},
+    [YK_CAUSE_UNTRUSTED] =
+        {YK_FAULT_SERVER_ERROR,
+         "the TLS certificate is untrusted or expired; check this host's date, renew "
+         "the certificate, or install its CA with update-ca-certificates"},
+    [YK_CAUSE_WRONG_NAME] =
+        {YK_FAULT_SERVER_ERROR,
+         "the TLS certificate does not match the host name; use a name that the certificate lists"},
+    [YK_CAUSE_TLS] = {YK_FAULT_SERVER_ERROR,
+                      "the TLS connection failed; check that this port serves HTTPS"},
+    [YK_CAUSE_PASSPHRASE] = {YK_FAULT_LOGIN_REFUSED,
+                             "wrong SRT passphrase; use the same passphrase on both ends"},
+    [YK_CAUSE_PASSPHRASE_LENGTH] =
+        {YK_FAULT_LOGIN_REFUSED,
+         "invalid SRT passphrase; use 10 to 79 characters, and write & as %26"},
+    [YK_CAUSE_ENCRYPTION] =
+        {YK_FAULT_LOGIN_REFUSED,
+         "only one end has an SRT passphrase; use the same passphrase on both ends"},
+    [YK_CAUSE_REJECTED] = {YK_FAULT_SERVER_ERROR, "the server rejected the connection; check the "
+                                                  "stream ID and the server's connection limit"},
+    [YK_CAUSE_FORBIDDEN_URL] = {YK_FAULT_SERVER_ERROR,
+                                "the server refers to a local file or a protocol that is not "
+                                "allowed; correct its playlist or redirect"},
+    [YK_CAUSE_FORMAT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                         "the response is not a supported stream; check that the URL names the "
+                         "stream itself, not a web page"},
+    [YK_CAUSE_NEEDS_RANGES] = {YK_FAULT_SERVER_ERROR,
+                               "this MP4 file needs range requests, which the server lacks; enable "
+                               "them, or remux it with -movflags faststart"},
+    [YK_CAUSE_BAD_SEGMENT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                              "the playlist's segments are damaged or cannot be decrypted; check "
+                              "the server (DRM is not supported)"},
+    [YK_CAUSE_OVERSIZED] = {YK_FAULT_SERVER_ERROR,
+                            "a playlist or frame exceeds the memory limit; check the server"},
+    [YK_CAUSE_EMPTY] = {YK_FAULT_EMPTY_STREAM, "the stream is empty; check the server's input"},
+    [YK_CAUSE_NO_VIDEO] = {YK_FAULT_NO_VIDEO,
+                           "the stream has no video; check the URL and the program"},
+    [YK_CAUSE_SILENT_VIDEO] = {YK_FAULT_NO_VIDEO,
+                               "no video arrives on the video track; check the server's input, and "
+                               "that the channel is not scrambled"},
+    [YK_CAUSE_SCRAMBLED] = {YK_FAULT_SCRAMBLED,
+                            "the video is scrambled; descramble it at the sender"},
+    [YK_CAUSE_NEW_MAP] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                          "the playlist changes its initialization segment (EXT-X-MAP); use a "
+                          "stream with a single one, or with TS segments"},
+    [YK_CAUSE_NO_KEYFRAME] =
+        {YK_FAULT_UNSUPPORTED_PAYLOAD,
+         "the video has no usable keyframe; set the sender's keyframe interval to 1 or 2 s"},
+    [YK_CAUSE_UNDECODABLE] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                              "cannot decode the video; set the sender to H.264 or HEVC"},
+    [YK_CAUSE_TOO_LARGE] =
+        {YK_FAULT_PICTURE_TOO_LARGE,
+         "the video exceeds the limit of " AV_STRINGIFY(
+             YK_VIDEO_MEGAPIXELS_MAX) " megapixels; lower the sender's resolution"},
+    [YK_CAUSE_TOO_SLOW] = {YK_FAULT_SOURCE_TOO_SLOW,
+                           "cannot transcode in real time; use a smaller stream, or H.264 or HEVC "
+                           "without a size or rate setting"},
+    [YK_CAUSE_BAD_AUDIO] = {YK_FAULT_AUDIO_INPUT_FAILED,
+                            "cannot decode the audio; set the sender to AAC or G.711"},
+};
+
+bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause)
+{
+    assert(causes[cause].text != NULL);
+    return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),
+                   causes[cause].text);
+}
+
+bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int status, bool is_segment)
+{
+    const char *cause = "request failed", *remedy = "check the URL and the server's log";
+
+    if (status == 401) {
+        cause = "wrong or missing user name or password";
+        remedy = "correct the login in the URL";
+    } else if (status == 403) {
+        cause = "access denied";
+        remedy = "check the password or token, and the account's permissions";
+    } else if (status == 404 || status == 410) {
+        cause = "not found";
+        remedy = is_segment ? "check the server" : "check the path in the URL";
+    }
+    return yk_fail(failure,
+                   status == 401 || status == 403 ? YK_FAULT_LOGIN_REFUSED : YK_FAULT_SERVER_ERROR,
+                   "%s: %s%s (status %d); %s", YK_URL_REDACTED(url),
+                   is_segment ? "playlist entry: " : "", cause, status, remedy);
+}
+
+bool yk_cause_fail_error(struct yk_failure *failure, const char *url, int libav_error)
+{
+    return yk_fail(failure, YK_FAULT_INPUT_FAILED, "%s: %s; check the URL and its options",
+                   YK_URL_REDACTED(url), av_err2str(libav_error));
+}

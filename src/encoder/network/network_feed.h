@@ -1,0 +1,54 @@
+/* network_feed.h - prepares the packets of the chosen tracks, and queues each for the time at which
+ * it is due. Lasts across connections. Times are microseconds of av_gettime_relative(). */
+#pragma once
+
+#include "encoder/decoder.h"
+#include "encoder/network/network_queue.h"
+#include "encoder/network/network_timeline.h"
+#include "encoder/network/network_upstream.h"
+#include "encoder/network/remux_video.h"
+
+#define YK_FEED_HISTORY 1024 /* keyframes */
+
+enum yk_fed {
+    YK_FED_QUEUED,
+    YK_FED_DROPPED,  /* damaged, or before the first keyframe */
+    YK_FED_REPEATED, /* an earlier connection has delivered it */
+    YK_FED_TOO_LARGE
+};
+
+struct yk_feed_track {
+    const AVStream *stream; /* NULL: none yet */
+    AVBufferRef *format;
+    bool is_started;
+};
+
+struct yk_feed {
+    struct yk_queue *queue;
+    const struct yk_upstream *input;
+    struct yk_timeline timeline;
+    int64_t delay;   /* from a packet's dts to the time at which it is due */
+    int64_t ends_at; /* when the queue runs empty */
+
+    struct yk_feed_track video;
+    struct yk_bitstream *bitstream; /* NULL for codecs that it does not support */
+    struct yk_reorder reorder;
+    int64_t first_pts;                 /* AV_NOPTS_VALUE once no earlier frame can follow */
+    int64_t frame_at;                  /* when the last frame was read */
+    uint64_t history[YK_FEED_HISTORY]; /* fingerprints of the last keyframes */
+    size_t history_count;
+
+    struct yk_feed_track audio;
+    struct yk_decoder *audio_probe;
+    int audio_errors;
+    int64_t audio_duration; /* of a packet */
+    bool has_audio_warning;
+};
+
+/* Call this when a connection ends. */
+void yk_feed_disconnect(struct yk_feed *feed);
+/* These may take the packet's content, and wait while enough is queued. */
+enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);
+void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);
+/* True once the audio track has proved decodable. Only then is it announced to screens. */
+bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVPacket *packet);

@@ -1,0 +1,404 @@
+#include "encoder/network/network_upstream.h"
+
+#include <ctype.h>
+#include <libavutil/avstring.h>
+#include <libavutil/parseutils.h>
+#include <libavutil/time.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "media/sandbox.h"
+#include "media/url.h"
+
+#define CONNECT_US 3500000
+#define MEASURE_PERIOD_US 50000
+#define GROWTH_MAX (128 << 20)    /* bytes that the process may grow by without getting a packet */
+#define TIME_MAX (INT64_MAX / 64) /* keeps sums of timestamps from overflowing */
+#define UNTIMED_FRAME_US 40000
+
+/* None of these opens a URL except through open_url(). DASH and SDP files would. */
+#define FORMATS                                                                                   \
+    "hls,mpegts,mov,matroska,flv,live_flv,mpeg,asf,avi,ogg,mpjpeg,mjpeg,jpeg_pipe,h264,hevc,aac," \
+    "ac3,eac3,mp3,webvtt"
+#define UNTIMED_FORMATS "mpjpeg,mjpeg,jpeg_pipe,h264,hevc"
+/* While libavformat guesses the codec of one track, it holds back all others. */
+#define SHORT_PROBE "max_probe_packets=4"
+
+static const char rtsp_options[] =
+    "protocol_whitelist=tcp,udp,rtp rtsp_flags=prefer_tcp buffer_size=4194304 " SHORT_PROBE;
+static const char srt_options[] =
+    "protocol_whitelist=srt format_whitelist=" FORMATS " " SHORT_PROBE;
+static const char http_options[] =
+    "protocol_whitelist=http,https,httpproxy,tcp,tls,crypto,data "
+    "format_whitelist=" FORMATS " extension_picky=0 http_multiple=0 seg_format_options=" SHORT_PROBE
+    " " SHORT_PROBE;
+
+static bool has_scheme(const char *url, const char *scheme)
+{
+    return av_strstart(url, scheme, NULL) != 0;
+}
+
+bool yk_upstream_is_listener(const char *url)
+{
+    const char *query = strchr(url, '?');
+    char mode[16];
+
+    if (has_scheme(url, "srt:") && query != NULL &&
+        av_find_info_tag(mode, sizeof mode, "mode", query)) {
+        return strcmp(mode, "listener") == 0;
+    }
+    return has_scheme(url, "srt://:") || has_scheme(url, "srt://0.0.0.0:");
+}
+
+/* ---- limits */
+
+static long resident_pages(void)
+{
+    FILE *file = fopen("/proc/self/statm", "re");
+    char line[128] = "";
+
+    if (file != NULL) {
+        (void)!fgets(line, sizeof line, file);
+        fclose(file);
+    }
+    return strtol(line + strcspn(line, " "), NULL, 10);
+}
+
+/* libavformat limits neither the length of a playlist nor the size of a frame. */
+static bool is_growing(struct yk_upstream *input, int64_t now)
+{
+    long pages;
+
+    if (now < FFMAX(input->read_at, input->measured_at) + MEASURE_PERIOD_US) {
+        return false;
+    }
+    pages = resident_pages();
+    if (input->measured_at <= input->read_at) {
+        input->resident_pages = pages;
+    }
+    input->measured_at = now;
+    return pages - input->resident_pages > GROWTH_MAX / sysconf(_SC_PAGESIZE);
+}
+
+/* The demuxer ignores the scrambling bits, so they are sampled from its input buffer. */
+static void sample_scrambling(struct yk_upstream *input)
+{
+    enum { SIZE = 188, TWO = 2 * SIZE, SYNC = 0x47, HAS_PAYLOAD = 0x10, SCRAMBLED = 0x80 };
+    const AVIOContext *io = input->format->pb;
+
+    for (const uint8_t *at = io->buffer; io->buf_end - at > TWO;) {
+        bool is_packet = at[0] == SYNC && at[SIZE] == SYNC && at[TWO] == SYNC;
+
+        if (is_packet && (at[3] & HAS_PAYLOAD) != 0) {
+            input->is_scrambled[(at[1] << 8 | at[2]) % YK_UPSTREAM_PIDS] = (at[3] & SCRAMBLED) != 0;
+        }
+        at += is_packet ? SIZE : 1;
+    }
+}
+
+static int should_abort(void *context)
+{
+    struct yk_upstream *input = context;
+    int64_t now = av_gettime_relative();
+
+    if (input->aborted != YK_CAUSE_NONE) {
+        return true;
+    }
+    if (input->is_ts) {
+        sample_scrambling(input);
+    }
+    if (!yk_clues.is_connecting) {
+        input->connect_by = INT64_MAX;
+    } else if (input->connect_by == INT64_MAX) {
+        input->connect_by = now + CONNECT_US;
+    }
+    if (!input->is_connected && yk_upstream_is_listener(input->url)) {
+        input->aborted = yk_clues.cause; /* to report a rejected caller */
+    } else if (yk_clues.has_new_map) {
+        input->aborted = YK_CAUSE_NEW_MAP;
+    } else if (now > input->connect_by) {
+        input->aborted = YK_CAUSE_NO_ANSWER;
+    } else if (now > input->deadline) {
+        input->aborted = YK_CAUSE_STALLED;
+    } else if (is_growing(input, now)) {
+        input->aborted = YK_CAUSE_OVERSIZED;
+    }
+    return input->aborted != YK_CAUSE_NONE;
+}
+
+/* The HLS demuxer does not pass tls_verify on to playlists, segments and keys. */
+static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, int flags,
+                    AVDictionary **options)
+{
+    struct yk_upstream *input = format->opaque;
+    AVDictionary *own = NULL;
+    int result;
+
+    options = options != NULL ? options : &own;
+    result = av_dict_set(options, "tls_verify", "1", 0);
+    if (result >= 0) {
+        result = input->open_url(format, io, url, flags, options);
+    }
+    av_dict_free(&own);
+    input->open_count++;
+    input->open_error = result;
+    if (result >= 0 && !input->is_connected) {
+        input->is_connected = true;
+        input->deadline = av_gettime_relative() + YK_UPSTREAM_START_US;
+        if (avio_size(*io) == 0) {
+            yk_clues.cause = YK_CAUSE_EMPTY; /* probing will only report an unknown format */
+        }
+    }
+    return result;
+}
+
+/* ---- opening */
+
+static void percent_decode(char *text)
+{
+    for (char *at = text; (at = strchr(at, '%')) != NULL; at++) {
+        if (isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
+            *at = (char)strtol((char[]){at[1], at[2], '\0'}, NULL, 16);
+            memmove(at + 1, at + 3, strlen(at + 3) + 1);
+        }
+    }
+}
+
+/* Moves the passphrase and stream ID from the URL to the options. FFmpeg would turn "+" into a
+ * space, and only some versions decode "%26". */
+static int set_srt_options(struct yk_upstream *input, char url[YK_URL_MAX], AVDictionary **options)
+{
+    char query[YK_URL_MAX], *next = NULL;
+    size_t start = strcspn(url, "?");
+    int result = yk_upstream_is_listener(url) ? av_dict_set(options, "mode", "listener", 0) : 0;
+
+    start += url[start] == '?';
+    av_strlcpy(query, url + start, sizeof query);
+    url[start] = '\0';
+    for (char *pair = strtok_r(query, "&", &next); pair != NULL && result >= 0;
+         pair = strtok_r(NULL, "&", &next)) {
+        const char *value;
+
+        if (av_strstart(pair, "streamid=", &value)) {
+            percent_decode(pair);
+            result = av_dict_set(options, "streamid", value, 0);
+        } else if (av_strstart(pair, "passphrase=", &value)) {
+            percent_decode(pair);
+            if (*value != '\0' && (strlen(value) < 10 || strlen(value) > 79)) {
+                input->aborted = YK_CAUSE_PASSPHRASE_LENGTH;
+                return AVERROR(EINVAL);
+            }
+            result = av_dict_set(options, "passphrase", value, 0);
+        } else {
+            av_strlcatf(url, YK_URL_MAX, "%s&", pair);
+        }
+    }
+    return result;
+}
+
+static int open_format(struct yk_upstream *input, bool is_fallback)
+{
+    bool is_rtsp = has_scheme(input->url, "rtsp"), is_srt = has_scheme(input->url, "srt:");
+    const char *defaults = is_srt ? srt_options : http_options;
+    const AVInputFormat *forced = is_fallback && !is_rtsp ? av_find_input_format("hls") : NULL;
+    AVDictionary *options = NULL;
+    char url[YK_URL_MAX];
+    int result = av_dict_parse_string(&options, is_rtsp ? rtsp_options : defaults, "=", " ", 0);
+
+    av_strlcpy(url, input->url, sizeof url);
+    if (result >= 0 && is_srt) {
+        result = set_srt_options(input, url, &options);
+    } else if (result >= 0 && is_rtsp && is_fallback) {
+        result = av_dict_set(&options, "rtsp_transport", "udp", 0);
+    }
+    if (result >= 0) {
+        result = avformat_open_input(&input->format, url, forced, &options);
+    }
+    av_dict_free(&options);
+    return result;
+}
+
+static bool try_open(struct yk_upstream *input, const char *url, bool is_fallback)
+{
+    *input = (struct yk_upstream){.url = url,
+                                  .format = avformat_alloc_context(),
+                                  .deadline = av_gettime_relative() + YK_UPSTREAM_START_US,
+                                  .connect_by = INT64_MAX,
+                                  .error = AVERROR(ENOMEM)};
+    yk_clues.cause = YK_CAUSE_NONE;
+    yk_clues.is_connecting = false;
+    yk_clues.needs_fallback = false;
+    yk_clues.has_new_map = false;
+    memset(yk_clues.maps, 0, sizeof yk_clues.maps);
+    if (input->format != NULL) {
+        input->open_url = input->format->io_open;
+        input->format->io_open = open_url;
+        input->format->opaque = input;
+        input->format->interrupt_callback = (AVIOInterruptCB){should_abort, input};
+        input->error = open_format(input, is_fallback);
+    }
+    return input->error >= 0;
+}
+
+static bool is_format(const struct yk_upstream *input, const char *names)
+{
+    return av_match_list(input->format->iformat->name, names, ',') > 0;
+}
+
+static enum yk_delivery find_delivery(const struct yk_upstream *input)
+{
+    int64_t size;
+
+    if (!has_scheme(input->url, "http")) {
+        return YK_DELIVERY_REAL_TIME;
+    }
+    if (input->is_hls) {
+        return input->format->duration > 0 ? YK_DELIVERY_FILE : YK_DELIVERY_SEGMENTS;
+    }
+    size = avio_size(input->format->pb);
+    if (size > 0 && size != INT32_MAX) { /* which some live servers declare */
+        return YK_DELIVERY_FILE;
+    }
+    return input->is_untimed ? YK_DELIVERY_REAL_TIME : YK_DELIVERY_STREAM;
+}
+
+bool yk_upstream_open(struct yk_upstream *input, const char *url)
+{
+    if (!try_open(input, url, false) && !(yk_clues.needs_fallback && try_open(input, url, true))) {
+        return false;
+    }
+    input->is_connected = true;
+    input->is_hls = is_format(input, "hls");
+    input->is_ts = is_format(input, "mpegts");
+    input->is_untimed = is_format(input, UNTIMED_FORMATS);
+    input->lacks_dts = is_format(input, "rtsp,matroska");
+    input->delivery = find_delivery(input);
+    input->deadline = av_gettime_relative() + YK_UPSTREAM_START_US;
+    if (!input->is_hls) {
+        yk_clues.cause = YK_CAUSE_NONE;
+    }
+    return true;
+}
+
+void yk_upstream_close(struct yk_upstream *input)
+{
+    input->is_ts = false;
+    avformat_close_input(&input->format);
+}
+
+/* ---- reading */
+
+static int64_t microseconds(int64_t time, AVRational unit)
+{
+    return time == AV_NOPTS_VALUE
+               ? time
+               : av_clip64(av_rescale_q(time, unit, AV_TIME_BASE_Q), -TIME_MAX, TIME_MAX);
+}
+
+bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
+{
+    AVRational unit;
+
+    do {
+        input->error = should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
+    } while (input->error == AVERROR(EAGAIN));
+    if (yk_clues.has_new_map) {
+        input->aborted = YK_CAUSE_NEW_MAP;
+    }
+    if (input->error < 0 || input->aborted != YK_CAUSE_NONE) {
+        av_packet_unref(packet);
+        return false;
+    }
+    yk_clues.cause = YK_CAUSE_NONE;
+    input->open_error = 0;
+    input->read_at = av_gettime_relative();
+    unit = input->format->streams[packet->stream_index]->time_base;
+    packet->pts = microseconds(packet->pts, unit);
+    packet->dts = microseconds(packet->dts, unit);
+    packet->duration = FFMAX(microseconds(packet->duration, unit), 0);
+    if (input->is_untimed) {
+        packet->pts = packet->dts = input->delivery == YK_DELIVERY_FILE
+                                        ? input->frame_count++ * UNTIMED_FRAME_US
+                                        : input->read_at;
+        packet->duration = 0;
+    }
+    return true;
+}
+
+bool yk_upstream_is_finished(const struct yk_upstream *input)
+{
+    return input->delivery == YK_DELIVERY_FILE && input->error == AVERROR_EOF &&
+           input->aborted == YK_CAUSE_NONE;
+}
+
+/* ---- failures */
+
+/* True if the demuxer had to read past the frames to reach the index, and cannot return. */
+static bool needs_ranges(const struct yk_upstream *input)
+{
+    return input->format != NULL && is_format(input, "mov") && has_scheme(input->url, "http") &&
+           input->format->pb->seekable == 0 && input->read_at == 0;
+}
+
+static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
+{
+    if (!input->is_connected && yk_upstream_is_listener(input->url)) {
+        return error == AVERROR(EINVAL) ? YK_CAUSE_NONE : YK_CAUSE_PORT_IN_USE;
+    }
+    if (!input->is_connected && error == AVERROR(EIO) && has_scheme(input->url, "srt:")) {
+        return YK_CAUSE_NO_ANSWER;
+    }
+    if (!input->is_connected && error == AVERROR(EIO) && has_scheme(input->url, "https:")) {
+        return YK_CAUSE_TLS;
+    }
+    switch (error) {
+    case AVERROR(ECONNREFUSED):
+        return YK_CAUSE_REFUSED;
+    case AVERROR(EHOSTUNREACH):
+    case AVERROR(ENETUNREACH):
+        return YK_CAUSE_NO_ROUTE;
+    case AVERROR(ETIMEDOUT):
+        return input->is_connected ? YK_CAUSE_STALLED : YK_CAUSE_NO_ANSWER;
+    case AVERROR_EOF:
+    case AVERROR_UNKNOWN:
+    case AVERROR(EIO):
+    case AVERROR(EPIPE):
+    case AVERROR(ECONNRESET):
+        return YK_CAUSE_CLOSED;
+    case AVERROR_INVALIDDATA:
+        if (needs_ranges(input)) {
+            return YK_CAUSE_NEEDS_RANGES;
+        }
+        return input->open_count > 1 ? YK_CAUSE_BAD_SEGMENT : YK_CAUSE_FORMAT;
+    default:
+        return YK_CAUSE_NONE;
+    }
+}
+
+void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
+                         struct yk_failure *failure)
+{
+    int error = input->open_error < 0 ? input->open_error : input->error;
+    enum yk_cause cause = yk_clues.cause;
+
+    if (cause == YK_CAUSE_NONE) {
+        cause = input->aborted != YK_CAUSE_NONE ? input->aborted : cause_of_error(input, error);
+    }
+    if (cause == YK_CAUSE_STALLED || cause == YK_CAUSE_CLOSED) {
+        if (finding != YK_CAUSE_NONE) {
+            cause = finding;
+        } else if (yk_upstream_is_listener(input->url)) {
+            cause = YK_CAUSE_NO_CALLER;
+        }
+    }
+    if (cause == YK_CAUSE_NONE) {
+        yk_cause_fail_error(failure, input->url, error);
+    } else if (cause == YK_CAUSE_STATUS) {
+        yk_cause_fail_status(failure, input->url, yk_clues.status, input->open_count > 1);
+    } else {
+        yk_cause_fail(failure, input->url, cause);
+    }
+    failure->needs_restart =
+        failure->fault == YK_FAULT_SERVER_UNREACHABLE && yk_sandbox_resolver_is_stale();
+}

@@ -1,0 +1,49 @@
+/* network_upstream.h - one connection to an RTSP, SRT or HTTP server, with limits on what it may open
+ * and on time and memory. Times are microseconds of av_gettime_relative(). */
+#pragma once
+
+#include <libavformat/avformat.h>
+
+#include "encoder/network/network_cause.h"
+
+#define YK_UPSTREAM_START_US 12000000 /* some servers send nothing until their next keyframe */
+#define YK_UPSTREAM_PIDS 8192
+
+enum yk_delivery {
+    YK_DELIVERY_REAL_TIME, /* RTSP, SRT and MJPEG: each frame arrives when it is due */
+    YK_DELIVERY_STREAM,    /* live over HTTP, possibly in bursts */
+    YK_DELIVERY_SEGMENTS,  /* live HLS */
+    YK_DELIVERY_FILE       /* of known length */
+};
+
+struct yk_upstream {
+    const char *url;
+    AVFormatContext *format;
+    enum yk_delivery delivery;
+    bool is_hls;
+    bool lacks_dts;
+    int64_t deadline;                    /* when waiting is aborted; the caller extends it */
+    int64_t read_at;                     /* when the last packet was read */
+    bool is_scrambled[YK_UPSTREAM_PIDS]; /* by PID, for plain MPEG-TS */
+    /* private */
+    enum yk_cause aborted;
+    int error, open_error, open_count;
+    bool is_connected, is_untimed, is_ts;
+    int64_t connect_by, measured_at, frame_count;
+    long resident_pages; /* shortly after the last packet */
+    int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);
+};
+
+/* True for an SRT URL that waits for a caller. */
+bool yk_upstream_is_listener(const char *url);
+/* `url` is kept, and `input` must not move. Close it after a failure too. */
+bool yk_upstream_open(struct yk_upstream *input, const char *url);
+void yk_upstream_close(struct yk_upstream *input);
+/* Reads a packet, with its times in microseconds. False at the end, or after an error. */
+bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet);
+/* True when a stream of known length was read to its end. */
+bool yk_upstream_is_finished(const struct yk_upstream *input);
+/* Says why opening or reading failed. Unless it is YK_CAUSE_NONE, `finding` replaces a plain stall
+ * or end of the stream. */
+void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
+                         struct yk_failure *failure);
