@@ -316,7 +316,8 @@ void yk_explain_failed_device(const struct yk_request *operation)
     const struct yk_peer *consumer = yk_peers_find(&site->peers, &operation->consumer.id);
     char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
 
-    if (consumer != NULL && (yk_faults_of(consumer) & YK_DEVICE_FAULTS) != 0 &&
+    if (consumer != NULL &&
+        yk_faults_any(yk_faults_common(yk_faults_of(consumer), YK_DEVICE_FAULTS)) &&
         yk_trouble_of(reason, site, consumer, operation->ended)) {
         yk_print_error("%s: saved, but not switched until its device works: %s",
                        yk_label(label, &site->peers, &operation->consumer.id), reason);

@@ -52,7 +52,7 @@ static void check_time(struct yk_set_request *request, const struct yk_peer *pee
             request->outcome = YK_SET_WAITING;
         }
     } else if (now >= request->until) {
-        request->outcome = (peer->faults & YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)) != 0
+        request->outcome = yk_faults_has(peer->faults, YK_FAULT_SETTINGS_NOT_SAVED)
                                ? YK_SET_NOT_SAVED
                                : YK_SET_UNANSWERED;
     }

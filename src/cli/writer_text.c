@@ -338,7 +338,7 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
 {
     char warnings[YK_PRINT_MAX / 2] = "";
 
-    for (yk_faults left = checks->warnings; left != 0;) {
+    for (yk_faults left = checks->warnings; yk_faults_any(left);) {
         const struct yk_fault_info *info = yk_fault_info(yk_faults_next(&left));
 
         yk_append(warnings, sizeof warnings, ", ", "%s [%s]", info->label, info->code);

@@ -61,7 +61,7 @@ static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
 static bool is_of_playback(enum yk_fault fault)
 {
     for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
-        if (yk_playback_find(feature, YK_FAULT_BIT(fault)) != YK_PLAYBACK_UNKNOWN) {
+        if (yk_playback_find(feature, YK_FAULTS(fault)) != YK_PLAYBACK_UNKNOWN) {
             return true;
         }
     }
@@ -70,7 +70,7 @@ static bool is_of_playback(enum yk_fault fault)
 
 static void add_warnings(struct yk_notes *notes, const struct yk_peer *screen)
 {
-    for (yk_faults faults = yk_faults_of(screen); faults != 0;) {
+    for (yk_faults faults = yk_faults_of(screen); yk_faults_any(faults);) {
         enum yk_fault fault = yk_faults_next(&faults);
         const struct yk_fault_info *info = yk_fault_info(fault);
 
@@ -111,11 +111,11 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
 
 enum yk_unshown yk_unshown_of(const struct yk_peer *peer)
 {
-    yk_faults faults = peer != NULL && peer->presence == YK_PRESENCE_LIVE ? yk_faults_of(peer) : 0;
+    yk_faults faults =
+        peer != NULL && peer->presence == YK_PRESENCE_LIVE ? yk_faults_of(peer) : YK_NO_FAULTS;
 
-    if ((faults & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0) {
+    if (yk_faults_has(faults, YK_FAULT_DEVICE_OFFLINE)) {
         return YK_UNSHOWN_OFFLINE;
     }
-    return (faults & YK_FAULT_BIT(YK_FAULT_NO_OSD)) != 0 ? YK_UNSHOWN_UNSUPPORTED
-                                                         : YK_UNSHOWN_UNKNOWN;
+    return yk_faults_has(faults, YK_FAULT_NO_OSD) ? YK_UNSHOWN_UNSUPPORTED : YK_UNSHOWN_UNKNOWN;
 }

@@ -260,7 +260,7 @@ static bool check_device(struct yk_walk *walk)
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
-    if ((YK_FAULT_BIT(verdict->fault) & YK_DEVICE_FAULTS) == 0 ||
+    if (!yk_faults_has(YK_DEVICE_FAULTS, verdict->fault) ||
         walk->consumer->traits.device[0] == '\0') {
         return true;
     }
@@ -406,12 +406,15 @@ static bool check_screens(struct yk_walk *walk)
 
 static yk_faults warnings_of(const struct yk_peer *peer)
 {
-    yk_faults warnings = 0;
+    yk_faults warnings = YK_NO_FAULTS;
 
-    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : 0; faults != 0;) {
+    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : YK_NO_FAULTS;
+         yk_faults_any(faults);) {
         enum yk_fault fault = yk_faults_next(&faults);
 
-        warnings |= yk_fault_info(fault)->impact == YK_IMPACT_NONE ? YK_FAULT_BIT(fault) : 0;
+        if (yk_fault_info(fault)->impact == YK_IMPACT_NONE) {
+            yk_faults_add(&warnings, fault);
+        }
     }
     return warnings;
 }

@@ -217,13 +217,13 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
                  yk_reach_refusal(yk_formats_of(source)));
         return true;
     }
-    if ((YK_FAULT_BIT(fault) & YK_DEVICE_FAULTS) != 0 && peer->state != YK_STATE_ERROR &&
+    if (yk_faults_has(YK_DEVICE_FAULTS, fault) && peer->state != YK_STATE_ERROR &&
         peer->traits.device[0] != '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s: %s; %s", peer->traits.device, info->detail,
                  yk_peer_remedy(peer, fault).text);
         return true;
     }
-    if ((YK_FAULT_BIT(fault) & YK_DISPLAY_FAULTS) != 0) {
+    if (yk_faults_has(YK_DISPLAY_FAULTS, fault)) {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
         return true;
     }
@@ -280,15 +280,15 @@ bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *p
 {
     bool plays = peer->presence == YK_PRESENCE_LIVE && peer->state == YK_STATE_ACTIVE;
 
-    return yk_playback_describe(out, feature,
-                                yk_playback_find(feature, plays ? yk_faults_of(peer) : 0));
+    return yk_playback_describe(
+        out, feature, yk_playback_find(feature, plays ? yk_faults_of(peer) : YK_NO_FAULTS));
 }
 
 bool yk_source_warning(char out[YK_TROUBLE_MAX], const struct yk_peer *peer)
 {
     bool sends = peer->role == YK_ROLE_PRODUCER && peer->presence == YK_PRESENCE_LIVE &&
                  peer->state == YK_STATE_ACTIVE;
-    yk_faults faults = sends ? yk_faults_of(peer) : 0;
+    yk_faults faults = sends ? yk_faults_of(peer) : YK_NO_FAULTS;
     enum yk_fault fault = yk_faults_next(&faults);
     const struct yk_fault_info *info = yk_fault_info(fault);
 

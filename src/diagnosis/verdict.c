@@ -7,7 +7,7 @@
 #include "diagnosis/location.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
-#define BROKEN_SCREEN (YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING) | YK_DEVICE_FAULTS)
+#define BROKEN_SCREEN yk_faults_merge(YK_FAULTS(YK_FAULT_PLAYER_MISSING), YK_DEVICE_FAULTS)
 
 /* COMPATIBILITY: agents up to 9424c83 announce no codes. This is the only function that matches a
  * node's sentences. They are that release's: never update or extend them. */
@@ -30,14 +30,14 @@ static yk_faults faults_of_9424c83(const struct yk_peer *peer)
     };
     struct yk_peer_text own = yk_peer_text(peer);
     char text[YK_FRAME_MAX];
-    yk_faults faults = 0;
+    yk_faults faults = YK_NO_FAULTS;
 
     yk_plain(text, sizeof text, own.err.size > 0 ? own.err : own.evidence);
     for (size_t i = 0; i < sizeof sentences / sizeof *sentences; i++) {
         const char *found = strstr(text, sentences[i].words);
 
         if (sentences[i].is_prefix ? found == text : found != NULL) {
-            faults |= YK_FAULT_BIT(sentences[i].fault);
+            yk_faults_add(&faults, sentences[i].fault);
         }
     }
     return faults;
@@ -46,7 +46,7 @@ static yk_faults faults_of_9424c83(const struct yk_peer *peer)
 /* The first fault that is more than a warning. */
 static enum yk_fault worst(yk_faults faults)
 {
-    while (faults != 0) {
+    while (yk_faults_any(faults)) {
         enum yk_fault fault = yk_faults_next(&faults);
 
         if (yk_fault_info(fault)->impact != YK_IMPACT_NONE) {
@@ -71,7 +71,10 @@ yk_faults yk_faults_of(const struct yk_peer *peer)
 {
     yk_faults faults = peer->has_faults ? peer->faults : faults_of_9424c83(peer);
 
-    return worst(faults) != YK_FAULT_NONE ? faults : faults | YK_FAULT_BIT(fault_of_state(peer));
+    if (worst(faults) == YK_FAULT_NONE) {
+        yk_faults_add(&faults, fault_of_state(peer));
+    }
+    return faults;
 }
 
 bool yk_same_host(const struct yk_peer *a, const struct yk_peer *b)
@@ -204,9 +207,10 @@ static struct yk_node_verdict with_state(struct yk_node_verdict verdict, const s
 static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const struct yk_peer *peer,
                                           const struct yk_peer *source)
 {
-    yk_faults shared = shares_group(peers, source) ? YK_FAULT_BIT(YK_FAULT_SHARED_GROUP) : 0;
-    struct yk_node_verdict verdict =
-        yk_verdict_make(worst(yk_faults_of(peer) | shared), &peer->entry.id, peer->role);
+    yk_faults shared =
+        shares_group(peers, source) ? YK_FAULTS(YK_FAULT_SHARED_GROUP) : YK_NO_FAULTS;
+    struct yk_node_verdict verdict = yk_verdict_make(
+        worst(yk_faults_merge(yk_faults_of(peer), shared)), &peer->entry.id, peer->role);
 
     if (verdict.owner == YK_BLAME_SOURCE && source != NULL) {
         verdict.node = source->entry.id;
@@ -227,7 +231,8 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
         /* An old agent joins the group anyway, and may report another source's picture as active. */
         verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);
     }
-    if (verdict.fault != YK_FAULT_NONE && (yk_faults_of(screen) & BROKEN_SCREEN) == 0) {
+    if (verdict.fault != YK_FAULT_NONE &&
+        !yk_faults_any(yk_faults_common(yk_faults_of(screen), BROKEN_SCREEN))) {
         return verdict;
     }
     verdict = own_verdict(peers, screen, source);
@@ -264,7 +269,8 @@ enum yk_off yk_off_of(const struct yk_peer *peer)
     enum yk_power power =
         yk_setting_in(peer->traits.can, YK_SETTING_POWER) ? peer->settings.power : YK_POWER_UNSET;
 
-    if (peer->traits.display == YK_DISPLAY_ON || (peer->faults & YK_DISPLAY_FAULTS) != 0 ||
+    if (peer->traits.display == YK_DISPLAY_ON ||
+        yk_faults_any(yk_faults_common(peer->faults, YK_DISPLAY_FAULTS)) ||
         (peer->is_asked_on && peer->presence != YK_PRESENCE_LIVE)) {
         return YK_OFF_NO;
     }
@@ -314,7 +320,7 @@ bool yk_verdict_is_problem(const struct yk_node_verdict *verdict)
 bool yk_is_offline(const struct yk_peer *peer)
 {
     return peer->presence != YK_PRESENCE_LIVE ||
-           (peer->faults & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0;
+           yk_faults_has(peer->faults, YK_FAULT_DEVICE_OFFLINE);
 }
 
 const char *yk_fault_owner_name(enum yk_fault_owner owner)

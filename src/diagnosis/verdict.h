@@ -23,14 +23,13 @@ struct yk_node_verdict {
 };
 
 /* Faults of an appliance itself, which it has with or without a route. */
-#define YK_DEVICE_FAULTS                                                             \
-    (YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE) | YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED) | \
-     YK_FAULT_BIT(YK_FAULT_WRONG_DEVICE))
+#define YK_DEVICE_FAULTS \
+    YK_FAULTS(YK_FAULT_DEVICE_OFFLINE, YK_FAULT_DEVICE_REFUSED, YK_FAULT_WRONG_DEVICE)
 /* The display may not be in the state that was set. */
-#define YK_DISPLAY_FAULTS                                                                       \
-    (YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED) | YK_FAULT_BIT(YK_FAULT_DISPLAY_UNREACHABLE) | \
-     YK_FAULT_BIT(YK_FAULT_DISPLAY_PASSWORD) | YK_FAULT_BIT(YK_FAULT_DISPLAY_CONTROL_FAILED) |  \
-     YK_FAULT_BIT(YK_FAULT_DISPLAY_WRONG_INPUT))
+#define YK_DISPLAY_FAULTS                                                  \
+    YK_FAULTS(YK_FAULT_DISPLAY_NOT_SWITCHED, YK_FAULT_DISPLAY_UNREACHABLE, \
+              YK_FAULT_DISPLAY_PASSWORD, YK_FAULT_DISPLAY_CONTROL_FAILED,  \
+              YK_FAULT_DISPLAY_WRONG_INPUT)
 
 /* A verdict's members in JSON, in the same form for every writer. */
 #define YK_VERDICT_MEMBERS 6

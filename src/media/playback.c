@@ -47,7 +47,7 @@ enum yk_fault yk_playback_fault(enum yk_playback_feature feature, enum yk_playba
 enum yk_playback_state yk_playback_find(enum yk_playback_feature feature, yk_faults faults)
 {
     for (enum yk_playback_state state = YK_PLAYBACK_ON; state < YK_PLAYBACK_STATE_END; state++) {
-        if ((faults & YK_FAULT_BIT(yk_playback_fault(feature, state))) != 0) {
+        if (yk_faults_has(faults, yk_playback_fault(feature, state))) {
             return state;
         }
     }

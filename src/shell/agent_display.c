@@ -303,6 +303,6 @@ void yk_agent_display_describe(const struct yk_agent_node *node, struct yk_drive
         out->traits.display = YK_DISPLAY_UNKNOWN;
     }
     if (control != NULL) {
-        out->faults |= YK_FAULT_BIT(yk_power_fault(&control->machine));
+        yk_faults_add(&out->faults, yk_power_fault(&control->machine));
     }
 }

@@ -157,7 +157,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
     }
-    if (now.faults != settings->traits.faults ||
+    if (!yk_faults_equal(now.faults, settings->traits.faults) ||
         !yk_traits_equal(&now.traits, &settings->traits.traits)) {
         settings->traits = now;
         settings->has_traits = true;

@@ -121,7 +121,7 @@ static bool anns_equal(const struct yk_ann *a, const struct yk_ann *b)
     return a->role == b->role && a->kind == b->kind && yk_slice_equal(a->name, b->name) &&
            a->state == b->state && a->has_err == b->has_err && yk_slice_equal(a->err, b->err) &&
            fuzz_pairings_equal(&a->pairing, &b->pairing) && yk_slice_equal(a->media, b->media) &&
-           a->has_faults == b->has_faults && a->faults == b->faults &&
+           a->has_faults == b->has_faults && yk_faults_equal(a->faults, b->faults) &&
            a->has_evidence == b->has_evidence && yk_slice_equal(a->evidence, b->evidence) &&
            yk_traits_equal(&a->traits, &b->traits) && a->listed == b->listed &&
            a->is_partial == b->is_partial &&

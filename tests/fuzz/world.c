@@ -200,7 +200,7 @@ void world_report(struct world *world, uint64_t generation, enum yk_report statu
     input.as.report.generation = generation;
     input.as.report.status = status;
     input.as.report.detail = detail;
-    input.as.report.faults = YK_FAULT_BIT(detail.size % YK_FAULT_END);
+    input.as.report.faults = YK_FAULTS(detail.size % YK_FAULT_END);
     give(world, &input);
 }
 

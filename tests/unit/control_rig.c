@@ -64,7 +64,7 @@ static struct yk_input report_of(const struct bar_node *node, uint64_t generatio
                                            yk_slice_of(node->evidence != NULL ? node->evidence
                                                        : node->driver != 0    ? "no display"
                                                                               : ""),
-                                           YK_FAULT_BIT(node->fault)}};
+                                           YK_FAULTS(node->fault)}};
 }
 
 static struct yk_input save_settings(struct bar_node *node, struct yk_slice text)

@@ -24,7 +24,8 @@ static void next_report_of(void *host, uint64_t generation, enum yk_report statu
     rig->reports++;
     rig->status = status;
     rig->faults = faults;
-    ck_assert_msg(status != YK_REPORT_ERROR || faults != 0, "an error without a code: %s", detail);
+    ck_assert_msg(status != YK_REPORT_ERROR || yk_faults_any(faults), "an error without a code: %s",
+                  detail);
     rig->was_active |= status == YK_REPORT_ACTIVE;
     snprintf(rig->detail, sizeof rig->detail, "%s", detail);
 }

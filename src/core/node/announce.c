@@ -103,7 +103,7 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
     struct yk_ann *ann = &frame->as.ann;
 
     ann->has_evidence = false;
-    ann->has_faults = ann->faults != 0;
+    ann->has_faults = yk_faults_any(ann->faults);
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
     }
@@ -131,7 +131,7 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->has_evidence = status->evidence_size > 0;
     ann->evidence = (struct yk_slice){status->evidence, status->evidence_size};
     /* An empty list tells receivers not to interpret the text. */
-    ann->has_faults = status->faults != 0 || status->err_size + status->evidence_size > 0;
+    ann->has_faults = yk_faults_any(status->faults) || status->err_size + status->evidence_size > 0;
     ann->faults = status->faults;
     ann->traits = extras->traits;
     /* The driver's report arrives one input before its traits. */

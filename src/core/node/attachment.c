@@ -34,7 +34,7 @@ static void set_detail(struct yk_attachment *attachment, struct yk_report_detail
 static void clear_detail(struct yk_attachment *attachment)
 {
     attachment->detail.size = 0;
-    attachment->faults = 0;
+    attachment->faults = YK_NO_FAULTS;
 }
 
 static void ask_attach(struct yk_attachment *attachment, struct yk_outbox *outbox)
@@ -218,7 +218,8 @@ static void report_while_held(struct yk_attachment *attachment, enum yk_report s
         attached(attachment, detail);
         break;
     case YK_REPORT_ERROR:
-        if (attachment->phase != YK_ATTACHMENT_FAILED || attachment->faults != detail.faults) {
+        if (attachment->phase != YK_ATTACHMENT_FAILED ||
+            !yk_faults_equal(attachment->faults, detail.faults)) {
             failed(attachment, YK_ATTACHMENT_FAILED, detail, outbox);
         }
         break;

@@ -205,24 +205,24 @@ static void describe_wait(const struct yk_consumer *consumer, struct yk_status_t
     switch (consumer->readiness) {
     case YK_READINESS_ABSENT:
         set_err(status, "source ", producer, " is offline or unreachable");
-        status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_UNREACHABLE);
+        status->faults = YK_FAULTS(YK_FAULT_SOURCE_UNREACHABLE);
         break;
     case YK_READINESS_NO_MEDIA:
         set_err(status, "source ", producer, " announces no media");
-        status->faults = YK_FAULT_BIT(YK_FAULT_SOURCE_NOT_READY);
+        status->faults = YK_FAULTS(YK_FAULT_SOURCE_NOT_READY);
         break;
     case YK_READINESS_WRONG_ROLE:
         set_err(status, "", producer, " is a screen, not a source");
-        status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
+        status->faults = YK_FAULTS(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_KIND_MISMATCH:
         set_err(status, "kind mismatch: source ", producer, " is not compatible with this node");
-        status->faults = YK_FAULT_BIT(YK_FAULT_WRONG_SOURCE);
+        status->faults = YK_FAULTS(YK_FAULT_WRONG_SOURCE);
         break;
     case YK_READINESS_OTHER_NETWORK:
         set_err(status, "source ", producer,
                 " is in another network, and its stream is not routed");
-        status->faults = YK_FAULT_BIT(YK_FAULT_OTHER_NETWORK);
+        status->faults = YK_FAULTS(YK_FAULT_OTHER_NETWORK);
         break;
     case YK_READINESS_UNPAIRED:
     case YK_READINESS_READY:

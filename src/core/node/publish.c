@@ -13,9 +13,9 @@ static void current_status(const struct yk_node *node, struct yk_status_text *st
     } else {
         yk_producer_status(&node->producer, status);
     }
-    status->faults |= node->trait_faults;
+    status->faults = yk_faults_merge(status->faults, node->trait_faults);
     if (node->own_settings.retry_delay != 0) {
-        status->faults |= YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED);
+        yk_faults_add(&status->faults, YK_FAULT_SETTINGS_NOT_SAVED);
     }
 }
 

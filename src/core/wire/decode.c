@@ -237,7 +237,7 @@ static void read_faults(const struct yk_decoder *decoder, size_t array, struct y
     for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
         enum yk_fault fault = yk_fault_parse(word(decoder, code));
 
-        ann->faults |= YK_FAULT_BIT(fault);
+        yk_faults_add(&ann->faults, fault);
     }
 }
 

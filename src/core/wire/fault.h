@@ -42,18 +42,30 @@ struct yk_fault_info {
 /* The rows before this one are only concluded by observers, and never announced. */
 #define YK_FAULT_FIRST_ANNOUNCED YK_FAULT_WRONG_SOURCE
 
-/* A set of announced faults. Bit positions are never stored or sent. */
-typedef uint64_t yk_faults;
-/* The empty set for YK_FAULT_NONE, and for a fault that is never announced. */
-#define YK_FAULT_BIT(fault)                           \
-    ((yk_faults)((fault) >= YK_FAULT_FIRST_ANNOUNCED) \
-     << (((unsigned)(fault)-YK_FAULT_FIRST_ANNOUNCED) % 64))
-_Static_assert(YK_FAULT_END - YK_FAULT_FIRST_ANNOUNCED <= 64, "a bit for each announced fault");
-
 /* The row of a fault; for YK_FAULT_NONE its code is "ok". */
 const struct yk_fault_info *yk_fault_info(enum yk_fault fault);
 /* Returns YK_FAULT_UNKNOWN for a code that is not an announced fault of the table. */
 enum yk_fault yk_fault_parse(struct yk_slice code);
+
+/* A set of announced faults; all zeros is the empty set. Bit positions are never stored or sent. */
+typedef struct {
+    uint64_t words[2];
+} yk_faults;
+_Static_assert(YK_FAULT_END <= 8 * sizeof(yk_faults), "a bit for each fault");
+
+#define YK_NO_FAULTS ((yk_faults){{0}})
+/* The set of its arguments, as by yk_faults_add. */
+#define YK_FAULTS(...) yk_faults_from((const enum yk_fault[]){__VA_ARGS__, YK_FAULT_END})
+
+/* The list ends with YK_FAULT_END. */
+yk_faults yk_faults_from(const enum yk_fault *list);
+/* Ignores YK_FAULT_NONE, and a fault that is never announced. */
+void yk_faults_add(yk_faults *faults, enum yk_fault fault);
+bool yk_faults_has(yk_faults faults, enum yk_fault fault);
+bool yk_faults_any(yk_faults faults);
+bool yk_faults_equal(yk_faults a, yk_faults b);
+yk_faults yk_faults_merge(yk_faults a, yk_faults b);
+yk_faults yk_faults_common(yk_faults a, yk_faults b);
 /* Removes and returns the first fault of a set; YK_FAULT_NONE when it is empty. */
 enum yk_fault yk_faults_next(yk_faults *faults);
 /* Writes the member "faults", an array of codes. */

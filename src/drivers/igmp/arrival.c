@@ -218,9 +218,9 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *fa
 {
     char one[YK_STREAM_SENDER_MAX], other[YK_STREAM_SENDER_MAX];
 
-    *faults = 0;
+    *faults = YK_NO_FAULTS;
     if (arrival->state == ARRIVES && arrival->is_mixed) {
-        *faults = YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
+        *faults = YK_FAULTS(YK_FAULT_SHARED_GROUP);
         snprintf(text, YK_REFUSAL_MAX,
                  "two encoders send to this group, %s and %s, which corrupts the video; move one "
                  "to another group",
@@ -229,14 +229,14 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *fa
     }
     switch (arrival->state) {
     case EXPECTED:
-        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
+        *faults = YK_FAULTS(YK_FAULT_NO_STREAM);
         snprintf(text, YK_REFUSAL_MAX, "no stream received yet");
         return false;
     case ARRIVES:
         snprintf(text, YK_REFUSAL_MAX, "receiving the stream");
         return true;
     case MISSING:
-        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
+        *faults = YK_FAULTS(YK_FAULT_NO_STREAM);
         snprintf(text, YK_REFUSAL_MAX, "%s", yk_igmp_nothing_arrives);
         return false;
     case UNKNOWN:
@@ -244,7 +244,7 @@ bool yk_igmp_stream_arrives(const struct yk_igmp_arrival *arrival, yk_faults *fa
     }
     snprintf(text, YK_REFUSAL_MAX, "cannot check stream reception (port %u: %s)",
              ntohs(arrival->address.sin_port), strerror(arrival->error));
-    *faults = arrival->error == EADDRINUSE ? 0 : YK_FAULT_BIT(YK_FAULT_NO_NETWORK);
+    *faults = arrival->error == EADDRINUSE ? YK_NO_FAULTS : YK_FAULTS(YK_FAULT_NO_NETWORK);
     return arrival->error == EADDRINUSE;
 }
 

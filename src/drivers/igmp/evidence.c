@@ -88,7 +88,7 @@ static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_
     case YK_PROCESS_STARTS:
         return yk_igmp_refuse_process(self, "is starting", why);
     case YK_PROCESS_STOPPED:
-        *faults = YK_FAULT_BIT(YK_FAULT_PROCESS_PAUSED);
+        *faults = YK_FAULTS(YK_FAULT_PROCESS_PAUSED);
         return yk_igmp_refuse_process(self, "is stopped by a signal; resume it with kill -CONT",
                                       why);
     case YK_PROCESS_RUNS:
@@ -96,7 +96,7 @@ static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_
         break;
     }
     if (self->encoder != NULL && !yk_igmp_encoder_status(self->encoder)->is_sending) {
-        *faults = YK_FAULT_BIT(YK_FAULT_ENCODER_SILENT);
+        *faults = YK_FAULTS(YK_FAULT_ENCODER_SILENT);
         return yk_igmp_refuse_process(self, "is not sending; check its input and the network", why);
     }
     return true;
@@ -120,10 +120,10 @@ static void add_encoder_problems(const struct yk_igmp *self, yk_faults *faults,
         if (problems[i]->code == YK_FAULT_NONE) {
             continue;
         }
-        if (*faults == 0) {
+        if (!yk_faults_any(*faults)) {
             snprintf(text, YK_REFUSAL_MAX, "%s announced", self->media.text);
         }
-        *faults |= YK_FAULT_BIT(problems[i]->code);
+        yk_faults_add(faults, problems[i]->code);
         yk_append(text, YK_REFUSAL_MAX, ", ", "%s", problems[i]->detail);
     }
 }
@@ -132,7 +132,7 @@ static void report_evidence(struct yk_igmp *self)
 {
     char text[YK_REFUSAL_MAX], stream[YK_REFUSAL_MAX];
     char address[INET_ADDRSTRLEN];
-    yk_faults faults = 0;
+    yk_faults faults = YK_NO_FAULTS;
     size_t used = (size_t)snprintf(text, sizeof text, "%s %s", self->media.text,
                                    self->role == YK_ROLE_CONSUMER ? "joined" : "announced");
 
@@ -165,15 +165,15 @@ void yk_igmp_report_state(struct yk_igmp *self)
     const struct yk_encoder_problem *input =
         self->encoder != NULL ? yk_igmp_encoder_failure(self->encoder) : NULL;
     struct yk_refusal why;
-    yk_faults faults = 0;
+    yk_faults faults = YK_NO_FAULTS;
 
     if (self->failure.text[0] != 0) {
-        yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(self->fault), self->failure.text);
+        yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULTS(self->fault), self->failure.text);
     } else if (self->wanted && !yk_igmp_is_ending(self)) {
         if (!is_attached(self, &why)) {
-            yk_igmp_report(self, YK_REPORT_PENDING, YK_FAULT_BIT(YK_FAULT_NO_NETWORK), why.text);
+            yk_igmp_report(self, YK_REPORT_PENDING, YK_FAULTS(YK_FAULT_NO_NETWORK), why.text);
         } else if (input != NULL) {
-            yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(input->code), input->detail);
+            yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULTS(input->code), input->detail);
         } else if (is_running(self, &faults, &why) &&
                    (self->role != YK_ROLE_CONSUMER || has_stream(self, &faults, why.text))) {
             report_evidence(self);
@@ -182,8 +182,8 @@ void yk_igmp_report_state(struct yk_igmp *self)
         }
     } else if (self->process != NULL) {
         yk_igmp_refuse_process(self, self->wanted ? "is restarting" : "is stopping", &why);
-        yk_igmp_report(self, YK_REPORT_PENDING, 0, why.text);
+        yk_igmp_report(self, YK_REPORT_PENDING, YK_NO_FAULTS, why.text);
     } else {
-        yk_igmp_report(self, YK_REPORT_IDLE, 0, "");
+        yk_igmp_report(self, YK_REPORT_IDLE, YK_NO_FAULTS, "");
     }
 }

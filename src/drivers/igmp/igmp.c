@@ -143,7 +143,7 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
         yk_igmp_screen_clear(self->screen);
     }
     if (self->process == NULL) {
-        yk_igmp_report(self, YK_REPORT_IDLE, 0, "");
+        yk_igmp_report(self, YK_REPORT_IDLE, YK_NO_FAULTS, "");
     } /* otherwise IDLE is reported when the process has ended */
 }
 

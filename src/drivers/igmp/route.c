@@ -209,7 +209,7 @@ static void process_overdue(struct yk_igmp *self)
         return;
     }
     yk_igmp_refuse_process(self, "is still running after SIGKILL; check its state with ps", &why);
-    yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULT_BIT(YK_FAULT_PROCESS_FAILED), why.text);
+    yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULTS(YK_FAULT_PROCESS_FAILED), why.text);
 }
 
 static void process_ended(struct yk_igmp *self, const char *how)

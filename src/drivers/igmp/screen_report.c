@@ -9,28 +9,26 @@
 #define STILL_MS 3000  /* without a new picture, until the picture counts as frozen */
 #define LOSS_STEP 5    /* percent; rounded, so that the reported text rarely changes */
 
-static yk_faults append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
-                                const char *state)
+static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
+                                    const char *state)
 {
     enum yk_fault fault = yk_playback_fault(feature, yk_playback_parse(state));
 
     if (fault != YK_FAULT_NONE) {
         yk_append(text, YK_REFUSAL_MAX, ", ", "%s", yk_fault_info(fault)->detail);
     }
-    return YK_FAULT_BIT(fault);
+    return fault;
 }
 
 /* A player may report only faults of the stream. A code from a newer player is ignored. */
 static enum yk_fault reported_cause(const struct yk_screen_facts *facts)
 {
-    const yk_faults allowed =
-        YK_FAULT_BIT(YK_FAULT_UNSUPPORTED_PAYLOAD) | YK_FAULT_BIT(YK_FAULT_EMPTY_STREAM) |
-        YK_FAULT_BIT(YK_FAULT_PROGRAM_MISSING) | YK_FAULT_BIT(YK_FAULT_SCRAMBLED) |
-        YK_FAULT_BIT(YK_FAULT_NO_VIDEO) | YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW) |
-        YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+    const yk_faults allowed = YK_FAULTS(
+        YK_FAULT_UNSUPPORTED_PAYLOAD, YK_FAULT_EMPTY_STREAM, YK_FAULT_PROGRAM_MISSING,
+        YK_FAULT_SCRAMBLED, YK_FAULT_NO_VIDEO, YK_FAULT_DECODER_TOO_SLOW, YK_FAULT_PACKET_LOSS);
     enum yk_fault fault = yk_fault_parse(yk_slice_of(facts->cause));
 
-    return (YK_FAULT_BIT(fault) & allowed) != 0 ? fault : YK_FAULT_NONE;
+    return yk_faults_has(allowed, fault) ? fault : YK_FAULT_NONE;
 }
 
 /* Returns false unless the stream arrives and the player knows why there is no picture. */
@@ -45,7 +43,7 @@ static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *fault
         (cause == YK_FAULT_DECODER_TOO_SLOW && facts->still_ms < STILL_MS)) {
         return false;
     }
-    *faults = YK_FAULT_BIT(cause);
+    *faults = YK_FAULTS(cause);
     snprintf(text, YK_REFUSAL_MAX, "%s", yk_fault_info(cause)->detail);
     if (facts->cause_detail[0] != '\0') {
         yk_append(text, YK_REFUSAL_MAX, " ", "(%s)", facts->cause_detail);
@@ -58,29 +56,30 @@ static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *fault
 static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
-    yk_faults faults = 0;
+    yk_faults faults = YK_NO_FAULTS;
     int used = facts->width == 0
                    ? snprintf(text, YK_REFUSAL_MAX, "playing video")
                    : snprintf(text, YK_REFUSAL_MAX, "playing %s video at %ux%u", facts->codec,
                               (unsigned)facts->width, (unsigned)facts->height);
 
     if (screen->lost_percent > 0) {
-        faults |= YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+        yk_faults_add(&faults, YK_FAULT_PACKET_LOSS);
         used += snprintf(
             text + used, YK_REFUSAL_MAX - (size_t)used, ", up to %u %% of its packets are lost",
             (unsigned)((screen->lost_percent + LOSS_STEP - 1) / LOSS_STEP * LOSS_STEP));
     }
     if (facts->second_sender[0] != 0) {
-        faults |= YK_FAULT_BIT(YK_FAULT_SHARED_GROUP);
+        yk_faults_add(&faults, YK_FAULT_SHARED_GROUP);
         snprintf(text + used, YK_REFUSAL_MAX - (size_t)used, ", %s sends to the same group",
                  facts->second_sender);
     }
     if (reported_cause(facts) == YK_FAULT_DECODER_TOO_SLOW) {
-        faults |= YK_FAULT_BIT(YK_FAULT_DECODER_TOO_SLOW);
+        yk_faults_add(&faults, YK_FAULT_DECODER_TOO_SLOW);
         yk_append(text, YK_REFUSAL_MAX, ", ", "decoder too slow");
     }
-    faults |= append_problem(text, YK_PLAYBACK_SOUND, facts->sound);
-    return faults | append_problem(text, YK_PLAYBACK_DECODING, facts->decoding);
+    yk_faults_add(&faults, append_problem(text, YK_PLAYBACK_SOUND, facts->sound));
+    yk_faults_add(&faults, append_problem(text, YK_PLAYBACK_DECODING, facts->decoding));
+    return faults;
 }
 
 bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
@@ -90,7 +89,7 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
     const char *why = NULL;
 
     if (screen->connection == NULL) {
-        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_MISSING);
+        *faults = YK_FAULTS(YK_FAULT_PLAYER_MISSING);
         snprintf(text, YK_REFUSAL_MAX,
                  "no player at %s (%s); start yoke screen (under systemd: systemctl restart "
                  "yoke-screen@%s)",
@@ -101,23 +100,23 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
         return false;
     }
     if (facts->picture_ms == 0 && facts->trouble[0] != 0) {
-        *faults = YK_FAULT_BIT(YK_FAULT_PLAYER_FAILED);
+        *faults = YK_FAULTS(YK_FAULT_PLAYER_FAILED);
         snprintf(text, YK_REFUSAL_MAX, "screen: %s", facts->trouble);
         return false;
     }
-    *faults = YK_FAULT_BIT(YK_FAULT_NO_PICTURE);
+    *faults = YK_FAULTS(YK_FAULT_NO_PICTURE);
     if (facts->generation != screen->generation) {
         why = "waiting for the player to open the stream";
     } else if (facts->silent_ms >= SILENT_MS) {
-        *faults = YK_FAULT_BIT(YK_FAULT_NO_STREAM);
+        *faults = YK_FAULTS(YK_FAULT_NO_STREAM);
         why = yk_igmp_nothing_arrives;
     } else if (facts->picture_ms == 0) {
-        *faults = YK_FAULT_BIT(facts->datagrams == 0 ? YK_FAULT_NO_STREAM : YK_FAULT_NO_PICTURE);
+        *faults = YK_FAULTS(facts->datagrams == 0 ? YK_FAULT_NO_STREAM : YK_FAULT_NO_PICTURE);
         why = facts->datagrams == 0   ? "no stream received yet"
               : facts->waiting_ms > 0 ? "receiving the stream, waiting for a keyframe"
                                       : "receiving the stream, no frame decoded yet";
     } else if (facts->still_ms >= STILL_MS) {
-        *faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
+        *faults = YK_FAULTS(YK_FAULT_PICTURE_FROZEN);
         why = "receiving the stream, but the video is frozen; restart the source";
     }
     if (why != NULL) {

@@ -28,7 +28,7 @@ struct yk_igmp_standby {
 
     yk_time source_heard_at, fallback_heard_at; /* 0: never */
     bool source_arrives;
-    yk_faults source_faults; /* when the player last had it; 0: unknown */
+    yk_faults source_faults; /* when the player last had it; empty: unknown */
     char source_problem[YK_REFUSAL_MAX];
 
     enum yk_failover_phase applied; /* what the player and the host were last told */
@@ -96,6 +96,14 @@ static void ensure_membership(struct yk_igmp_standby *standby, yk_time now)
     }
 }
 
+/* True if the player found more wrong with the source than that its stream was missing. */
+static bool is_unplayable(const struct yk_igmp_standby *standby)
+{
+    yk_faults faults = standby->source_faults;
+
+    return yk_faults_any(faults) && !yk_faults_equal(faults, YK_FAULTS(YK_FAULT_NO_STREAM));
+}
+
 /* ---- decisions */
 
 static void remember_source_problem(struct yk_igmp_standby *standby)
@@ -104,9 +112,9 @@ static void remember_source_problem(struct yk_igmp_standby *standby)
 
     if (driver->membership.fd < 0 ||
         yk_igmp_screen_shows(driver->screen, &standby->source_faults, standby->source_problem)) {
-        standby->source_faults = 0;
+        standby->source_faults = YK_NO_FAULTS;
     }
-    if ((standby->source_faults & ~YK_FAULT_BIT(YK_FAULT_NO_STREAM)) != 0) {
+    if (is_unplayable(standby)) {
         standby->source_heard_at = loop_time(standby);
     }
 }
@@ -174,7 +182,7 @@ static void listen_to_idle_stream(struct yk_igmp_standby *standby, yk_time now)
     } else if (yk_igmp_discard(standby->driver->membership.fd)) {
         standby->source_heard_at = now;
     } else if (!is_recent(standby->source_heard_at, now)) {
-        standby->source_faults = 0; /* it may return with another stream */
+        standby->source_faults = YK_NO_FAULTS; /* it may return with another stream */
     }
 }
 
@@ -254,7 +262,8 @@ void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice json)
 
 void yk_igmp_standby_source_changed(struct yk_igmp_standby *standby)
 {
-    standby->source_faults = standby->source_heard_at = 0;
+    standby->source_faults = YK_NO_FAULTS;
+    standby->source_heard_at = 0;
     standby->source_arrives = false;
     yk_failover_source_changed(&standby->failover, loop_time(standby));
     apply(standby);
@@ -274,21 +283,21 @@ yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char te
 {
     if (!standby->source_arrives) {
         snprintf(text, YK_REFUSAL_MAX, "%s", yk_igmp_nothing_arrives);
-        return YK_FAULT_BIT(YK_FAULT_NO_STREAM);
+        return YK_FAULTS(YK_FAULT_NO_STREAM);
     }
-    if ((standby->source_faults & ~YK_FAULT_BIT(YK_FAULT_NO_STREAM)) != 0) {
+    if (is_unplayable(standby)) {
         snprintf(text, YK_REFUSAL_MAX, "%s", standby->source_problem);
         return standby->source_faults;
     }
     snprintf(text, YK_REFUSAL_MAX, "receiving the stream, waiting for it to be stable");
-    return YK_FAULT_BIT(YK_FAULT_NO_PICTURE);
+    return YK_FAULTS(YK_FAULT_NO_PICTURE);
 }
 
 void yk_igmp_standby_describe(const struct yk_igmp_standby *standby, struct yk_driver_traits *out)
 {
     out->is_on_fallback = standby->failover.is_showing;
     if (standby->failover.has_failed || standby->fallback == FALLBACK_UNUSABLE) {
-        out->faults |= YK_FAULT_BIT(YK_FAULT_FALLBACK_FAILED);
+        yk_faults_add(&out->faults, YK_FAULT_FALLBACK_FAILED);
     }
 }
 

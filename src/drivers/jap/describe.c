@@ -6,20 +6,21 @@
 /* A decoder's health is included because there may be no route whose report would show it. */
 static yk_faults faults_of(const struct jap *self)
 {
-    yk_faults faults = self->site.role == YK_ROLE_CONSUMER ? YK_FAULT_BIT(self->tuner.health) : 0;
+    yk_faults faults =
+        self->site.role == YK_ROLE_CONSUMER ? YK_FAULTS(self->tuner.health) : YK_NO_FAULTS;
 
     if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
-        faults |= YK_FAULT_BIT(YK_FAULT_DISPLAY_NOT_SWITCHED);
+        yk_faults_add(&faults, YK_FAULT_DISPLAY_NOT_SWITCHED);
     }
     if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
-        faults |= YK_FAULT_BIT(YK_FAULT_ROTATE_FAILED);
+        yk_faults_add(&faults, YK_FAULT_ROTATE_FAILED);
     }
     if (progress_of(self, YK_JAP_TILE) == YK_JAP_FAILED ||
         (progress_of(self, YK_JAP_BEZEL) == YK_JAP_FAILED && yk_tile_is_set(self->controls.tile))) {
-        faults |= YK_FAULT_BIT(YK_FAULT_WALL_FAILED);
+        yk_faults_add(&faults, YK_FAULT_WALL_FAILED);
     }
     if (progress_of(self, YK_JAP_TEXT) == YK_JAP_UNSUPPORTED && self->controls.text[0] != '\0') {
-        faults |= YK_FAULT_BIT(YK_FAULT_NO_OSD);
+        yk_faults_add(&faults, YK_FAULT_NO_OSD);
     }
     return faults;
 }
@@ -73,7 +74,7 @@ void yk_jap_note_changes(struct jap *self)
     yk_faults faults = faults_of(self);
     yk_setting_set can = abilities_of(self);
 
-    if (faults != self->described.faults || can != self->described.traits.can) {
+    if (!yk_faults_equal(faults, self->described.faults) || can != self->described.traits.can) {
         self->described.faults = faults;
         self->described.traits.can = can;
         self->env.changed(self->env.host);

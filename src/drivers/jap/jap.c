@@ -78,12 +78,12 @@ static void report(struct jap *self)
     self->tuner.event_log = false;
     self->awaits_tile = awaits_tile(self);
     if (self->awaits_tile) {
-        self->env.report(self->env.host, self->generation, YK_REPORT_PENDING, 0,
+        self->env.report(self->env.host, self->generation, YK_REPORT_PENDING, YK_NO_FAULTS,
                          "setting the wall layout");
         return;
     }
     self->env.report(self->env.host, self->generation, self->tuner.status,
-                     YK_FAULT_BIT(self->tuner.fault), self->tuner.detail);
+                     YK_FAULTS(self->tuner.fault), self->tuner.detail);
 }
 
 static void due(uv_timer_t *timer);

@@ -50,10 +50,10 @@ static void poll_driver(void *context)
     struct null *self = context;
 
     if (self->attached) {
-        self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE, 0,
+        self->env.report(self->env.host, self->generation, YK_REPORT_ACTIVE, YK_NO_FAULTS,
                          "simulated, no video");
     } else {
-        self->env.report(self->env.host, self->generation, YK_REPORT_IDLE, 0, "");
+        self->env.report(self->env.host, self->generation, YK_REPORT_IDLE, YK_NO_FAULTS, "");
     }
 }
 

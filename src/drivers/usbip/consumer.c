@@ -83,7 +83,7 @@ static void report(struct consumer *self, enum yk_report status, const char text
     self->status = status;
     memcpy(self->text, text, sizeof self->text);
     self->env.report(self->env.host, self->generation, status,
-                     status == YK_REPORT_ERROR ? YK_FAULT_BIT(fault) : 0, self->text);
+                     status == YK_REPORT_ERROR ? YK_FAULTS(fault) : YK_NO_FAULTS, self->text);
 }
 
 /* Reports changes; with `again`, reports in any case. Progress of a release is not reported: a

@@ -113,7 +113,8 @@ static void report(struct producer *self, enum yk_report status,
     self->status = status;
     memcpy(self->text, text, YK_USBIP_MESSAGE_MAX);
     self->env.report(self->env.host, self->generation, status,
-                     status == YK_REPORT_ERROR ? YK_FAULT_BIT(YK_FAULT_USB_FAILED) : 0, self->text);
+                     status == YK_REPORT_ERROR ? YK_FAULTS(YK_FAULT_USB_FAILED) : YK_NO_FAULTS,
+                     self->text);
 }
 
 /* Reports changes; with `again`, reports in any case. */

@@ -132,7 +132,7 @@ START_TEST(each_kind_of_silence_has_its_outcome)
     ck_assert(finish(NULL) < 2 * YK_SECOND && request.outcome == YK_SET_WAITING);
     start(YK_PRESENCE_LIVE, VOLUME | POWER);
     ck_assert(finish(&peer) >= request.until && request.outcome == YK_SET_UNANSWERED);
-    peer.faults = YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED);
+    peer.faults = YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED);
     start(YK_PRESENCE_LIVE, VOLUME | POWER);
     finish(&peer);
     ck_assert_int_eq(request.outcome, YK_SET_NOT_SAVED);

@@ -492,10 +492,9 @@ END_TEST
 
 START_TEST(a_warning_is_not_reported_as_no_problems)
 {
-    static const struct yk_path_checks checks = {.warnings =
-                                                     YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED),
-                                                 .count = 1,
-                                                 .checks = {{"key", YK_CHECK_OK, "", ""}}};
+    const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED),
+                                          .count = 1,
+                                          .checks = {{"key", YK_CHECK_OK, "", ""}}};
     char shown[128] = "";
     FILE *stream = fmemopen(shown, sizeof shown, "w");
 

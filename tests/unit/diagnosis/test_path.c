@@ -326,7 +326,7 @@ START_TEST(a_reported_fault_is_never_whole)
 
     begin();
     frame.as.ann.has_faults = true;
-    frame.as.ann.faults = YK_FAULT_BIT(YK_FAULT_PACKET_LOSS);
+    frame.as.ann.faults = YK_FAULTS(YK_FAULT_PACKET_LOSS);
     cli_hear(&rig, frame);
     expect_broken("picture", yk_fault_info(YK_FAULT_PACKET_LOSS)->detail);
 }
@@ -344,7 +344,7 @@ START_TEST(a_fault_of_the_source_suggests_its_remedy)
     ck_assert_str_eq(last()->text, "pending: its driver has not confirmed playback yet");
     ck_assert_ptr_nonnull(strstr(last()->next, "journalctl"));
     self.has_faults = true;
-    self.faults = YK_FAULT_BIT(YK_FAULT_PICTURE_FROZEN);
+    self.faults = YK_FAULTS(YK_FAULT_PICTURE_FROZEN);
     ck_assert(!check());
     ck_assert_str_eq(last()->next, yk_fault_info(YK_FAULT_PICTURE_FROZEN)->remedy);
     cli_rig_fini(&rig);
@@ -358,7 +358,7 @@ START_TEST(a_source_warning_is_shown_and_breaks_nothing)
 
     begin();
     frame.as.ann.has_faults = frame.as.ann.has_evidence = true;
-    frame.as.ann.faults = YK_FAULT_BIT(YK_FAULT_FILE_SKIPPED);
+    frame.as.ann.faults = YK_FAULTS(YK_FAULT_FILE_SKIPPED);
     frame.as.ann.evidence = yk_slice_of("skipped bad.mp4");
     cli_hear(&rig, frame);
     ck_assert(check());
@@ -368,7 +368,7 @@ START_TEST(a_source_warning_is_shown_and_breaks_nothing)
         }
     }
     ck_assert_str_eq(warning, "skipped bad.mp4 [file-skipped]");
-    frame.as.ann.faults |= YK_FAULT_BIT(YK_FAULT_SOURCE_TOO_SLOW);
+    yk_faults_add(&frame.as.ann.faults, YK_FAULT_SOURCE_TOO_SLOW);
     cli_hear(&rig, frame);
     expect_broken("source", "is degraded: skipped bad.mp4");
 }

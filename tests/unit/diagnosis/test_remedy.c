@@ -44,7 +44,7 @@ START_TEST(the_verdict_on_an_appliance_names_the_shared_unit)
     struct yk_peer source = {.role = YK_ROLE_PRODUCER,
                              .presence = YK_PRESENCE_LIVE,
                              .state = YK_STATE_ERROR,
-                             .faults = YK_FAULT_BIT(YK_FAULT_DRIVER_FAILED),
+                             .faults = YK_FAULTS(YK_FAULT_DRIVER_FAILED),
                              .traits = {.device = "10.0.5.11"}};
     struct yk_node_verdict verdict;
     struct yk_remedy remedy;

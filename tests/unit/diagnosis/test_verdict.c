@@ -51,7 +51,7 @@ static struct yk_frame saying(struct yk_frame frame, enum yk_state state, const 
 static void report(struct yk_frame frame, enum yk_fault fault)
 {
     frame.as.ann.has_faults = true;
-    frame.as.ann.faults = YK_FAULT_BIT(fault);
+    frame.as.ann.faults = YK_FAULTS(fault);
     cli_hear(&rig, frame);
 }
 
@@ -95,10 +95,10 @@ START_TEST(rewording_a_sentence_changes_no_verdict)
             expect_any_text(source(), state, fault);
         }
         report(screen(), fault);
-        ck_assert_int_eq(verdict("tv").fault,
-                         YK_FAULT_BIT(fault) != 0 && yk_fault_info(fault)->impact != YK_IMPACT_NONE
-                             ? fault
-                             : YK_FAULT_NONE);
+        ck_assert_int_eq(verdict("tv").fault, yk_faults_any(YK_FAULTS(fault)) &&
+                                                      yk_fault_info(fault)->impact != YK_IMPACT_NONE
+                                                  ? fault
+                                                  : YK_FAULT_NONE);
     }
     cli_rig_fini(&rig);
 }

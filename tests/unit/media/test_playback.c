@@ -22,7 +22,7 @@ static void expect_problem(enum yk_playback_feature feature, enum yk_playback_st
 
     ck_assert(yk_playback_describe(text, feature, state));
     ck_assert_ptr_nonnull(strstr(text, yk_fault_info(fault)->remedy));
-    ck_assert_int_eq(yk_playback_find(feature, YK_FAULT_BIT(fault)), state);
+    ck_assert_int_eq(yk_playback_find(feature, YK_FAULTS(fault)), state);
 }
 
 START_TEST(every_problem_has_a_whole_remedy_and_is_recognized_in_an_announcement)
@@ -46,7 +46,7 @@ START_TEST(older_and_newer_players_cause_no_warning)
                      yk_playback_fault(YK_PLAYBACK_SOUND, yk_playback_parse(facts.sound)));
     ck_assert_int_eq(YK_FAULT_NONE,
                      yk_playback_fault(YK_PLAYBACK_DECODING, yk_playback_parse(facts.decoding)));
-    ck_assert_int_eq(yk_playback_find(YK_PLAYBACK_SOUND, YK_FAULT_BIT(YK_FAULT_PACKET_LOSS)),
+    ck_assert_int_eq(yk_playback_find(YK_PLAYBACK_SOUND, YK_FAULTS(YK_FAULT_PACKET_LOSS)),
                      YK_PLAYBACK_UNKNOWN);
 }
 END_TEST

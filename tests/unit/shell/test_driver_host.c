@@ -31,7 +31,7 @@ static void note(const char *what, uint64_t generation)
 
 static void answer(enum yk_report status, const char *detail)
 {
-    fake.env.report(fake.env.host, fake.generation, status, 0, detail);
+    fake.env.report(fake.env.host, fake.generation, status, YK_NO_FAULTS, detail);
 }
 
 static void maybe_answer(enum yk_report status)
@@ -272,7 +272,7 @@ START_TEST(a_stale_completion_is_dropped)
     answer(YK_REPORT_ACTIVE, "");
     take(1, YK_REPORT_ACTIVE);
     yk_driver_host_detach(&host, 2, YK_DETACH_REPLACE);
-    fake.env.report(fake.env.host, 1, YK_REPORT_ACTIVE, 0, "late");
+    fake.env.report(fake.env.host, 1, YK_REPORT_ACTIVE, YK_NO_FAULTS, "late");
     take_none();
     answer(YK_REPORT_IDLE, "");
     take(2, YK_REPORT_IDLE);

@@ -35,7 +35,8 @@ static json_t *view_faults(const struct yk_peer *peer)
 {
     json_t *codes = json_array();
 
-    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : 0; faults != 0;) {
+    for (yk_faults faults = peer != NULL ? yk_faults_of(peer) : YK_NO_FAULTS;
+         yk_faults_any(faults);) {
         json_array_append_new(codes, json_string(yk_fault_info(yk_faults_next(&faults))->code));
     }
     return codes;
@@ -114,7 +115,7 @@ static json_t *view_warnings(const struct yk_peer *peer)
     json_t *warnings = json_array();
     bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
 
-    for (yk_faults faults = is_live ? yk_faults_of(peer) : 0; faults != 0;) {
+    for (yk_faults faults = is_live ? yk_faults_of(peer) : YK_NO_FAULTS; yk_faults_any(faults);) {
         struct yk_node_verdict warning =
             yk_verdict_make(yk_faults_next(&faults), &peer->entry.id, peer->role);
 

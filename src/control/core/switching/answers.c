@@ -311,15 +311,16 @@ static void note_traits(struct yk_control *control, struct yk_device *device,
 static void note_appliance(struct yk_control *control, struct yk_device *device,
                            const struct yk_peer *peer)
 {
-    bool is_unplugged = (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0 ||
+    bool is_unplugged = yk_faults_has(yk_faults_of(peer), YK_FAULT_DEVICE_OFFLINE) ||
                         (device->is_unplugged && peer->state == YK_STATE_PENDING);
 
     if (device->checksum == 0 || (!is_unplugged && peer->state != YK_STATE_PENDING)) {
         device->played = peer->pairing.producer;
     }
-    device->own_faults =
-        (yk_faults_of(peer) & YK_OWN_FAULTS) |
-        (peer->state == YK_STATE_PENDING ? device->own_faults & YK_DEVICE_FAULTS : 0);
+    device->own_faults = yk_faults_merge(
+        yk_faults_common(yk_faults_of(peer), YK_OWN_FAULTS),
+        peer->state == YK_STATE_PENDING ? yk_faults_common(device->own_faults, YK_DEVICE_FAULTS)
+                                        : YK_NO_FAULTS);
     if (is_unplugged != device->is_unplugged) {
         device->is_unplugged = is_unplugged;
         yk_record_show(control, "devices", yk_device_id(device));

@@ -209,7 +209,7 @@ bool yk_stays_replaced(struct yk_control *control, const struct yk_peer *peer)
     }
     /* An older agent announces no address. */
     if ((address[0] == 0 || yk_text_is(address, peer->traits.device)) &&
-        (is_unproven || (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE)) != 0)) {
+        (is_unproven || yk_faults_has(yk_faults_of(peer), YK_FAULT_DEVICE_OFFLINE))) {
         return true;
     }
     yk_record_drop(control, "replaced", peer->entry.id.text);

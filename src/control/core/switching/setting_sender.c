@@ -85,7 +85,7 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &line->screen);
     const struct yk_fault_info *info = yk_fault_info(YK_FAULT_SETTINGS_NOT_SAVED);
     bool is_unsaved =
-        peer != NULL && (yk_faults_of(peer) & YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)) != 0;
+        peer != NULL && yk_faults_has(yk_faults_of(peer), YK_FAULT_SETTINGS_NOT_SAVED);
 
     yk_switch_decide(line, YK_RESULT_UNANSWERED, is_unsaved ? info->code : NULL,
                      is_unsaved

@@ -145,9 +145,9 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
     yk_faults faults = screen->own_faults;
 
     if (is_watched && json_object_get(result, "verdict") == NULL) {
-        faults |= peer->faults & YK_DISPLAY_FAULTS;
+        faults = yk_faults_merge(faults, yk_faults_common(peer->faults, YK_DISPLAY_FAULTS));
     }
-    if (faults != 0) {
+    if (yk_faults_any(faults)) {
         struct yk_node_verdict verdict =
             yk_verdict_make(yk_faults_next(&faults), &line->screen, screen->role);
 

@@ -44,7 +44,7 @@ START_TEST(a_relayed_source_is_attached_only_while_its_stream_is_routed)
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, MEDIA_5);
     rig_expect_has(&rig, "ann error enc-1 1/op-a err=\"source enc-1 is in another network");
     rig_expect_not(&rig, "attach");
-    ck_assert_uint_eq(rig.announced, YK_FAULT_BIT(YK_FAULT_OTHER_NETWORK));
+    ck_assert(yk_faults_equal(rig.announced, YK_FAULTS(YK_FAULT_OTHER_NETWORK)));
     rig_hear_producer(&rig, "enc-1", YK_KIND_HDMI, routed);
     rig_expect_has(&rig, routed);
     rig_report(&rig, YK_REPORT_ACTIVE, "picture seen");

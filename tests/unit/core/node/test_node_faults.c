@@ -8,14 +8,14 @@ static struct rig rig;
 
 START_TEST(every_row_has_its_own_code_and_all_texts)
 {
-    yk_faults none = 0;
+    yk_faults none = YK_NO_FAULTS;
 
     for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
         const struct yk_fault_info *info = yk_fault_info(fault);
 
         ck_assert_int_eq(yk_fault_parse(yk_slice_of(info->code)),
                          fault >= YK_FAULT_FIRST_ANNOUNCED ? fault : YK_FAULT_UNKNOWN);
-        ck_assert((YK_FAULT_BIT(fault) != 0) == (fault >= YK_FAULT_FIRST_ANNOUNCED));
+        ck_assert(yk_faults_any(YK_FAULTS(fault)) == (fault >= YK_FAULT_FIRST_ANNOUNCED));
         ck_assert(info->label[0] != 0 && info->detail[0] != 0 && info->remedy[0] != 0);
         ck_assert_uint_le(strlen(info->label), 16); /* it has to fit a tile */
     }
@@ -24,17 +24,37 @@ START_TEST(every_row_has_its_own_code_and_all_texts)
 }
 END_TEST
 
+/* Every pair of faults, so within one word of the set and across both. */
+START_TEST(sets_of_faults_are_merged_compared_and_listed_in_order)
+{
+    _Static_assert(YK_FAULT_END > 64, "the second word is in use");
+
+    for (enum yk_fault a = YK_FAULT_FIRST_ANNOUNCED; a < YK_FAULT_END; a++) {
+        for (enum yk_fault b = a + 1; b < YK_FAULT_END; b++) {
+            yk_faults both = yk_faults_merge(YK_FAULTS(b), YK_FAULTS(a));
+
+            ck_assert(
+                yk_faults_has(both, a) && !yk_faults_has(YK_FAULTS(a), b) &&
+                yk_faults_equal(both, YK_FAULTS(a, b)) && !yk_faults_equal(both, YK_FAULTS(a)) &&
+                yk_faults_equal(yk_faults_common(both, YK_FAULTS(b)), YK_FAULTS(b)) &&
+                !yk_faults_any(yk_faults_common(YK_FAULTS(a), YK_FAULTS(b))) &&
+                yk_faults_next(&both) == a && yk_faults_next(&both) == b && !yk_faults_any(both));
+        }
+    }
+}
+END_TEST
+
 START_TEST(codes_are_announced_while_they_last)
 {
     rig_start_paired(&rig);
-    rig.faults = YK_FAULT_BIT(YK_FAULT_PACKET_LOSS) | YK_FAULT_BIT(YK_FAULT_SOUND_BUSY);
+    rig.faults = YK_FAULTS(YK_FAULT_PACKET_LOSS, YK_FAULT_SOUND_BUSY);
     rig_report(&rig, YK_REPORT_ACTIVE, "");
     rig_pass(&rig, 3 * YK_SECOND);
-    ck_assert_uint_eq(rig.announced, rig.faults);
+    ck_assert(yk_faults_equal(rig.announced, rig.faults));
     rig_bye(&rig, "enc-1");
-    ck_assert_uint_eq(rig.announced, YK_FAULT_BIT(YK_FAULT_SOURCE_UNREACHABLE));
+    ck_assert(yk_faults_equal(rig.announced, YK_FAULTS(YK_FAULT_SOURCE_UNREACHABLE)));
     rig_intent(&rig, "dec-1", NULL, 8, "op-a");
-    ck_assert_uint_eq(rig.announced, 0);
+    ck_assert(yk_faults_equal(rig.announced, YK_NO_FAULTS));
     rig_fini(&rig);
 }
 END_TEST
@@ -42,12 +62,12 @@ END_TEST
 START_TEST(a_new_cause_of_a_failure_does_not_wait_for_the_retry)
 {
     rig_start_paired(&rig);
-    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE);
+    rig.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
     rig_report(&rig, YK_REPORT_ERROR, "offline");
-    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_REFUSED);
+    rig.faults = YK_FAULTS(YK_FAULT_DEVICE_REFUSED);
     rig_report(&rig, YK_REPORT_ERROR, "refused");
     rig_pass(&rig, 3 * YK_SECOND);
-    ck_assert_uint_eq(rig.announced, rig.faults);
+    ck_assert(yk_faults_equal(rig.announced, rig.faults));
     rig_fini(&rig);
 }
 END_TEST
@@ -66,7 +86,7 @@ static yk_faults announced_with_room(int room)
     snprintf(media, sizeof media, "{\"x\":\"%*s\"}", YK_FRAME_MAX - (int)over - room, "");
     rig.options.media = yk_slice_of(media);
     rig_start(&rig);
-    rig.faults = YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE);
+    rig.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
     rig_report(&rig, YK_REPORT_ERROR, "a text that is longer than the room that the media leave");
     rig_pass(&rig, 3 * YK_SECOND);
     rig_expect_has(&rig, "ann error");
@@ -77,17 +97,19 @@ static yk_faults announced_with_room(int room)
 
 START_TEST(a_full_frame_loses_text_first_and_codes_last)
 {
-    ck_assert_uint_eq(announced_with_room(30), YK_FAULT_BIT(YK_FAULT_DEVICE_OFFLINE));
-    ck_assert_uint_eq(announced_with_room(0), 0);
+    ck_assert(yk_faults_equal(announced_with_room(30), YK_FAULTS(YK_FAULT_DEVICE_OFFLINE)));
+    ck_assert(yk_faults_equal(announced_with_room(0), YK_NO_FAULTS));
 }
 END_TEST
 
 int main(void)
 {
     const TTest *const tests[] = {every_row_has_its_own_code_and_all_texts,
+                                  sets_of_faults_are_merged_compared_and_listed_in_order,
                                   codes_are_announced_while_they_last,
                                   a_new_cause_of_a_failure_does_not_wait_for_the_retry,
-                                  a_full_frame_loses_text_first_and_codes_last, NULL};
+                                  a_full_frame_loses_text_first_and_codes_last,
+                                  NULL};
 
     return suite_main("node_faults", tests);
 }

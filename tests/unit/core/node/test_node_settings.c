@@ -6,7 +6,7 @@
 #define VOLUME YK_SETTING_BIT(YK_SETTING_VOLUME)
 #define POWER YK_SETTING_BIT(YK_SETTING_POWER)
 #define NAME YK_SETTING_BIT(YK_SETTING_NAME)
-#define NOT_SAVED YK_FAULT_BIT(YK_FAULT_SETTINGS_NOT_SAVED)
+#define NOT_SAVED YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED)
 #define X_16 "xxxxxxxxxxxxxxxx"
 #define X_64 X_16 X_16 X_16 X_16
 
@@ -23,7 +23,7 @@ static struct yk_node_view view(void)
 static void start_screen(yk_setting_set can)
 {
     rig_start_consumer(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = can}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = can}, YK_NO_FAULTS);
     rig_pass(&rig, YK_SECOND / 2);
     rig_forget(&rig);
 }
@@ -124,7 +124,7 @@ START_TEST(a_failed_save_is_reported_and_retried_with_backoff)
         hear_set("dec-1", "{\"volume\":[5,40]}");
         rig_pass(&rig, delays_s[i] * YK_SECOND - YK_MS);
         rig_expect_not(&rig, "save settings");
-        ck_assert(rig.announced == NOT_SAVED && rig.last.listed == 0);
+        ck_assert(yk_faults_equal(rig.announced, NOT_SAVED) && rig.last.listed == 0);
         rig_pass(&rig, YK_MS);
         rig_expect_has(&rig, "save settings");
     }
@@ -133,7 +133,7 @@ START_TEST(a_failed_save_is_reported_and_retried_with_backoff)
     hear_set("dec-1", "{\"volume\":[6,41]}");
     rig_expect_has(&rig, "save settings {\"volume\":[6,41]}");
     rig_settings_saved(&rig, true);
-    ck_assert(rig.announced == 0 && rig.last.settings.volume == 41);
+    ck_assert(!yk_faults_any(rig.announced) && rig.last.settings.volume == 41);
     rig_fini(&rig);
 }
 END_TEST
@@ -162,9 +162,10 @@ START_TEST(saved_settings_count_only_while_the_node_supports_them)
                                         .volume = 9,
                                         .name = "Bar"};
     rig_start(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = NAME}, YK_FAULT_BIT(YK_FAULT_SOUND_BUSY));
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, YK_FAULTS(YK_FAULT_SOUND_BUSY));
     rig_pass(&rig, YK_SECOND);
-    ck_assert(rig.last.listed == NAME && rig.announced == YK_FAULT_BIT(YK_FAULT_SOUND_BUSY));
+    ck_assert(rig.last.listed == NAME &&
+              yk_faults_equal(rig.announced, YK_FAULTS(YK_FAULT_SOUND_BUSY)));
     ck_assert_str_eq(rig.last.settings.name, "Bar");
     hear_set("dec-1", "{\"name\":[4,null]}");
     rig_expect_has(&rig, "save settings {\"name\":[4,null],\"volume\":[3,9]}");
@@ -202,7 +203,7 @@ static void start_widest(void)
         rig.settings.stamps[key] = key == YK_SETTING_POWER ? 0 : YK_STAMP_MAX;
     }
     rig_start(&rig);
-    rig_traits(&rig, &traits, 0);
+    rig_traits(&rig, &traits, YK_NO_FAULTS);
 }
 
 START_TEST(the_widest_announcement_keeps_can_and_lists_every_setting_in_turn)
@@ -228,7 +229,7 @@ END_TEST
 START_TEST(as_many_settings_are_listed_as_fit)
 {
     start_widest();
-    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTINGS_ALL}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTINGS_ALL}, YK_NO_FAULTS);
     hear_set(X_64, "{\"name\":[9007199254740991,\"x\"],\"power\":[5,\"off\"]}");
     rig_settings_saved(&rig, true);
     ck_assert(rig.last.is_partial && __builtin_popcount(rig.last.listed) > 1);
@@ -244,7 +245,7 @@ START_TEST(a_source_whose_media_leave_no_room_keeps_its_media_and_its_name)
     rig.settings =
         (struct yk_settings){.stamps[YK_SETTING_NAME] = 2, .has_value = NAME, .name = X_64};
     rig_start(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = NAME}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, YK_NO_FAULTS);
     rig_pass(&rig, YK_SECOND);
     ck_assert_str_eq(rig.last.settings.name, X_64);
     snprintf(media, sizeof media, "{\"z\":\"%0790d\"}", 0);
@@ -264,7 +265,7 @@ START_TEST(a_desktop_stays_marked_private_while_the_mark_fits)
 
     rig_init(&rig, YK_ROLE_PRODUCER);
     rig_start(&rig);
-    rig_traits(&rig, &traits, 0);
+    rig_traits(&rig, &traits, YK_NO_FAULTS);
     for (int digits = 700; rig.last.traits.is_private || digits == 700; digits++) {
         struct yk_node_options options = rig.options;
 
@@ -453,7 +454,7 @@ END_TEST
 START_TEST(only_a_paired_screen_without_its_picture_announces_a_fallback)
 {
     rig_start_paired(&rig);
-    rig_traits(&rig, &(struct yk_traits){.showing = {5, "enc-2"}}, 0);
+    rig_traits(&rig, &(struct yk_traits){.showing = {5, "enc-2"}}, YK_NO_FAULTS);
     rig_report(&rig, YK_REPORT_PENDING, "no stream");
     ck_assert_str_eq(rig.last.traits.showing.text, "enc-2");
     rig_report(&rig, YK_REPORT_ACTIVE, "video");
@@ -496,7 +497,7 @@ static void expect_new_picture(void)
 START_TEST(another_tile_of_the_same_source_is_pending_until_the_driver_confirms_it)
 {
     rig_start_paired(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTING_BIT(YK_SETTING_TILE)}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTING_BIT(YK_SETTING_TILE)}, YK_NO_FAULTS);
     save_tile_for(8);
     rig_expect_not(&rig, "ann pending");
     pair_again(8);

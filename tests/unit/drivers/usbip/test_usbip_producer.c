@@ -245,7 +245,8 @@ static void on_announce(void *host, const char *media)
 static void on_report(void *host, uint64_t generation, enum yk_report now, yk_faults faults,
                       const char *text)
 {
-    ck_assert_uint_eq(faults, now == YK_REPORT_ERROR ? YK_FAULT_BIT(YK_FAULT_USB_FAILED) : 0);
+    ck_assert(yk_faults_equal(faults, now == YK_REPORT_ERROR ? YK_FAULTS(YK_FAULT_USB_FAILED)
+                                                             : YK_NO_FAULTS));
     (void)host;
     (void)generation;
     status = now;
