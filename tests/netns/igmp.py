@@ -5,13 +5,13 @@ import json
 import os
 import pathlib
 import signal
-import socket
 import sys
 import time
 
 import agent
 import case
 from case import equal, exits, true
+from fake_player import Player
 from lab import ROOT, wait_for
 
 STREAM = [sys.executable, str(ROOT / "tests/lib/stream.py")]
@@ -346,30 +346,6 @@ def test_a_stream_is_joined_where_the_control_group_is(lab):
     case.pair(dec, "dec", "enc")
     true(case.MEDIA["group"] in host.memberships("eth0"), "joined on eth0")
     true(case.MEDIA["group"] not in host.memberships("other"), "not on the other")
-
-
-class Player:
-    """In the place of yoke-screen, after somebody took it over: says what it likes."""
-
-    def __init__(self, dec):
-        folder = dec.host.root / "run/yoke-screen"
-        folder.mkdir()
-        self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self.listener.bind(str(folder / f"{dec.id}.sock"))
-        self.listener.listen()
-
-    def wait_play(self):
-        self.agent, _ = self.listener.accept()
-        order = {}
-        while order.get("order") != "play":
-            message, descriptors, _, _ = socket.recv_fds(self.agent, 4096, 1)
-            order = json.loads(message)
-        self.generation = order["generation"]
-        self.stream = socket.socket(fileno=descriptors[0])
-
-    def say(self, **facts):
-        facts = {"datagrams": 1, "generation": self.generation, **facts}
-        self.agent.send(json.dumps(facts, sort_keys=True, separators=(",", ":")).encode())
 
 
 def test_a_player_that_says_anything_does_not_flood_the_site(lab):

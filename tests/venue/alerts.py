@@ -1,61 +1,14 @@
 """Alerts with the real server, and a webhook on loopback."""
 
-import http.server
 import json
 import pathlib
-import queue
-import ssl
-import threading
-from typing import Any
 
 import case
 import servers
 from case import equal, exits, true
 from control import Control, many_screens
-from lab import DEADLINE_S, Host, Lab, wait_for
-
-SECRET = "s3cr3t-t0ken"  # noqa: S105
-DIRECT = {"no_proxy": "*"}
-
-
-class Webhook(http.server.ThreadingHTTPServer):
-    """Responds with `status`; while that is None, not at all."""
-
-    def __init__(self, host: Host, certificate: pathlib.Path | None = None) -> None:
-        with host.entered():
-            super().__init__(("127.0.0.1", 0), Request)
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate, certificate.with_suffix(".key"))
-            self.socket = context.wrap_socket(self.socket, server_side=True)
-        self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server_port}/hooks/{SECRET}"
-        self.status: int | None = 200
-        self.messages: queue.Queue[dict[str, Any]] = queue.Queue()
-        self.closing = threading.Event()
-        host.lab.on_close(self.closing.set)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def next(self) -> dict[str, Any]:
-        return self.messages.get(timeout=2 * DEADLINE_S)
-
-
-class Request(http.server.BaseHTTPRequestHandler):
-    server: Webhook
-
-    def do_POST(self) -> None:
-        status = self.server.status
-        body = self.rfile.read(int(self.headers["Content-Length"]))
-        if (self.path, self.headers["Content-Type"]) == (f"/hooks/{SECRET}", "application/json"):
-            self.server.messages.put(json.loads(body))
-        if status is None:
-            self.server.closing.wait()
-        else:
-            self.send_response(status)
-            self.send_header("Location", self.server.url)
-            self.end_headers()
-
-    def log_message(self, *_: object) -> None:
-        pass
+from lab import Host, Lab, wait_for
+from webhook import DIRECT, SECRET, Webhook
 
 
 def start(host: Host, url: str, **more: object) -> Control:

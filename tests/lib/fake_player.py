@@ -1,0 +1,28 @@
+"""A stand-in for yoke-screen on its socket."""
+
+import json
+import socket
+
+
+class Player:
+    """Reports whatever facts the test gives it."""
+
+    def __init__(self, dec):
+        folder = dec.host.root / "run/yoke-screen"
+        folder.mkdir()
+        self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        self.listener.bind(str(folder / f"{dec.id}.sock"))
+        self.listener.listen()
+
+    def wait_play(self):
+        self.agent, _ = self.listener.accept()
+        order = {}
+        while order.get("order") != "play":
+            message, descriptors, _, _ = socket.recv_fds(self.agent, 4096, 1)
+            order = json.loads(message)
+        self.generation = order["generation"]
+        self.stream = socket.socket(fileno=descriptors[0])
+
+    def say(self, **facts):
+        facts = {"datagrams": 1, "generation": self.generation, **facts}
+        self.agent.send(json.dumps(facts, sort_keys=True, separators=(",", ":")).encode())
