@@ -64,6 +64,18 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found)
     yk_print_error("\"%s\": %zu nodes have this name: %s; specify an ID", word, found->count, list);
 }
 
+void yk_explain_reused_names(const struct yk_request *operation, bool with_producer)
+{
+    const struct yk_peers *peers = &operation->observer->site.peers;
+    const struct yk_endpoint_arg *ends[] = {&operation->consumer, &operation->producer};
+
+    for (size_t i = 0; i < (with_producer ? 2U : 1U); i++) {
+        if (ends[i]->found.match == YK_MATCH_NAME) {
+            yk_names_warn_reused(peers, ends[i]->word, &ends[i]->id, ends[i]->role);
+        }
+    }
+}
+
 static void explain_no_producer(const struct yk_request *operation, struct yk_context *context)
 {
     char near[YK_LABEL_MAX];

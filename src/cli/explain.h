@@ -29,3 +29,5 @@ void yk_explain_off(const struct yk_id *first, size_t count);
 void yk_explain_progress(const struct yk_request *operation);
 /* Warns that the producer's stream cannot reach the consumer, and `more` other screens. */
 void yk_explain_other_network(const struct yk_request *operation, size_t more);
+/* Warns of a name in the request that is also another node's alias. */
+void yk_explain_reused_names(const struct yk_request *operation, bool with_producer);

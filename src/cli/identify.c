@@ -92,6 +92,7 @@ static bool add_named(struct run *run)
                            yk_label(label, peers, &found.nodes[0]));
             return false;
         }
+        yk_names_warn_reused(peers, word, &found.nodes[0], YK_ROLE_CONSUMER);
         find_or_add(run, &found.nodes[0]);
     }
     return true;

@@ -64,27 +64,28 @@ static struct yk_id read_id(const json_t *object, const char *name)
     return id;
 }
 
-static bool is_called(const json_t *node, const char *word)
-{
-    const char *id = json_string_value(json_object_get(node, "id"));
-    const char *name = json_string_value(json_object_get(node, "name"));
-
-    return (id != NULL && yk_name_equal(id, word)) || (name != NULL && yk_name_equal(name, word));
-}
-
-const char *yk_local_find_called(const json_t *status, const char *word)
+static const char *find_by(const json_t *status, const char *member, const char *word)
 {
     const json_t *nodes = json_object_get(status, "nodes");
 
     for (size_t i = 0; word != NULL && i <= json_array_size(nodes); i++) {
         const json_t *node =
             i == 0 ? json_object_get(status, "self") : json_array_get(nodes, i - 1);
+        const char *text = json_string_value(json_object_get(node, member));
 
-        if (is_called(node, word)) {
+        if (text != NULL && yk_name_equal(text, word)) {
             return json_string_value(json_object_get(node, "id"));
         }
     }
     return NULL;
+}
+
+const char *yk_local_find_called(const json_t *status, const char *word)
+{
+    const char *id = find_by(status, "id", word);
+
+    id = id != NULL ? id : find_by(status, "name", word);
+    return id != NULL ? id : find_by(status, "alias", word);
 }
 
 /* `node` is the status itself, or one of its members. */

@@ -9,6 +9,7 @@
 #include "command/print.h"
 #include "core/site/clocks.h"
 #include "core/wire/json.h"
+#include "diagnosis/label.h"
 
 static void list_node(struct yk_names *found, const struct yk_id *id)
 {
@@ -36,7 +37,7 @@ static bool is_there(const struct yk_peer *peer)
                                                    yk_clock_is_apart(peer->clock_ahead_ms));
 }
 
-enum step { EXACT_NAME, SIMILAR_ID, SIMILAR_NAME };
+enum step { EXACT_NAME, SIMILAR_ID, SIMILAR_NAME, EXACT_ALIAS, SIMILAR_ALIAS };
 
 struct search {
     const struct yk_peers *peers;
@@ -47,11 +48,15 @@ struct search {
 
 static bool matches(const struct search *search, const struct yk_peer *peer, enum step step)
 {
-    struct yk_slice announced = yk_peer_text(peer).name;
+    struct yk_peer_text text = yk_peer_text(peer);
+    struct yk_slice announced = step >= EXACT_ALIAS ? text.alias : text.name;
     char name[YK_NAME_BYTES_MAX + 1], *key;
     bool is_equal;
 
-    if (step == EXACT_NAME) {
+    if (step >= EXACT_ALIAS && announced.size == 0) {
+        return false;
+    }
+    if (step == EXACT_NAME || step == EXACT_ALIAS) {
         return yk_slice_equal(announced, yk_slice_of(search->word));
     }
     snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
@@ -74,10 +79,40 @@ static bool find_step(const struct search *search, enum yk_role role, enum step 
                 matches(search, peer, step)) {
                 list_node(found, &peer->entry.id);
                 found->is_inexact = step != EXACT_NAME;
+                found->is_alias = step >= EXACT_ALIAS;
             }
         }
     }
     return found->count > 0;
+}
+
+/* An offline node that was never renamed has the word in its file. An online node that has it there
+ * too may be the replacement, or another device, so the word is ambiguous. */
+static void add_rivals(const struct search *search)
+{
+    const struct yk_peer *holder = yk_peers_find(search->peers, &search->found->nodes[0]);
+    const struct yk_peer *peer = NULL;
+
+    if (is_there(holder) || yk_setting_in(holder->settings.has_value, YK_SETTING_NAME)) {
+        return;
+    }
+    while ((peer = yk_peers_next(search->peers, peer)) != NULL) {
+        if (peer->role == holder->role && is_there(peer) && matches(search, peer, SIMILAR_ALIAS)) {
+            list_node(search->found, &peer->entry.id);
+        }
+    }
+}
+
+static bool find_by_name(const struct search *search, enum yk_role role)
+{
+    if (find_step(search, role, EXACT_NAME) || find_step(search, role, SIMILAR_ID) ||
+        find_step(search, role, SIMILAR_NAME)) {
+        add_rivals(search);
+        return true;
+    }
+    return find_step(search, role, EXACT_ALIAS) || find_step(search, role, SIMILAR_ALIAS) ||
+           find_step(search, YK_ROLE_NONE, EXACT_NAME) ||
+           find_step(search, YK_ROLE_NONE, EXACT_ALIAS);
 }
 
 void yk_names_find_as(const struct yk_peers *peers, const char *word, enum yk_role role,
@@ -94,8 +129,7 @@ void yk_names_find_as(const struct yk_peers *peers, const char *word, enum yk_ro
         return;
     }
     search.key = yk_name_fold(word);
-    if (find_step(&search, role, EXACT_NAME) || find_step(&search, role, SIMILAR_ID) ||
-        find_step(&search, role, SIMILAR_NAME) || find_step(&search, YK_ROLE_NONE, EXACT_NAME)) {
+    if (find_by_name(&search, role)) {
         found->match = found->count == 1 ? YK_MATCH_NAME : YK_MATCH_AMBIGUOUS;
     }
     free(search.key);
@@ -104,6 +138,44 @@ void yk_names_find_as(const struct yk_peers *peers, const char *word, enum yk_ro
 void yk_names_find(const struct yk_peers *peers, const char *word, struct yk_names *found)
 {
     yk_names_find_as(peers, word, YK_ROLE_NONE, found);
+}
+
+void yk_names_find_screen_or_source(const struct yk_peers *peers, const char *word,
+                                    struct yk_names *found)
+{
+    struct yk_names any;
+
+    yk_names_find_as(peers, word, YK_ROLE_CONSUMER, found);
+    if (found->match != YK_MATCH_NONE && !found->is_alias) {
+        return;
+    }
+    yk_names_find(peers, word, &any);
+    if (found->match == YK_MATCH_NONE || !any.is_alias) {
+        *found = any;
+    }
+}
+
+void yk_names_warn_reused(const struct yk_peers *peers, const char *word, const struct yk_id *id,
+                          enum yk_role role)
+{
+    const struct yk_peer *named = yk_peers_find(peers, id), *peer = NULL;
+    struct search search = {.peers = peers, .word = word};
+    char label[YK_LABEL_MAX];
+
+    if (id->size == 0 || strcmp(word, id->text) == 0) {
+        return;
+    }
+    role = role == YK_ROLE_NONE && named != NULL ? named->role : role;
+    search.key = yk_name_fold(word);
+    while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
+        if (peer != named && peer->role == role && matches(&search, peer, SIMILAR_ALIAS)) {
+            yk_print_error("warning: \"%s\" means %s, but is also the name in the file of %s; "
+                           "change it there, and check the scripts that use it",
+                           word, id->text, yk_label(label, peers, &peer->entry.id));
+            break;
+        }
+    }
+    free(search.key);
 }
 
 bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_role role,

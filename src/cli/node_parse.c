@@ -115,6 +115,7 @@ static bool parse_announcement(struct yk_ann *ann, const json_t *object)
     ann->kind = yk_kind_from_string(member_text(object, "kind"));
     ann->state = yk_state_from_string(member_text(object, "state"));
     ann->name = member_text(object, "name");
+    ann->alias = member_text(object, "alias");
     ann->has_err = json_is_string(err);
     ann->err = text_of(err);
     ann->has_evidence = json_is_string(detail);
@@ -124,6 +125,7 @@ static bool parse_announcement(struct yk_ann *ann, const json_t *object)
     return ann->name.size + ann->err.size + ann->evidence.size <= YK_FRAME_MAX &&
            ann->role != YK_ROLE_NONE && ann->kind != YK_KIND_NONE && ann->state != YK_STATE_NONE &&
            yk_utf8_valid(ann->name, &points) && points <= YK_NAME_MAX &&
+           yk_utf8_valid(ann->alias, &points) && points <= YK_NAME_MAX &&
            (ann->role == YK_ROLE_PRODUCER ||
             parse_pairing(&ann->pairing, json_object_get(object, "pairing")));
 }

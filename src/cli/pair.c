@@ -264,6 +264,7 @@ static int explain(struct run *run)
     for (size_t i = 0; i < run->screens.count; i++) {
         int status = status_of(&run->targets[i]);
 
+        yk_explain_reused_names(&run->targets[i].operation, i == 0);
         worst = worst_of(worst, status);
         if (status != YK_EXIT_OK && is_explained(run, i)) {
             more++;

@@ -69,9 +69,10 @@ static bool find_node(struct run *run, const char *word, enum yk_role role, bool
 {
     struct yk_names found;
 
-    yk_names_find_as(run->peers, word, role, &found);
-    if (found.match == YK_MATCH_NONE && role == YK_ROLE_CONSUMER) {
-        yk_names_find(run->peers, word, &found); /* a source has a name too */
+    if (role == YK_ROLE_CONSUMER) {
+        yk_names_find_screen_or_source(run->peers, word, &found); /* a source has a name too */
+    } else {
+        yk_names_find_as(run->peers, word, role, &found);
     }
     if (found.match == YK_MATCH_AMBIGUOUS) {
         yk_explain_ambiguous(word, &found);
@@ -79,6 +80,7 @@ static bool find_node(struct run *run, const char *word, enum yk_role role, bool
     }
     if (found.match != YK_MATCH_NONE) {
         *id = found.nodes[0];
+        yk_names_warn_reused(run->peers, word, id, YK_ROLE_NONE);
     } else if (!may_be_unknown || !yk_id_parse(id, yk_slice_of(word))) {
         yk_explain_unknown(run->context, word, role);
         return false;
@@ -159,7 +161,7 @@ static bool check_name(const struct run *run, struct yk_refusal *why)
                          name, run->count);
     }
     yk_names_find_as(run->peers, name, role, &found);
-    for (size_t i = 0; i < found.count && i < YK_NAMES_LISTED_MAX; i++) {
+    for (size_t i = 0; !found.is_alias && i < found.count && i < YK_NAMES_LISTED_MAX; i++) {
         const struct yk_peer *other = yk_peers_find(run->peers, &found.nodes[i]);
 
         if (other != node && other->role == role && other->presence == YK_PRESENCE_LIVE) {
@@ -167,6 +169,7 @@ static bool check_name(const struct run *run, struct yk_refusal *why)
                              name, other->entry.id.text);
         }
     }
+    yk_names_warn_reused(run->peers, name, &run->requests[0].node, role);
     return true;
 }
 

@@ -70,7 +70,7 @@ static bool settle(struct run *run, const char *word)
 {
     struct yk_names found;
 
-    yk_names_find_as(&run->context->observer->site.peers, word, YK_ROLE_CONSUMER, &found);
+    yk_names_find_screen_or_source(&run->context->observer->site.peers, word, &found);
     run->is_exact =
         (found.match == YK_MATCH_ID || found.match == YK_MATCH_NAME) && !found.is_inexact;
     run->facts.consumer = (struct yk_id){0};
@@ -159,7 +159,7 @@ static int unknown_word(const struct run *run, const char *word)
         yk_context_explain_silence(run->context);
         return YK_EXIT_UNANSWERED;
     }
-    yk_names_find_as(peers, word, YK_ROLE_CONSUMER, &found);
+    yk_names_find_screen_or_source(peers, word, &found);
     if (found.match == YK_MATCH_AMBIGUOUS) {
         yk_explain_ambiguous(word, &found);
     } else if (yk_names_nearest(peers, word, YK_ROLE_CONSUMER, &near, name)) {

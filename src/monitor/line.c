@@ -190,6 +190,9 @@ void yk_line_node_as(struct yk_json_writer *line, const struct yk_peer *peer,
     yk_line_name(line, "role", yk_role_name(peer->role));
     yk_line_name(line, "kind", yk_kind_name(peer->kind));
     yk_line_text(line, "name", true, text->name);
+    if (text->alias.size > 0) {
+        yk_line_text(line, "alias", true, text->alias);
+    }
     yk_line_name(line, "state", yk_state_name(peer->state));
     yk_line_text(line, "err", peer->has_err, text->err);
     pairing(line, peer);

@@ -8,6 +8,7 @@
 #include "base/owner.h"
 #include "base/path_owner.h"
 #include "cli/local.h"
+#include "cli/names.h"
 #include "command/print.h"
 #include "config/key.h"
 #include "diagnosis/location.h"
@@ -232,6 +233,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
     const char *name = json_string_value(json_object_get(draft->node, "name"));
     const struct yk_peer *peer = NULL;
     char label[YK_LABEL_MAX];
+    struct yk_id id;
 
     for (size_t i = 0; i < 2; i++) {
         const char *word = i == 0 ? draft->id : name;
@@ -248,6 +250,12 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
                              yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer),
                              is_called(peer, draft->id) ? "ID" : "--name");
         }
+    }
+    if (name != NULL && yk_id_parse(&id, yk_slice_of(draft->id))) {
+        enum yk_role role = yk_role_from_string(
+            yk_slice_of(json_string_value(json_object_get(draft->node, "role"))));
+
+        yk_names_warn_reused(peers, name, &id, role);
     }
     return true;
 }

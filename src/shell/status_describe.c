@@ -78,32 +78,19 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
                sizeof peer->source.address.ip);
     }
     memcpy(peer->key, facts->auth->key.fingerprint, sizeof peer->key);
-    return (struct yk_peer_text){
-        .name = self->name, .err = view->err, .evidence = view->evidence, .media = self->media};
-}
-
-/* Appends as much of a text as the record has room for, and returns that size. */
-static uint16_t store_text(struct yk_peer *peer, size_t *used, struct yk_slice text)
-{
-    size_t size = yk_utf8_cut(text, sizeof peer->text - *used);
-
-    if (size > 0) {
-        memcpy(peer->text + *used, text.data, size);
-    }
-    *used += size;
-    return (uint16_t)size;
+    return (struct yk_peer_text){.name = self->name,
+                                 .alias = view->alias,
+                                 .err = view->err,
+                                 .evidence = view->evidence,
+                                 .media = self->media};
 }
 
 struct yk_peer_text yk_status_self(struct yk_peer *peer, const struct yk_node_view *view,
                                    const struct yk_status_facts *facts)
 {
     struct yk_peer_text text = self_as_peer(peer, view, facts);
-    size_t used = 0;
 
-    peer->media_size = store_text(peer, &used, text.media);
-    peer->name_size = store_text(peer, &used, text.name);
-    peer->err_size = store_text(peer, &used, text.err);
-    peer->evidence_size = store_text(peer, &used, text.evidence);
+    yk_peer_set_text(peer, text);
     return text;
 }
 

@@ -167,19 +167,28 @@ static void begin(struct output *output, const struct yk_snoop *snoop, const str
     yk_stream_print(stream, is_json(snoop), at, "unmeasured", stream->problem);
 }
 
-/* True for the producer that the options name by id or human name, or for every one when they
+static bool is_called(struct yk_slice announced, const char *word)
+{
+    char name[YK_NAME_BYTES_MAX + 1];
+
+    if (announced.size == 0) {
+        return false;
+    }
+    snprintf(name, sizeof name, "%.*s", (int)announced.size, (const char *)announced.data);
+    return yk_name_equal(word, name);
+}
+
+/* True for the producer that the options name by id, name or alias, or for every one when they
  * name none. */
 static bool is_chosen(const struct yk_snoop *snoop, const struct yk_frame *frame)
 {
     const char *producer = snoop->options->producer;
-    char name[YK_NAME_BYTES_MAX + 1];
 
     if (frame->as.ann.role != YK_ROLE_PRODUCER || producer == NULL) {
         return frame->as.ann.role == YK_ROLE_PRODUCER;
     }
-    snprintf(name, sizeof name, "%.*s", (int)frame->as.ann.name.size,
-             (const char *)frame->as.ann.name.data);
-    return yk_name_equal(producer, frame->origin.text) || yk_name_equal(producer, name);
+    return yk_name_equal(producer, frame->origin.text) || is_called(frame->as.ann.name, producer) ||
+           is_called(frame->as.ann.alias, producer);
 }
 
 /* Here, the group of such a source can only carry another one's stream. */

@@ -65,11 +65,13 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
     }
 }
 
-enum optional { DEVICE, TRAITS, FAULTS, PRIVACY, OPTIONAL_END };
+enum optional { ALIAS, DEVICE, TRAITS, FAULTS, PRIVACY, OPTIONAL_END };
 
 static void drop(struct yk_ann *ann, enum optional what)
 {
-    if (what == DEVICE) {
+    if (what == ALIAS) {
+        ann->alias.size = 0;
+    } else if (what == DEVICE) {
         ann->traits.device[0] = '\0';
         ann->traits.preview_port = 0;
     } else if (what == TRAITS) {
@@ -91,7 +93,7 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
     size_t err_size = ann->err.size;
 
     ann->err.size = 0;
-    for (enum optional what = DEVICE; what < OPTIONAL_END && !fits(frame, outbox); what++) {
+    for (enum optional what = ALIAS; what < OPTIONAL_END && !fits(frame, outbox); what++) {
         drop(ann, what);
     }
     ann->err.size = err_size;
@@ -133,6 +135,7 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     /* An empty list tells receivers not to interpret the text. */
     ann->has_faults = yk_faults_any(status->faults) || status->err_size + status->evidence_size > 0;
     ann->faults = status->faults;
+    ann->alias = extras->alias;
     ann->traits = extras->traits;
     /* The driver's report arrives one input before its traits. */
     if (ann->state == YK_STATE_ACTIVE || ann->pairing.producer.size == 0) {

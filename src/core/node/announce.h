@@ -6,6 +6,7 @@
 
 /* The optional parts of an announcement. */
 struct yk_extras {
+    struct yk_slice alias; /* the configured name, if the node was renamed */
     struct yk_traits traits;
     struct yk_settings settings; /* only keys in traits.can */
     enum yk_setting next;        /* the first key to list when not all of them fit */

@@ -346,6 +346,7 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
 
     *view = (struct yk_node_view){
         .options = &node->options,
+        .alias = node->extras.alias,
         .state = node->published.state,
         .faults = node->published.faults,
         .err = {node->published.err, node->published.err_size},

@@ -165,6 +165,7 @@ yk_time yk_node_deadline(const struct yk_node *node);
 /* The node's state, for status and tests. Slices are valid until the next step. */
 struct yk_node_view {
     const struct yk_node_options *options; /* `name` and `media` point to the node's copies */
+    struct yk_slice alias;                 /* the configured name, if the node was renamed */
     enum yk_state state;
     struct yk_slice err;      /* size 0: none */
     struct yk_slice evidence; /* size 0: none */

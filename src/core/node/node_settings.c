@@ -18,6 +18,11 @@ void yk_node_update_extras(struct yk_node *node)
     if (yk_setting_in(extras->settings.has_value, YK_SETTING_NAME)) {
         node->options.name = yk_slice_of(extras->settings.name);
     }
+    extras->alias = node->configured_name;
+    if (yk_slice_equal(extras->alias, node->options.name) ||
+        yk_slice_equal(extras->alias, yk_slice_of(node->options.id.text))) {
+        extras->alias.size = 0;
+    }
 }
 
 void yk_node_set_traits(struct yk_node *node, const struct yk_traits *traits, yk_faults faults)

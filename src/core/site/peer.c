@@ -9,9 +9,35 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
     struct yk_peer_text text = {.media = {at, peer->media_size}};
 
     text.name = (struct yk_slice){at += peer->media_size, peer->name_size};
-    text.err = (struct yk_slice){at += peer->name_size, peer->err_size};
+    text.alias = (struct yk_slice){at += peer->name_size, peer->alias_size};
+    text.err = (struct yk_slice){at += peer->alias_size, peer->err_size};
     text.evidence = (struct yk_slice){at + peer->err_size, peer->evidence_size};
     return text;
+}
+
+/* Appends as much of a text as the record has room for, and returns that size. */
+static uint16_t append(struct yk_peer *peer, size_t *used, struct yk_slice text)
+{
+    size_t size = yk_utf8_cut(text, sizeof peer->text - *used);
+
+    if (size > 0) {
+        memcpy(peer->text + *used, text.data, size);
+    }
+    *used += size;
+    return (uint16_t)size;
+}
+
+void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text)
+{
+    size_t used = 0;
+
+    peer->media_size = append(peer, &used, text.media);
+    peer->name_size = append(peer, &used, text.name);
+    /* A truncated alias would be another name. */
+    peer->alias_size =
+        text.alias.size <= sizeof peer->text - used ? append(peer, &used, text.alias) : 0;
+    peer->err_size = append(peer, &used, text.err);
+    peer->evidence_size = append(peer, &used, text.evidence);
 }
 
 struct yk_place yk_peer_place(const struct yk_peer *peer)

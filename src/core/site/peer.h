@@ -36,8 +36,8 @@ struct yk_peer_settings {
     struct yk_id fallback;
 };
 
-/* Every announcement has at least this many bytes beside its name, err, evidence and media. */
-#define YK_ANN_OVERHEAD_MIN 96
+/* Every announcement has at least this many bytes beside its texts and media. */
+#define YK_ANN_OVERHEAD_MIN 144
 
 struct yk_peer {
     struct yk_entry entry; /* entry.id is the peer's id */
@@ -66,15 +66,18 @@ struct yk_peer {
     struct yk_pairing pairing;        /* only for consumers */
     struct yk_stream_address stream;  /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
-    uint16_t media_size, name_size, err_size, evidence_size; /* parts of `text`, in this order */
+    /* parts of `text`, in this order */
+    uint16_t media_size, name_size, alias_size, err_size, evidence_size;
     uint8_t text[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];
 };
 
 /* The texts of a peer. Valid until its next announcement. */
 struct yk_peer_text {
-    struct yk_slice name, err, evidence, media;
+    struct yk_slice name, alias, err, evidence, media;
 };
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
+/* Copies the texts. Those of one frame always fit; those of an agent's status may be truncated. */
+void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text);
 struct yk_place yk_peer_place(const struct yk_peer *peer);
 /* The four bytes of the peer's own address, never its relay's; zero: not known. */
 const uint8_t *yk_peer_host(const struct yk_peer *peer);

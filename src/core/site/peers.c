@@ -31,25 +31,15 @@ static void store_settings(struct yk_peer *peer, const struct yk_ann *ann)
     }
 }
 
-static uint16_t append(struct yk_peer *peer, size_t *used, struct yk_slice text)
-{
-    if (text.size > 0) {
-        memcpy(peer->text + *used, text.data, text.size);
-    }
-    *used += text.size;
-    return (uint16_t)text.size;
-}
-
 /* Copies the texts of an announcement. True when the media changed. */
 static bool store_text(struct yk_peer *peer, const struct yk_ann *ann)
 {
     struct yk_slice media = ann->media;
     bool media_changed;
-    size_t used = 0;
 
     /* The canonical form of some numbers is longer than what was received, so media can grow beyond
      * the size of a frame. No correct sender produces such numbers; the media counts as null. */
-    if (ann->name.size + ann->err.size + ann->evidence.size + media.size > sizeof peer->text) {
+    if (ann->name.size + media.size > sizeof peer->text) {
         media.size = 0;
     }
     media_changed = !yk_slice_equal(media, yk_peer_text(peer).media);
@@ -61,10 +51,11 @@ static bool store_text(struct yk_peer *peer, const struct yk_ann *ann)
     peer->has_err = ann->has_err;
     peer->has_evidence = ann->has_evidence;
     peer->has_media = media.size > 0;
-    peer->media_size = append(peer, &used, media);
-    peer->name_size = append(peer, &used, ann->name);
-    peer->err_size = append(peer, &used, ann->err);
-    peer->evidence_size = append(peer, &used, ann->evidence);
+    yk_peer_set_text(peer, (struct yk_peer_text){.name = ann->name,
+                                                 .alias = ann->alias,
+                                                 .err = ann->err,
+                                                 .evidence = ann->evidence,
+                                                 .media = media});
     return media_changed;
 }
 

@@ -9,6 +9,7 @@ static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts
 
 enum ann {
     ANN_ADDRESS,
+    ANN_ALIAS,
     ANN_CAN,
     ANN_DECODES,
     ANN_DEVICE,
@@ -31,10 +32,11 @@ enum ann {
     ANN_COUNT
 };
 static const char *const ann_names[] = {
-    "address",       "can",      "decodes",          "device",    "display",
-    "driver_status", "err",      "faults",           "key_frame", "kind",
-    "media",         "name",     "pairing",          "preview",   "private",
-    "role",          "settings", "settings_partial", "showing",   "state"};
+    "address", "alias",         "can",      "decodes",          "device",
+    "display", "driver_status", "err",      "faults",           "key_frame",
+    "kind",    "media",         "name",     "pairing",          "preview",
+    "private", "role",          "settings", "settings_partial", "showing",
+    "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -257,6 +259,16 @@ static bool read_name(struct yk_decoder *decoder, size_t name, struct yk_ann *an
     return name_fits(ann->name);
 }
 
+/* Optional: a value that is not a valid name counts as absent. */
+static void read_alias(struct yk_decoder *decoder, size_t token, struct yk_ann *ann)
+{
+    if (is(decoder, token, YK_JSON_STRING)) {
+        struct yk_slice alias = read_text(decoder, token);
+
+        ann->alias = name_fits(alias) ? alias : (struct yk_slice){NULL, 0};
+    }
+}
+
 static bool read_err(struct yk_decoder *decoder, size_t err, struct yk_ann *ann)
 {
     ann->has_err = is(decoder, err, YK_JSON_STRING);
@@ -358,6 +370,7 @@ static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
     if (!read_name(decoder, members[ANN_NAME], ann)) {
         return false;
     }
+    read_alias(decoder, members[ANN_ALIAS], ann);
     read_traits(decoder, members, &ann->traits);
     read_settings(decoder, members, ann);
     return read_err(decoder, members[ANN_ERR], ann) && read_role_part(decoder, members, ann);

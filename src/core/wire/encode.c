@@ -43,13 +43,19 @@ void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pa
     yk_json_close(writer, '}');
 }
 
-/* The traits whose names sort before all other members. */
-static void write_traits(struct yk_json_writer *writer, const struct yk_traits *traits)
+/* The optional members whose names sort before all others. */
+static void write_traits(struct yk_json_writer *writer, const struct yk_ann *ann)
 {
+    const struct yk_traits *traits = &ann->traits;
+
     if (traits->address.ip[0] != 0) {
         char text[YK_HOST_ADDRESS_TEXT_MAX];
 
         write_name(writer, "address", yk_host_address_format(text, traits->address));
+    }
+    if (ann->alias.size > 0) {
+        yk_json_key(writer, "alias");
+        yk_json_string(writer, ann->alias);
     }
     if (traits->can != 0) {
         yk_json_key(writer, "can");
@@ -101,7 +107,7 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
 {
     bool consumer = ann->role == YK_ROLE_CONSUMER;
 
-    write_traits(writer, &ann->traits);
+    write_traits(writer, ann);
     if (ann->has_evidence) {
         yk_json_key(writer, "driver_status");
         yk_json_open(writer, '{');

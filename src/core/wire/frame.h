@@ -15,7 +15,8 @@
 struct yk_ann {
     enum yk_role role;
     enum yk_kind kind;
-    struct yk_slice name; /* at most YK_NAME_MAX code points */
+    struct yk_slice name;  /* at most YK_NAME_MAX code points */
+    struct yk_slice alias; /* the configured name of a renamed node, as long; size 0: none */
     enum yk_state state;
     bool has_err;
     struct yk_slice err;

@@ -206,6 +206,96 @@ START_TEST(the_highest_version_of_all_that_speaks_of_it_is_kept)
 }
 END_TEST
 
+static struct yk_frame renamed(struct yk_frame frame, const char *alias)
+{
+    frame.as.ann.alias = yk_slice_of(alias);
+    frame.as.ann.settings.has_value = YK_SETTING_BIT(YK_SETTING_NAME);
+    return frame;
+}
+
+static void screen(const char *id, const char *name, const char *alias)
+{
+    cli_hear(&rig, renamed(cli_consumer(id, name, YK_STATE_IDLE, NULL, 0, ""), alias));
+}
+
+static void expect(const char *id, bool is_alias)
+{
+    ck_assert_int_eq(found.match, YK_MATCH_NAME);
+    ck_assert_str_eq(found.nodes[0].text, id);
+    ck_assert_int_eq(found.is_alias, is_alias);
+}
+
+static void lose_all(void)
+{
+    rig.now += YK_PEER_TIMEOUT;
+    yk_peers_expire_all(&rig.observer.site.peers, rig.now);
+}
+
+START_TEST(an_alias_is_found_like_a_name)
+{
+    cli_rig_init(&rig);
+    screen("tv-1", "Patio", "Bar");
+    find("bar ");
+    expect("tv-1", true);
+    ck_assert(found.is_inexact); /* a node that is heard later may have it as its name */
+    screen("tv-2", "Hall", "BAR");
+    find("BAR");
+    expect("tv-2", true);
+    find("bar");
+    ck_assert_int_eq(found.match, YK_MATCH_AMBIGUOUS);
+}
+END_TEST
+
+START_TEST(a_current_name_wins_over_an_alias_even_while_its_node_is_offline)
+{
+    cli_rig_init(&rig);
+    screen("tv-1", "left", "Right");
+    screen("tv-2", "Right", "Left");
+    find("Left");
+    expect("tv-1", false);
+    lose_all();
+    screen("tv-2", "Right", "Left");
+    find("Left");
+    expect("tv-1", false);
+}
+END_TEST
+
+START_TEST(a_name_in_the_files_of_an_offline_and_an_online_node_is_ambiguous)
+{
+    cli_rig_init(&rig);
+    consumer("tv-1", "Bar");
+    screen("tv-2", "Patio", "Bar");
+    find("Bar");
+    expect("tv-1", false);
+    lose_all();
+    find("Bar");
+    expect("tv-1", false);
+    screen("tv-2", "Patio", "Bar");
+    find("Bar");
+    ck_assert(found.match == YK_MATCH_AMBIGUOUS && found.count == 2);
+}
+END_TEST
+
+START_TEST(an_alias_hides_the_name_of_another_role_only_where_the_role_is_required)
+{
+    const struct yk_peers *peers = &rig.observer.site.peers;
+
+    cli_rig_init(&rig);
+    screen("tv-1", "Patio", "Stage");
+    screen("tv-2", "Hall", "Lobby");
+    cli_hear(&rig, renamed(cli_producer("cam", "Stage", YK_KIND_HDMI, "{}"), "Camera"));
+    cli_hear(&rig, renamed(cli_producer("pc", "Slides", YK_KIND_HDMI, "{}"), "Lobby"));
+    yk_names_find_as(peers, "Stage", YK_ROLE_CONSUMER, &found);
+    expect("tv-1", true);
+    yk_names_find_screen_or_source(peers, "Stage", &found);
+    expect("cam", false);
+    yk_names_find_screen_or_source(peers, "camera", &found);
+    expect("cam", true);
+    yk_names_find_screen_or_source(peers, "Lobby", &found);
+    expect("tv-2", true);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -215,6 +305,10 @@ int main(void)
         a_name_of_several_nodes_lists_the_first_ids_in_order,
         a_live_node_has_its_name_before_one_that_is_gone,
         a_node_has_its_name_before_one_whose_announcement_is_old,
+        an_alias_is_found_like_a_name,
+        a_current_name_wins_over_an_alias_even_while_its_node_is_offline,
+        a_name_in_the_files_of_an_offline_and_an_online_node_is_ambiguous,
+        an_alias_hides_the_name_of_another_role_only_where_the_role_is_required,
         an_unknown_word_is_nobody,
         a_name_is_found_as_people_type_it,
         among_look_alikes_only_the_exact_name_is_found,

@@ -82,10 +82,11 @@ static bool is_candidate(const struct yk_rights *rights, const struct yk_device 
     return device != NULL && device->role == role && yk_sees_device(rights, device);
 }
 
-/* Appends the candidates among `ids` to `found`; only those named exactly `name`, unless that is
- * NULL. Returns true when there are any. */
+/* Appends the candidates among `ids` to `found`; only those whose `text_of` is exactly `word`,
+ * unless `text_of` is NULL. Returns true when there are any. */
 static bool collect(const struct yk_rights *rights, enum yk_role role, const json_t *ids,
-                    const char *name, json_t *found)
+                    const char *(*text_of)(const struct yk_device *device), const char *word,
+                    json_t *found)
 {
     json_t *id;
     size_t i;
@@ -94,7 +95,7 @@ static bool collect(const struct yk_rights *rights, enum yk_role role, const jso
         const struct yk_device *device = yk_device_find(rights->control, json_string_value(id));
 
         if (is_candidate(rights, device, role) &&
-            (name == NULL || yk_text_is(yk_device_name(device), name))) {
+            (text_of == NULL || yk_text_is(text_of(device), word))) {
             json_array_append_new(found, json_string(yk_device_id(device)));
         }
     }
@@ -102,7 +103,7 @@ static bool collect(const struct yk_rights *rights, enum yk_role role, const jso
 }
 
 /* Returns a new list with the ids of the best matches: the exact id, else exact names, else ids
- * that look alike, else names that look alike. */
+ * that look alike, else names that look alike, else aliases in the same way. */
 static json_t *find_devices(const struct yk_rights *rights, const char *word, enum yk_role role)
 {
     const json_t *named;
@@ -113,9 +114,14 @@ static json_t *find_devices(const struct yk_rights *rights, const char *word, en
     }
     found = json_array();
     named = yk_index_device_names(rights->control, word);
-    if (!collect(rights, role, named, word, found) &&
-        !collect(rights, role, yk_index_device_ids(rights->control, word), NULL, found)) {
-        collect(rights, role, named, NULL, found);
+    if (collect(rights, role, named, yk_device_name, word, found) ||
+        collect(rights, role, yk_index_device_ids(rights->control, word), NULL, word, found) ||
+        collect(rights, role, named, NULL, word, found)) {
+        return found;
+    }
+    named = yk_index_device_aliases(rights->control, word);
+    if (!collect(rights, role, named, yk_device_alias, word, found)) {
+        collect(rights, role, named, NULL, word, found);
     }
     return found;
 }

@@ -204,6 +204,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
                   json_object_get(settings, "note"), "kind", yk_kind_name(device->kind), "look",
                   looks[verdict.impact], "why", yk_text_value(why), "since", since);
 
+    if (yk_device_alias(device)[0] != 0) {
+        json_object_set_new(view, "alias", json_string(yk_device_alias(device)));
+    }
     json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
     json_object_set_new(view, "faults", view_faults(peer));
     json_object_set_new(view, "warnings", view_warnings(peer));

@@ -105,6 +105,20 @@ const char *yk_device_name(const struct yk_device *device)
                                             : yk_device_id(device);
 }
 
+const char *yk_device_alias(const struct yk_device *device)
+{
+    /* A node that has not taken over the stored name, or cannot, announces the one in its file. */
+    const char *alias =
+        device->announced_alias[0] != 0 ||
+                yk_setting_in(device->setting_state.confirmed.has_value, YK_SETTING_NAME)
+            ? device->announced_alias
+            : device->announced_name;
+
+    return yk_text_is(alias, yk_device_name(device)) || yk_text_is(alias, yk_device_id(device))
+               ? ""
+               : alias;
+}
+
 bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device)
 {
     return yk_peers_is_live(&control->observer.site.peers, &device->entry.id);
@@ -232,6 +246,9 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
     json_object_update_new(record,
                            json_pack("{s:o*, s:o*}", "traits", write_traits(device), "settings",
                                      yk_setting_state_write(control, &device->setting_state)));
+    if (device->announced_alias[0] != 0) {
+        json_object_set_new(record, "alias", json_string(device->announced_alias));
+    }
     yk_device_place_write(device, record);
     return record;
 }
@@ -277,6 +294,8 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
         device->role = yk_role_from_string(slice_of(record, "role"));
         device->kind = yk_kind_from_string(slice_of(record, "kind"));
         yk_plain(device->announced_name, sizeof device->announced_name, slice_of(record, "name"));
+        yk_plain(device->announced_alias, sizeof device->announced_alias,
+                 slice_of(record, "alias"));
         read_traits(device, json_object_get(record, "traits"));
         yk_device_place_read(control, device, record);
     }

@@ -38,6 +38,7 @@ struct yk_device {
     enum yk_role role;
     enum yk_kind kind;
     char announced_name[YK_NAME_BYTES_MAX + 1];
+    char announced_alias[YK_NAME_BYTES_MAX + 1];
     json_int_t checksum;    /* of what it announced last; 0: nothing since the start */
     yk_time checksum_since; /* or since another node changed its verdict */
     enum yk_fault fault;    /* its verdict when it was last published */
@@ -83,6 +84,8 @@ void yk_device_changed(struct yk_control *control, const struct yk_device *devic
 /* Its id; "" for NULL. */
 const char *yk_device_id(const struct yk_device *device);
 const char *yk_device_name(const struct yk_device *device);
+/* The name in the file of a renamed node; "": it was not renamed, or that name is not known. */
+const char *yk_device_alias(const struct yk_device *device);
 bool yk_device_is_live(const struct yk_control *control, const struct yk_device *device);
 /* True when this position stands for a channel that yoke did not set, and so cannot restore.
  * `other` is a source that the screen is switched to or from. */

@@ -49,7 +49,9 @@ static const json_t *find_devices(struct yk_control *control, const char *index,
 
     if (open_index(control, index, &keys)) {
         for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-            add(keys, text_of(*at), yk_device_id(*at));
+            if (text_of(*at)[0] != 0) {
+                add(keys, text_of(*at), yk_device_id(*at));
+            }
         }
     }
     return find(keys, word);
@@ -63,6 +65,11 @@ const json_t *yk_index_device_ids(struct yk_control *control, const char *word)
 const json_t *yk_index_device_names(struct yk_control *control, const char *word)
 {
     return find_devices(control, "device names", yk_device_name, word);
+}
+
+const json_t *yk_index_device_aliases(struct yk_control *control, const char *word)
+{
+    return find_devices(control, "device aliases", yk_device_alias, word);
 }
 
 const json_t *yk_index_records(struct yk_control *control, const char *table, const char *word)

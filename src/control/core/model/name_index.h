@@ -8,6 +8,7 @@
 
 const json_t *yk_index_device_ids(struct yk_control *control, const char *word);
 const json_t *yk_index_device_names(struct yk_control *control, const char *word);
+const json_t *yk_index_device_aliases(struct yk_control *control, const char *word);
 const json_t *yk_index_records(struct yk_control *control, const char *table, const char *word);
 
 /* True when the pattern matches a device's id or name, which are folded once for all patterns. */

@@ -263,11 +263,12 @@ static void on_pairing(struct yk_control *control, struct yk_device *screen,
 static void note_facts(struct yk_control *control, struct yk_device *device,
                        const struct yk_peer *peer)
 {
-    char name[sizeof device->announced_name];
+    char name[sizeof device->announced_name], alias[sizeof device->announced_alias];
 
     yk_plain(name, sizeof name, yk_peer_text(peer).name);
+    yk_plain(alias, sizeof alias, yk_peer_text(peer).alias);
     if (device->role != peer->role || device->kind != peer->kind ||
-        strcmp(name, device->announced_name) != 0) {
+        strcmp(name, device->announced_name) != 0 || strcmp(alias, device->announced_alias) != 0) {
         bool is_another = device->role != YK_ROLE_NONE &&
                           (device->role != peer->role || device->kind != peer->kind);
 
@@ -278,6 +279,7 @@ static void note_facts(struct yk_control *control, struct yk_device *device,
             yk_devices_index(control);
         }
         memcpy(device->announced_name, name, sizeof name);
+        memcpy(device->announced_alias, alias, sizeof alias);
         control->is_ordered = false;
         yk_device_changed(control, device);
     }

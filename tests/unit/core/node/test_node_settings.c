@@ -256,6 +256,69 @@ START_TEST(a_source_whose_media_leave_no_room_keeps_its_media_and_its_name)
 }
 END_TEST
 
+static void rename_to(const char *name, int stamp)
+{
+    char object[128];
+
+    snprintf(object, sizeof object, "{\"name\":[%d,%s]}", stamp, name);
+    hear_set("dec-1", object);
+    rig_settings_saved(&rig, true);
+    rig_pass(&rig, 3 * YK_SECOND);
+}
+
+START_TEST(the_configured_name_is_announced_as_an_alias_while_another_is_in_use)
+{
+    start_screen(NAME);
+    ck_assert_uint_eq(rig.last.alias.size, 0);
+    rename_to("\"Bar\"", 1);
+    ck_assert(yk_slice_equal(rig.last.alias, yk_slice_of("under test")));
+    rename_to("\"Patio\"", 2);
+    ck_assert(yk_slice_equal(view().alias, yk_slice_of("under test")));
+    rename_to("\"under test\"", 3);
+    ck_assert_uint_eq(rig.last.alias.size, 0);
+    rename_to("null", 4);
+    ck_assert_uint_eq(rig.last.alias.size, 0);
+    rig_fini(&rig);
+
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.options.name = yk_slice_of("dec-1");
+    rig_start(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, 0);
+    rename_to("\"Bar\"", 1);
+    ck_assert(rig.last.name.size == strlen("Bar") && rig.last.alias.size == 0);
+    rig_fini(&rig);
+}
+END_TEST
+
+START_TEST(an_alias_is_left_out_only_when_the_media_leave_no_room)
+{
+    char media[YK_FRAME_MAX], name[YK_NAME_BYTES_MAX + 1] = "";
+    bool was_whole = false, was_left_out = false;
+
+    for (int i = 0; i < YK_NAME_MAX; i++) {
+        strcat(name, "\xF0\x9F\x93\xBA");
+    }
+    rig_init(&rig, YK_ROLE_PRODUCER);
+    rig.options.name = yk_slice_of(name);
+    rig.settings = (struct yk_settings){.stamps[YK_SETTING_NAME] = 2, .has_value = NAME};
+    strcpy(rig.settings.name, name + 4);
+    rig_start(&rig);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME, .is_private = true}, 0);
+    for (int digits = 200; digits < 500; digits += 10) {
+        snprintf(media, sizeof media, "{\"z\":\"%0*d\"}", digits, 0);
+        rig_media(&rig, media);
+        rig_pass(&rig, 3 * YK_SECOND);
+        ck_assert(rig.last.media.size == strlen(media) && rig.last.traits.is_private);
+        ck_assert_str_eq(rig.last.settings.name, name + 4);
+        was_whole |= yk_slice_equal(rig.last.alias, yk_slice_of(name));
+        was_left_out |= rig.last.alias.size == 0;
+        rig_forget(&rig);
+    }
+    ck_assert(was_whole && was_left_out);
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_desktop_stays_marked_private_while_the_mark_fits)
 {
     struct yk_traits traits = {.is_private = true, .address = {{10, 0, 0, 1}, 8}, .device = "d"};
@@ -523,6 +586,8 @@ int main(void)
         the_widest_announcement_keeps_can_and_lists_every_setting_in_turn,
         as_many_settings_are_listed_as_fit,
         a_source_whose_media_leave_no_room_keeps_its_media_and_its_name,
+        the_configured_name_is_announced_as_an_alias_while_another_is_in_use,
+        an_alias_is_left_out_only_when_the_media_leave_no_room,
         a_desktop_stays_marked_private_while_the_mark_fits,
         a_screen_that_returns_gets_what_it_missed_and_supports,
         a_node_without_sequence_numbers_resends_nothing,

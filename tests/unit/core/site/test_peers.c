@@ -4,6 +4,8 @@
 #include "core/site/peers.h"
 #include "lib/suite.h"
 
+#define TEXT_MAX (YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN)
+
 static struct yk_peers peers;
 static void *memory;
 
@@ -43,8 +45,8 @@ START_TEST(texts_of_all_sizes_are_kept_whole)
     for (size_t i = 0; i < YK_FRAME_MAX; i++) {
         long_name[i] = (char)('a' + i % 26);
     }
-    for (size_t size = 0; size <= YK_FRAME_MAX; size++) {
-        size_t other = YK_FRAME_MAX - size;
+    for (size_t size = 0; size <= TEXT_MAX; size++) {
+        size_t other = TEXT_MAX - size;
 
         snprintf(name, sizeof name, "%.*s", (int)size, long_name);
         announce("enc", name);
@@ -53,6 +55,39 @@ START_TEST(texts_of_all_sizes_are_kept_whole)
         announce("enc", name);
         expect_name("enc", name);
     }
+}
+END_TEST
+
+START_TEST(no_announcement_has_more_text_than_a_record_holds)
+{
+    struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
+    static const struct yk_auth open;
+    uint8_t bytes[YK_FRAME_MAX];
+
+    frame.as.ann = (struct yk_ann){.role = YK_ROLE_PRODUCER,
+                                   .kind = YK_KIND_USB,
+                                   .state = YK_STATE_IDLE,
+                                   .has_err = true,
+                                   .media = yk_slice_of("{}")};
+    ck_assert_uint_ge(yk_frame_encode(&frame, &open, bytes) - strlen("{}"),
+                      YK_ANN_OVERHEAD_MIN + strlen(".000"));
+}
+END_TEST
+
+START_TEST(an_alias_is_kept_whole_or_not_at_all)
+{
+    static const uint8_t media[TEXT_MAX];
+    struct yk_peer_text text = {.media = {media, TEXT_MAX - 6},
+                                .name = yk_slice_of("Pub"),
+                                .alias = yk_slice_of("Bar"),
+                                .err = yk_slice_of("failed")};
+    struct yk_peer peer;
+
+    yk_peer_set_text(&peer, text);
+    ck_assert(yk_slice_equal(yk_peer_text(&peer).alias, text.alias) && peer.err_size == 0);
+    text.media.size++;
+    yk_peer_set_text(&peer, text);
+    ck_assert(peer.alias_size == 0 && yk_slice_equal(yk_peer_text(&peer).err, yk_slice_of("fa")));
 }
 END_TEST
 
@@ -85,6 +120,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         texts_of_all_sizes_are_kept_whole,
+        no_announcement_has_more_text_than_a_record_holds,
+        an_alias_is_kept_whole_or_not_at_all,
         a_report_of_two_senders_does_not_add_a_node,
         a_second_deadline_in_one_pause_does_not_end_the_grace_period,
         NULL,

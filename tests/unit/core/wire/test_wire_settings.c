@@ -246,6 +246,24 @@ START_TEST(traits_of_another_form_count_as_absent)
 }
 END_TEST
 
+START_TEST(an_alias_is_any_valid_name)
+{
+    static const struct yk_auth open;
+    const char *members =
+        "\"address\":\"10.3.0.21/24\",\"alias\":\"55\\\" TV\",\"can\":[\"name\"],";
+    struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
+    uint8_t bytes[YK_FRAME_MAX + 1] = "";
+
+    frame.as.ann = read_ann(members, "");
+    ck_assert(yk_slice_equal(frame.as.ann.alias, yk_slice_of("55\" TV")));
+    ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
+    ck_assert_ptr_nonnull(strstr((char *)bytes, members));
+    ck_assert_uint_eq(read_ann("\"alias\":\"" TV_64 "\",", "").alias.size, strlen(TV_64));
+    ck_assert_uint_eq(read_ann("\"alias\":\"" X_64 "x\",", "").alias.size, 0);
+    ck_assert_uint_eq(read_ann("\"alias\":7,", "").alias.size, 0);
+}
+END_TEST
+
 START_TEST(traits_differ_in_every_member)
 {
     struct yk_traits each[] = {
@@ -274,6 +292,7 @@ int main(void)
         text_is_cut_between_characters,
         traits_are_read_and_written_alike,
         traits_of_another_form_count_as_absent,
+        an_alias_is_any_valid_name,
         traits_differ_in_every_member,
         NULL,
     };
