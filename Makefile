@@ -2,6 +2,7 @@
 #
 #   make SAN=address,undefined ...   sanitizer build, in its own folder
 #   make WERROR=1 ...                treat warnings as errors, as CI does
+#   make YOKE_INSTALL=0 ...          install no packages; list those that are missing
 #   make V=1 ...                     show the commands
 #   make RELEASE=1 ...               what goes to a host: optimised as a whole
 
@@ -101,52 +102,57 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
-all: ## build the programs (installs missing packages first)
+all: ## build: build the programs (installs missing packages first, unless YOKE_INSTALL=0)
 	$(Q)tools/deps build
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 
 programs: $(PROGRAMS) $(MODULES)
 tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
 
-screen: ## build the player (installs libmpv first)
+screen: ## build: build the player (installs libmpv first)
 	$(Q)tools/deps screen
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so
 
-encoder: ## build the encoder (installs FFmpeg's libraries first)
+encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 	$(Q)tools/deps encoder
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-encoder
 
-screen-test: screen encoder preview deb ## test playback with real video on an X server
+screen-test: screen encoder preview deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
 
-check: ## run the unit, vector and network tests, and print the totals
+check: ## test: run the unit, vector and network tests, and print the totals
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
+
+check-quick: ## test: run only the source checks and the unit tests
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(UNIT_TESTS) $(TEST_MODULES)
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run check-pure layers gen man docs protocol silent mutants unit
 
 check-run: programs tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
 
-check-all: ## run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (over an hour)
+check-all: ## test: run all suites, including virtual machines, ARM, mutants, Debian 12 and 13 (over an hour)
 	$(Q)tests/all --long
 
-soak: screen ## run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
+soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60, at least 11]
 	$(Q)tools/deps fuzz
 	$(Q)tools/deps screen-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
-browser: ## test the web UI and the monitoring page in Chromium
+browser: ## test: test the web UI and the monitoring page in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run
 
-pictures: ## take and check screenshots of the web UI, in build/pictures
+pictures: ## test: take and check screenshots of the web UI, in build/pictures
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/browser/node_modules
 	$(Q)BUILD=$(BUILD) tests/browser/pictures
@@ -157,24 +163,24 @@ $(BUILD)/browser/node_modules $(BUILD)/pjlink/node_modules:
 	@mkdir -p $(@D)
 	$(Q)cp $^ $(@D) && cd $(@D) && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error
 
-control-test: ## test the control server's API and panel protocols with third-party clients
+control-test: ## test: test the control server's API and panel protocols with third-party clients
 	$(Q)tools/deps control-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/control/run
 
-venue-test: ## test appliance racks, screen settings, displays, schedules and alerts with real programs
+venue-test: ## test: test appliance racks, screen settings, displays, schedules and alerts with real programs
 	$(Q)tools/deps control-test
 	$(Q)tools/deps venue-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run
 
-relay-test: ## test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
+relay-test: ## test: test relays between routed networks with mosquitto; TESTS=basics runs the quick ones
 	$(Q)tools/deps relay-test
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/preload/clock.so
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
 DEMO_SITE = programs $(BUILD)/yoke-encoder $(BUILD)/yoke-player.so $(BUILD)/yoke-preview
-demo: ## run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
+demo: ## build: run a simulated site, with video if libmpv, FFmpeg and Xvfb are installed; STAY=1 runs a site with video and a web UI
 ifeq ($(STAY),1)
 	$(Q)tools/deps demo-site
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
@@ -186,57 +192,57 @@ else
 	$(Q)BUILD=$(BUILD) tools/demo
 endif
 
-readme-pictures: ## take the README's pictures from the site of `make demo STAY=1`
+readme-pictures: ## maintenance: take the README's pictures from the site of `make demo STAY=1`
 	$(Q)tools/deps demo-site
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
 	$(Q)BUILD=$(BUILD) docs/pictures/take readme
 
-lab: ## test USB/IP, CEC, link loss and power cuts in virtual machines
+lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) tests/lab/run
 
-debian-test: screen ## build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
+debian-test: screen ## test: build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
 	$(Q)tools/deps screen-test
 	$(Q)tests/debian/run $(or $(DEBIAN),12 13)
 
-devices-test: screen encoder ## sound and decoder devices, with a real kernel and an emulated sound card
+devices-test: screen encoder ## test: sound and decoder devices, with a real kernel and an emulated sound card
 	$(Q)tools/deps devices-test
 	$(Q)tests/devices/run
 
-devices-armhf: ## the sandbox on an emulated armhf kernel
+devices-armhf: ## test: the sandbox on an emulated armhf kernel
 	$(Q)tools/deps devices-armhf
 	$(Q)tests/devices/run armhf
 
-model: ## check the model of pairing with spin (docs/model)
+model: ## test: check the model of pairing with spin (docs/model)
 	$(Q)tools/deps model
 	$(Q)docs/model/run
 
-format: ## format the sources with clang-format
+format: ## maintenance: format the sources with clang-format
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format -i
 
-check-format: ## check the formatting
+check-format: ## test: check the formatting
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
 
-check-pure: $(BUILD)/core.o $(call objects,control/core) ## check that the cores call only allowed functions
+check-pure: $(BUILD)/core.o $(call objects,control/core) ## test: check that the cores call only allowed functions
 	$(Q)tests/check-pure tests/core-symbols.allow $<
 	$(Q)$(LD) -r -o $(BUILD)/control-core.o $^
 	$(Q)tests/check-pure tests/control-symbols.allow $(BUILD)/control-core.o
 
-check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## check that yoke snoop links no code that can transmit
+check-silent: $(BUILD)/yoke-snoop $(BUILD)/yoke-http.so ## test: check that yoke snoop links no code that can transmit
 	$(Q)tests/check-silent $^
 
-check-layers: programs ## check for layering violations and dependency cycles
+check-layers: programs ## test: check for layering violations and dependency cycles
 	$(Q)tests/check-layers
 	$(Q)tests/check-cycles $(BUILD)
 
-gen: ## regenerate the dissector, the table of powers of ten and the troubleshooting page
+gen: ## maintenance: regenerate the dissector, the table of powers of ten and the troubleshooting page
 	$(Q)tools/gen-protocol
 	$(Q)tools/gen-powers
 	$(Q)tools/gen-troubleshooting
 
-check-gen: ## check that the generated files are up to date
+check-gen: ## test: check that the generated files are up to date
 	$(Q)tools/gen-protocol --check
 	$(Q)tools/gen-powers --check
 	$(Q)tools/gen-troubleshooting --check
@@ -331,10 +337,17 @@ $(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
 
-clean: ## remove everything that was built
+COMPILE_COMMANDS ?= compile_commands.json
+compile_commands.json: force ## maintenance: write the compilation database for clangd and other tools
+	$(Q)tools/compile-commands $(COMPILE_COMMANDS) programs tests $(addprefix $(BUILD)/,yoke-player.so yoke-encoder yoke-preview)
+
+clean: ## maintenance: remove everything that was built
 	rm -rf build
 
-help: ## list the targets
-	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed -E 's/^([a-z-]+):.*## /  make \1\t/' | expand -t 20
+help: ## maintenance: list the targets
+	@for group in build test benchmark maintenance; do \
+	    echo "$$group:"; \
+	    sed -nE "s/^([a-z_.-]+):.*## $$group: /  make \1\t/p" $(filter-out %.d,$(MAKEFILE_LIST)) | LC_ALL=C sort | expand -t 30; \
+	done
 
 -include $(shell find $(BUILD) $(foreach other,deb debian cross devices lint releases san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)

@@ -8,30 +8,30 @@ ROUNDS ?= 15
 
 .PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-compare
 
-bench: bench-frames bench-processes ## run the message and process benchmarks [ROUNDS=15 QUICK=1]
+bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
-bench-frames: $(BENCH_CORE) $(BUILD)/yoke-snoop ## run only the message benchmarks [ROUNDS=15]
+bench-frames: $(BENCH_CORE) $(BUILD)/yoke-snoop ## benchmark: run only the message benchmarks [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS)
 
-bench-processes: ## run only the process benchmarks [ROUNDS=15 QUICK=1 ONLY="pair loss"]
+bench-processes: ## benchmark: run only the process benchmarks [ROUNDS=15 QUICK=1 ONLY="pair loss"]
 	$(Q)tools/deps bench
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BENCH_BARE) $(BUILD)/tests/flood $(BUILD)/tests/preload/disk.so
 	$(Q)BUILD=$(BUILD) bench/processes --rounds $(ROUNDS) $(if $(QUICK),--quick) $(ONLY)
 
-bench-page: ## benchmark the web UI with 400 screens in Chromium
+bench-page: ## benchmark: benchmark the web UI with 400 screens in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/page
 
-bench-sources: encoder ## compare the CPU time of a large and a small image source
+bench-sources: encoder ## benchmark: compare the CPU time of a large and a small image source
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/sources
 
-bench-network: encoder ## compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
+bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/network
 
-bench-compare: $(BENCH_CORE) ## benchmark this tree against another commit: BASE=rev [ROUNDS=15]
+bench-compare: $(BENCH_CORE) ## benchmark: benchmark this tree against another commit: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))
 
 # It counts every allocation, so the compiler is to take none of them for its own.

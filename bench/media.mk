@@ -3,7 +3,7 @@
 .PHONY: bench-media
 
 # The default of ROUNDS in bench.mk is for much shorter rounds.
-bench-media: ## benchmark latency, sync, loss and switching of the picture [ROUNDS=3 ONLY="latency loss"]
+bench-media: ## benchmark: benchmark latency, sync, loss and switching of the picture [ROUNDS=3 ONLY="latency loss"]
 	$(Q)tools/deps bench-media
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder $(BUILD)/bench/sound_card.so
 	$(Q)BUILD=$(BUILD) python3 -B bench/media $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(ONLY)

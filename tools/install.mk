@@ -21,7 +21,7 @@ DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 .PHONY: install install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen, encoder and previews go where they were built.
-install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## install to PREFIX (default: /usr/local), under DESTDIR if set
+install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
@@ -87,7 +87,7 @@ install-completions:
 	$(Q)install -D -m 644 completions/yoke.fish '$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/yoke.fish'
 
 .PHONY: gen-man
-gen-man: programs ## regenerate the man pages from --help and the configuration reference
+gen-man: programs ## maintenance: regenerate the man pages from --help and the configuration reference
 	$(Q)BUILD=$(BUILD) tools/gen-man
 
 DEB := $(BUILD)/deb
@@ -99,7 +99,7 @@ NO_MAIL := bogus-mail-host,bogus-mail-host-in-debian-changelog
 .PHONY: deb
 
 # dpkg-buildpackage runs one job per core; DEB_BUILD_OPTIONS=parallel=N overrides that.
-deb: ## build Debian packages in build/deb; with WERROR=1, lintian warnings are errors
+deb: ## build: build Debian packages in build/deb; with WERROR=1, lintian warnings are errors
 	$(Q)tools/deps deb
 	$(Q)rm -rf $(DEB) && mkdir -p $(DEB)/yoke-$(VERSION)
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
@@ -110,19 +110,19 @@ deb: ## build Debian packages in build/deb; with WERROR=1, lintian warnings are 
 
 .PHONY: package-test
 
-package-test: deb ## install, upgrade, remove and purge the packages in a temporary root
+package-test: deb ## test: install, upgrade, remove and purge the packages in a temporary root
 	$(Q)tools/deps docs
 	$(Q)tests/package/run
 
 .PHONY: booted-test
 
-booted-test: deb ## test crashes, the watchdog, upgrades, reloads and reboots on a booted Debian system
+booted-test: deb ## test: test crashes, the watchdog, upgrades, reloads and reboots on a booted Debian system
 	$(Q)tools/deps lab
 	$(Q)tests/booted/run
 
 .PHONY: cross
 
 ARCH ?= arm64 armhf
-cross: ## build for [ARCH=arm64|armhf] and run the unit tests under an emulator
+cross: ## test: build for [ARCH=arm64|armhf] and run the unit tests under an emulator
 	$(Q)tools/deps cross
 	$(Q)tests/cross/run $(ARCH)

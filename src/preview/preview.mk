@@ -7,7 +7,7 @@ $(BUILD)/tests/test_preview_queue: $(BUILD)/preview/queue.o
 
 .PHONY: preview install-preview
 
-preview: ## build the preview service (installs FFmpeg's libraries first)
+preview: ## build: build the preview service (installs FFmpeg's libraries first)
 	$(Q)tools/deps preview
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-preview
 

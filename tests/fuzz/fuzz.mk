@@ -11,7 +11,7 @@ SECONDS ?= 60
 
 .PHONY: fuzz $(FUZZ_TARGETS:%=fuzz-%)
 
-fuzz: ## list the fuzz targets for make fuzz-TARGET [SECONDS=n]
+fuzz: ## test: list the fuzz targets for make fuzz-TARGET [SECONDS=n]
 	@echo "make fuzz-TARGET [SECONDS=60] with TARGET one of: $(sort $(FUZZ_TARGETS))"
 
 $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:

@@ -5,7 +5,7 @@ SCALE_OBJECTS := $(patsubst tests/%.c,$(BUILD)/tests/scale-objects/%.o,$(wildcar
 
 .PHONY: scale
 
-scale: $(SCALE) ## simulate the control traffic of thousands of hosts [SEED=n]
+scale: $(SCALE) ## test: simulate the control traffic of thousands of hosts [SEED=n]
 	$(Q)$(SCALE) --long $(if $(SEED),--seed $(SEED))
 
 $(BUILD)/tests/scale-objects/%.o: tests/%.c

@@ -9,10 +9,10 @@ SIM_OPTIONS = $(if $(SEED),--seed $(SEED)) $(if $(RUNS),--runs $(RUNS)) $(if $(N
 
 .PHONY: sim sim-shrink
 
-sim: $(SIM) ## simulate [SEED=n] [RUNS=n] [NODES=n] [HOURS=n | MINUTES=n] [EVERY_SAVE=1]
+sim: $(SIM) ## test: simulate [SEED=n] [RUNS=n] [NODES=n] [HOURS=n | MINUTES=n] [EVERY_SAVE=1]
 	$(Q)$(SIM) $(SIM_OPTIONS)
 
-sim-shrink: $(SIM) ## minimize a failing simulation: SEED=n [NODES=n] [HOURS=n]
+sim-shrink: $(SIM) ## test: minimize a failing simulation: SEED=n [NODES=n] [HOURS=n]
 	$(Q)$(SIM) $(SIM_OPTIONS) --shrink
 
 # Core and simulator are optimized together, so that a simulated hour takes little time. Instrumented
@@ -38,7 +38,7 @@ $(SIM): $(SIM_OBJECTS) $(SIM_CORE)
 SIM_CONTROL = $(BUILD)/tests/sim/sim-control
 .PHONY: sim-control
 
-sim-control: $(SIM_CONTROL) ## simulate the control server and check its invariants [SEED=1] [RUNS=1]
+sim-control: $(SIM_CONTROL) ## test: simulate the control server and check its invariants [SEED=1] [RUNS=1]
 	$(Q)$(SIM_CONTROL) $(or $(SEED),1) $(or $(RUNS),1)
 
 $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a $(LIBS)
@@ -46,19 +46,19 @@ $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $
 
 .PHONY: mutants
 
-mutants: ## run mutation tests on the core and on control's core
+mutants: ## test: run mutation tests on the core and on control's core
 	$(Q)tools/deps check
 	$(Q)tests/mutants/run
 
 .PHONY: sim-same cover
 
-sim-same: ## check that simulations are deterministic across builds
+sim-same: ## test: check that simulations are deterministic across builds
 	$(Q)tools/deps check
 	$(Q)tools/deps fuzz
 	$(Q)tests/sim/same-hash
 
 $(call objects,control/core): ALL_CFLAGS += $(CORE_CFLAGS)
 
-cover: ## measure the coverage of src/core and src/control/core
+cover: ## test: measure the coverage of src/core and src/control/core
 	$(Q)tools/deps check
 	$(Q)tests/cover
