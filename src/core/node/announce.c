@@ -65,7 +65,9 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
     }
 }
 
-enum optional { ALIAS, DEVICE, TRAITS, FAULTS, PRIVACY, OPTIONAL_END };
+/* What a full frame gives up, in this order. yk_node_fits reserves no room for any of it, so that
+ * media that fill the frame remain valid. */
+enum optional { ALIAS, DEVICE, DISPLAY, ADDRESS, SHOWING, ERR_TEXT, DECODES, FAULTS, PRIVACY };
 
 static void drop(struct yk_ann *ann, enum optional what)
 {
@@ -74,9 +76,16 @@ static void drop(struct yk_ann *ann, enum optional what)
     } else if (what == DEVICE) {
         ann->traits.device[0] = '\0';
         ann->traits.preview_port = 0;
-    } else if (what == TRAITS) {
-        ann->traits =
-            (struct yk_traits){.can = ann->traits.can, .is_private = ann->traits.is_private};
+    } else if (what == DISPLAY) {
+        ann->traits.display = YK_DISPLAY_NONE;
+    } else if (what == ADDRESS) {
+        ann->traits.address = (struct yk_host_address){0};
+    } else if (what == SHOWING) {
+        ann->traits.showing = (struct yk_id){0};
+    } else if (what == ERR_TEXT) {
+        ann->err.size = 0;
+    } else if (what == DECODES) {
+        ann->traits.decodes = 0;
     } else if (what == FAULTS) {
         ann->has_faults = false;
     } else {
@@ -84,16 +93,13 @@ static void drop(struct yk_ann *ann, enum optional what)
     }
 }
 
-/* yk_node_fits reserves no room for optional members: media that fill the frame remain valid. They
- * take precedence over the error text, and are left out, least important first, only while the
- * frame does not fit without that text. */
+/* Drops members until the frame fits. The error text is then restored, for the caller to cut. */
 static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox)
 {
     struct yk_ann *ann = &frame->as.ann;
     size_t err_size = ann->err.size;
 
-    ann->err.size = 0;
-    for (enum optional what = ALIAS; what < OPTIONAL_END && !fits(frame, outbox); what++) {
+    for (enum optional what = ALIAS; what <= PRIVACY && !fits(frame, outbox); what++) {
         drop(ann, what);
     }
     ann->err.size = err_size;
@@ -105,7 +111,7 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
     struct yk_ann *ann = &frame->as.ann;
 
     ann->has_evidence = false;
-    ann->has_faults = yk_faults_any(ann->faults);
+    ann->has_faults = yk_faults_any(ann->faults) || ann->has_err;
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
     }

@@ -12,9 +12,8 @@ struct yk_extras {
     enum yk_setting next;        /* the first key to list when not all of them fit */
 };
 
-/* Sends the announcement. To make it fit, leaves out the evidence first, then lists the settings in
- * turns, then cuts the error text. False when no sequence number was left: then nothing was sent.
- * `pairing` is NULL for a producer. */
+/* Sends the announcement, shortened to fit if necessary. False when no sequence number was left:
+ * then nothing was sent. `pairing` is NULL for a producer. */
 bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options,
                  const struct yk_pairing *pairing, const struct yk_status_text *status,
                  struct yk_extras *extras, bool wants_key_frame);

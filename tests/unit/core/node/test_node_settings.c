@@ -283,7 +283,7 @@ START_TEST(the_configured_name_is_announced_as_an_alias_while_another_is_in_use)
     rig_init(&rig, YK_ROLE_CONSUMER);
     rig.options.name = yk_slice_of("dec-1");
     rig_start(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = NAME}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME}, YK_NO_FAULTS);
     rename_to("\"Bar\"", 1);
     ck_assert(rig.last.name.size == strlen("Bar") && rig.last.alias.size == 0);
     rig_fini(&rig);
@@ -303,7 +303,7 @@ START_TEST(an_alias_is_left_out_only_when_the_media_leave_no_room)
     rig.settings = (struct yk_settings){.stamps[YK_SETTING_NAME] = 2, .has_value = NAME};
     strcpy(rig.settings.name, name + 4);
     rig_start(&rig);
-    rig_traits(&rig, &(struct yk_traits){.can = NAME, .is_private = true}, 0);
+    rig_traits(&rig, &(struct yk_traits){.can = NAME, .is_private = true}, YK_NO_FAULTS);
     for (int digits = 200; digits < 500; digits += 10) {
         snprintf(media, sizeof media, "{\"z\":\"%0*d\"}", digits, 0);
         rig_media(&rig, media);
