@@ -7,10 +7,12 @@ before the archive that has the original.
 import functools
 import os
 import pathlib
-import re
 import shlex
+import shutil
 import subprocess
+from collections.abc import Iterator
 
+import verdict
 from control_mutants import Mutant
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -18,7 +20,6 @@ CORE = ROOT / "src/control/core"
 BUILD = pathlib.Path("build/mutants/control")
 CC = os.environ.get("CC", "gcc")
 MAKE = ["make", "--no-print-directory", f"BUILD={BUILD}", "OPT=-O1", "WARN=", "SAN=", "RELEASE="]
-CPU_LIMIT_S = 60
 SIMULATIONS = 100
 
 
@@ -49,23 +50,13 @@ def build(command: list[str], replacements: dict[str, list[str]]) -> None:
     subprocess.run([new for word in command for new in replacements.get(word, [word])], cwd=ROOT, check=True)
 
 
-def failure_of(argv: list[str]) -> str | None:
-    done = subprocess.run(["prlimit", f"--cpu={CPU_LIMIT_S}", *argv], cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          text=True, errors="replace", env={**os.environ, "CK_DEFAULT_TIMEOUT": "600"}, check=False)
-    test = re.search(r":[FE]:[^:]*:([^:]*):", done.stdout)
-    return None if done.returncode == 0 else f"{pathlib.Path(argv[0]).name} {test[1] if test else 'fails'}"
-
-
-def prepare() -> None:
-    """Builds the checks. Raises SystemExit if one fails without a mutant."""
+def prepare() -> dict[str, int]:
+    """Builds the checks and returns the CPU limit of each. Raises SystemExit if one fails without a mutant."""
     subprocess.run([*MAKE, "-s", f"-j{os.cpu_count()}", *(argv[0] for argv in checks())], cwd=ROOT, check=True)
-    for argv in checks():
-        if failure := failure_of(argv):
-            raise SystemExit(f"control's core fails without a mutant: {failure}; fix that first")
+    return {argv[0]: verdict.cpu_limit(verdict.measure_unmutated(argv[0], argv)) for argv in checks()}
 
 
-def catcher_of(mutant: Mutant) -> str | None:
-    """The first check that fails with this mutant; None if it survives."""
+def catcher_of(limits: dict[str, int], mutant: Mutant) -> verdict.Verdict:
     folder = ROOT / BUILD.parent / mutant.name
     folder.mkdir()
     source, archive = f"src/control/core/{mutant.file}", f"{BUILD}/libcontrol.a"
@@ -73,11 +64,13 @@ def catcher_of(mutant: Mutant) -> str | None:
     changed, mutated = folder / pathlib.Path(mutant.file).name, str(folder / "mutant.o")
     changed.write_text(mutated_text(mutant))
     build(command_of(original, source), {source: [str(changed)], original: [mutated]})
-    for program, *arguments in checks():
-        linked = folder / pathlib.Path(program).name
-        build(command_of(program, archive), {program: [str(linked), mutated]})
-        failure = failure_of([str(linked), *arguments])
-        linked.unlink()
-        if failure:
-            return failure
-    return None
+
+    def linked_checks() -> Iterator[verdict.Check]:
+        linked = folder / "check"
+        for program, *arguments in checks():
+            build(command_of(program, archive), {program: [str(linked), mutated]})
+            yield verdict.Check(pathlib.Path(program).name, [str(linked), *arguments], limits[program])
+
+    found = verdict.first_catch(linked_checks())
+    shutil.rmtree(folder)
+    return found
