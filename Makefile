@@ -83,6 +83,7 @@ include src/preview/preview.mk
 include tests/fuzz/fuzz.mk
 include tests/sim/sim.mk
 include tests/scale/scale.mk
+include tests/pauses/pauses.mk
 include bench/bench.mk
 -include bench/media.mk
 include tools/install.mk

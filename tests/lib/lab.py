@@ -17,6 +17,7 @@ Standard library only. Everything waits for conditions with a deadline; nothing 
 
 import contextlib
 import ctypes
+import itertools
 import os
 import pathlib
 import shutil
@@ -31,13 +32,21 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
 SANITIZED = bool(os.environ.get("SAN"))
 
-# Limits that a specification sets are asserted as they are, except where instrumented code on a busy
-# machine cannot be held to them.
-PATIENCE = 4 if SANITIZED else 1
+
+def _read_margin():
+    text = os.environ.get("YOKE_TEST_MARGIN") or ("4" if SANITIZED else "1")
+    if not (text.isascii() and text.isdigit() and 1 <= int(text) <= 100):
+        sys.exit(f"YOKE_TEST_MARGIN: expected a whole number from 1 to 100, found {text!r}")
+    return int(text)
+
+
+PATIENCE = _read_margin()  # multiplies every time limit of the tests
 DEADLINE_S = 60 * PATIENCE  # a wait that long has failed
 TOOL_LIMIT_S = 180 * PATIENCE
 OUTSIDE = "YOKE_LAB_OUTSIDE"  # network namespace of the process that called enter() first
 OUTSIDE_FILE = "YOKE_LAB_OUTSIDE_FILE"  # by which it can be entered again
+PAUSES = "YOKE_TEST_PAUSES"  # the seed of tests/pauses/run
+PAUSES_LIBRARY = BUILD / "tests/preload/pauses.so"
 
 MEMBERSHIP_S = 260  # how long a bridge believes a report
 # IGMPv3, to be answered within 0.1 s; robustness 2, 125 s between queries
@@ -45,6 +54,7 @@ GENERAL_QUERY = bytes.fromhex("1101ec8100000000027d0000")
 NET_PREFIX = "10.77.0."
 
 _libc = ctypes.CDLL(None, use_errno=True)
+_launches = itertools.count()
 _CLONE_NEWNET = 0x40000000
 _PR_SET_CHILD_SUBREAPER = 36
 
@@ -130,6 +140,24 @@ def wait_for(what, check, timeout=DEADLINE_S, explain=None):
         pause = min(pause * 1.5, 0.05)
 
 
+def wait_for_count(what, count, target):
+    """Waits until count() reaches the target. Only a count that stops growing fails, however slow the machine is."""
+    reached = count()
+    while reached < target:
+        wait_for(f"{what}: more than {reached} of {target}", lambda before=reached: count() > before)
+        time.sleep(0.05)
+        reached = count()
+
+
+def environment(additions):
+    """The environment for a program under test. With a seed for pauses, each program gets its own sequence."""
+    env = {**os.environ, **(additions or {})}
+    if PAUSES in os.environ:
+        env[PAUSES] = str(int(os.environ[PAUSES]) * 10**6 + next(_launches))
+        env["LD_PRELOAD"] = f"{PAUSES_LIBRARY} {env.get('LD_PRELOAD', '')}".strip()
+    return env
+
+
 def command(argv, **options):
     """Runs a command that has to work."""
     done = subprocess.run(argv, capture_output=True, text=True, check=False,
@@ -148,7 +176,7 @@ class Process:
         with open(log, "ab") as out:
             self.popen = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", *map(str, argv)],
                                           stdin=stdin or subprocess.DEVNULL, stdout=out, stderr=out,
-                                          env={**os.environ, **(env or {})})
+                                          env=environment(env))
         self.pid = self.popen.pid
 
     def log(self):
@@ -212,7 +240,7 @@ class Host:
     def call(self, argv, env=None, timeout=TOOL_LIMIT_S, stdin=None):
         """Runs a command there whatever its end; gives subprocess.CompletedProcess."""
         return subprocess.run(self.inside(argv), capture_output=True, text=True, check=False,
-                              timeout=timeout, env={**os.environ, **(env or {})}, stdin=stdin)
+                              timeout=timeout, env=environment(env), stdin=stdin)
 
     def spawn(self, name, argv, env=None, stdin=None):
         """Starts a command there that goes on; it ends with the lab at the latest."""
