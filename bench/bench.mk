@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-compare
+.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -22,6 +22,11 @@ bench-page: ## benchmark: benchmark the web UI with 400 screens in Chromium
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/page
+
+bench-scenarios: screen encoder deb ## benchmark: time the scenarios of some tests: floods, a cut link, a player's restart [ONLY="netns relay screen"]
+	$(Q)for group in check relay-test screen-test; do tools/deps $$group || exit; done
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/tests/flood
+	$(Q)BUILD=$(BUILD) bench/scenarios $(ONLY)
 
 bench-sources: encoder ## benchmark: compare the CPU time of a large and a small image source
 	$(Q)tools/deps screen-test

@@ -100,8 +100,14 @@ def test_backups_are_hourly_and_a_failure_is_reported(lab: Lab) -> None:
     clock = Clock(lab, "office")
     control = start(Control(lab.host("office")), clock.env)
     blocker = control.folder / "control.db.backup-partial"
+
+    def block_backups() -> bool:
+        with contextlib.suppress(FileExistsError):  # the backup after the start is still being written
+            blocker.mkdir()
+        return blocker.is_dir()
+
+    wait_for("backups are blocked", block_backups)
     control.call("PUT", "/rooms/a")
-    blocker.mkdir()
 
     def is_reported_an_hour_later() -> bool:
         clock.leap(3600)

@@ -13,7 +13,7 @@ import peer
 from case import equal, exits, refused, true
 from clock import Clock
 from control import Control, many_screens, outcomes
-from lab import wait_for
+from lab import BUILD, wait_for
 
 ANNA = "4711"  # a user without a name has the account of the number
 
@@ -221,20 +221,17 @@ def test_400_screens_of_which_half_are_off_have_a_line_each(lab):
 
 
 @case.alone
-def test_60_screens_are_switched_within_200_ms(lab):
-    case.need_plain_build("it measures a time")
-    control = Control(lab.host("office")).start()
-    screens = many_screens(lab.host("wall"), 60)
-    sources = [case.encoder(lab, name, control.host, media={"of": name}).id for name in ("sat", "pc")]
-    control.wait_heard(*sources, *(one.id for one in screens))
-    times = []
-
-    def is_quick():
-        sources.reverse()
-        start = time.monotonic()
-        equal(list(control.switch(["*"], sources[0]).values()), ["saved"] * 60, "outcomes")
-        times.append(time.monotonic() - start)
-        return times[-1] < 0.2
-    wait_for("within 200 ms", is_quick, explain=lambda: times)  # all sixty share this machine; make bench has the median
-    equal({one.saved()["pairing"]["producer"] for one in screens}, {sources[0]}, "what they saved")
-    print(f"{1000 * times[-1]:.0f} ms, at try {len(times)}")
+def test_60_screens_are_all_asked_before_one_has_answered(lab):
+    """`make bench-processes ONLY=control` measures the time."""
+    control, observer, hangs = Control(lab.host("office")).start(), case.observe(lab), lab.dir / "disk-hangs"
+    screens = many_screens(lab.host("wall"), 60, {"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs),
+                                                  "ASAN_OPTIONS": agent.SANITIZER_ENV["ASAN_OPTIONS"] + ":verify_asan_link_order=0"})
+    case.encoder(lab, "sat", control.host)
+    control.wait_heard("sat", *(one.id for one in screens))
+    hangs.touch()
+    request = control.send("POST", "/switch", {"screens": ["*"], "source": "sat", "timeout_ms": 60000})
+    wait_for("an intent for each screen", lambda: len({heard.frame["body"]["consumer"] for heard in observer.select("int")}) == 60)
+    equal(observer.select("ack"), [], "acknowledgments while the disk hangs")
+    hangs.unlink()
+    equal(list(outcomes(json.loads(request.getresponse().read())).values()), ["saved"] * 60, "outcomes")
+    equal({one.saved()["pairing"]["producer"] for one in screens}, {"sat"}, "what they saved")

@@ -18,10 +18,10 @@ import socket
 import subprocess
 import time
 
-from lab import LabError, command, wait_for
+from lab import PATIENCE, LabError, command, wait_for
 
-BOOT_LIMIT_S = 240
-COMMAND_LIMIT_S = 60
+BOOT_LIMIT_S = 240 * PATIENCE
+COMMAND_LIMIT_S = 60 * PATIENCE
 MEMORY_MIB = 256
 DISK_MIB = 16
 WIRE = "239.77.0.1:7700"  # group and port of the Ethernet

@@ -3,11 +3,11 @@
 import re
 
 import case
-from lab import LabError, wait_for
+from lab import PATIENCE, LabError, wait_for
 
 VHCI = "/sys/devices/platform/vhci_hcd.0"
 HOST_DRIVER = "/sys/bus/usb/drivers/usbip-host"
-USE_S = 60  # a class driver of the importer may take its time
+USE_S = 60 * PATIENCE  # a class driver of the importer may take its time
 
 
 def export(building, *busids, guest=None, node_id="devices", **driver):

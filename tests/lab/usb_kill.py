@@ -3,8 +3,9 @@ own again, makes nothing twice and leaves nothing behind."""
 
 import case
 import usb
+from lab import PATIENCE
 
-LONG_S = 120
+LONG_S = 120 * PATIENCE
 JOURNAL = "/disk/seat.state.usbip"
 IN_USE = f"cat {usb.VHCI}/status* | grep -qE '^[hs]s +[0-9]+ 00[56]'"
 

@@ -3,9 +3,9 @@
 import case
 import usb
 from guest import KEYBOARD, MOUSE
-from lab import wait_for
+from lab import PATIENCE, wait_for
 
-LONG_S = 120  # a dead peer is found, and the retries of half a minute
+LONG_S = 120 * PATIENCE  # a dead peer is found, and the retries of half a minute
 
 
 def paired(building, *busids, **driver):

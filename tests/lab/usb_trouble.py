@@ -2,9 +2,9 @@
 
 import case
 import usb
-from lab import wait_for
+from lab import PATIENCE, wait_for
 
-LONG_S = 120
+LONG_S = 120 * PATIENCE
 
 
 def says(node, *parts):

@@ -59,7 +59,7 @@ def yoke(host, *args, timeout=lab_module.TOOL_LIMIT_S, env=None):
     machine, and does not begin shortly before nobody listens."""
     if args and args[0] in ("pair", "unpair"):
         peer.wait_for_listeners(REQUEST_S)
-        args = (*args, *(() if "--timeout" in args or "--help" in args else ("--timeout", "40")))
+        args = (*args, *(() if "--timeout" in args or "--help" in args else ("--timeout", str(40 * lab_module.PATIENCE))))
     start = time.monotonic()
     done = host.call([YOKE, *args], env={**SANITIZER_ENV, **(env or {})}, timeout=timeout)
     result = Result(done, time.monotonic() - start)

@@ -19,7 +19,7 @@ import case
 import lab as lab_module
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"  # the key of an element reference, WebDriver section 12
-COMMAND_LIMIT_S = 180  # the first start on a new machine takes long
+COMMAND_LIMIT_S = lab_module.TOOL_LIMIT_S  # the first start on a new machine takes long
 KEYS = {"Tab": "\ue004", "Enter": "\ue007", "Escape": "\ue00c", "End": "\ue010", "Home": "\ue011",
         "Left": "\ue012", "Up": "\ue013", "Right": "\ue014", "Down": "\ue015", "Space": " ",
         "Shift": "\ue008", "Control": "\ue009", "PageUp": "\ue00e", "PageDown": "\ue00f", "F6": "\ue036"}

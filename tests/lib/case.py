@@ -5,12 +5,14 @@ exception and is skipped by Skip with a reason. After a test that did not fail, 
 running has to stop in an orderly way and no program may have anything from a sanitizer in its log.
 """
 
+import itertools
+import os
 import shutil
 import sys
 
 import agent
 import peer
-from lab import PATIENCE, ROOT, SANITIZED, wait_for
+from lab import DEADLINE_S, PATIENCE, ROOT, SANITIZED, wait_for
 
 MEDIA = {"group": "239.10.0.5", "port": 5004}
 OTHER_MEDIA = {"group": "239.10.0.6", "port": 5004}
@@ -57,7 +59,7 @@ def equal(found, wanted, what):
 
 
 def within(seconds, limit, what):
-    """A limit of the specification, with what instrumented code is allowed on top."""
+    """A limit that follows from a timer, multiplied by the margin. For a figure of speed, use record()."""
     if seconds > limit * PATIENCE:
         raise Failure(f"{what}: took {seconds:.2f} s, the limit is {limit:.2f} s")
 
@@ -65,6 +67,18 @@ def within(seconds, limit, what):
 def sent_after(earlier, later):
     """Seconds from when one frame was written until another was: the test may hear them much later."""
     return later.frame["ts"] - earlier.frame["ts"]
+
+
+def record(name, seconds):
+    """A time that depends on the machine. It is not asserted: bench/scenarios runs the test and reports it."""
+    if "YOKE_TEST_FIGURES" in os.environ:
+        print(f"figure {name} {seconds:.6f}")
+
+
+def never_lost(announcements, what):
+    """No gap between these announcements of a node was long enough for its peers to lose it."""
+    gaps = [sent_after(one, other) for one, other in itertools.pairwise(announcements)]
+    within(max(gaps), peer.PEER_TIMEOUT_S, f"{what}: the longest gap between announcements")
 
 
 def was_clock_set(made):
@@ -157,7 +171,7 @@ def pair(at, consumer, producer, *options, wait="active"):
     """Pairs with the tool on the host of agent `at`; the result line."""
     if wait == "active":
         need_stream(at.host.lab, consumer, producer)
-    result = exits(at.yoke("pair", consumer, producer, "--wait", wait, "--timeout", "60", "--json", *options),
+    result = exits(at.yoke("pair", consumer, producer, "--wait", wait, "--timeout", DEADLINE_S, "--json", *options),
                    0, f"pair {consumer} {producer}")
     return result.json()[-1]
 

@@ -81,10 +81,10 @@ def outcomes(answer):
     return {line["screen"]: line["outcome"] for line in answer.get("results", answer.get("lines"))}
 
 
-def many_screens(host, count):
+def many_screens(host, count, env=None):
     """Real agents tv-1 ... on one host, started."""
     made = [agent.Agent(host, f"tv-{number + 1}", "consumer", more={"log_level": "error"}) for number in range(count)]
     for one in made:
         one.state_file.write_bytes(agent.state_text())
         one.state_file.chmod(0o600)
-    return [one.start(wait=False) for one in made]
+    return [one.start(wait=False, env=env) for one in made]

@@ -22,10 +22,10 @@ import threading
 import time
 
 import wire
+from lab import DEADLINE_S
 
 GROUP = "239.121.111.107"
 PORT = 9753
-DEADLINE_S = 60.0
 ANN_INTERVAL_S = 2.0
 PEER_TIMEOUT_S = 6.5
 REFRESH_PERIOD_S, REFRESH_OFFSET_S, REFRESH_OVER_S = 120, 30, 2.0

@@ -22,6 +22,14 @@ static inline int suite_skips(const char *name)
     return 0;
 }
 
+/* The factor for time limits: $YOKE_TEST_MARGIN, as in lab.py. */
+static inline int suite_margin(void)
+{
+    const char *text = getenv("YOKE_TEST_MARGIN");
+
+    return text != NULL && atoi(text) > 1 ? atoi(text) : 1;
+}
+
 /* Runs `tests`, which end with NULL, each in a process of its own (Check's default); gives the exit
  * status of the program. */
 static inline int suite_main(const char *name, const TTest *const *tests)

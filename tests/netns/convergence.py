@@ -42,14 +42,18 @@ def test_an_unplugged_decoder_converges_from_another_host(lab):
 def test_a_host_whose_cable_is_back_speaks_without_waiting_for_its_turn(lab):
     observer = case.observe(lab)
     dec = case.decoder(lab)
-    dec.host.unplug()
-    dec.process.wait_log("no carrier")
-    mark = observer.mark()
-    dec.host.plug()
-    observer.wait("announcements", "ann", "dec", since=mark, count=4)
-    heard = observer.select("ann", "dec", since=mark)
-    gaps = [case.sent_after(one, other) for one, other in zip(heard, heard[1:])]
-    true(min(gaps) < 1.4, f"sooner than at its interval: {gaps}")
+
+    def speaks_early():
+        """Load can only lengthen a gap, so one gap that is shorter than the interval is proof."""
+        outages = dec.process.log().count("no carrier")
+        dec.host.unplug()
+        wait_for("the agent notices", lambda: dec.process.log().count("no carrier") > outages)
+        mark = observer.mark()
+        dec.host.plug()
+        observer.wait("announcements", "ann", "dec", since=mark, count=4)
+        heard = observer.select("ann", "dec", since=mark)
+        return min(case.sent_after(one, other) for one, other in zip(heard, heard[1:])) < 1.4
+    wait_for("an announcement sooner than at its interval", speaks_early)
 
 
 def test_a_decoder_that_was_off_when_paired_comes_and_follows(lab):

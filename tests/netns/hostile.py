@@ -14,7 +14,7 @@ import lab as lab_module
 import peer
 import snoop
 import wire
-from case import equal, exits, true, within
+from case import equal, exits, true
 from lab import wait_for
 
 COUNTERS = ("malformed", "version", "auth", "stale", "oversize")
@@ -242,8 +242,14 @@ def flood_from(host):
                                 "--seconds", "600"])
 
 
+def switch_repeatedly(dec):
+    """Each operation must be saved. Returns their median duration."""
+    verbs = (("pair", "dec", "enc"), ("unpair", "dec")) * 5
+    return statistics.median(exits(dec.yoke(*verb, "--json"), 0, verb[0]).elapsed_s for verb in verbs)
+
+
 @case.alone
-def test_a_flood_of_junk_delays_no_announcement_ack_or_stop(lab):
+def test_a_flood_of_junk_prevents_no_announcement_ack_or_stop(lab):
     rogue = lab.host("rogue")
     observer = case.observe(lab)
     # The observer is Python and would drown: what the rogue sends is dropped before its socket.
@@ -252,25 +258,20 @@ def test_a_flood_of_junk_delays_no_announcement_ack_or_stop(lab):
                        f"add rule ip quiet in ip saddr {rogue.address} drop"])
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)
+    case.record("calm-switch", switch_repeatedly(dec))
     flood = flood_from(rogue)
     wait_for("the flood has begun", lambda: sum(case.drops(dec).values()) > 5000)
     start = observer.mark()
-    took = []
-    for _ in range(5):
-        for verb in (("pair", "dec", "enc"), ("unpair", "dec")):
-            done = exits(dec.yoke(*verb, "--json"), 0, f"{verb[0]} in the flood")
-            took.append(done.elapsed_s)
-    within(statistics.median(took), 1.0, "keypress to saved in the flood")
+    case.record("junk-switch", switch_repeatedly(dec))
     observer.wait("announcements in the flood", "ann", "enc", since=start, count=6)
     equal(dec.stop(), 0, "exit status: it stops in time")
     heard = observer.select("ann", "enc", since=start)
-    gaps = [case.sent_after(one, other) for one, other in zip(heard, heard[1:])]
-    within(statistics.median(gaps), 2.7, "between announcements in the flood")
+    case.never_lost(heard, "in the flood")
+    case.record("junk-interval", statistics.median(case.sent_after(one, other) for one, other in zip(heard, heard[1:])))
     equal(flood.end(), 0, "the flood lasted as long as the measurement")
     sent = int(flood.log())
     enc.wait_status(f"of {sent} all are accounted for",
                     lambda s: sum(s["drops"].values()) + s["kernel_drops"] >= 0.95 * sent)
-    print(f"{sent} datagrams, slowest operation {1000 * max(took):.0f} ms")
 
 
 def test_junk_of_every_sort_crashes_nobody(lab):

@@ -222,7 +222,8 @@ def test_tuning_is_read_back_and_polled_with_jitter(lab):
     wait_polled(box, 5)
     gaps = [b - a for a, b in itertools.pairwise(t for t in box.reads() if t > start)]
     # The device here may see one late and the next in time.
-    true(3.5 < statistics.mean(gaps) < 10, f"a read every 5 s, more or less a quarter: {gaps}")
+    true(statistics.mean(gaps) > 3.5, f"a read every 5 s, more or less a quarter: {gaps}")
+    within(statistics.mean(gaps), 10, "between reads")
     true(max(gaps) - min(gaps) > 0.01, f"spread: {gaps}")
     equal(box.busiest, 1, "requests at a time")
 

@@ -36,7 +36,20 @@ def test_pair_is_saved_acknowledged_and_announced(lab):
     announced = observer.wait("active announcement", "ann", "dec", lambda b: b["state"] == "active")
     equal(announced.frame["body"]["pairing"], {"producer": "enc", "version": result["version"]},
           "announced pairing")
-    true(case.sent_after(ack, announced) < 1.4, "the announcement follows the change, not the interval")
+
+
+def test_an_announcement_follows_a_change_and_not_the_interval(lab):
+    observer, dec = case.observe(lab), case.decoder(lab)
+    case.wait_both(case.encoder(lab), dec)
+
+    def is_announced_early():
+        """Periodic announcements are at least 1.5 s apart. Load can only lengthen a gap, so one short gap is proof."""
+        exits(dec.yoke("unpair", "dec", "--wait", "idle"), 0, "unpair")
+        version = case.pair(dec, "dec", "enc")["version"]
+        active = observer.wait("active", "ann", "dec", lambda b: b["state"] == "active" and b["pairing"]["version"] == version)
+        heard = observer.select("ann", "dec")
+        return case.sent_after(heard[heard.index(active) - 1], active) < 1.4
+    wait_for("an announcement before the interval has passed", is_announced_early)
 
 
 def test_a_switch_makes_the_encoder_send_a_key_frame(lab):
@@ -279,4 +292,5 @@ def test_announcements_come_every_interval_with_a_quarter_of_jitter(lab):
     heard = observer.select("ann", "enc")
     # test_node.c has the longest exactly; here a busy machine may add to it.
     for gap in (case.sent_after(one, other) for one, other in zip(heard[1:], heard[2:])):
-        true((gap > 1.4 or case.was_clock_set(enc)) and gap < 20, f"{gap:.2f} s between announcements")
+        true(gap > 1.4 or case.was_clock_set(enc), f"{gap:.2f} s between announcements")
+        within(gap, 20, "between announcements")

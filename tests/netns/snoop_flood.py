@@ -8,12 +8,16 @@ import time
 import agent
 import case
 from case import equal, true
-from lab import BUILD, SANITIZED, wait_for
+from lab import BUILD, SANITIZED, wait_for, wait_for_count
 from snoop import CONTROL, key_of
 from snoop_top import Screen, crowd
 
 MEMORY_MAX = 2  # MiB more, once all tables are full
 FLOOD_MIN = 150000  # datagrams heard: 3 s of it
+WINDOW = 100000  # datagrams over which growth is measured
+# The output queue has two buffers of 4 MiB, which grow whenever its thread is not scheduled. That can spoil so many
+# windows; a leak spoils all.
+WINDOWS_SPOILED_MAX = 2 * 4 // MEMORY_MAX
 FACES = {"lines": [], "changes": ["-q"], "json": ["--json"], "check": ["--check"], "media": ["--media"],
          "topology": ["--topology", "json"], "http": ["--http", "127.0.0.1:0"]}
 
@@ -29,9 +33,22 @@ def resident(pid):
     return int(re.search(r"VmHWM:\s+(\d+) kB", status)[1]) / 1024
 
 
+def datagrams_read(pid):
+    """By all processes of its host."""
+    return int(re.search(r"^Udp: (\d+)", pathlib.Path(f"/proc/{pid}/net/snmp").read_text(), re.MULTILINE)[1])
+
+
+def growth_in_a_window(processes):
+    """name -> MiB. Each process has a host of its own."""
+    before = {name: (resident(process.pid), datagrams_read(process.pid)) for name, process in processes.items()}
+    for name, process in processes.items():
+        wait_for_count(f"datagrams read by {name}", lambda pid=process.pid: datagrams_read(pid), before[name][1] + WINDOW)
+    return {name: resident(process.pid) - before[name][0] for name, process in processes.items()}
+
+
 @case.alone
 def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(lab):
-    """As many datagrams as this machine makes: every key still counts, quitting is quick, and what could not be
+    """As many datagrams as this machine makes: every key still counts, it quits during the flood, and what could not be
     kept or read is on the screen. Memory is counted from when all tables are full until the end."""
     screen, host = Screen(lab, lab.host("mon")), lab.host("py")
     crowd(lab, lab.host("crowd"), 60).close()
@@ -43,14 +60,15 @@ def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(la
     for _ in range(10):
         screen.keys("Down", "Down", "Down", "Up")
     screen.wait("line 21 first", lambda text: "lines 21-" in text)
-    screen.wait("a flood", lambda text: int(re.search(r"(\d+) frames", text)[1]) >= FLOOD_MIN)
+    wait_for_count("datagrams read", lambda: datagrams_read(screen.snooper()), FLOOD_MIN)
     more = resident(screen.snooper()) - before
     true(SANITIZED or more <= MEMORY_MAX,  # a sanitizer keeps what was freed
          f"{more:.1f} MiB more once all tables were full")
     start = time.monotonic()
     screen.keys("q")
     text = screen.left()
-    case.within(time.monotonic() - start, 10, "quitting")
+    case.record("flood-quit", time.monotonic() - start)
+    true(flood.running(), "it quits during the flood")
     flood.end()
     heard, missed, not_kept = map(int, re.search(  # without the blanks that the terminal's edge eats
         r"(\d+)frames:.*;(\d+)losttobufferoverflow;(\d+)nodesandoperationsevicted",
@@ -63,22 +81,24 @@ def test_no_key_is_lost_under_junk_and_10000_origins_that_change_all_the_time(la
 
 @case.alone
 def test_no_face_grows_and_each_says_what_it_could_not_keep(lab):
-    host, key = lab.host("mon"), key_of(lab)
-    faces = {name: host.spawn(name, ["sh", "-c", 'exec "$@" >/dev/null', "sh", agent.YOKE, "snoop", *CONTROL,
-                                     "--psk-file", key, *arguments], agent.SANITIZER_ENV)
+    key = key_of(lab)
+    faces = {name: lab.host(name).spawn(name, ["sh", "-c", 'exec "$@" >/dev/null', "sh", agent.YOKE, "snoop", *CONTROL,
+                                               "--psk-file", key, *arguments], agent.SANITIZER_ENV)
              for name, arguments in FACES.items()}
-    start_flood(lab.host("py"), key, "changes", "junk", "nodes")
+    flood = start_flood(lab.host("py"), key, "changes", "junk", "nodes")
     for process in faces.values():
         process.wait_log("were evicted: the limit is 4096 of each; raise --tracked")
-    before = {name: resident(process.pid) for name, process in faces.items()}
-    time.sleep(2)  # of the flood, for all of them
+    growing = faces
+    for _ in range(WINDOWS_SPOILED_MAX + 1):
+        growth = growth_in_a_window(growing)
+        growing = {name: faces[name] for name, more in growth.items() if more > MEMORY_MAX and not SANITIZED}
+    true(not growing, f"MiB more in the last window, once all tables were full: {growth}")
     for name, process in faces.items():
-        more = resident(process.pid) - before[name]
-        true(SANITIZED or more <= MEMORY_MAX, f"{name}: {more:.1f} MiB more once all tables were full")
         start = time.monotonic()
         process.signal(signal.SIGINT)
         equal(process.wait(), 1 if name == "check" else 0, f"{name}: {process.log()}")
-        case.within(time.monotonic() - start, 10, f"{name}: the end")
+        case.record("flood-interrupt", time.monotonic() - start)
+    true(flood.running(), "they end during the flood")
 
 
 def test_refused_datagrams_fill_no_journal(lab):

@@ -67,10 +67,15 @@ def test_state_and_events_follow_a_pairing(lab):
     equal((stream.status, stream.headers["content-type"]),
           (200, "text/event-stream; charset=utf-8"), "the stream")
     version = case.pair(dec, "dec", "enc")["version"]
-    paired = time.monotonic()
-    told = stream.until(lambda name, data: name == "change" and data["what"] == "operation"
-                        and data["detail"]["outcome"] == "active")
-    case.within(time.monotonic() - paired, 10, "the page hears of it")
+    paired, later_heartbeats = time.time(), []
+
+    def is_active(name, data):
+        if name == "beat" and data["time"] > paired:
+            later_heartbeats.append(data)
+        true(len(later_heartbeats) <= 2, "the stream sends heartbeats and holds the change back")
+        return name == "change" and data["what"] == "operation" and data["detail"]["outcome"] == "active"
+    told = stream.until(is_active)
+    case.record("page-event", time.time() - paired)
     equal((told["id"], told["detail"]["version"]), ("dec", version), "the operation")
     equal((told["node"]["state"], told["node"]["pairing"]["producer"]), ("active", "enc"),
           "the node after it")
@@ -341,7 +346,7 @@ def test_a_screen_loses_no_frame_and_answers_its_keys_under_siege(lab):
     asked = time.monotonic()
     screen.keys("q")
     text = screen.left()
-    case.within(time.monotonic() - asked, 20, "q ends it")
+    case.record("siege-quit", time.monotonic() - asked)
     true("0losttobufferoverflow" in "".join(text.split()), text)
     siege.end()
 

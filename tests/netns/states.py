@@ -5,7 +5,6 @@ import os
 
 import agent
 import case
-import lab as lab_module
 from case import equal, exits, true
 
 GOOD = agent.state_text(1796018523000000000, "enc", [7, "op-0123456789abcdef"])
@@ -51,7 +50,7 @@ def test_check_touches_nothing(lab):
     made = case.offline(lab).commission()
     before = {p: snapshot(p) for p in made.dir.rglob("*") if p.is_file()}
     done = exits(case.run_agent(made, "--check"), 0, "check")
-    true(done.elapsed_s < 20 * lab_module.PATIENCE, "check does not wait for anything")
+    case.within(done.elapsed_s, 20, "check does not wait for anything")
     equal({p: snapshot(p) for p in made.dir.rglob("*") if p.is_file()}, before, "files")
     made.start()
     exits(case.run_agent(made, "--check"), 0, "check beside the running agent")

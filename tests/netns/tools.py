@@ -73,7 +73,7 @@ def test_an_unheard_decoder_exits_69(lab):
     done = agent.yoke(host, "pair", "dec", "enc", "--psk-file", key, "--interface", "eth0",
                       "--timeout", "1", "--json", "--blind")
     line = exits(done, 69, "nobody is there").json()[-1]
-    true(line["elapsed_ms"] < 20000, f"within its time-out: {line}")
+    case.within(line["elapsed_ms"] / 1000, 20, "a timeout of 1 s")
     equal((line["outcome"], line["reason"]), ("unanswered", None), "result line")
 
 

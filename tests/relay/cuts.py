@@ -7,6 +7,8 @@ from campus import ROUTED_MEDIA, Campus
 from case import equal, exits, true
 from lab import wait_for
 
+TCP_RETRY_S = 20  # after the long cuts below, TCP would not retransmit before this time
+
 
 def switch_during_cut(lab, cut_network, seconds):
     campus = Campus(lab, ("centre", "hall-1"))
@@ -17,6 +19,7 @@ def switch_during_cut(lab, cut_network, seconds):
     case.wait_both(source, screen)
     case.wait_both(local, neighbour)
     link = campus["hall-1"] if cut_network == "hall" else campus.broker.network
+    connections = relays[1].connections()
     link.cut()
     until = time.monotonic() + seconds
     exits(source.yoke("pair", "screen", "source", "--timeout", "0.3"), 69, "a switch across the cut")
@@ -30,10 +33,11 @@ def switch_during_cut(lab, cut_network, seconds):
     returned = time.monotonic()
     screen.wait_shows("source")
     took = time.monotonic() - returned
-    case.within(took, 5, "the switch after the link's return")
+    case.record("relay-return", took)
+    case.within(took, TCP_RETRY_S, "the switch after the link's return")
+    true(seconds < 10 or relays[1].connections() > connections, "after a long cut, the relay uses a new connection")
     for relay in relays:
         relay.wait_status("connected, hears 1 network;")
-    print(f"applied after {took:.1f} s")
 
 
 def test_a_cut_shorter_than_the_heartbeat_timeout(lab):

@@ -12,7 +12,7 @@ from case import equal, exits, true
 from clock import Clock
 from control import Control
 from installer import Installer
-from lab import wait_for
+from lab import DEADLINE_S, wait_for
 from panel import ROUTING, Hub, Line, wait_surface
 
 ROUTED = {**case.OTHER_MEDIA, "ttl": 8}
@@ -166,7 +166,7 @@ def test_an_id_that_exists_in_two_halls_is_a_fault_until_the_remedy_is_applied(l
     second.stop()
     first.stop()
     first.start()
-    wait_for("the fault has ended", lambda: control.devices()["tv"]["verdict"] is None, timeout=120, explain=control.devices)
+    wait_for("the fault has ended", lambda: control.devices()["tv"]["verdict"] is None, timeout=2 * DEADLINE_S, explain=control.devices)
     wait_verdicts(lobby, control, {"lobby": None, "tv": None})
     equal(control.devices()["tv"]["subnet"], "10.2.0.0/24", "the remaining screen's network")
 

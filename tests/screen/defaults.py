@@ -120,7 +120,7 @@ def test_decoding_starts_with_one_thread_and_gets_more_when_the_picture_falls_be
     def threads():
         return [int(count) for count in re.findall(r"\[vd\] Requesting (\d+) threads", log.read_text().partition("yoke://")[2])]
 
-    wait_for("more decoder threads", lambda: cores in threads(), timeout=60, explain=threads)
+    wait_for("more decoder threads", lambda: cores in threads(), explain=threads)
     case.equal(threads()[:2], [1, 1], "threads of the first two attempts")
     screen.eye.wait_moving()
 

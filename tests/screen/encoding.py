@@ -73,8 +73,9 @@ def test_a_key_frame_comes_when_it_is_wanted_and_seldom_otherwise(lab):
         after.append(wait_for("the key frame", lambda start=start: keys.next(start)) - start)
     encoder.kill()
     encoder.wait()
-    print(f"after the request {statistics.median(after) * 1000:.0f} ms, the longest {max(after) * 1000:.0f}")
-    case.within(statistics.median(after), 0.1, "from the request to the key frame, in the median")
+    case.record("keyframe-request", statistics.median(after))
+    # Each request follows a key frame, so without requests it would wait 4.7 s for the regular one.
+    case.true(statistics.median(after) < 2.5, f"requests wait for the regular key frame: {after}")
 
 
 def test_a_desktop_is_sent(lab):

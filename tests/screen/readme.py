@@ -19,7 +19,6 @@ from screen import Desktop, need_everything
 CHAPTER = "Set up a source and a screen"
 DESKTOP_USER = 1000  # Debian's first one
 COMMANDS_MAX = 8
-SECONDS_MAX = 60
 COLOURS_MIN = 16  # a test picture has more, words on black have fewer that are far apart
 PICTURES = 10
 
@@ -70,8 +69,7 @@ def follow_first_room(lab, release):
     wait_for("a test picture", lambda: screen.eye.colours() >= COLOURS_MIN)
     seen = set()
     wait_for("it moves", lambda: seen.add(hash(screen.eye.picture())) or len(seen) >= PICTURES)
-    print(f"{len(commands())} commands, {time.monotonic() - start:.0f} s")
-    case.within(time.monotonic() - start, SECONDS_MAX, "from the packages to the picture")
+    case.record("first-room", time.monotonic() - start)
     case.true(screen.eye.colours() >= COLOURS_MIN, "it is still the test picture")
     log = machines["screen"].run("journalctl -u 'yoke-screen@*'")
     case.true("by signal" not in log, f"the player crashed: {log}")

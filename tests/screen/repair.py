@@ -75,7 +75,7 @@ def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
     screen, _ = start_screen(lab)
     keys = Keys(lab.host("tap"), RED)
     screen.host.lose(15, PORT)
-    wait_for("eight keyframes", lambda: len(keys.times) >= 8, timeout=60)
+    wait_for("eight keyframes", lambda: len(keys.times) >= 8)
     case.true(keys.times[7] - keys.times[0] > 9, f"keyframes at {[round(at - keys.times[0], 1) for at in keys.times]}")
 
 

@@ -10,7 +10,7 @@ import time
 
 import case
 from encoding import MEDIA, child_of, need_encoder, source
-from lab import wait_for
+from lab import PATIENCE, wait_for
 from screen import RED, Desktop, Screen, Source, join, make_picture, need_everything
 
 DRIVER = {"type": "igmp", "interface": "eth0", "player": "screen"}
@@ -98,7 +98,7 @@ def wait_in_step(screens):
         skews = [min(abs(at - other) for other in second) for at in first[-6:-1] if second]
         return statistics.median(skews) if len(skews) == 5 else 1
 
-    wait_for("the screens are in step", lambda: skew() < 0.015, timeout=40, explain=lambda: f"{skew() * 1000:.0f} ms apart")
+    wait_for("the screens are in step", lambda: skew() < 0.015 * PATIENCE, explain=lambda: f"{skew() * 1000:.0f} ms apart")
 
 
 def stay_in_step(lab, *options):
@@ -153,5 +153,5 @@ def test_a_desktop_that_is_short_of_cpu_skips_frames_and_says_so(lab):
         os.kill(process, signal.SIGCONT)
         return "source-too-slow" in encoder.status()["self"]["faults"]
 
-    wait_for("the overload is reported", starve, timeout=60)
+    wait_for("the overload is reported", starve)
     encoder.wait_status("it is withdrawn", lambda status: status["self"]["faults"] == [] and status["self"]["state"] == "active")

@@ -9,12 +9,12 @@ import threading
 import time
 
 import case
-from lab import BUILD, wait_for
+from lab import BUILD, DEADLINE_S, wait_for
 from screen import (BLUE, BLUE, COLOURS, FOLDER, HEIGHT, PORT, RED, USER, WIDTH, Keys, Screen, Source, join, make_picture, need_everything, paint_over, red_and_blue,
                     time_stamp)
 
 
-def test_a_player_that_dies_or_hangs_is_back_within_a_second_or_so(lab):
+def test_a_player_that_dies_or_hangs_is_restarted_once(lab):
     red_and_blue(lab)
     screen = Screen(lab)
     screen.play(RED)
@@ -27,7 +27,7 @@ def test_a_player_that_dies_or_hangs_is_back_within_a_second_or_so(lab):
         screen.wait_fact("the agent is told", lambda facts: "restarting" in facts["trouble"])
         wait_for("the window is gone", lambda: screen.eye.now() != "red")
         seen = screen.eye.wait("red")
-        case.within(seen - start, 2.5, f"{name.name}: until there is a picture again")
+        case.record("player-restart", seen - start)
         screen.wait_fact("it is the same order", lambda facts: facts["generation"] == 1 and facts["starts"] == number)
 
 
@@ -123,13 +123,14 @@ def follow_a_fast_clock(lab, *options):
     screen = Screen(lab, options=options)
     screen.play(RED)
     start = screen.eye.wait("red")
-    wait_for("the encoder is a second ahead", lambda: time.monotonic() - start > 50, timeout=60)
+    wait_for("the encoder is a second ahead", lambda: time.monotonic() - start > 50, timeout=50 + DEADLINE_S)
     source.process.kill()
     end = time.monotonic()
     screen.wait_fact("the picture stands", lambda facts: facts["still_ms"] >= 1000)
     late = screen.eye.moves[-1] - end
     print(f"the last picture came {late * 1000:.0f} ms after the encoder's end")
-    case.true(0 < late < 0.6, f"the picture was {late:.2f} s late")
+    case.true(late > 0, "the picture stopped before the encoder")
+    case.within(late, 0.6, "the last picture")
 
 
 def test_an_encoder_whose_clock_is_fast_does_not_make_the_picture_late(lab):

@@ -2,8 +2,9 @@
 #pragma once
 
 #include "drivers/driver.h"
+#include "lib/suite.h"
 
-#define RIG_WAIT_MS 20000
+#define RIG_WAIT_MS (20000 * suite_margin())
 
 struct driver_rig {
     uv_loop_t loop;

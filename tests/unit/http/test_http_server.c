@@ -13,7 +13,7 @@
 #include "http/http.h"
 #include "lib/suite.h"
 
-#define LIMIT_MS 20000 /* the longest wait, generous for a busy machine */
+#define LIMIT_MS (20000 * suite_margin()) /* the longest wait, generous for a busy machine */
 #define LARGE (32 * 1024 * 1024)
 #define TEXT_MAX 4096 /* bytes of an answer that are read */
 
@@ -431,11 +431,12 @@ START_TEST(it_takes_a_quarter_of_the_time)
         fds[i] = ask(i % 2 == 0 ? "/slow" : "/large");
     }
     begun = now_ms();
-    while ((elapsed = now_ms() - begun) < 3000) {
+    while ((elapsed = now_ms() - begun) < 3000 || table->counts(http).requests_total <= 32) {
         struct pollfd wanted = {.fd = table->descriptor(http), .events = POLLIN};
         uint64_t before;
         char some[65536];
 
+        ck_assert_msg(elapsed < 3000 + (uint64_t)LIMIT_MS, "no client gets to ask again");
         for (size_t i = 0; i < 32; i++) { /* clients read everything and ask again */
             ssize_t size = recv(fds[i], some, sizeof some, MSG_DONTWAIT);
 
@@ -452,7 +453,6 @@ START_TEST(it_takes_a_quarter_of_the_time)
     }
     ck_assert_msg(spent_us * 3 < elapsed * 1000, "%lu us of %lu ms", (unsigned long)spent_us,
                   (unsigned long)elapsed);
-    ck_assert_uint_gt(table->counts(http).requests_total, 32);
     for (size_t i = 0; i < 32; i++) {
         close(fds[i]);
     }

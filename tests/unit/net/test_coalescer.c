@@ -8,7 +8,7 @@
 
 #define MS YK_MS
 #define SENT 400 /* datagrams, one each millisecond */
-#define LIMIT_MS 30000
+#define LIMIT_MS (30000 * suite_margin())
 
 /* ---- the rate */
 

@@ -14,7 +14,7 @@
 
 /* Uses the loopback interface, and a group and port that nothing else uses. */
 #define GROUP "239.255.77.13"
-#define WAIT_MS 20000
+#define WAIT_MS (20000 * suite_margin())
 
 static struct yk_socket rx, tx;
 static struct yk_network network;

@@ -23,8 +23,8 @@
 #include "service/wall.h"
 #include "unit/files.h"
 
-#define SLOW_MS 150       /* fsync time of a slow disk */
-#define PATIENCE_MS 30000 /* limit for every expected event */
+#define SLOW_MS 150                          /* fsync time of a slow disk */
+#define PATIENCE_MS (30000 * suite_margin()) /* limit for every expected event */
 
 static struct yk_config config;
 static struct yk_auth auth;

@@ -17,9 +17,9 @@
 #include "unit/files.h"
 
 #define BOOT_ID "01234567-89ab-cdef-0123-456789abcdef"
-#define LIMIT_MS 20000
-#define STARTED_MS 5000 /* enough for a shell to begin on a busy host */
-#define SOMEBODY 12345  /* has no account */
+#define LIMIT_MS (20000 * suite_margin())
+#define STARTED_MS (5000 * suite_margin()) /* enough for a shell to begin on a busy host */
+#define SOMEBODY 12345                     /* has no account */
 
 static uv_loop_t loop;
 static struct yk_usbip_end last_end;
