@@ -14,6 +14,7 @@ KEY = b"a site key for tests only"
 GROUP = "239.121.111.107"
 PORT = 9753
 REQUEST_S = 3  # by then it is answered, and everybody has heard it
+ATTEMPTS = 3 * lab_module.PATIENCE  # of a read-only command, see missed_an_agent
 
 # Instrumented programs have to fail loudly; what a tracer makes impossible is left out by its test.
 SANITIZER_ENV = {
@@ -60,12 +61,20 @@ def yoke(host, *args, timeout=lab_module.TOOL_LIMIT_S, env=None):
     if args and args[0] in ("pair", "unpair"):
         peer.wait_for_listeners(REQUEST_S)
         args = (*args, *(() if "--timeout" in args or "--help" in args else ("--timeout", str(40 * lab_module.PATIENCE))))
-    start = time.monotonic()
-    done = host.call([YOKE, *args], env={**SANITIZER_ENV, **(env or {})}, timeout=timeout)
-    result = Result(done, time.monotonic() - start)
-    if any(word in result.err for word in SANITIZER_WORDS):
-        raise LabError(f"yoke {' '.join(map(str, args))}: {result!r}")
+    for _ in range(ATTEMPTS):
+        start = time.monotonic()
+        done = host.call([YOKE, *args], env={**SANITIZER_ENV, **(env or {})}, timeout=timeout)
+        result = Result(done, time.monotonic() - start)
+        if any(word in result.err for word in SANITIZER_WORDS):
+            raise LabError(f"yoke {' '.join(map(str, args))}: {result!r}")
+        if not (args and args[0] in ("list", "why") and missed_an_agent(host.lab, result)):
+            break
     return result
+
+
+def missed_an_agent(lab, result):
+    """The tool gave up on a local agent after 1 s, although the test has stopped none: the machine is busy."""
+    return "the agent is hung or suspended" in result.out + result.err and not any(process.is_stopped() for process in lab.processes)
 
 
 class Agent:

@@ -185,6 +185,9 @@ class Process:
     def running(self):
         return self.popen.poll() is None
 
+    def is_stopped(self):
+        return self.running() and "State:\tT" in pathlib.Path(f"/proc/{self.pid}/status").read_text()
+
     def signal(self, number):
         if self.running():
             self.popen.send_signal(number)

@@ -263,20 +263,14 @@ def test_collectors_find_no_fault(lab):
 
 def test_series_are_bounded_however_many_nodes_there_are(lab):
     served = Served(lab, "-q")
-    rogue = case.join(lab, lab.host("py"), "rogue", None)
-    body = {"role": "producer", "kind": "hdmi", "name": "n", "state": "idle", "err": None,
-            "pairing": None, "media": None}
+    host = lab.host("py")
+    host.spawn("nodes", [lab_module.BUILD / "tests/flood", "--address", host.address, "--rate", "1500", "--origins", "1500",
+                         "--psk-file", key_of(lab), "nodes"])
 
     def metrics_of_all():
-        """On a busy machine the first ones are lost before the last is heard, and all announce again."""
-        for i in range(1500):
-            rogue.send_raw(wire.encode(agent.KEY, {**FRAME, "type": "ann", "origin": f"node-{i}",
-                                                   "seq": time.time_ns(), "body": body}))
-            if i % 100 == 0:
-                time.sleep(0.01)
-        served.wait_state("all of them", lambda s: len(s["nodes"]) == 1500)
         text = served.ask("/metrics").body.decode()
-        return text if 'yoke_nodes{role="producer",state="idle"} 1500\n' in text else None
+        return text if 'yoke_nodes{role="producer",state="active"} 1500\n' in text else None
+    served.wait_state("all of them", lambda s: len(s["nodes"]) == 1500)
     text = lab_module.wait_for("all are counted", metrics_of_all)
     equal(text.count("yoke_node_info{"), 512, "nodes with series")
     true("yoke_nodes_without_series 988\n" in text, "the rest is counted")

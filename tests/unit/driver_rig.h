@@ -4,7 +4,7 @@
 #include "drivers/driver.h"
 #include "lib/suite.h"
 
-#define RIG_WAIT_MS (20000 * suite_margin())
+#define RIG_WAIT_MS (20000 * (unsigned)suite_margin())
 
 struct driver_rig {
     uv_loop_t loop;
