@@ -27,7 +27,8 @@ struct yk_rx_ring {
     struct iovec vectors[YK_SOCKET_BATCH];
     struct sockaddr_in from[YK_SOCKET_BATCH];
     struct {
-        _Alignas(max_align_t) char bytes[CMSG_SPACE(sizeof(uint32_t))];
+        _Alignas(
+            max_align_t) char bytes[CMSG_SPACE(sizeof(uint32_t)) + CMSG_SPACE(sizeof(uint8_t))];
     } controls[YK_SOCKET_BATCH];
 };
 

@@ -39,6 +39,7 @@ static bool prepare(int fd, const struct sockaddr_in *group)
     return set(fd, SOL_SOCKET, SO_REUSEADDR, 1) && set(fd, IPPROTO_IP, IP_MULTICAST_ALL, 0) &&
            set(fd, IPPROTO_IP, IP_MULTICAST_TTL, TTL) &&
            set(fd, IPPROTO_IP, IP_MULTICAST_LOOP, 1) && set(fd, SOL_SOCKET, SO_RXQ_OVFL, 1) &&
+           set(fd, IPPROTO_IP, IP_RECVTOS, 1) &&
            bind(fd, (const struct sockaddr *)group, sizeof *group) == 0;
 }
 
@@ -190,9 +191,11 @@ bool yk_socket_is_unheard(const struct yk_socket *socket_, int64_t wall_ns)
 }
 
 /* Adds new drops to the total. The kernel's count has 32 bits and starts at the opening of the
- * socket. */
-static void read_drops(struct yk_socket *socket_, struct msghdr *message)
+ * socket. Returns the TOS byte of the datagram. */
+static uint8_t read_control(struct yk_socket *socket_, struct msghdr *message)
 {
+    uint8_t tos = 0;
+
     for (struct cmsghdr *c = CMSG_FIRSTHDR(message); c != NULL; c = CMSG_NXTHDR(message, c)) {
         if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SO_RXQ_OVFL) {
             uint32_t count;
@@ -200,8 +203,11 @@ static void read_drops(struct yk_socket *socket_, struct msghdr *message)
             memcpy(&count, CMSG_DATA(c), sizeof count);
             socket_->kernel_drops += count - socket_->drops_counted;
             socket_->drops_counted = count;
+        } else if (c->cmsg_level == IPPROTO_IP && c->cmsg_type == IP_TOS) {
+            tos = *CMSG_DATA(c);
         }
     }
+    return tos;
 }
 
 size_t yk_socket_read(struct yk_socket *socket_)
@@ -220,9 +226,8 @@ size_t yk_socket_read(struct yk_socket *socket_)
         datagram->bytes = (struct yk_slice){socket_->buffers[i], message->msg_len};
         memcpy(datagram->from.ip, &ring->from[i].sin_addr, sizeof datagram->from.ip);
         datagram->from.port = ntohs(ring->from[i].sin_port);
-        datagram->from.network =
-            yk_relay_network(datagram->from.port, ntohs(socket_->group.sin_port));
-        read_drops(socket_, &message->msg_hdr);
+        yk_relay_read_headers(&datagram->from, ntohs(socket_->group.sin_port),
+                              read_control(socket_, &message->msg_hdr));
         set_lengths(&message->msg_hdr);
     }
     return count > 0 ? (size_t)count : 0;

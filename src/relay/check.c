@@ -19,7 +19,7 @@ struct check {
 
 static void on_datagram(void *owner, const struct yk_datagram *datagram)
 {
-    if (datagram->from.network == 0) {
+    if (!datagram->from.has_relay_port) { /* the running relay's copies would look like repeats */
         yk_relay_admit(owner, NULL, datagram->bytes);
     }
 }

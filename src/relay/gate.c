@@ -171,6 +171,16 @@ static void explain_age(struct yk_gate *gate, const struct yk_id *network, const
     }
 }
 
+bool yk_gate_is_relayed(struct yk_gate *gate, struct yk_slice raw, struct yk_address from)
+{
+    struct yk_frame frame;
+
+    if (from.has_relay_port && yk_receiver_verify(&gate->receiver, raw, &frame)) {
+        yk_relays_note(&gate->relays, &frame, YK_DROP_NONE, from);
+    }
+    return yk_relays_locate(&gate->relays, from).network != 0;
+}
+
 bool yk_gate_admit(struct yk_gate *gate, const struct yk_id *network, struct yk_slice raw,
                    yk_time now)
 {

@@ -47,6 +47,7 @@ static bool open_outlet(struct yk_outlet *outlet, const struct yk_socket *group)
     return fd >= 0 && setsockopt(fd, IPPROTO_IP, IP_MULTICAST_TTL, &(int){TTL}, sizeof(int)) == 0 &&
            setsockopt(fd, IPPROTO_IP, IP_MULTICAST_LOOP, &(int){1}, sizeof(int)) == 0 &&
            setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof interface) == 0 &&
+           setsockopt(fd, IPPROTO_IP, IP_TOS, &(int){YK_RELAY_TOS}, sizeof(int)) == 0 &&
            bind_port(outlet, group) &&
            connect(fd, (const struct sockaddr *)&group->group, sizeof group->group) == 0 &&
            getsockname(fd, (struct sockaddr *)&outlet->source,

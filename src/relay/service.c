@@ -33,15 +33,17 @@ static void on_datagram(void *owner, const struct yk_datagram *datagram)
     struct service *service = owner;
     struct yk_relay *relay = &service->relay;
 
-    if (datagram->from.network != 0) { /* relayed frames are never relayed again */
+    /* Relayed frames are never relayed again. */
+    if (yk_outlets_include(&service->outlets, datagram->from)) {
+        return;
+    }
+    if (yk_gate_is_relayed(&relay->gate, datagram->bytes, datagram->from)) {
         const uint8_t *ip = datagram->from.ip;
 
-        if (!yk_outlets_include(&service->outlets, datagram->from)) {
-            yk_relay_problem_note(&relay->problems, YK_RELAY_SECOND, yk_now(),
-                                  "a second relay sends to this network from %u.%u.%u.%u; stop one "
-                                  "of the two",
-                                  ip[0], ip[1], ip[2], ip[3]);
-        }
+        yk_relay_problem_note(&relay->problems, YK_RELAY_SECOND, yk_now(),
+                              "a second relay sends to this network from %u.%u.%u.%u; stop one "
+                              "of the two",
+                              ip[0], ip[1], ip[2], ip[3]);
         return;
     }
     if (!yk_relay_admit(relay, NULL, datagram->bytes)) {

@@ -205,8 +205,7 @@ static enum part read_ip(const struct yk_capture_group *group, struct yk_slice p
     }
     memcpy(datagram->from.ip, ip + 12, sizeof datagram->from.ip);
     datagram->from.port = (uint16_t)get16(ip + header);
-    datagram->from.network =
-        yk_relay_network(datagram->from.port, (uint16_t)get16(ip + header + 2));
+    yk_relay_read_headers(&datagram->from, group->port, ip[1]);
     datagram->bytes = (struct yk_slice){ip + header + UDP_HEADER, size - UDP_HEADER};
     return WHOLE;
 }

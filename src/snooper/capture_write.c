@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "core/wire/relay_port.h"
 #include "snooper/capture.h"
 
 #define IP_HEADER 20 /* bytes of an IPv4 header without options */
@@ -175,6 +176,7 @@ static size_t make_packet(const struct yk_capture_group *group, const struct yk_
 
     memset(out, 0, IP_HEADER + UDP_HEADER);
     out[0] = IP_VERSION_AND_LENGTH;
+    out[1] = datagram->from.has_relay_mark ? YK_RELAY_TOS : 0;
     put16(out + 2, (unsigned)whole);
     out[6] = IP_DO_NOT_FRAGMENT;
     out[8] = TIME_TO_LIVE;

@@ -116,8 +116,8 @@ static void on_datagram(struct yk_control *control, struct yk_slice bytes, struc
     yk_control_observed(control);
     yk_clock_receive(control, received);
     if (received->verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
-        yk_stated_networks_receive(control, &received->frame, from.network);
-        yk_answers_receive(control, &received->frame, from);
+        yk_stated_networks_receive(control, &received->frame, received->from.network);
+        yk_answers_receive(control, &received->frame, received->from);
     }
 }
 

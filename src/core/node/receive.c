@@ -304,7 +304,7 @@ void yk_node_receive(struct yk_node *node, struct yk_slice bytes, struct yk_addr
     }
     if (yk_id_equal(&frame.origin, &node->options.id)) { /* changes no state; it is only reported */
         if (drop != YK_DROP_DUP) {
-            on_own_id(node, &frame, drop, from);
+            on_own_id(node, &frame, drop, yk_relays_locate(&node->site.relays, from));
         }
         return;
     }

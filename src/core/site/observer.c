@@ -192,12 +192,12 @@ void yk_observer_receive(struct yk_observer *observer, struct yk_slice raw, stru
     begin(observer, now);
     memset(received, 0, sizeof *received);
     received->now = observer->now;
-    received->from = from;
     received->raw = raw;
     received->key = "";
     observer->site.receiver.decoder.encoded = (struct yk_slice){NULL, 0};
     received->verdict =
         yk_site_receive(&observer->site, raw, from, observer->now, &received->frame, &change);
+    received->from = yk_relays_locate(&observer->site.relays, from);
     received->trusted = yk_drop_is_verified(received->verdict);
     describe(observer, received);
     if (received->verdict == YK_DROP_NONE &&

@@ -254,6 +254,18 @@ bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, 
     return has_two_senders;
 }
 
+void yk_peers_note_relay(struct yk_peers *peers, struct yk_address relay)
+{
+    for (struct yk_peer *peer = yk_table_oldest(&peers->table); peer != NULL;
+         peer = yk_table_next(&peers->table, peer)) {
+        struct yk_network_count before = count_of(peer);
+
+        yk_source_note_relay(&peer->source, relay, peer->traits.address.ip);
+        recount(peers, peer, before);
+        reindex(peers, peer, YK_BY_HOST, bucket_of(0, yk_peer_host(peer), 4));
+    }
+}
+
 void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uint8_t here[4],
                        const uint8_t there[4], yk_time now)
 {

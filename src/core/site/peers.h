@@ -37,6 +37,9 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
  * announcement must be recorded first. True when the frame proves that two senders use the id. */
 bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, enum yk_drop drop,
                           struct yk_address from, yk_time now);
+/* Moves the peers that were heard from this address, before it proved to be a relay's, to its
+ * network. */
+void yk_peers_note_relay(struct yk_peers *peers, struct yk_address relay);
 /* Records that an agent reported two senders for the id of a known peer. */
 void yk_peers_note_two(struct yk_peers *peers, const struct yk_id *id, const uint8_t here[4],
                        const uint8_t there[4], yk_time now);

@@ -48,24 +48,41 @@ bool yk_receiver_is_ahead(const struct yk_receiver *rx, uint64_t seq, yk_time no
     return seq > bound && seq - bound > YK_SEQ_FUTURE;
 }
 
-/* Checks in the order of docs/protocol.md#admission. The first check that fails gives
- * the reason for the drop. */
-static enum yk_drop check(struct yk_receiver *rx, struct yk_slice raw, yk_time now,
-                          struct yk_frame *frame, const struct yk_key **signer)
+static inline enum yk_drop read_signed(struct yk_receiver *rx, struct yk_slice raw,
+                                       struct yk_frame *frame, struct yk_digest *digest,
+                                       const struct yk_key **signer)
 {
     enum yk_drop drop = yk_frame_read_envelope(&rx->decoder, raw, rx->path, frame);
     struct yk_slice parts[2];
-    struct yk_digest digest;
 
     if (drop != YK_DROP_NONE) {
         return drop;
     }
     yk_frame_signed_parts(&rx->decoder, parts);
-    if (!yk_auth_verify(rx->auth, parts, rx->decoder.sig, &digest, signer)) {
+    if (!yk_auth_verify(rx->auth, parts, rx->decoder.sig, digest, signer)) {
         return YK_DROP_AUTH;
     }
-    if (!yk_frame_read_body(&rx->decoder, frame)) {
-        return YK_DROP_MALFORMED;
+    return yk_frame_read_body(&rx->decoder, frame) ? YK_DROP_NONE : YK_DROP_MALFORMED;
+}
+
+bool yk_receiver_verify(struct yk_receiver *rx, struct yk_slice raw, struct yk_frame *frame)
+{
+    const struct yk_key *signer;
+    struct yk_digest digest;
+
+    return read_signed(rx, raw, frame, &digest, &signer) == YK_DROP_NONE;
+}
+
+/* Checks in the order of docs/protocol.md#admission. The first check that fails gives
+ * the reason for the drop. */
+static enum yk_drop check(struct yk_receiver *rx, struct yk_slice raw, yk_time now,
+                          struct yk_frame *frame, const struct yk_key **signer)
+{
+    struct yk_digest digest;
+    enum yk_drop drop = read_signed(rx, raw, frame, &digest, signer);
+
+    if (drop != YK_DROP_NONE) {
+        return drop;
     }
     if (yk_receiver_is_ahead(rx, frame->seq, now)) {
         return YK_DROP_STALE;

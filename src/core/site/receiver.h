@@ -49,6 +49,10 @@ void yk_receiver_init(struct yk_receiver *rx, void *memory, uint32_t tracked,
  * (docs/protocol.md#clocks). */
 bool yk_receiver_is_ahead(const struct yk_receiver *rx, uint64_t seq, yk_time now);
 
+/* True for a valid and correctly signed frame, however old. Counts and records nothing. */
+YK_MUST_USE bool yk_receiver_verify(struct yk_receiver *rx, struct yk_slice raw,
+                                    struct yk_frame *frame);
+
 /* Checks a datagram and counts the result in `drops`. Gives YK_DROP_NONE and fills `frame`, or
  * gives the reason for the drop. Only an accepted frame raises the highest sequence number known of
  * its sender. `frame` is valid until the next call. */

@@ -12,12 +12,26 @@ void yk_site_init(struct yk_site *site, void *memory, uint32_t tracked, const st
 
     memset(&site->self, 0, sizeof site->self);
     site->replay_due = 0;
+    site->relays.count = 0;
     yk_receiver_init(&site->receiver, memory, tracked, auth, wall, hash_seed);
     yk_peers_init(&site->peers, peers, tracked, hash_seed);
 }
 
-void yk_site_record(struct yk_site *site, const struct yk_frame *frame, struct yk_address from,
-                    const char *key, yk_time now, struct yk_peer_change *change)
+/* Returns `from` with its network, according to this frame and the earlier ones. */
+static struct yk_address locate(struct yk_site *site, const struct yk_frame *frame,
+                                enum yk_drop drop, struct yk_address from)
+{
+    bool is_new = yk_drop_is_verified(drop) && yk_relays_note(&site->relays, frame, drop, from);
+
+    from = yk_relays_locate(&site->relays, from);
+    if (is_new) {
+        yk_peers_note_relay(&site->peers, from);
+    }
+    return from;
+}
+
+static void record(struct yk_site *site, const struct yk_frame *frame, struct yk_address from,
+                   const char *key, yk_time now, struct yk_peer_change *change)
 {
     memset(change, 0, sizeof *change);
     if (frame->type == YK_TYPE_ANN) {
@@ -27,6 +41,12 @@ void yk_site_record(struct yk_site *site, const struct yk_frame *frame, struct y
         change->has_left = frame->type == YK_TYPE_BYE && yk_peers_bye(&site->peers, &frame->origin);
     }
     change->has_two_senders = yk_peers_note_source(&site->peers, frame, YK_DROP_NONE, from, now);
+}
+
+void yk_site_record(struct yk_site *site, const struct yk_frame *frame, struct yk_address from,
+                    const char *key, yk_time now, struct yk_peer_change *change)
+{
+    record(site, frame, locate(site, frame, YK_DROP_NONE, from), key, now, change);
 }
 
 static void note_clock(struct yk_site *site, const struct yk_frame *frame,
@@ -98,6 +118,7 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
     enum yk_drop drop = yk_receiver_admit(&site->receiver, bytes, now, frame);
 
     memset(change, 0, sizeof *change);
+    from = locate(site, frame, drop, from);
     if (drop != YK_DROP_NONE) {
         note_refused(site, frame, drop, from, now);
     }
@@ -109,7 +130,7 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
         change->has_two_senders = yk_peers_note_source(&site->peers, frame, drop, from, now);
         return drop;
     }
-    yk_site_record(site, frame, from, yk_receiver_signer(&site->receiver), now, change);
+    record(site, frame, from, yk_receiver_signer(&site->receiver), now, change);
     if (frame->type == YK_TYPE_ANN) {
         note_clock(site, frame, change->peer, now);
     }

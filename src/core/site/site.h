@@ -6,6 +6,7 @@
 #include "core/site/clocks.h"
 #include "core/site/peers.h"
 #include "core/site/receiver.h"
+#include "core/site/relays.h"
 
 /* Why frames with a certain origin are refused. Only for messages to people: the origin of a
  * refused frame may be forged. */
@@ -29,6 +30,7 @@ struct yk_refused {
 struct yk_site {
     struct yk_receiver receiver;
     struct yk_peers peers;
+    struct yk_relays relays;
     /* our own id: its frames are checked but not recorded; "none": all frames are recorded */
     struct yk_id self;
     yk_time replay_due;
@@ -43,7 +45,8 @@ void yk_site_init(struct yk_site *site, void *memory, uint32_t tracked, const st
                   struct yk_wall wall, uint64_t hash_seed);
 
 /* Checks a datagram (docs/protocol.md#admission) and, if it is accepted, records it. Fills `frame`
- * as yk_receiver_admit does, and `change` with what changed. */
+ * as yk_receiver_admit does, and `change` with what changed. Afterwards, yk_relays_locate tells
+ * the network of `from`. */
 enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct yk_address from,
                              yk_time now, struct yk_frame *frame, struct yk_peer_change *change);
 /* The last refused frame with this origin, if it was received within

@@ -124,3 +124,25 @@ bool yk_source_note(struct yk_source *source, const struct yk_frame *frame, enum
     }
     return false;
 }
+
+/* True when `address` was the relay's. */
+static bool relocate(struct yk_address *address, struct yk_address relay)
+{
+    bool is_relay =
+        address->port == relay.network && memcmp(address->ip, relay.ip, sizeof relay.ip) == 0;
+
+    if (is_relay) {
+        address->network = relay.network;
+    }
+    return is_relay;
+}
+
+void yk_source_note_relay(struct yk_source *source, struct yk_address relay,
+                          const uint8_t announced[4])
+{
+    relocate(&source->address, relay);
+    relocate(&source->other, relay);
+    if (relocate(&source->accepted_at, relay)) {
+        set_host(source->accepted_host, announced);
+    }
+}

@@ -32,3 +32,7 @@ struct yk_source {
  * True when this frame proves that two senders use the id. */
 bool yk_source_note(struct yk_source *source, const struct yk_frame *frame, enum yk_drop drop,
                     struct yk_address from, yk_time now);
+/* Corrects the addresses that have proved to be those of `relay`. `announced` is the address that
+ * the node announces. */
+void yk_source_note_relay(struct yk_source *source, struct yk_address relay,
+                          const uint8_t announced[4]);

@@ -1,4 +1,4 @@
-/* relay_port.h - the UDP source ports that mark relayed frames (docs/protocol.md#relays). A relay
+/* relay_port.h - the UDP source ports and DSCP of relayed frames (docs/protocol.md#relays). A relay
  * cannot change a signed frame, so it sends the frames of each other network from a port of its own. */
 #pragma once
 
@@ -6,18 +6,21 @@
 
 #define YK_RELAY_PORT_FIRST 20480 /* below the ephemeral ports of all common systems */
 #define YK_RELAY_PORTS 4096
+/* DSCP 7 marks a relay's datagrams. It is reserved for local use, and its class is best effort. */
+#define YK_RELAY_TOS (7 << 2)
 /* A relay drops older frames from other networks. When it is new, it has no sequence numbers to
  * compare a replayed frame with, only the frame's age. */
 #define YK_RELAY_AGE_MAX (300 * YK_SECOND)
 
-/* The network that a datagram to `control_port` comes from; see struct yk_address. */
-static inline uint16_t yk_relay_network(uint16_t source_port, uint16_t control_port)
+/* Records what the headers of a datagram to `control_port` have in common with a relay's. */
+static inline void yk_relay_read_headers(struct yk_address *from, uint16_t control_port,
+                                         uint8_t tos)
 {
-    bool is_relayed = source_port >= YK_RELAY_PORT_FIRST &&
-                      source_port < YK_RELAY_PORT_FIRST + YK_RELAY_PORTS &&
-                      source_port != control_port;
-
-    return is_relayed ? source_port : 0;
+    from->network = 0;
+    from->has_relay_port = from->port >= YK_RELAY_PORT_FIRST &&
+                           from->port < YK_RELAY_PORT_FIRST + YK_RELAY_PORTS &&
+                           from->port != control_port;
+    from->has_relay_mark = tos >> 2 == YK_RELAY_TOS >> 2; /* the low bits are ECN */
 }
 
 /* The port for the network with this name. If it is in use or is the control port, the relay tries

@@ -110,6 +110,7 @@ struct yk_address {
     uint8_t ip[4];
     uint16_t port; /* in host byte order */
     /* 0: the receiver's own network. Otherwise `ip` is a relay's, and this number identifies the
-     * sender's network to this receiver (relay_port.h). */
+     * sender's network to this receiver. Only core/site/relays.h decides it. */
     uint16_t network;
+    bool has_relay_port, has_relay_mark; /* see relay_port.h */
 };

@@ -291,15 +291,13 @@ START_TEST(networks_beyond_the_table_are_not_counted)
 }
 END_TEST
 
-START_TEST(only_reserved_ports_other_than_the_control_port_mark_a_relay)
+START_TEST(a_relay_chooses_only_relay_ports)
 {
-    ck_assert_uint_eq(yk_relay_network(20479, 9753), 0);
-    ck_assert_uint_eq(yk_relay_network(20480, 9753), 20480);
-    ck_assert_uint_eq(yk_relay_network(24575, 9753), 24575);
-    ck_assert_uint_eq(yk_relay_network(24576, 9753), 0);
-    ck_assert_uint_eq(yk_relay_network(21000, 21000), 0);
     for (unsigned attempt = 0; attempt <= YK_RELAY_PORTS; attempt++) {
-        ck_assert_uint_ne(yk_relay_network(yk_relay_port(yk_slice_of("hall-3"), attempt), 1), 0);
+        struct yk_address from = {.port = yk_relay_port(yk_slice_of("hall-3"), attempt)};
+
+        yk_relay_read_headers(&from, 1, 0);
+        ck_assert(from.has_relay_port);
     }
     ck_assert_str_eq(YK_SUBNET_TEXT(((struct yk_host_address){{192, 168, 7, 200}, 26})),
                      "192.168.7.192/26");
@@ -319,7 +317,7 @@ int main(void)
         old_agents_with_one_id_are_placed_behind_the_relay,
         a_node_of_a_network_beyond_the_table_is_only_offline,
         networks_beyond_the_table_are_not_counted,
-        only_reserved_ports_other_than_the_control_port_mark_a_relay,
+        a_relay_chooses_only_relay_ports,
         NULL};
 
     return suite_main("networks", tests);
