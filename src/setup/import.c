@@ -6,6 +6,7 @@
 #include "setup/adopt.h"
 #include "setup/appliance.h"
 #include "setup/await.h"
+#include "setup/import_marker.h"
 #include "setup/import_plan.h"
 #include "setup/import_retune.h"
 #include "setup/memory.h"
@@ -186,6 +187,9 @@ static bool run_plan(struct yk_import *import, struct yk_refusal *why)
     good = yk_plan_run(&import->plan, why) &&
            yk_survey_load_new_key(import->context, &import->plan, why) &&
            yk_await_online(import->context, started, count, since, why);
+    for (size_t i = 0; good && i < import->roster.count; i++) {
+        yk_import_marker_remove(import->items[i].row->id.text);
+    }
     free(started);
     return good;
 }

@@ -1,11 +1,10 @@
 #include "setup/import_plan.h"
 
-#include "base/owner.h"
 #include "config/folder.h"
-#include "config/store.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/appliance.h"
+#include "setup/import_marker.h"
 #include "setup/memory.h"
 #include "setup/service.h"
 
@@ -84,10 +83,9 @@ static bool draft_existing(struct yk_import_change *change, const struct yk_impo
     }
     /* Root creates the file, so a configuration must not choose the place. */
     change->needs_state = is_in_folder(item) && !yk_file_is_there(state_file) &&
-                          strcmp(state_file, default_state_file(path, item)) == 0;
-    yk_owner_begin();
-    has_state = change->needs_state || yk_statefile_load(state_file, &state, why);
-    yk_owner_end();
+                          strcmp(state_file, default_state_file(path, item)) == 0 &&
+                          yk_import_marker_is_valid(item->row->id.text);
+    has_state = change->needs_state || yk_known_node_load_state(item->node, &state, why);
     change->pairing = state.pairing;
     return has_state;
 }
@@ -159,7 +157,10 @@ static bool plan_files(struct yk_import *import, size_t i, struct yk_refusal *wh
                                                        &import->inventory, item->channel);
     char state_file[YK_PATH_MAX];
 
-    /* The node file comes first: a second run completes a node that has no state. */
+    /* Marker, node file, state: a second run completes a marked node that has no state. */
+    if (item->place == YK_IMPORT_NEW) {
+        yk_import_marker_plan(&import->plan, item->row->id.text);
+    }
     if (item->place == YK_IMPORT_NEW || yk_import_edits(change)) {
         yk_node_file_save(&change->file, &import->plan);
     }

@@ -6,11 +6,13 @@
 
 #include "base/file.h"
 #include "base/name.h"
+#include "base/owner.h"
 #include "command/print.h"
 #include "config/config_defaults.h"
 #include "config/config_site.h"
 #include "config/folder.h"
 #include "config/site_file.h"
+#include "config/store.h"
 #include "diagnosis/successor.h"
 #include "diagnosis/verdict.h"
 #include "setup/address.h"
@@ -89,6 +91,7 @@ static void add_file(struct yk_inventory *inventory, const char *file, bool is_i
     yk_config_id_of(file, &node->id);
     node->file = yk_checked(strdup(file));
     node->is_in_folder = is_in_folder;
+    node->state_not_found = legacy->state_not_found;
     yk_config_add_own(root, file);
     read_document(node, root);
     json_decref(root);
@@ -168,6 +171,25 @@ void yk_inventory_free(struct yk_inventory *inventory)
     }
     free(inventory->nodes);
     *inventory = (struct yk_inventory){0};
+}
+
+bool yk_known_node_load_state(const struct yk_known_node *node, struct yk_durable *state,
+                              struct yk_refusal *why)
+{
+    struct stat facts;
+    bool is_missing, is_loaded;
+
+    yk_owner_begin();
+    is_missing = lstat(node->state_file, &facts) != 0 && errno == ENOENT;
+    is_loaded = !is_missing && yk_statefile_load(node->state_file, state, why);
+    yk_owner_end();
+    if (is_missing) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "state_file %s: does not exist; restore it from a backup, or run \"yoke "
+                         "agent --config %s --commission\" to start %s as a new node",
+                         node->state_file, node->file, node->id.text);
+    }
+    return is_loaded;
 }
 
 /* ---- searching */

@@ -15,6 +15,7 @@ struct yk_known_node {
     char *file, *state_file;          /* NULL: it runs on another host */
     char host[YK_LOCATION_MAX];       /* of that other host */
     bool is_in_folder;
+    bool state_not_found;   /* its relative path may start in the agent's working directory */
     bool is_offline;        /* that other host has stopped announcing it */
     bool is_unplugged;      /* its agent runs on this host, but its appliance does not respond */
     struct yk_id successor; /* then the node that seems to have replaced it, if any */
@@ -49,6 +50,11 @@ struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventor
 /* Reads what a node announces into `node`. One in another network gets no address and no channel:
  * here, they may belong to other devices. */
 void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer);
+
+/* Reads the state file of a node on this host. If it is missing, `why` has the command that
+ * recovers this node. */
+bool yk_known_node_load_state(const struct yk_known_node *node, struct yk_durable *state,
+                              struct yk_refusal *why);
 
 #define YK_KNOWN_LABEL_MAX (YK_ID_MAX + YK_NAME_BYTES_MAX + YK_LOCATION_MAX + 16)
 /* Writes a text like bar-1 "Bar 1" on 10.0.9.12, and returns `out`. */

@@ -9,6 +9,7 @@
 #include "config/folder.h"
 #include "config/settings_file.h"
 #include "config/store.h"
+#include "setup/import_marker.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
 #include "setup/power.h"
@@ -38,6 +39,7 @@ static void forget_node(struct yk_plan *plan, const char *file, const char *id)
     char state[YK_PATH_MAX];
 
     find_state(state, file, id);
+    yk_import_marker_plan_removal(plan, id);
     if (yk_file_is_there(state)) {
         yk_plan_add(plan, YK_STEP_FORGET, "", "%s", state);
     }

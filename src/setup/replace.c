@@ -2,11 +2,9 @@
  * presets, settings and route. */
 #include <assert.h>
 
-#include "base/owner.h"
 #include "command/print.h"
 #include "config/folder.h"
 #include "config/guard.h"
-#include "config/store.h"
 #include "diagnosis/trouble.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
@@ -69,6 +67,14 @@ static bool find_node(struct replacing *replacing, const struct yk_peers *peers,
                       id));
 }
 
+/* The agent has to restart, which it cannot do without its state. */
+static bool check_state(const struct yk_known_node *node, struct yk_refusal *why)
+{
+    struct yk_durable state;
+
+    return node->state_not_found || yk_known_node_load_state(node, &state, why);
+}
+
 /* The node's own file names its network and key, so the files are read before the site. */
 static bool survey(struct replacing *replacing, struct yk_refusal *why)
 {
@@ -99,14 +105,10 @@ static struct yk_pairing pairing_of(const struct replacing *replacing,
     struct yk_durable state = {0};
     struct yk_refusal ignored;
 
-    if (node->file != NULL) {
-        yk_owner_begin();
-        yk_statefile_load(node->state_file, &state, &ignored);
-        yk_owner_end();
-    } else if (peer != NULL) {
-        state.pairing = peer->pairing;
+    if (node->file != NULL && yk_known_node_load_state(node, &state, &ignored)) {
+        return state.pairing;
     }
-    return state.pairing;
+    return peer != NULL ? peer->pairing : (struct yk_pairing){0};
 }
 
 static bool has_screens(const struct replacing *replacing, const struct yk_id *source)
@@ -142,8 +144,14 @@ static bool is_watched(const struct replacing *replacing, const struct yk_known_
 /* Returns why a node is not a spare; NULL: it is one. */
 static const char *find_use(const struct replacing *replacing, const struct yk_known_node *node)
 {
+    struct yk_durable state;
+    struct yk_refusal ignored;
+
     if (node->file == NULL) {
         return "runs on another host";
+    }
+    if (node->role == YK_ROLE_CONSUMER && !yk_known_node_load_state(node, &state, &ignored)) {
+        return "may be showing a source (its state file is missing or unreadable)";
     }
     if (node->role == YK_ROLE_CONSUMER && is_watched(replacing, node)) {
         return "is showing a source";
@@ -275,7 +283,8 @@ static bool prepare(struct replacing *replacing, struct yk_refusal *why)
                          "replace: missing address; specify the new device with --host ADDRESS");
     }
     return yk_appliance_parse_host(&replacing->device.address, replacing->options->host, why) &&
-           survey(replacing, why) && check_device(replacing, why) && make_plan(replacing, why) &&
+           survey(replacing, why) && check_state(replacing->node, why) &&
+           check_device(replacing, why) && make_plan(replacing, why) &&
            remove_spare(replacing, why);
 }
 

@@ -227,4 +227,44 @@ def test_an_import_that_was_killed_can_be_run_again(lab: Lab) -> None:
     server.add_sheet(SMALL)
     server.wait_showing({"bar-1": "sky", "bar-2": "news"})
     equal(server.nodes()["sky"]["name"], "Sky", "the name that the first run had only written")
+    equal(list(server.box.state.glob("*.importing")), [], "markers")
     assert_only_read(rack)
+
+
+def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    state, file = "/var/lib/yoke/bar-2.json", "/etc/yoke/appliances/bar-2.json"
+    remedy = f"yoke agent --config {file} --commission"
+    server.add_sheet(SMALL, "--no-service")
+    (server.box.state / "bar-2.json").unlink()
+    before = server.snapshot()
+    for options in ((), ("--dry-run",)):
+        refused(server.yoke("add", "--csv", server.write_sheet(SMALL), *options), 78, "row 5, column A (id)", state, remedy)
+    refused(server.yoke("replace", "bar-2", "--host", rack.decoder(channel=1).address), 78, state, remedy)
+    refused(server.yoke("replace", "bar-1", "--host", "10.78.0.4"), 73, "bar-2", "state file is missing")
+    true(server.systemd.unit().start(), "the other nodes start")
+    process = server.systemd.unit().process
+    assert process is not None
+    process.wait_log(f"bar-2: not started: state_file {state}: does not exist")
+    process.signal(signal.SIGHUP)
+    process.wait_log("configuration reloaded")
+    equal(server.snapshot(), before, "the files after the refusals, a start and a reload")
+    server.succeed(*remedy.split()[1:])
+    server.add_sheet(SMALL)
+    server.wait_showing({"bar-1": "sky", "bar-2": "news"})
+    assert_only_read(rack)
+
+
+def test_an_unfinished_import_does_not_excuse_a_node_that_has_run(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    importing = server.host.spawn("import", [agent.YOKE, "add", "--csv", server.write_sheet(SMALL)], server.systemd.env)
+    server.systemd.before_command = lambda _: f"killed with {importing.kill()}"
+    equal(importing.wait(), -9, "the first run")
+    server.systemd.before_command = lambda _: None
+    true(server.systemd.unit().start(), "the agent starts, as after a reboot")
+    server.wait_showing({"bar-2": "news"})
+    server.systemd.unit().stop()
+    (server.box.state / "bar-2.json").unlink()
+    refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "bar-2.json: does not exist", "--commission")
+    server.succeed("remove", "bar-2")
+    equal(list(server.box.state.glob("bar-2*.importing")), [], "the marker of a removed node")
