@@ -4,9 +4,24 @@
  * address space cannot provide. */
 #define STACK_BYTES (1024 * 1024)
 
+struct queue {
+    struct yk_work *first, **end;
+    unsigned running, running_max;
+};
+
 static int threadless; /* errno */
-static unsigned running;
-static struct yk_work *first_waiting, **end_of_waiting = &first_waiting;
+static struct queue foreground = {.end = &foreground.first, .running_max = YK_WORK_THREADS_MAX};
+static struct queue background = {.end = &background.first, .running_max = YK_WORK_BACKGROUND_MAX};
+
+static struct queue *queue_of(const struct yk_work *work)
+{
+    return work->is_background ? &background : &foreground;
+}
+
+static unsigned count_running(void)
+{
+    return foreground.running + background.running;
+}
 
 static void run(void *context)
 {
@@ -23,25 +38,36 @@ static void closed(uv_handle_t *ended)
     work->done(work->owner);
 }
 
-static void start_waiting(void)
+static void start_from(struct queue *queue)
 {
     const uv_thread_options_t options = {.flags = UV_THREAD_HAS_STACK_SIZE,
                                          .stack_size = STACK_BYTES};
 
-    while (first_waiting != NULL && running < YK_WORK_THREADS_MAX) {
-        struct yk_work *work = first_waiting;
+    while (queue->first != NULL && queue->running < queue->running_max &&
+           count_running() < YK_WORK_THREADS_MAX) {
+        struct yk_work *work = queue->first;
+        int error = -uv_thread_create_ex(&work->thread, &options, run, work);
 
-        first_waiting = work->next;
-        if (first_waiting == NULL) {
-            end_of_waiting = &first_waiting;
+        if (error != 0 && work->is_background && count_running() > 0) {
+            return; /* rather than block the loop, try again when other work ends */
         }
-        running++;
-        threadless = -uv_thread_create_ex(&work->thread, &options, run, work);
-        work->has_thread = threadless == 0;
+        queue->first = work->next;
+        if (queue->first == NULL) {
+            queue->end = &queue->first;
+        }
+        queue->running++;
+        threadless = error;
+        work->has_thread = error == 0;
         if (!work->has_thread) {
             run(work);
         }
     }
+}
+
+static void start_waiting(void)
+{
+    start_from(&foreground);
+    start_from(&background);
 }
 
 static void on_ended(uv_async_t *ended)
@@ -52,7 +78,7 @@ static void on_ended(uv_async_t *ended)
         uv_thread_join(&work->thread);
     }
     uv_close((uv_handle_t *)ended, closed);
-    running--;
+    queue_of(work)->running--;
     start_waiting();
 }
 
@@ -67,8 +93,8 @@ void yk_work_begin(struct yk_work *work, uv_loop_t *loop, void *owner, void (*ru
                   on_ended);
     work->ended.data = work;
     work->next = NULL;
-    *end_of_waiting = work;
-    end_of_waiting = &work->next;
+    *queue_of(work)->end = work;
+    queue_of(work)->end = &work->next;
     start_waiting();
 }
 

@@ -6,12 +6,16 @@
 #include <uv.h>
 
 #define YK_WORK_THREADS_MAX 32 /* further work waits, and starts in the order of arrival */
+/* Background work can take only this many of those threads, and starts after all other work. So it
+ * cannot hold up that work, even if it hangs. */
+#define YK_WORK_BACKGROUND_MAX 16
 
 struct yk_work {
     struct yk_work *next; /* while waiting for a thread */
     uv_thread_t thread;
     uv_async_t ended;
     _Bool has_thread;
+    _Bool is_background; /* set by the owner, while the work is idle */
     void *owner;
     void (*run)(void *owner); /* runs in the thread */
     void (*done)(

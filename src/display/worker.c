@@ -45,6 +45,7 @@ void yk_display_worker_start(struct yk_display_worker *worker, enum yk_display_r
     worker->request = request;
     worker->result = (struct yk_display_result){0};
     worker->is_busy = true;
+    worker->work.is_background = true; /* a slow display must not delay a pairing's save */
     yk_work_begin(&worker->work, worker->env.loop, worker, run, finish);
 }
 

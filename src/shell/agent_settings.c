@@ -174,6 +174,7 @@ void yk_agent_settings_open(struct yk_agent_node *node, void (*wake)(struct yk_a
              (int)(sizeof path - sizeof YK_SETTINGS_SUFFIX), node->config->state_file);
     settings->wake = wake;
     yk_saver_init(&settings->saver, path, node, saved);
+    settings->saver.work.is_background = true; /* settings must not delay a pairing's save */
     if (!yk_settings_file_load(path, &settings->loaded, cause)) {
         yk_log_from(
             &node->log, YK_LOG_WARNING,

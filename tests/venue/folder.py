@@ -14,7 +14,7 @@ import web
 from appliance_rack import Rack
 from case import equal, exits, true
 from clock import Clock
-from lab import BUILD, Lab, wait_for
+from lab import BUILD, DEADLINE_S, Lab, wait_for
 from node_folder import Folder
 
 THREADS_MAX = 32  # YK_WORK_THREADS_MAX
@@ -182,3 +182,24 @@ def test_a_hanging_disk_takes_a_bounded_number_of_threads(lab: Lab) -> None:
     true(all(node["live"] and node["state"] == "active" for node in folder.nodes().values()), "all keep running")
     hangs.unlink()
     folder.wait("all are switched", lambda nodes: all(nodes[one]["pairing"]["producer"] == "sky-2" for one in ids))
+
+
+def test_hanging_saves_of_settings_delay_no_pairing(lab: Lab) -> None:
+    case.need_plain_build("a preloaded disk")
+    folder, ids = bar(lab, THREADS_MAX + 2)
+    hangs = lab.dir / "hangs"
+    env = {"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs), "YOKE_TEST_DISK_ONLY": ".settings"}
+    single = case.decoder(lab, "single", start=False).commission()
+    single.start(env=env)
+    folder.start(env)
+    folder.wait_active(*ids)
+    single.wait_hears("sky-2")
+    hangs.touch()
+    sender = case.join(lab, single.host, "tool", None)
+    for one in ("single", *ids):
+        sender.send("evt", {"event": "set", "detail": {"screen": one, "settings": {"name": [5, f"New {one}"]}}})
+    wait_for("settings are being written", lambda: all(any(path.glob(".*.settings.*.tmp")) for path in (folder.states, single.state_dir)))
+    exits(folder.yoke("pair", "single", *ids, "sky-2", "--timeout", str(DEADLINE_S)), 0, "pair while settings hang")
+    equal([path for states in (folder.states, single.state_dir) for path in states.glob("*.settings")], [], "saved settings")
+    hangs.unlink()
+    folder.wait("all are renamed", lambda nodes: all(nodes[one]["name"] == f"New {one}" for one in ids))
