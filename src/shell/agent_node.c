@@ -44,6 +44,9 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
     struct yk_agent_node *node;
 
     yk_agent_node_options(&options, config, agent->args->auth);
+    if (agent->sharing != NULL) { /* not for the first node, which is created before the filter */
+        options.directory = yk_filter_directory(&agent->sharing->filter);
+    }
     if (!yk_random(&options.seed, sizeof options.seed, why)) {
         return NULL;
     }

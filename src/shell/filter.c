@@ -12,6 +12,28 @@ void yk_filter_init(struct yk_filter *filter, void *memory, uint32_t tracked, ui
     yk_table_init(&filter->announced, memory, tracked, sizeof(struct yk_announced), hash_seed);
 }
 
+static struct yk_node_type find_type(const void *self, const struct yk_id *id, yk_time now)
+{
+    const struct yk_filter *filter = self;
+    const struct yk_announced *record = yk_table_find(&filter->announced, id);
+
+    return record != NULL && now < record->at + YK_PEER_FORGET
+               ? record->type
+               : (struct yk_node_type){.role = YK_ROLE_NONE};
+}
+
+struct yk_directory yk_filter_directory(const struct yk_filter *filter)
+{
+    return (struct yk_directory){find_type, filter};
+}
+
+void yk_filter_follow(struct yk_filter_node *node, const struct yk_node_view *view)
+{
+    node->is_comparing_clocks = view->listening;
+    node->source = view->pairing->producer;
+    node->fallback = view->settings->fallback;
+}
+
 void yk_filter_forget_frames(struct yk_filter *filter)
 {
     for (struct yk_announced *record = yk_table_oldest(&filter->announced); record != NULL;
@@ -40,6 +62,8 @@ static void read_announcement(struct yk_filter *filter, struct yk_slice bytes,
     const struct yk_ann *ann = &filter->frame.as.ann;
     struct yk_announced *record = newest_record(&filter->announced, &filter->frame.origin);
 
+    filter->has_new_type = record->type.role != ann->role || record->type.kind != ann->kind;
+    record->type = (struct yk_node_type){ann->role, ann->kind};
     filter->was_paired = record->paired;
     filter->was_showing = record->showing;
     record->paired = ann->role == YK_ROLE_CONSUMER ? ann->pairing.producer : (struct yk_id){0};
@@ -120,6 +144,9 @@ static bool needs_announcement(const struct yk_filter *filter, const struct yk_f
 
     if (node->is_comparing_clocks && node->peers->table.count < YK_FILTER_CLOCK_PEERS) {
         return true;
+    }
+    if (filter->has_new_type && yk_peers_find(node->peers, &filter->frame.origin) != NULL) {
+        return true; /* a node trusts its own record more than the directory */
     }
     if (node->role == YK_ROLE_CONSUMER) {
         return follows(node, &filter->frame.origin);

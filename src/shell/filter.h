@@ -1,8 +1,9 @@
 /* filter.h - decides which nodes of a process receive a datagram (ADR 47). The first node receives
- * all of them; each other node receives only what it acts on. To a core, that is packet loss and
- * delay. No I/O, no clock. */
+ * all of them; each other node receives only what it acts on, and looks up the role and kind of
+ * all other nodes here. No I/O, no clock. */
 #pragma once
 
+#include "core/node/node.h"
 #include "core/site/peers.h"
 #include "core/site/receiver.h"
 
@@ -11,6 +12,7 @@
 /* The last announcement of a node. */
 struct yk_announced {
     struct yk_entry entry;
+    struct yk_node_type type;
     struct yk_id paired, showing; /* the sources that a consumer uses */
     yk_time at;
     struct yk_address from;
@@ -24,6 +26,7 @@ struct yk_filter {
     struct yk_decoder decoder;
     struct yk_frame frame;
     bool is_accepted;                     /* false: stale or a duplicate */
+    bool has_new_type;                    /* an announcement changes its sender's role or kind */
     struct yk_id target;                  /* the node that an intent or a `set` event is for */
     struct yk_id was_paired, was_showing; /* in the sender's previous announcement */
     struct yk_announced producer;         /* of an intent; size 0: no recent announcement */
@@ -43,6 +46,10 @@ struct yk_filter_node {
 size_t yk_filter_memory(uint32_t tracked);
 /* `memory` must be zeroed, aligned for max_align_t and outlive the filter. */
 void yk_filter_init(struct yk_filter *filter, void *memory, uint32_t tracked, uint64_t hash_seed);
+/* For the options of each node behind the filter. */
+struct yk_directory yk_filter_directory(const struct yk_filter *filter);
+/* Call when the node's pairing or settings may have changed. */
+void yk_filter_follow(struct yk_filter_node *node, const struct yk_node_view *view);
 /* Call when the keys change: the stored announcements may no longer verify. */
 void yk_filter_forget_frames(struct yk_filter *filter);
 

@@ -79,8 +79,9 @@ MUTANTS = [
     ("self-pair-accepted", "node/consumer.c",
      "if (yk_id_equal(&intent->producer, consumer->id)) {", "if (intent->producer.size > 64) {"),
     ("kind-mismatch-accepted", "node/consumer.c",
-     "if (peer != NULL && peer->role == YK_ROLE_PRODUCER && peer->kind != consumer->kind) {",
-     "if (peer != NULL && peer->role == YK_ROLE_PRODUCER && peer->kind == YK_KIND_END) {"),
+     "if (producer.role == YK_ROLE_PRODUCER && producer.kind != consumer->kind) {",
+     "if (producer.role == YK_ROLE_PRODUCER && producer.kind == YK_KIND_END) {"),
+    ("directory-is-not-asked", "node/receive.c", "return directory->find != NULL ?", "return id->size == 0 && directory->find != NULL ?"),
     # admission
     ("forged-frame-moves-the-high-water", "site/receiver.c",
      "        return YK_DROP_AUTH;\n",

@@ -44,6 +44,17 @@ sim-control: $(SIM_CONTROL) ## test: simulate the control server and check its i
 $(SIM_CONTROL): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/control/*.c)) $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(SIM_OPT) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
+# The nodes of a folder behind the agent's filter.
+SIM_FOLDER = $(BUILD)/tests/sim/sim-folder
+.PHONY: sim-folder
+tests: $(SIM_FOLDER)
+
+sim-folder: $(SIM_FOLDER) ## compare the nodes of a folder with single agents [SEED=1] [RUNS=1]
+	$(Q)$(SIM_FOLDER) $(or $(SEED),1) $(or $(RUNS),1)
+
+$(SIM_FOLDER): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/folder/*.c)) $(BUILD)/shell/filter.o $(BUILD)/libcore.a
+	$(Q)$(CC) $(ALL_CFLAGS) $(SIM_OPT) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
+
 .PHONY: mutants
 
 mutants: ## test: run mutation tests on the core and on control's core

@@ -132,6 +132,27 @@ def test_a_switch_and_a_setting_reach_a_folder_that_was_down(lab: Lab) -> None:
     folder.wait_active(*ids)
 
 
+def test_every_screen_rejects_an_offline_source_of_another_kind(lab: Lab) -> None:
+    folder = Folder(lab.host("server"))
+    ids = ["tv-1", "tv-2", "tv-3"]  # the first node, one behind the filter, and one that a reload adds
+    folder.add_source("z-sky")
+    for one in ids[:2]:
+        folder.add_screen(one, "z-sky")
+    process = folder.start()
+    folder.wait_active(*ids[:2])
+    keyboard = case.encoder(lab, "kvm", kind="usb")
+    wait_for("the keyboard is heard", lambda: any(node["id"] == "kvm" for node in folder.status()["nodes"]))
+    keyboard.stop()
+    wait_for("the keyboard has left", lambda: 'peer-gone {"node":"kvm"' in process.log(), explain=process.log)
+    folder.add_screen("tv-3", "z-sky")
+    process.signal(signal.SIGHUP)
+    folder.wait_active(*ids)
+    for one in ids:
+        result = exits(folder.yoke("pair", one, "kvm", "--json", "--timeout", str(DEADLINE_S)), 1, f"pair {one}").json()[-1]
+        equal(result["reason"], "kind-mismatch", f"the reason of {one}")
+    equal([folder.nodes()[one]["pairing"]["producer"] for one in ids], ["z-sky"] * 3, "the sources")
+
+
 def test_conflicts_are_reported_for_the_node_that_has_them(lab: Lab) -> None:
     folder, ids = bar(lab)
     process = folder.start()

@@ -103,10 +103,8 @@ static bool governs(const struct yk_consumer *consumer, const struct yk_intent *
 }
 
 static enum yk_reason find_fault(const struct yk_consumer *consumer, const struct yk_intent *intent,
-                                 const struct yk_peers *peers)
+                                 struct yk_node_type producer)
 {
-    const struct yk_peer *peer;
-
     if (intent->op != YK_OP_PAIR) {
         return YK_REASON_APPLIED;
     }
@@ -116,8 +114,7 @@ static enum yk_reason find_fault(const struct yk_consumer *consumer, const struc
     if (yk_id_equal(&intent->producer, consumer->id)) {
         return YK_REASON_SELF_PAIR;
     }
-    peer = yk_peers_find(peers, &intent->producer);
-    if (peer != NULL && peer->role == YK_ROLE_PRODUCER && peer->kind != consumer->kind) {
+    if (producer.role == YK_ROLE_PRODUCER && producer.kind != consumer->kind) {
         return YK_REASON_KIND_MISMATCH;
     }
     return YK_REASON_APPLIED;
@@ -125,7 +122,7 @@ static enum yk_reason find_fault(const struct yk_consumer *consumer, const struc
 
 enum yk_intent_verdict yk_consumer_check_intent(const struct yk_consumer *consumer,
                                                 const struct yk_intent *intent,
-                                                const struct yk_peers *peers,
+                                                struct yk_node_type producer,
                                                 enum yk_reason *reason)
 {
     if (yk_version_compare(&intent->version, &consumer->pairing.version) <= 0) {
@@ -134,7 +131,7 @@ enum yk_intent_verdict yk_consumer_check_intent(const struct yk_consumer *consum
         *reason = again ? YK_REASON_APPLIED : YK_REASON_SUPERSEDED;
         return again ? YK_INTENT_DUPLICATE : YK_INTENT_REJECT;
     }
-    *reason = find_fault(consumer, intent, peers);
+    *reason = find_fault(consumer, intent, producer);
     return *reason == YK_REASON_APPLIED ? YK_INTENT_ACCEPT : YK_INTENT_REJECT;
 }
 

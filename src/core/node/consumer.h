@@ -39,7 +39,7 @@ enum yk_intent_verdict {
 };
 enum yk_intent_verdict yk_consumer_check_intent(const struct yk_consumer *consumer,
                                                 const struct yk_intent *intent,
-                                                const struct yk_peers *peers,
+                                                struct yk_node_type producer,
                                                 enum yk_reason *reason);
 
 /* Puts a pairing into effect after it was saved, and informs the driver. */

@@ -1,6 +1,6 @@
 /* node.h - the interface of the core: inputs in, effects out. One struct yk_node holds the whole
  * protocol state of one agent. It does no I/O, reads no clock and allocates nothing after init. The
- * same inputs always give the same effects, bit for bit. */
+ * same inputs and directory always give the same effects, bit for bit. */
 #pragma once
 
 #include "core/node/intent_cache.h"
@@ -10,6 +10,18 @@
 #include "core/wire/report.h"
 
 struct yk_node;
+
+/* What a node last announced itself as. */
+struct yk_node_type {
+    enum yk_role role; /* YK_ROLE_NONE: the node is not known */
+    enum yk_kind kind;
+};
+
+/* For a node that does not receive all announcements: looks up the nodes that it has not heard. */
+struct yk_directory {
+    struct yk_node_type (*find)(const void *self, const struct yk_id *id, yk_time now);
+    const void *self;
+};
 
 struct yk_node_options {
     struct yk_id id;
@@ -22,6 +34,7 @@ struct yk_node_options {
     uint64_t seed;              /* for random delays and hashes; the same seed gives the same run */
     yk_time start_spread;       /* YK_START_SPREAD, or 0: announce at once after the start */
     yk_time stop_limit;         /* longest wait for the driver to release at stop, nanoseconds */
+    struct yk_directory directory; /* zeroed: none; borrowed until the node's end */
 };
 
 enum yk_input_kind {

@@ -55,6 +55,18 @@ static void announce_sooner(struct yk_node *node)
     yk_node_announce_by(node, node->outbox.now);
 }
 
+static struct yk_node_type find_type(const struct yk_node *node, const struct yk_id *id)
+{
+    const struct yk_directory *directory = &node->options.directory;
+    const struct yk_peer *peer = yk_peers_find(&node->site.peers, id);
+
+    if (peer != NULL) {
+        return (struct yk_node_type){peer->role, peer->kind};
+    }
+    return directory->find != NULL ? directory->find(directory->self, id, node->outbox.now)
+                                   : (struct yk_node_type){.role = YK_ROLE_NONE};
+}
+
 /* True while a producer may only not be heard yet. Anybody can send an intent again that was
  * refused because the producer is of another kind, and we do not remember that after a restart. The
  * intent is judged again from our own cache. */
@@ -64,19 +76,19 @@ static bool is_too_early(const struct yk_node *node, const struct yk_intent *int
            (node->ready_at == YK_TIME_NEVER ||
             node->outbox.now < node->ready_at + YK_LISTEN_TIME) &&
            node->restored.version.n > 0 &&
-           yk_version_compare(&intent->version, &node->consumer.pairing.version) > 0 &&
-           yk_peers_find(&node->site.peers, &intent->producer) == NULL;
+           yk_version_compare(&intent->version, &node->consumer.pairing.version) > 0;
 }
 
 /* Handles an intent for this node (docs/protocol.md#answers). */
 static void answer(struct yk_node *node, const struct yk_intent *intent)
 {
+    struct yk_node_type producer = find_type(node, &intent->producer);
     enum yk_reason reason;
 
-    if (is_too_early(node, intent)) {
+    if (producer.role == YK_ROLE_NONE && is_too_early(node, intent)) {
         return;
     }
-    switch (yk_consumer_check_intent(&node->consumer, intent, &node->site.peers, &reason)) {
+    switch (yk_consumer_check_intent(&node->consumer, intent, producer, &reason)) {
     case YK_INTENT_ACCEPT:
         yk_barrier_stage(&node->barrier, intent);
         break;

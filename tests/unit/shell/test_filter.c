@@ -170,6 +170,45 @@ START_TEST(an_outdated_announcement_is_never_delivered)
 }
 END_TEST
 
+static struct yk_node_type look_up(const char *text)
+{
+    struct yk_directory directory = yk_filter_directory(&filter);
+    struct yk_id id = id_of(text);
+
+    return directory.find(directory.self, &id, now);
+}
+
+START_TEST(the_directory_knows_a_node_for_a_day_after_its_last_announcement)
+{
+    init();
+    ck_assert_int_eq(look_up("sky").role, YK_ROLE_NONE);
+    gets(&tv, "sky", producer());
+    gets(&tv, "sky", BYE);
+    yk_filter_forget_frames(&filter);
+    now += YK_PEER_FORGET - 1;
+    ck_assert(look_up("sky").role == YK_ROLE_PRODUCER && look_up("sky").kind == YK_KIND_HDMI);
+    now++;
+    ck_assert_int_eq(look_up("sky").role, YK_ROLE_NONE);
+}
+END_TEST
+
+START_TEST(a_new_role_or_kind_reaches_the_nodes_that_know_the_sender)
+{
+    struct yk_frame usb = producer();
+
+    init();
+    usb.as.ann.kind = YK_KIND_USB;
+    tv.node.source = id_of("cam");
+    ck_assert(gets(&tv, "cam", producer()));
+    tv.node.source = id_of("");
+    ck_assert(!gets(&tv, "cam", producer()));
+    ck_assert(gets(&tv, "cam", consumer("", "")));
+    ck_assert(gets(&tv, "cam", usb));
+    ck_assert(gets(&tv, "cam", producer()));
+    ck_assert(!gets(&tv, "cam", producer()));
+}
+END_TEST
+
 START_TEST(a_producer_hears_its_consumers_until_they_have_left)
 {
     init();
@@ -261,6 +300,8 @@ int main(void)
         a_consumer_hears_only_its_source_and_its_fallback,
         an_intent_brings_the_last_announcement_of_its_producer,
         an_outdated_announcement_is_never_delivered,
+        the_directory_knows_a_node_for_a_day_after_its_last_announcement,
+        a_new_role_or_kind_reaches_the_nodes_that_know_the_sender,
         a_producer_hears_its_consumers_until_they_have_left,
         a_node_that_compares_clocks_hears_enough_peers_for_that,
         an_intent_reaches_its_consumer_only,

@@ -192,6 +192,29 @@ START_TEST(after_a_restart_a_producer_that_is_not_heard_is_waited_for_and_then_p
 }
 END_TEST
 
+static struct yk_node_type find_keyboard(const void *self, const struct yk_id *id, yk_time now)
+{
+    ck_assert_uint_eq(now, rig.now);
+    return strcmp(id->text, self) == 0 ? (struct yk_node_type){YK_ROLE_PRODUCER, YK_KIND_USB}
+                                       : (struct yk_node_type){.role = YK_ROLE_NONE};
+}
+
+START_TEST(a_producer_that_was_not_heard_is_looked_up_in_the_directory)
+{
+    rig_start_paired(&rig);
+    rig.options.directory = (struct yk_directory){find_keyboard, "kvm-1"};
+    rig_restart(&rig);
+    rig_forget(&rig);
+    rig_intent(&rig, "dec-1", "kvm-1", 8, "op-b");
+    rig_expect(&rig, "ack 8/op-b refused kind-mismatch\nnote intent-refused\n");
+    rig_intent(&rig, "dec-1", "enc-9", 9, "op-b"); /* unknown there too, so it is deferred */
+    rig_expect(&rig, "");
+    rig_hear_producer(&rig, "kvm-1", YK_KIND_HDMI, MEDIA_6);
+    rig_intent(&rig, "dec-1", "kvm-1", 10, "op-b");
+    rig_expect_has(&rig, "ack 10/op-b applied\n");
+}
+END_TEST
+
 START_TEST(malformed_producer_id_is_answered_with_unknown_producer)
 {
     rig_start_paired(&rig);
@@ -236,6 +259,7 @@ int main(void)
         kind_mismatch_is_rejected_and_changes_nothing,
         an_intent_that_was_refused_does_not_hold_when_it_comes_again_after_a_restart,
         after_a_restart_a_producer_that_is_not_heard_is_waited_for_and_then_paired,
+        a_producer_that_was_not_heard_is_looked_up_in_the_directory,
         malformed_producer_id_is_answered_with_unknown_producer,
         stop_is_not_held_up_by_an_intent_whose_save_failed,
         NULL,
