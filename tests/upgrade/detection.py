@@ -7,22 +7,72 @@ import sqlite3
 import history
 import probes
 import readers
+import venue_network
+import venue_probes
+import venue_readers
 from case import equal, true
 from compare import Surface, differences
 from fixtures import DATABASE
 from promises import lost_items, lost_values
 
 
-def copy_release(lab):
-    return shutil.copytree(history.recorded()[0], lab.dir / "release")
+def copy_release(lab, version="0.1.0"):
+    return shutil.copytree(history.folder(version), lab.dir / history.COMMITS[version])
+
+
+def delete_records(files, condition):
+    with contextlib.closing(sqlite3.connect(files / DATABASE)) as database, database:
+        database.execute(f"DELETE FROM records WHERE {condition}")
+
+
+def replace(path, old, new):
+    path.write_bytes(path.read_bytes().replace(old.encode(), new.encode()))
+
+
+def expect_losses(lab, release, reader, *wanted):
+    places = {line.rpartition(": was ")[0] or line.removesuffix(": missing") for line in lost_values(lab, release, reader)}
+    true(set(wanted) <= places, f"not reported: {set(wanted) - places}; reported: {places}")
 
 
 def test_lost_control_records_are_reported(lab):
     release = copy_release(lab)
-    with contextlib.closing(sqlite3.connect(release / "files" / DATABASE)) as database, database:
-        database.execute("DELETE FROM records WHERE kind IN ('salvos', 'notices', 'locks')")
-    places = {line.split(":")[0] for line in lost_values(lab, release, readers.control)}
-    true({"/salvos", "/browser notices", "/locks"} <= places, f"reported: {places}")
+    delete_records(release / "files", "kind IN ('salvos', 'notices', 'locks')")
+    expect_losses(lab, release, readers.control, "/salvos", "/browser notices", "/locks")
+
+
+def test_lost_settings_marks_and_appliance_members_are_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    files = release / "venue/files"
+    for name in ("var/lib/yoke/left.json.settings", "run/yoke/hall.display", "run/yoke/foyer.display", "run/yoke/patio.display"):
+        (files / name).unlink()
+    replace(files / "etc/yoke/appliances/bar-1.json", '"hdmi_input": 3', '"hdmi_input": 1')
+    expect_losses(lab, release, venue_readers.venue_nodes, "/left/settings/volume", "/left/name", "/left/tile", "/displays/hall",
+                  "/displays/foyer", "/expired command/sent", "/commands to the TV/1")
+
+
+def test_lost_schedules_walls_and_alerts_are_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    delete_records(release / "venue/files", "kind IN ('schedule_runs', 'alerts', 'alert_queue', 'replaced', 'sites')"
+                                            " OR (kind, key) = ('salvos', 'wall')")
+    expect_losses(lab, release, venue_readers.venue_control, "/schedules/0/last", "/salvos", "/alerts", "/queued", "/devices/listed", "/site/name")
+
+
+def test_a_forgotten_host_is_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    delete_records(release / "venue/files", "kind = 'hosts'")
+    expect_losses(lab, release, venue_readers.venue_alerts, "/host/host")
+
+
+def test_ignored_spreadsheet_columns_are_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    replace(release / "venue/files/var/lib/site.csv", ";number;video_wall", ";ignored;also ignored")
+    expect_losses(lab, release, venue_readers.venue_spreadsheets, "/site.csv: bar-1.json/driver/wall", "/numbers/bar-1")
+
+
+def test_a_changed_relay_member_is_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    replace(release / "venue/files/etc/yoke/relay.json", ', "hall-2"', "")
+    expect_losses(lab, release, venue_network.venue_relay, "/detail/hear")
 
 
 def test_a_journal_that_loads_as_empty_is_reported(lab):
@@ -32,11 +82,22 @@ def test_a_journal_that_loads_as_empty_is_reported(lab):
     equal([line.split(":")[0] for line in lost_values(lab, release, readers.journals)], ["/consumer"], "reported")
 
 
-def test_a_lost_verb_flag_or_exit_code_is_reported(lab):
-    release = copy_release(lab)
-    with (release / "surface/commands.txt").open("a") as out:
-        out.write("yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\nyoke keygen\n    exit 0\n")
-    equal(lost_items(lab, release, probes.commands), ["yoke: verbs: dance", "yoke list: flags: --json VALUE", "yoke keygen: exit 0"], "reported")
+def test_a_lost_verb_flag_or_exit_code_is_reported_for_each_release(lab):
+    old, new = copy_release(lab), copy_release(lab, "0.2.0")
+    for release, text in ((old, "yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\n"), (new, "yoke keygen\n    exit 0\n")):
+        with (release / "surface/commands.txt").open("a") as out:
+            out.write(text)
+    equal(lost_items(lab, (old, new), probes.commands),
+          [f"{old.name}: yoke: verbs: dance", f"{old.name}: yoke list: flags: --json VALUE", f"{new.name}: yoke keygen: exit 0"], "reported")
+
+
+def test_a_lost_member_metric_or_panel_reply_is_reported(lab):
+    release = copy_release(lab, "0.2.0")
+    renames = {"yoke_nodes_not_started": "yoke_nodes_stopped", "blocked_by": "held_by", "OK SET hall": "DONE SET hall"}
+    for old, new in renames.items():
+        replace(release / "surface/venue_api.txt", old, new)
+    equal([line.rpartition(": ")[2] for line in lost_items(lab, [release], venue_probes.venue_api)],
+          ["yoke_nodes_stopped gauge", "results[].held_by:string", "DONE SET hall power off"], "reported")
 
 
 def test_members_may_be_added_but_not_renamed_or_retyped(_lab):

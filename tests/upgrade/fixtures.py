@@ -60,7 +60,14 @@ def add_nodes(lab, box):
         (box.state / f"{node}.json.usbip").write_text(command([BUILD / "tests/journals", role, node]))
 
 
+def record_types(box):
+    with contextlib.closing(sqlite3.connect(box.root / DATABASE)) as database:
+        return {kind for kind, in database.execute("SELECT kind FROM records")}
+
+
 def write(lab, release):
+    if (release / "files").exists():
+        return
     box, first = Installation(lab), Installation(lab, "first")
     first.run("keygen")
     invitation = first.run("invite --group 239.121.0.7 --port 9807").out
@@ -82,8 +89,7 @@ def write(lab, release):
     box.stop_control()
     case.leave_orderly(lab)
 
-    with contextlib.closing(sqlite3.connect(box.root / DATABASE)) as database:
-        case.equal({kind for kind, in database.execute("SELECT kind FROM records WHERE kind != 'store'")}, RECORD_TYPES, "record types")
+    case.equal(RECORD_TYPES - record_types(box), set(), "missing record types")
     shutil.copytree(box.root, release / "files", ignore=shutil.ignore_patterns("*.lock", "*.backup-*"))
     context = {"time": int(time.time()), "invitation": invitation.strip(), "token": admin.token, "password": PASSWORD,
                "cookies": {"browser": anna.cookie, "panel": panel.cookie}}

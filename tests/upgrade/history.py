@@ -12,13 +12,17 @@ from lab import ROOT, command
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
 CACHE = ROOT / "build/releases"
+COMMITS = {"0.1.0": "9424c83", "0.2.0": "0511038b"}  # oldest first
 
 
-def recorded():
-    """One folder for each release, named after its commit."""
-    folders = sorted(RELEASES.iterdir())
-    case.true(folders, f"{RELEASES} is empty; restore it from git")
-    return folders
+def folder(version):
+    return RELEASES / COMMITS[version]
+
+
+def recorded(since="0.1.0"):
+    """The folders of this version and all later ones, each named after its commit."""
+    versions = list(COMMITS)
+    return [folder(version) for version in versions[versions.index(since):]]
 
 
 def build(commit):

@@ -25,8 +25,8 @@ CONTROL = {
 
 
 class Installation(Box):
-    def __init__(self, lab, name="site"):
-        super().__init__(lab, name)
+    def __init__(self, lab, name="site", host=None):
+        super().__init__(lab, name, host)
         self.root = self.etc.parents[1]
         self.env = dict(agent.SANITIZER_ENV)
         self.agents = {}

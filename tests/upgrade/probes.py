@@ -1,9 +1,13 @@
-"""Lists the public surface of the programs under test by using them. Each probe returns a Surface."""
+"""Lists the public surface of the programs under test by using them. Each probe returns a Surface.
+
+A probe's input is the same for every release, so one run of it serves all of them.
+"""
 
 import json
 import re
 
 import case
+import history
 import panel
 import pcap
 import web
@@ -78,8 +82,8 @@ def add_verb(surface, box, verb):
     surface.add(f"yoke {verb}: documented exit codes", *re.findall(r"^  (\d+)  ", text, re.MULTILINE))
 
 
-def commands(lab, release):
-    surface, box = Surface(), restore(lab, release)
+def commands(lab):
+    surface, box = Surface(), restore(lab, history.folder("0.1.0"))
     verbs = [*re.findall(r"^  ([a-z]+) ", box.run("--help").out, re.MULTILINE), "complete"]
     surface.add("yoke: verbs", *verbs)
     surface.add("yoke add: kinds", *box.run("complete -- add ''").out.split())
@@ -92,7 +96,7 @@ def commands(lab, release):
     return surface
 
 
-def tools(lab, _release):
+def tools(lab):
     surface = Surface()
     box, admin, _ = running_site(lab)
     for line in LIVE_COMMANDS:
@@ -105,7 +109,7 @@ def tools(lab, _release):
 def add_route(surface, server, client, method, target, body=None):
     subject = f"{server}: {method} {target}" + (f" {json.dumps(body)}" if body else "")
     response = client.request(method, target, body)
-    kind, text = response.headers.get_content_type(), response.read().decode()
+    kind, text = response.headers.get_content_type(), response.read().decode(errors="replace")
     surface.add(subject, f"status {response.status}", kind)
     if target == "/metrics":
         surface.add(subject, *re.findall(r"^# TYPE (.*)", text, re.MULTILINE))
@@ -158,7 +162,7 @@ def add_openapi(surface, document):
         surface.add(f"OpenAPI: {name}", *schema_items(schema))
 
 
-def api(lab, _release):
+def api(lab):
     surface = Surface()
     box, admin, anna = running_site(lab)
     stream = web.Stream(box.host, CONTROL_PORT, headers=["Host: localhost", f"Authorization: Bearer {admin.token}"])
@@ -175,7 +179,7 @@ def api(lab, _release):
     return surface
 
 
-def monitoring(lab, _release):
+def monitoring(lab):
     surface, box = Surface(), Installation(lab)
     box.run("keygen")
     process = box.spawn(f"snoop -q --http {SNOOPER_PORT}", f":{SNOOPER_PORT}")
@@ -214,18 +218,22 @@ def add_videohub(surface, box):
         surface.add(f"videohub: {header} {item}", f"0 {hub.items[header][0]}")
 
 
-def panels(lab, _release):
+def add_lines(surface, client, lines):
+    for line in lines:
+        answer = client.send(line if line.endswith("!") else f"{line}\r\n").next()
+        if answer.startswith("ERR"):
+            answer = re.sub(r"\d+$", "NUMBER", re.sub(r'".*"', '"TEXT"', answer))
+        surface.add(f"line: {line}", answer)
+
+
+def panels(lab):
     surface = Surface()
     box, admin, _ = running_site(lab)
     admin.call("PUT", "/salvos/late", {"record": ["tv-1"]})
     wait_for("the panel ports open", lambda: all(one["open"] for one in admin.call("GET", "/state")["surfaces"]))
     add_videohub(surface, box)
     client = panel.Line(box.host, "127.0.0.1")
-    for line in LINES:
-        answer = client.send(line if line.endswith("!") else f"{line}\r\n").next()
-        if answer.startswith("ERR"):
-            answer = re.sub(r"\d+$", "NUMBER", re.sub(r'".*"', '"TEXT"', answer))
-        surface.add(f"line: {line}", answer)
+    add_lines(surface, client, LINES)
     surface.add("line: WATCH", client.next())
     box.stop_control()
     return surface

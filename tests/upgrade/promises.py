@@ -3,32 +3,42 @@
 import json
 
 import case
+import catalog
 import history
 from compare import Surface, differences
-from probes import PROBES
-from readers import READERS
 
 
 def lost_values(lab, release, reader):
-    expected = json.loads((release / f"values/{reader.__name__}.json").read_text(encoding="utf-8"))
+    expected = json.loads(catalog.values_file(release, reader).read_text(encoding="utf-8"))
     case.true(expected, f"{release.name}: no values are recorded for {reader.__name__}")
     return differences(expected, reader(lab, release))
 
 
-def lost_items(lab, release, probe):
-    expected = Surface((release / f"surface/{probe.__name__}.txt").read_text(encoding="utf-8"))
-    case.true(expected.items, f"{release.name}: no surface is recorded for {probe.__name__}")
-    return expected.missing_from(probe(lab, release))
+def lost_items(lab, releases, probe):
+    """Runs the probe once for all releases."""
+    current, lost = probe(lab), []
+    for release in releases:
+        expected = Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8"))
+        case.true(expected.items, f"{release.name}: no surface is recorded for {probe.__name__}")
+        lost += [f"{release.name}: {item}" for item in expected.missing_from(current)]
+    return lost
 
 
-def make_test(find_losses, release, observer):
+def make_test(find_losses, recorded, observer):
     def test(lab):
-        lost = find_losses(lab, release, observer)
-        case.true(not lost, "\n".join([f"lost since {release.name} (see docs/testing.md#upgrade-tests):", *lost]))
+        lost = find_losses(lab, recorded, observer)
+        case.true(not lost, "\n".join(["lost since the release (see docs/testing.md#upgrade-tests):", *lost]))
     return test
 
 
-globals().update({f"test_{release.name}_{kind}_{observer.__name__}": make_test(find_losses, release, observer)
-                  for release in history.recorded()
-                  for kind, find_losses, observers in (("surface", lost_items, PROBES), ("stored", lost_values, READERS))
-                  for observer in observers})
+def test_every_recorded_file_is_checked(_lab):
+    checked = {file_of(release, observer)
+               for file_of, observers in ((catalog.values_file, catalog.READERS), (catalog.surface_file, catalog.PROBES))
+               for observer, since in observers.items() for release in history.recorded(since)}
+    case.equal({*history.RELEASES.glob("*/values/*"), *history.RELEASES.glob("*/surface/*")} ^ checked, set(), "unchecked or missing")
+
+
+globals().update({f"test_surface_{probe.__name__}": make_test(lost_items, history.recorded(since), probe)
+                  for probe, since in catalog.PROBES.items()})
+globals().update({f"test_{release.name}_stored_{reader.__name__}": make_test(lost_values, release, reader)
+                  for reader, since in catalog.READERS.items() for release in history.recorded(since)})

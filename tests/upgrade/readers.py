@@ -12,21 +12,33 @@ from fixtures import JOURNALS
 from installation import NODES, PATIENT, Installation, wait_online
 from lab import BUILD, wait_for
 
+# The control server derives these members when it is asked. The probes cover their names.
+DERIVED = {"verdict", "preview_status", "summary", "replaceable", "spares"}
+
 
 def context_of(release):
     return json.loads((release / "context.json").read_text())
 
 
+def copy_files(source, target):
+    shutil.copytree(source, target, dirs_exist_ok=True)
+    for path in target.rglob("*"):  # git does not keep permissions
+        path.chmod(0o755 if path.is_dir() else 0o600)
+
+
 def restore(lab, release):
     box = Installation(lab)
-    shutil.copytree(release / "files", box.root, dirs_exist_ok=True)
-    for path in box.root.rglob("*"):  # git does not keep permissions
-        path.chmod(0o755 if path.is_dir() else 0o600)
+    copy_files(release / "files", box.root)
     return box
 
 
 def pick(value, *names):
     return {name: value[name] for name in names}
+
+
+def node_values(status):
+    values = pick(status, "group", "port", "interface", "key") | pick(status["self"], "id", "name", "role", "kind", "pairing")
+    return values | (pick(status["self"], "media") if values["kind"] == "hdmi" else {})  # USB media needs the device
 
 
 def nodes(lab, release):
@@ -40,9 +52,7 @@ def nodes(lab, release):
         box.start_agents(node)
         running = box.agents[node]
         status = running.wait_status("reserves sequence numbers above the stored ones", lambda s, seq=stored_seq: s["seq_bound"] > seq)
-        values[node] = pick(status, "group", "port", "interface", "key") | pick(status["self"], "id", "name", "role", "kind", "pairing")
-        if status["self"]["kind"] == "hdmi":  # USB media needs the device
-            values[node]["media"] = status["self"]["media"]
+        values[node] = node_values(status)
         case.equal(running.process.end(), 0, f"exit status of {node}")
     return values
 
@@ -80,7 +90,7 @@ def control_records(box, context):
     return stable(values | {"videohub": pick(hub.device, "Model name", "Friendly name", "Unique ID"),
                             "accounts": admin.call("GET", "/accounts")["accounts"],
                             "log": admin.call("GET", "/log?limit=100")["rows"],
-                            "log of tv-2": {"requests": [row["request"] for row in admin.call("GET", "/log?screen=tv-2")["rows"]]}})
+                            "log of tv-2": {"requests": [row["request"] for row in admin.call("GET", "/log?screen=tv-2")["rows"]]}}, DERIVED)
 
 
 def control(lab, release):

@@ -9,9 +9,10 @@ from case import equal, exits, true
 from lab import command
 
 
-def released_yoke(lab):
-    release = next(folder.name for folder in history.recorded() if folder.name.startswith("9424c83"))
-    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke_*.deb")), lab.dir / "release"])
+def released_yoke(lab, version="0.1.0"):
+    built = history.build(history.COMMITS[version])
+    for package in (*built.glob("yoke_*.deb"), *built.glob("yoke-relay_*.deb")):
+        command(["dpkg-deb", "-x", package, lab.dir / "release"])
     programs = next((lab.dir / "release").rglob("yoke-agent")).parent
     command(["cp", "--remove-destination", lab.dir / "release/usr/bin/yoke", programs / "released"])
     return programs / "released"
