@@ -67,13 +67,11 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
 
 /* What a full frame gives up, in this order. yk_node_fits reserves no room for any of it, so that
  * media that fill the frame remain valid. */
-enum optional { ALIAS, DEVICE, DISPLAY, ADDRESS, SHOWING, ERR_TEXT, DECODES, FAULTS, PRIVACY };
+enum optional { DEVICE, DISPLAY, ADDRESS, SHOWING, ERR_TEXT, DECODES, FAULTS, PRIVACY };
 
 static void drop(struct yk_ann *ann, enum optional what)
 {
-    if (what == ALIAS) {
-        ann->alias.size = 0;
-    } else if (what == DEVICE) {
+    if (what == DEVICE) {
         ann->traits.device[0] = '\0';
         ann->traits.preview_port = 0;
     } else if (what == DISPLAY) {
@@ -99,10 +97,20 @@ static void drop_optional(struct yk_frame *frame, const struct yk_outbox *outbox
     struct yk_ann *ann = &frame->as.ann;
     size_t err_size = ann->err.size;
 
-    for (enum optional what = ALIAS; what <= PRIVACY && !fits(frame, outbox); what++) {
+    for (enum optional what = DEVICE; what <= PRIVACY && !fits(frame, outbox); what++) {
         drop(ann, what);
     }
     ann->err.size = err_size;
+}
+
+/* Commands depend on the alias, so it outranks the error text. Nothing is given up for one that
+ * would not fit anyway. */
+static bool has_room_for_alias(struct yk_frame frame, const struct yk_outbox *outbox)
+{
+    for (enum optional what = DEVICE; what <= ERR_TEXT; what++) {
+        drop(&frame.as.ann, what);
+    }
+    return fits(&frame, outbox);
 }
 
 static void shorten(struct yk_frame *frame, struct yk_extras *extras,
@@ -114,6 +122,9 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
     ann->has_faults = yk_faults_any(ann->faults) || ann->has_err;
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
+    }
+    if (ann->alias.size > 0 && !has_room_for_alias(*frame, outbox)) {
+        ann->alias.size = 0;
     }
     drop_optional(frame, outbox);
     if (ann->has_err && !fits(frame, outbox)) {

@@ -31,6 +31,34 @@ START_TEST(names_are_found_as_people_type_them)
 }
 END_TEST
 
+START_TEST(an_alias_comes_after_current_names_and_matches_no_pattern)
+{
+    trace_open();
+    CALL("root PUT /screens/tv-1 {'name':'Left'}", "ok");
+    CALL("root PUT /sources/sat {'name':'Sports'}", "ok");
+    CALL(SWITCH("marc", "TV 1", "satellite"), "tv-1>sat saved");
+    CALL("root PUT /screens/tv-1 {'name':'Corner'}", "ok");
+    bar_pass(3 * YK_SECOND);
+    CALL(SWITCH("marc", "tv 1", "pc"), "tv-1>pc saved");
+    CALL(SWITCH("marc", "Left", "pc"), "404 unknown");
+    CALL(SWITCH("marc", "TV *", "news"), "tv-2>news saved, tv-10>news saved");
+    CALL("root PUT /screens/tv-2 {'name':'tv 1'}", "ok");
+    CALL(SWITCH("marc", "TV 1", "sat"), "tv-2>sat saved");
+}
+END_TEST
+
+START_TEST(a_node_that_cannot_be_renamed_keeps_its_name_as_an_alias)
+{
+    trace_open();
+    bar_node("tv-1")->traits.can = 0;
+    bar_describe("tv-1");
+    bar_pass(3 * YK_SECOND);
+    CALL("root PUT /screens/tv-1 {'name':'Left'}", "ok");
+    bar_pass(3 * YK_SECOND);
+    CALL(SWITCH("marc", "TV 1", "sat"), "tv-1>sat saved");
+}
+END_TEST
+
 START_TEST(an_exact_name_wins_over_a_pattern)
 {
     trace_open();
@@ -276,6 +304,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         names_are_found_as_people_type_them,
+        an_alias_comes_after_current_names_and_matches_no_pattern,
+        a_node_that_cannot_be_renamed_keeps_its_name_as_an_alias,
         an_exact_name_wins_over_a_pattern,
         new_look_alikes_and_dot_segments_are_refused,
         stored_look_alikes_open_and_can_be_renamed,

@@ -293,7 +293,8 @@ END_TEST
 START_TEST(an_alias_is_left_out_only_when_the_media_leave_no_room)
 {
     char media[YK_FRAME_MAX], name[YK_NAME_BYTES_MAX + 1] = "";
-    bool was_whole = false, was_left_out = false;
+    char err[YK_REPORT_DETAIL_MAX];
+    bool outranked_err = false, was_left_out = false;
 
     for (int i = 0; i < YK_NAME_MAX; i++) {
         strcat(name, "\xF0\x9F\x93\xBA");
@@ -304,17 +305,20 @@ START_TEST(an_alias_is_left_out_only_when_the_media_leave_no_room)
     strcpy(rig.settings.name, name + 4);
     rig_start(&rig);
     rig_traits(&rig, &(struct yk_traits){.can = NAME, .is_private = true}, YK_NO_FAULTS);
+    snprintf(err, sizeof err, "%0100d", 0);
     for (int digits = 200; digits < 500; digits += 10) {
         snprintf(media, sizeof media, "{\"z\":\"%0*d\"}", digits, 0);
         rig_media(&rig, media);
-        rig_pass(&rig, 3 * YK_SECOND);
+        rig_report(&rig, YK_REPORT_ERROR, err);
+        rig_pass(&rig, YK_SECOND / 2);
         ck_assert(rig.last.media.size == strlen(media) && rig.last.traits.is_private);
         ck_assert_str_eq(rig.last.settings.name, name + 4);
-        was_whole |= yk_slice_equal(rig.last.alias, yk_slice_of(name));
-        was_left_out |= rig.last.alias.size == 0;
+        outranked_err |= rig.last.has_err && rig.last.err.size < strlen(err) &&
+                         yk_slice_equal(rig.last.alias, yk_slice_of(name));
+        was_left_out |= rig.last.alias.size == 0 && rig.last.err.size == strlen(err);
         rig_forget(&rig);
     }
-    ck_assert(was_whole && was_left_out);
+    ck_assert(outranked_err && was_left_out);
     rig_fini(&rig);
 }
 END_TEST
