@@ -143,7 +143,7 @@ END_TEST
 
 START_TEST(the_worst_announcement_still_makes_one_whole_line)
 {
-    char controls[YK_FRAME_MAX - 16];
+    char controls[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];
     struct yk_frame frame = cli_consumer("dec-1", "", YK_STATE_ERROR, NULL, 0, "");
     json_t *line;
 
