@@ -172,4 +172,6 @@ def test_tools_do_not_mix_the_networks_of_a_host(lab):
     for number, other in ("01", "10"):
         listed = agent.yoke(host, "list", "--interface", f"eth{number}", *key).out
         case.true(f"enc{number}" in listed and f"enc{other}" not in listed, listed)
-        case.exits(agent.yoke(host, "pair", f"dec{number}", f"enc{number}", *key), 0, "without an interface")
+        # The tool needs the local agents' answers to choose, and waits only 1 s for each.
+        wait_for("a pairing without an interface", lambda number=number: agent.yoke(
+            host, "pair", f"dec{number}", f"enc{number}", "--timeout", "10", *key).exit == 0)

@@ -55,10 +55,6 @@ def encoder(lab, node_id="enc", media=None):
     return case.encoder(lab, node_id, media=media or MEDIA)
 
 
-def err(made):
-    return made.status()["self"]["err"] or ""
-
-
 def wait_error(made, words, timeout=NOTICED_S):
     return made.wait_status(f"error with {words!r}", lambda s: s["self"]["state"] == "error"
                             and words in (s["self"]["err"] or ""), timeout)
@@ -123,9 +119,9 @@ def test_each_trouble_of_a_read_has_its_reason_and_passes(lab):
         reads[name] = len(box.reads())
     for name, (box, dec) in made.items():
         if READ_TROUBLES[name] is not None:
-            wait_error(dec, READ_TROUBLES[name])
-            true(box.address in err(dec), f"the device is named: {err(dec)}")
-            true(";" in err(dec), f"a remedy: {err(dec)}")
+            text = wait_error(dec, READ_TROUBLES[name])["self"]["err"]  # each retry replaces it for a moment
+            true(box.address in text, f"the device is named: {text}")
+            true(";" in text, f"a remedy: {text}")
         else:
             wait_polled(box, 2, reads[name])
             wait_active(dec)

@@ -104,7 +104,7 @@ def test_the_right_to_hear_queries_goes_to_no_child(lab):
 def test_a_stream_that_does_not_come_is_the_broken_link(lab):
     """With a player that runs and without one, no host calls the screen active."""
     enc = case.encoder(lab, driver=igmp.igmp())  # announces and sends nothing
-    decoders = [case.decoder(lab, "dec", driver=igmp.igmp()), case.decoder(lab, "dec2", driver=igmp.igmp("sleep", "600"))]
+    decoders = [case.decoder(lab, "dec", driver=igmp.igmp()), igmp.receiving(lab, "dec2")[0]]
     for dec in decoders:
         case.wait_both(enc, dec)
         case.pair(dec, dec.id, "enc", wait="applied")

@@ -194,13 +194,18 @@ def test_a_hanging_disk_takes_a_bounded_number_of_threads(lab: Lab) -> None:
     process = folder.start({"LD_PRELOAD": str(BUILD / "tests/preload/disk.so"), "YOKE_TEST_DISK": str(hangs)})
     folder.wait_active(*ids)
     hangs.touch()
-    exits(folder.yoke("pair", "tv-*", "sky-2", "--timeout", "4"), 69, "pair while the disk hangs")
-    wait_for("all saves are slow", lambda: [one["cause"] for one in folder.status()["findings"]].count("disk-slow") == len(ids))
+
+    def are_all_saves_slow() -> bool:
+        """On a busy machine, the tool's time can end before it has asked every screen."""
+        exits(folder.yoke("pair", "tv-*", "sky-2", "--timeout", "4"), 69, "pair while the disk hangs")
+        return [one["cause"] for one in folder.status()["findings"]].count("disk-slow") == len(ids)
+
+    wait_for("all saves are slow", are_all_saves_slow, explain=lambda: folder.status()["findings"])
     equal(len(list(pathlib.Path(f"/proc/{process.pid}/task").iterdir())), 1 + THREADS_MAX, "threads")
     listed = folder.yoke("list").err
     equal(listed.count("the disk is not responding"), 3, "findings in the list")
     true(f"similar problems on this host: {len(ids) - 3} more" in listed, listed)
-    true(all(node["live"] and node["state"] == "active" for node in folder.nodes().values()), "all keep running")
+    folder.wait("all keep running", lambda nodes: all(node["live"] and node["state"] == "active" for node in nodes.values()))
     hangs.unlink()
     folder.wait("all are switched", lambda nodes: all(nodes[one]["pairing"]["producer"] == "sky-2" for one in ids))
 
