@@ -24,7 +24,7 @@ COMMANDS = (
     "set left --json", "set left volume=30 --timeout 60 --json", "set bar-1 volume=30 --timeout 60 --json", "set left volume=101",
     "set news name=News --timeout 0.1 --json", "pair left right sat --wall 1x2 --json", "pair bar-1 sat --json", "pair left nothing --known --timeout 0.1",
     "switch left right sat --wall 2x1 --json", "switch left hall --to sat --wall 2x2 --json", "switch bar-1 --to sat --json",
-    "preset --list --json", "preset quiet --json", "preset --record now left right --settings --json",
+    "preset --list --json", "preset quiet --dry --json", "preset --record now left right --settings --json", "preset now --json",
     "preset tall left right sat --wall 2x1 --json", "preset tall --dry --json",
     "schedule --json", "schedule open --preset tall --on mon-thu,sun --at 10:30,18:00 --disable --json",
     "schedule open --on 2027-07-21 --enable --rename final --json", "schedule final --preset nothing --json", "preset tall --remove --json",
