@@ -60,6 +60,9 @@ static void check_ann(const struct yk_ann *ann)
     FUZZ_CHECK(ann->kind > YK_KIND_NONE && ann->kind < YK_KIND_END, "a kind is on the list");
     FUZZ_CHECK(ann->state > YK_STATE_NONE && ann->state < YK_STATE_END, "a state is on the list");
     check_text(ann->name, YK_NAME_MAX);
+    if (ann->alias.size > 0) {
+        check_text(ann->alias, YK_NAME_MAX);
+    }
     if (ann->has_err) {
         check_text(ann->err, SIZE_MAX);
     }
@@ -124,7 +127,7 @@ static bool anns_equal(const struct yk_ann *a, const struct yk_ann *b)
            a->has_faults == b->has_faults && yk_faults_equal(a->faults, b->faults) &&
            a->has_evidence == b->has_evidence && yk_slice_equal(a->evidence, b->evidence) &&
            yk_traits_equal(&a->traits, &b->traits) && a->listed == b->listed &&
-           a->is_partial == b->is_partial &&
+           a->is_partial == b->is_partial && yk_slice_equal(a->alias, b->alias) &&
            (yk_settings_newer(&a->settings, &b->settings) |
             yk_settings_newer(&b->settings, &a->settings)) == 0;
 }
