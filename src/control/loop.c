@@ -427,6 +427,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
         !yk_random(options.author_secret, sizeof options.author_secret, why) ||
+        !yk_random(options.problem_secret, sizeof options.problem_secret, why) ||
         !yk_group_open(&service.group, &config->shared.network, NULL, why) ||
         !open_handles(&service, config, why)) {
         return false;

@@ -21,6 +21,12 @@ static void on_timer(uv_timer_t *timer)
     monitoring->reception.filtered = yk_group_filtered(monitoring->group, yk_now());
 }
 
+static struct yk_problem_label problem_group(const void *core,
+                                             const struct yk_node_verdict *verdict)
+{
+    return yk_control_problem_group(core, verdict);
+}
+
 bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
                         const struct yk_control *core, struct yk_group *group,
                         struct yk_refusal *why)
@@ -34,6 +40,8 @@ bool yk_monitoring_open(struct yk_monitoring *monitoring, uv_loop_t *loop,
                                              .source = "control",
                                              .program = "yoke-control",
                                              .commit = yk_build_commit,
+                                             .problem_group = problem_group,
+                                             .context = core,
                                              .started = {yk_now(), yk_wall_now()}};
     monitoring->timer.data = monitoring;
     uv_timer_init(loop, &monitoring->timer);

@@ -11,66 +11,29 @@
 
 #define SCREENS_NAMED_MAX 12
 
-/* The host or network that is down with all its nodes. Zeroed: there is none. */
-struct outage {
-    enum yk_fault fault;
-    uint16_t network;
-    uint8_t host[4];
-};
-
 /* A node with a problem, and its cause. */
 struct member {
     const struct yk_peer *peer;
     struct yk_problem cause;
-    struct outage outage;
 };
-
-static struct outage outage_of(const struct yk_peer *peer, enum yk_fault fault)
-{
-    struct outage outage = {.fault = fault};
-
-    if (peer == NULL || (fault != YK_FAULT_HOST_DOWN && !yk_is_cut_off(fault))) {
-        return (struct outage){0};
-    }
-    if (fault != YK_FAULT_RELAY_DOWN) {
-        outage.network = yk_peer_place(peer).network;
-    }
-    if (fault == YK_FAULT_HOST_DOWN) {
-        memcpy(outage.host, yk_peer_host(peer), sizeof outage.host);
-    }
-    return outage;
-}
-
-static int compare_outages(struct outage a, struct outage b)
-{
-    if (a.fault != b.fault) {
-        return a.fault < b.fault ? -1 : 1;
-    }
-    return a.network != b.network ? (int)a.network - (int)b.network
-                                  : memcmp(a.host, b.host, sizeof a.host);
-}
 
 static struct member member_of(const struct yk_peers *peers, const struct yk_peer *peer,
                                const struct yk_node_verdict *verdict)
 {
     const struct yk_peer *cause = yk_peers_find(peers, &verdict->node);
-    enum yk_fault own = cause != NULL ? yk_verdict_of(peers, cause).fault : YK_FAULT_OFFLINE;
-    struct member member = {.peer = peer,
-                            .cause = {.id = verdict->node,
-                                      .peer = cause,
-                                      .fault = own != YK_FAULT_NONE ? own : verdict->fault}};
+    struct yk_suspect suspect = yk_suspect_of(peers, cause);
+    enum yk_fault own = cause != NULL ? suspect.fault : YK_FAULT_OFFLINE;
 
-    member.outage = outage_of(cause, own);
-    return member;
+    return (struct member){.peer = peer,
+                           .cause = {.group = yk_problem_group_of(verdict, suspect),
+                                     .id = verdict->node,
+                                     .peer = cause,
+                                     .fault = own != YK_FAULT_NONE ? own : verdict->fault}};
 }
 
 static int compare_causes(const struct member *a, const struct member *b)
 {
-    int order = compare_outages(a->outage, b->outage);
-
-    return order != 0 || a->outage.fault != YK_FAULT_NONE
-               ? order
-               : strcmp(a->cause.id.text, b->cause.id.text);
+    return yk_problem_group_compare(&a->cause.group, &b->cause.group);
 }
 
 static int by_cause_and_id(const void *a, const void *b)
@@ -144,14 +107,19 @@ void yk_problems_free(struct yk_problems *problems)
 const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const struct yk_id *id)
 {
     const struct yk_peer *peer = problems->count > 0 ? yk_peers_find(problems->peers, id) : NULL;
-    struct outage outage =
-        outage_of(peer, peer != NULL ? yk_verdict_of(problems->peers, peer).fault : YK_FAULT_NONE);
 
-    for (size_t i = 0; peer != NULL && i < problems->count; i++) {
+    if (peer == NULL) {
+        return NULL;
+    }
+
+    struct yk_node_verdict verdict = yk_verdict_of(problems->peers, peer);
+    struct yk_problem_group own = yk_problem_group_in(problems->peers, &verdict);
+    bool is_cause = yk_id_equal(&verdict.node, id);
+
+    for (size_t i = 0; i < problems->count; i++) {
         const struct yk_problem *problem = &problems->list[i];
         bool is_found = problem->peer == peer ||
-                        (outage.fault != YK_FAULT_NONE &&
-                         compare_outages(outage, outage_of(problem->peer, problem->fault)) == 0);
+                        (is_cause && yk_problem_group_compare(&own, &problem->group) == 0);
 
         for (size_t j = 0; j < problem->screen_count && !is_found; j++) {
             is_found = problem->screens[j] == peer;

@@ -3,9 +3,10 @@
 #pragma once
 
 #include "diagnosis/label.h"
-#include "diagnosis/verdict.h"
+#include "diagnosis/problem_group.h"
 
 struct yk_problem {
+    struct yk_problem_group group;
     struct yk_id id;            /* the node to check; the first one of a host or network */
     const struct yk_peer *peer; /* that node; NULL for a source that is not known */
     enum yk_fault fault;        /* its own, or else the one that its screens report */

@@ -19,13 +19,16 @@ bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why)
 {
     uint32_t tracked = view->observer->site.peers.table.capacity;
     uint64_t random[2];
+    uint8_t secret[YK_PROBLEM_SECRET_SIZE];
 
-    if (!yk_random(random, sizeof random, why) ||
+    if (!yk_random(random, sizeof random, why) || !yk_random(secret, sizeof secret, why) ||
         (view->memory = yk_new(yk_rates_memory(tracked), why)) == NULL) {
         return false;
     }
     yk_rates_init(&view->rates, view->memory, tracked, random[0]);
     yk_event_log_init(&view->event_log, random[1]);
+    yk_auth_init(&view->problem_secret, (struct yk_slice){secret, sizeof secret},
+                 (struct yk_slice){NULL, 0});
     return true;
 }
 
@@ -154,6 +157,18 @@ struct yk_http_view_nodes *yk_http_view_nodes(const struct yk_http_view *view)
     return nodes;
 }
 
+static struct yk_problem_label problem_group(const struct yk_http_view *view,
+                                             const struct yk_node_verdict *verdict)
+{
+    if (view->problem_group != NULL) {
+        return view->problem_group(view->context, verdict);
+    }
+
+    struct yk_problem_group group = yk_problem_group_in(&view->observer->site.peers, verdict);
+
+    return yk_problem_group_opaque(&group, &view->problem_secret);
+}
+
 static void write_node(const struct yk_http_view *view, struct yk_json_writer *line,
                        const struct yk_peer *peer)
 {
@@ -167,6 +182,7 @@ static void write_node(const struct yk_http_view *view, struct yk_json_writer *l
     yk_line_name(line, "presence",
                  peer->presence == YK_PRESENCE_LIVE ? "live" : yk_presence_name(peer));
     yk_line_verdict(line, verdict);
+    yk_line_name(line, "problem_group", problem_group(view, &verdict).text);
     yk_line_text(line, "trouble", troubled, yk_slice_of(troubled ? trouble : ""));
     if (peer->has_media) {
         yk_media_brief(brief, yk_peer_text(peer).media);

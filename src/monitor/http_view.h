@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "diagnosis/problem_group.h"
 #include "monitor/event_log.h"
 #include "monitor/rates.h"
 #include "monitor/reception.h"
@@ -26,16 +27,21 @@ struct yk_http_view_counts {
 struct yk_http_view {
     const struct yk_observer *observer;
     const struct yk_reception *reception;
-    const char *source, *program;    /* "snooper", "yoke-snoop" */
-    const char *commit;              /* the commit of this build */
+    const char *source, *program; /* "snooper", "yoke-snoop" */
+    const char *commit;           /* the commit of this build */
+    /* For a program that knows more nodes than `observer`; NULL: the view groups the verdicts. */
+    struct yk_problem_label (*problem_group)(const void *context,
+                                             const struct yk_node_verdict *verdict);
+    const void *context;
     struct yk_timestamp started, at; /* `at`: the time for which documents are written */
     void *memory;                    /* of `rates` */
     struct yk_rates rates;
     struct yk_event_log event_log;
     struct yk_http_view_counts counts;
+    struct yk_auth problem_secret;
 };
 
-/* Prepares a view whose members up to `commit` are set, and whose others are zero. Returns false
+/* Prepares a view whose members up to `context` are set, and whose others are zero. Returns false
  * and fills `why` on an error. yk_http_view_fini frees it in both cases. */
 bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why);
 void yk_http_view_fini(struct yk_http_view *view);

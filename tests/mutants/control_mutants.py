@@ -46,6 +46,8 @@ CONTROL_MUTANTS = [
     Mutant("staff-rotates", "switching/setting_lines.c", "rights->rank == YK_RANK_ADMIN ?", "true ?"),
     Mutant("any-announcement-confirms", "switching/setting_sender.c", "ours = state->asked & current", "ours = state->asked"),
     Mutant("undo-overrides-a-later-setting", "switching/setting_undo.c", "state->origins[key].panel != undo->panel", "false"),
+    # problem groups
+    Mutant("screens-keep-their-old-group", "model/outages.c", "while (device->role == YK_ROLE_PRODUCER &&", "while (false &&"),
     # saving
     Mutant("unsaved-edit-takes-effect", "saving.c", "call->query != NULL ? result == NULL : problem[0] != 0", "false"),
     Mutant("failed-save-is-not-retried", "saving.c", "        save_again(control);\n", ""),

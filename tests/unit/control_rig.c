@@ -260,7 +260,7 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_EVENT) {
             json_array_append_new(
                 bar.events, json_pack("[O, o?]", effect->account, json_deep_copy(effect->json)));
-        } else if (effect->kind == YK_CONTROL_POST) {
+        } else if (effect->kind == YK_CONTROL_POST && bar.on_post != NULL) {
             bar.on_post(effect->json);
         } else if (effect->kind == YK_CONTROL_HASH) {
             assert(hash == NULL);
@@ -302,13 +302,15 @@ static int64_t control_wall_ns(void)
 void bar_control(bool on)
 {
     uint64_t seed = dice_roll(&bar.dice);
-    const struct yk_control_options options = {.auth = &open_mode,
-                                               .host = "bar",
-                                               .tracked = 64,
-                                               .origin_seed = seed,
-                                               .author_secret = {seed},
-                                               .wall = {control_wall_ns(), bar.now},
-                                               .alert_after = bar.alert_after};
+    const struct yk_control_options options = {
+        .auth = &open_mode,
+        .host = "bar",
+        .tracked = 64,
+        .origin_seed = seed,
+        .author_secret = {seed},
+        .problem_secret = {(uint8_t)seed, (uint8_t)(seed >> 8)},
+        .wall = {control_wall_ns(), bar.now},
+        .alert_after = bar.alert_after};
 
     if (bar.control != NULL) {
         yk_control_free(bar.control);

@@ -13,7 +13,7 @@ from installation import NODES, PATIENT, Installation, wait_online
 from lab import BUILD, wait_for
 
 # The control server derives these members when it is asked. The probes cover their names.
-DERIVED = {"verdict", "preview_status", "summary", "replaceable", "spares"}
+DERIVED = {"verdict", "problem_group", "preview_status", "summary", "replaceable", "spares"}
 
 
 def context_of(release):

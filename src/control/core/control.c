@@ -8,6 +8,7 @@
 #include "control/core/calls/events.h"
 #include "control/core/calls/previews.h"
 #include "control/core/model/networks.h"
+#include "control/core/model/outages.h"
 #include "control/core/saving.h"
 #include "control/core/schedules/scheduler.h"
 #include "control/core/switching/answers.h"
@@ -48,6 +49,9 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     snprintf(control->host, sizeof control->host, "%s", options->host);
     choose_origin(control);
     memcpy(control->author_secret, options->author_secret, sizeof control->author_secret);
+    yk_auth_init(&control->problem_secret,
+                 (struct yk_slice){options->problem_secret, sizeof options->problem_secret},
+                 (struct yk_slice){NULL, 0});
     control->site = json_pack("{s:s?, s:s?}", "name", yk_text_of(options->site, "name"),
                               "time_zone", yk_text_of(options->site, "time_zone"));
     control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);
@@ -114,6 +118,7 @@ static void on_datagram(struct yk_control *control, struct yk_slice bytes, struc
     yk_observer_receive(&control->observer, bytes, from, control->now, received);
     yk_control_emit(control, YK_CONTROL_RECEIVED, NULL)->received = received;
     yk_control_observed(control);
+    yk_outages_observed(control);
     yk_clock_receive(control, received);
     if (received->verdict == YK_DROP_NONE && control->open_at != YK_TIME_NEVER) {
         yk_stated_networks_receive(control, &received->frame, received->from.network);
@@ -128,6 +133,7 @@ static void on_tick(struct yk_control *control)
     yk_peers_resume(peers, yk_peers_deadline(peers), control->now);
     yk_observer_tick(&control->observer, control->now);
     yk_control_observed(control);
+    yk_outages_observed(control);
     if (control->due <= control->now) {
         control->due = YK_TIME_NEVER; /* whatever is not due yet asks again */
         yk_clock_review(control);

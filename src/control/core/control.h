@@ -7,6 +7,7 @@
 
 #include "control/core/model/zone.h"
 #include "core/site/observer.h"
+#include "diagnosis/problem_group.h"
 
 #define YK_CONTROL_ROOT "root"     /* the account that is always an admin */
 #define YK_CONTROL_NUMBER_MAX 9999 /* of a screen or a source */
@@ -29,6 +30,8 @@ struct yk_control_options {
     uint64_t author_secret[2];  /* random at each start; see author.h */
     struct yk_wall wall;        /* now */
     yk_time alert_after;        /* how long a problem lasts before its alert; 0: no alerts */
+
+    uint8_t problem_secret[YK_PROBLEM_SECRET_SIZE]; /* random at each start */
 };
 
 /* Who calls, as the surface has established it. All are UTF-8. */
@@ -166,6 +169,9 @@ yk_time yk_control_deadline(const struct yk_control *control);
 
 /* What it has heard of the site. */
 const struct yk_observer *yk_control_observer(const struct yk_control *control);
+/* The `problem_group` of a node with this verdict, for both APIs. */
+struct yk_problem_label yk_control_problem_group(const struct yk_control *control,
+                                                 const struct yk_node_verdict *verdict);
 /* The lines of all switches since the start, as they were answered: {SURFACE: {OUTCOME: count}}.
  * Borrowed. */
 json_t *yk_control_outcomes(const struct yk_control *control);

@@ -2,6 +2,7 @@
 
 #include "control/core/api.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/model/outages.h"
 #include "control/core/model/record_types.h"
 #include "control/core/schedules/scheduler.h"
 #include "control/core/switching/answers.h"
@@ -89,6 +90,7 @@ static void forget_device(struct yk_control *control, struct yk_device *device)
         yk_route_supersede(&device->sent, "an admin");
         yk_route_supersede(&device->queued, "an admin");
         yk_settings_abandon(device);
+        yk_outages_forget(control, device);
         yk_table_remove(&control->devices, device);
     }
 }
@@ -155,6 +157,7 @@ static void load(struct yk_control *control, const json_t *result)
     yk_records_shift(control, records, 0); /* the clock may be behind after a boot */
     yk_records_hold(control, records);
     apply(control, records);
+    yk_outages_loaded(control);
     yk_scheduler_loaded(control);
 }
 

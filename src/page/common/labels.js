@@ -15,7 +15,7 @@ const REJECTION_TEXTS = new Map([
   ["no-previous", "no previous source"],
 ]);
 
-/** @typedef {{id: string, network?: number, subnet?: string | null, verdict?: {code: string, node: string, remedy?: string}}} PlacedDevice */
+/** @typedef {{id: string, network?: number, subnet?: string | null, problem_group?: string | null, verdict?: {code: string, node: string, remedy?: string}}} PlacedDevice */
 
 /** @param {PlacedDevice | undefined} device */
 const isCutOff = (device) => ["network-cut-off", "relay-down"].includes(device?.verdict?.code ?? "");
@@ -33,34 +33,37 @@ function cutOffTitle({ own, affected }) {
 }
 
 /**
- * Groups faulty devices by the ID of the node to check: an offline source and its screens are one problem.
- * So is a network that is cut off; its first device stands for it.
+ * Collects faulty devices by their `problem_group`.
+ * `id` is the first node to check, and `own` is that node if it is among the devices.
+ * `isOutage` is true if the problem has several nodes to check: a host or a network is down.
  * @template {PlacedDevice} Device
  * @param {Device[]} faulty
- * @returns {{id: string, own: Device | undefined, affected: Device[]}[]}
+ * @returns {{key: string, id: string, own: Device | undefined, affected: Device[], isOutage: boolean}[]}
  */
 function groupProblems(faulty) {
-  const problems = new Map();
-  const firstOfNetwork = new Map();
-  const standIns = new Map();
-  for (const device of faulty.filter(isCutOff)) {
-    const network = device.verdict?.code === "relay-down" ? "all" : device.network;
-    firstOfNetwork.set(network, firstOfNetwork.get(network) ?? device.id);
-    standIns.set(device.id, firstOfNetwork.get(network));
-  }
+  /** @param {Device} device */
+  const suspectOf = (device) => device.verdict?.node ?? device.id;
+  /** @type {Map<string, Device[]>} */
+  const groups = new Map();
   for (const device of faulty) {
-    const cause = device.verdict?.node ?? device.id;
-    const id = standIns.get(cause) ?? cause;
-    const problem = problems.get(id) ?? { id, own: undefined, affected: [] };
-    problems.set(id, problem);
-    if (device.id === id) {
-      problem.own = device;
-    } else {
-      problem.affected.push(device);
-    }
+    const key = device.problem_group ?? device.id;
+    const devices = groups.get(key) ?? [];
+    devices.push(device);
+    groups.set(key, devices);
   }
-  return [...problems.values()];
+  return [...groups].map(([key, devices]) => {
+    const own = devices.find((device) => suspectOf(device) === device.id);
+    const id = suspectOf(own ?? devices[0]);
+    return { key, id, own, affected: devices.filter((device) => device !== own), isOutage: devices.some((device) => suspectOf(device) !== id) };
+  });
 }
+
+/**
+ * "1 source and 12 screens"
+ * @param {number} sources
+ * @param {number} screens
+ */
+const deviceCountText = (sources, screens) => [sources > 0 && count(sources, "source"), screens > 0 && count(screens, "screen")].filter(Boolean).join(" and ");
 
 /**
  * "command line on desk" for the origin cli-desk-0123456789abcdef.

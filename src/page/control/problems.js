@@ -8,21 +8,43 @@ const problemPopup = nest(make("details", "popup"), nest(make("summary", "button
 const problemSlot = byId("head-tools").appendChild(nest(make("div", "troubles"), problemPopup));
 problemPopup.addEventListener("toggle", wantRender);
 
+/** @typedef {{key: string, id: string, own?: FaultyDevice, affected: FaultyDevice[], isOutage: boolean}} ProblemGroup */
+
 /**
- * @param {{id: string, own?: FaultyDevice, affected: FaultyDevice[]}} group
+ * Describes a host or a network that is down.
+ * @param {ProblemGroup} group
  * @returns {Problem}
  */
-function describeProblem({ id, own, affected }) {
+function describeOutage({ key, id, own, affected }) {
+  const devices = own ? [own, ...affected] : affected;
+  const screens = idsOf(devices).filter((/** @type {string} */ one) => model.screens.has(one));
+  const impact = screens.length > 0 ? `\nAffected: ${screensText(screens)}` : "";
   if (own && isCutOff(own)) {
-    const cut = idsOf([own, ...affected]).filter((/** @type {string} */ one) => model.screens.has(one));
-    return { id, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + (cut.length > 0 ? `\nAffected: ${screensText(cut)}` : ""), screens: cut };
+    return { id: key, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + impact, screens };
+  }
+  if (!own) { // the sources belong to other rooms
+    return { id: key, title: `Several sources (${count(screens.length, "screen")})`, text: faultText(affected[0]) + impact, screens };
+  }
+  const advice = isServerClockWrong() ? offlineAdvice() : "Check the host's power and network cable.";
+  const title = `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)} (${deviceCountText(devices.length - screens.length, screens.length)})`;
+  return { id: key, title, text: `${own.verdict.label}${sinceText(own)}. ${advice}${impact}`, screens };
+}
+
+/**
+ * @param {ProblemGroup} group
+ * @returns {Problem}
+ */
+function describeProblem(group) {
+  const { key, id, own, affected } = group;
+  if (group.isOutage || isCutOff(own)) {
+    return describeOutage(group);
   }
   if (own && model.screens.has(id)) {
-    return { id, title: screenName(id), text: faultText(own), screens: [id] };
+    return { id: key, title: screenName(id), text: faultText(own), screens: [id] };
   }
   const screens = idsOf(affected);
   const text = own ? deviceFaultText(own) : faultText(affected[0]);
-  return { id, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens };
+  return { id: key, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens };
 }
 
 /**

@@ -108,8 +108,9 @@ const monitor = {
 
   // Adds the sources that only their screens name, and the devices that control knows from before its start.
   function withUnheard({ nodes, screens = [], sources = [] }) {
-    const unheard = (role) => ({ id, kind }) => ({ id, kind, role, presence: "unheard" });
-    const named = nodes.map(({ pairing, kind }) => ({ id: pairing?.producer, kind })).filter(({ id }) => id);
+    const unheard = (role) => ({ id, kind, network, subnet, verdict, problem_group }) => ({ id, kind, network, subnet, verdict, problem_group, role, presence: "unheard" });
+    const groups = new Map(nodes.map((node) => [node.verdict?.node, node.problem_group])); // by the node to check
+    const named = nodes.map(({ pairing, kind }) => ({ id: pairing?.producer, kind, problem_group: groups.get(pairing?.producer) })).filter(({ id }) => id);
     const all = [...[...named, ...sources].map(unheard("producer")), ...screens.map(unheard("consumer")), ...nodes];
     return [...new Map(all.map((node) => [node.id, node])).values()]; // the last one of an id counts
   }

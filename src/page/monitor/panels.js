@@ -73,14 +73,25 @@
     });
   }
 
+  // [title, what it affects]
+  function describeGroup({ id, own, affected, isOutage }) {
+    if (isOutage && own && !isCutOff(own)) {
+      const nodes = [own, ...affected];
+      const screens = nodes.filter((node) => node.isScreen).length;
+      return [own.address ? "Host " + own.address : "Host of " + own.title, deviceCountText(nodes.length - screens, screens)];
+    }
+    const impact = affected.length > 1 ? count(affected.length, isCutOff(own) ? "more node" : "screen") : affected[0]?.title;
+    return [isCutOff(own) ? cutOffTitle({ own, affected }) : monitor.titleOf(id), impact];
+  }
+
   function renderAttention() {
     const all = groupProblems(monitor.troubled());
     setText(attention.aside, all.length > 0 ? shareText(ATTENTION_MAX, all.length) : monitor.verdict().text);
-    setRows(attention.list, all.slice(0, ATTENTION_MAX), ({ id }) => id, () => make("button", "monitor-row"), (row, { id, own, affected }) => {
-      const node = own ?? affected[0];
-      const impact = affected.length === 0 ? "" : "\nAffected: " + (affected.length === 1 ? affected[0].title : count(affected.length, isCutOff(own) ? "more node" : "screen"));
+    setRows(attention.list, all.slice(0, ATTENTION_MAX), ({ key }) => key, () => make("button", "monitor-row"), (row, group) => {
+      const node = group.own ?? group.affected[0];
+      const [title, impact] = describeGroup(group);
       setAttribute(row, "data-id", node.id);
-      renderRow(row, node.severity, node.glyph, isCutOff(own) ? cutOffTitle({ own, affected }) : monitor.titleOf(id), `${node.word}: ${node.reason}${impact}`);
+      renderRow(row, node.severity, node.glyph, title, `${node.word}: ${node.reason}${impact ? "\nAffected: " + impact : ""}`);
     });
   }
 

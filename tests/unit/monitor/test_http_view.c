@@ -164,6 +164,35 @@ START_TEST(nodes_come_in_the_order_of_their_ids_with_ages_and_presence)
 }
 END_TEST
 
+START_TEST(a_failed_source_and_its_screen_share_an_opaque_problem_group)
+{
+    json_t *objects[2];
+    const char *groups[2];
+
+    for (size_t run = 0; run < 2; run++) {
+        start();
+        snoop_producer(&rig, "a", YK_STATE_ERROR);
+        snoop_consumer(&rig, "b", "a", 1, "op", YK_STATE_PENDING);
+        snoop_consumer(&rig, "c", "unknown", 1, "op", YK_STATE_PENDING);
+        snoop_consumer(&rig, "d", NULL, 0, "", YK_STATE_IDLE);
+        reception.received = 4;
+        objects[run] = state();
+
+        const json_t *nodes = json_object_get(objects[run], "nodes");
+
+        groups[run] = text_at(json_array_get(nodes, 0), "problem_group");
+        ck_assert_str_eq(text_at(json_array_get(nodes, 1), "problem_group"), groups[run]);
+        ck_assert_uint_eq(strlen(text_at(json_array_get(nodes, 2), "problem_group")), 32);
+        ck_assert_str_ne(text_at(json_array_get(nodes, 2), "problem_group"), groups[run]);
+        ck_assert(json_is_null(json_object_get(json_array_get(nodes, 3), "problem_group")));
+        stop();
+    }
+    ck_assert_str_ne(groups[0], groups[1]);
+    json_decref(objects[0]);
+    json_decref(objects[1]);
+}
+END_TEST
+
 START_TEST(a_node_that_is_forgotten_while_the_state_is_made_is_left_out)
 {
     struct yk_http_making making = {.part = 0};
@@ -411,6 +440,7 @@ int main(void)
     const TTest *const tests[] = {
         nothing_heard_is_a_whole_state_too,
         nodes_come_in_the_order_of_their_ids_with_ages_and_presence,
+        a_failed_source_and_its_screen_share_an_opaque_problem_group,
         a_node_that_is_forgotten_while_the_state_is_made_is_left_out,
         operations_come_newest_first_and_the_rest_is_counted,
         an_operation_of_which_only_the_answer_was_heard_has_no_age,

@@ -1,49 +1,27 @@
 #include "control/core/alerts/alert_survey.h"
 
 #include "control/core/model/device_status.h"
+#include "control/core/model/hosts.h"
+#include "control/core/model/outages.h"
 #include "diagnosis/location.h"
 
-const char *yk_host_of(const struct yk_control *control, const char *id)
+/* Unlike in lists, the offline nodes of one host are one alert even if they were shut down, or if
+ * other nodes there are online. */
+static void set_group(struct yk_control *control, json_t *finding,
+                      const struct yk_node_verdict *verdict)
 {
-    return yk_text_of(yk_record(control, YK_HOSTS, id), "address");
-}
+    const struct yk_device *device = yk_table_find(&control->devices, &verdict->node);
+    struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
 
-static void remember_host(struct yk_control *control, const struct yk_peer *peer)
-{
-    const uint8_t *ip = yk_peer_host(peer);
-    const char *id = peer->entry.id.text;
-    char address[sizeof "255.255.255.255"] = "";
+    if (device != NULL && !yk_device_is_live(control, device)) {
+        enum yk_fault fault = yk_device_verdict(control, device).fault;
 
-    yk_append(address, sizeof address, "", "%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
-    if (ip[0] != 0 && !yk_text_is(address, yk_host_of(control, id))) {
-        json_object_set_new(yk_records(control, YK_HOSTS), id,
-                            json_pack("{s:s}", "address", address));
-        yk_record_save(control, YK_HOSTS, id);
+        suspect = yk_device_suspect(device, yk_is_cut_off(fault) ? fault : YK_FAULT_HOST_DOWN);
     }
-}
 
-static void forget_removed_hosts(struct yk_control *control)
-{
-    const char *id = NULL;
-    json_t *record = NULL;
-    void *next = NULL;
+    struct yk_problem_group group = yk_problem_group_of(verdict, suspect);
 
-    json_object_foreach_safe (yk_records(control, YK_HOSTS), next, id, record) {
-        if (yk_device_find(control, id) == NULL) {
-            yk_record_drop(control, YK_HOSTS, id);
-        }
-    }
-}
-
-bool yk_host_is_up(struct yk_control *control, const char *address, json_int_t network)
-{
-    for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        if (yk_text_is(yk_host_of(control, yk_device_id(*at)), address) &&
-            (*at)->place.network == network && yk_device_is_live(control, *at)) {
-            return true;
-        }
-    }
-    return false;
+    json_object_set_new(finding, "group", json_string(yk_problem_group_key(&group).text));
 }
 
 static void add_whereabouts(struct yk_control *control, json_t *finding,
@@ -72,6 +50,7 @@ static void add_finding(struct yk_control *control, json_t *findings,
 
     if (json_object_size(finding) == 0) {
         json_object_update_new(finding, json_pack("{s:[], s:b}", "screens", "excused", true));
+        set_group(control, finding, verdict);
     }
     /* The node's own verdict is more exact than what its screens conclude. */
     if (is_own || json_object_get(finding, "code") == NULL) {
@@ -94,14 +73,9 @@ json_t *yk_alert_survey(struct yk_control *control)
 {
     json_t *findings = json_object();
 
-    forget_removed_hosts(control);
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &(*at)->entry.id);
         struct yk_node_verdict verdict = yk_device_verdict(control, *at);
 
-        if (peer != NULL) {
-            remember_host(control, peer);
-        }
         if (verdict.fault != YK_FAULT_NONE) {
             add_finding(control, findings, *at, &verdict);
         }

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "control/core/alerts/alert_survey.h"
+#include "control/core/model/hosts.h"
 
 #define NAMES_MAX 8      /* in a sentence; the members have all */
 #define NAMES_SIZE 384   /* bytes of them */
@@ -132,10 +132,7 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
         return cause_of(code, summary, write_remedy(remedy, control, general, nodes), host);
     }
     list_names(names, nodes);
-    if (host != NULL &&
-        !yk_host_is_up(
-            control, host,
-            yk_integer_of(json_object_get(findings, yk_text_of(node, "id")), "network"))) {
+    if (host != NULL && !yk_host_is_up(control, yk_device_find(control, yk_text_of(node, "id")))) {
         const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
         yk_append(summary, sizeof summary, "", "host %s is offline, with %s", host, names);

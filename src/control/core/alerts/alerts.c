@@ -133,24 +133,16 @@ static void open_alert(struct yk_control *control, json_t *findings)
     publish(control, "problem", text, alert);
 }
 
-/* Returns a new object {GROUP: findings}: the offline nodes of a network or host, or a single node. */
-static json_t *group_by_host(json_t *findings)
+/* Returns a new object {GROUP: findings}. */
+static json_t *by_group(json_t *findings)
 {
     json_t *groups = json_object();
     json_t *finding = NULL;
     const char *id = NULL;
 
     json_object_foreach (findings, id, finding) {
-        const char *host = yk_text_of(finding, "host");
-        char group[YK_ID_MAX + sizeof "65535 node "] = "";
-
-        yk_append(group, sizeof group, "", "%d", (int)yk_integer_of(finding, "network"));
-        if (!yk_flag_of(finding, "cut_off")) {
-            yk_append(group, sizeof group, " ", "%s %s", host != NULL ? "host" : "node",
-                      host != NULL ? host : id);
-        }
         if (!yk_flag_of(finding, "excused")) {
-            json_object_set(yk_object_in(groups, group), id, finding);
+            json_object_set(yk_object_in(groups, yk_text_of(finding, "group")), id, finding);
         }
     }
     return groups;
@@ -174,7 +166,7 @@ static bool has_lasted(const struct yk_control *control, json_t *findings, yk_ti
 static void open_alerts(struct yk_control *control, json_t *findings)
 {
     struct yk_alerts *alerts = control->alerts;
-    json_t *groups = group_by_host(findings);
+    json_t *groups = by_group(findings);
     json_t *together = json_object();
     json_t *group = NULL;
     const char *name = NULL;

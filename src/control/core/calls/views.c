@@ -208,6 +208,8 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
         json_object_set_new(view, "alias", json_string(yk_device_alias(device)));
     }
     json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
+    json_object_set_new(view, "problem_group",
+                        yk_text_value(yk_control_problem_group(control, &verdict).text));
     json_object_set_new(view, "faults", view_faults(peer));
     json_object_set_new(view, "warnings", view_warnings(peer));
     json_object_update_new(view, view_traits(rights, device));

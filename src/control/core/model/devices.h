@@ -42,12 +42,14 @@ struct yk_device {
     json_int_t checksum;    /* of what it announced last; 0: nothing since the start */
     yk_time checksum_since; /* or since another node changed its verdict */
     enum yk_fault fault;    /* its verdict when it was last published */
+    enum yk_fault outage;   /* of its host or network, or YK_FAULT_NONE; see outages.h */
 
     /* As last announced, also while it is offline. */
     bool has_traits; /* false: it was not heard since control keeps them */
     struct yk_traits traits;
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
     struct yk_place place;
+    uint8_t host[4]; /* see hosts.h; zero: not known */
     struct yk_setting_state setting_state;
 
     bool is_unplugged;    /* its agent runs, but its appliance does not respond */

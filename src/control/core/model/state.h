@@ -16,7 +16,7 @@
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
  *             settings
- * See schedule.h, alerts.h, alert_queue.h and alert_survey.h for their tables.
+ * See schedule.h, alerts.h, alert_queue.h and hosts.h for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
@@ -47,8 +47,9 @@ struct yk_control {
     struct yk_received_frame received; /* in this step */
     struct yk_rng rng;
     char host[40];
-    uint64_t author_secret[2]; /* see author.h */
-    uint64_t seq;              /* the last one used */
+    uint64_t author_secret[2];     /* see author.h */
+    struct yk_auth problem_secret; /* see yk_problem_group_opaque */
+    uint64_t seq;                  /* the last one used */
     yk_time now;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */

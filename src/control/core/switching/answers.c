@@ -4,6 +4,7 @@
 
 #include "control/core/model/author.h"
 #include "control/core/model/device_status.h"
+#include "control/core/model/outages.h"
 #include "control/core/model/tiles.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
@@ -299,7 +300,7 @@ static void note_traits(struct yk_control *control, struct yk_device *device,
     if (peer->role == YK_ROLE_PRODUCER && !peer->has_media) { /* as while it has failed */
         formats = device->formats;
     }
-    yk_device_note_place(control, device, peer);
+    yk_outages_note_place(control, device, peer);
     if (!device->has_traits || formats != device->formats ||
         !yk_traits_equal(&device->traits, &peer->traits)) {
         device->has_traits = true;

@@ -1,0 +1,18 @@
+/* hosts.h - the address from which each device was last heard. It is saved, so that a host that is
+ * down when control starts is still recognized as one host.
+ *
+ *   hosts  ID: address */
+#pragma once
+
+#include "control/core/model/devices.h"
+
+/* Records the address of an announcement, if it has one. True when the address has changed. */
+bool yk_host_note(struct yk_control *control, struct yk_device *device, const struct yk_peer *peer);
+/* To be called after the records were loaded. Drops those of devices that no longer exist. */
+void yk_hosts_loaded(struct yk_control *control);
+/* For a device that is removed, or has moved to another network. */
+void yk_host_forget(struct yk_control *control, struct yk_device *device);
+/* The address as text; NULL: unknown. */
+const char *yk_host_of(const struct yk_control *control, const char *id);
+/* True when a node at this device's address, in its network, is online. */
+bool yk_host_is_up(const struct yk_control *control, const struct yk_device *device);

@@ -1,0 +1,82 @@
+"""A host that is down is one problem in `yoke list`, in alerts and on both pages."""
+
+import case
+from case import equal
+from crowd import Crowd
+from lab import Lab, wait_for
+from monitor import Monitor, card, page
+from networks import keep
+from venue import Person, Venue
+
+BAR = [f"tv-{number}" for number in range(1, 9)]
+PATIO = [f"tv-{number}" for number in range(9, 13)]
+ALERTS = {"webhook": "http://127.0.0.1:9/", "after_s": 5}  # nothing listens there; the test reads the open alerts
+
+
+def add_rack(lab: Lab, venue: Venue, source: str | None = None) -> tuple[Crowd, str]:
+    """Adds a host with twelve receivers and, optionally, a source. Returns its nodes and its address."""
+    host = lab.host("rack")
+    rack = Crowd(host)
+    for screen in BAR + PATIO:
+        rack.add(screen, "consumer", screen.replace("tv-", "TV "))
+    if source:
+        rack.add(source, "producer", source.title())
+    venue.control.wait_heard(*rack.nodes)
+    venue.put("rooms", "Bar", screens=BAR)
+    venue.put("rooms", "Patio", screens=PATIO)
+    return rack, host.address
+
+
+def expect_one_row(person: Person, text: str) -> None:
+    person.wait_text("#monitor-attention", text)
+    equal(len(person.texts("#monitor-attention .monitor-row")), 1, "the rows under Problems")
+    person.wait_text(".monitor-sums", "Status 1 problem")
+
+
+def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
+    venue = Venue(lab, {}, [], alerts=ALERTS)
+    source = case.encoder(lab, "sat", media={"of": "sat"}, name="Satellite")
+    monitor = Monitor(lab)
+    rack, address = add_rack(lab, venue)
+    source.wait_status("hears the receivers", lambda status: {node["id"] for node in status["nodes"]} >= set(BAR + PATIO))
+    with page(monitor) as seen:
+        seen.wait("the receivers", lambda: all(seen.text(card(screen)) for screen in BAR + PATIO))
+        with venue.page() as anna:
+            rack.silence()
+            anna.wait_text(".troubles summary", "1 problem on 12 screens")
+            anna.press("1 problem")
+            anna.wait_text(".troubles .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
+            keep(anna, "dead-host")
+            anna.audit(axe=False)
+            anna.keys("Escape")
+            anna.tab("monitoring")
+            anna.wait_text("#monitor-attention", "Affected: 12 screens")
+            expect_one_row(anna, f"Host {address} Offline: ")
+            keep(anna, "dead-host-tab")
+        seen.wait_text("#monitor-attention", "Affected: 12 screens")
+        expect_one_row(seen, f"Host {address} Offline: ")
+        keep(seen, "dead-host-monitor")
+
+    wait_for("one problem in yoke list", lambda: f"the host {address}: Offline; affects 12 screens" in source.yoke("list").out,
+             explain=lambda: source.yoke("list").out)
+    alerts = wait_for("an alert", lambda: venue.control.call("GET", "/alerts")["alerts"])
+    equal([(alert["code"], alert["host"], len(alert["nodes"])) for alert in alerts], [("host-down", address, 12)], "the alerts")
+
+
+def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(lab: Lab) -> None:
+    venue = Venue(lab, {"Lobby": ["Door"]}, [], real=False)
+    rack, _ = add_rack(lab, venue, "sat")
+    venue.control.switch(["lobby-door"], "sat")
+    with venue.page(rooms=["Patio", "Lobby"]) as anna:
+        rack.silence()
+        anna.wait_text(".troubles summary", "1 problem on 5 screens")
+    equal(venue.control.process.end(), 0, "the server's exit status")
+    venue.control.start()
+    venue.control.wait_heard("lobby-door")
+    venue.crowd.fail("lobby-door", "pending", "no source", [])
+    with venue.page("Marc") as marc:
+        marc.wait_text(".troubles summary", "1 problem on 13 screens")
+        marc.tab("monitoring")
+        marc.wait_text("#monitor-attention", "Affected: 1 source and 13 screens")
+        expect_one_row(marc, "Host of ")
+        keep(marc, "dead-host-restart")
