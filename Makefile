@@ -103,7 +103,7 @@ TEST_MODULES += $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wildc
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
-.PHONY: all programs encoder screen screen-test tests deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
+.PHONY: all programs encoder screen screen-test tests test-programs deps check check-quick check-run check-all soak browser pictures control-test venue-test relay-test demo lab debian-test devices-test devices-armhf format check-format check-pure check-layers gen check-gen model clean help
 .DEFAULT_GOAL := all
 .SECONDARY:
 
@@ -130,6 +130,10 @@ screen-test: screen encoder preview deb ## test: test playback with real video o
 check: ## test: run the unit, vector and network tests, and print the totals
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
+
+test-programs: ## build: build the programs and the tests, without running them
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs tests
 
 check-quick: ## test: run only the source checks and the unit tests
 	$(Q)tools/deps check
@@ -221,9 +225,11 @@ model: ## test: check the model of pairing with spin (docs/model)
 	$(Q)docs/model/run
 
 format: ## maintenance: format the sources with clang-format
+	$(Q)tools/deps format
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format -i
 
 check-format: ## test: check the formatting
+	$(Q)tools/deps format
 	$(Q)find src tests bench -name '*.[ch]' | xargs clang-format --dry-run -Werror
 
 check-pure: $(BUILD)/core.o $(call objects,control/core) ## test: check that the cores call only allowed functions

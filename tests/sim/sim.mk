@@ -49,7 +49,7 @@ SIM_FOLDER = $(BUILD)/tests/sim/sim-folder
 .PHONY: sim-folder
 tests: $(SIM_FOLDER)
 
-sim-folder: $(SIM_FOLDER) ## compare the nodes of a folder with single agents [SEED=1] [RUNS=1]
+sim-folder: $(SIM_FOLDER) ## test: compare the nodes of a folder with single agents [SEED=1] [RUNS=1]
 	$(Q)$(SIM_FOLDER) $(or $(SEED),1) $(or $(RUNS),1)
 
 $(SIM_FOLDER): $(patsubst %.c,$(BUILD)/%.o,$(wildcard tests/sim/folder/*.c)) $(BUILD)/shell/filter.o $(BUILD)/libcore.a
