@@ -27,6 +27,36 @@ struct yk_problem_group yk_problem_group_of(const struct yk_node_verdict *verdic
     return (struct yk_problem_group){.scope = YK_SCOPE_NODE, .node = verdict->node};
 }
 
+enum yk_fault yk_outage_of(const struct yk_peers *peers, struct yk_suspect suspect)
+{
+    const struct yk_peer *peer = NULL;
+
+    if (suspect.fault == YK_FAULT_HOST_DOWN || yk_is_cut_off(suspect.fault)) {
+        return suspect.fault;
+    }
+    if (suspect.fault != YK_FAULT_OFFLINE || suspect.host[0] == 0) {
+        return YK_FAULT_NONE;
+    }
+    while ((peer = yk_peers_next_at(peers, suspect.host, peer)) != NULL) {
+        if (peer->presence == YK_PRESENCE_LIVE && yk_peer_place(peer).network == suspect.network) {
+            return YK_FAULT_NONE;
+        }
+    }
+    return YK_FAULT_HOST_DOWN;
+}
+
+static bool shares_host(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    const struct yk_peer *other = NULL;
+
+    while ((other = yk_peers_next_at(peers, yk_peer_host(peer), other)) != NULL) {
+        if (other != peer && yk_same_host(peer, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct yk_suspect yk_suspect_of(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
@@ -35,6 +65,9 @@ struct yk_suspect yk_suspect_of(const struct yk_peers *peers, const struct yk_pe
         suspect.fault = yk_verdict_of(peers, peer).fault;
         suspect.network = yk_peer_place(peer).network;
         memcpy(suspect.host, yk_peer_host(peer), sizeof suspect.host);
+        if (yk_outage_of(peers, suspect) == YK_FAULT_HOST_DOWN && shares_host(peers, peer)) {
+            suspect.fault = YK_FAULT_HOST_DOWN;
+        }
     }
     return suspect;
 }

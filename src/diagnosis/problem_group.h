@@ -23,7 +23,7 @@ struct yk_problem_group {
 
 /* What is known about the node that a verdict names. Zeroed: nothing. */
 struct yk_suspect {
-    enum yk_fault fault; /* its own */
+    enum yk_fault fault; /* its own, or the outage that explains it */
     uint16_t network;
     uint8_t host[4]; /* zero: not known */
 };
@@ -31,7 +31,11 @@ struct yk_suspect {
 /* `suspect` describes `verdict->node`. */
 struct yk_problem_group yk_problem_group_of(const struct yk_node_verdict *verdict,
                                             struct yk_suspect suspect);
-/* Describes a node from its announcements. `peer` may be NULL. */
+/* The fault of the node's host or network, or YK_FAULT_NONE. Unlike the verdict `host-down`, this
+ * counts every node that is not live: timed out, stopped, or not among `peers`. */
+enum yk_fault yk_outage_of(const struct yk_peers *peers, struct yk_suspect suspect);
+/* Describes a node from its announcements. The only node of a host keeps its own fault. `peer` may
+ * be NULL. */
 struct yk_suspect yk_suspect_of(const struct yk_peers *peers, const struct yk_peer *peer);
 /* The group of a verdict on one of `peers`. */
 struct yk_problem_group yk_problem_group_in(const struct yk_peers *peers,

@@ -147,13 +147,26 @@ static void write_network(char *out, const struct yk_peers *peers, const struct 
     snprintf(out, YK_PROBLEM_TEXT_MAX, "the network of %s", member->entry.id.text);
 }
 
+/* The host itself may still be running if all its agents were stopped. */
+static void write_host(char *out, const struct yk_peers *peers, const struct yk_peer *member)
+{
+    const struct yk_peer *peer = NULL;
+    bool is_stopped = true;
+
+    while ((peer = yk_peers_next_at(peers, yk_peer_host(member), peer)) != NULL) {
+        is_stopped &= peer->presence != YK_PRESENCE_LOST || !yk_same_host(member, peer);
+    }
+    snprintf(out, YK_PROBLEM_TEXT_MAX, "%sthe host %s", is_stopped ? "the agents on " : "",
+             YK_HOST_TEXT(member));
+}
+
 static void write_box(char *out, const struct yk_peers *peers, const struct yk_problem *problem)
 {
     const struct yk_peer *peer = problem->peer;
     char label[YK_LABEL_MAX];
 
     if (peer != NULL && problem->fault == YK_FAULT_HOST_DOWN) {
-        snprintf(out, YK_PROBLEM_TEXT_MAX, "the host %s", YK_HOST_TEXT(peer));
+        write_host(out, peers, peer);
         return;
     }
     if (peer != NULL && problem->fault == YK_FAULT_NETWORK_CUT_OFF) {

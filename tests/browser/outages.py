@@ -63,6 +63,22 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
     equal([(alert["code"], alert["host"], len(alert["nodes"])) for alert in alerts], [("host-down", address, 12)], "the alerts")
 
 
+def test_a_host_whose_agents_were_stopped_is_one_problem(lab: Lab) -> None:
+    venue = Venue(lab, {}, [], real=False)
+    rack, address = add_rack(lab, venue)
+    with venue.page() as anna:
+        for screen in BAR + PATIO:
+            rack.stop(screen)
+        anna.wait_text(".troubles summary", "1 problem on 12 screens")
+        anna.press("1 problem")
+        anna.wait_text(".troubles .card", "Check that the host is on and connected, and that its agents are running.")
+        keep(anna, "stopped-host")
+        anna.keys("Escape")
+        anna.tab("monitoring")
+        anna.wait_text("#monitor-attention", "Affected: 12 screens")
+        expect_one_row(anna, f"Host {address} Offline: agent stopped")
+
+
 def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(lab: Lab) -> None:
     venue = Venue(lab, {"Lobby": ["Door"]}, [], real=False)
     rack, _ = add_rack(lab, venue, "sat")

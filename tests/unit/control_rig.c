@@ -121,7 +121,7 @@ static void step_node(struct bar_node *node, struct yk_input input)
                 report_of(node, effect->as.poll.generation); /* the first member of all three */
         }
     }
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count && input.kind != YK_INPUT_STOP; i++) {
         step_node(node, next[i]);
     }
 }
@@ -160,6 +160,12 @@ void bar_power(const char *id, bool on)
                                                        .state = node->disk,
                                                        .settings = &node->settings}});
     }
+}
+
+void bar_stop(const char *id)
+{
+    step_node(bar_node(id), (struct yk_input){.kind = YK_INPUT_STOP});
+    bar_power(id, false);
 }
 
 void bar_describe(const char *id)

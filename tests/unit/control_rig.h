@@ -67,6 +67,8 @@ void bar_pass(yk_time time);
 
 struct bar_node *bar_node(const char *id);
 void bar_power(const char *id, bool on);
+/* Shuts the node down in order, so that it says bye. */
+void bar_stop(const char *id);
 /* Sends an intent as `yoke pair` does, from the origin cli-desk. */
 void bar_pair(const char *screen, const char *source);
 

@@ -52,7 +52,8 @@ function groupProblems(faulty) {
     groups.set(key, devices);
   }
   return [...groups].map(([key, devices]) => {
-    const own = devices.find((device) => suspectOf(device) === device.id);
+    // A host that failed may also have nodes that were stopped earlier.
+    const own = devices.find((device) => device.verdict?.code === "host-down") ?? devices.find((device) => suspectOf(device) === device.id);
     const id = suspectOf(own ?? devices[0]);
     return { key, id, own, affected: devices.filter((device) => device !== own), isOutage: devices.some((device) => suspectOf(device) !== id) };
   });

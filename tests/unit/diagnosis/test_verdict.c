@@ -294,6 +294,37 @@ START_TEST(a_host_that_is_down_is_one_problem)
 }
 END_TEST
 
+static void expect_only_problem(const char *expected)
+{
+    struct yk_problems problems;
+    char text[YK_PROBLEM_TEXT_MAX];
+
+    ck_assert(yk_problems_find(&problems, &rig.observer.site.peers));
+    ck_assert_uint_eq(problems.count, 1);
+    ck_assert_str_eq(yk_problem_text(text, &problems, &problems.list[0]), expected);
+    yk_problems_free(&problems);
+}
+
+START_TEST(a_host_whose_agents_were_stopped_is_one_problem)
+{
+    cli_rig_init(&rig);
+    cli_hear(&rig, cli_consumer("a", "", YK_STATE_IDLE, NULL, 0, ""));
+    cli_hear(&rig, cli_bye("a"));
+    expect_only_problem("a: Offline; affects 1 screen: a");
+    cli_hear(&rig, cli_consumer("b", "", YK_STATE_IDLE, NULL, 0, ""));
+    expect_only_problem("a: Offline; affects 1 screen: a");
+    cli_hear(&rig, cli_bye("b"));
+    expect_only_problem("the agents on the host 10.0.0.1: Offline; affects 2 screens: a, b");
+    ck_assert_int_eq(verdict("b").fault, YK_FAULT_OFFLINE);
+    ck_assert_str_eq(verdict("b").node.text, "b");
+    cli_hear(&rig, cli_consumer("c", "", YK_STATE_IDLE, NULL, 0, ""));
+    rig.now += YK_PEER_TIMEOUT;
+    yk_peers_expire_all(&rig.observer.site.peers, rig.now);
+    expect_only_problem("the host 10.0.0.1: Offline; affects 3 screens: a, b, c");
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {rewording_a_sentence_changes_no_verdict,
@@ -304,6 +335,7 @@ int main(void)
                                   a_fallback_does_not_hide_the_fault,
                                   only_formats_that_are_known_to_differ_are_refused,
                                   a_host_that_is_down_is_one_problem,
+                                  a_host_whose_agents_were_stopped_is_one_problem,
                                   NULL};
 
     return suite_main("verdict", tests);

@@ -5,8 +5,8 @@
 #include "control/core/model/outages.h"
 #include "diagnosis/location.h"
 
-/* Unlike in lists, the offline nodes of one host are one alert even if they were shut down, or if
- * other nodes there are online. */
+/* Unlike in lists, the offline nodes of one host are one alert even if other nodes there are
+ * online. */
 static void set_group(struct yk_control *control, json_t *finding,
                       const struct yk_node_verdict *verdict)
 {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "control/core/model/hosts.h"
+#include "control/core/model/outages.h"
 
 #define NAMES_MAX 8      /* in a sentence; the members have all */
 #define NAMES_SIZE 384   /* bytes of them */
@@ -110,6 +111,13 @@ static json_t *describe_cut(json_t *findings, const json_t *nodes)
     return cause_of(code, summary, yk_text_of(first, "remedy"), NULL);
 }
 
+static bool is_host_offline(struct yk_control *control, const char *id)
+{
+    struct yk_suspect suspect = yk_device_suspect(yk_device_find(control, id), YK_FAULT_OFFLINE);
+
+    return yk_outage_of(&control->observer.site.peers, suspect) == YK_FAULT_HOST_DOWN;
+}
+
 /* Returns a new object with code, summary, remedy and host. */
 static json_t *describe_cause(struct yk_control *control, json_t *findings, const json_t *nodes)
 {
@@ -132,7 +140,7 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
         return cause_of(code, summary, write_remedy(remedy, control, general, nodes), host);
     }
     list_names(names, nodes);
-    if (host != NULL && !yk_host_is_up(control, yk_device_find(control, yk_text_of(node, "id")))) {
+    if (host != NULL && is_host_offline(control, yk_text_of(node, "id"))) {
         const struct yk_fault_info *info = yk_fault_info(YK_FAULT_HOST_DOWN);
 
         yk_append(summary, sizeof summary, "", "host %s is offline, with %s", host, names);

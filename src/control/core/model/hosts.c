@@ -67,17 +67,3 @@ void yk_host_forget(struct yk_control *control, struct yk_device *device)
     memset(device->host, 0, sizeof device->host);
     yk_record_drop(control, HOSTS, yk_device_id(device));
 }
-
-bool yk_host_is_up(const struct yk_control *control, const struct yk_device *device)
-{
-    const struct yk_peers *peers = &control->observer.site.peers;
-    const struct yk_peer *peer = NULL;
-
-    while ((peer = yk_peers_next_at(peers, device->host, peer)) != NULL) {
-        if (peer->presence == YK_PRESENCE_LIVE &&
-            yk_peer_place(peer).network == device->place.network) {
-            return true;
-        }
-    }
-    return false;
-}

@@ -14,5 +14,3 @@ void yk_hosts_loaded(struct yk_control *control);
 void yk_host_forget(struct yk_control *control, struct yk_device *device);
 /* The address as text; NULL: unknown. */
 const char *yk_host_of(const struct yk_control *control, const char *id);
-/* True when a node at this device's address, in its network, is online. */
-bool yk_host_is_up(const struct yk_control *control, const struct yk_device *device);

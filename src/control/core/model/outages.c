@@ -27,22 +27,14 @@ struct yk_problem_label yk_control_problem_group(const struct yk_control *contro
     return yk_problem_group_opaque(&group, &control->problem_secret);
 }
 
-/* The verdict `host-down` needs several nodes that timed out in this run. A saved address also
- * covers the nodes that were not heard since the start. */
+/* The saved address also covers the nodes that were not heard since the start. */
 static enum yk_fault find_outage(const struct yk_control *control, const struct yk_device *device)
 {
-    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
-
-    if (peer != NULL && peer->presence != YK_PRESENCE_LOST) {
+    if (yk_device_is_live(control, device)) {
         return YK_FAULT_NONE;
     }
-
-    enum yk_fault fault = yk_device_verdict(control, device).fault;
-
-    if (fault != YK_FAULT_OFFLINE) {
-        return fault;
-    }
-    return yk_host_is_up(control, device) ? YK_FAULT_NONE : YK_FAULT_HOST_DOWN;
+    return yk_outage_of(&control->observer.site.peers,
+                        yk_device_suspect(device, yk_device_verdict(control, device).fault));
 }
 
 static void set_outage(struct yk_control *control, struct yk_device *device, enum yk_fault outage)

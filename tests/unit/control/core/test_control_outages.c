@@ -191,23 +191,38 @@ static void power(const char *const *ids, bool on)
     }
 }
 
-static const struct {
+static const struct outage {
     const char *failing[5];
+    size_t stopped; /* so many of them, from the first, say bye; the others time out */
     const char *alert_codes, *groups;
 } outages[] = {
-    {{"sat"}, "offline", "tv-1 patio sat"},
-    {{"sat", "tv-1", "tv-2"}, "host-down", "tv-1 tv-2 patio sat"},
-    {{"news", "seat"}, "network-cut-off", "tv-10 seat news"},
-    {{"news", "seat", "pc", "keys"}, "relay-down", "tv-10 seat news pc keys"},
-    {{"sat", "tv-1", "tv-2", "news"}, "host-down offline", "tv-1 tv-2 patio sat | tv-10 news"},
+    {{"sat"}, 0, "offline", "tv-1 patio sat"},
+    {{"sat"}, 1, "offline", "tv-1 patio sat"},
+    {{"sat", "tv-1", "tv-2"}, 0, "host-down", "tv-1 tv-2 patio sat"},
+    {{"sat", "tv-1", "tv-2"}, 1, "host-down", "tv-1 tv-2 patio sat"},
+    {{"sat", "tv-1", "tv-2"}, 2, "host-down", "tv-1 tv-2 patio sat"},
+    {{"sat", "tv-1", "tv-2"}, 3, "host-down", "tv-1 tv-2 patio sat"},
+    {{"news", "seat"}, 0, "network-cut-off", "tv-10 seat news"},
+    {{"news", "seat", "pc", "keys"}, 0, "relay-down", "tv-10 seat news pc keys"},
+    {{"sat", "tv-1", "tv-2", "news"}, 0, "host-down offline", "tv-1 tv-2 patio sat | tv-10 news"},
+    {{"sat", "tv-1", "tv-2", "news"}, 4, "host-down offline", "tv-1 tv-2 patio sat | tv-10 news"},
 };
 #define OUTAGES (sizeof outages / sizeof *outages)
+
+static void begin_outage(const struct outage *outage)
+{
+    for (size_t i = 0; i < outage->stopped; i++) {
+        bar_stop(outage->failing[i]);
+        pass(YK_SECOND);
+    }
+    power(outage->failing + outage->stopped, false);
+}
 
 START_TEST(list_alerts_and_api_agree_on_each_outage)
 {
     for (size_t i = 0; i < OUTAGES; i++) {
         open_site(AFTER);
-        power(outages[i].failing, false);
+        begin_outage(&outages[i]);
         pass(NOTICED);
         ck_assert_str_eq(in_list(), outages[i].groups);
         ck_assert_str_eq(in_alerts(), outages[i].groups);
@@ -225,7 +240,7 @@ START_TEST(the_groups_survive_a_restart_without_alerts)
 {
     for (size_t i = 0; i < OUTAGES; i++) {
         open_site(0);
-        power(outages[i].failing, false);
+        begin_outage(&outages[i]);
         pass(YK_PEER_TIMEOUT);
         restart_control();
         pass(YK_PEER_TIMEOUT);
