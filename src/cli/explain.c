@@ -55,6 +55,12 @@ void yk_explain_ambiguous(const char *word, const struct yk_names *found)
     char list[YK_NAMES_LISTED_MAX * (YK_ID_MAX + 2) + 8] = "";
     size_t listed = found->count < YK_NAMES_LISTED_MAX ? found->count : YK_NAMES_LISTED_MAX;
 
+    if (found->replaced.size > 0) {
+        yk_print_error("\"%s\": the name in the file of %s, which is offline and seems to have "
+                       "been replaced by %s; specify an ID",
+                       word, found->replaced.text, found->replacement.text);
+        return;
+    }
     for (size_t i = 0; i < listed; i++) {
         yk_append(list, sizeof list, ", ", "%s", found->nodes[i].text);
     }

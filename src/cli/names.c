@@ -10,6 +10,7 @@
 #include "core/site/clocks.h"
 #include "core/wire/json.h"
 #include "diagnosis/label.h"
+#include "diagnosis/verdict.h"
 
 static void list_node(struct yk_names *found, const struct yk_id *id)
 {
@@ -103,6 +104,31 @@ static void add_rivals(const struct search *search)
     }
 }
 
+static bool is_working(const struct yk_peer *peer)
+{
+    return is_there(peer) && !yk_is_offline(peer);
+}
+
+/* A replacement gets the name of the old source, but not its alias, which would move the screens
+ * back. Screens are exempt, because those in different rooms may share a name. */
+static void add_replacements(const struct search *search)
+{
+    struct yk_names *found = search->found;
+    const struct yk_peer *holder = yk_peers_find(search->peers, &found->nodes[0]), *peer = NULL;
+
+    if (found->count > 1 || holder->role != YK_ROLE_PRODUCER || is_working(holder)) {
+        return;
+    }
+    while ((peer = yk_peers_next(search->peers, peer)) != NULL) {
+        if (peer->role == holder->role && is_working(peer) &&
+            yk_slice_equal(yk_peer_text(peer).name, yk_peer_text(holder).name)) {
+            found->replaced = holder->entry.id;
+            found->replacement = peer->entry.id;
+            list_node(found, &peer->entry.id);
+        }
+    }
+}
+
 static bool find_by_name(const struct search *search, enum yk_role role)
 {
     if (find_step(search, role, EXACT_NAME) || find_step(search, role, SIMILAR_ID) ||
@@ -110,8 +136,11 @@ static bool find_by_name(const struct search *search, enum yk_role role)
         add_rivals(search);
         return true;
     }
-    return find_step(search, role, EXACT_ALIAS) || find_step(search, role, SIMILAR_ALIAS) ||
-           find_step(search, YK_ROLE_NONE, EXACT_NAME) ||
+    if (find_step(search, role, EXACT_ALIAS) || find_step(search, role, SIMILAR_ALIAS)) {
+        add_replacements(search);
+        return true;
+    }
+    return find_step(search, YK_ROLE_NONE, EXACT_NAME) ||
            find_step(search, YK_ROLE_NONE, EXACT_ALIAS);
 }
 

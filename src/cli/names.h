@@ -19,6 +19,9 @@ struct yk_names {
     bool is_alias;                           /* the word is no node's current name, only an alias */
     size_t count;                            /* nodes of that name; 1 for an id */
     struct yk_id nodes[YK_NAMES_LISTED_MAX]; /* sorted by id; unset with YK_MATCH_NONE */
+    /* Set if the word is ambiguous because it is the alias of an offline source, whose current name
+     * a working source has. */
+    struct yk_id replaced, replacement;
 };
 
 /* Looks `word` up and fills `found`, in this order: the exact id; among the nodes of `role`, the

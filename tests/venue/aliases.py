@@ -112,3 +112,27 @@ def test_the_nodes_of_a_folder_keep_their_aliases(lab: Lab) -> None:
     folder.wait("aliases", lambda nodes: [nodes.get(one, {}).get("alias") for one in ("sat-1", "tv-1")] == ["Satellite", "Bar"])
     exits(folder.yoke("pair", "Bar", "Satellite", "--wait", "active"), 0, "pair")
     equal(json.loads((folder.states / "tv-1.json").read_text())["pairing"]["producer"], "sat-1", "the pairing")
+
+
+def test_the_alias_of_a_replaced_source_does_not_move_a_screen_back(lab: Lab) -> None:
+    old, spare = case.encoder(lab, "sat", name="Satellite"), case.encoder(lab, "spare", media=case.OTHER_MEDIA)
+    screen = case.decoder(lab, "tv")
+    control = Control(screen.host).start()
+    control.wait_heard("sat", "spare", "tv")
+    rename(old, "Sports", screen)
+    exits(screen.yoke("pair", "tv", "Satellite", "--wait", "active"), 0, "pair")
+    wait_for("control hears the name", lambda: control.devices()["sat"]["name"] == "Sports")
+    old.stop()
+    control.wait_heard("sat", heard=False)
+    control.call("PUT", "/sources/spare", {"replaces": "sat"})
+    wait_for("the screen follows", lambda: shown(screen) == "spare")
+    screen.wait_status("hears the name", lambda status: any((peer["id"], peer["name"]) == ("spare", "Sports") for peer in status["nodes"]))
+    case.refused(screen.yoke("pair", "tv", "Satellite"), 64, "file of sat,", "replaced by spare")
+    equal(shown(screen), "spare", "after the refusal")
+
+    spare.stop()
+    spare.config["node"]["name"] = "Satellite"
+    spare.write_config()
+    spare.start()
+    wait_for("the alias selects the replacement", lambda: screen.yoke("pair", "tv", "Satellite").exit == 0)
+    equal(shown(screen), "spare", "after the remedy")

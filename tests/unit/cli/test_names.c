@@ -296,6 +296,36 @@ START_TEST(an_alias_hides_the_name_of_another_role_only_where_the_role_is_requir
 }
 END_TEST
 
+START_TEST(the_alias_of_a_replaced_source_is_ambiguous)
+{
+    struct yk_frame old = renamed(cli_producer("sat", "Sports", YK_KIND_HDMI, "{}"), "Satellite");
+
+    cli_rig_init(&rig);
+    cli_hear(&rig, old);
+    screen("tv-1", "TV", "Bar");
+    lose_all();
+    screen("tv-2", "TV", "Patio");
+    screen("tv-3", "Sports", "Hall");
+    find("Bar");
+    expect("tv-1", true);
+    find("Satellite");
+    expect("sat", true);
+    cli_hear(&rig, renamed(cli_producer("spare", "Sports", YK_KIND_HDMI, "{}"), "Spare"));
+    find("Satellite");
+    ck_assert_int_eq(found.match, YK_MATCH_AMBIGUOUS);
+    ck_assert_str_eq(found.replaced.text, "sat");
+    ck_assert_str_eq(found.replacement.text, "spare");
+    cli_hear(&rig, old);
+    find("Satellite");
+    expect("sat", true);
+    old.as.ann.has_faults = true; /* an appliance's agent outlives it */
+    old.as.ann.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
+    cli_hear(&rig, old);
+    find("Satellite");
+    ck_assert_int_eq(found.match, YK_MATCH_AMBIGUOUS);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -309,6 +339,7 @@ int main(void)
         a_current_name_wins_over_an_alias_even_while_its_node_is_offline,
         a_name_in_the_files_of_an_offline_and_an_online_node_is_ambiguous,
         an_alias_hides_the_name_of_another_role_only_where_the_role_is_required,
+        the_alias_of_a_replaced_source_is_ambiguous,
         an_unknown_word_is_nobody,
         a_name_is_found_as_people_type_it,
         among_look_alikes_only_the_exact_name_is_found,
