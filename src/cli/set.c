@@ -62,6 +62,22 @@ static void learn(struct run *run)
     }
 }
 
+/* A source has a name too, but no other setting, so it hides a screen's alias only for that. */
+static void find_target(const struct run *run, const char *word, struct yk_names *found)
+{
+    bool needs_screen = (run->words.keys & ~YK_SETTING_BIT(YK_SETTING_NAME)) != 0;
+
+    yk_names_find_as(run->peers, word, YK_ROLE_CONSUMER, found);
+    if (needs_screen && found->is_alias) {
+        return;
+    }
+    yk_names_find_screen_or_source(run->peers, word, found);
+    if (found->match == YK_MATCH_NAME &&
+        yk_peers_find(run->peers, &found->nodes[0])->role != YK_ROLE_CONSUMER) {
+        yk_names_warn_reused(run->peers, word, &found->nodes[0], YK_ROLE_CONSUMER);
+    }
+}
+
 /* Prints the reason and returns false when `word` does not name exactly one node. A valid ID that
  * is not known counts only if `may_be_unknown`. */
 static bool find_node(struct run *run, const char *word, enum yk_role role, bool may_be_unknown,
@@ -70,7 +86,7 @@ static bool find_node(struct run *run, const char *word, enum yk_role role, bool
     struct yk_names found;
 
     if (role == YK_ROLE_CONSUMER) {
-        yk_names_find_screen_or_source(run->peers, word, &found); /* a source has a name too */
+        find_target(run, word, &found);
     } else {
         yk_names_find_as(run->peers, word, role, &found);
     }

@@ -136,3 +136,14 @@ def test_the_alias_of_a_replaced_source_does_not_move_a_screen_back(lab: Lab) ->
     spare.start()
     wait_for("the alias selects the replacement", lambda: screen.yoke("pair", "tv", "Satellite").exit == 0)
     equal(shown(screen), "spare", "after the remedy")
+
+
+def test_set_tells_the_alias_of_a_screen_from_the_name_of_a_source(lab: Lab) -> None:
+    source, screen = case.encoder(lab, "pc"), case.decoder(lab, "tv", name="Front")
+    rename(screen, "Door", source)
+    rename(source, "Front", screen)
+    done = exits(screen.yoke("set", "Front", "volume=5", "--json"), 0, "a setting for screens")
+    equal((done.json()[0]["id"], done.err), ("tv", ""), "the node and the warnings")
+    done = exits(screen.yoke("set", "Front", "name=Laptop", "--json"), 0, "a rename")
+    equal(done.json()[0]["id"], "pc", "the renamed node")
+    true('warning: "Front" means pc, but is also the name in the file of tv "Door"' in done.err, done.err)
