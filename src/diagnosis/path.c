@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/name.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/media.h"
@@ -30,11 +31,49 @@ static bool check_host(struct yk_walk *walk, bool (*is_meant)(enum yk_cause caus
     return true;
 }
 
+static bool looks_like(struct yk_slice announced, const struct yk_id *word)
+{
+    char name[YK_NAME_BYTES_MAX + 1];
+
+    yk_plain(name, sizeof name, announced);
+    return name[0] != '\0' && yk_name_equal(name, word->text);
+}
+
+/* A command takes the name of a source that it has not heard for an ID. Returns the live source
+ * that has `word` as its name, or else as its alias; NULL if there is none. */
+static const struct yk_peer *source_called(const struct yk_peers *peers, const struct yk_id *word)
+{
+    const struct yk_peer *peer = NULL, *by_alias = NULL;
+
+    while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
+        if (peer->role != YK_ROLE_PRODUCER) {
+            continue;
+        }
+        if (looks_like(yk_peer_text(peer).name, word)) {
+            return peer;
+        }
+        if (looks_like(yk_peer_text(peer).alias, word)) {
+            by_alias = peer;
+        }
+    }
+    return by_alias;
+}
+
 /* For a node that is not known at all. */
 static bool unheard(struct yk_walk *walk, const struct yk_id *id, const char *name)
 {
-    char next[YK_CHECK_NEXT_MAX];
+    const struct yk_id *screen = &walk->facts->consumer;
+    const struct yk_peer *meant = yk_id_equal(id, screen) ? NULL : source_called(walk->peers, id);
+    char next[YK_CHECK_NEXT_MAX], label[YK_LABEL_MAX];
 
+    if (meant != NULL) {
+        snprintf(next, sizeof next, "yoke pair %s %s%s", screen->text, meant->entry.id.text,
+                 walk->facts->options);
+        return yk_walk_broken(
+            walk, name, next,
+            "no source with the ID %s was found, but it is a name of %s, which is online", id->text,
+            yk_label(label, walk->peers, &meant->entry.id));
+    }
     snprintf(next, sizeof next, "on its host: systemctl status yoke-agent@%s", id->text);
     return yk_walk_broken(
         walk, name, next,

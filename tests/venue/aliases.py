@@ -147,3 +147,15 @@ def test_set_tells_the_alias_of_a_screen_from_the_name_of_a_source(lab: Lab) -> 
     done = exits(screen.yoke("set", "Front", "name=Laptop", "--json"), 0, "a rename")
     equal(done.json()[0]["id"], "pc", "the renamed node")
     true('warning: "Front" means pc, but is also the name in the file of tv "Door"' in done.err, done.err)
+
+
+def test_why_finds_the_source_whose_name_was_taken_for_an_id(lab: Lab) -> None:
+    screens = {"Satellite": case.decoder(lab, "tv-1"), "sports": case.decoder(lab, "tv-2")}
+    for word, screen in screens.items():
+        case.refused(screen.yoke("pair", screen.id, word, "--known"), 69, "unknown source")
+        true("offline" in exits(screen.yoke("pair", screen.id, word), 0, "pair").err, "the warning")
+        equal(shown(screen), word, "the pairing")
+    rename(case.encoder(lab, "sat", name="Satellite"), "Sports", *screens.values())
+    for screen in screens.values():
+        said = exits(screen.yoke("why", screen.id), 1, "why").out
+        true('a name of sat "Sports"' in said and f"next: yoke pair {screen.id} sat" in said, said)
