@@ -14,11 +14,6 @@
 
 #define UNSAFE_BITS 022 /* whoever may write a state can pair */
 
-/* For messages: what a lost or broken state means and what to do. */
-#define RECOVERY                                                                                   \
-    "restore a backup, or move it away and run yoke agent --config FILE --commission to start as " \
-    "a new node"
-
 size_t yk_statefile_encode(const struct yk_durable *state, char out[YK_STATE_MAX])
 {
     struct yk_json_writer writer;
@@ -147,7 +142,18 @@ bool yk_statefile_decode(struct yk_slice text, struct yk_durable *state, char ca
     return ok;
 }
 
-bool yk_statefile_load(const char *path, struct yk_durable *state, struct yk_refusal *why)
+/* Appends the remedy for a lost or broken state to `why`; always returns false. */
+static bool add_recovery(struct yk_refusal *why, const char *config_file, bool exists)
+{
+    yk_append(
+        why->text, sizeof why->text, "; ",
+        "restore a backup, or %srun \"yoke agent --config %s --commission\" to start as a new node",
+        exists ? "move it away and " : "", config_file);
+    return false;
+}
+
+bool yk_statefile_load(const char *path, const char *config_file, struct yk_durable *state,
+                       struct yk_refusal *why)
 {
     uint8_t text[YK_STATE_MAX];
     struct stat facts;
@@ -155,20 +161,26 @@ bool yk_statefile_load(const char *path, struct yk_durable *state, struct yk_ref
     size_t size;
 
     if (!yk_file_read(path, false, text, sizeof text, &size, &facts, cause)) {
-        if (errno == ENOENT) {
-            return yk_refuse(why, YK_EXIT_CONFIG,
-                             "state_file %s: does not exist; for a new node run yoke agent "
-                             "--commission, otherwise restore a backup",
-                             path);
+        int error = errno;
+        const char *remedy = yk_file_remedy(error, NULL);
+
+        if (error == ENOENT) {
+            yk_refuse(why, YK_EXIT_CONFIG, "state_file %s: does not exist", path);
+            return add_recovery(why, config_file, false);
         }
-        return yk_refuse(why, yk_file_exit(errno, YK_EXIT_CONFIG), "state_file %s: %s; %s", path,
-                         cause, yk_file_remedy(errno, RECOVERY));
+        yk_refuse(why, yk_file_exit(error, YK_EXIT_CONFIG), "state_file %s: %s", path, cause);
+        if (remedy == NULL) {
+            return add_recovery(why, config_file, true);
+        }
+        yk_append(why->text, sizeof why->text, "; ", "%s", remedy);
+        return false;
     }
     if (!yk_file_is_safe(path, &facts, UNSAFE_BITS, cause)) {
         return yk_refuse(why, YK_EXIT_UNSAFE, "state_file %s: %s", path, cause);
     }
     if (!yk_statefile_decode((struct yk_slice){text, size}, state, cause)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "state_file %s: corrupt: %s; " RECOVERY, path, cause);
+        yk_refuse(why, YK_EXIT_CONFIG, "state_file %s: corrupt: %s", path, cause);
+        return add_recovery(why, config_file, true);
     }
     return true;
 }

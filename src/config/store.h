@@ -17,8 +17,9 @@ bool yk_statefile_decode(struct yk_slice text, struct yk_durable *state, char ca
 
 /* Loads a state file, without following links, blocking or changing it. Refuses with 78 a file
  * that is absent, corrupt or not regular, with 77 one that others may write, and with 75 after
- * an error that may pass. */
-bool yk_statefile_load(const char *path, struct yk_durable *state, struct yk_refusal *why);
+ * an error that may pass. `config_file` is the node's, for the command that recovers it. */
+bool yk_statefile_load(const char *path, const char *config_file, struct yk_durable *state,
+                       struct yk_refusal *why);
 /* The time since the file was last changed, by the wall clock. 0 when the clock shows an earlier
  * time, or when the file cannot be looked at. */
 yk_time yk_statefile_age(const char *path);

@@ -46,7 +46,8 @@ static bool load_unpaired_state(const struct yk_known_node *node, struct yk_dura
 {
     struct yk_refusal ignored; /* its agent reports that */
 
-    return yk_statefile_load(node->state_file, state, &ignored) && state->pairing.version.n == 0;
+    return yk_statefile_load(node->state_file, node->file, state, &ignored) &&
+           state->pairing.version.n == 0;
 }
 
 static bool is_waiting(const struct yk_context *context, const struct yk_known_node *node)

@@ -176,19 +176,11 @@ void yk_inventory_free(struct yk_inventory *inventory)
 bool yk_known_node_load_state(const struct yk_known_node *node, struct yk_durable *state,
                               struct yk_refusal *why)
 {
-    struct stat facts;
-    bool is_missing, is_loaded;
+    bool is_loaded;
 
     yk_owner_begin();
-    is_missing = lstat(node->state_file, &facts) != 0 && errno == ENOENT;
-    is_loaded = !is_missing && yk_statefile_load(node->state_file, state, why);
+    is_loaded = yk_statefile_load(node->state_file, node->file, state, why);
     yk_owner_end();
-    if (is_missing) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "state_file %s: does not exist; restore it from a backup, or run \"yoke "
-                         "agent --config %s --commission\" to start %s as a new node",
-                         node->state_file, node->file, node->id.text);
-    }
     return is_loaded;
 }
 

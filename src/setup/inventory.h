@@ -51,7 +51,7 @@ struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventor
  * here, they may belong to other devices. */
 void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer);
 
-/* Reads the state file of a node on this host. If it is missing, `why` has the command that
+/* Reads the state file of a node on this host. If it is missing or corrupt, `why` has the command that
  * recovers this node. */
 bool yk_known_node_load_state(const struct yk_known_node *node, struct yk_durable *state,
                               struct yk_refusal *why);

@@ -27,7 +27,7 @@ static void find_state(char state[YK_PATH_MAX], const char *file, const char *id
     yk_config_add_own(root, file);
     yk_owner_begin();
     if (!yk_config_set_path(root, "state_file", YK_PATH_MAX - 1, state, &why) ||
-        !yk_statefile_load(state, &saved, &why)) {
+        !yk_statefile_load(state, file, &saved, &why)) {
         snprintf(state, YK_PATH_MAX, YK_STATE_DIRECTORY "/%s.json", id);
     }
     yk_owner_end();

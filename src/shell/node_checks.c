@@ -31,7 +31,7 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
 
 /* A relative state may exist in a working directory that is unknown here, and commissioning would
  * shadow it. */
-static bool load_state(const struct yk_config *config, struct yk_durable *state,
+static bool load_state(const struct yk_config *config, const char *path, struct yk_durable *state,
                        struct yk_refusal *why)
 {
     if (config->legacy.state_not_found) {
@@ -41,28 +41,29 @@ static bool load_state(const struct yk_config *config, struct yk_durable *state,
                          "new node, see yoke agent --help",
                          config->state_file);
     }
-    return yk_statefile_load(config->state_file, state, why);
+    return yk_statefile_load(config->state_file, path, state, why);
 }
 
-bool yk_node_check_state(const struct yk_config *config, struct yk_durable *state,
+bool yk_node_check_state(const struct yk_config *config, const char *path, struct yk_durable *state,
                          struct yk_refusal *why)
 {
     bool good;
 
     yk_owner_begin();
-    good = load_state(config, state, why);
+    good = load_state(config, path, state, why);
     yk_owner_end();
     return good;
 }
 
 /* The first check refuses an unusable state before the lock file is created; only the second
  * result counts, because no other agent can write the file any more. */
-bool yk_node_acquire_state(const struct yk_config *config, struct yk_durable *state, yk_time *age,
-                           int *lease, struct yk_refusal *why)
+bool yk_node_acquire_state(const struct yk_config *config, const char *path,
+                           struct yk_durable *state, yk_time *age, int *lease,
+                           struct yk_refusal *why)
 {
     yk_owner_begin();
-    *lease = load_state(config, state, why) ? yk_lease_acquire(config->state_file, why) : -1;
-    if (*lease >= 0 && !yk_statefile_load(config->state_file, state, why)) {
+    *lease = load_state(config, path, state, why) ? yk_lease_acquire(config->state_file, why) : -1;
+    if (*lease >= 0 && !yk_statefile_load(config->state_file, path, state, why)) {
         close(*lease);
         *lease = -1;
     }

@@ -6,12 +6,13 @@
 /* True when every announcement of the node fits a frame. `path` is for the message. */
 bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *auth, const char *path,
                        struct yk_refusal *why);
-/* Loads the state without changing anything. */
-bool yk_node_check_state(const struct yk_config *config, struct yk_durable *state,
+/* Loads the state without changing anything. `path` is the configuration's, for the message. */
+bool yk_node_check_state(const struct yk_config *config, const char *path, struct yk_durable *state,
                          struct yk_refusal *why);
 /* Takes the lease and loads the state. `lease` is -1 after a failure. */
-bool yk_node_acquire_state(const struct yk_config *config, struct yk_durable *state, yk_time *age,
-                           int *lease, struct yk_refusal *why);
+bool yk_node_acquire_state(const struct yk_config *config, const char *path,
+                           struct yk_durable *state, yk_time *age, int *lease,
+                           struct yk_refusal *why);
 
 /* Refuses drivers that start stream processes or need privileges. */
 bool yk_node_check_can_share(const struct yk_config *config, struct yk_refusal *why);

@@ -248,9 +248,9 @@ static bool check_beside_others(const struct yk_node_set *set, struct yk_node_fi
 static bool acquire_state(const struct yk_node_set *set, struct yk_node_file *file,
                           struct yk_refusal *why)
 {
-    return set->lock < 0 ? yk_node_check_state(file->config, &file->state, why)
-                         : yk_node_acquire_state(file->config, &file->state, &file->state_age,
-                                                 &file->lease, why);
+    return set->lock < 0 ? yk_node_check_state(file->config, file->path, &file->state, why)
+                         : yk_node_acquire_state(file->config, file->path, &file->state,
+                                                 &file->state_age, &file->lease, why);
 }
 
 static void accept_file(const struct yk_node_set *set, struct yk_node_file *file,

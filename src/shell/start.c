@@ -147,12 +147,13 @@ void yk_start_check_host(const struct yk_config *config)
     yk_display_check_host(config, yk_start_print_error);
 }
 
-static int check(const struct yk_config *config, const struct yk_auth *auth, bool device)
+static int check(const struct yk_config *config, const char *path, const struct yk_auth *auth,
+                 bool device)
 {
     struct yk_durable state;
     struct yk_refusal why;
 
-    if (!yk_node_check_state(config, &state, &why)) {
+    if (!yk_node_check_state(config, path, &state, &why)) {
         return refuse(&why);
     }
     yk_start_check_network(config);
@@ -206,7 +207,8 @@ static int run(const struct yk_config *config, struct yk_auth *auth,
     int lease = -1;
     int status;
 
-    if (!yk_node_acquire_state(config, &args.state, &args.state_age, &lease, &why)) {
+    if (!yk_node_acquire_state(config, options->config, &args.state, &args.state_age, &lease,
+                               &why)) {
         status = refuse(&why);
     } else {
         yk_log_init(options->log_level != 0 ? options->log_level : config->log_level);
@@ -237,7 +239,7 @@ static int start_configured(const struct yk_config *config, const struct yk_star
     if (!yk_node_check_fit(config, auth, options->config, &why)) {
         status = refuse(&why);
     } else if (options->check) {
-        status = check(config, auth, options->device);
+        status = check(config, options->config, auth, options->device);
     } else {
         status = run(config, auth, options);
     }

@@ -34,8 +34,9 @@ def test_a_corrupt_state_is_refused_and_left_alone(lab):
 
 def test_a_missing_state_needs_commissioning(lab):
     made = case.offline(lab)
-    case.refused(case.run_agent(made), 78, made.state_file, "--commission")
-    case.refused(case.run_agent(made, "--check"), 78, made.state_file, "--commission")
+    remedy = f"yoke agent --config {made.config_file} --commission"
+    case.refused(case.run_agent(made), 78, made.state_file, remedy)
+    case.refused(case.run_agent(made, "--check"), 78, made.state_file, remedy)
     true(not made.state_file.exists(), "nothing was made")
     exits(case.run_agent(made, "--commission"), 0, "commission")
     equal(made.saved()["pairing"], {"producer": None, "version": [0, ""]}, "fresh state")

@@ -236,6 +236,8 @@ def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     state, file = "/var/lib/yoke/bar-2.json", "/etc/yoke/appliances/bar-2.json"
     remedy = f"yoke agent --config {file} --commission"
     server.add_sheet(SMALL, "--no-service")
+    (server.box.state / "bar-2.json").write_text("")
+    refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, state, "corrupt", remedy)
     (server.box.state / "bar-2.json").unlink()
     before = server.snapshot()
     for options in ((), ("--dry-run",)):
@@ -246,6 +248,9 @@ def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     process = server.systemd.unit().process
     assert process is not None
     process.wait_log(f"bar-2: not started: state_file {state}: does not exist")
+    wait_for("the remedy in yoke list", lambda: remedy in server.yoke("list").err)
+    true(remedy in server.yoke("why", "bar-2").out, "the remedy in yoke why")
+    true(remedy in server.yoke("agent", "--config", "/etc/yoke/appliances", "--check").err, "the remedy of --check")
     process.signal(signal.SIGHUP)
     process.wait_log("configuration reloaded")
     equal(server.snapshot(), before, "the files after the refusals, a start and a reload")

@@ -230,7 +230,7 @@ static void refused(const char *name, enum yk_exit exit, const char *cause)
 
     snprintf(path, sizeof path, "%s", files_path(name));
     ck_assert_int_eq(lstat(path, &before), 0);
-    ck_assert_msg(!yk_statefile_load(path, &state, &why), "%s", name);
+    ck_assert_msg(!yk_statefile_load(path, "tv.json", &state, &why), "%s", name);
     ck_assert_msg(why.exit == exit, "exit %d: %s", (int)why.exit, why.text);
     ck_assert_msg(strstr(why.text, cause) != NULL && strstr(why.text, path) != NULL, "%s",
                   why.text);
@@ -265,8 +265,9 @@ START_TEST(state_input_is_limited_to_4096_bytes)
 
     memset(text, ' ', sizeof text);
     memcpy(text, PAIRED, strlen(PAIRED));
-    ck_assert_msg(yk_statefile_load(files_write("fits", text, YK_STATE_MAX, 0600), &state, &why),
-                  "%s", why.text);
+    ck_assert_msg(
+        yk_statefile_load(files_write("fits", text, YK_STATE_MAX, 0600), "tv.json", &state, &why),
+        "%s", why.text);
     files_write("large", text, YK_STATE_MAX + 1, 0600);
     refused("large", YK_EXIT_CONFIG, "larger than 4096 bytes (size: 4097)");
 }
@@ -280,7 +281,8 @@ START_TEST(a_state_others_may_write_is_unsafe)
     refused("group", YK_EXIT_UNSAFE, "0620");
     files_write("others", PAIRED, strlen(PAIRED), 0602);
     refused("others", YK_EXIT_UNSAFE, "0602");
-    ck_assert(yk_statefile_load(files_write("read", PAIRED, strlen(PAIRED), 0644), &state, &why));
+    ck_assert(yk_statefile_load(files_write("read", PAIRED, strlen(PAIRED), 0644), "tv.json",
+                                &state, &why));
 }
 END_TEST
 
@@ -295,7 +297,7 @@ START_TEST(a_state_of_a_stranger_is_unsafe_unless_root_runs_in_its_directory)
     ck_assert_int_eq(chown(path, 12345, 12345), 0);
     refused("state", YK_EXIT_UNSAFE, "12345");
     ck_assert_int_eq(chown(files_path("."), 12345, 12345), 0);
-    ck_assert_msg(yk_statefile_load(files_path("state"), &state, &why), "%s", why.text);
+    ck_assert_msg(yk_statefile_load(files_path("state"), "tv.json", &state, &why), "%s", why.text);
 }
 END_TEST
 
@@ -312,9 +314,9 @@ START_TEST(a_missing_state_names_commissioning)
 {
     struct yk_durable state;
 
-    ck_assert(!yk_statefile_load(files_path("absent"), &state, &why));
+    ck_assert(!yk_statefile_load(files_path("absent"), "tv.json", &state, &why));
     ck_assert_int_eq(why.exit, YK_EXIT_CONFIG);
-    ck_assert_ptr_nonnull(strstr(why.text, "--commission"));
+    ck_assert_ptr_nonnull(strstr(why.text, "\"yoke agent --config tv.json --commission\""));
     ck_assert_int_eq(access(files_path("absent"), F_OK), -1);
 }
 END_TEST
@@ -325,7 +327,7 @@ START_TEST(commissioning_makes_the_zero_state_once)
     struct stat facts;
 
     ck_assert_msg(yk_statefile_commission(files_path("state"), &why), "%s", why.text);
-    ck_assert(yk_statefile_load(files_path("state"), &state, &why));
+    ck_assert(yk_statefile_load(files_path("state"), "tv.json", &state, &why));
     ck_assert_uint_eq(state.seq, 0);
     ck_assert_uint_eq(state.pairing.version.n, 0);
     ck_assert_int_eq(stat(files_path("state"), &facts), 0);

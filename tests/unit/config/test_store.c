@@ -65,7 +65,7 @@ static uint64_t seq_in_file(void)
     struct yk_durable state;
     struct yk_refusal why;
 
-    ck_assert_msg(yk_statefile_load(files_path("state"), &state, &why), "%s", why.text);
+    ck_assert_msg(yk_statefile_load(files_path("state"), "tv.json", &state, &why), "%s", why.text);
     return state.seq;
 }
 

@@ -112,7 +112,7 @@ static void load_config(void)
                   why.text);
     config.driver = driver.name != NULL ? &driver : config.driver;
     ck_assert(yk_statefile_commission(config.state_file, &why));
-    ck_assert(yk_statefile_load(config.state_file, &site.state, &why));
+    ck_assert(yk_statefile_load(config.state_file, "tv.json", &site.state, &why));
     yk_auth_init(&auth, (struct yk_slice){NULL, 0}, (struct yk_slice){NULL, 0});
     yk_log_init(YK_LOG_ERROR);
 }
@@ -199,7 +199,7 @@ static uint64_t saved_version(void)
     struct yk_durable state;
     struct yk_refusal why;
 
-    ck_assert_msg(yk_statefile_load(config.state_file, &state, &why), "%s", why.text);
+    ck_assert_msg(yk_statefile_load(config.state_file, "tv.json", &state, &why), "%s", why.text);
     return state.pairing.version.n;
 }
 
@@ -332,7 +332,7 @@ START_TEST(a_fresh_reservation_is_saved_before_announcing)
 
     sync_ms = SLOW_MS;
     run_with(expect_save_before_speaking);
-    ck_assert(yk_statefile_load(config.state_file, &state, &why));
+    ck_assert(yk_statefile_load(config.state_file, "tv.json", &state, &why));
     ck_assert_uint_gt(state.seq, (uint64_t)yk_wall_now() - 60 * YK_SECOND);
 }
 END_TEST
