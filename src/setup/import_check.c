@@ -260,6 +260,21 @@ static void check_address(const struct yk_import_item *item, struct yk_roster *r
     }
 }
 
+static void refuse_name(const struct yk_roster_row *row, struct yk_roster *roster,
+                        const struct yk_known_node *holder)
+{
+    if (holder->new_name[0] != '\0' && !yk_name_equal(row->name, holder->new_name) &&
+        !yk_name_equal(row->name, holder->id.text)) {
+        yk_roster_refuse(roster, row, YK_FIELD_NAME,
+                         "\"%s\" is still the name in the file of %s \"%s\"; choose another name, "
+                         "or change node.name in %s",
+                         row->name, holder->id.text, holder->new_name, holder->file);
+    } else {
+        yk_roster_refuse(roster, row, YK_FIELD_NAME, "\"%s\" is used by %s; choose another name",
+                         row->name, YK_KNOWN_LABEL(holder));
+    }
+}
+
 static void check_unused(const struct yk_import_item *item, struct yk_roster *roster,
                          const struct yk_inventory *inventory)
 {
@@ -273,8 +288,7 @@ static void check_unused(const struct yk_import_item *item, struct yk_roster *ro
     }
     if (row->name[0] != '\0' && changes_name(item) &&
         (other = yk_inventory_find_name(inventory, row->name)) != NULL && !other->is_offline) {
-        yk_roster_refuse(roster, row, YK_FIELD_NAME, "\"%s\" is used by %s; choose another name",
-                         row->name, YK_KNOWN_LABEL(other));
+        refuse_name(row, roster, other);
     }
     if (item->role == YK_ROLE_PRODUCER &&
         (other = yk_inventory_find_channel(inventory, item->channel)) != NULL &&

@@ -151,6 +151,9 @@ bool yk_inventory_load(struct yk_inventory *inventory, const struct yk_peers *pe
     while (peers != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
         struct yk_known_node *node = yk_inventory_find_id(inventory, peer->entry.id.text);
 
+        if (node != NULL && yk_setting_in(peer->settings.has_value, YK_SETTING_NAME)) {
+            yk_plain(node->new_name, sizeof node->new_name, yk_peer_text(peer).name);
+        }
         if (node == NULL && peer->presence != YK_PRESENCE_GONE) {
             yk_known_node_from_peer(add_node(inventory), peer);
         } else if (node != NULL && peer->presence == YK_PRESENCE_LIVE && yk_is_offline(peer)) {

@@ -8,12 +8,13 @@
 
 struct yk_known_node {
     struct yk_id id;
-    char name[YK_NAME_BYTES_MAX + 1]; /* "": none */
-    enum yk_role role;                /* YK_ROLE_NONE: its file is invalid */
-    struct yk_endpoint address;       /* of its appliance; zeroed: it has none */
-    int channel;                      /* of a transmitter, or YK_NO_CHANNEL */
-    char *file, *state_file;          /* NULL: it runs on another host */
-    char host[YK_LOCATION_MAX];       /* of that other host */
+    char name[YK_NAME_BYTES_MAX + 1];     /* "": none */
+    char new_name[YK_NAME_BYTES_MAX + 1]; /* announced instead of its file's `name`, or "" */
+    enum yk_role role;                    /* YK_ROLE_NONE: its file is invalid */
+    struct yk_endpoint address;           /* of its appliance; zeroed: it has none */
+    int channel;                          /* of a transmitter, or YK_NO_CHANNEL */
+    char *file, *state_file;              /* NULL: it runs on another host */
+    char host[YK_LOCATION_MAX];           /* of that other host */
     bool is_in_folder;
     bool state_not_found;   /* its relative path may start in the agent's working directory */
     bool is_offline;        /* that other host has stopped announcing it */

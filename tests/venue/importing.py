@@ -273,3 +273,16 @@ def test_an_unfinished_import_does_not_excuse_a_node_that_has_run(lab: Lab) -> N
     refused(server.yoke("add", "--csv", server.write_sheet(SMALL)), 78, "bar-2.json: does not exist", "--commission")
     server.succeed("remove", "bar-2")
     equal(list(server.box.state.glob("bar-2*.importing")), [], "the marker of a removed node")
+
+
+def test_a_row_with_the_name_in_the_file_of_a_renamed_node_gets_a_remedy(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    server.add_sheet(SMALL)
+    server.succeed("set", "bar-1", "name=Patio")
+    sheet = f"id,name,host\nbar-3,Bar 1,{rack.decoder(channel=1).address}\n"
+    refused(server.yoke("add", "--csv", server.write_sheet(sheet)), 78, '"Bar 1" is still the name in the file of bar-1 "Patio"',
+            "change node.name in /etc/yoke/appliances/bar-1.json")
+    file = server.box.etc / "appliances/bar-1.json"
+    file.write_text(file.read_text().replace('"Bar 1"', '"Patio"'))
+    server.add_sheet(sheet)
+    equal([server.nodes()[node]["name"] for node in ("bar-1", "bar-3")], ["Patio", "Bar 1"], "the names")
