@@ -60,6 +60,15 @@ static void add_values(struct yk_json_writer *line, const struct yk_settings *se
     yk_json_close(line, '}');
 }
 
+/* Why a node announces no `can`. The announcement of a source does not tell which cause applies. */
+static const char *why_no_settings(const struct yk_peer *peer)
+{
+    return peer->role == YK_ROLE_PRODUCER
+               ? "its media leave no room for a new name, or it is too old for settings; shorten "
+                 "its media, or upgrade yoke on its host"
+               : "too old for settings; upgrade yoke on its host";
+}
+
 void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *peer, bool is_json)
 {
     char label[YK_LABEL_MAX], values[VALUES_MAX], can[VALUES_MAX];
@@ -81,7 +90,7 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
     yk_settings_format(&announced, keys, values, sizeof values);
     yk_print(stdout, "%s%s: %s (%s%s)", yk_label(label, peers, &peer->entry.id),
              is_live ? "" : " (offline)", keys != 0 ? values : "defaults",
-             peer->traits.can != 0 ? "supports " : "too old for settings; upgrade it",
+             peer->traits.can != 0 ? "supports " : why_no_settings(peer),
              key_list(can, peer->traits.can));
 }
 
@@ -138,7 +147,7 @@ static void explain_unsupported(const struct yk_peer *peer, yk_setting_set keys,
     char missing[VALUES_MAX], can[VALUES_MAX];
 
     if (peer->traits.can == 0) {
-        yk_print_error("%s is too old for settings; upgrade yoke on its host", label);
+        yk_print_error("%s: %s", label, why_no_settings(peer));
         return;
     }
     yk_print_error("%s does not support %s, only %s; see docs/operate/settings.md", label,

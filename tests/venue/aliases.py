@@ -159,3 +159,9 @@ def test_why_finds_the_source_whose_name_was_taken_for_an_id(lab: Lab) -> None:
     for screen in screens.values():
         said = exits(screen.yoke("why", screen.id), 1, "why").out
         true('a name of sat "Sports"' in said and f"next: yoke pair {screen.id} sat" in said, said)
+
+
+def test_a_source_whose_media_leave_no_room_for_a_name_is_told_so(lab: Lab) -> None:
+    source = case.encoder(lab, "sat", media={"of": "x" * 700})
+    true("shorten its media" in exits(source.yoke("set", "sat", "name=Sports"), 1, "set").err, "the remedy")
+    true("shorten its media" in exits(source.yoke("set", "sat"), 0, "show").out, "the remedy beside the settings")
