@@ -211,13 +211,13 @@ bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_ro
                       struct yk_id *id, char *name)
 {
     const struct yk_peer *peer = NULL;
-    char encoded[YK_NAME_BYTES_MAX + 1];
+    char encoded[YK_NAME_BYTES_MAX + 1], alias[YK_NAME_BYTES_MAX + 1];
     struct yk_peer_text text;
     bool any = false;
 
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
         /* The best so far is first: the first of two equally similar words wins. */
-        const char *known[3];
+        const char *known[4];
         size_t count = 0;
         const char *nearest;
 
@@ -231,6 +231,10 @@ bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_ro
         }
         known[count++] = peer->entry.id.text;
         known[count++] = encoded;
+        if (text.alias.size > 0) {
+            yk_plain(alias, sizeof alias, text.alias);
+            known[count++] = alias;
+        }
         nearest = yk_nearest(word, known, count);
         if (nearest != NULL && nearest != name) {
             any = true;

@@ -43,8 +43,8 @@ void yk_names_find_screen_or_source(const struct yk_peers *peers, const char *wo
 void yk_names_warn_reused(const struct yk_peers *peers, const char *word, const struct yk_id *id,
                           enum yk_role role);
 
-/* Finds the node of that role whose id or name is most similar to `word`, and fills `id` and
- * `name` (YK_NAME_BYTES_MAX + 1 bytes) with its id and with the id or name that is similar.
+/* Finds the node of that role whose id, name or alias is most similar to `word`, and fills `id` and
+ * `name` (YK_NAME_BYTES_MAX + 1 bytes) with its id and with the word that is similar.
  * Returns false when none is similar enough. */
 bool yk_names_nearest(const struct yk_peers *peers, const char *word, enum yk_role role,
                       struct yk_id *id, char *name);

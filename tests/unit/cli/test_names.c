@@ -326,6 +326,19 @@ START_TEST(the_alias_of_a_replaced_source_is_ambiguous)
 }
 END_TEST
 
+START_TEST(a_mistyped_alias_is_suggested)
+{
+    char name[YK_NAME_BYTES_MAX + 1];
+    struct yk_id id;
+
+    cli_rig_init(&rig);
+    screen("tv-1", "Patio", "Entrance");
+    ck_assert(yk_names_nearest(&rig.observer.site.peers, "Entranse", YK_ROLE_CONSUMER, &id, name));
+    ck_assert_str_eq(id.text, "tv-1");
+    ck_assert_str_eq(name, "Entrance");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -340,6 +353,7 @@ int main(void)
         a_name_in_the_files_of_an_offline_and_an_online_node_is_ambiguous,
         an_alias_hides_the_name_of_another_role_only_where_the_role_is_required,
         the_alias_of_a_replaced_source_is_ambiguous,
+        a_mistyped_alias_is_suggested,
         an_unknown_word_is_nobody,
         a_name_is_found_as_people_type_it,
         among_look_alikes_only_the_exact_name_is_found,
