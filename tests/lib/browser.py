@@ -25,7 +25,10 @@ KEYS = {"Tab": "\ue004", "Enter": "\ue007", "Escape": "\ue00c", "End": "\ue010",
         "Shift": "\ue008", "Control": "\ue009", "PageUp": "\ue00e", "PageDown": "\ue00f", "F6": "\ue036"}
 FLAGS = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
          "--disable-background-networking", "--disable-component-update", "--disable-sync",
-         "--disable-dev-shm-usage", "--hide-scrollbars", "--force-color-profile=srgb"]
+         "--disable-dev-shm-usage", "--hide-scrollbars", "--force-color-profile=srgb",
+         # Chromium renders its own toolbar and popups as web pages at each start, though nobody sees them here.
+         "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,"
+         "InitialWebUI,WebUIReloadButton,SpareRendererForSitePerProcess"]
 
 
 class BrowserError(Exception):
