@@ -126,6 +126,7 @@ START_TEST(invalid_entries_and_unknown_keys_are_skipped)
         snprintf(object, sizeof object, "{%s,\"volume\":[5,40]}", skipped[i]);
         ck_assert_str_eq(read_event(object), "volume=40");
     }
+    ck_assert_str_eq(read_event("{\"later\":[1,2],\"volume\":[5,40]}"), "volume=40");
     ck_assert_str_eq(read_event("{\"mute\":[2,null],\"power\":[1,\"off\"]}"), "mute= power=off");
     ck_assert_str_eq(read_event("{\"mute\":[0,null]}"), "!");
     ck_assert_str_eq(read_event("[1]"), "!");
