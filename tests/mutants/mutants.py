@@ -84,9 +84,11 @@ MUTANTS = [
     ("directory-is-not-asked", "node/receive.c", "return directory->find != NULL ?", "return id->size == 0 && directory->find != NULL ?"),
     # admission
     ("forged-frame-moves-the-high-water", "site/receiver.c",
-     "        return YK_DROP_AUTH;\n",
-     "        return yk_replay_check(&rx->replay, &frame->origin, frame->seq, &digest, now) == YK_DROP_END\n"
-     "                   ? YK_DROP_NONE : YK_DROP_AUTH;\n"),
+     "read_signed(rx, raw, frame, &digest, signer);\n",
+     "read_signed(rx, raw, frame, &digest, signer);\n"
+     "    if (drop == YK_DROP_AUTH) {\n"
+     "        (void)yk_replay_check(&rx->replay, &frame->origin, frame->seq, &digest, now);\n"
+     "    }\n"),
     ("no-future-bound", "site/receiver.c",
      "    return seq > bound && seq - bound > YK_SEQ_FUTURE;", "    return bound == 0 && seq == 0;"),
     ("future-bound-below-our-own", "site/receiver.c",
