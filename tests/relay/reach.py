@@ -129,7 +129,11 @@ def test_a_screen_whose_clock_is_behind_is_explained_in_both_networks(lab):
     for node, options in ((good, {}), (pi, {"env": clock.env})):
         expect_text(exits(node.yoke("why", "pi", **options), 1, "why"), f"BROKEN  clock     {cause}", "timedatectl")
     equal(good.yoke("list").out.count(cause), 1, "such nodes in the list")
-    expect_text(pi.yoke("list", env=clock.env), "this host's clock is")
+
+    def blames_own_clock():  # only after the restarted agent has heard both other nodes
+        listed = pi.yoke("list", env=clock.env)
+        return "this host's clock is" in listed.out + listed.err
+    wait_for("the list on pi names its own clock", blames_own_clock)
     expect_text(exits(stage.yoke("why", "pi"), 1, "why"), cause, f"on {near.host.address}: yoke relay --check")
     expect_text(exits(stage.yoke("why", "never-seen"), 1, "why"), cause)
     true(cause in control.devices()["pi"]["verdict"]["remedy"], repr(control.devices()["pi"]))
