@@ -86,8 +86,9 @@ MUTANTS = [
     ("forged-frame-moves-the-high-water", "site/receiver.c",
      "read_signed(rx, raw, frame, &digest, signer);\n",
      "read_signed(rx, raw, frame, &digest, signer);\n"
-     "    if (drop == YK_DROP_AUTH) {\n"
-     "        (void)yk_replay_check(&rx->replay, &frame->origin, frame->seq, &digest, now);\n"
+     "    if (drop == YK_DROP_AUTH &&\n"
+     "        yk_replay_check(&rx->replay, &frame->origin, frame->seq, &digest, now) == YK_DROP_END) {\n"
+     "        return YK_DROP_NONE;\n"
      "    }\n"),
     ("no-future-bound", "site/receiver.c",
      "    return seq > bound && seq - bound > YK_SEQ_FUTURE;", "    return bound == 0 && seq == 0;"),
