@@ -223,6 +223,9 @@ static json_t *write_asked(const struct yk_control *control, const struct yk_ask
                                      asked->undoes, "promised", asked->is_promised, "until_ms",
                                      yk_control_wall_ms(control) +
                                          (json_int_t)((asked->until - control->now) / YK_MS)));
+    if (asked->undoes != 0) {
+        json_object_set_new(written, "undo_panel", json_integer(asked->panel));
+    }
     return written;
 }
 
@@ -268,6 +271,9 @@ static void read_asked(struct yk_control *control, struct yk_asked *asked, const
     read_pairing(control, &asked->version, &asked->position, written);
     yk_plain(asked->account, sizeof asked->account, slice_of(written, "account"));
     asked->undoes = yk_integer_of(written, "undoes");
+    asked->panel = json_object_get(written, "undo_panel") != NULL
+                       ? yk_integer_of(written, "undo_panel")
+                       : asked->position.panel;
     asked->is_promised = yk_flag_of(written, "promised");
     asked->until = control->now + (left < YK_INTENT_CACHE_TTL ? left : YK_INTENT_CACHE_TTL);
 }

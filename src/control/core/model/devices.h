@@ -28,6 +28,7 @@ struct yk_asked {
     struct yk_position position;
     char account[YK_NAME_BYTES_MAX + 1];
     json_int_t undoes; /* the request that it takes back; 0: none */
+    json_int_t panel;  /* that asked; an undo restores a position that another panel may have set */
     yk_time until;     /* when the agents forget it */
     bool is_promised;  /* somebody was told that the screen follows when it is back */
 };

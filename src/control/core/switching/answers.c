@@ -85,7 +85,7 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
                          json_pack("{s:o, s:s}", "account", yk_text_value(asked->account),
                                    "surface", "network"));
         line->of->undoes = asked->undoes;
-        line->of->panel = asked->position.panel;
+        line->of->panel = asked->undoes != 0 ? asked->panel : asked->position.panel;
         line->wanted = asked->position;
         yk_switch_hold(&screen->sent, line);
     }

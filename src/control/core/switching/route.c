@@ -125,6 +125,7 @@ void yk_route_author(struct yk_control *control, struct yk_device *screen)
     screen->asked = (struct yk_asked){.version = yk_author_new_version(control, screen, n + 1),
                                       .position = line->wanted,
                                       .undoes = line->of->undoes,
+                                      .panel = line->of->panel,
                                       .until = control->now + YK_INTENT_CACHE_TTL};
     yk_append(screen->asked.account, sizeof screen->asked.account, "", "%s",
               line->of->account != NULL ? line->of->account : "");
