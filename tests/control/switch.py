@@ -156,6 +156,7 @@ def test_without_a_network_nothing_is_promised_and_a_second_control_is_named(lab
     clock.leap(peer.REFRESH_PERIOD_S)  # so it still leaves the group when the others do
     equal(control.call("POST", "/switch", {"screens": ["tv-1"], "source": "sat"}, 503)["error"], "network", "its word")
     control.host.plug()
+    wait_for("control has its network again", lambda: "network" not in [note["what"] for note in control.call("GET", "/state?all")["notes"]])
     control.wait_heard(*agents)
     equal((control.switch(["tv-2"], "sat"), shows(agents, "tv-1")), ({"tv-2": "saved"}, [None]), "afterwards")
     refused(control.yoke("control", "--config", control.config_file), 75, "already")
