@@ -47,12 +47,18 @@ class Building:
         self.cut_power()
         self.nodes = []
         self.imports_of_others, self.bindings_of_others = [], []
+        for guest in self.guests:
+            guest.restore_stick()
         self.boot()
         for guest in self.guests:
             guest.run("rm -rf /disk/*")
 
     def tidy(self):
         """Ends the nodes of a test that went well."""
+        for guest in self.guests:
+            guest.open_ports()
+            for key in list(guest.held):
+                guest.release(key)
         for node in self.nodes:
             if node.process is not None and node.is_running():
                 node.stop()
@@ -62,6 +68,9 @@ class Building:
             wait_for(f"no agent is left on {guest.name}",
                      lambda g=guest: g.call("pidof yoke-agent").status != 0)
             guest.run("rm -rf /disk/* /run/*.log")
+        for guest in self.guests:
+            guest.run("! grep ^/dev/sd /proc/mounts /proc/swaps")  # the test has to unmount the stick
+            guest.restore_stick()
 
     def logs(self):
         """What a person needs to see of a failed test."""

@@ -12,6 +12,7 @@ Everything has a limit, and a guest dies with the process that started it.
 """
 
 import base64
+import contextlib
 import json
 import select
 import socket
@@ -24,6 +25,7 @@ BOOT_LIMIT_S = 240 * PATIENCE
 COMMAND_LIMIT_S = 60 * PATIENCE
 MEMORY_MIB = 256
 DISK_MIB = 16
+STICK_MIB = 64
 WIRE = "239.77.0.1:7700"  # group and port of the Ethernet
 
 # What can be in a socket. Socket N of a guest is busid 1-N; that of a storage device, which is
@@ -87,12 +89,14 @@ class Guest:
         self.asked = 0
         self.answers = {}  # of requests not waited for yet
         self.sockets = {}  # socket -> qemu's name of what is in it
+        self.held = set()  # keys
+        self.has_firewall = False
         self.boots = 0
         self.console = folder / f"{name}.console.log"
         self.disk = folder / f"{name}.disk"
         self.stick = folder / f"{name}.stick"
         command(["mke2fs", "-F", "-t", "ext4", str(self.disk), f"{DISK_MIB}M"])
-        self.stick.write_bytes(STORAGE_TEXT.ljust(4 << 20, b"\0"))
+        self.restore_stick()
 
     # ---- power
 
@@ -118,7 +122,7 @@ class Guest:
                    "-netdev", f"socket,id=wire,mcast={WIRE},localaddr=127.0.0.1",
                    "-device", f"virtio-net-pci,id=card,netdev=wire,romfile=,mac=52:54:00:77:00:{number:02x}",
                    "-drive", f"if=virtio,format=raw,file={self.disk}",
-                   "-blockdev", f"driver=raw,node-name=stick,read-only=on,file.driver=file,file.filename={self.stick}",
+                   "-blockdev", f"driver=raw,node-name=stick,file.driver=file,file.filename={self.stick}",
                    "-chardev", "null,id=nothing",
                    "-device", "qemu-xhci,id=xhci,p2=8,p3=8"]
         for place, kind in self.plugged_at_boot.items():
@@ -129,6 +133,7 @@ class Guest:
         """Starts it and does not wait: boot() does both."""
         self.machine, self.shell = Line(f"{self.name} (qemu)"), Line(self.name)
         self.answers, self.sockets = {}, {}
+        self.held, self.has_firewall = set(), False
         self.boots += 1
         ends = [self.machine.far_end, self.shell.far_end]
         with open(self.folder / f"{self.name}.qemu.log", "ab") as log:
@@ -228,6 +233,37 @@ class Guest:
         wait_for(f"{self.name}: {what}", look, limit_s, lambda: repr(last[0]))
         return last[0].out
 
+    def drop_port(self, port):
+        """A firewall drops what arrives for this TCP port, until open_ports()."""
+        self.has_firewall = True
+        self.run("modprobe nf_tables && nft 'add table ip lab; "
+                 "add chain ip lab input { type filter hook input priority 0; }; "
+                 f"add rule ip lab input tcp dport {port} drop'")
+
+    def open_ports(self):
+        if self.has_firewall:
+            self.run("nft flush ruleset")
+            self.has_firewall = False
+
+    # ---- the stick: `self.stick` is its image, and shows each write that has reached the device
+
+    def restore_stick(self):
+        """STORAGE_TEXT, then zeros."""
+        with open(self.stick, "wb") as image:
+            image.write(STORAGE_TEXT)
+            image.truncate(STICK_MIB << 20)
+
+    def format_stick(self):
+        """Makes an ext4 file system, without a partition table. Faster than mkfs.ext4 in a guest."""
+        command(["mke2fs", "-F", "-t", "ext4", "-E", "lazy_itable_init=0", str(self.stick)])
+
+    def read_stick(self, path):
+        """A file as the next computer to mount the stick would find it, or b"" if there is none."""
+        copy = self.stick.with_suffix(".copy")
+        command(["cp", str(self.stick), str(copy)])
+        command(["e2fsck", "-p", "-E", "journal_only", str(copy)])
+        return subprocess.run(["debugfs", "-R", f"cat {path}", copy], capture_output=True, check=True).stdout
+
     # ---- the machine
 
     def _monitor(self, execute, **arguments):
@@ -254,6 +290,33 @@ class Guest:
     def press(self, key):
         """A key of the newest emulated keyboard, down and up."""
         self._monitor("send-key", keys=[{"type": "qcode", "data": key}])
+
+    def _key(self, key, down):
+        self._monitor("input-send-event", events=[
+            {"type": "key", "data": {"down": down, "key": {"type": "qcode", "data": key}}}])
+
+    def hold(self, key):
+        """A key of the newest emulated keyboard goes down, until release()."""
+        self._key(key, True)
+        self.held.add(key)
+
+    def release(self, key):
+        self.held.remove(key)
+        self._key(key, False)
+
+    @contextlib.contextmanager
+    def capture(self):
+        """Records the Ethernet, which brings every guest's frames to this one. Yields the path of a pcap
+        file. TCP may split a text between two frames, so send it repeatedly before searching for it."""
+        self.asked += 1
+        name = f"capture{self.asked}"
+        path = self.folder / f"{self.name}.{name}.pcap"
+        self._monitor("object-add", **{"qom-type": "filter-dump"}, id=name, netdev="wire", file=str(path))
+        try:
+            yield path
+        finally:
+            if self.is_on():
+                self._monitor("object-del", id=name)
 
     def cable(self, plugged):
         self._monitor("set_link", name="card", up=plugged)
