@@ -81,9 +81,11 @@ static bool parse_busids(struct yk_usbip_settings *settings, const json_t *confi
     size_t index;
 
     if (list == NULL) {
-        return yk_member_missing(
-            JSON_PATH, "busids",
-            "the devices to export (see \"usbip list -l\"), such as [\"1-1.2\"]", why);
+        return json_object_get(config, "sockets") != NULL ||
+               yk_member_missing(JSON_PATH, "busids",
+                                 "the devices to export (see \"usbip list -l\"), such as "
+                                 "[\"1-1.2\"], or their \"sockets\"",
+                                 why);
     }
     if (!json_is_array(list) || json_array_size(list) == 0 ||
         json_array_size(list) > YK_USBIP_BUSIDS_MAX) {
@@ -97,6 +99,52 @@ static bool parse_busids(struct yk_usbip_settings *settings, const json_t *confi
 
         snprintf(json_path, sizeof json_path, JSON_PATH ".busids[%zu]", index);
         if (!parse_export(settings, value, json_path, why)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- sockets */
+
+static bool parse_socket(struct yk_usbip_settings *settings, const json_t *value,
+                         struct yk_refusal *why)
+{
+    size_t index = settings->socket_count;
+    char *socket = settings->sockets[index];
+
+    if (!json_is_string(value) ||
+        !yk_usbip_busid_parse(socket, yk_slice_of(json_string_value(value)))) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH ".sockets[%zu]: %s is not a socket; use the bus ID of a device "
+                                   "that is plugged in there, such as \"1-2\"",
+                         index, YK_SHOWN(value));
+    }
+    for (size_t i = 0; i < index; i++) {
+        if (strcmp(settings->sockets[i], socket) == 0) {
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             JSON_PATH ".sockets[%zu]: %s is listed twice; remove one", index,
+                             YK_SHOWN(value));
+        }
+    }
+    settings->socket_count++;
+    return true;
+}
+
+static bool parse_sockets(struct yk_usbip_settings *settings, const json_t *config,
+                          struct yk_refusal *why)
+{
+    const json_t *list = json_object_get(config, "sockets");
+    size_t count = json_array_size(list);
+
+    if (list != NULL && (count == 0 || count > YK_USBIP_BUSIDS_MAX)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH
+                         ".sockets: %s is not a list of 1 to %d sockets; example: [\"1-2\"]",
+                         YK_SHOWN(list), YK_USBIP_BUSIDS_MAX);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!parse_socket(settings, json_array_get(list, i), why)) {
             return false;
         }
     }
@@ -139,13 +187,14 @@ static bool parse_host(struct yk_usbip_settings *settings, const json_t *config,
 bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *config,
                              const struct yk_driver_facts *site, struct yk_refusal *why)
 {
-    static const char *const known[] = {"type", "busids", "usbipd",      "reclaim",
-                                        "host", "port",   "journal_file"};
+    static const char *const known[] = {"type",    "busids", "sockets", "usbipd",      "encrypt",
+                                        "reclaim", "host",   "port",    "journal_file"};
     json_int_t port = 0;
 
     memset(settings, 0, sizeof *settings);
     if (!yk_members_check(config, JSON_PATH, known, sizeof known / sizeof known[0], why) ||
-        !parse_busids(settings, config, why) ||
+        !parse_busids(settings, config, why) || !parse_sockets(settings, config, why) ||
+        !parse_boolean(&settings->encrypt, config, "encrypt", why) ||
         !parse_boolean(&settings->usbipd, config, "usbipd", why) ||
         !parse_boolean(&settings->reclaim, config, "reclaim", why) ||
         !parse_host(settings, config, why) ||
@@ -153,6 +202,11 @@ bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *c
         !yk_usbip_journal_path(settings->journal_file, sizeof settings->journal_file, config, site,
                                why)) {
         return false;
+    }
+    if (settings->encrypt && settings->usbipd) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH ".usbipd: true would serve the devices of an encrypted source "
+                                   "unencrypted; remove \"usbipd\" or \"encrypt\"");
     }
     settings->port = (uint16_t)port; /* 0: not set yet */
     return true;
@@ -192,6 +246,12 @@ bool yk_usbip_settings_media(struct yk_usbip_settings *settings, struct yk_slice
 {
     struct yk_usbip_media read;
 
+    if (media.size > 0 && (settings->socket_count > 0 || settings->encrypt)) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "media: cannot be combined with driver.%s; remove \"media\", which the "
+                         "driver generates",
+                         settings->encrypt ? "encrypt" : "sockets");
+    }
     if (media.size > 0) {
         if (!yk_usbip_media_read(&read, media, why) || contradicts(settings, &read, why)) {
             return false;

@@ -14,8 +14,11 @@ struct yk_usbip_export {
 };
 
 struct yk_usbip_settings {
-    size_t count; /* 1 ... YK_USBIP_BUSIDS_MAX */
+    size_t count; /* 0 ... YK_USBIP_BUSIDS_MAX; 0 only with sockets */
     struct yk_usbip_export exports[YK_USBIP_BUSIDS_MAX];
+    size_t socket_count;
+    char sockets[YK_USBIP_BUSIDS_MAX][YK_USBIP_BUSID_MAX + 1]; /* export whatever is there */
+    bool encrypt;               /* serve the devices over TLS, without usbipd */
     bool usbipd;                /* start a usbipd of our own */
     bool reclaim;               /* free devices whose importer is gone */
     char host[INET_ADDRSTRLEN]; /* "": the address of the control interface */

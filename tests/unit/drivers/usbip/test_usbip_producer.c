@@ -62,6 +62,18 @@ START_TEST(a_device_may_have_vendor_product_and_serial)
 }
 END_TEST
 
+START_TEST(sockets_go_with_or_without_busids)
+{
+    ck_assert(parse("{\"sockets\":[\"1-2\",\"2-1.4\"],\"encrypt\":true,\"usbipd\":false}"));
+    ck_assert(settings.count == 0 && settings.socket_count == 2 && settings.encrypt);
+    ck_assert_str_eq(settings.sockets[1], "2-1.4");
+    ck_assert(parse("{\"sockets\":[\"1-2\"],\"busids\":[\"1-1\"]}"));
+    ck_assert(settings.count == 1 && settings.socket_count == 1 && !settings.encrypt);
+    ck_assert(!next_media_of("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\",\"port\":3240}"));
+    ck_assert_ptr_nonnull(strstr(why.text, "media: cannot be combined with driver.sockets"));
+}
+END_TEST
+
 START_TEST(what_is_wrong_is_refused_with_place_value_and_remedy)
 {
     static const char *const wrong[][2] = {
@@ -71,6 +83,13 @@ START_TEST(what_is_wrong_is_refused_with_place_value_and_remedy)
         {"{\"busids\":[\"-r\"]}", "driver.busids[0]: \"-r\" is not a busid"},
         {"{\"busids\":[\"1-1\",\"../2\"]}", "driver.busids[1]: \"../2\" is not a busid"},
         {"{\"busids\":[\"1-1\",\"1-1\"]}", "driver.busids[1]: \"1-1\" is listed twice"},
+        {"{\"sockets\":[]}", "driver.sockets: [] is not a list of 1 to 16 sockets"},
+        {"{\"sockets\":\"1-2\"}", "driver.sockets: \"1-2\" is not a list"},
+        {"{\"sockets\":[\"1-2\",2]}", "driver.sockets[1]: 2 is not a socket"},
+        {"{\"sockets\":[\"usb1\"]}", "driver.sockets[0]: \"usb1\" is not a socket"},
+        {"{\"sockets\":[\"1-2\",\"1-2\"]}", "driver.sockets[1]: \"1-2\" is listed twice"},
+        {"{\"sockets\":[\"1-2\"],\"encrypt\":1}", "driver.encrypt: 1 is not a boolean"},
+        {"{\"sockets\":[\"1-2\"],\"encrypt\":true,\"usbipd\":true}", "driver.usbipd: true"},
         {"{\"busids\":[7]}", "driver.busids[0]"},
         {"{\"busids\":[{\"serial\":\"A1\"}]}", "driver.busids[0].id"},
         {"{\"busids\":[{\"busid\":\"1-1\",\"id\":\"46d:c31c\"}]}", "is not a vendor and product"},
@@ -506,6 +525,7 @@ int main(void)
     const TTest *const tests[] = {
         only_busids_are_required,
         a_device_may_have_vendor_product_and_serial,
+        sockets_go_with_or_without_busids,
         what_is_wrong_is_refused_with_place_value_and_remedy,
         configured_media_must_be_what_the_driver_would_make,
         the_table_is_read_by_words,
