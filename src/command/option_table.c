@@ -293,7 +293,7 @@ static const struct yk_option rows[] = {
      FLAG(dry_run)},
     {YK_TAKES_SALVO, "--list", NULL, "list the presets and their contents", FLAG(list)},
     {YK_TAKES_SALVO, "--record", NULL,
-     "save the current sources of the SCREENs (default: all) as NAME", FLAG(records)},
+     "save the current sources of the SCREENs (default: all but USB ports) as NAME", FLAG(records)},
     {YK_TAKES_SALVO, "--settings", NULL, "with --record: also save power, volume and mute",
      FLAG(with_settings)},
     {YK_TAKES_LOCK, "--minutes", "N", "lock duration, 1 to 1440 (default: 30)",
