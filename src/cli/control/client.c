@@ -214,6 +214,9 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
     snprintf(out, YK_REFUSAL_MAX, "%s", yk_client_text(line, "screen", ""));
     if (json_object_get(line, "set") != NULL) {
         yk_client_append_settings(out, json_object_get(line, "set"));
+    } else if (json_object_get(line, "released") != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "releases %s",
+                  yk_client_text(line, "before", "its source"));
     } else if (json_object_get(line, "source") != NULL && strcmp(outcome, "forbidden") != 0 &&
                strcmp(outcome, "refused") != 0) {
         yk_append(out, YK_REFUSAL_MAX, " ", "%sto %s",

@@ -33,7 +33,8 @@ int yk_results_report(const struct yk_options *options, const json_t *results)
         while (outcome->word != NULL && strcmp(outcome->word, word) != 0) {
             outcome++;
         }
-        if (outcome->status != YK_EXIT_OK) {
+        /* If a failed release stops a move, the line of the new port says so. */
+        if (outcome->status != YK_EXIT_OK && json_object_get(line, "released") == NULL) {
             status = status == YK_EXIT_OK || status == (int)outcome->status ? (int)outcome->status
                                                                             : YK_EXIT_NO;
         }
@@ -48,7 +49,7 @@ int yk_results_report(const struct yk_options *options, const json_t *results)
             strcmp(last_lock, yk_client_text(line, "text", "")) != 0) {
             last_lock = yk_client_text(line, "text", "");
             yk_print_error("%s; its owner or an admin can run: yoke lock %s --end", last_lock,
-                           yk_client_text(line, "screen", ""));
+                           yk_client_text(line, "holder", yk_client_text(line, "screen", "")));
         }
     }
     return status;

@@ -74,7 +74,7 @@ static const json_t *find_worst(const json_t *answer, bool has_followers)
     for (size_t rank = 0; rank < sizeof outcomes / sizeof *outcomes; rank++) {
         json_array_foreach (json_object_get(answer, "results"), i, line) {
             if (yk_text_is(yk_text_of(line, "outcome"), outcomes[rank]) &&
-                (has_followers || !yk_flag_of(line, "follower"))) {
+                !yk_flag_of(line, "released") && (has_followers || !yk_flag_of(line, "follower"))) {
                 return line;
             }
         }

@@ -6,6 +6,9 @@ let lastSwitch = {};
 const earlyRows = new Set();
 
 function changeText(line) {
+  if (line.released) {
+    return `${["waiting", "unanswered"].includes(line.outcome) ? "not responding, asked to release" : "released"} ${line.before ? sourceName(line.before) : "its source"}`;
+  }
   return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line) + wallSuffix(line);
 }
 

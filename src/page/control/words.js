@@ -152,6 +152,12 @@ function refusalText(line) {
   const screen = model.screens.get(line.screen);
   const room = model.former.get(line.screen)?.room;
   const given = plain(line.text ?? line.reason ?? line.outcome);
+  if (line.holder) {
+    return `${sourceName(line.source)} is in use at ${screenName(line.holder)}` + (line.outcome === "locked" ? ", locked by " + lockText(line) : "");
+  }
+  if (line.released && ["waiting", "unanswered"].includes(line.outcome)) {
+    return null; // the move goes on without this port
+  }
   switch (line.outcome === "refused" ? line.reason : line.outcome) {
   case "saved": case "active": case "pending": case "skipped":
     return null;
@@ -163,6 +169,10 @@ function refusalText(line) {
     return "cannot decode " + sourceName(line.set?.fallback ?? line.source);
   case "other-network":
     return `cannot receive ${sourceName(line.set?.fallback ?? line.source)} from another network`;
+  case "several-ports":
+    return sourceName(line.source) + " can serve only one port at a time";
+  case "in-use":
+    return sourceName(line.source) + " is in use at another port";
   case "wall":
     return wallRefusalText(line);
   case "upgrade":

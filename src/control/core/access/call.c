@@ -27,6 +27,8 @@ static const struct {
     [YK_ERROR_OTHER_NETWORK] = {409, "other-network"},
     [YK_ERROR_NO_PREVIOUS] = {409, "no-previous"},
     [YK_ERROR_WALL] = {409, "wall"},
+    [YK_ERROR_SEVERAL_PORTS] = {409, "several-ports"},
+    [YK_ERROR_IN_USE] = {409, "in-use"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
     [YK_ERROR_TOO_LARGE] = {413, "too-large"},
     [YK_ERROR_WAIT] = {429, "wait"},

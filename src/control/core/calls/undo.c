@@ -3,6 +3,7 @@
 
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/switching/moves.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_undo.h"
@@ -18,6 +19,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     const struct yk_device *screen = yk_device_find(call->control, id);
     const struct yk_position *goal;
     struct yk_switch_line *line;
+    struct yk_rights rights;
 
     if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
         yk_switch_add_unknown(undo, NULL, id, before->source.text,
@@ -28,8 +30,12 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     line->wanted.tile = before->tile;
     line->wanted.is_unset = before->is_unset;
     goal = yk_route_goal(call->control, screen);
+    /* A move may have unpaired a port that the account reaches only through its screen. */
+    line->is_follower = screen->kind == YK_KIND_USB && !yk_sees_device(&call->rights, screen) &&
+                        yk_move_may_release(undo, screen);
+    rights = line->is_follower ? yk_route_rights(line) : call->rights;
     /* Somebody else's undo leaves an older request there. */
-    if (yk_switch_admit(line, &call->rights) && goal->request <= undo->undoes &&
+    if (yk_switch_admit(line, &rights) && goal->request <= undo->undoes &&
         !yk_position_is_same(goal, switched_to) && !yk_position_is_same(goal, before)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
@@ -40,6 +46,7 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
 static void release(struct yk_call *call, struct yk_switch *undo)
 {
     yk_admit_walls(undo, YK_WALL_RESTORED);
+    yk_admit_moves(undo);
     yk_admit_settings(undo, &call->rights);
     yk_undo_spare_settings(undo);
     yk_switch_release(call, undo);

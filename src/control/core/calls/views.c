@@ -318,11 +318,30 @@ json_t *yk_view_keys(struct yk_control *control, const char *table)
     return keys;
 }
 
+/* Returns a new line that says nothing about the port of another room that has stopped a move. */
+static json_t *hide_holder(json_t *line)
+{
+    static const char *const members[] = {"holder", "by", "until", "left_ms"};
+
+    line = json_copy(line);
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        json_object_del(line, members[i]);
+    }
+    json_object_update_new(line, json_pack("{s:s, s:s, s:s}", "outcome", "refused", "reason",
+                                           yk_error_name(YK_ERROR_IN_USE), "text",
+                                           "the source is in use at another port"));
+    return line;
+}
+
 /* A try to show another room's source does not tell this room of it. */
 static json_t *view_line(const struct yk_rights *rights, json_t *line)
 {
     const struct yk_device *source = yk_device_find(rights->control, yk_text_of(line, "source"));
+    const char *holder = yk_text_of(line, "holder");
 
+    if (holder != NULL && !yk_sees_device(rights, yk_device_find(rights->control, holder))) {
+        return hide_holder(line);
+    }
     if (source == NULL || !yk_text_is(yk_text_of(line, "outcome"), "forbidden") ||
         yk_sees_device(rights, source)) {
         return json_incref(line);

@@ -2,6 +2,7 @@
 
 #include "control/core/model/author.h"
 #include "control/core/model/tiles.h"
+#include "control/core/switching/moves.h"
 #include "control/core/switching/setting_sender.h"
 #include "core/site/resend.h"
 
@@ -24,9 +25,7 @@ const struct yk_position *yk_route_goal(const struct yk_control *control,
                                           : &screen->position;
 }
 
-/* True when another panel, or somebody past control, has switched the screen after what `undo`
- * takes back. */
-static bool is_switched_since(const struct yk_switch *undo, const struct yk_device *screen)
+bool yk_is_switched_since(const struct yk_switch *undo, const struct yk_device *screen)
 {
     const struct yk_position *goal = yk_route_goal(undo->control, screen);
 
@@ -188,24 +187,27 @@ void yk_route_on_superseded(struct yk_control *control, struct yk_device *screen
     }
 }
 
-/* Following needs no right to the follower. */
-static struct yk_rights rights_for(const struct yk_switch_line *line)
+struct yk_rights yk_route_rights(const struct yk_switch_line *line)
 {
     const struct yk_switch *request = line->of;
+    bool is_allowed =
+        line->is_follower ||
+        (line->is_release &&
+         yk_move_may_release(request, yk_device_find(request->control, line->screen.text)));
 
-    return line->is_follower ? (struct yk_rights){.control = request->control,
-                                                  .account = request->account,
-                                                  .rank = YK_RANK_OPERATOR}
-                             : yk_rights_of(request->control, request->account);
+    return is_allowed ? (struct yk_rights){.control = request->control,
+                                           .account = request->account,
+                                           .rank = YK_RANK_OPERATOR}
+                      : yk_rights_of(request->control, request->account);
 }
 
 /* Asked at the last moment, for a line may have waited in the queue. */
 bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen)
 {
-    struct yk_rights rights = rights_for(line);
+    struct yk_rights rights = yk_route_rights(line);
 
     if (yk_switch_admit(line, &rights) && line->of->undoes != 0 &&
-        is_switched_since(line->of, screen)) {
+        yk_is_switched_since(line->of, screen)) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
     }
@@ -217,7 +219,7 @@ static void send_queued(struct yk_control *control, struct yk_device *screen)
     struct yk_switch_line *line = screen->queued;
 
     yk_switch_hold(&screen->queued, NULL);
-    if (!yk_route_may_leave(line, screen)) {
+    if (!yk_route_may_leave(line, screen) || !yk_move_is_clear(line)) {
         yk_switch_remember(line, NULL);
         return;
     }
@@ -290,7 +292,8 @@ void yk_route_advance(struct yk_control *control, struct yk_device *screen)
     if (screen->sent != NULL) {
         advance_sent(control, screen, screen->sent);
     }
-    if (screen->queued != NULL && !is_under_way(control, screen->sent)) {
+    if (screen->queued != NULL && !is_under_way(control, screen->sent) &&
+        !yk_move_waits(screen->queued)) {
         send_queued(control, screen);
         yk_route_advance(control, screen);
     }
@@ -307,15 +310,39 @@ void yk_routes_advance(struct yk_control *control)
 
 /* ---- new lines */
 
+/* A dry run decides its lines without changing where their ports are going. */
+static bool is_moved_in_dry_run(const struct yk_switch *request, const struct yk_device *port)
+{
+    const struct yk_switch_line *line = yk_switch_find(request, port);
+
+    return line != NULL && (line->result == YK_RESULT_SAVED || line->result == YK_RESULT_WAITING);
+}
+
+static void release_holders(const struct yk_switch_line *taker)
+{
+    struct yk_device *holder = NULL;
+
+    while ((holder = yk_move_next_holder(taker, holder)) != NULL) {
+        if (!yk_move_is_switching(taker->of, holder) &&
+            !(taker->of->is_dry && is_moved_in_dry_run(taker->of, holder))) {
+            struct yk_switch_line *line = yk_switch_add(taker->of, holder, yk_id_from(NULL));
+
+            line->is_release = true;
+            yk_route_submit(line);
+        }
+    }
+}
+
 void yk_route_submit(struct yk_switch_line *line)
 {
     struct yk_control *control = line->of->control;
     struct yk_device *screen = yk_device_find(control, line->screen.text);
 
-    if (!yk_route_may_leave(line, screen)) {
+    if (!yk_route_may_leave(line, screen) || !yk_move_admit(line)) {
         return;
     }
     if (line->of->is_dry) {
+        release_holders(line);
         if (!decide_absent(control, line)) {
             yk_switch_decide(line,
                              yk_position_is_same(&screen->position, &line->wanted)
@@ -332,6 +359,8 @@ void yk_route_submit(struct yk_switch_line *line)
     }
     choose_position(line, screen);
     yk_switch_hold(&screen->queued, line);
+    line->queued_at = control->now;
+    release_holders(line);
     yk_route_advance(control, screen);
 }
 
@@ -360,6 +389,15 @@ static bool shares_wall(const struct yk_switch_line *leader, const struct yk_dev
            yk_id_equal(&goal->source, &leader->wanted.source);
 }
 
+/* A port that was unpaired for another follower's sake still follows its own screen. */
+static bool has_its_line(const struct yk_switch_line *leader, const struct yk_device *follower)
+{
+    const struct yk_switch_line *line = yk_switch_find(leader->of, follower);
+
+    return line != NULL &&
+           (!line->is_release || source_for(leader->of->control, follower, leader).size == 0);
+}
+
 void yk_route_follow(const struct yk_switch_line *leader)
 {
     struct yk_switch *request = leader->of;
@@ -373,7 +411,7 @@ void yk_route_follow(const struct yk_switch_line *leader)
         const json_t *way;
 
         if (!yk_text_is(yk_text_of((*at)->settings, "follows"), leader->screen.text) ||
-            (*at)->role != YK_ROLE_CONSUMER || yk_switch_find(request, *at) != NULL ||
+            (*at)->role != YK_ROLE_CONSUMER || has_its_line(leader, *at) ||
             shares_wall(leader, *at)) {
             continue;
         }

@@ -4,10 +4,15 @@
 
 #include "control/core/switching/switch.h"
 
+/* The rights with which a line is admitted. Following needs no right to the follower. */
+struct yk_rights yk_route_rights(const struct yk_switch_line *line);
+/* True when another panel, or somebody past control, has switched the screen after what `undo`
+ * takes back. */
+bool yk_is_switched_since(const struct yk_switch *undo, const struct yk_device *screen);
 /* Decides an open line that may not be sent now, and returns false; or true. */
 bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen);
 /* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it
- * gets the result that would come. */
+ * gets the result that would come. Ports that hold its USB source get lines that unpair them. */
 void yk_route_submit(struct yk_switch_line *line);
 /* Gives the screen's `sent` line a version above all that are known, and sends it. */
 void yk_route_author(struct yk_control *control, struct yk_device *screen);

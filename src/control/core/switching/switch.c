@@ -169,6 +169,9 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
         json_decref(text);
         text = json_string(cause);
     }
+    if (line->is_awaited) {
+        yk_control_is_due(request->control, request->control->now + 1);
+    }
     request->open -= line->result == YK_RESULT_OPEN;
     line->result = result;
     line->reason = reason;

@@ -43,6 +43,7 @@ struct yk_switch_line {
     struct yk_position wanted; /* only its source and tile, until it is submitted or `restores` */
     bool restores;             /* an undo: `wanted` is as it was once */
     bool is_named, is_follower;
+    bool is_release;              /* it unpairs a port because another line takes its USB source */
     bool goes_back;               /* to the previous source */
     bool is_before_unknown;       /* see yk_is_foreign_route */
     struct yk_line_settings *set; /* NULL: the line is for a pairing */
@@ -55,7 +56,8 @@ struct yk_switch_line {
     /* See route.h. */
     bool is_guessed;       /* its version was written without having heard the screen */
     yk_time superseded_at; /* when the screen answered "superseded"; 0: it has not */
-    yk_time sent_at, send_at, pause;
+    bool is_awaited;       /* by a line of another port; see yk_move_waits */
+    yk_time queued_at, sent_at, send_at, pause;
 };
 
 struct yk_switch {

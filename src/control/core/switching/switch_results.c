@@ -72,6 +72,9 @@ static json_t *result_of(const struct yk_switch_line *line)
     json_object_update_new(result,
                            json_pack("{s:o*, s:o*}", "tile", yk_tile_value(line->wanted.tile),
                                      "before_tile", yk_tile_value(line->before_tile)));
+    if (line->is_release) {
+        json_object_set(result, "released", json_true());
+    }
     if (set != NULL) {
         json_object_set_new(result, "set", yk_settings_value(&set->values, set->keys));
     }

@@ -3,6 +3,7 @@
 
 #include "control/core/access/names.h"
 #include "control/core/switching/later_runs.h"
+#include "control/core/switching/moves.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_sender.h"
@@ -80,7 +81,7 @@ void yk_switch_release(struct yk_call *call, struct yk_switch *request)
     }
     yk_switch_keep(request);
     for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
-        if (line->result == YK_RESULT_OPEN && line->set == NULL) {
+        if (line->result == YK_RESULT_OPEN && line->set == NULL && !line->is_release) {
             yk_route_submit(line);
         }
     }
@@ -285,6 +286,7 @@ static bool add_lines(struct making *making, const json_t *lines)
         !add_pass(making, lines, true, true) || !add_pass(making, lines, true, false)) {
         return false;
     }
+    yk_admit_moves(making->request);
     yk_admit_settings(making->request, &making->call->rights);
     return true;
 }
@@ -296,7 +298,8 @@ static bool check_whole(struct yk_call *call, const struct yk_switch *request)
     static const enum yk_error order[] = {YK_ERROR_FORBIDDEN,     YK_ERROR_LOCKED,
                                           YK_ERROR_KIND_MISMATCH, YK_ERROR_CANNOT_DECODE,
                                           YK_ERROR_OTHER_NETWORK, YK_ERROR_NO_PREVIOUS,
-                                          YK_ERROR_UNKNOWN,       YK_ERROR_WALL};
+                                          YK_ERROR_UNKNOWN,       YK_ERROR_WALL,
+                                          YK_ERROR_SEVERAL_PORTS, YK_ERROR_IN_USE};
 
     for (size_t i = 0; i < sizeof order / sizeof *order; i++) {
         for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
