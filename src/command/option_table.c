@@ -132,13 +132,25 @@ static bool add_mpv(struct yk_options *options, const char *value, struct yk_ref
     return true;
 }
 
+static bool set_list(const char **list, const char *option, const char *value,
+                     struct yk_refusal *why)
+{
+    bool is_first = *list == NULL;
+
+    *list = value;
+    return is_first ||
+           yk_refuse(why, YK_EXIT_USAGE, "%s: specified more than once; use a comma-separated list",
+                     option);
+}
+
 static bool set_devices(struct yk_options *options, const char *value, struct yk_refusal *why)
 {
-    bool is_first = options->devices == NULL;
+    return set_list(&options->devices, "--device", value, why);
+}
 
-    options->devices = value;
-    return is_first || yk_refuse(why, YK_EXIT_USAGE,
-                                 "--device: specified more than once; use a comma-separated list");
+static bool set_sockets(struct yk_options *options, const char *value, struct yk_refusal *why)
+{
+    return set_list(&options->sockets, "--socket", value, why);
 }
 
 static bool set_minutes(struct yk_options *options, const char *value, struct yk_refusal *why)
@@ -261,6 +273,11 @@ static const struct yk_option rows[] = {
     {YK_TAKES_ADD, "--device", "LIST",
      "usb-device: comma-separated VENDOR:PRODUCT[:SERIAL] or bus IDs",
      SET(YK_VALUE_TEXT, set_devices)},
+    {YK_TAKES_ADD, "--socket", "LIST",
+     "usb-device: export all devices in these sockets, such as 1-2",
+     SET(YK_VALUE_TEXT, set_sockets)},
+    {YK_TAKES_ADD, "--encrypt", NULL, "usb-device: encrypt, and admit only hosts with the site key",
+     FLAG(encrypt)},
     {YK_TAKES_ADD, "--host", "ADDRESS", "appliance: IPv4 address", TEXT(host)},
     {YK_TAKES_ADD, "--video-wall", NULL, "appliance: let yoke set the receiver's video wall layout",
      FLAG(video_wall)},

@@ -108,8 +108,8 @@ struct yk_options {
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *ttl;
-    const char *csv, *room;
-    bool no_service, video_wall, preview;
+    const char *csv, *room, *sockets;
+    bool no_service, video_wall, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *since, *rooms;

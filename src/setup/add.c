@@ -16,6 +16,7 @@
 #include "setup/power.h"
 #include "setup/setup.h"
 #include "setup/survey.h"
+#include "setup/usb_host.h"
 
 #define FILE_TEXT_MAX (2 * YK_PATH_MAX)
 
@@ -101,6 +102,14 @@ static bool check_appliance(struct adding *adding, struct yk_refusal *why)
     return good;
 }
 
+static bool check_usb(struct adding *adding, struct yk_refusal *why)
+{
+    const struct yk_access *access = &adding->context->access;
+
+    return yk_usb_host_fit(&adding->draft, adding->options, &access->network,
+                           !access->open || yk_plan_begins_site(&adding->plan), why);
+}
+
 static bool check_room(struct adding *adding, struct yk_refusal *why)
 {
     const struct yk_draft *draft = &adding->draft;
@@ -168,9 +177,10 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
         return false;
     }
     adding->context = yk_survey_open(adding->draft.document, &adding->plan, adding->options, why);
-    return adding->context != NULL && yk_survey_site(adding->context, why) &&
-           check_appliance(adding, why) && yk_survey_fit(adding->context, &adding->draft, why) &&
-           check_draft(adding, why) && check_room(adding, why) && make_plan(adding, why);
+    return adding->context != NULL && check_usb(adding, why) &&
+           yk_survey_site(adding->context, why) && check_appliance(adding, why) &&
+           yk_survey_fit(adding->context, &adding->draft, why) && check_draft(adding, why) &&
+           check_room(adding, why) && make_plan(adding, why);
 }
 
 /* ---- afterwards */
@@ -344,6 +354,7 @@ static int add(struct adding *adding)
 
     if (good && options->dry_run) {
         yk_plan_print(plan);
+        yk_usb_host_warn_plain(&adding->draft);
         return YK_EXIT_OK;
     }
     if (!good || !yk_plan_run(plan, &why) || !yk_survey_load_new_key(adding->context, plan, &why) ||
@@ -356,6 +367,7 @@ static int add(struct adding *adding)
         yk_print(stdout, "new site: key %s, %s", plan->site.fingerprint,
                  yk_access_network(&plan->site.network));
     }
+    yk_usb_host_warn_plain(&adding->draft);
     return finish(adding);
 }
 

@@ -18,7 +18,7 @@
 #define X_SOCKETS "/tmp/.X11-unix/X"
 #define DISPLAY_MAX 16
 
-static bool need_package(bool is_there, const char *package, struct yk_refusal *why)
+bool yk_draft_need_package(bool is_there, const char *package, struct yk_refusal *why)
 {
     return is_there ||
            yk_refuse(why, YK_EXIT_CONFIG,
@@ -30,7 +30,7 @@ static bool need_own_package(const char *file, const char *package, struct yk_re
     char path[YK_PATH_MAX];
 
     return yk_module_path(path, sizeof path, file, why) &&
-           need_package(yk_file_is_there(path), package, why);
+           yk_draft_need_package(yk_file_is_there(path), package, why);
 }
 
 /* ---- screens and sources */
@@ -106,24 +106,20 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
 
 /* ---- USB */
 
-static bool use_usbip(struct yk_draft *draft, const char *module, struct yk_refusal *why)
-{
-    draft->service = (struct yk_service){.drop_in = "usbip", .module = module};
-    return need_package(yk_file_is_program("usbip"), "usbip", why);
-}
-
 static bool make_usb_port(struct yk_draft *draft, const struct yk_options *options,
                           struct yk_refusal *why)
 {
     (void)options;
-    return use_usbip(draft, "vhci_hcd", why);
+    draft->service = (struct yk_service){.drop_in = "usbip", .module = "vhci_hcd"};
+    return yk_draft_need_package(yk_file_is_program("usbip"), "usbip", why);
 }
 
 static bool make_usb_device(struct yk_draft *draft, const struct yk_options *options,
                             struct yk_refusal *why)
 {
-    return yk_usb_choose(draft->driver, options->devices, why) &&
-           use_usbip(draft, "usbip_host", why);
+    draft->is_usb_source = true;
+    draft->service = (struct yk_service){.drop_in = "usbip", .module = "usbip_host"};
+    return yk_usb_choose(draft->driver, options->devices, options->sockets, why);
 }
 
 /* ---- appliances */
@@ -171,7 +167,8 @@ static const struct recipe {
          "--ttl",
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
-    [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device", make_usb_device},
+    [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
+                           make_usb_device},
     [YK_ADD_APPLIANCE] = {"consumer", "hdmi", "jap", "--host --preview --video-wall",
                           make_appliance},
 };
@@ -189,6 +186,8 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
                                     {"--language", options->language},
                                     {"--display", options->display},
                                     {"--device", options->devices},
+                                    {"--socket", options->sockets},
+                                    {"--encrypt", options->encrypt ? "" : NULL},
                                     {"--host", options->host},
                                     {"--power", options->power},
                                     {"--input", options->input},

@@ -16,12 +16,16 @@ struct yk_draft {
     const struct yk_source_kind *source;               /* NULL: it does not run yoke-encoder */
     char display_password[YK_PJLINK_PASSWORD_MAX + 1]; /* "": none */
     bool needs_group;                 /* it sends a stream, and nobody said where to */
+    bool is_usb_source;               /* yk_usb_host_fit completes it */
     struct yk_probe appliance;        /* zeroed for other kinds of nodes */
     char room[YK_NAME_BYTES_MAX + 1]; /* "": none */
 };
 
 /* Returns the name of the first given option that describes a single node; NULL: there is none. */
 const char *yk_draft_first_option(const struct yk_options *options);
+
+/* Refuses a node whose Debian package is not installed. */
+bool yk_draft_need_package(bool is_there, const char *package, struct yk_refusal *why);
 
 /* Makes the draft from the command line, from answers at the terminal, and from the devices
  * themselves. Changes nothing. False and `why` when this host cannot have such a node. */

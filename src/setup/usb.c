@@ -1,20 +1,16 @@
 #include "setup/usb.h"
 
 #include <ctype.h>
-#include <glob.h>
-#include <netinet/in.h>
 #include <strings.h>
-#include <unistd.h>
 
 #include "command/print.h"
-#include "config/config_site.h"
-#include "config/site_file.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/device_id.h"
 #include "setup/ask.h"
+#include "setup/memory.h"
+#include "setup/usb_socket.h"
 
 #define ID_SIZE (sizeof "046d:c31c")
-#define PORTS_MAX 64 /* that are tried */
 
 /* The search for the device that one word names. */
 struct search {
@@ -88,6 +84,30 @@ static void compare(void *owner, const char *busid, const struct yk_usbip_device
     }
 }
 
+static void compare_hub(void *owner, const char *busid, const struct yk_usbip_device *device)
+{
+    struct search *search = owner;
+
+    if (matches(search, busid, device)) {
+        yk_append(search->all, sizeof search->all, ",", "%s", busid);
+    }
+}
+
+static bool refuse_absent(struct search *search, struct yk_refusal *why)
+{
+    yk_usb_hubs_each(search, compare_hub);
+    if (search->all[0] != 0) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "--device: %.160s is a hub; use --socket %s to export all devices behind it",
+            search->word, search->all);
+    }
+    return yk_refuse(why, YK_EXIT_CONFIG,
+                     "--device: \"%.160s\" is not plugged in; list devices with \"yoke add "
+                     "usb-device\", or export an empty socket with --socket",
+                     search->word);
+}
+
 /* `chosen`: the devices so far, by their sockets. */
 static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
 {
@@ -100,9 +120,7 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     }
     yk_usbip_devices_each(yk_usbip_paths->devices, &search, compare);
     if (search.count == 0) {
-        return yk_refuse(
-            why, YK_EXIT_CONFIG,
-            "--device: \"%.160s\" is not plugged in; list devices with \"usbip list -l\"", word);
+        return refuse_absent(&search, why);
     }
     if (search.count > 1) {
         return yk_refuse(
@@ -126,48 +144,19 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     return true;
 }
 
-/* ---- each node has a usbipd of its own, so that it does not depend on another one */
-
-static bool is_listened_at(int port)
+/* `chosen`: the sockets so far, as keys. */
+static bool add_socket(json_t *chosen, const char *word, struct yk_refusal *why)
 {
-    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
-    bool is_taken;
+    char socket[YK_USBIP_BUSID_MAX + 1];
 
-    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    is_taken = bind(fd, (struct sockaddr *)&address, sizeof address) != 0;
-    close(fd);
-    return is_taken;
-}
-
-static bool is_configured(int port)
-{
-    struct yk_refusal why;
-    glob_t found = {0};
-    bool is_taken = false;
-
-    glob(YK_SITE_FOLDER "/*.json", 0, NULL, &found);
-    for (size_t i = 0; i < found.gl_pathc && !is_taken; i++) {
-        json_t *root = yk_config_read(found.gl_pathv[i], &why), *busids;
-        int used = YK_USBIP_TCP_PORT;
-
-        is_taken =
-            json_unpack(root, "{s:{s:o, s?i}}", "driver", "busids", &busids, "port", &used) == 0 &&
-            used == port;
-        json_decref(root);
+    if (!yk_usbip_busid_parse(socket, yk_slice_of(word))) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "--socket: \"%.160s\" is not a socket; use the bus ID of a device that is "
+                         "plugged in there, such as 1-2",
+                         word);
     }
-    globfree(&found);
-    return is_taken;
-}
-
-static int find_port(void)
-{
-    int port = YK_USBIP_TCP_PORT;
-
-    while (port < YK_USBIP_TCP_PORT + PORTS_MAX && (is_listened_at(port) || is_configured(port))) {
-        port++;
-    }
-    return port;
+    json_object_set_new(chosen, socket, json_string(socket));
+    return yk_usb_socket_check(socket, why);
 }
 
 static char *trim(char *word)
@@ -180,31 +169,64 @@ static char *trim(char *word)
     return word + strspn(word, " \t");
 }
 
-bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why)
+/* Calls `add` for each word of a comma-separated list, which may be NULL. */
+static bool add_each(json_t *chosen, const char *given,
+                     bool (*add)(json_t *chosen, const char *word, struct yk_refusal *why),
+                     struct yk_refusal *why)
 {
-    char list[YK_PATH_MAX], *rest = list;
-    json_t *chosen, *busids, *entry;
-    const char *socket;
+    char *list = given != NULL ? yk_checked(strdup(given)) : NULL, *rest = list;
     bool good = true;
 
-    if (given == NULL && yk_can_ask()) {
-        yk_usbip_devices_each(yk_usbip_paths->devices, NULL, print_device);
-    }
-    if (!yk_ask(&given, "Devices (comma-separated)", NULL,
-                "the device ID from \"lsusb\", such as --device 046d:c31c", why)) {
-        return false;
-    }
-    snprintf(list, sizeof list, "%s", given);
-    chosen = json_object();
     while (good && rest != NULL) {
-        good = add_device(chosen, trim(strsep(&rest, ",")), why);
+        good = add(chosen, trim(strsep(&rest, ",")), why);
     }
-    busids = json_array();
-    json_object_foreach (chosen, socket, entry) {
-        json_array_append(busids, entry);
+    free(list);
+    return good;
+}
+
+/* `chosen` has the members "busids" and "sockets". */
+static bool add_answer(json_t *chosen, const char *word, struct yk_refusal *why)
+{
+    size_t size = strlen(YK_USB_SOCKET_PREFIX);
+
+    if (strncasecmp(word, YK_USB_SOCKET_PREFIX, size) == 0) {
+        return add_each(json_object_get(chosen, "sockets"), word + size, add_socket, why);
+    }
+    return add_device(json_object_get(chosen, "busids"), word, why);
+}
+
+static bool ask(json_t *chosen, struct yk_refusal *why)
+{
+    const char *answer = NULL;
+
+    if (yk_can_ask()) {
+        yk_usbip_devices_each(yk_usbip_paths->devices, NULL, print_device);
+        yk_usb_sockets_print();
+        yk_print(stderr, "To export whatever is in a socket, enter " YK_USB_SOCKET_PREFIX
+                         " and its bus ID, such as " YK_USB_SOCKET_PREFIX "1-2.");
+    }
+    return yk_ask(&answer, "Devices (comma-separated)", NULL,
+                  "the device ID from \"lsusb\", such as --device 046d:c31c, or a --socket", why) &&
+           add_each(chosen, answer, add_answer, why);
+}
+
+bool yk_usb_choose(json_t *driver, const char *devices, const char *sockets, struct yk_refusal *why)
+{
+    json_t *chosen = json_pack("{s:{}, s:{}}", "busids", "sockets"), *entries, *entry;
+    const char *member, *busid;
+    bool good = devices == NULL && sockets == NULL
+                    ? ask(chosen, why)
+                    : add_each(json_object_get(chosen, "busids"), devices, add_device, why) &&
+                          add_each(json_object_get(chosen, "sockets"), sockets, add_socket, why);
+
+    json_object_foreach (chosen, member, entries) {
+        if (json_object_size(entries) > 0) {
+            json_object_set_new(driver, member, json_array());
+        }
+        json_object_foreach (entries, busid, entry) {
+            json_array_append(json_object_get(driver, member), entry);
+        }
     }
     json_decref(chosen);
-    json_object_update_new(driver, json_pack("{s:o, s:b, s:i}", "busids", busids, "usbipd", true,
-                                             "port", find_port()));
     return good;
 }

@@ -1,4 +1,4 @@
-/* usb.h - chooses the USB devices that a new node exports. */
+/* usb.h - chooses the USB devices and sockets that a new node exports. */
 #pragma once
 
 #include <jansson.h>
@@ -6,7 +6,9 @@
 
 #include "base/refusal.h"
 
-/* Writes the devices, and a free port for their usbipd, into the object "driver". `given` is a list
- * with commas of VENDOR:PRODUCT, VENDOR:PRODUCT:SERIAL or sockets; NULL: it is asked for. False and
- * `why` unless each names exactly one device that is plugged in and free. */
-bool yk_usb_choose(json_t *driver, const char *given, struct yk_refusal *why);
+/* Writes "busids" and "sockets" into the object "driver". `devices` is a comma-separated list of
+ * VENDOR:PRODUCT, VENDOR:PRODUCT:SERIAL or bus IDs, and `sockets` one of bus IDs; if both are NULL,
+ * they are asked for. False and `why` unless each device is plugged in, unambiguous and free, and
+ * each socket can exist. */
+bool yk_usb_choose(json_t *driver, const char *devices, const char *sockets,
+                   struct yk_refusal *why);

@@ -1,0 +1,147 @@
+"""yoke add usb-device: sockets, hubs, devices that the host needs, and encryption."""
+
+import os
+import shutil
+import subprocess
+
+import agent
+from adding import DEVICES, add, files, plug_in, written
+from box import Box
+from case import equal, exits, refused, true
+
+WARNING = "anyone on the network can attach and read"
+
+
+def desk(lab):
+    """Bus 1 has a keyboard in 1-1, a hub in 1-3 with a mouse in 1-3.1, and two empty sockets. 1-4 is 2-1 for USB 3."""
+    box = Box(lab, "one")
+    exits(box.yoke("keygen", "--interface", "eth0"), 0, "keygen")
+    box.env = plug_in(box, ("usb1", "0002", ""), ("usb2", "0003", ""), ("1-1", "c31c", "A1"), ("1-3", "0608", ""),
+                      ("1-3.1", "c077", ""))
+    devices = box.host.root / DEVICES
+    for hub, sockets in (("usb1", 4), ("usb2", 1), ("1-3", 2)):
+        (devices / hub / "bDeviceClass").write_text("09\n")
+        (devices / hub / "maxchild").write_text(f"{sockets}\n")
+    ports = ("usb1/1-0:1.0/usb1-port4", "usb2/2-0:1.0/usb2-port1")
+    for port, peer in (ports, reversed(ports)):
+        (devices / port).mkdir(parents=True)
+        (devices / port / "peer").symlink_to(f"../../../{peer}")
+    return box
+
+
+def source(box, node_id, *words):
+    return add(box, "usb-device", node_id, *words, env=box.env)
+
+
+def configure(box, node_id, **driver):
+    box.write(f"{node_id}.json", {"node": {"role": "producer", "kind": "usb"}, "driver": {"type": "usbip", **driver}})
+
+
+def answer(box, node_id, *answers):
+    """Types all answers at once, as a script does. Returns what the terminal showed."""
+    ours, theirs = os.openpty()
+    with subprocess.Popen(box.host.inside([agent.YOKE, "add", "usb-device", node_id, "--no-service"]), stdin=theirs,
+                          stdout=theirs, stderr=theirs, env={**os.environ, **box.env}) as process:
+        os.close(theirs)
+        os.write(ours, b"".join(answers))
+        shown = b""
+        try:
+            while chunk := os.read(ours, 4096):
+                shown += chunk
+        except OSError:  # the terminal was closed
+            pass
+        equal(process.wait(), 0, f"add: {shown}")
+    os.close(ours)
+    return shown.decode()
+
+
+def test_sockets_are_written_without_their_devices(lab):
+    box = desk(lab)
+    done = exits(source(box, "a", "--socket", "1-3, 1-4,1-3", "--device", "046d:c31c"), 0, "add")
+    equal(written(box, "a")["driver"], {"type": "usbip", "busids": [{"id": "046d:c31c", "serial": "A1"}],
+                                        "sockets": ["1-3", "1-4"], "usbipd": True, "port": 3240}, "the driver")
+    true(WARNING in done.err and len(done.err.splitlines()) == 1 and "warning" not in done.out, repr(done))
+
+
+def test_hubs_and_missing_sockets_are_explained(lab):
+    box = desk(lab)
+    for hub in ("1-3", "046d:0608"):
+        refused(source(box, "a", "--device", hub), 78, "is a hub", "--socket 1-3 ")
+    refused(source(box, "a", "--socket", "1-5"), 78, "no socket 1-5", "bus 1 ends at socket 4")
+    refused(source(box, "a", "--socket", "1-3.3"), 78, "no socket 1-3.3", "hub 1-3 ends at socket 2")
+    for word in ("", "1-2,", "046d:c31c", "../1-2"):
+        refused(source(box, "a", "--socket", word), 78, "is not a socket")
+    refused(source(box, "a", "--socket", "1-2", "--socket", "1-4"), 64, "more than once")
+    refused(add(box, "usb-port", "a", "--encrypt"), 64, "--encrypt")
+    refused(add(box, "--csv", "site.csv", "--socket", "1-2"), 64, "--socket")
+    done = exits(source(box, "a", "--socket", "7-1,1-2.1", "--dry-run"), 0, "sockets that may appear")
+    true(all(text in done.err for text in ("7-1 until bus 7", "1-2.1 until hub 1-2", WARNING)), done.err)
+    equal(files(box), ["etc/site.json", "etc/site.psk"], "what was made")
+
+
+def test_a_socket_belongs_to_one_source(lab):
+    box = desk(lab)
+    for theirs, ours in (({"sockets": ["1-3"]}, ("--socket", "1-3.2")), ({"sockets": ["1-3.2"]}, ("--socket", "1-3")),
+                         ({"sockets": ["1-4"]}, ("--socket", "2-1")), ({"sockets": ["1-3"]}, ("--device", "046d:c077")),
+                         ({"busids": ["1-2"]}, ("--socket", "1-2")), ({"busids": [{"id": "046d:c077"}]}, ("--socket", "1-3"))):
+        configure(box, "old", **theirs)
+        refused(source(box, "a", *ours), 73, "yoke remove old")
+    configure(box, "old", busids=["1-1"], sockets=["1-10"])
+    true("old also selects" in exits(source(box, "a", "--device", "1-1"), 0, "a shared device").err, "the warning")
+
+
+def test_a_device_that_the_host_needs_is_named(lab):
+    box = desk(lab)
+    box.host.run(["sh", "-ec", f"mount -t tmpfs tmpfs /sys/class; mkdir /sys/class/net /{DEVICES}/1-3.1/eth0;"
+                               f"ln -s /{DEVICES}/1-3.1/eth0 /sys/class/net/eth0"])
+    refused(source(box, "a", "--device", "046d:c077"), 78, "1-3.1", "control interface eth0")
+    done = exits(source(box, "a", "--socket", "1-3"), 0, "its socket")
+    true("1-3.1 is not exported while it carries the control interface" in done.err, done.err)
+
+
+def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
+    box = Box(lab, "one")  # the first source begins the site
+    box.env = plug_in(box, ("1-1", "c31c", "A1"), ("1-2", "c077", "")) | {"PATH": os.path.dirname(shutil.which("nsenter"))}
+    for node_id, busid, port in (("a", "1-1", 3240), ("b", "1-2", 3241)):
+        done = exits(source(box, node_id, "--device", busid, "--encrypt"), 0, "add")
+        true(WARNING not in done.err and "modprobe usbip_host" in done.out, repr(done))
+        driver = written(box, node_id)["driver"]
+        equal((driver["encrypt"], driver["port"], "usbipd" in driver), (True, port, False), "the transport")
+        true(written(box, "site")["psk_file"], "the key")
+    exits(box.yoke("remove", "a"), 0, "remove")
+    equal([name for name in files(box) if "/a." in name], [], "what is left")
+
+
+def test_encryption_needs_a_key_and_excludes_plain_sources(lab):
+    box = desk(lab)
+    configure(box, "old", busids=["1-1"], usbipd=True)
+    refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "old is not encrypted", '"encrypt": true in /etc/yoke/old.json')
+    configure(box, "old", busids=["1-1"], encrypt=True)
+    refused(source(box, "a", "--socket", "1-2"), 78, "old is encrypted", "add --encrypt")
+    box.write("site.json", {"network": {"interface": "eth0"}})
+    refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "no key")
+
+
+def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
+    box = desk(lab)
+    wants = box.etc.parent / "systemd/system/multi-user.target.wants"
+    wants.mkdir(parents=True)
+    (wants / "usbipd.service").touch()
+    box.host.spawn("usbipd", ["sh", "-c", "printf usbipd >/proc/$$/comm; echo ready; read line"],
+                   stdin=subprocess.PIPE).wait_log("ready")
+    done = exits(source(box, "a", "--socket", "1-2", "--encrypt"), 0, "add")
+    true("usbipd is running" in done.err and "systemctl disable --now usbipd.service" in done.err, done.err)
+
+
+def test_a_terminal_lists_sockets_and_encrypts_by_default(lab):
+    box = desk(lab)
+    shown = answer(box, "a", b"046d:c31c, socket:1-3\n", b"\n")
+    true("socket:1-3  Keys" in shown and "empty sockets: 1-3.2, 1-2, 1-4\r" in shown, shown)
+    equal((written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["encrypt"]), (["1-3"], True), "the source")
+
+
+def test_a_script_that_does_not_answer_gets_a_plain_source(lab):
+    box = desk(lab)
+    shown = answer(box, "a", b"046d:c31c\n")
+    true("Encrypt" in shown and WARNING in shown and written(box, "a")["driver"]["usbipd"], shown)
+    true("Encrypt" not in answer(box, "b", b"046d:c077\n"), "no question beside a plain source")
