@@ -62,11 +62,21 @@ static void write_usbip(char *out, const struct yk_json *json, const size_t *val
     }
 }
 
+static void write_usb_tls(char *out, const struct yk_json *json, const size_t *values)
+{
+    write_usbip(out, json, values);
+    yk_append(out, YK_MEDIA_TEXT_MAX, " ", "(encrypted)");
+}
+
 /* Values are printed as announced, valid or not. */
 static const struct shape shapes[] = {
     {2, {"group", "port"}, {YK_JSON_STRING, YK_JSON_INTEGER}, write_igmp},
     {2, {"channel", "group"}, {YK_JSON_INTEGER, YK_JSON_STRING}, write_jap},
     {3, {"busids", "host", "port"}, {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER}, write_usbip},
+    {3,
+     {"busids", "host", "tls_port"},
+     {YK_JSON_ARRAY, YK_JSON_STRING, YK_JSON_INTEGER},
+     write_usb_tls},
 };
 
 static bool has_shape(const struct yk_json *json, const struct shape *shape, size_t *values)
@@ -93,6 +103,14 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
         }
     }
     yk_plain(out, YK_MEDIA_TEXT_MAX, media);
+}
+
+bool yk_media_is_encrypted(struct yk_slice media)
+{
+    struct yk_json json;
+
+    return yk_json_index_canonical(&json, media) && json.tokens[0].type == YK_JSON_OBJECT &&
+           yk_json_member(&json, 0, "tls_port") != 0 && yk_json_member(&json, 0, "port") == 0;
 }
 
 bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port)

@@ -12,6 +12,7 @@
 #include "diagnosis/path_network.h"
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
+#include "diagnosis/usb.h"
 #include "media/protocol.h"
 
 /* Fails if this host has a problem that `is_meant` selects, because all
@@ -382,6 +383,9 @@ static bool check_media(struct yk_walk *walk)
                               "two sources send to %s: %s and %s; give one of them another group",
                               brief, walk->producer->entry.id.text, other->entry.id.text);
     }
+    if (yk_usb_is_empty(walk->producer)) {
+        return yk_walk_ok(walk, "media", "no device is plugged in");
+    }
     if (walk->producer->has_media) {
         return yk_walk_ok(walk, "media", "%s", brief);
     }
@@ -496,7 +500,8 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     return check_notes(&walk) && yk_walk_wall(&walk) && check_version(&walk) &&
            check_device(&walk) && check_paired(&walk) && check_producer(&walk) &&
            yk_walk_reach(&walk) && check_source(&walk) && check_media(&walk) &&
-           yk_walk_playback(&walk);
+           ((yk_usb_is_empty(walk.producer) && checks->verdict.fault == YK_FAULT_NONE) ||
+            yk_walk_playback(&walk));
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

@@ -32,7 +32,9 @@ static bool check_driver(struct yk_walk *walk)
         yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "journalctl -n 20 -u",
                              next);
     }
-    if (verdict->owner == YK_BLAME_SOURCE) { /* the screen's log would not help */
+    /* The screen's log would not help with these. */
+    if (verdict->owner == YK_BLAME_SOURCE || verdict->fault == YK_FAULT_PORT_OUTDATED ||
+        verdict->fault == YK_FAULT_USB_IN_USE) {
         snprintf(next, sizeof next, "%s", yk_verdict_remedy(verdict).text);
     }
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),

@@ -7,6 +7,7 @@
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
+#include "diagnosis/usb.h"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {
@@ -223,7 +224,8 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
                  yk_peer_remedy(peer, fault).text);
         return true;
     }
-    if (yk_faults_has(YK_DISPLAY_FAULTS, fault)) {
+    if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
+        fault == YK_FAULT_USB_IN_USE) {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
         return true;
     }
@@ -239,8 +241,8 @@ static void describe_twins(char *out, const struct yk_peer *twin, bool is_inheri
         YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
 }
 
-bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
-                     const struct yk_node_verdict *verdict, yk_time now)
+bool yk_verdict_text_anonymous(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                               const struct yk_node_verdict *verdict, yk_time now)
 {
     const struct yk_peer *source = yk_peers_find(&site->peers, &verdict->node);
     const struct yk_fault_info *info = yk_fault_info(verdict->fault);
@@ -264,6 +266,30 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
         producer_missing(out, &site->peers, peer, now);
     } else if (yk_plain(out, YK_TROUBLE_MAX, yk_peer_text(peer).evidence)[0] == '\0') {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_verdict_remedy(verdict).text);
+    }
+    return true;
+}
+
+bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                     const struct yk_node_verdict *verdict, yk_time now)
+{
+    bool may_be_held =
+        verdict->fault == YK_FAULT_USB_IN_USE || verdict->fault == YK_FAULT_USB_FAILED;
+    const struct yk_peer *holder =
+        may_be_held && !verdict->is_inherited ? yk_usb_holder(&site->peers, peer) : NULL;
+    bool has_text = yk_verdict_text_anonymous(out, site, peer, verdict, now);
+    char label[YK_LABEL_MAX];
+
+    if (holder == NULL) {
+        return has_text;
+    }
+    yk_label(label, &site->peers, &holder->entry.id);
+    if (verdict->fault == YK_FAULT_USB_IN_USE) {
+        snprintf(out, YK_TROUBLE_MAX, "the USB source is in use at %s; %s", label,
+                 yk_verdict_remedy(verdict).text);
+    } else {
+        yk_append(out, YK_TROUBLE_MAX, "; ", "%s%s is also paired with this source and may hold it",
+                  label, holder->presence == YK_PRESENCE_LIVE ? "" : ", which is offline,");
     }
     return true;
 }

@@ -25,6 +25,9 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
 /* The same, for a caller that already has the verdict. */
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now);
+/* The same, without naming another port that holds the node's USB source. */
+bool yk_verdict_text_anonymous(char *out, const struct yk_site *site, const struct yk_peer *peer,
+                               const struct yk_node_verdict *verdict, yk_time now);
 /* Writes cause and remedy when an active screen announces that it lacks the feature. False when it
  * does not. */
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,

@@ -5,12 +5,13 @@
 #include "base/refusal.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
+#include "diagnosis/usb.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
 #define BROKEN_SCREEN yk_faults_merge(YK_FAULTS(YK_FAULT_PLAYER_MISSING), YK_DEVICE_FAULTS)
 
-/* COMPATIBILITY: agents up to 9424c83 announce no codes. This is the only function that matches a
- * node's sentences. They are that release's: never update or extend them. */
+/* COMPATIBILITY: agents up to 9424c83 announce no codes. Only this function and usb.c match a
+ * node's sentences. These are that release's: never update or extend them. */
 static yk_faults faults_of_9424c83(const struct yk_peer *peer)
 {
     static const struct {
@@ -209,8 +210,9 @@ static struct yk_node_verdict own_verdict(const struct yk_peers *peers, const st
 {
     yk_faults shared =
         shares_group(peers, source) ? YK_FAULTS(YK_FAULT_SHARED_GROUP) : YK_NO_FAULTS;
-    struct yk_node_verdict verdict = yk_verdict_make(
-        worst(yk_faults_merge(yk_faults_of(peer), shared)), &peer->entry.id, peer->role);
+    enum yk_fault own = worst(yk_faults_merge(yk_faults_of(peer), shared));
+    struct yk_node_verdict verdict =
+        yk_verdict_make(yk_usb_fault(peers, peer, source, own), &peer->entry.id, peer->role);
 
     if (verdict.owner == YK_BLAME_SOURCE && source != NULL) {
         verdict.node = source->entry.id;

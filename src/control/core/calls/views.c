@@ -14,6 +14,7 @@
 #include "control/core/switching/route.h"
 #include "diagnosis/label.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/usb.h"
 
 /* ---- devices */
 
@@ -40,6 +41,14 @@ static json_t *view_faults(const struct yk_peer *peer)
         json_array_append_new(codes, json_string(yk_fault_info(yk_faults_next(&faults))->code));
     }
     return codes;
+}
+
+static bool sees_holder(const struct yk_rights *rights, const struct yk_peer *port)
+{
+    const struct yk_peer *holder = yk_usb_holder(&rights->control->observer.site.peers, port);
+
+    return holder == NULL ||
+           yk_sees_device(rights, yk_device_find(rights->control, holder->entry.id.text));
 }
 
 /* Returns the verdict on a device, and writes why it is not healthy. */
@@ -69,6 +78,8 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
         !yk_sees_device(rights, yk_device_find(rights->control, verdict.node.text))) {
         /* The name and the error text of another room's source are not for this account. */
         yk_append(why, YK_TROUBLE_MAX, "", "%s", yk_fault_info(verdict.fault)->detail);
+    } else if (!sees_holder(rights, peer)) {
+        yk_verdict_text_anonymous(why, site, peer, &verdict, rights->control->now);
     } else {
         yk_verdict_text(why, site, peer, &verdict, rights->control->now);
     }

@@ -320,6 +320,12 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
     device->last_counter = device->asked.version.n;
 }
 
+static bool waits_for_usb(const struct yk_peer *peer)
+{
+    return peer->kind == YK_KIND_USB && peer->pairing.producer.size > 0 &&
+           peer->state != YK_STATE_ACTIVE;
+}
+
 static void review_verdict(struct yk_control *control, const struct yk_peer *peer)
 {
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
@@ -328,8 +334,8 @@ static void review_verdict(struct yk_control *control, const struct yk_peer *pee
     if (device == NULL) {
         return;
     }
-    /* An inherited verdict quotes the source, whose text may have changed. */
-    if (verdict.fault != device->fault || verdict.is_inherited) {
+    /* An inherited verdict quotes the source, and a port's names the holder; either may change. */
+    if (verdict.fault != device->fault || verdict.is_inherited || waits_for_usb(peer)) {
         yk_record_show(control, "devices", yk_device_id(device));
     }
     if (verdict.fault != device->fault) {
@@ -351,13 +357,13 @@ void yk_device_show_health(struct yk_control *control, const struct yk_id *id)
 
     yk_record_show(control, "devices", id->text);
     /* A screen affects only the verdicts of offline nodes, so usually there is nothing to scan. */
-    if (changed != NULL && changed->role != YK_ROLE_PRODUCER &&
+    if (changed != NULL && changed->role != YK_ROLE_PRODUCER && changed->kind != YK_KIND_USB &&
         peers->live_count == peers->table.count) {
         review_verdict(control, changed);
         return;
     }
     while (changed != NULL && (peer = yk_peers_next(peers, peer)) != NULL) {
-        if (peer == changed ||
+        if (peer == changed || (changed->kind == YK_KIND_USB && waits_for_usb(peer)) ||
             (changed->role == YK_ROLE_PRODUCER && yk_id_equal(&peer->pairing.producer, id)) ||
             (peer->presence == YK_PRESENCE_LOST && may_share_outage(peer, changed))) {
             review_verdict(control, peer);

@@ -224,7 +224,10 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
         yk_switch_hold(&screen->sent, NULL);
     } else if ((peer->state == YK_STATE_PENDING || peer->state == YK_STATE_ERROR) &&
                screen->sent->result != result && screen->sent->result != YK_RESULT_ERROR) {
-        yk_trouble_of(trouble, &control->observer.site, peer, control->now);
+        struct yk_node_verdict verdict = yk_verdict_of(&control->observer.site.peers, peer);
+
+        /* Accounts of any room may read the log. */
+        yk_verdict_text_anonymous(trouble, &control->observer.site, peer, &verdict, control->now);
         yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble));
     }
 }

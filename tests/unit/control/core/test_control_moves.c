@@ -104,6 +104,66 @@ START_TEST(followers_move_and_swap_sources)
 }
 END_TEST
 
+static const char *view_of(const char *who, const char *id, const char *member)
+{
+    json_t *screens = json_object_get(bar_wait(bar_call("%s GET /state", who)), "screens"), *screen;
+    size_t i;
+
+    json_array_foreach (screens, i, screen) {
+        if (yk_text_is(yk_text_of(screen, "id"), id)) {
+            return yk_text_of(screen, member);
+        }
+    }
+    ck_abort_msg("%s is not in the state", id);
+}
+
+static void fail_with(const char *id, enum yk_fault fault, const char *text)
+{
+    bar_node(id)->driver = YK_REPORT_ERROR;
+    bar_node(id)->fault = fault;
+    bar_node(id)->evidence = text;
+    bar_pair(id, "keys");
+    bar_pass(5 * YK_SECOND);
+}
+
+START_TEST(the_holder_is_named_within_the_rooms_of_the_account)
+{
+    open_office();
+    fail_with("tv-10", YK_FAULT_USB_FAILED, "busy");
+    ck_assert_ptr_nonnull(strstr(view_of("root", "tv-10", "why"), "in use at seat"));
+    ck_assert_ptr_nonnull(strstr(view_of("anna", "tv-10", "why"), "in use at another port"));
+    trace_switch_off("seat");
+    ck_assert_ptr_nonnull(strstr(view_of("root", "tv-10", "why"), "which is offline"));
+    ck_assert_str_eq(view_of("anna", "tv-10", "why"), "busy");
+}
+END_TEST
+
+START_TEST(an_older_port_is_told_to_upgrade_only_for_an_encrypted_source)
+{
+    open_office();
+    fail_with("patio", YK_FAULT_BAD_MEDIA, "media.port: missing; add the TCP port of usbipd");
+    ck_assert_ptr_null(strstr(view_of("root", "patio", "why"), "0.3.0"));
+    bar_node("keys")->media = "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.9\",\"tls_port\":3240}";
+    bar_power("keys", true);
+    bar_pass(10 * YK_SECOND);
+    ck_assert_ptr_nonnull(strstr(view_of("root", "patio", "why"), "needs yoke 0.3.0 or later"));
+}
+END_TEST
+
+START_TEST(a_source_without_devices_is_no_fault)
+{
+    open_office();
+    bar_node("keys")->media = "";
+    bar_power("keys", true);
+    bar_pass(10 * YK_SECOND);
+    const struct yk_id seat = yk_id_from("seat");
+
+    ck_assert_int_eq(yk_peers_find(&yk_control_observer(bar.control)->site.peers, &seat)->state,
+                     YK_STATE_PENDING);
+    ck_assert_str_eq(view_of("root", "seat", "look"), "ok");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -113,6 +173,9 @@ int main(void)
         an_offline_holder_is_unpaired_when_it_returns_after_a_restart,
         the_last_of_two_quick_moves_wins,
         followers_move_and_swap_sources,
+        the_holder_is_named_within_the_rooms_of_the_account,
+        an_older_port_is_told_to_upgrade_only_for_an_encrypted_source,
+        a_source_without_devices_is_no_fault,
         NULL,
     };
 

@@ -1,0 +1,76 @@
+#include "diagnosis/usb.h"
+
+#include <string.h>
+
+#include "diagnosis/label.h"
+#include "diagnosis/media.h"
+
+enum hold { HOLD_NONE, HOLD_OFFLINE, HOLD_POSSIBLE, HOLD_CONFIRMED };
+
+static enum hold hold_of(const struct yk_peer *port)
+{
+    if (port->presence == YK_PRESENCE_LIVE) {
+        return port->state == YK_STATE_ACTIVE ? HOLD_CONFIRMED : HOLD_POSSIBLE;
+    }
+    return port->presence == YK_PRESENCE_LOST ? HOLD_OFFLINE : HOLD_NONE;
+}
+
+const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct yk_peer *port)
+{
+    const struct yk_peer *other = NULL, *holder = NULL;
+    enum hold best = HOLD_NONE;
+
+    if (port->kind != YK_KIND_USB || port->pairing.producer.size == 0 ||
+        hold_of(port) != HOLD_POSSIBLE) {
+        return NULL;
+    }
+    while ((other = yk_peers_next(peers, other)) != NULL) {
+        if (other->kind == YK_KIND_USB && hold_of(other) > best &&
+            yk_id_equal(&other->pairing.producer, &port->pairing.producer) &&
+            !yk_id_equal(&other->entry.id, &port->entry.id)) {
+            holder = other;
+            best = hold_of(other);
+        }
+    }
+    return holder;
+}
+
+/* COMPATIBILITY: nodes announce no release. Every port up to 0.2.0 rejects encrypted media with
+ * these words, and those before 0.2.0 give no fault code. */
+static bool lacks_encryption(const struct yk_peer *port, const struct yk_peer *source)
+{
+    struct yk_peer_text own = yk_peer_text(port);
+    char text[YK_FRAME_MAX];
+
+    yk_plain(text, sizeof text, own.err.size > 0 ? own.err : own.evidence);
+    return strstr(text, "media.port: missing") != NULL &&
+           yk_media_is_encrypted(yk_peer_text(source).media);
+}
+
+enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *port,
+                           const struct yk_peer *source, enum yk_fault own)
+{
+    const struct yk_peer *holder = NULL;
+
+    if (port->kind != YK_KIND_USB || port->role != YK_ROLE_CONSUMER || source == NULL) {
+        return own;
+    }
+    if (port->state == YK_STATE_ERROR && lacks_encryption(port, source)) {
+        return YK_FAULT_PORT_OUTDATED;
+    }
+    if (own == YK_FAULT_SOURCE_NOT_READY && yk_usb_is_empty(source)) {
+        return YK_FAULT_NONE;
+    }
+    if (own == YK_FAULT_USB_FAILED || own == YK_FAULT_USB_NOT_ATTACHED ||
+        own == YK_FAULT_DRIVER_FAILED) {
+        holder = yk_usb_holder(peers, port);
+    }
+    return holder != NULL && hold_of(holder) == HOLD_CONFIRMED ? YK_FAULT_USB_IN_USE : own;
+}
+
+bool yk_usb_is_empty(const struct yk_peer *source)
+{
+    return source != NULL && source->kind == YK_KIND_USB && source->role == YK_ROLE_PRODUCER &&
+           source->presence == YK_PRESENCE_LIVE && source->state == YK_STATE_ACTIVE &&
+           !source->has_media;
+}

@@ -1,0 +1,13 @@
+/* usb.h - what the announcements of other nodes say about a USB port. No I/O, no clock. */
+#pragma once
+
+#include "core/site/peers.h"
+
+/* For a live port that waits for its source: the other paired port that most likely has the
+ * devices. That is an active one, else a live one, else one that timed out. NULL: there is none. */
+const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct yk_peer *port);
+/* Returns the fault that explains a port's `own` fault better, or that fault. `source` may be NULL. */
+enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *port,
+                           const struct yk_peer *source, enum yk_fault own);
+/* True for a USB source that works, but has no device in its sockets. `source` may be NULL. */
+bool yk_usb_is_empty(const struct yk_peer *source);
