@@ -197,6 +197,12 @@ function playObstacle(screen, sourceId) {
   return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";
 }
 
+// True when these screens include more of the source's kind than the server says it can serve.
+function areTooMany(screens, sourceId) {
+  const source = model.sources.get(sourceId);
+  return screens.filter((screen) => screen.kind === source?.kind && isOffered(screen, source)).length > (source?.max_screens ?? Infinity);
+}
+
 const canDecode = (screen, sourceId) => !playObstacle(screen, sourceId);
 
 // ---- the state of a screen

@@ -166,6 +166,9 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     const json_t *settings = device->settings;
 
     json_object_set_new(view, "belongs", yk_text_value(linked(rights, device, "belongs")));
+    if (device->kind == YK_KIND_USB) {
+        json_object_set_new(view, "max_screens", json_integer(1));
+    }
     json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
     json_object_update_new(view,
                            json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),

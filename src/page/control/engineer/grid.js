@@ -16,7 +16,7 @@
 
   // The screens that a cell switches. "No source" for a room leaves its USB ports alone.
   function targetsOf({ screen, screens }, source) {
-    return screens.filter((one) => !misfitText(one, source) && (screen || source !== null || isPicture(one)));
+    return areTooMany(screens, source) ? [] : screens.filter((one) => !misfitText(one, source) && (screen || source !== null || isPicture(one)));
   }
 
   // ---- pressing
@@ -29,7 +29,7 @@
     if (!maySwitch()) {
       say("Not switched", model.me.role === "viewer" ? "This account cannot switch screens." : "Connection lost. Try again.", "bad");
     } else if (ids.length === 0) {
-      say("Not switched", `${row.name}: ${misfitText(row.screens[0], source) ?? "switch its USB ports individually"}.`, "bad");
+      say("Not switched", `${row.name}: ${(!areTooMany(row.screens, source) && misfitText(row.screens[0], source)) || "switch its USB ports individually"}.`, "bad");
     } else if (view.hold.checked) {
       const isHeld = ids.every((id) => held.get(id) === source);
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));

@@ -91,6 +91,9 @@ function askForLine(title, fields, row, save) {
     if (Object.keys(wanted).length === 0) {
       return pageError("select a source or a setting");
     }
+    if (areTooMany(screens(), wanted.source)) {
+      return pageError(refusalText({ source: wanted.source, outcome: "several-ports" }));
+    }
     if (videoWall.problem(wanted)) {
       return pageError(videoWall.problem(wanted));
     }

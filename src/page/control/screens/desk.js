@@ -48,7 +48,7 @@ function renderSourceButtons(screens, sources) {
     if (hasNewInputs(element, ordered(), number, source.look !== "ok" && server.heardAt, unable.length === selected.length, ...unable)) {
       updateSourceButton(element, source, number, unable, selected.length);
     }
-    element.classList.toggle("pale", selected.length > 0 && !selected.some((screen) => canShow(screen, source)));
+    element.classList.toggle("pale", selected.length > 0 && (areTooMany(selected, source.id) || !selected.some((screen) => canShow(screen, source))));
     setAttribute(element, "aria-pressed", selection.source === source.id);
     setUsable(element, model.status === "live");
   });

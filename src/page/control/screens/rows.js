@@ -44,7 +44,7 @@ function updateRowButton(element, { name, screen, screens, isFirst }, source) {
   }
   element.classList.toggle("troubled", Boolean(note?.glyph) && !isShown);
   element.classList.toggle("asked", Boolean(screen) && askedOf(screen)?.source === source.id);
-  element.classList.toggle("pale", !isShown && !screens.some((one) => canShow(one, source) && !lockedOut(one)));
+  element.classList.toggle("pale", !isShown && (areTooMany(screens, source.id) || !screens.some((one) => canShow(one, source) && !lockedOut(one))));
   element.classList.toggle("unavailable", isUnavailable);
   setAttribute(element, "aria-pressed", screen ? isShown : null);
   setAttribute(element, "aria-label", `${name}: ${element.findBy}${note ? ", " + note.text : ""}${isUnavailable ? ", not available" : ""}`);
