@@ -1,6 +1,6 @@
 #include "control/core/switching/moves.h"
 
-#include "control/core/switching/route.h"
+#include "control/core/switching/goal.h"
 
 #define RELEASE_WAIT YK_SECOND /* a holder that does not respond delays a move by this much */
 

@@ -2,13 +2,10 @@
  * (docs/protocol.md#tools). answers.h handles what comes back. */
 #pragma once
 
-#include "control/core/switching/switch.h"
+#include "control/core/switching/goal.h"
 
 /* The rights with which a line is admitted. Following needs no right to the follower. */
 struct yk_rights yk_route_rights(const struct yk_switch_line *line);
-/* True when another panel, or somebody past control, has switched the screen after what `undo`
- * takes back. */
-bool yk_is_switched_since(const struct yk_switch *undo, const struct yk_device *screen);
 /* Decides an open line that may not be sent now, and returns false; or true. */
 bool yk_route_may_leave(struct yk_switch_line *line, const struct yk_device *screen);
 /* Sends a line that was admitted, or queues it behind the one that is under way. In a dry run it
@@ -33,9 +30,6 @@ void yk_route_follow(const struct yk_switch_line *leader);
 void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
                              const struct yk_version *version, struct yk_id source);
 
-/* Where the screen will be when all that was asked has arrived. */
-const struct yk_position *yk_route_goal(const struct yk_control *control,
-                                        const struct yk_device *screen);
 /* The position that a request for the source and tile of `wanted` leads to from `goal`, on a screen
  * that shows `shown`. */
 struct yk_position yk_position_after(const struct yk_position *shown,
