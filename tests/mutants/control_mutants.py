@@ -36,7 +36,7 @@ CONTROL_MUTANTS = [
     Mutant("kinds-need-not-match", "switching/switch.c", "source->kind != screen->kind", "false"),
     Mutant("version-is-not-raised", "switching/route.c", "screen, n + 1)", "screen, n > 0 ? n : 1)"),
     Mutant("intent-is-sent-once", "switching/route.c", "goes_on ? control->now + line->pause : YK_TIME_NEVER", "YK_TIME_NEVER"),
-    Mutant("undo-overrides-a-later-switch", "switching/route.c", "is_switched_since(line->of, screen)) {", "false) {"),
+    Mutant("undo-overrides-a-later-switch", "switching/route.c", "yk_is_switched_since(line->of, screen)) {", "false) {"),
     Mutant("dry-run-switches", "switching/route.c", "if (line->of->is_dry) {", "if (false) {"),
     Mutant("offline-screen-is-not-promised", "switching/route.c", "if (peers->live_count > 0) {", "if (false) {"),
     Mutant("control-ignores-its-pause", "control.c", "    yk_peers_resume(peers, yk_peers_deadline(peers), control->now);\n", ""),
