@@ -41,10 +41,7 @@ def run(argv, what):
 
 def make_debian(root, *options, release=HOST_RELEASE):
     case.need_program("mmdebstrap")
-    try:
-        run(outside(mmdebstrap(root, "apt", *options, release=release)), "mmdebstrap")
-    except case.Failure as why:
-        raise case.Skip(f"no Debian can be made here: {str(why).splitlines()[1]}; YOKE_MIRROR names another mirror") from None
+    run(outside(mmdebstrap(root, "apt", *options, release=release)), "mmdebstrap (YOKE_MIRROR names another mirror)")
 
 
 def related(package, field):
