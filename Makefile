@@ -203,10 +203,10 @@ readme-pictures: ## maintenance: take the README's pictures from the site of `ma
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(DEMO_SITE)
 	$(Q)BUILD=$(BUILD) docs/pictures/take readme
 
-lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines
+lab: ## test: test USB/IP, CEC, link loss and power cuts in virtual machines, on Debian's kernels [DEBIAN="12 13"]
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)BUILD=$(BUILD) tests/lab/run
+	$(Q)BUILD=$(BUILD) tests/lab/run $(addprefix --kernel ,$(or $(DEBIAN),12 13))
 
 debian-test: screen ## test: build, test and play in bare Debian roots, with default options [DEBIAN="12 13"]
 	$(Q)tools/deps screen-test

@@ -12,6 +12,7 @@ from guest import Guest
 from node import Node
 
 VIVID = "modprobe vivid num_inputs=1 input_types=3 num_outputs=1 output_types=1 node_types=0x101"
+CABLE = "hdmi_000_0_is_connected_to"  # in newer kernels; 2 is the output, and 0 is unplugged
 ASK_FOR_SOURCE = "cec-ctl -d0 --request-active-source | grep -q 'phys-addr: 1.0.0.0'"
 
 
@@ -21,6 +22,12 @@ class Room:
         self.node: Node = building.node(self.guest, "tv", "consumer", {"type": "null"}, kind="hdmi",
                                         display={"type": "cec", "device": "/dev/cec1"})
         self.follower: int | None = None
+
+    def cable(self, plugged: bool) -> None:
+        if CABLE in self.guest.run("v4l2-ctl -d0 --list-ctrls"):
+            self.guest.run(f"v4l2-ctl -d0 -c {CABLE}={2 if plugged else 0}")
+        else:
+            self.guest.run(f"v4l2-ctl -d1 -c display_present={int(plugged)}")
 
     def start_tv(self, *options: str) -> None:
         self.stop_tv()
@@ -47,6 +54,7 @@ class Room:
 def room_of(building: Building) -> Iterator[Room]:
     building.screen.run(VIVID)
     room = Room(building)
+    room.cable(True)
     yield room
     room.node.stop()
     room.stop_tv()
@@ -84,12 +92,12 @@ def test_a_tv_is_switched_read_back_and_left_to_its_remote_control(building: Bui
 def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(building: Building) -> None:
     with room_of(building) as room:
         room.start_tv("--standby")
-        room.guest.run("v4l2-ctl -d1 -c display_present=0")
+        room.cable(False)
         room.node.start()
         room.set_power("on")
         room.guest.wait_for("the TV wakes", "grep -q 'Changing state to on' /run/follower.log")
-        room.guest.run("v4l2-ctl -d1 -c display_present=1 && v4l2-ctl -d0 --clear-edid && "
-                       "v4l2-ctl -d0 --set-edid type=hdmi,pa=1.0.0.0")
+        room.cable(True)
+        room.guest.run("v4l2-ctl -d0 --clear-edid && v4l2-ctl -d0 --set-edid type=hdmi,pa=1.0.0.0")
         room.wait("on")
 
         room.stop_tv()

@@ -20,7 +20,8 @@ sys.path.append(str(ROOT / "tests/lab"))
 from guest import Guest
 
 IMAGES = BUILD / "router"
-GUEST_NEEDS = ("qemu-system-x86_64", "busybox", "cpio", "depmod", "mke2fs", "usbip", "curl", "cec-ctl", "apt-get")
+GUEST_NEEDS = ("qemu-system-x86_64", "busybox", "cpio", "depmod", "mke2fs", "usbip", "curl", "cec-ctl", "nft",
+               "mmdebstrap")
 
 
 def build_images():
