@@ -19,8 +19,8 @@ CONTROL_MUTANTS = [
     Mutant("operator-edits-rooms", "api.c", '"PUT", "/rooms/#", YK_RANK_ADMIN', '"PUT", "/rooms/#", YK_RANK_OPERATOR'),
     Mutant("staff-locks", "api.c", '"PUT", "/locks", YK_RANK_OPERATOR', '"PUT", "/locks", YK_RANK_STAFF'),
     Mutant("queued-switch-is-not-checked-again", "switching/route.c",
-           "    if (!yk_route_may_leave(line, screen)) {\n        yk_switch_remember(line, NULL);",
-           "    if (false) {\n        yk_switch_remember(line, NULL);"),
+           "    if (!yk_route_may_leave(line, screen) || !yk_move_is_clear(line)) {\n        yk_switch_remember(line, NULL);",
+           "    if (!yk_move_is_clear(line)) {\n        yk_switch_remember(line, NULL);"),
     # sessions
     Mutant("sessions-survive-a-new-secret", "access/sessions.c",
            'if (yk_text_is(yk_text_of(session, "account"), account)) {\n            yk_call_put(',
