@@ -78,8 +78,8 @@ void backend_attach(struct world *world, struct agent *agent, uint64_t generatio
     struct backend *backend = &agent->backend;
     bool other = backend->holds && !backend_serves(backend, media);
 
-    check_that(world, !other || backend->let_go, "teardown-first", agent,
-               "the driver is asked to attach while it holds another route");
+    check_that(world, !other || backend->let_go || agent->kind == YK_KIND_USB, "teardown-first",
+               agent, "the driver is asked to attach while it holds another route");
     backend->generation = generation;
     backend->asked_size = media.size;
     if (media.size > 0) {

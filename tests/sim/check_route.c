@@ -17,6 +17,7 @@ struct record {
     bool played;   /* the driver was active since this media was first attached */
     /* The driver holds nothing: a release was confirmed, or nothing was ever attached. */
     bool clean;
+    struct yk_id producer; /* of the last attach */
     size_t media_size;
     uint8_t media[YK_FRAME_MAX]; /* the media of the last attach */
     size_t detail_size;          /* size of the evidence */
@@ -89,13 +90,19 @@ static void see_attach(struct record *record, struct world *world, const struct 
 {
     struct yk_slice media = effect->as.attach.media;
     bool other = !yk_slice_equal(media, media_of(record));
+    /* A USB port keeps its imports while the same source changes its list of devices. */
+    bool amends = agent->role == YK_ROLE_CONSUMER && agent->kind == YK_KIND_USB &&
+                  yk_id_equal(&record->producer, &agent->view.pairing->producer);
 
-    check_that(world, record->clean || (record->question == ASKED_ATTACH && !other),
+    check_that(world, record->clean || (record->question == ASKED_ATTACH && (!other || amends)),
                "teardown-first", agent,
                "attaches %" PRIu64 " before the release of what was there is confirmed",
                effect->as.attach.generation);
     check_that(world, !other || record->announced != YK_STATE_ACTIVE || agent->view.seq_left == 0,
                "pending-first", agent, "attaches other media while it is announced as active");
+    if (agent->role == YK_ROLE_CONSUMER) {
+        record->producer = agent->view.pairing->producer;
+    }
     record->question = ASKED_ATTACH;
     record->generation = effect->as.attach.generation;
     record->evidence = record->clean = false;

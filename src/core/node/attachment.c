@@ -71,6 +71,7 @@ static void begin_release(struct yk_attachment *attachment, enum yk_detach_reaso
                           struct yk_outbox *outbox)
 {
     start_afresh(attachment);
+    attachment->is_attach_deferred = false;
     attachment->reason = reason;
     ask_detach(attachment, outbox);
 }
@@ -79,6 +80,17 @@ static void begin_release(struct yk_attachment *attachment, enum yk_detach_reaso
 static bool serves(const struct yk_attachment *attachment, struct yk_slice media)
 {
     return yk_slice_equal(media, (struct yk_slice){attachment->media, attachment->media_size});
+}
+
+static void change_media(struct yk_attachment *attachment, struct yk_outbox *outbox)
+{
+    if (!attachment->is_divisible) {
+        begin_release(attachment, YK_DETACH_REPLACE, outbox);
+        return;
+    }
+    start_afresh(attachment);
+    attachment->phase = YK_ATTACHMENT_ATTACHING;
+    attachment->is_attach_deferred = true;
 }
 
 void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice media,
@@ -95,11 +107,19 @@ void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice medi
         return; /* it is attached after the driver confirms the release */
     }
     if (may_hold_media(attachment) && !same) {
-        begin_release(attachment, YK_DETACH_REPLACE, outbox);
+        change_media(attachment, outbox);
         return;
     }
     start_afresh(attachment);
     ask_attach(attachment, outbox);
+}
+
+void yk_attachment_announced(struct yk_attachment *attachment, struct yk_outbox *outbox)
+{
+    if (attachment->is_attach_deferred) {
+        attachment->is_attach_deferred = false;
+        ask_attach(attachment, outbox);
+    }
 }
 
 /* Some backends (an appliance) are released only by tuning them to something else. A
@@ -197,6 +217,10 @@ static void report_while_not_held(struct yk_attachment *attachment, enum yk_repo
     if (status == YK_REPORT_IDLE) {
         if (attachment->phase != YK_ATTACHMENT_FREE) {
             released(attachment, outbox);
+        }
+        if (attachment->is_divisible) { /* a warning, such as that a disk was still mounted */
+            detail.text.size = yk_faults_any(detail.faults) ? detail.text.size : 0;
+            set_detail(attachment, detail);
         }
         return;
     }

@@ -34,7 +34,9 @@ struct yk_attachment {
     enum yk_attachment_phase phase;
     /* of the last request to the driver; reports with an older one are ignored */
     uint64_t generation;
-    bool wanted;                  /* attach `media` after what is held is released */
+    bool wanted;       /* attach `media` after what is held is released */
+    bool is_divisible; /* the media are a list of devices, which the driver holds independently */
+    bool is_attach_deferred;      /* until the change has been announced, in the same step */
     bool failing;                 /* the last attempt failed, and none succeeded since */
     enum yk_detach_reason reason; /* of the last release; 0 before the first */
     struct yk_backoff retry;
@@ -50,10 +52,13 @@ struct yk_attachment {
 void yk_attachment_init(struct yk_attachment *attachment, yk_time now);
 
 /* Attaches this media. If the same media is attached already, the driver is asked again at once: an
- * attach is idempotent. Other media is attached after the driver has released what it holds. Either
- * way the retry wait starts again from the shortest. */
+ * attach is idempotent. Other media is attached after the driver has released what it holds, or,
+ * if the media are divisible, by yk_attachment_announced without a release. Either way the
+ * retry wait starts again from the shortest. */
 void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice media,
                           struct yk_outbox *outbox);
+/* To be called at the end of each step, after the announcement. */
+void yk_attachment_announced(struct yk_attachment *attachment, struct yk_outbox *outbox);
 /* Releases what is held. Nothing is to be attached afterwards. */
 void yk_attachment_release(struct yk_attachment *attachment, enum yk_detach_reason reason,
                            struct yk_outbox *outbox);

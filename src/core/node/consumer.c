@@ -84,6 +84,7 @@ void yk_consumer_start(struct yk_consumer *consumer, const struct yk_id *id, enu
     consumer->pairing = *pairing;
     consumer->readiness = is_paired(consumer) ? YK_READINESS_ABSENT : YK_READINESS_UNPAIRED;
     yk_attachment_init(&consumer->attachment, outbox->now);
+    consumer->attachment.is_divisible = kind == YK_KIND_USB;
     if (is_paired(consumer)) {
         yk_attachment_demand_release(&consumer->attachment, YK_DETACH_RESTART, outbox);
     } else if (pairing->version.n > 0) {

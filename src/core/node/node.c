@@ -315,6 +315,9 @@ void yk_node_step(struct yk_node *node, const struct yk_input *input, struct yk_
         yk_own_settings_pump(&node->own_settings, &node->outbox);
     }
     yk_node_publish(node);
+    if (yk_node_is_consumer(node)) {
+        yk_attachment_announced(&node->consumer.attachment, &node->outbox);
+    }
     finish_stop(node);
 }
 

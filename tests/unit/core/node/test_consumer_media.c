@@ -5,6 +5,70 @@
 
 static struct rig rig;
 
+#define ONE_DEVICE "{\"busids\":[\"1-1\"]}"
+#define TWO_DEVICES "{\"busids\":[\"1-1\",\"1-2\"]}"
+
+static void start_usb_port(void)
+{
+    rig_init(&rig, YK_ROLE_CONSUMER);
+    rig.options.kind = YK_KIND_USB;
+    rig_start(&rig);
+    rig_hear_producer(&rig, "usb-1", YK_KIND_USB, TWO_DEVICES);
+    rig_intent(&rig, "dec-1", "usb-1", 1, "op-a");
+    rig_report(&rig, YK_REPORT_ACTIVE, "imported");
+    rig_expect_has(&rig, "ann active");
+    rig_forget(&rig);
+}
+
+START_TEST(a_usb_port_announces_pending_and_then_attaches_a_new_list_without_a_detach)
+{
+    uint64_t old;
+
+    start_usb_port();
+    old = rig.generation;
+    rig_hear_producer(&rig, "usb-1", YK_KIND_USB, ONE_DEVICE);
+    rig_expect(&rig, "evt media-pending\nann pending usb-1 1/op-a\nattach " ONE_DEVICE "\n");
+    rig_report_for(&rig, old, YK_REPORT_ACTIVE, "old");
+    rig_expect(&rig, "");
+    rig_hear_producer(&rig, "usb-1", YK_KIND_USB, NULL);
+    rig_hear_producer(&rig, "usb-1", YK_KIND_USB, TWO_DEVICES);
+    rig_expect_has(&rig, "attach " TWO_DEVICES "\n");
+    rig_expect_not(&rig, "detach");
+}
+END_TEST
+
+START_TEST(a_usb_port_detaches_before_it_attaches_another_source)
+{
+    start_usb_port();
+    rig.answer_detach = false;
+    rig_hear_producer(&rig, "usb-2", YK_KIND_USB, ONE_DEVICE);
+    rig_intent(&rig, "dec-1", "usb-2", 2, "op-a");
+    rig_expect_has(&rig, " replace\n");
+    rig_expect_not(&rig, "attach ");
+    rig_report(&rig, YK_REPORT_IDLE, "");
+    rig_expect_has(&rig, "attach " ONE_DEVICE "\n");
+}
+END_TEST
+
+START_TEST(an_idle_usb_port_announces_a_warning_while_its_driver_reports_it)
+{
+    start_usb_port();
+    rig.answer_detach = false;
+    rig_intent(&rig, "dec-1", NULL, 2, "op-a");
+    rig.faults = YK_FAULTS(YK_FAULT_USB_WAS_MOUNTED);
+    rig_report(&rig, YK_REPORT_IDLE, "was mounted");
+    rig_expect_has(&rig, "err=\"was mounted\"");
+    ck_assert(yk_faults_equal(rig.announced, rig.faults));
+    rig.faults = YK_NO_FAULTS;
+    rig_report(&rig, YK_REPORT_IDLE, "nothing imported");
+    rig_forget(&rig);
+    rig_pass(&rig, 2 * YK_ANN_INTERVAL);
+    rig_expect_has(&rig, "ann idle");
+    rig_expect_not(&rig, "err=");
+    ck_assert(!yk_faults_any(rig.announced));
+}
+END_TEST
+
 START_TEST(unheard_producer_is_applied_as_pending_and_attached_when_it_announces)
 {
     rig_start_consumer(&rig);
@@ -281,6 +345,9 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
+        a_usb_port_announces_pending_and_then_attaches_a_new_list_without_a_detach,
+        a_usb_port_detaches_before_it_attaches_another_source,
+        an_idle_usb_port_announces_a_warning_while_its_driver_reports_it,
         unheard_producer_is_applied_as_pending_and_attached_when_it_announces,
         kind_mismatch_that_shows_later_is_an_error_attaches_nothing_and_mends_itself,
         a_relayed_source_is_attached_only_while_its_stream_is_routed,
