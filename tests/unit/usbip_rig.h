@@ -6,8 +6,8 @@
 #include "drivers/usbip/places.h"
 #include "drivers/usbip/usbip.h"
 
-#define USBIP_MEDIA "{\"busids\":[\"1-1\"],\"host\":\"10.77.0.1\",\"port\":3240}"
-#define USBIP_PAIR "{\"busids\":[\"1-1\",\"1-2\"],\"host\":\"10.77.0.1\",\"port\":3240}"
+#define USBIP_MEDIA "{\"busids\":[\"1-1\"],\"host\":\"127.77.0.1\",\"port\":3240}"
+#define USBIP_PAIR "{\"busids\":[\"1-1\",\"1-2\"],\"host\":\"127.77.0.1\",\"port\":3240}"
 
 /* Creates the host with all ports free and the tool in mode "ok". */
 void usbip_make_host(void);

@@ -135,6 +135,12 @@ static bool perform(struct world *world, const struct yk_usbip_action *action)
     case YK_USBIP_LIST:
         world->lists = true;
         return false;
+    case YK_USBIP_FLUSH:
+        check_detach(world, action->port);
+        if (!world_chance(world, 5)) { /* otherwise it hangs */
+            yk_usbip_flushed(&world->reconciler, action->port, world->now, 0);
+        }
+        return true;
     case YK_USBIP_DETACH:
         WORLD_TRACE(world, "detach %u", action->port);
         check_detach(world, action->port);
@@ -199,7 +205,8 @@ static void consumer_acts(struct world *world)
     check_verdict(world, &seen);
 }
 
-/* Acts as core and driver host do: a change waits for the release, and a failure is tried again. */
+/* Acts as core and driver host do: another source waits for the release, a new list
+ * of the same source does not, and a failure is tried again. */
 static void core_acts(struct world *world)
 {
     bool same = memcmp(&world->desired, &world->asked, sizeof world->desired) == 0;
@@ -207,7 +214,12 @@ static void core_acts(struct world *world)
     if (world->asked.count == 0 && world->verdict == YK_REPORT_IDLE) {
         world->released = true;
     }
-    if (world->asked.count > 0 && !same) {
+    if (world->asked.count > 0 && !same && world->desired.count > 0 &&
+        world_random(world, 2) == 0) {
+        world->asked = world->desired;
+        world->verdict = YK_REPORT_PENDING;
+        yk_usbip_want(&world->reconciler, &world->asked, world->now);
+    } else if (world->asked.count > 0 && !same) {
         memset(&world->asked, 0, sizeof world->asked);
         world->released = false;
         world->verdict = YK_REPORT_PENDING;

@@ -2,7 +2,6 @@
  * performs it. It never blocks the loop: the tool is a process, and the journal is saved in a
  * thread. */
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,12 +13,14 @@
 #include "drivers/usbip/lock.h"
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/reconcile.h"
+#include "drivers/usbip/upkeep.h"
 #include "drivers/usbip/usbip.h"
 
 #define LOCK_AGAIN_MS 100
 #define ACTIONS_MAX 64 /* actions performed without a pause; further ones follow a moment later */
 #define CLOSE_LIMIT_MS 3000
-#define PORT_TEXT_MAX 8
+#define CLOSE_FLUSH_LIMIT YK_SECOND
+#define SLOW_ATTACH YK_SECOND /* then the source's TCP port is probed */
 
 struct consumer {
     char journal_file[PATH_MAX];
@@ -32,11 +33,13 @@ struct consumer {
     struct yk_refusal refused; /* why the media cannot be used; text "": they can */
     struct yk_usbip_reconciler reconciler;
     struct yk_usbip_seen seen; /* of the last scan */
+    struct yk_usbip_upkeep upkeep;
     struct yk_saver saver;
     struct yk_usbip_tool *tool; /* NULL: no call in progress */
     enum yk_usbip_do tool_does;
     struct yk_usbip_target target; /* of that call */
-    int lock;                      /* -1: not held */
+    yk_time tool_since;
+    int lock; /* -1: not held */
     uv_timer_t timer;
     bool answered;         /* the call with this generation was answered by a report */
     enum yk_report status; /* the last report's status and text */
@@ -77,13 +80,14 @@ static void survey(void *context, void (*note)(const char *line))
 
 static void report(struct consumer *self, enum yk_report status, const char text[YK_USBIP_TEXT_MAX])
 {
-    enum yk_fault fault = self->refused.text[0] != 0 ? YK_FAULT_BAD_MEDIA : YK_FAULT_USB_FAILED;
+    yk_faults faults = status == YK_REPORT_ERROR && self->refused.text[0] != 0
+                           ? YK_FAULTS(YK_FAULT_BAD_MEDIA)
+                           : yk_usbip_verdict_faults(&self->reconciler, status);
 
     self->answered = true;
     self->status = status;
     memcpy(self->text, text, sizeof self->text);
-    self->env.report(self->env.host, self->generation, status,
-                     status == YK_REPORT_ERROR ? YK_FAULTS(fault) : YK_NO_FAULTS, self->text);
+    self->env.report(self->env.host, self->generation, status, faults, self->text);
 }
 
 /* Reports changes; with `again`, reports in any case. Progress of a release is not reported: a
@@ -96,6 +100,7 @@ static void report_state(struct consumer *self, bool again)
     if (self->closed != NULL) {
         return;
     }
+    yk_usbip_expire_notice(&self->reconciler, uv_hrtime());
     status = yk_usbip_verdict(&self->reconciler, &self->seen, text);
     if (self->trouble.text[0] != 0 || (self->refused.text[0] != 0 && status == YK_REPORT_IDLE)) {
         const struct yk_refusal *why = self->trouble.text[0] != 0 ? &self->trouble : &self->refused;
@@ -138,6 +143,9 @@ static void tool_ended(void *owner, const struct yk_usbip_end *end)
         yk_usbip_listed(&self->reconciler, end->output);
     } else {
         yk_usbip_outcome_read(&outcome, end, &self->target);
+        if (!outcome.stuck && yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
+            yk_usbip_outcome_unanswered(&outcome, &self->target);
+        }
         yk_usbip_attached(&self->reconciler, &outcome);
     }
     if (end->way == YK_PROCESS_ABANDONED) {
@@ -160,6 +168,7 @@ static void start_tool(struct consumer *self, const struct yk_usbip_action *acti
 
     self->target = *target;
     self->tool_does = action->what;
+    self->tool_since = uv_hrtime();
     yk_usbip_port_text(port, target);
     self->tool = yk_usbip_tool_start(self->env.loop, is_list ? list : attach,
                                      is_list ? YK_USBIP_LIST_LIMIT_MS : YK_USBIP_ATTACH_LIMIT_MS,
@@ -171,25 +180,6 @@ static void start_tool(struct consumer *self, const struct yk_usbip_action *acti
 
         snprintf(outcome.text, sizeof outcome.text, "%.*s", (int)sizeof outcome.text - 1, why.text);
         yk_usbip_attached(&self->reconciler, &outcome);
-    }
-}
-
-/* Frees a port directly through sysfs. The tool refuses all ports when one is in an unexpected
- * state, and accepts only port numbers of 8 bits. */
-static void detach_port(struct consumer *self, unsigned port)
-{
-    char path[PATH_MAX], text[PORT_TEXT_MAX];
-    int fd, size;
-
-    snprintf(path, sizeof path, "%s/detach", self->paths->vhci);
-    size = snprintf(text, sizeof text, "%u", port);
-    fd = open(path, O_WRONLY | O_CLOEXEC);
-    if (fd < 0 || write(fd, text, (size_t)size) != size) {
-        self->env.log(self->env.host, YK_LOG_WARNING, "%s: port %u: %s", path, port,
-                      strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
     }
 }
 
@@ -258,8 +248,9 @@ static bool perform(struct consumer *self, const struct yk_usbip_action *action)
     case YK_USBIP_LIST:
         start_tool(self, action);
         return self->tool == NULL;
+    case YK_USBIP_FLUSH:
     case YK_USBIP_DETACH:
-        detach_port(self, action->port);
+        yk_usbip_upkeep_perform(&self->upkeep, action, &self->seen);
         return true;
     case YK_USBIP_UNLINK:
         unlink_record(self, action);
@@ -286,6 +277,7 @@ static void close_when_done(struct consumer *self)
         yk_usbip_verdict(&self->reconciler, &self->seen, text) != YK_REPORT_PENDING) {
         release_lock(self);
         uv_close((uv_handle_t *)&self->timer, on_timer_closed);
+        yk_usbip_upkeep_close(&self->upkeep); /* libuv closes the last handle first */
     } else if (uv_is_active((uv_handle_t *)&self->timer) == 0) {
         wait_ms(self, LOCK_AGAIN_MS);
     }
@@ -298,27 +290,42 @@ static bool is_idle(const struct consumer *self)
            !self->reconciler.dirty;
 }
 
-static void run_actions(struct consumer *self)
+/* Returns true when the next action may follow at once. */
+static bool run_action(struct consumer *self)
 {
-    for (unsigned i = 0; self->tool == NULL && !self->saver.busy && !is_idle(self); i++) {
-        struct yk_usbip_action action;
+    struct yk_usbip_action action;
 
-        if (i == ACTIONS_MAX) {
-            wait_ms(self, YK_USBIP_SCAN / YK_MS);
-            return;
-        }
-        yk_usbip_scan(&self->seen, self->paths);
+    yk_usbip_scan(&self->seen, self->paths);
+    if (self->tool != NULL || self->saver.busy) { /* these do not delay a release */
+        action = yk_usbip_next_release(&self->reconciler, &self->seen, uv_hrtime());
+    } else {
         action = yk_usbip_next(&self->reconciler, &self->seen, self->lock >= 0, uv_hrtime());
         if (!action.hold_lock) {
             release_lock(self);
         }
-        if (!perform(self, &action)) {
-            return;
+    }
+    /* A release may be due behind a save or a call of the tool. */
+    return perform(self, &action) || action.what == YK_USBIP_SAVE ||
+           action.what == YK_USBIP_ATTACH || action.what == YK_USBIP_LIST;
+}
+
+static void run_actions(struct consumer *self)
+{
+    bool is_slow;
+
+    yk_usbip_upkeep_collect(&self->upkeep);
+    for (unsigned i = 1; !is_idle(self) && run_action(self); i++) {
+        if (i == ACTIONS_MAX) {
+            wait_ms(self, YK_USBIP_SCAN / YK_MS);
+            break;
         }
     }
     if (is_idle(self)) {
         release_lock(self);
     }
+    is_slow = self->tool != NULL && self->tool_does == YK_USBIP_ATTACH &&
+              uv_hrtime() - self->tool_since >= SLOW_ATTACH;
+    yk_usbip_upkeep_tend(&self->upkeep, &self->seen, is_slow ? &self->target : NULL);
 }
 
 static void drive(struct consumer *self)
@@ -331,6 +338,16 @@ static void drive(struct consumer *self)
     if (self->closed != NULL) {
         close_when_done(self);
     }
+}
+
+static void on_unreachable(void *owner)
+{
+    struct consumer *self = owner;
+
+    if (self->tool != NULL && yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
+        yk_usbip_tool_stop(self->tool);
+    }
+    drive(self);
 }
 
 static void saved(void *owner, const char *cause)
@@ -365,8 +382,11 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
 {
     struct consumer *self = context;
 
-    (void)why;
     self->env = *env;
+    if (!yk_usbip_upkeep_open(&self->upkeep, &self->env, self->paths, &self->reconciler, self,
+                              on_unreachable, why)) {
+        return false;
+    }
     uv_timer_init(env->loop, &self->timer); /* cannot fail */
     self->timer.data = self;
     yk_saver_init(&self->saver, self->journal_file, self, saved);
@@ -403,7 +423,10 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
     static const struct yk_usbip_media nothing;
     struct consumer *self = context;
 
-    (void)reason; /* for every reason our imports are released */
+    if (reason == YK_DETACH_STOP) {
+        self->reconciler.flush_limit =
+            self->closed != NULL ? CLOSE_FLUSH_LIMIT : YK_USBIP_STOP_FLUSH_MS * YK_MS;
+    }
     self->refused.text[0] = 0;
     want(self, generation, &nothing);
 }
@@ -430,7 +453,7 @@ static void close_driver(void *context, void (*closed)(void *host))
 
 const struct yk_driver_ops yk_driver_usbip_consumer = {
     .name = "usbip",
-    .stop_limit_ms = YK_USBIP_STOP_LIMIT_MS,
+    .stop_limit_ms = YK_USBIP_CONSUMER_STOP_LIMIT_MS,
     .parse = parse,
     .survey = survey,
     .open = open_driver,

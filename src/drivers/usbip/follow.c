@@ -43,7 +43,54 @@ static void drop_prepared(struct yk_usbip_reconciler *reconciler)
     }
 }
 
-/* Ends the attempt: what it imported must go, and then the failure is reported. */
+bool yk_usbip_is_wanted(const struct yk_usbip_reconciler *reconciler,
+                        const struct yk_usbip_entry *entry)
+{
+    return !entry->now.is_invalid && yk_usbip_media_has(&reconciler->wanted, &entry->target);
+}
+
+void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until)
+{
+    if (until < action->until) {
+        action->until = until;
+    }
+}
+
+struct yk_usbip_device *yk_usbip_find_device(struct yk_usbip_reconciler *reconciler,
+                                             const struct yk_usbip_target *target)
+{
+    for (size_t i = 0; i < reconciler->wanted.count; i++) {
+        if (yk_usbip_target_equal(&reconciler->wanted.targets[i], target)) {
+            return &reconciler->devices[i];
+        }
+    }
+    return NULL;
+}
+
+bool yk_usbip_has_failed_device(const struct yk_usbip_reconciler *reconciler)
+{
+    for (size_t i = 0; i < reconciler->wanted.count; i++) {
+        if (reconciler->devices[i].failure[0] != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void yk_usbip_fail_device(struct yk_usbip_reconciler *reconciler,
+                          const struct yk_usbip_target *target, const char *format, ...)
+{
+    struct yk_usbip_device *device = yk_usbip_find_device(reconciler, target);
+    char *text = device != NULL ? device->failure : reconciler->failure;
+    va_list arguments;
+
+    if (text[0] == 0) {
+        va_start(arguments, format);
+        vsnprintf(text, YK_USBIP_OUTCOME_MAX, format, arguments);
+        va_end(arguments);
+    }
+}
+
 void yk_usbip_fail(struct yk_usbip_reconciler *reconciler, const char *format, ...)
 {
     va_list arguments;
@@ -56,10 +103,6 @@ void yk_usbip_fail(struct yk_usbip_reconciler *reconciler, const char *format, .
     if (reconciler->trying) {
         reconciler->trying = false;
         drop_prepared(reconciler);
-        for (size_t i = 0; i < reconciler->journal.count; i++) {
-            reconciler->journal.entries[i].now.is_invalid |=
-                reconciler->journal.entries[i].now.attempt == reconciler->attempt;
-        }
     }
 }
 
@@ -70,6 +113,9 @@ void yk_usbip_drifted(struct yk_usbip_reconciler *reconciler, const struct yk_us
         snprintf(reconciler->drift, sizeof reconciler->drift, "%s: port %u %s", entry->target.busid,
                  entry->port, how);
         yk_usbip_report(reconciler, "%s", reconciler->drift);
+        /* Another device's failure has lengthened the core's wait for a retry. */
+        reconciler->trying |= entry->stage == YK_USBIP_HELD && reconciler->failure[0] == 0 &&
+                              yk_usbip_has_failed_device(reconciler);
     }
 }
 
@@ -126,8 +172,14 @@ static void give_up_attach(struct yk_usbip_reconciler *reconciler,
                            const struct yk_usbip_target *target, const struct yk_usbip_seen *seen,
                            yk_time now)
 {
-    if (reconciler->transient && ++reconciler->tries < YK_USBIP_TRIES) {
-        reconciler->try_due = now + YK_USBIP_TRY_AGAIN;
+    struct yk_usbip_device *device = yk_usbip_find_device(reconciler, target);
+
+    if (reconciler->unanswered) {
+        yk_usbip_fail(reconciler, "%s", reconciler->outcome);
+        return;
+    }
+    if (reconciler->transient && ++device->tries < YK_USBIP_TRIES) {
+        device->try_due = now + YK_USBIP_TRY_AGAIN;
         return;
     }
     /* The device is busy, perhaps imported by this host. */
@@ -138,13 +190,13 @@ static void give_up_attach(struct yk_usbip_reconciler *reconciler,
         if (port->status.state != YK_USBIP_FREE && port->has_target &&
             yk_usbip_target_equal(&port->target, target)) {
             write_remedy(remedy, port->status.number);
-            yk_usbip_fail(
-                reconciler,
+            yk_usbip_fail_device(
+                reconciler, target,
                 "%s is already imported on port %u by another program; detach it first (%s)",
                 target->busid, port->status.number, remedy);
         }
     }
-    yk_usbip_fail(reconciler, "%s", reconciler->outcome);
+    yk_usbip_fail_device(reconciler, target, "%s", reconciler->outcome);
 }
 
 void yk_usbip_resolve_intent(struct yk_usbip_reconciler *reconciler, size_t intent,
@@ -157,7 +209,6 @@ void yk_usbip_resolve_intent(struct yk_usbip_reconciler *reconciler, size_t inte
     size_t at = 0;
 
     if (port != NULL) {
-        reconciler->tries = 0;
         entry->stage = YK_USBIP_MADE;
         entry->port = port->status.number;
         entry->stamp = port->stamp;
@@ -184,10 +235,11 @@ static void follow_coming(struct yk_usbip_reconciler *reconciler, struct yk_usbi
 {
     if (now - entry->now.since >= YK_USBIP_APPEAR && !entry->now.is_invalid) {
         entry->now.is_invalid = true;
-        yk_usbip_fail(reconciler,
-                      "%s from %s:%u was imported on port %u, but the device did not appear; check "
-                      "the kernel log, and replug it at the source",
-                      entry->target.busid, entry->target.host, entry->target.port, entry->port);
+        yk_usbip_fail_device(
+            reconciler, &entry->target,
+            "%s from %s:%u was imported on port %u, but the device did not appear; check "
+            "the kernel log, and replug it at the source",
+            entry->target.busid, entry->target.host, entry->target.port, entry->port);
     }
 }
 
@@ -259,9 +311,10 @@ static bool follow(struct yk_usbip_reconciler *reconciler, size_t i,
     }
     if (entry->stage == YK_USBIP_MADE && reconciler->trying &&
         entry->now.attempt == reconciler->attempt) {
-        yk_usbip_fail(reconciler,
-                      "%s from %s:%u disconnected right after attaching; check the source's log",
-                      entry->target.busid, entry->target.host, entry->target.port);
+        yk_usbip_fail_device(
+            reconciler, &entry->target,
+            "%s from %s:%u disconnected right after attaching; check the source's log",
+            entry->target.busid, entry->target.host, entry->target.port);
     }
     yk_usbip_drop(reconciler, i);
     return false;

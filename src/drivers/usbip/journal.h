@@ -4,6 +4,7 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "drivers/usbip/flush.h"
 #include "drivers/usbip/media.h"
 #include "drivers/usbip/seen.h"
 
@@ -16,6 +17,14 @@ enum yk_usbip_stage {
     YK_USBIP_MADE,       /* its port and record are known; the device has not appeared yet */
     YK_USBIP_HELD,       /* the device is present */
     YK_USBIP_SUSPECT     /* the port may be ours without proof; it is never touched */
+};
+
+/* The progress of the flush before a detach. */
+enum yk_usbip_flush {
+    YK_USBIP_UNFLUSHED,
+    YK_USBIP_FLUSHING,
+    YK_USBIP_FLUSHED,  /* it has ended, perhaps with an error */
+    YK_USBIP_CONCLUDED /* its result was reported; the detach follows */
 };
 
 struct yk_usbip_entry {
@@ -33,10 +42,21 @@ struct yk_usbip_entry {
         yk_time asked_again;
         bool met;     /* it was proven to be ours, with its device */
         bool cleared; /* its record was removed after the port was free */
-        /* Must be released although it is wanted: dead, broken, or part of a failed set. */
+        /* Must be released although it is wanted: dead, broken, or cut off. */
         bool is_invalid;
+        bool is_cut_off; /* its source's host is unreachable */
+        enum yk_usbip_flush flush;
+        yk_time flush_since;
+        int flush_error;                     /* errno */
+        char mount[YK_USBIP_MOUNT_TEXT_MAX]; /* a mount point at the time of the flush, or "" */
+        yk_time wake_due;                    /* earliest time to disable autosuspend again */
     } now;
 };
+
+static inline bool yk_usbip_is_imported(const struct yk_usbip_entry *entry)
+{
+    return entry->stage == YK_USBIP_MADE || entry->stage == YK_USBIP_HELD;
+}
 
 /* A port as it was before an attach. */
 struct yk_usbip_before {

@@ -67,6 +67,16 @@ static void read_refusal(struct yk_usbip_outcome *outcome, struct yk_slice outpu
              busid, peer, line);
 }
 
+void yk_usbip_outcome_unanswered(struct yk_usbip_outcome *outcome,
+                                 const struct yk_usbip_target *target)
+{
+    *outcome = (struct yk_usbip_outcome){.unanswered = true};
+    snprintf(outcome->text, sizeof outcome->text,
+             "no answer from %s:%u; if the source is online, a firewall blocks it: allow TCP port "
+             "%u from this host",
+             target->host, target->port, target->port);
+}
+
 void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usbip_end *end,
                            const struct yk_usbip_target *target)
 {
@@ -87,7 +97,7 @@ void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usb
         break;
     case YK_PROCESS_SIGNALLED:
         snprintf(outcome->text, sizeof outcome->text,
-                 end->late ? "%s from %s: timed out; check that the source is online and that no "
+                 end->late ? "%s from %s: timed out; check the source's log, and that no "
                              "other attach is running here"
                            : "%s from %s: usbip was killed by a signal",
                  busid, peer);

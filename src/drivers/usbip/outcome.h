@@ -8,10 +8,14 @@
 #define YK_USBIP_OUTCOME_MAX 384
 
 struct yk_usbip_outcome {
-    bool stuck;     /* the tool does not end */
-    bool transient; /* may pass within a second */
+    bool stuck;      /* the tool does not end */
+    bool transient;  /* may pass within a second */
+    bool unanswered; /* the source's TCP port does not answer, so no device can be imported */
     char text[YK_USBIP_OUTCOME_MAX];
 };
 
+/* For an attach that has ended while its TCP port answered no probe (host_watch.h). */
+void yk_usbip_outcome_unanswered(struct yk_usbip_outcome *outcome,
+                                 const struct yk_usbip_target *target);
 void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usbip_end *end,
                            const struct yk_usbip_target *target);

@@ -17,13 +17,6 @@ static bool has_stage(const struct yk_usbip_journal *journal, enum yk_usbip_stag
 
 /* ---- the steps */
 
-static void wait_until(struct yk_usbip_action *action, yk_time until)
-{
-    if (until < action->until) {
-        action->until = until;
-    }
-}
-
 /* Requests the lock. When it cannot be had in time, only a release fails; an attach keeps
  * waiting. */
 static void request_lock(struct yk_usbip_reconciler *reconciler, struct yk_usbip_action *action,
@@ -39,12 +32,6 @@ static void request_lock(struct yk_usbip_reconciler *reconciler, struct yk_usbip
     }
 }
 
-static bool is_wanted(const struct yk_usbip_reconciler *reconciler,
-                      const struct yk_usbip_entry *entry)
-{
-    return !entry->now.is_invalid && yk_usbip_media_has(&reconciler->wanted, &entry->target);
-}
-
 static void step_intent(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
                         bool locked, struct yk_usbip_action *action, yk_time now)
 {
@@ -54,7 +41,8 @@ static void step_intent(struct yk_usbip_reconciler *reconciler, const struct yk_
         return;
     }
     if (reconciler->intent == YK_USBIP_PREPARED) {
-        if (!reconciler->trying || !is_wanted(reconciler, &reconciler->journal.entries[intent])) {
+        if (!reconciler->trying ||
+            !yk_usbip_is_wanted(reconciler, &reconciler->journal.entries[intent])) {
             yk_usbip_drop(reconciler, intent);
         }
         return;
@@ -67,77 +55,44 @@ static void step_intent(struct yk_usbip_reconciler *reconciler, const struct yk_
         reconciler->resolved_since = now;
     }
     yk_usbip_resolve_intent(reconciler, intent, seen, now);
-    wait_until(action, now + YK_USBIP_SCAN);
+    yk_usbip_wait_until(action, now + YK_USBIP_SCAN);
 }
 
-/* True when the import is proven to be ours at this moment, so that it may be detached. */
-static bool may_detach(const struct yk_usbip_entry *entry, const struct yk_usbip_seen *seen,
-                       yk_time now)
+/* True while the journal has an import of this device, or one of its bus ID from the source's
+ * previous address. */
+static bool has_entry(const struct yk_usbip_journal *journal, const struct yk_usbip_target *target,
+                      bool *is_leaving)
 {
-    switch (yk_usbip_claim(entry, yk_usbip_seen_port(seen, entry->port))) {
-    case YK_USBIP_OURS:
-    case YK_USBIP_COMING:
-        return true;
-    case YK_USBIP_LOST:
-        return entry->now.missing != 0 && now - entry->now.missing >= YK_USBIP_MISSING;
-    case YK_USBIP_GONE:
-    case YK_USBIP_OTHERS:
-    case YK_USBIP_DOUBTFUL:
-        break;
+    for (size_t i = 0; i < journal->count; i++) {
+        const struct yk_usbip_entry *entry = &journal->entries[i];
+
+        if (entry->stage != YK_USBIP_SUSPECT && strcmp(entry->target.busid, target->busid) == 0) {
+            *is_leaving |= entry->now.is_invalid || !yk_usbip_target_equal(&entry->target, target);
+            return true;
+        }
     }
     return false;
 }
 
-/* Releases imports that are not wanted. Returns true while one of them is left. */
-static bool step_release(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
-                         struct yk_usbip_action *action, yk_time now)
+/* Returns the index of the device to attach next, or the number of wanted devices. Sets `waits`
+ * when a device is to be attached after its old import has gone. */
+static size_t find_missing(const struct yk_usbip_reconciler *reconciler, bool *waits)
 {
-    bool left = false, overdue = false;
-    unsigned port = 0;
+    const struct yk_usbip_device *devices = reconciler->devices;
+    size_t count = reconciler->wanted.count, best = count;
 
-    for (size_t i = 0; i < reconciler->journal.count && action->what == YK_USBIP_WAIT; i++) {
-        struct yk_usbip_entry *entry = &reconciler->journal.entries[i];
-
-        if ((entry->stage != YK_USBIP_MADE && entry->stage != YK_USBIP_HELD) ||
-            is_wanted(reconciler, entry)) {
+    for (size_t i = 0; i < count; i++) {
+        if (devices[i].failure[0] != 0 ||
+            has_entry(&reconciler->journal, &reconciler->wanted.targets[i], waits)) {
             continue;
         }
-        left = true;
-        wait_until(action, now + YK_USBIP_SCAN);
-        if (entry->now.asked != 0 && now - entry->now.asked >= YK_USBIP_FREEING) {
-            overdue = true;
-            port = entry->port;
-        }
-        if (may_detach(entry, seen, now) &&
-            (entry->now.asked == 0 || now - entry->now.asked_again >= YK_SECOND)) {
-            entry->now.asked_again = now;
-            entry->now.asked = entry->now.asked == 0 ? now : entry->now.asked;
-            action->what = YK_USBIP_DETACH;
-            action->port = entry->port;
+        if (best == count || devices[i].try_due < devices[best].try_due ||
+            (devices[i].try_due == devices[best].try_due && devices[best].failed_before &&
+             !devices[i].failed_before)) {
+            best = i;
         }
     }
-    if (overdue) {
-        yk_usbip_fail(reconciler, "port %u was not released; check the kernel log", port);
-    }
-    return left;
-}
-
-/* Returns the first wanted target without an entry, or NULL. */
-static const struct yk_usbip_target *find_missing(const struct yk_usbip_reconciler *reconciler)
-{
-    for (size_t t = 0; t < reconciler->wanted.count; t++) {
-        bool there = false;
-
-        for (size_t i = 0; i < reconciler->journal.count && !there; i++) {
-            there = reconciler->journal.entries[i].stage != YK_USBIP_SUSPECT &&
-                    yk_usbip_target_equal(&reconciler->journal.entries[i].target,
-                                          &reconciler->wanted.targets[t]);
-        }
-        if (!there) {
-            return &reconciler->wanted.targets[t];
-        }
-    }
-    return NULL;
+    return best;
 }
 
 static void prepare(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_target *target,
@@ -164,7 +119,8 @@ static void prepare(struct yk_usbip_reconciler *reconciler, const struct yk_usbi
 static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
                         bool locked, struct yk_usbip_action *action, yk_time now)
 {
-    const struct yk_usbip_target *target = find_missing(reconciler);
+    bool waits = false;
+    size_t missing = find_missing(reconciler, &waits);
     size_t intent = yk_usbip_find_intent(&reconciler->journal);
 
     if (intent < reconciler->journal.count) {
@@ -175,18 +131,18 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
         } else if (reconciler->intent == YK_USBIP_PREPARED && !locked) {
             yk_usbip_drop(reconciler, intent); /* its copy of the ports' state may be outdated */
         }
-        wait_until(action, now + YK_USBIP_SCAN);
+        yk_usbip_wait_until(action, now + YK_USBIP_SCAN);
     } else if (has_stage(&reconciler->journal, YK_USBIP_MADE)) {
-        wait_until(action, now + YK_USBIP_SCAN);
-    } else if (target == NULL) {
-        if (!reconciler->dirty) {
+        yk_usbip_wait_until(action, now + YK_USBIP_SCAN);
+    } else if (missing == reconciler->wanted.count) {
+        if (!reconciler->dirty && !waits) {
             reconciler->trying = false;
         }
     } else if (reconciler->dirty) {
         /* Save the known facts first: the intent must then be saved and used without delay. */
-        wait_until(action, now + YK_USBIP_SCAN);
-    } else if (reconciler->try_due > now) {
-        wait_until(action, reconciler->try_due);
+        yk_usbip_wait_until(action, now + YK_USBIP_SCAN);
+    } else if (reconciler->devices[missing].try_due > now) {
+        yk_usbip_wait_until(action, reconciler->devices[missing].try_due);
     } else if (!seen->may_attach) {
         yk_usbip_fail(reconciler,
                       "this user is not permitted to import devices; run the agent as root");
@@ -196,7 +152,7 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
     } else if (!locked) {
         request_lock(reconciler, action, now);
     } else {
-        prepare(reconciler, target, seen);
+        prepare(reconciler, &reconciler->wanted.targets[missing], seen);
     }
 }
 
@@ -204,8 +160,12 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
 static void step_list(struct yk_usbip_reconciler *reconciler, bool locked,
                       struct yk_usbip_action *action, yk_time now)
 {
+    bool waits = false;
+
     if (reconciler->wanted.count == 0 || reconciler->failure[0] != 0 ||
-        find_missing(reconciler) != NULL || now < reconciler->list_due) {
+        !has_stage(&reconciler->journal, YK_USBIP_HELD) ||
+        find_missing(reconciler, &waits) < reconciler->wanted.count || waits ||
+        now < reconciler->list_due) {
         return;
     }
     if (!locked) {
@@ -225,7 +185,7 @@ static void handle_save(struct yk_usbip_reconciler *reconciler, struct yk_usbip_
         if (now >= reconciler->save_due) {
             action->what = YK_USBIP_SAVE;
         } else {
-            wait_until(action, reconciler->save_due);
+            yk_usbip_wait_until(action, reconciler->save_due);
         }
     }
 }
@@ -252,7 +212,7 @@ static void choose_action(struct yk_usbip_reconciler *reconciler, const struct y
     if (reconciler->wanted.count > 0) { /* a release does not wait for the disk */
         handle_save(reconciler, action, now);
     }
-    if (action->what == YK_USBIP_WAIT && !step_release(reconciler, seen, action, now)) {
+    if (action->what == YK_USBIP_WAIT && !yk_usbip_step_release(reconciler, seen, action, now)) {
         if (reconciler->trying) {
             step_attach(reconciler, seen, locked, action, now);
         }
@@ -306,6 +266,7 @@ void yk_usbip_reconciler_init(struct yk_usbip_reconciler *reconciler,
     reconciler->journal = *journal;
     reconciler->intent = YK_USBIP_INHERITED;
     reconciler->mark = first_mark % YK_USBIP_MARK_MAX;
+    reconciler->flush_limit = YK_USBIP_FLUSH_LIMIT;
     reconciler->owner = owner;
     reconciler->log = log_;
 }
@@ -313,12 +274,20 @@ void yk_usbip_reconciler_init(struct yk_usbip_reconciler *reconciler,
 void yk_usbip_want(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_media *media,
                    yk_time now)
 {
+    bool failed[YK_USBIP_BUSIDS_MAX];
+
+    for (size_t i = 0; i < media->count; i++) {
+        const struct yk_usbip_device *device = yk_usbip_find_device(reconciler, &media->targets[i]);
+
+        failed[i] = device != NULL && (device->failure[0] != 0 || device->tries > 0);
+    }
+    for (size_t i = 0; i < media->count; i++) {
+        reconciler->devices[i] = (struct yk_usbip_device){.failed_before = failed[i]};
+    }
     reconciler->wanted = *media;
     reconciler->attempt++;
     reconciler->trying =
         media->count > 0 && (reconciler->dirty || !yk_usbip_all_are_up(reconciler));
-    reconciler->tries = 0;
-    reconciler->try_due = 0;
     reconciler->list_due = now;
     reconciler->lock_since = 0;
     reconciler->failure[0] = reconciler->drift[0] = 0;
@@ -326,6 +295,9 @@ void yk_usbip_want(struct yk_usbip_reconciler *reconciler, const struct yk_usbip
         struct yk_usbip_entry *entry = &reconciler->journal.entries[i];
 
         entry->now.asked = 0;
+        if (yk_usbip_is_wanted(reconciler, entry)) {
+            entry->now.flush = YK_USBIP_UNFLUSHED; /* it stays, and may be written to again */
+        }
         if (entry->now.since == 0) {
             entry->now.since = now;
         }
@@ -359,6 +331,7 @@ void yk_usbip_attached(struct yk_usbip_reconciler *reconciler,
 {
     snprintf(reconciler->outcome, sizeof reconciler->outcome, "%s", outcome->text);
     reconciler->transient = outcome->transient;
+    reconciler->unanswered = outcome->unanswered;
     reconciler->resolved_since = 0; /* starts at the next scan */
     if (outcome->stuck) {
         reconciler->intent = YK_USBIP_INHERITED;
@@ -380,7 +353,8 @@ void yk_usbip_listed(struct yk_usbip_reconciler *reconciler, struct yk_slice out
         struct yk_usbip_entry *entry = &reconciler->journal.entries[i];
 
         if (entry->stage == YK_USBIP_HELD && entry->now.since < reconciler->list_started &&
-            is_wanted(reconciler, entry) && yk_usbip_list_has(output, entry->target.busid)) {
+            yk_usbip_is_wanted(reconciler, entry) &&
+            yk_usbip_list_has(output, entry->target.busid)) {
             yk_usbip_drifted(reconciler, entry,
                              "is a stale import: the source offers the device again; reattaching");
             entry->now.is_invalid = true;

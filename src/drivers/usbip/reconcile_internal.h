@@ -1,4 +1,4 @@
-/* reconcile_internal.h - shared by the files of the reconciler: reconcile.c, follow.c and
+/* reconcile_internal.h - shared by the files of the reconciler: reconcile.c, follow.c, release.c and
  * verdict.c. */
 #pragma once
 
@@ -7,7 +7,22 @@
 /* Writes one line to the log. */
 __attribute__((format(printf, 2, 3))) void yk_usbip_report(struct yk_usbip_reconciler *reconciler,
                                                            const char *format, ...);
-/* Ends the attempt: what it imported must go, and then the failure is reported. The first cause
+/* Records the failure of one device, which this attempt then leaves alone. The first cause is
+ * kept. */
+__attribute__((format(printf, 3, 4))) void
+yk_usbip_fail_device(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_target *target,
+                     const char *format, ...);
+/* Returns the progress of a target, or NULL when it is not wanted. */
+struct yk_usbip_device *yk_usbip_find_device(struct yk_usbip_reconciler *reconciler,
+                                             const struct yk_usbip_target *target);
+bool yk_usbip_has_failed_device(const struct yk_usbip_reconciler *reconciler);
+bool yk_usbip_is_wanted(const struct yk_usbip_reconciler *reconciler,
+                        const struct yk_usbip_entry *entry);
+void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until);
+/* Releases imports that are not wanted. Returns true while the kernel is freeing a port. */
+bool yk_usbip_step_release(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
+                           struct yk_usbip_action *action, yk_time now);
+/* Ends the attempt for a cause that all devices share. What it has imported stays. The first cause
  * is kept. */
 __attribute__((format(printf, 2, 3))) void yk_usbip_fail(struct yk_usbip_reconciler *reconciler,
                                                          const char *format, ...);

@@ -94,6 +94,36 @@ static struct yk_usbip_port *get_port(struct yk_usbip_seen *seen, unsigned numbe
     return &seen->ports[at];
 }
 
+static bool has_text(const char *folder, const char *name, const char *expected)
+{
+    char text[32], cause[YK_CAUSE_MAX];
+    struct stat facts;
+    size_t size;
+
+    return read_in(folder, name, text, sizeof text, &size, &facts, cause) &&
+           yk_slice_equal((struct yk_slice){(const uint8_t *)text, size}, yk_slice_of(expected));
+}
+
+/* A device has a folder such as "3-1:1.0" for each interface. */
+static bool has_hid_interface(const char *folder)
+{
+    DIR *directory = opendir(folder);
+    const struct dirent *entry;
+    bool found = false;
+
+    if (directory == NULL) {
+        return false;
+    }
+    while (!found && (entry = readdir(directory)) != NULL) {
+        char name[NAME_MAX + sizeof "/bInterfaceClass"];
+
+        snprintf(name, sizeof name, "%s/bInterfaceClass", entry->d_name);
+        found = strchr(entry->d_name, ':') != NULL && has_text(folder, name, "03\n");
+    }
+    closedir(directory);
+    return found;
+}
+
 static void find_device(struct scan *scan, struct yk_usbip_port *port)
 {
     char folder[PATH_MAX], cause[YK_CAUSE_MAX];
@@ -106,6 +136,8 @@ static void find_device(struct scan *scan, struct yk_usbip_port *port)
     }
     if (read_number(folder, "devnum", &devnum, cause)) {
         port->devnum = devnum;
+        port->has_hid = has_hid_interface(folder);
+        port->may_suspend = has_text(folder, "power/control", "auto\n");
     }
 }
 

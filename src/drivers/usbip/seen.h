@@ -23,7 +23,9 @@ struct yk_usbip_stamp {
 /* A port that is not free, or has a record. */
 struct yk_usbip_port {
     struct yk_usbip_status status;
-    uint32_t devnum; /* of the local device; 0: not present */
+    uint32_t devnum;  /* of the local device; 0: not present */
+    bool has_hid;     /* one of its interfaces is of the class HID */
+    bool may_suspend; /* its power/control is "auto" */
     struct yk_usbip_stamp stamp;
     bool has_target; /* the record is complete */
     struct yk_usbip_target target;

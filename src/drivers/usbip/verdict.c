@@ -81,7 +81,7 @@ static void add_progress(char text[YK_USBIP_TEXT_MAX], const struct yk_usbip_rec
         const struct yk_usbip_target *target = &reconciler->wanted.targets[i];
         const struct yk_usbip_entry *entry = find_entry(reconciler, target);
 
-        if (is_up(entry)) {
+        if (is_up(entry) || reconciler->devices[i].failure[0] != 0) {
             continue;
         }
         if (entry != NULL && entry->stage == YK_USBIP_MADE) {
@@ -104,22 +104,33 @@ static void add_progress(char text[YK_USBIP_TEXT_MAX], const struct yk_usbip_rec
     yk_append(text, YK_USBIP_TEXT_MAX, "", "all devices imported; saving the journal");
 }
 
-enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
-                                const struct yk_usbip_seen *seen, char text[YK_USBIP_TEXT_MAX])
+static void add_failures(char text[YK_USBIP_TEXT_MAX], const struct yk_usbip_reconciler *reconciler)
+{
+    yk_append(text, YK_USBIP_TEXT_MAX, "", "%s", reconciler->failure);
+    for (size_t i = 0; i < reconciler->wanted.count; i++) {
+        if (reconciler->devices[i].failure[0] != 0) {
+            yk_append(text, YK_USBIP_TEXT_MAX, "; ", "%s", reconciler->devices[i].failure);
+        }
+    }
+}
+
+static enum yk_report judge(const struct yk_usbip_reconciler *reconciler,
+                            const struct yk_usbip_seen *seen, char text[YK_USBIP_TEXT_MAX])
 {
     const struct yk_usbip_entry *unwanted = find_unwanted(reconciler);
     enum yk_report verdict = YK_REPORT_PENDING;
 
-    text[0] = 0;
     if (unwanted == NULL && reconciler->wanted.count == 0) {
         return YK_REPORT_IDLE;
     }
-    if (reconciler->failure[0] != 0 &&
-        (unwanted == NULL || unwanted->stage == YK_USBIP_INTENT || reconciler->wanted.count == 0)) {
-        yk_append(text, YK_USBIP_TEXT_MAX, "", "%s", reconciler->failure);
+    /* The core retries after an error, so a device's failure waits for the end of the attempt. */
+    if (reconciler->failure[0] != 0 ||
+        (!reconciler->trying && yk_usbip_has_failed_device(reconciler))) {
+        add_failures(text, reconciler);
         verdict = YK_REPORT_ERROR;
     } else if (unwanted != NULL) {
-        yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: detaching", unwanted->target.busid);
+        yk_append(text, YK_USBIP_TEXT_MAX, "", "%s: %s", unwanted->target.busid,
+                  unwanted->now.flush == YK_USBIP_FLUSHING ? "flushing" : "detaching");
     } else if (!reconciler->trying && yk_usbip_all_are_up(reconciler)) {
         add_evidence(text, reconciler, seen);
         verdict = YK_REPORT_ACTIVE;
@@ -130,4 +141,30 @@ enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
     }
     add_recovery(text, reconciler);
     return verdict;
+}
+
+enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
+                                const struct yk_usbip_seen *seen, char text[YK_USBIP_TEXT_MAX])
+{
+    enum yk_report verdict;
+
+    text[0] = 0;
+    verdict = judge(reconciler, seen, text);
+    if (reconciler->notice.fault != YK_FAULT_NONE) {
+        yk_append(text, YK_USBIP_TEXT_MAX, "; ", "%s", reconciler->notice.text);
+    }
+    return verdict;
+}
+
+yk_faults yk_usbip_verdict_faults(const struct yk_usbip_reconciler *reconciler,
+                                  enum yk_report status)
+{
+    yk_faults faults = YK_FAULTS(reconciler->notice.fault);
+    bool is_blocked =
+        reconciler->unanswered && strcmp(reconciler->failure, reconciler->outcome) == 0;
+
+    if (status == YK_REPORT_ERROR) {
+        yk_faults_add(&faults, is_blocked ? YK_FAULT_USB_BLOCKED : YK_FAULT_USB_FAILED);
+    }
+    return faults;
 }

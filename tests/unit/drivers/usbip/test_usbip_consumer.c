@@ -26,7 +26,7 @@ START_TEST(a_device_is_imported_shown_and_let_go)
     rig_wait(&rig, YK_REPORT_ACTIVE);
     ck_assert_str_eq(rig.detail, "1-1 on port 0 as 3-1");
     ck_assert_uint_eq(usbip_port_state(0), 6);
-    ck_assert(strstr(usbip_calls(), "attach -r 10.77.0.1 -b 1-1\n") != NULL);
+    ck_assert(strstr(usbip_calls(), "attach -r 127.77.0.1 -b 1-1\n") != NULL);
     ck_assert(strncmp(usbip_calls(), "--tcp-port 0", 12) == 0); /* the zero is the mark */
     rig_detach(&rig, YK_DETACH_UNPAIR);
     rig_wait(&rig, YK_REPORT_IDLE);
@@ -63,22 +63,22 @@ END_TEST
 START_TEST(hostile_media_are_refused_and_nothing_is_executed)
 {
     static const char *const media[] = {
-        "{\"busids\":[\"-r\"],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[\"../../etc\"],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[\"1-1;reboot\"],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[\"$(reboot)\"],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[\"1-1\",\"1-1\"],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[],\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":\"1-1\",\"host\":\"10.77.0.1\",\"port\":3240}",
-        "{\"busids\":[1],\"host\":\"10.77.0.1\",\"port\":3240}",
+        "{\"busids\":[\"-r\"],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[\"../../etc\"],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[\"1-1;reboot\"],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[\"$(reboot)\"],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[\"1-1\",\"1-1\"],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[],\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":\"1-1\",\"host\":\"127.77.0.1\",\"port\":3240}",
+        "{\"busids\":[1],\"host\":\"127.77.0.1\",\"port\":3240}",
         "{\"busids\":[\"1-1\"],\"host\":\"producer\",\"port\":3240}",
         "{\"busids\":[\"1-1\"],\"host\":\"::1\",\"port\":3240}",
         "{\"busids\":[\"1-1\"],\"host\":\"239.1.2.3\",\"port\":3240}",
         "{\"busids\":[\"1-1\"],\"host\":\"0.0.0.0\",\"port\":3240}",
-        "{\"busids\":[\"1-1\"],\"host\":\"10.77.0.1\",\"port\":0}",
-        "{\"busids\":[\"1-1\"],\"host\":\"10.77.0.1\",\"port\":65536}",
-        "{\"busids\":[\"1-1\"],\"host\":\"10.77.0.1\",\"port\":\"3240\"}",
-        "{\"busids\":[\"1-1\"],\"host\":\"10.77.0.1\"}",
+        "{\"busids\":[\"1-1\"],\"host\":\"127.77.0.1\",\"port\":0}",
+        "{\"busids\":[\"1-1\"],\"host\":\"127.77.0.1\",\"port\":65536}",
+        "{\"busids\":[\"1-1\"],\"host\":\"127.77.0.1\",\"port\":\"3240\"}",
+        "{\"busids\":[\"1-1\"],\"host\":\"127.77.0.1\"}",
         "{}",
         ""};
 
@@ -109,7 +109,7 @@ START_TEST(large_media_are_refused)
     for (unsigned i = 2; i < 120; i++) {
         used += (size_t)snprintf(text + used, sizeof text - used, ",\"1-%u\"", i);
     }
-    snprintf(text + used, sizeof text - used, "],\"host\":\"10.77.0.1\",\"port\":3240}");
+    snprintf(text + used, sizeof text - used, "],\"host\":\"127.77.0.1\",\"port\":3240}");
     rig_attach(&rig, text);
     usbip_expect_detail(&rig, "media.busids: more than 16");
     ck_assert_str_eq(usbip_calls(), "");
@@ -135,7 +135,7 @@ START_TEST(busy_is_said_in_words_that_help_and_leaves_nothing)
     usbip_set_mode("busy");
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ERROR);
-    usbip_expect_detail(&rig, "1-1 is busy at 10.77.0.1:3240: imported by another host");
+    usbip_expect_detail(&rig, "1-1 is busy at 127.77.0.1:3240: imported by another host");
     usbip_set_mode("ok");
     rig_attach(&rig, USBIP_MEDIA);
     rig_wait(&rig, YK_REPORT_ACTIVE);
@@ -204,7 +204,7 @@ START_TEST(an_import_without_a_record_is_left_and_told_and_blocks_nobody)
     rig_wait(&rig, YK_REPORT_IDLE);
     ck_assert_uint_eq(usbip_port_state(0), 6);
     usbip_set_mode("ok");
-    rig_attach(&rig, "{\"busids\":[\"1-2\"],\"host\":\"10.77.0.1\",\"port\":3240}");
+    rig_attach(&rig, "{\"busids\":[\"1-2\"],\"host\":\"127.77.0.1\",\"port\":3240}");
     rig_wait(&rig, YK_REPORT_ACTIVE);
     ck_assert_str_eq(rig.detail, "1-2 on port 1 as 3-2; manual recovery required: port 0 (1-1)");
     usbip_drop(0);

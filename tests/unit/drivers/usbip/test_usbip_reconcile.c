@@ -88,8 +88,15 @@ static void want(size_t count)
     yk_usbip_want(&reconciler, &media, T0);
 }
 
+/* Devices have no disk here, so a flush ends at once. */
 static struct yk_usbip_action next(bool locked, yk_time now)
 {
+    struct yk_usbip_action action = yk_usbip_next(&reconciler, &seen, locked, now);
+
+    if (action.what != YK_USBIP_FLUSH) {
+        return action;
+    }
+    yk_usbip_flushed(&reconciler, action.port, now, 0);
     return yk_usbip_next(&reconciler, &seen, locked, now);
 }
 
@@ -98,6 +105,12 @@ static void expect(enum yk_usbip_do what, bool locked, yk_time now)
     struct yk_usbip_action action = next(locked, now);
 
     ck_assert_int_eq(action.what, what);
+}
+
+static void save(bool locked, yk_time now)
+{
+    expect(YK_USBIP_SAVE, locked, now);
+    yk_usbip_saved(&reconciler, "journal", "", now);
 }
 
 static enum yk_report verdict(void)
@@ -262,7 +275,7 @@ START_TEST(a_port_that_stays_is_an_error_and_asked_again)
     }
     ck_assert_uint_ge(detaches, 4);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert_str_eq(text, "port 3 was not released; check the kernel log");
+    ck_assert_str_eq(text, "1-1: port 3 was not released; check the kernel log");
 }
 END_TEST
 
@@ -298,7 +311,7 @@ START_TEST(the_fruit_of_a_former_lifes_intent_is_known_by_its_mark)
     see(1, YK_USBIP_IN_USE, "1-1", 2, 78); /* imported by another agent */
     see(2, YK_USBIP_IN_USE, "1-1", 1, 79);
     want(0);
-    next(true, T0);
+    yk_usbip_next(&reconciler, &seen, true, T0);
     ck_assert_uint_eq(reconciler.journal.count, 1);
     ck_assert_uint_eq(reconciler.journal.entries[0].port, 2);
     ck_assert_int_eq(reconciler.journal.entries[0].stage, YK_USBIP_MADE);
@@ -406,32 +419,118 @@ START_TEST(each_attach_has_another_mark)
 }
 END_TEST
 
-START_TEST(a_partial_failure_detaches_what_this_attempt_made_and_no_more)
+START_TEST(a_busy_device_neither_delays_nor_releases_another)
 {
-    struct yk_usbip_action action;
+    begin();
+    want(2);
+    come_to_attach();
+    end_tool("1-1 is busy", true);
+    save(true, T0);
+    come_to_attach();
+    ck_assert_str_eq(reconciler.journal.entries[0].target.busid, "1-2");
+    end_tool("", false);
+    see(0, YK_USBIP_IN_USE, "1-2", reconciler.journal.entries[0].target.mark, 5);
+    for (yk_time now = T0; now < T0 + 10 * YK_SECOND; now += YK_USBIP_SCAN) {
+        struct yk_usbip_action action = next(true, now);
 
+        ck_assert_int_ne(action.what, YK_USBIP_DETACH);
+        if (action.what == YK_USBIP_SAVE) {
+            yk_usbip_saved(&reconciler, "journal", "", now);
+        } else if (action.what == YK_USBIP_ATTACH) {
+            end_tool("1-1 is busy", true);
+        }
+    }
+    ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
+    ck_assert_str_eq(text, "1-1 is busy");
+    ck_assert_int_eq(reconciler.journal.entries[0].stage, YK_USBIP_HELD);
+}
+END_TEST
+
+START_TEST(a_lost_device_does_not_wait_for_the_retry_of_a_failed_one)
+{
     begin();
     know(YK_USBIP_HELD, "1-1", 3);
     see(3, YK_USBIP_IN_USE, "1-1", 1, 13);
     want(2);
-    come_to_attach(); /* 1-2 alone is missing */
-    end_tool("1-2 is not exported", false);
-    expect(YK_USBIP_SAVE, true, T0);
-    yk_usbip_saved(&reconciler, "journal", "", T0);
-    ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert_str_eq(text, "1-2 is not exported");
-    ck_assert_int_eq(next(false, T0).what, YK_USBIP_WAIT); /* 1-1 was imported before */
-    reconciler.journal.entries[0].now.attempt = ++reconciler.attempt;
-    reconciler.failure[0] = 0;
-    reconciler.trying = true; /* as if this attempt had made it */
     come_to_attach();
     end_tool("1-2 is not exported", false);
-    action = next(true, T0);
-    ck_assert_int_eq(action.what, YK_USBIP_SAVE);
-    yk_usbip_saved(&reconciler, "journal", "", T0);
-    action = next(false, T0);
+    save(true, T0);
+    next(false, T0);
+    ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
+    clear_sight();
+    save(false, T0);
+    come_to_attach();
+    ck_assert_str_eq(reconciler.journal.entries[0].target.busid, "1-1");
+}
+END_TEST
+
+/* Starts to flush 1-2 on port 4, which has left the list. 1-1 is wanted. */
+static void start_flush(void)
+{
+    struct yk_usbip_action action;
+
+    begin();
+    know(YK_USBIP_HELD, "1-2", 4);
+    see(4, YK_USBIP_IN_USE, "1-2", 1, 14);
+    want(1);
+    action = yk_usbip_next(&reconciler, &seen, false, T0);
+    ck_assert_int_eq(action.what, YK_USBIP_FLUSH);
+    snprintf(action.entry->now.mount, sizeof action.entry->now.mount, "/mnt");
+}
+
+START_TEST(a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device)
+{
+    const yk_time limit = T0 + YK_USBIP_FLUSH_LIMIT;
+
+    start_flush();
+    come_to_attach();
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit - 1).what, YK_USBIP_WAIT);
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit).what, YK_USBIP_DETACH);
+    ck_assert_str_eq(log_text, "1-2 was detached while mounted at /mnt without a complete flush "
+                               "(timed out after 30 s); check its file system\n");
+    yk_usbip_expire_notice(&reconciler, limit + YK_USBIP_NOTICE - 1);
+    ck_assert(yk_faults_equal(yk_usbip_verdict_faults(&reconciler, verdict()),
+                              YK_FAULTS(YK_FAULT_USB_NOT_FLUSHED)));
+    ck_assert_ptr_nonnull(strstr(text, "without a complete flush"));
+    yk_usbip_expire_notice(&reconciler, limit + YK_USBIP_NOTICE);
+    ck_assert(!yk_faults_any(yk_usbip_verdict_faults(&reconciler, verdict())));
+}
+END_TEST
+
+START_TEST(a_device_that_returns_to_the_list_is_flushed_again_before_its_detach)
+{
+    const struct yk_usbip_media back = {.count = 1, .targets = {target_of("1-2", 0)}}, none = {0};
+    const yk_time later = T0 + YK_SECOND;
+
+    start_flush();
+    yk_usbip_want(&reconciler, &back, later);
+    yk_usbip_want(&reconciler, &none, later);
+    ck_assert_int_eq(yk_usbip_next(&reconciler, &seen, false, later).what, YK_USBIP_FLUSH);
+    yk_usbip_flushed(&reconciler, 4, T0, 0); /* the first one */
+    expect(YK_USBIP_WAIT, false, later);
+    yk_usbip_flushed(&reconciler, 4, later, 0);
+    expect(YK_USBIP_DETACH, false, later);
+    ck_assert_str_eq(log_text, "1-2 was flushed and detached while mounted at /mnt; unmount it\n");
+}
+END_TEST
+
+START_TEST(an_unreachable_host_releases_only_hid_devices_even_while_the_tool_runs)
+{
+    struct yk_usbip_action action;
+
+    begin();
+    know(YK_USBIP_HELD, "1-1", 3)->now.is_cut_off = true;
+    know(YK_USBIP_HELD, "1-2", 4)->now.is_cut_off = true;
+    see(3, YK_USBIP_IN_USE, "1-1", 1, 13);
+    see(4, YK_USBIP_IN_USE, "1-2", 1, 14)->has_hid = true;
+    want(2);
+    /* Its flush does not end, as for a keyboard with a disk in it. */
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, T0).what, YK_USBIP_FLUSH);
+    action = yk_usbip_next_release(&reconciler, &seen, T0);
     ck_assert_int_eq(action.what, YK_USBIP_DETACH);
-    ck_assert_uint_eq(action.port, 3);
+    ck_assert_uint_eq(action.port, 4);
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, T0).what, YK_USBIP_WAIT);
+    ck_assert_ptr_nonnull(strstr(log_text, "(host 10.77.0.1 is unreachable)"));
 }
 END_TEST
 
@@ -444,6 +543,7 @@ START_TEST(a_device_that_never_appears_is_let_go_and_told)
     expect(YK_USBIP_WAIT, false, T0 + YK_USBIP_APPEAR - 1);
     expect(YK_USBIP_DETACH, false, T0 + YK_USBIP_APPEAR);
     clear_sight();
+    save(false, T0 + YK_USBIP_APPEAR);
     next(false, T0 + YK_USBIP_APPEAR);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
     ck_assert(strstr(text, "the device did not appear") != NULL);
@@ -460,9 +560,13 @@ START_TEST(what_is_under_way_belongs_to_the_attempt_that_asks_again)
     come_to_attach();
     yk_usbip_want(&reconciler, &media, T0); /* while the tool runs */
     end_tool("1-1 is not exported", false);
+    save(true, T0);
+    come_to_attach();
+    end_tool("1-2 is not exported", false);
+    save(true, T0);
     next(true, T0);
     ck_assert_int_eq(verdict(), YK_REPORT_ERROR);
-    ck_assert_str_eq(text, "1-1 is not exported");
+    ck_assert_str_eq(text, "1-1 is not exported; 1-2 is not exported");
 }
 END_TEST
 
@@ -594,7 +698,11 @@ int main(void)
         the_intent_is_durable_before_the_tool_is_called_and_the_fact_behind_it,
         without_a_durable_intent_the_tool_is_not_called,
         each_attach_has_another_mark,
-        a_partial_failure_detaches_what_this_attempt_made_and_no_more,
+        a_busy_device_neither_delays_nor_releases_another,
+        a_lost_device_does_not_wait_for_the_retry_of_a_failed_one,
+        a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device,
+        a_device_that_returns_to_the_list_is_flushed_again_before_its_detach,
+        an_unreachable_host_releases_only_hid_devices_even_while_the_tool_runs,
         a_device_that_never_appears_is_let_go_and_told,
         what_is_under_way_belongs_to_the_attempt_that_asks_again,
         an_intent_for_what_is_not_wanted_any_more_is_dropped_before_the_tool,
