@@ -1,10 +1,8 @@
 #include "setup/ask.h"
 
 #include <assert.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <unistd.h>
 
 #include "base/redact.h"
@@ -66,36 +64,6 @@ bool yk_ask_checked(const char **value, const char *question, const char *usual,
             return good;
         }
         yk_print_error("%s", why->text);
-    }
-    return false;
-}
-
-/* A terminal delivers one line per read, so no answer waits in the buffer of stdin. */
-static const char *read_answer_within(int seconds)
-{
-    struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
-
-    if (poll(&input, 1, seconds * 1000) == 0) {
-        fputc('\n', stderr);
-        return NULL;
-    }
-    return read_answer();
-}
-
-bool yk_ask_yes(const char *question, int seconds)
-{
-    assert(yk_can_ask());
-    for (int tries = 0; tries < YK_ASK_TRIES_MAX; tries++) {
-        const char *answer;
-
-        fprintf(stderr, "%s (yes or no; no answer in %d s means no) [yes]: ", question, seconds);
-        answer = read_answer_within(seconds);
-        if (answer != NULL && strncasecmp(answer, "yes", strlen(answer)) == 0) {
-            return true;
-        }
-        if (answer == NULL || strncasecmp(answer, "no", strlen(answer)) == 0) {
-            break;
-        }
     }
     return false;
 }

@@ -20,9 +20,6 @@ bool yk_ask(const char **value, const char *question, const char *usual, const c
 bool yk_ask_checked(const char **value, const char *question, const char *usual,
                     const char *missing, bool (*check)(const char *value, struct yk_refusal *why),
                     struct yk_refusal *why);
-/* Asks a question that older scripts do not expect. An empty answer means yes; the end of the
- * input, or `seconds` without an answer, means no. Requires yk_can_ask. */
-bool yk_ask_yes(const char *question, int seconds);
 
 /* Stores what the user typed as a string member. False and `why` when the text is not UTF-8. */
 bool yk_answer_store(json_t *object, const char *member, const char *text, struct yk_refusal *why);

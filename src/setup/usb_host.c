@@ -10,13 +10,11 @@
 #include "drivers/usbip/in_use.h"
 #include "drivers/usbip/producer_settings.h"
 #include "drivers/usbip/sysfs.h"
-#include "setup/ask.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
 #include "setup/usb_socket.h"
 
 #define PORTS_MAX 64 /* that are tried */
-#define ANSWER_SECONDS 20
 #define DAEMON_UNITS "/etc/systemd/system/*.wants/usbipd*"
 #define HOW_TO_ENCRYPT "replace \"usbipd\": true with \"encrypt\": true in %s and restart its agent"
 
@@ -301,18 +299,6 @@ static bool check_plain(const struct host *host)
     return yk_draft_need_package(yk_file_is_program(yk_usbip_paths->tool), "usbip", host->why);
 }
 
-/* The question comes last and expires, because scripts that answer the others do not expect it. */
-static bool wants_encryption(const struct host *host, const struct yk_options *options,
-                             bool has_key)
-{
-    if (options->encrypt || options->devices != NULL || options->sockets != NULL) {
-        return options->encrypt;
-    }
-    return has_key && find_other(host, false) == NULL &&
-           yk_ask_yes("Encrypt, so that only hosts of this site can use the devices",
-                      ANSWER_SECONDS);
-}
-
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
                      const struct yk_network *network, bool has_key, struct yk_refusal *why)
 {
@@ -325,12 +311,10 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
     good = read_settings(&host.added, draft->driver, why) && yk_inventory_lock(why) &&
            load_others(&host) && check_devices(&host);
     if (good) {
-        bool encrypts = wants_encryption(&host, options, has_key);
-
-        good = encrypts ? check_encrypted(&host, has_key) : check_plain(&host);
+        good = options->encrypt ? check_encrypted(&host, has_key) : check_plain(&host);
         json_object_update_new(draft->driver,
-                               json_pack("{s:b, s:i}", encrypts ? "encrypt" : "usbipd", true,
-                                         "port", find_port(&host)));
+                               json_pack("{s:b, s:i}", options->encrypt ? "encrypt" : "usbipd",
+                                         true, "port", find_port(&host)));
     }
     free(host.others);
     return good;

@@ -177,8 +177,7 @@ def test_a_terminal_is_asked_for_what_is_missing(lab):
         os.close(theirs)
         said = b""
         for question, answer in ((b"Kind (", b"keyboard"), (b"is unknown", b"usb-device"),
-                                 (b"Node ID", b" kvm-1 "), (b"Display name", b""), (b"Devices (", b"046d:c31c"),
-                                 (b"Encrypt", b"no")):
+                                 (b"Node ID", b" kvm-1 "), (b"Display name", b""), (b"Devices (", b"046d:c31c")):
             while question not in said:
                 said += os.read(ours, 4096)
             os.write(ours, answer + b"\n")

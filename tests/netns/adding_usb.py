@@ -37,13 +37,13 @@ def configure(box, node_id, **driver):
     box.write(f"{node_id}.json", {"node": {"role": "producer", "kind": "usb"}, "driver": {"type": "usbip", **driver}})
 
 
-def answer(box, node_id, *answers):
+def answer(box, node_id, typed, *words):
     """Types all answers at once, as a script does. Returns what the terminal showed."""
     ours, theirs = os.openpty()
-    with subprocess.Popen(box.host.inside([agent.YOKE, "add", "usb-device", node_id, "--no-service"]), stdin=theirs,
-                          stdout=theirs, stderr=theirs, env={**os.environ, **box.env}) as process:
+    with subprocess.Popen(box.host.inside([agent.YOKE, "add", "usb-device", node_id, "--no-service", *words]),
+                          stdin=theirs, stdout=theirs, stderr=theirs, env={**os.environ, **box.env}) as process:
         os.close(theirs)
-        os.write(ours, b"".join(answers))
+        os.write(ours, typed)
         shown = b""
         try:
             while chunk := os.read(ours, 4096):
@@ -133,15 +133,11 @@ def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
     true("usbipd is running" in done.err and "systemctl disable --now usbipd.service" in done.err, done.err)
 
 
-def test_a_terminal_lists_sockets_and_encrypts_by_default(lab):
+def test_a_terminal_lists_sockets_and_asks_only_for_the_devices(lab):
     box = desk(lab)
-    shown = answer(box, "a", b"046d:c31c, socket:1-3\n", b"\n")
-    true("socket:1-3  Keys" in shown and "empty sockets: 1-3.2, 1-2, 1-4\r" in shown, shown)
-    equal((written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["encrypt"]), (["1-3"], True), "the source")
-
-
-def test_a_script_that_does_not_answer_gets_a_plain_source(lab):
-    box = desk(lab)
-    shown = answer(box, "a", b"046d:c31c\n")
-    true("Encrypt" in shown and WARNING in shown and written(box, "a")["driver"]["usbipd"], shown)
-    true("Encrypt" not in answer(box, "b", b"046d:c077\n"), "no question beside a plain source")
+    shown = answer(box, "a", b"046d:c31c, socket:1-3\n")
+    true("socket:1-3  Keys" in shown and "empty sockets: 1-3.2, 1-2, 1-4\r" in shown and WARNING in shown, shown)
+    equal((written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["usbipd"]), (["1-3"], True), "the source")
+    exits(box.yoke("remove", "a"), 0, "remove")
+    true(WARNING not in answer(box, "b", b"socket:1-3\n", "--encrypt"), "no warning")
+    true(written(box, "b")["driver"]["encrypt"], "the transport")
