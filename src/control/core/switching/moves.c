@@ -70,7 +70,7 @@ static void refuse_several(struct yk_switch_line *line)
 }
 
 /* A locked port counts if the caller has selected it, but it takes nothing from a follower. */
-static bool is_rival(const struct yk_switch_line *line, const struct yk_switch_line *other)
+static bool is_conflict(const struct yk_switch_line *line, const struct yk_switch_line *other)
 {
     bool goes = other->result <= YK_RESULT_ERROR || other->result == YK_RESULT_WAITING ||
                 other->result == YK_RESULT_UNANSWERED;
@@ -86,7 +86,7 @@ static bool admit_alone(struct yk_switch_line *line)
     bool is_alone = true;
 
     for (struct yk_switch_line *other = line->of->lines; other != NULL; other = other->next) {
-        if (is_rival(line, other)) {
+        if (is_conflict(line, other)) {
             is_alone = false;
             if (other->result == YK_RESULT_OPEN && !line->is_follower) {
                 refuse_several(other);
