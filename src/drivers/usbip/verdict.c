@@ -114,8 +114,8 @@ static void add_failures(char text[YK_USBIP_TEXT_MAX], const struct yk_usbip_rec
     }
 }
 
-static enum yk_report judge(const struct yk_usbip_reconciler *reconciler,
-                            const struct yk_usbip_seen *seen, char text[YK_USBIP_TEXT_MAX])
+static enum yk_report find_verdict(const struct yk_usbip_reconciler *reconciler,
+                                   const struct yk_usbip_seen *seen, char text[YK_USBIP_TEXT_MAX])
 {
     const struct yk_usbip_entry *unwanted = find_unwanted(reconciler);
     enum yk_report verdict = YK_REPORT_PENDING;
@@ -149,7 +149,7 @@ enum yk_report yk_usbip_verdict(const struct yk_usbip_reconciler *reconciler,
     enum yk_report verdict;
 
     text[0] = 0;
-    verdict = judge(reconciler, seen, text);
+    verdict = find_verdict(reconciler, seen, text);
     if (reconciler->notice.fault != YK_FAULT_NONE) {
         yk_append(text, YK_USBIP_TEXT_MAX, "; ", "%s", reconciler->notice.text);
     }
