@@ -26,6 +26,18 @@ struct yk_driver_facts {
     const char *state_file;
 };
 
+/* A consumer as it last announced itself, for a USB source. */
+struct yk_driver_port {
+    struct yk_id id;
+    uint8_t address[4]; /* of its host; zero: not known */
+    bool is_live;
+    bool is_paired; /* with this producer */
+    enum yk_state state;
+    struct yk_slice error;
+};
+/* `port` is valid during the call. */
+typedef void yk_driver_port_found(void *context, const struct yk_driver_port *port);
+
 /* What the shell provides to a driver between open and closed. */
 struct yk_driver_env {
     struct yk_driver_facts site;
@@ -45,8 +57,9 @@ struct yk_driver_env {
     /* The device has taken the last command of `set_power`, or the driver has given up on it.
      * Never called from inside `set_power`, nor for a command that was withdrawn. */
     void (*power_done)(void *host);
-    /* True when a live consumer announces a pairing with this producer. */
-    bool (*is_paired)(void *host);
+    /* Calls `found` for each known USB port, and for any other consumer that is paired with this
+     * producer. */
+    void (*each_port)(void *host, yk_driver_port_found *found, void *context);
     /* Writes one line to the local log. */
     __attribute__((format(printf, 3, 4))) void (*log)(void *host, enum yk_log_level level,
                                                       const char *format, ...);

@@ -69,8 +69,7 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
     return node;
 }
 
-/* True when a live consumer announces that it is paired with this producer. */
-static bool is_paired(void *owner)
+static void each_port(void *owner, yk_driver_port_found *found, void *context)
 {
     const struct yk_agent_node *node = owner;
     const struct yk_peer *peer = NULL;
@@ -78,12 +77,19 @@ static bool is_paired(void *owner)
 
     yk_node_view(node->core, &view);
     while ((peer = yk_peers_next(view.peers, peer)) != NULL) {
-        if (peer->presence == YK_PRESENCE_LIVE && peer->role == YK_ROLE_CONSUMER &&
-            yk_id_equal(&peer->pairing.producer, &node->config->id)) {
-            return true;
+        bool is_paired = yk_id_equal(&peer->pairing.producer, &node->config->id);
+
+        if (peer->role == YK_ROLE_CONSUMER && (is_paired || peer->kind == YK_KIND_USB)) {
+            struct yk_driver_port port = {.id = peer->entry.id,
+                                          .is_live = peer->presence == YK_PRESENCE_LIVE,
+                                          .is_paired = is_paired,
+                                          .state = peer->state,
+                                          .error = yk_peer_text(peer).err};
+
+            memcpy(port.address, yk_peer_host(peer), sizeof port.address);
+            found(context, &port);
         }
     }
-    return false;
 }
 
 bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
@@ -101,7 +107,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
                              &node->log, node, yk_agent_reported, why)) {
         return false;
     }
-    node->host.is_paired = is_paired;
+    node->host.each_port = each_port;
     yk_agent_settings_open(node, yk_agent_pump);
     return true;
 }

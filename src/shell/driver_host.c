@@ -70,11 +70,13 @@ static void on_power_done(void *host_)
     host->power_done(host->owner);
 }
 
-static bool is_paired(void *host_)
+static void each_port(void *host_, yk_driver_port_found *found, void *context)
 {
     struct yk_driver_host *host = host_;
 
-    return host->is_paired != NULL && host->is_paired(host->owner);
+    if (host->each_port != NULL) {
+        host->each_port(host->owner, found, context);
+    }
 }
 
 __attribute__((format(printf, 3, 4))) static void log_line(void *host_, enum yk_log_level level,
@@ -114,7 +116,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .request_key_frame = on_damage,
                                 .changed = on_change,
                                 .power_done = on_power_done,
-                                .is_paired = is_paired,
+                                .each_port = each_port,
                                 .log = log_line};
     int error;
 

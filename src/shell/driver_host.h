@@ -49,7 +49,8 @@ struct yk_driver_host {
     bool has_media;       /* not fetched yet */
     size_t media_size;
     uint8_t media[YK_FRAME_MAX];
-    bool (*is_paired)(void *owner);   /* set by the owner after yk_driver_host_open */
+    /* set by the owner after yk_driver_host_open */
+    void (*each_port)(void *owner, yk_driver_port_found *found, void *context);
     void (*will_attach)(void *owner); /* likewise; called directly before the driver's attach */
     void (*power_done)(void *owner);  /* likewise; must not call the driver */
     void (*closed)(void *owner);

@@ -114,6 +114,10 @@ static void update_hold(struct yk_usbip_binder *binder, struct yk_usbip_item *it
             item->let_go = item->seen.devnum;
         }
     }
+    if (before != YK_USBIP_NOT_OURS && item->hold == YK_USBIP_NOT_OURS) {
+        item->failed = YK_USBIP_REST; /* the next device starts afresh */
+        item->use[0] = 0;
+    }
     if (bound || (item->seen.present && item->seen.devnum != item->let_go)) {
         item->let_go = 0;
     }
@@ -130,6 +134,18 @@ static void update_traffic(struct yk_usbip_item *item, bool paired, yk_time now)
     item->urbs = item->seen.urbs;
 }
 
+static void update_recheck(struct yk_usbip_item *item, yk_time now)
+{
+    if (item->failed != YK_USBIP_ACQUIRE || item->use[0] == 0) {
+        item->recheck_at = 0;
+    } else if (item->recheck_at == 0) {
+        item->recheck_at = now + YK_USBIP_RECHECK;
+    } else if (now >= item->recheck_at) {
+        item->failed = YK_USBIP_REST;
+        item->recheck_at = 0;
+    }
+}
+
 void yk_usbip_binder_see(struct yk_usbip_binder *binder, bool paired, yk_time now)
 {
     for (size_t i = 0; i < binder->count; i++) {
@@ -140,6 +156,7 @@ void yk_usbip_binder_see(struct yk_usbip_binder *binder, bool paired, yk_time no
         }
         update_hold(binder, item);
         update_traffic(item, paired, now);
+        update_recheck(item, now);
     }
     binder->looked = true;
 }
@@ -195,7 +212,8 @@ static enum yk_usbip_step next_to_bind(struct yk_usbip_binder *binder, struct yk
 static bool needs_rebinding(const struct yk_usbip_binder *binder, const struct yk_usbip_item *item)
 {
     return item->hold == YK_USBIP_BOUND && item->failed == YK_USBIP_REST &&
-           (item->seen.status == YK_USBIP_EXPORT_BROKEN || (binder->reclaim && item->quiet));
+           (item->seen.status == YK_USBIP_EXPORT_BROKEN || item->abandoned ||
+            (binder->reclaim && item->quiet));
 }
 
 static enum yk_usbip_step next_to_return(struct yk_usbip_binder *binder, struct yk_usbip_item *item)
@@ -270,10 +288,13 @@ void yk_usbip_binder_done(struct yk_usbip_binder *binder, struct yk_usbip_item *
         item->failed = step;
     } else if (step == YK_USBIP_BIND) {
         item->hold = YK_USBIP_BOUND;
+        item->last_bound = item->devnum;
+        item->use[0] = 0;
         binder->dirty = true;
     } else if (step == YK_USBIP_UNBIND) {
         item->hold = YK_USBIP_TAKING;
         item->quiet_since = 0;
+        item->abandoned = false;
     } else if (step == YK_USBIP_REMOVE || step == YK_USBIP_RETURN) {
         item->hold = YK_USBIP_NOT_OURS;
         item->entered = false;
@@ -340,8 +361,9 @@ static void describe_mismatch(const struct yk_usbip_item *item, char *text, size
     if (!seen->present) {
         snprintf(text, capacity, "%s: not plugged in", item->busid);
     } else if (seen->hub) {
-        snprintf(text, capacity, "%s: is a hub; specify the devices connected to it, such as %s.1",
-                 item->busid, item->busid);
+        snprintf(text, capacity,
+                 "%s: is a hub; to export the devices behind it, list it in driver.sockets",
+                 item->busid);
     } else if (seen->imported) {
         snprintf(text, capacity,
                  "%s: is an imported device; export it from the host it is plugged into",
@@ -362,6 +384,8 @@ bool yk_usbip_item_problem(const struct yk_usbip_binder *binder, const struct yk
         snprintf(text, capacity, "kernel module usbip-host is missing; run modprobe usbip-host");
     } else if (!yk_usbip_item_is_right(item)) {
         describe_mismatch(item, text, capacity);
+    } else if (item->use[0] != 0) {
+        snprintf(text, capacity, "%s: not exported: %s", item->busid, item->use);
     } else if (item->failed != YK_USBIP_REST) {
         describe_failure(item, text, capacity);
     } else if (yk_usbip_item_is_bound(item) && item->seen.status == YK_USBIP_EXPORT_BROKEN &&

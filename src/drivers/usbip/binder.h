@@ -4,6 +4,7 @@
 #pragma once
 
 #include "drivers/usbip/busid.h"
+#include "drivers/usbip/in_use.h"
 #include "drivers/usbip/media.h"
 
 #define YK_USBIP_TABLE_MAX 16 /* busids that the table of usbip-host holds */
@@ -15,6 +16,7 @@
 #define YK_USBIP_HOST_DRIVER "usbip-host"
 /* An import without traffic or pairing for so long has lost its importer. */
 #define YK_USBIP_QUIET (10 * YK_SECOND)
+#define YK_USBIP_RECHECK (2 * YK_SECOND) /* pause between checks of a device that the host uses */
 
 enum yk_usbip_export_status {
     YK_USBIP_EXPORT_FREE = 1,
@@ -77,7 +79,11 @@ struct yk_usbip_item {
     uint32_t let_go;           /* devnum of a device that somebody else unbound; 0: none */
     uint32_t urbs;             /* number of transfers at the last scan */
     yk_time quiet_since;
-    bool quiet; /* imported, without traffic and pairing for YK_USBIP_QUIET */
+    bool quiet;                 /* imported, without traffic and pairing for YK_USBIP_QUIET */
+    bool abandoned;             /* its importer has lost it, and a port waits (importers.h) */
+    uint32_t last_bound;        /* devnum of the last device that we bound here; 0: none */
+    char use[YK_USBIP_USE_MAX]; /* why ACQUIRE left it to the host; "": it did not */
+    yk_time recheck_at;         /* when ACQUIRE is tried again; 0: not scheduled */
 };
 
 struct yk_usbip_binder {

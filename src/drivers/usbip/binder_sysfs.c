@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file.h"
+
 #define WORD_MAX 256 /* bytes of a file with a single value */
 #define TABLE_MAX 4096
 #define CLASS_HUB 9
@@ -171,7 +173,7 @@ int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
                         const struct yk_usbip_paths *paths)
 {
     const char *host = paths->host_driver;
-    char path[PATH_MAX], text[YK_USBIP_BUSID_MAX + sizeof "add "];
+    char path[PATH_MAX], driver[PATH_MAX], text[YK_USBIP_BUSID_MAX + sizeof "add "];
     int size = 0;
 
     snprintf(text, sizeof text, "%s%s", step == YK_USBIP_ENTER ? "add " : "", busid);
@@ -183,7 +185,12 @@ int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
         size = snprintf(path, sizeof path, "%s/rebind", host);
         break;
     case YK_USBIP_ACQUIRE:
-        size = snprintf(path, sizeof path, "%s/%s/driver/unbind", paths->devices, busid);
+        /* Another source may bind it at any moment, so name the driver that it is taken from. */
+        read_link(paths->devices, busid, "/driver", driver);
+        if (strcmp(yk_file_base(driver), YK_USBIP_HOST_DRIVER) == 0) {
+            return EBUSY;
+        }
+        size = snprintf(path, sizeof path, "%s/%s/%s/unbind", paths->devices, busid, driver);
         break;
     case YK_USBIP_BIND:
         size = snprintf(path, sizeof path, "%s/bind", host);

@@ -20,7 +20,7 @@ static bool belongs_to_another(const struct search *search, const char *busid,
         bool is_more_exact = other->is_anywhere && other->identity.serial[0] != 0 &&
                              search->export->identity.serial[0] == 0;
 
-        if (strcmp(other->busid, busid) == 0 ||
+        if ((!other->is_in_socket && strcmp(other->busid, busid) == 0) ||
             (is_more_exact && yk_usbip_device_is(device, &other->identity))) {
             return true;
         }

@@ -1,6 +1,7 @@
 /* The producer's driver. It scans its devices, asks the binder for the next step, performs it in
  * a thread, and announces the devices that are bound. */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -9,6 +10,7 @@
 #include "base/saver.h"
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/importers.h"
 #include "drivers/usbip/locate.h"
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/producer_daemon.h"
@@ -32,6 +34,8 @@ struct producer {
     bool loaded;               /* the journal was read */
     struct yk_usbip_binder binder;
     struct yk_usbip_view view;
+    struct yk_usbip_skipped skipped;
+    struct yk_usbip_importers importers;
     struct yk_saver saver;
     struct {
         struct yk_work work;
@@ -39,6 +43,7 @@ struct producer {
         enum yk_usbip_step step;
         struct yk_usbip_item *item;
         int error;
+        char use[YK_USBIP_USE_MAX];
     } act;
     struct yk_usbip_daemon daemon;
     bool answered;         /* the call with this generation was answered by a report */
@@ -55,20 +60,24 @@ static void drive(struct producer *self);
 
 /* ---- media */
 
+static bool find_control_address(const struct producer *self, struct in_addr *address)
+{
+    struct yk_refusal why;
+    struct in_addr group;
+    int ifindex;
+
+    memcpy(&group, self->env.site.control_group, sizeof group);
+    return yk_interface_find(self->control_interface, &ifindex, address, &why) &&
+           (ifindex != 0 || yk_interface_towards(group, &ifindex, address)) && address->s_addr != 0;
+}
+
 /* Finds the address that consumers connect to; "" while there is none. */
 static void find_host(const struct producer *self, char host[INET_ADDRSTRLEN])
 {
-    struct yk_refusal why;
-    struct in_addr address, group;
-    int ifindex;
+    struct in_addr address;
 
     snprintf(host, INET_ADDRSTRLEN, "%s", self->settings.host);
-    if (host[0] != 0) {
-        return;
-    }
-    memcpy(&group, self->env.site.control_group, sizeof group);
-    if (yk_interface_find(self->control_interface, &ifindex, &address, &why) &&
-        (ifindex != 0 || yk_interface_towards(group, &ifindex, &address)) && address.s_addr != 0) {
+    if (host[0] == 0 && find_control_address(self, &address)) {
         inet_ntop(AF_INET, &address, host, INET_ADDRSTRLEN);
     }
 }
@@ -78,6 +87,7 @@ static struct yk_usbip_facts facts_of(const struct producer *self, const char *h
     return (struct yk_usbip_facts){.settings = &self->settings,
                                    .binder = &self->binder,
                                    .view = &self->view,
+                                   .skipped = &self->skipped,
                                    .host = host,
                                    .interface = self->control_interface,
                                    .trouble = self->trouble.text,
@@ -123,7 +133,9 @@ static void report_state(struct producer *self, bool again)
     char host[INET_ADDRSTRLEN], text[YK_USBIP_MESSAGE_MAX];
     enum yk_report status = YK_REPORT_PENDING;
     struct yk_usbip_facts facts;
-    bool waits = is_working(self) || yk_usbip_binder_is_unsettled(&self->binder);
+    bool rechecks =
+        self->act.busy && self->act.item->use[0] != 0; /* the problem stands meanwhile */
+    bool waits = (is_working(self) && !rechecks) || yk_usbip_binder_is_unsettled(&self->binder);
 
     if (self->answered && yk_usbip_binder_is_unsettled(&self->binder)) {
         if (again) {
@@ -161,11 +173,28 @@ static void report_state(struct producer *self, bool again)
 
 /* ---- steps */
 
+/* Until the control interface is up, any device may turn out to be its network adapter. */
+static bool host_needs(const struct producer *self, const char *busid, char why[YK_USBIP_USE_MAX])
+{
+    struct in_addr address;
+
+    if (!find_control_address(self, &address)) {
+        snprintf(why, YK_USBIP_USE_MAX, "the control interface is not up; check the network");
+        return true;
+    }
+    return yk_usbip_is_in_use(busid, self->control_interface, self->env.site.control_group,
+                              self->paths, why);
+}
+
 static void act(void *owner)
 {
     struct producer *self = owner;
+    const char *busid = self->act.item->busid;
 
-    self->act.error = yk_usbip_binder_act(self->act.step, self->act.item->busid, self->paths);
+    self->act.use[0] = 0;
+    self->act.error = self->act.step == YK_USBIP_ACQUIRE && host_needs(self, busid, self->act.use)
+                          ? EBUSY
+                          : yk_usbip_binder_act(self->act.step, busid, self->paths);
 }
 
 static void report_step(const struct producer *self)
@@ -187,10 +216,14 @@ static void report_step(const struct producer *self)
 static void acted(void *owner)
 {
     struct producer *self = owner;
+    bool is_repeated = self->act.use[0] != 0 && strcmp(self->act.use, self->act.item->use) == 0;
 
     self->act.busy = false;
+    memcpy(self->act.item->use, self->act.use, sizeof self->act.use);
     yk_usbip_binder_done(&self->binder, self->act.item, self->act.step, self->act.error);
-    report_step(self);
+    if (!is_repeated) {
+        report_step(self);
+    }
     drive(self);
 }
 
@@ -223,11 +256,15 @@ static void start_step(struct producer *self, enum yk_usbip_step step, struct yk
 
 static void scan(struct producer *self)
 {
+    yk_time now = uv_hrtime();
+
     if (self->loaded) {
         yk_usbip_locate(&self->settings, &self->binder, self->paths);
+        yk_usbip_sockets_update(&self->settings, &self->binder, self->paths, &self->skipped);
     }
     yk_usbip_binder_scan(&self->binder, self->paths);
-    yk_usbip_binder_see(&self->binder, self->env.is_paired(self->env.host), uv_hrtime());
+    yk_usbip_importers_update(&self->importers, &self->binder, now);
+    yk_usbip_binder_see(&self->binder, self->importers.has_paired_port, now);
 }
 
 static void on_settle_timer(uv_timer_t *timer)
@@ -277,6 +314,7 @@ static void close_when_done(struct producer *self)
         return;
     }
     if (self->out_of_time || yk_usbip_release_text(&facts, &status, text)) {
+        yk_usbip_importers_close(&self->importers);
         self->handles = 2;
         uv_close((uv_handle_t *)&self->limit, on_timer_closed);
         uv_close((uv_handle_t *)&self->again, on_timer_closed);
@@ -390,6 +428,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     yk_saver_init(&self->saver, self->settings.journal_file, self, saved);
     yk_usbip_view_init(&self->view, self->paths, self->settings.port, &self->binder, self,
                        view_seen);
+    yk_usbip_importers_init(&self->importers, &self->env, &self->settings, self->paths);
     yk_usbip_daemon_init(&self->daemon, &self->env, self->settings.port, self, daemon_changed);
     load(self);
     return true;
@@ -447,6 +486,15 @@ static const char *longest_media(void *context)
     return self->longest;
 }
 
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    const struct producer *self = context;
+
+    if (self->importers.has_stranger) {
+        yk_faults_add(&out->faults, YK_FAULT_USB_UNKNOWN_IMPORTER);
+    }
+}
+
 static void survey(void *context, void (*note)(const char *line))
 {
     struct producer *self = context;
@@ -465,6 +513,7 @@ const struct yk_driver_ops yk_driver_usbip_producer = {
     .attach = attach,
     .detach = detach,
     .poll = poll_driver,
+    .describe = describe,
     .close = close_driver,
     .free = free,
 };

@@ -22,6 +22,21 @@ static void on_end(struct yk_usbip_daemon *daemon, const char *text)
     daemon->process = NULL;
 }
 
+/* The agent's own polls would exhaust the log's rate limit, which counts each format separately. */
+static void log_output(const struct yk_driver_env *env, const char *text)
+{
+    static const char *const of_polls[] = {"connection from 127.0.0.1:", "request: 0x8005(",
+                                           "request 0x8005(", "exportable devices: "};
+
+    for (size_t i = 0; i < sizeof of_polls / sizeof *of_polls; i++) {
+        if (strstr(text, of_polls[i]) != NULL) {
+            env->log(env->host, YK_LOG_DEBUG, "poll of usbipd: %s", text);
+            return;
+        }
+    }
+    env->log(env->host, YK_LOG_INFO, "usbipd: %s", text);
+}
+
 static void on_process(void *owner, enum yk_process_event event, const char *text)
 {
     struct yk_usbip_daemon *daemon = owner;
@@ -29,7 +44,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     if (event == YK_PROCESS_ENDED) {
         on_end(daemon, text);
     } else if (event == YK_PROCESS_OUTPUT) {
-        daemon->env->log(daemon->env->host, YK_LOG_INFO, "usbipd: %s", text);
+        log_output(daemon->env, text);
         return;
     } else if (event == YK_PROCESS_OVERDUE && daemon->closing) {
         yk_process_abandon(daemon->process);

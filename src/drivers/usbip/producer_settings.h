@@ -10,7 +10,8 @@
 struct yk_usbip_export {
     char busid[YK_USBIP_BUSID_MAX + 1];
     struct yk_usbip_identity identity;
-    bool is_anywhere; /* no busid is configured: locate.h sets it */
+    bool is_anywhere;  /* no busid is configured: locate.h sets it */
+    bool is_in_socket; /* not configured: sockets.h adds and removes it */
 };
 
 struct yk_usbip_settings {

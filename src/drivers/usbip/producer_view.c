@@ -3,12 +3,12 @@
 #include <stdio.h>
 
 #include "drivers/usbip/list.h"
+#include "drivers/usbip/tcp_table.h"
 
 #define ASK_LIMIT_MS 15000         /* a local usbipd answers at once, but the host may be busy */
 #define ASK_AGAIN (10 * YK_SECOND) /* pause between requests while all devices are listed */
 #define ASK_SOON (1 * YK_SECOND)   /* pause while one is missing */
 #define PORT_TEXT_MAX 8
-#define LISTENING 0x0a /* the state of a socket, in the kernel's list */
 
 void yk_usbip_view_init(struct yk_usbip_view *view, const struct yk_usbip_paths *paths,
                         uint16_t port, const struct yk_usbip_binder *binder, void *owner,
@@ -71,24 +71,13 @@ static void ask(struct yk_usbip_view *view, uv_loop_t *loop, yk_time now)
     }
 }
 
-/* Returns a user other than root who listens at the port; 0: none. */
-static uid_t find_other_listener(const char *path, uint16_t port)
+static void note_listener(void *owner, const struct yk_usbip_tcp_socket *socket)
 {
-    FILE *list = fopen(path, "re");
-    unsigned at, state = LISTENING, user, found = 0;
-    char line[256];
+    struct yk_usbip_view *view = owner;
 
-    while (list != NULL && fgets(line, sizeof line, list) != NULL && found == 0 &&
-           state == LISTENING) { /* these come first */
-        if (sscanf(line, " %*u: %*[0-9A-F]:%4x %*s %2x %*s %*s %*s %u", &at, &state, &user) == 3 &&
-            state == LISTENING && at == port) {
-            found = user;
-        }
+    if (view->other_listener == 0) {
+        view->other_listener = socket->user;
     }
-    if (list != NULL) {
-        fclose(list);
-    }
-    return found;
 }
 
 /* USB/IP does not prove who answers, and its port is open to all users of this host. Whoever
@@ -96,13 +85,8 @@ static uid_t find_other_listener(const char *path, uint16_t port)
  * that types. */
 static void look_who_listens(struct yk_usbip_view *view)
 {
-    char path[64];
-
-    snprintf(path, sizeof path, "%s6", view->paths->tcp);
-    view->other_listener = find_other_listener(view->paths->tcp, view->port);
-    if (view->other_listener == 0) {
-        view->other_listener = find_other_listener(path, view->port);
-    }
+    view->other_listener = 0;
+    yk_usbip_tcp_each(view->paths, view->port, YK_USBIP_TCP_LISTENING, view, note_listener);
 }
 
 void yk_usbip_view_update(struct yk_usbip_view *view, uv_loop_t *loop, yk_time now)

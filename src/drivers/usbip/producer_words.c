@@ -7,11 +7,14 @@
 void yk_usbip_media_text(char out[YK_FRAME_MAX], const struct yk_usbip_facts *facts, bool all)
 {
     size_t used = (size_t)snprintf(out, YK_FRAME_MAX, "{\"busids\":[");
+    size_t count =
+        all && facts->settings->socket_count > 0 ? YK_USBIP_BUSIDS_MAX : facts->settings->count;
     bool any = false;
 
-    for (size_t i = 0; i < facts->settings->count; i++) {
+    for (size_t i = 0; i < count; i++) {
         const struct yk_usbip_export *export = &facts->settings->exports[i];
-        const char *busid = all && export->is_anywhere ? LONGEST_BUSID : export->busid;
+        bool may_vary = i >= facts->settings->count || export->is_anywhere || export->is_in_socket;
+        const char *busid = all && may_vary ? LONGEST_BUSID : export->busid;
         bool bound = all;
 
         for (size_t j = 0; j < facts->binder->count; j++) {
@@ -103,6 +106,11 @@ void yk_usbip_problem_text(const struct yk_usbip_facts *facts, char problem[YK_U
         }
     }
     describe_absent(facts->settings, problem);
+    if (facts->skipped->surplus[0] != 0) {
+        yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
+                  "%s: not exported: a source is limited to %d devices; unplug one",
+                  facts->skipped->surplus, YK_USBIP_BUSIDS_MAX);
+    }
     if (facts->host[0] == 0) {
         yk_append(problem, YK_USBIP_MESSAGE_MAX, "; ",
                   "no IPv4 address on \"%.32s\"; assign one, or set driver.host", facts->interface);
@@ -129,8 +137,12 @@ void yk_usbip_evidence_text(const struct yk_usbip_facts *facts, char text[YK_USB
                       item->seen.status == YK_USBIP_EXPORT_USED ? " (in use)" : "");
         }
     }
-    yk_append(text, YK_USBIP_MESSAGE_MAX, "", " bound, usbipd at %s:%u", facts->host,
-              facts->settings->port);
+    yk_append(text, YK_USBIP_MESSAGE_MAX, "", "%s bound, usbipd at %s:%u",
+              text[0] == 0 ? "no device" : "", facts->host, facts->settings->port);
+    if (facts->skipped->foreign[0] != 0) {
+        yk_append(text, YK_USBIP_MESSAGE_MAX, "; ", "%s is exported by another source or program",
+                  facts->skipped->foreign);
+    }
     for (size_t i = 0; i < facts->binder->count; i++) {
         const struct yk_usbip_item *item = &facts->binder->items[i];
 

@@ -4,6 +4,7 @@
 #include "base/process.h"
 #include "drivers/usbip/producer_settings.h"
 #include "drivers/usbip/producer_view.h"
+#include "drivers/usbip/sockets.h"
 
 #define YK_USBIP_MESSAGE_MAX (YK_REPORT_DETAIL_MAX + 1)
 
@@ -12,6 +13,7 @@ struct yk_usbip_facts {
     const struct yk_usbip_settings *settings;
     const struct yk_usbip_binder *binder;
     const struct yk_usbip_view *view;
+    const struct yk_usbip_skipped *skipped;
     const char *host;      /* the address that consumers connect to; "": none */
     const char *interface; /* the control interface, as configured */
     bool loaded;           /* the journal was read, so it is known which devices are held */

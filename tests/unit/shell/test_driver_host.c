@@ -330,17 +330,27 @@ START_TEST(the_latest_media_that_the_driver_announced_waits_to_be_taken)
 }
 END_TEST
 
-static bool yes(void *owner)
+static void one_port(void *owner, yk_driver_port_found *found, void *context)
 {
-    return owner == &loop;
+    ck_assert_ptr_eq(owner, &loop);
+    found(context, &(struct yk_driver_port){.is_paired = true});
 }
 
-START_TEST(the_owner_says_whether_a_consumer_is_paired)
+static void count_paired(void *context, const struct yk_driver_port *port)
 {
+    *(unsigned *)context += port->is_paired;
+}
+
+START_TEST(the_owner_lists_the_ports)
+{
+    unsigned paired = 0;
+
     open_host();
-    ck_assert(!fake.env.is_paired(fake.env.host));
-    host.is_paired = yes;
-    ck_assert(fake.env.is_paired(fake.env.host));
+    fake.env.each_port(fake.env.host, count_paired, &paired);
+    ck_assert_uint_eq(paired, 0);
+    host.each_port = one_port;
+    fake.env.each_port(fake.env.host, count_paired, &paired);
+    ck_assert_uint_eq(paired, 1);
 }
 END_TEST
 
@@ -414,7 +424,7 @@ int main(void)
         a_report_of_the_old_route_is_not_taken_for_the_new_one,
         a_long_detail_is_cut_between_characters,
         the_latest_media_that_the_driver_announced_waits_to_be_taken,
-        the_owner_says_whether_a_consumer_is_paired,
+        the_owner_lists_the_ports,
         a_refresh_and_a_text_reach_only_a_driver_that_can_do_it,
         closing_drops_what_waits_and_closes_the_driver,
         NULL,

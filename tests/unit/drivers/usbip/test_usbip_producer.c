@@ -151,6 +151,9 @@ static const struct yk_usbip_paths places = {.devices = devices,
                                              .boot_id = boot_id,
                                              .tool = tool,
                                              .tcp = tcp,
+                                             .sys = root,
+                                             .proc = root,
+                                             .dev = root,
                                              .daemon = server};
 
 static void put(const char *name, const char *text, mode_t mode)
@@ -272,10 +275,16 @@ static void on_report(void *host, uint64_t generation, enum yk_report now, yk_fa
     snprintf(detail, sizeof detail, "%s", text);
 }
 
-static bool nobody(void *host)
+static void no_ports(void *host, yk_driver_port_found *found, void *context)
 {
     (void)host;
-    return false;
+    (void)found;
+    (void)context;
+}
+
+static void on_changed(void *host)
+{
+    (void)host;
 }
 
 __attribute__((format(printf, 3, 4))) static void on_log(void *host, enum yk_log_level level,
@@ -301,7 +310,8 @@ static void open_producer(const char *config)
                                       .loop = &loop,
                                       .report = on_report,
                                       .announce = on_announce,
-                                      .is_paired = nobody,
+                                      .each_port = no_ports,
+                                      .changed = on_changed,
                                       .log = on_log};
     json_t *json = json_loads(config, 0, NULL);
 

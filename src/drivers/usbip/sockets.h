@@ -1,0 +1,20 @@
+/* sockets.h - exports whatever is plugged into the configured sockets, also behind hubs. */
+#pragma once
+
+#include "drivers/usbip/places.h"
+#include "drivers/usbip/producer_settings.h"
+
+/* The first device in the sockets that is not exported, for each reason; "": none. */
+struct yk_usbip_skipped {
+    char foreign[YK_USBIP_BUSID_MAX + 1]; /* another source or program has bound it */
+    char surplus[YK_USBIP_BUSID_MAX + 1]; /* the source has YK_USBIP_BUSIDS_MAX others */
+};
+
+/* True when the device at `busid` is in the socket, or behind hubs there. A USB 3 socket has a bus
+ * ID on each of two buses, and either names it. `devices` is the folder of sysfs. */
+bool yk_usbip_socket_has(const char *socket, const char *busid, const char *devices);
+
+/* Appends an export for each new device in the sockets, removes those of devices that have left,
+ * and tells the binder. Call it between yk_usbip_locate and yk_usbip_binder_scan. */
+void yk_usbip_sockets_update(struct yk_usbip_settings *settings, struct yk_usbip_binder *binder,
+                             const struct yk_usbip_paths *paths, struct yk_usbip_skipped *skipped);
