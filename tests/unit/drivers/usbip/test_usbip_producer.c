@@ -8,6 +8,7 @@
 
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/producer_settings.h"
+#include "drivers/usbip/sockets.h"
 #include "drivers/usbip/usbip.h"
 #include "lib/suite.h"
 #include "unit/driver_rig.h"
@@ -530,6 +531,90 @@ START_TEST(with_a_journal_that_cannot_be_read_nothing_is_touched)
 }
 END_TEST
 
+static void in_tree(const char *script)
+{
+    char command[1024];
+
+    snprintf(command, sizeof command, "set -e; cd '%s'; %s", root, script);
+    ck_assert_int_eq(system(command), 0);
+}
+
+START_TEST(a_socket_has_what_is_behind_it_on_either_bus)
+{
+    make_tree();
+    in_tree("mkdir -p usb1-port2 1-2-port3 devices/2-2/port devices/2-2.3/port;"
+            "ln -s $PWD/usb1-port2 devices/2-2/port/peer; ln -s $PWD/1-2-port3 "
+            "devices/2-2.3/port/peer");
+    ck_assert(yk_usbip_socket_has("1-2", "1-2", devices));
+    ck_assert(yk_usbip_socket_has("1-2", "1-2.4.1", devices));
+    ck_assert(yk_usbip_socket_has("1-2", "2-2.4", devices));
+    ck_assert(yk_usbip_socket_has("1-2.3", "2-2.3.1", devices));
+    ck_assert(!yk_usbip_socket_has("1-2.3", "2-2.4", devices));
+    ck_assert(!yk_usbip_socket_has("1-2", "1-21", devices));
+    ck_assert(!yk_usbip_socket_has("1-3", "2-3", devices));
+    remove_tree();
+}
+END_TEST
+
+START_TEST(sockets_export_sixteen_devices_and_a_new_one_displaces_none)
+{
+    static struct yk_usbip_binder binder;
+    struct yk_usbip_skipped skipped;
+
+    make_tree();
+    ck_assert(parse("{\"sockets\":[\"1-1\",\"1-2\"]}"));
+    in_tree("for n in $(seq 2 17); do mkdir devices/1-2.$n; echo $n >devices/1-2.$n/devnum; done");
+    yk_usbip_sockets_update(&settings, &binder, &places, &skipped);
+    ck_assert(settings.count == 16 && skipped.surplus[0] == 0);
+    ck_assert_str_eq(skipped.foreign, "1-1");
+    in_tree("cp -r devices/1-2.2 devices/1-2.1");
+    yk_usbip_sockets_update(&settings, &binder, &places, &skipped);
+    ck_assert_str_eq(skipped.surplus, "1-2.1");
+    in_tree("rm -r devices/1-2.5");
+    yk_usbip_sockets_update(&settings, &binder, &places, &skipped);
+    ck_assert(settings.count == 16 && skipped.surplus[0] == 0);
+    ck_assert(yk_usbip_binder_find(&binder, "1-2.1")->wanted);
+    ck_assert(!yk_usbip_binder_find(&binder, "1-2.5")->wanted);
+    remove_tree();
+}
+END_TEST
+
+START_TEST(an_empty_socket_is_no_fault_and_reserves_the_longest_media)
+{
+    json_t *longest;
+
+    make_tree();
+    open_producer("{\"sockets\":[\"1-2\"],\"host\":\"10.0.5.3\"}");
+    expect_report(YK_REPORT_ACTIVE, "no device bound, usbipd at 10.0.5.3:3240");
+    ck_assert_str_eq(announced, "");
+    longest = json_loads(yk_driver_usbip_producer.longest_media(driver), 0, NULL);
+    ck_assert_uint_eq(json_array_size(json_object_get(longest, "busids")), 16);
+    json_decref(longest);
+    close_producer();
+}
+END_TEST
+
+START_TEST(a_mounted_device_is_taken_only_after_it_was_unmounted)
+{
+    char taken[128];
+    struct stat facts;
+
+    make_tree();
+    link_driver("../../drivers/usb");
+    in_tree("mkdir -p class/block real/1-1/yka self; echo 60:0 >real/1-1/yka/dev;"
+            "ln -s $PWD/real/1-1/yka class/block/; touch drivers/usb/unbind;"
+            "echo '1 1 60:0 / /mnt rw - vfat /dev/yka rw' >self/mountinfo");
+    snprintf(taken, sizeof taken, "%s/drivers/usb/unbind", root);
+    open_producer("{\"busids\":[\"1-1\"],\"host\":\"10.0.5.3\"}");
+    expect_report(YK_REPORT_ERROR, "1-1: not exported: yka is mounted at /mnt; unmount it");
+    ck_assert(stat(taken, &facts) == 0 && facts.st_size == 0);
+    put("self/mountinfo", "", 0600);
+    wait_report(YK_REPORT_PENDING, "binding the devices");
+    ck_assert(stat(taken, &facts) == 0 && facts.st_size > 0);
+    close_producer();
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -550,6 +635,10 @@ int main(void)
         a_usbipd_of_its_own_runs_until_the_release,
         a_usbipd_that_ends_is_an_error_that_says_how,
         with_a_journal_that_cannot_be_read_nothing_is_touched,
+        a_socket_has_what_is_behind_it_on_either_bus,
+        sockets_export_sixteen_devices_and_a_new_one_displaces_none,
+        an_empty_socket_is_no_fault_and_reserves_the_longest_media,
+        a_mounted_device_is_taken_only_after_it_was_unmounted,
         NULL,
     };
 

@@ -1,0 +1,236 @@
+/* Tests whom a source takes for an importer, and when it gives up an import. */
+#include <arpa/inet.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "drivers/usbip/importers.h"
+#include "drivers/usbip/outcome.h"
+#include "lib/suite.h"
+#include "unit/files.h"
+
+static struct yk_usbip_importers importers;
+static struct yk_usbip_binder binder;
+static struct yk_usbip_settings settings = {.port = 3240};
+static struct yk_driver_port holder, waiter;
+static char logged[4096], table[2048];
+static unsigned changes;
+static yk_time now = YK_SECOND;
+static uint16_t peer_port; /* on loopback; ours, and it refuses connections until `go_silent` */
+static int peer_fd;
+
+static void each_port(void *host, yk_driver_port_found *found, void *context)
+{
+    (void)host;
+    found(context, &holder);
+    found(context, &waiter);
+}
+
+__attribute__((format(printf, 3, 4))) static void on_log(void *host, enum yk_log_level level,
+                                                         const char *format, ...)
+{
+    va_list arguments;
+
+    (void)host;
+    (void)level;
+    va_start(arguments, format);
+    vsnprintf(logged + strlen(logged), sizeof logged - strlen(logged), format, arguments);
+    va_end(arguments);
+}
+
+static void on_changed(void *host)
+{
+    (void)host;
+    changes++;
+}
+
+static void pass(unsigned seconds)
+{
+    for (unsigned i = 0; i < seconds; i++) {
+        now += YK_SECOND;
+        yk_usbip_importers_update(&importers, &binder, now);
+    }
+}
+
+static void import(size_t item, const char *address, unsigned port)
+{
+    yk_append(table, sizeof table, "", " 0: 0100007F:0CA8 %08X:%04X 01 0:0 00:0 0 0 0 1\n",
+              inet_addr(address), port);
+    files_text("tcp", table);
+    binder.items[item].seen.status = YK_USBIP_EXPORT_USED;
+}
+
+/* The holder is active with 1-1, and the other port is paired with the source but waits. */
+static void start(void)
+{
+    static const struct yk_driver_env env = {
+        .each_port = each_port, .log = on_log, .changed = on_changed};
+    static char tcp[512], proc[512];
+    static const struct yk_usbip_paths paths = {.tcp = tcp, .proc = proc};
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof address;
+
+    snprintf(tcp, sizeof tcp, "%s", files_path("tcp"));
+    snprintf(proc, sizeof proc, "%s", files_path("."));
+    peer_fd = socket(AF_INET, SOCK_STREAM, 0);
+    ck_assert_int_eq(bind(peer_fd, (struct sockaddr *)&address, size), 0);
+    ck_assert_int_eq(getsockname(peer_fd, (struct sockaddr *)&address, &size), 0);
+    peer_port = ntohs(address.sin_port);
+    for (size_t i = 0; i < 2; i++) {
+        yk_usbip_binder_want(&binder, i == 0 ? "1-1" : "1-2", &(struct yk_usbip_identity){0});
+        binder.items[i].hold = YK_USBIP_BOUND;
+        binder.items[i].seen = (struct yk_usbip_device){
+            .present = true, .driver = YK_USBIP_HOST_DRIVER, .status = YK_USBIP_EXPORT_FREE};
+    }
+    holder = (struct yk_driver_port){.id = {.text = "a", .size = 1},
+                                     .address = {127, 0, 0, 1},
+                                     .is_live = true,
+                                     .is_paired = true,
+                                     .state = YK_STATE_ACTIVE};
+    waiter = (struct yk_driver_port){.id = {.text = "b", .size = 1},
+                                     .address = {127, 0, 0, 2},
+                                     .is_live = true,
+                                     .is_paired = true,
+                                     .state = YK_STATE_ERROR};
+    yk_usbip_importers_init(&importers, &env, &settings, &paths);
+    import(0, "127.0.0.1", peer_port);
+}
+
+/* A listener whose queue is full ignores further attempts. */
+static void go_silent(void)
+{
+    struct sockaddr_in address = {
+        .sin_family = AF_INET, .sin_port = htons(peer_port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
+
+    ck_assert_int_eq(listen(peer_fd, 0), 0);
+    ck_assert_int_eq(
+        connect(socket(AF_INET, SOCK_STREAM, 0), (struct sockaddr *)&address, sizeof address), 0);
+}
+
+static void holder_finds_busy(const char *busid)
+{
+    static struct yk_usbip_outcome outcome;
+    struct yk_usbip_end end = {
+        .way = YK_PROCESS_EXITED, .number = 1, .output = yk_slice_of("Device busy (exported)")};
+    struct yk_usbip_target target = {.host = "127.0.0.1", .port = 3240};
+
+    snprintf(target.busid, sizeof target.busid, "%s", busid);
+    yk_usbip_outcome_read(&outcome, &end, &target);
+    holder.state = YK_STATE_ERROR;
+    holder.error = yk_slice_of(outcome.text);
+}
+
+START_TEST(a_silent_port_loses_its_import_only_when_its_host_is_gone_and_another_waits)
+{
+    start();
+    pass(1);
+    ck_assert_str_eq(logged, "1-1: imported by 127.0.0.1 (a)");
+    holder.is_live = false;
+    pass(30);
+    ck_assert(!binder.items[0].abandoned); /* the host sends resets */
+    go_silent();
+    ck_assert_int_eq(mkdir(files_path("net"), 0700), 0);
+    files_text("net/arp", "127.0.0.1 0x1 0x6 52:54:00:00:00:01 * lo\n");
+    pass(30);
+    ck_assert(!binder.items[0].abandoned); /* the host has a firewall */
+    files_text("net/arp", "127.0.0.1 0x1 0x0 00:00:00:00:00:00 * lo\n");
+    waiter.is_paired = false;
+    pass(30);
+    ck_assert(!binder.items[0].abandoned && !importers.has_stranger);
+    waiter.is_paired = true;
+    pass(8);
+    ck_assert(!binder.items[0].abandoned);
+    pass(1);
+    ck_assert(binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_live_port_loses_only_the_device_that_it_says_it_lacks)
+{
+    start();
+    import(1, "127.0.0.1", 1);
+    pass(1);
+    holder.state = YK_STATE_PENDING;
+    pass(30);
+    holder_finds_busy("11-1");
+    pass(30);
+    ck_assert(!binder.items[0].abandoned && !binder.items[1].abandoned);
+    holder_finds_busy("1-2");
+    pass(7);
+    ck_assert(!binder.items[0].abandoned && binder.items[1].abandoned);
+    holder.is_paired = false;
+    holder.state = YK_STATE_IDLE;
+    pass(6);
+    binder.items[0].seen.urbs++;
+    pass(6);
+    ck_assert(!binder.items[0].abandoned);
+    pass(2);
+    ck_assert(binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(another_program_on_a_waiting_ports_host_keeps_its_import)
+{
+    start();
+    holder_finds_busy("1-1");
+    pass(30);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_stranger_is_reported_and_keeps_its_import)
+{
+    start();
+    pass(1);
+    holder.is_paired = false;
+    holder.state = YK_STATE_IDLE;
+    import(1, "127.0.0.9", 1);
+    pass(30);
+    ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
+    ck_assert(importers.has_stranger && changes == 1);
+    ck_assert_ptr_nonnull(strstr(logged, "1-2: imported by 127.0.0.9 (no paired port)"));
+    ck_assert_ptr_nonnull(strstr(logged, "no paired port explains the import by 127.0.0.9;"));
+    binder.items[1].seen.status = YK_USBIP_EXPORT_FREE;
+    pass(1);
+    ck_assert(!importers.has_stranger && changes == 2);
+}
+END_TEST
+
+START_TEST(nothing_is_freed_that_may_be_a_strangers)
+{
+    start();
+    import(1, "127.0.0.9", 1);
+    pass(1);
+    holder.is_paired = false;
+    holder.state = YK_STATE_IDLE;
+    pass(30);
+    ck_assert(!binder.items[0].abandoned && !binder.items[1].abandoned);
+}
+END_TEST
+
+START_TEST(an_importer_over_ipv6_is_named)
+{
+    start();
+    files_text("tcp", "");
+    files_text("tcp6", " 0: 00000000000000000000000000000000:0CA8 "
+                       "FDFDFDFD000000000000000001000001:0001 01 0:0 00:0 0 0 0 1\n");
+    pass(1);
+    ck_assert_str_eq(logged, "1-1: imported by fdfd:fdfd::100:1 (no paired port)");
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        a_silent_port_loses_its_import_only_when_its_host_is_gone_and_another_waits,
+        a_live_port_loses_only_the_device_that_it_says_it_lacks,
+        another_program_on_a_waiting_ports_host_keeps_its_import,
+        a_stranger_is_reported_and_keeps_its_import,
+        nothing_is_freed_that_may_be_a_strangers,
+        an_importer_over_ipv6_is_named,
+        NULL,
+    };
+
+    return suite_main("usbip importers", tests);
+}
