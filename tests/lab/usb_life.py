@@ -2,7 +2,7 @@
 
 import case
 import usb
-from guest import KEYBOARD, MOUSE
+from guest import KEYBOARD, MOUSE, STORAGE_TEXT
 from lab import PATIENCE, wait_for
 
 LONG_S = 120 * PATIENCE  # a dead peer is found, and the retries of half a minute
@@ -110,13 +110,13 @@ def test_after_a_power_cut_of_the_consumer_the_stuck_device_is_reported_with_the
 
 
 def test_an_import_survives_a_cable_that_is_out_for_a_while(building):
-    _, seat = paired(building)
+    _, seat = paired(building, "2-4")  # a keyboard would be released
     before = usb.wait_ports(building.screen, 1)
     building.desk.cable(False)
     seat.wait_state("pending")
     building.desk.cable(True)
     seat.wait_state("active", LONG_S)
-    usb.press_until_seen(building.desk, building.screen)
+    usb.read_block(building.screen, STORAGE_TEXT.decode())
     case.equal(usb.ports(building.screen), before, "the import")
 
 
