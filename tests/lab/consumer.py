@@ -64,7 +64,7 @@ def nothing_is_left(guest):
     wait_for(f"{guest.name}: no port is in use", lambda: ports(guest) == {}, 20, lambda: str(ports(guest)))
 
 
-def test_a_set_that_cannot_be_whole_leaves_nothing(building):
+def test_a_device_that_is_not_exported_is_named_and_the_other_stays(building):
     export(building.desk, "1-1")
     announce(building, ["1-1", "1-2"])
     here = sink(building)
@@ -72,9 +72,10 @@ def test_a_set_that_cannot_be_whole_leaves_nothing(building):
     here.pair("source", wait="applied")
     me = here.wait_state("error")
     case.true("1-2 is not exported" in me["err"], f"error: {me}")
-    nothing_is_left(building.screen)
+    case.equal(len(ports(building.screen)), 1, "imports")
     building.desk.run("usbip bind -b 1-2")
     here.wait_state("active")
+    case.true("1-1: port" not in here.log(), "1-1 was never lost")
     here.unpair()
     nothing_is_left(building.screen)
     withdraw(building.desk, "1-1", "1-2")
@@ -109,8 +110,8 @@ def test_a_producer_that_says_nothing_holds_nobody_up(building):
     here = sink(building)
     here.wait_hears("source")
     here.pair("source", wait="applied")
-    me = here.wait_state("error")
-    case.true("timed out" in me["err"], f"error: {me}")
+    here.wait_log("1-1 from 10.77.0.1:3500: timed out")  # nc then ends, and the next error differs
+    here.wait_state("error")
     here.unpair()
     nothing_is_left(building.screen)
     building.desk.call(f"kill {silent}")
