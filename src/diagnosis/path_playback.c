@@ -1,10 +1,21 @@
 #include "diagnosis/path_playback.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/duration.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
+
+/* Cuts "CAUSE; REMEDY" to its cause, because the remedy gets a line of its own. */
+static void drop_remedy(char *text, const char *remedy)
+{
+    char *found = strstr(text, remedy);
+
+    if (found != NULL && found - text > 2 && strncmp(found - 2, "; ", 2) == 0) {
+        found[-2] = '\0';
+    }
+}
 
 static bool check_driver(struct yk_walk *walk)
 {
@@ -12,6 +23,8 @@ static bool check_driver(struct yk_walk *walk)
     char journal[YK_CHECK_NEXT_MAX / 2];
     const struct yk_path_facts *facts = walk->facts;
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    bool is_explained =
+        verdict->fault == YK_FAULT_PORT_OUTDATED || verdict->fault == YK_FAULT_USB_IN_USE;
     struct yk_peer_text own;
 
     own = yk_peer_text(walk->consumer);
@@ -33,9 +46,11 @@ static bool check_driver(struct yk_walk *walk)
                              next);
     }
     /* The screen's log would not help with these. */
-    if (verdict->owner == YK_BLAME_SOURCE || verdict->fault == YK_FAULT_PORT_OUTDATED ||
-        verdict->fault == YK_FAULT_USB_IN_USE) {
+    if (verdict->owner == YK_BLAME_SOURCE || is_explained) {
         snprintf(next, sizeof next, "%s", yk_verdict_remedy(verdict).text);
+    }
+    if (is_explained) {
+        drop_remedy(text, next);
     }
     return yk_walk_broken(walk, "driver", next, "%s: %s%s", yk_state_name(walk->consumer->state),
                           text, retry);
