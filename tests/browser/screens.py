@@ -176,6 +176,24 @@ def test_two_people_share_the_screens(lab):
         anna.wait_answer("View only This account cannot switch screens")
 
 
+def check_usb_moves(venue, anna):
+    keys, seat, desk = "[data-source=keys]", "[data-screen=seat]", "[data-screen=desk]"
+    venue.control.wait_heard(venue.add("desk", "consumer", "Desk", "usb"))
+    venue.control.switch(["seat"], "keys")
+    anna.keys("Escape")
+    anna.does(desk, keys, answer="Done Desk: Keys Seat: released Keys")
+    anna.does(seat, desk, keys, answer="Keys can serve only one port at a time")
+    venue.control.call("PUT", "/locks", {"screens": ["desk"]})
+    anna.keys("Escape")
+    anna.does(seat, keys, answer="Not switched Seat: Keys is in use at Desk, locked by root until HH:MM")
+    anna.keys("Escape")
+    venue.put("salvos", "Both", lines=[{"screen": port, "source": "keys"} for port in ("seat", "desk")])
+    anna.tab("salvos")
+    anna.wait_text(".listing", "Keys")
+    anna.does("Confirm before running", answer="Saved with a warning This preset gives keys to 2 USB ports")
+    anna.tab("screens")
+
+
 def test_faults_and_refusals_are_said_in_words(lab):
     venue = bar(lab)
     venue.control.wait_heard(
@@ -186,6 +204,7 @@ def test_faults_and_refusals_are_said_in_words(lab):
     venue.control.switch(["dark", "bare"], "silent")
     with venue.page() as anna:
         anna.does(tv(1), "[data-source=keys]", answer="Not switched Bar TV 1: requires a video source")
+        check_usb_moves(venue, anna)
         anna.wait_text("[data-screen=dark]", "No signal")
         anna.does("Dark", answer="No signal since HH:MM. The stream from Camera is not reaching this screen.")
         anna.does("Clear", "Player failed", answer="Player failed since HH:MM. No player at")

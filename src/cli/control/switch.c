@@ -150,6 +150,7 @@ static int run_salvo(const struct yk_options *options)
     if (answer != NULL && !options->json) {
         print_salvo(answer);
         yk_client_print_dependents(answer);
+        yk_client_print_notes(answer);
     }
     json_decref(answer);
     return status;

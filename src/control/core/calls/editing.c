@@ -3,6 +3,7 @@
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/switching/preset_notes.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switching.h"
 #include "control/core/switching/walls.h"
@@ -133,6 +134,24 @@ static bool check_name(struct yk_call *call)
            yk_check_new_record(call);
 }
 
+static void answer_salvo(struct yk_call *call, json_t *result)
+{
+    const char *type = yk_view_type(&call->rights, call->table, call->name);
+    json_t *view, *notes;
+
+    if (type == NULL) {
+        yk_answer_record(call, result);
+        return;
+    }
+    view = yk_view(&call->rights, call->table, call->name);
+    notes = yk_preset_notes(&call->rights, json_object_get(view, "lines"));
+    if (json_array_size(notes) > 0) {
+        json_object_set(view, "notes", notes);
+    }
+    json_decref(notes);
+    yk_call_answer(call, type, view);
+}
+
 void yk_put_salvo(struct yk_call *call)
 {
     json_t *salvo = yk_call_edit(call, "salvos", call->name),
@@ -166,6 +185,7 @@ void yk_put_salvo(struct yk_call *call)
                                     "ask")));
         json_object_set(salvo, "place", json_object_get(call->body, "place"));
         yk_keep_edit(call);
+        call->then = answer_salvo;
     }
 }
 

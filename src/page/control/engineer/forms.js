@@ -54,6 +54,8 @@ function saveEdit(text, send) {
   const edit = lastEdit.then(send).then((answer) => {
     if (answer.error) {
       say(answer.error === "no-answer" ? "Save not confirmed" : "Not saved", sentence(answer.text), "bad");
+    } else if (answer.notes?.length > 0) {
+      say("Saved with a warning", answer.notes.map((note) => sentence(note.text)).join("\n"), "waiting");
     } else {
       say("Saved", text, "good");
     }

@@ -1,5 +1,5 @@
 /* A USB source moves from one port to the next (docs/control/switching.md#usb-sources). */
-#include "unit/control_trace.h"
+#include "unit/schedule_trace.h"
 
 /* The ports are seat, patio and tv-10 (in Anna's room), and the sources keys and news. */
 static void open_office(void)
@@ -62,6 +62,61 @@ START_TEST(several_ports_are_refused_but_a_swap_works)
 }
 END_TEST
 
+START_TEST(a_schedule_moves_a_source)
+{
+    open_office();
+    CALL("marc PUT /salvos/Open {'lines':[{'screen':'patio','source':'keys'}]}", "ok");
+    CALL("marc PUT /schedules/open {'salvo':'Open','times':['10:00']," DAILY "}", "ok");
+    trace_reach("2027-01-15T10:00Z");
+    RAN("open@10:00");
+    SENT("seat> patio>keys");
+    ck_assert_str_eq(trace_answer(NEWEST_ROW("root")), "patio>keys active, seat> active");
+
+    CALL(SWITCH("root", "seat", "keys"), "seat>keys saved, patio> saved");
+    trace_leap("2027-01-16T09:59Z");
+    CALL("root PUT /locks {'screens':['seat']}", "ok");
+    trace_reach("2027-01-16T10:00Z");
+    RAN("open@10:00");
+    ck_assert_str_eq(trace_answer(NEWEST_ROW("root")), "patio>keys locked");
+    SHOWS("seat", "keys");
+}
+END_TEST
+
+#define NOTES(lines, wanted)                                                                   \
+    ck_assert_str_eq(                                                                          \
+        trace_members(trace_get("marc PUT /salvos/a {'lines':[" lines "]}", "notes"), "what"), \
+        wanted)
+
+START_TEST(a_preset_for_several_ports_is_saved_with_a_warning)
+{
+    open_office();
+    NOTES("{'screen':'seat','source':'keys'},{'screen':'patio','source':'keys'}", "several-ports");
+    NOTES("{'screen':'*','source':'keys'},{'screen':'seat','source':null}", "several-ports");
+    NOTES("{'screen':'*','source':'keys'},{'screen':'seat','source':null},"
+          "{'screen':'patio','source':'news'}",
+          "");
+    NOTES("{'screen':'*','source':'sat'},{'screen':'room:Bar','source':'keys'}", "");
+    NOTES("{'screen':'seat','source':'keys'},{'screen':'s*','source':'keys'}", "");
+}
+END_TEST
+
+START_TEST(an_older_preset_for_two_ports_still_switches_its_screens)
+{
+    open_office();
+    bar_control(false);
+    json_object_set_new(yk_object_in(json_object_get(bar.disk, "records"), "salvos"), "old",
+                        json_pack("{s:b, s:[{s:s, s:s}, {s:s, s:s}, {s:s, s:s}]}", "ask", false,
+                                  "lines", "screen", "patio", "source", "keys", "screen", "tv-10",
+                                  "source", "keys", "screen", "tv-1", "source", "sat"));
+    trace_restart();
+    CALL("marc POST /salvos/old/run {'partial':true}",
+         "patio>keys several-ports, tv-10>keys several-ports, tv-1>sat saved");
+    SENT("tv-1>sat");
+    MENTIONS(trace_members(trace_get("marc PUT /salvos/old {'name':'new'}", "notes"), "text"),
+             "gives keys to 2 USB ports");
+}
+END_TEST
+
 START_TEST(an_offline_holder_is_unpaired_when_it_returns_after_a_restart)
 {
     open_office();
@@ -74,6 +129,34 @@ START_TEST(an_offline_holder_is_unpaired_when_it_returns_after_a_restart)
     bar_pass(10 * YK_SECOND);
     SHOWS("seat", "");
     SHOWS("patio", "keys");
+}
+END_TEST
+
+START_TEST(an_offline_port_takes_the_source_when_it_returns)
+{
+    open_office();
+    trace_switch_off("patio");
+    CALL(SWITCH("marc", "patio", "keys"), "patio>keys waiting, seat> saved");
+    CALL(SWITCH("marc", "tv-10", "keys"), "tv-10>keys saved, patio> waiting");
+    bar_power("patio", true);
+    bar_pass(10 * YK_SECOND);
+    SHOWS("patio", "");
+    SHOWS("tv-10", "keys");
+}
+END_TEST
+
+START_TEST(a_replacement_takes_over_from_a_locked_port)
+{
+    open_office();
+    CALL("marc PUT /locks {'screens':['seat']}", "ok");
+    trace_switch_off("seat");
+    CALL("root PUT /screens/patio {'replaces':'seat'}", "ok");
+    bar_pass(5 * YK_SECOND);
+    SHOWS("patio", "keys");
+    trace_switch_off("keys");
+    CALL("root PUT /sources/news {'replaces':'keys'}", "ok");
+    bar_pass(5 * YK_SECOND);
+    SHOWS("patio", "news");
 }
 END_TEST
 
@@ -170,7 +253,12 @@ int main(void)
         the_holder_is_unpaired_first_and_undo_reverts_both,
         locks_and_rooms_protect_the_holder,
         several_ports_are_refused_but_a_swap_works,
+        a_schedule_moves_a_source,
+        a_preset_for_several_ports_is_saved_with_a_warning,
+        an_older_preset_for_two_ports_still_switches_its_screens,
         an_offline_holder_is_unpaired_when_it_returns_after_a_restart,
+        an_offline_port_takes_the_source_when_it_returns,
+        a_replacement_takes_over_from_a_locked_port,
         the_last_of_two_quick_moves_wins,
         followers_move_and_swap_sources,
         the_holder_is_named_within_the_rooms_of_the_account,

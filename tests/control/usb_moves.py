@@ -1,0 +1,58 @@
+"""What the commands and a panel say when a USB source moves, is held, or is encrypted. The rules are tested in
+tests/unit/control/core/test_control_moves.c."""
+
+import case
+from case import equal, exits, true
+from crowd import Crowd
+from lab import wait_for
+from panel import Site
+
+
+def test_a_command_and_a_panel_move_a_source(lab):
+    site = Site(lab, screens=1, desks=1)
+    control = site.control
+    ports = [case.decoder(lab, name, site.wall, kind="usb") for name in ("seat-1", "seat-2")]
+    case.encoder(lab, "keys", site.wall, media={"of": "keys"}, kind="usb")
+    control.wait_heard("seat-1", "seat-2", "keys")
+    for port in ports:
+        port.wait_status("hears the source", lambda status: "keys" in [node["id"] for node in status["nodes"]])
+    control.switch(["seat-1"], "keys")
+    equal(exits(control.yoke("switch", "seat-2", "--to", "keys"), 0, "a move").out,
+          "saved: seat-2 to keys\nsaved: seat-1 releases keys\n", "its results")
+    true("seat-1 releases keys" in control.yoke("log").out, "the log")
+    done = exits(control.yoke("switch", "seat-*", "--to", "keys"), 1, "several ports")
+    equal(done.out.count("keys can serve only one USB port at a time"), 2, done.out)
+
+    line = site.line()
+    equal(line.ask("ROUTE seat-1 keys"), "OK ROUTE seat-1 keys", "a panel's move")
+    equal([port.saved()["pairing"]["producer"] for port in ports], ["keys", None], "the ports")
+    site.call("PUT", "/locks", {"screens": ["seat-1"]})
+    equal(line.ask("ROUTE seat-2 keys").split()[:3], ["ERR", "locked", '"root"'], "the holder's lock")
+    site.call("DELETE", "/locks/seat-1")
+    equal(line.ask("LOCK seat-1 5")[:2], "OK", "the panel's lock")
+    done = exits(control.yoke("switch", "seat-2", "--to", "keys"), 75, "a locked holder")
+    true("keys is in use at seat-1" in done.out and "yoke lock seat-1 --end" in done.err, repr(done))
+
+    case.pair(ports[0], "seat-2", "keys")
+    wait_for("control knows", lambda: control.devices()["seat-2"]["shows"] == "keys")
+    done = exits(control.yoke("preset", "--record", "both", "seat-1", "seat-2"), 0, "a preset for both")
+    true("gives keys to 2 USB ports" in done.err, repr(done))
+
+
+def test_why_and_list_name_the_holder_and_advise_an_upgrade(lab):
+    desk, crowd = case.decoder(lab, "tv"), Crowd(lab.host("rack"))
+    for source, transport in (("keys", "port"), ("safe", "tls_port")):
+        crowd.add(source, "producer", source, "usb")
+        crowd.update(source, media={"busids": ["1-1"], "host": "10.0.0.9", transport: 3240})
+    for port, source in (("holder", "keys"), ("second", "keys"), ("older", "safe")):
+        crowd.add(port, "consumer", port, "usb")
+        crowd.update(port, state="active", pairing={"producer": source, "version": [1, "cli"]})
+    crowd.fail("second", "pending", "1-1: device busy", ["usb-failed"])
+    crowd.fail("older", "error", "media.port: missing; add the TCP port of usbipd", ["bad-media"])
+    advice = {"second": ("in use at holder", "yoke switch"),
+              "older": ("needs yoke 0.3.0 or later", "upgrade yoke on the port's host")}
+    wait_for("the faults are listed", lambda: all(cause in desk.yoke("list").out for cause, _ in advice.values()),
+             explain=lambda: repr(desk.yoke("list")))
+    for port, texts in advice.items():
+        done = exits(desk.yoke("why", port), 1, f"why {port}")
+        equal([done.out.count(text) for text in texts], [1, 1], done.out)
