@@ -91,7 +91,7 @@ include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
 
 SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-replace $(BUILD)/yoke-scan
-PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen
+PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen $(BUILD)/yoke-usb-link
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
@@ -293,6 +293,9 @@ $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(
 
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)
+
+$(BUILD)/yoke-usb-link: $(call objects,usblink) $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs libssl libseccomp) $(PKG_LIBS)
 
 $(BUILD)/yoke-screen: $(BUILD)/programs/screen.o $(BUILD)/programs/commit.o $(BUILD)/libscreen.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)

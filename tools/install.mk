@@ -27,7 +27,7 @@ install: install-control install-relay install-programs install-units install-ma
 install-programs: programs
 	$(Q)install -d '$(DESTDIR)$(BINDIR)' '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)install $(BUILD)/yoke '$(DESTDIR)$(BINDIR)'
-	$(Q)install $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-snoop '$(DESTDIR)$(LIBEXECDIR)'
+	$(Q)install $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-snoop $(BUILD)/yoke-usb-link '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)$(if $(MODULES),install -m 644 $(MODULES) '$(DESTDIR)$(LIBEXECDIR)')
 
 install-screen: programs $(BUILD)/yoke-player.so

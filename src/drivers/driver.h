@@ -8,6 +8,7 @@
 
 #include "base/log_level.h"
 #include "base/refusal.h"
+#include "core/wire/auth.h"
 #include "core/wire/protocol.h"
 #include "core/wire/report.h"
 #include "core/wire/settings.h"
@@ -38,6 +39,12 @@ struct yk_driver_port {
 /* `port` is valid during the call. */
 typedef void yk_driver_port_found(void *context, const struct yk_driver_port *port);
 
+/* What a driver needs for an encrypted connection; valid until control returns to the loop. */
+struct yk_driver_credentials {
+    const struct yk_auth *auth; /* the site's keys, which a reload may replace */
+    const char *source;         /* ID of the producer that a consumer is paired with; "": none */
+};
+
 /* What the shell provides to a driver between open and closed. */
 struct yk_driver_env {
     struct yk_driver_facts site;
@@ -60,6 +67,8 @@ struct yk_driver_env {
     /* Calls `found` for each known USB port, and for any other consumer that is paired with this
      * producer. */
     void (*each_port)(void *host, yk_driver_port_found *found, void *context);
+    /* Not to be called from `open`. */
+    struct yk_driver_credentials (*credentials)(void *host);
     /* Writes one line to the local log. */
     __attribute__((format(printf, 3, 4))) void (*log)(void *host, enum yk_log_level level,
                                                       const char *format, ...);
@@ -99,6 +108,9 @@ struct yk_driver_ops {
     /* For a producer's driver that makes its media itself: returns the longest media that it can
      * announce. The member is NULL in drivers whose media are configured. */
     const char *(*longest_media)(void *self);
+
+    /* True when the configuration cannot work without a site key. NULL: it never needs one. */
+    bool (*needs_key)(void *self);
 
     /* Starts the driver; `env` is copied. False and `why` when it can never work as configured. */
     bool (*open)(void *self, const struct yk_driver_env *env, struct yk_refusal *why);

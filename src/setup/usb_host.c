@@ -8,6 +8,7 @@
 #include "config/config_site.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/in_use.h"
+#include "drivers/usbip/link_source.h"
 #include "drivers/usbip/producer_settings.h"
 #include "drivers/usbip/sysfs.h"
 #include "setup/inventory.h"
@@ -242,17 +243,13 @@ static int find_port(const struct host *host)
 
 static void warn_of_daemons(void)
 {
-    DIR *processes = yk_sysfs_list("%s", yk_usbip_paths->proc);
+    pid_t usbipd = yk_usbip_find_usbipd(yk_usbip_paths);
     glob_t units = {0};
-    char name[32];
 
-    for (const char *pid; (pid = yk_sysfs_next(&processes)) != NULL;) {
-        if (yk_sysfs_line(name, sizeof name, "%s/%s/comm", yk_usbip_paths->proc, pid) &&
-            strcmp(name, yk_usbip_paths->daemon) == 0) {
-            yk_print_error("warning: usbipd is running (process %s), and an encrypted source "
-                           "exports nothing while it listens; stop it",
-                           pid);
-        }
+    if (usbipd != 0) {
+        yk_print_error("warning: usbipd is running (process %ld), and an encrypted source "
+                       "exports nothing while it listens; stop it",
+                       (long)usbipd);
     }
     glob(DAEMON_UNITS, 0, NULL, &units);
     for (size_t i = 0; i < units.gl_pathc; i++) {

@@ -92,6 +92,15 @@ static void each_port(void *owner, yk_driver_port_found *found, void *context)
     }
 }
 
+static struct yk_driver_credentials credentials(void *owner)
+{
+    const struct yk_agent_node *node = owner;
+    struct yk_node_view view;
+
+    yk_node_view(node->core, &view);
+    return (struct yk_driver_credentials){node->agent->args->auth, view.pairing->producer.text};
+}
+
 bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
 {
     const struct yk_config *config = node->config;
@@ -108,6 +117,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
         return false;
     }
     node->host.each_port = each_port;
+    node->host.credentials = credentials;
     yk_agent_settings_open(node, yk_agent_pump);
     return true;
 }

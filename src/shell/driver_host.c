@@ -79,6 +79,13 @@ static void each_port(void *host_, yk_driver_port_found *found, void *context)
     }
 }
 
+static struct yk_driver_credentials credentials(void *host_)
+{
+    struct yk_driver_host *host = host_;
+
+    return host->credentials(host->owner);
+}
+
 __attribute__((format(printf, 3, 4))) static void log_line(void *host_, enum yk_log_level level,
                                                            const char *format, ...)
 {
@@ -117,6 +124,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .changed = on_change,
                                 .power_done = on_power_done,
                                 .each_port = each_port,
+                                .credentials = credentials,
                                 .log = log_line};
     int error;
 

@@ -19,6 +19,12 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
     struct yk_node_options options;
     size_t over;
 
+    if (!auth->key.set && config->driver->needs_key != NULL &&
+        config->driver->needs_key(config->driver_self)) {
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "%s: driver.encrypt: needs a site key; set psk_file, or remove \"encrypt\"", path);
+    }
     yk_agent_node_options(&options, config, auth);
     if (longest != NULL) {
         options.media = yk_slice_of(longest);

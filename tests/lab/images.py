@@ -9,7 +9,7 @@ import lab
 
 from debian import HOST_RELEASE
 
-PROGRAMS = ["yoke", "yoke-add", "yoke-agent", "yoke-control", "yoke-http.so"]
+PROGRAMS = ["yoke", "yoke-add", "yoke-agent", "yoke-control", "yoke-usb-link", "yoke-http.so"]
 
 
 def folder(release):

@@ -71,6 +71,13 @@ static void hmac(const struct yk_key *key, const struct yk_slice parts[2],
                 out);
 }
 
+void yk_key_derive(const struct yk_key *key, const char *label, uint8_t out[YK_DIGEST_SIZE])
+{
+    static const uint8_t first_block = 1;
+
+    hmac(key, (struct yk_slice[]){yk_slice_of(label), {&first_block, 1}}, out);
+}
+
 size_t yk_auth_sign(const struct yk_auth *auth, const struct yk_slice parts[2],
                     char sig[YK_SIG_SIZE])
 {

@@ -30,6 +30,10 @@ void yk_auth_init(struct yk_auth *auth, struct yk_slice key, struct yk_slice nex
 /* Erases the keys from memory. */
 void yk_auth_fini(struct yk_auth *auth);
 
+/* Derives a key for another purpose from a key that is set: HKDF-Expand with SHA-256 (RFC 5869),
+ * with `label` as its info. Its input ends with the byte 1, so it is no frame's signature. */
+void yk_key_derive(const struct yk_key *key, const char *label, uint8_t out[YK_DIGEST_SIZE]);
+
 /* Writes the signature over `parts` in lower-case hex. Gives its size:
  * YK_SIG_SIZE, or 0 in open mode. */
 size_t yk_auth_sign(const struct yk_auth *auth, const struct yk_slice parts[2],

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "drivers/usbip/sysfs.h"
 
 #define WORD_MAX 256 /* bytes of a file with a single value */
 #define TABLE_MAX 4096
@@ -153,22 +154,6 @@ void yk_usbip_binder_scan(struct yk_usbip_binder *binder, const struct yk_usbip_
 
 /* ---- steps */
 
-static int write_file(const char *path, const char *text)
-{
-    int fd = open(path, O_WRONLY | O_CLOEXEC);
-    size_t size = strlen(text);
-    ssize_t done;
-    int error;
-
-    if (fd < 0) {
-        return errno;
-    }
-    done = write(fd, text, size);
-    error = done < 0 ? errno : (size_t)done == size ? 0 : EIO;
-    close(fd);
-    return error;
-}
-
 int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
                         const struct yk_usbip_paths *paths)
 {
@@ -206,5 +191,5 @@ int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
     case YK_USBIP_SAVE_JOURNAL:
         return EINVAL;
     }
-    return size < (int)sizeof path ? write_file(path, text) : ENAMETOOLONG;
+    return size < (int)sizeof path ? yk_sysfs_write(text, "%s", path) : ENAMETOOLONG;
 }

@@ -10,6 +10,7 @@
 
 #include "base/members.h"
 #include "base/saver.h"
+#include "drivers/usbip/link_port.h"
 #include "drivers/usbip/lock.h"
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/reconcile.h"
@@ -36,6 +37,7 @@ struct consumer {
     struct yk_usbip_upkeep upkeep;
     struct yk_saver saver;
     struct yk_usbip_tool *tool; /* NULL: no call in progress */
+    struct yk_link_port link;   /* attaches in place of the tool, if the source is encrypted */
     enum yk_usbip_do tool_does;
     struct yk_usbip_target target; /* of that call */
     yk_time tool_since;
@@ -73,7 +75,7 @@ static void survey(void *context, void (*note)(const char *line))
 {
     struct consumer *self = context;
 
-    yk_usbip_missing_text(self->paths, YK_ROLE_CONSUMER, note);
+    yk_usbip_missing_text(self->paths, YK_ROLE_CONSUMER, true, note);
 }
 
 /* ---- reports */
@@ -108,6 +110,9 @@ static void report_state(struct consumer *self, bool again)
         status = YK_REPORT_ERROR;
         snprintf(text, sizeof text, "%.*s", (int)sizeof text - 1, why->text);
     }
+    if (status == YK_REPORT_ERROR && self->link.loss[0] != 0) {
+        yk_append(text, sizeof text, "; ", "%s", self->link.loss);
+    }
     if (!again && self->reconciler.wanted.count == 0 && status == YK_REPORT_PENDING) {
         return;
     }
@@ -133,6 +138,33 @@ static void release_lock(struct consumer *self)
     }
 }
 
+static bool is_calling(const struct consumer *self)
+{
+    return self->tool != NULL || self->link.attaching != NULL;
+}
+
+static void stop_call(struct consumer *self)
+{
+    if (self->tool != NULL) {
+        yk_usbip_tool_stop(self->tool);
+    }
+    yk_link_port_cancel(&self->link);
+}
+
+static void attach_ended(struct consumer *self, struct yk_usbip_outcome *outcome)
+{
+    if (!outcome->stuck && yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
+        yk_usbip_outcome_unanswered(outcome, &self->target);
+    }
+    yk_usbip_attached(&self->reconciler, outcome);
+}
+
+static void link_attached(void *owner, struct yk_usbip_outcome *outcome)
+{
+    attach_ended(owner, outcome);
+    drive(owner);
+}
+
 static void tool_ended(void *owner, const struct yk_usbip_end *end)
 {
     struct consumer *self = owner;
@@ -143,10 +175,7 @@ static void tool_ended(void *owner, const struct yk_usbip_end *end)
         yk_usbip_listed(&self->reconciler, end->output);
     } else {
         yk_usbip_outcome_read(&outcome, end, &self->target);
-        if (!outcome.stuck && yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
-            yk_usbip_outcome_unanswered(&outcome, &self->target);
-        }
-        yk_usbip_attached(&self->reconciler, &outcome);
+        attach_ended(self, &outcome);
     }
     if (end->way == YK_PROCESS_ABANDONED) {
         release_lock(self); /* the tool that does not end keeps the lock */
@@ -164,11 +193,18 @@ static void start_tool(struct consumer *self, const struct yk_usbip_action *acti
                             target->host,      "-b",         target->busid, NULL};
     const char *list[] = {self->paths->tool, "--tcp-port", port, "list", "-r", target->host, NULL};
     bool is_list = action->what == YK_USBIP_LIST;
+    struct yk_usbip_outcome outcome = {.transient = false};
     struct yk_refusal why;
 
     self->target = *target;
     self->tool_does = action->what;
     self->tool_since = uv_hrtime();
+    if (self->reconciler.wanted.is_encrypted) {
+        if (!yk_link_port_attach(&self->link, target, &outcome)) {
+            yk_usbip_attached(&self->reconciler, &outcome);
+        }
+        return;
+    }
     yk_usbip_port_text(port, target);
     self->tool = yk_usbip_tool_start(self->env.loop, is_list ? list : attach,
                                      is_list ? YK_USBIP_LIST_LIMIT_MS : YK_USBIP_ATTACH_LIMIT_MS,
@@ -176,8 +212,6 @@ static void start_tool(struct consumer *self, const struct yk_usbip_action *acti
     if (self->tool == NULL && is_list) {
         yk_usbip_listed(&self->reconciler, (struct yk_slice){NULL, 0});
     } else if (self->tool == NULL) {
-        struct yk_usbip_outcome outcome = {.transient = false};
-
         snprintf(outcome.text, sizeof outcome.text, "%.*s", (int)sizeof outcome.text - 1, why.text);
         yk_usbip_attached(&self->reconciler, &outcome);
     }
@@ -247,7 +281,7 @@ static bool perform(struct consumer *self, const struct yk_usbip_action *action)
     case YK_USBIP_ATTACH:
     case YK_USBIP_LIST:
         start_tool(self, action);
-        return self->tool == NULL;
+        return !is_calling(self);
     case YK_USBIP_FLUSH:
     case YK_USBIP_DETACH:
         yk_usbip_upkeep_perform(&self->upkeep, action, &self->seen);
@@ -270,13 +304,14 @@ static void close_when_done(struct consumer *self)
 {
     char text[YK_USBIP_TEXT_MAX];
 
-    if (self->tool != NULL || self->saver.busy || uv_is_closing((uv_handle_t *)&self->timer) != 0) {
+    if (is_calling(self) || self->saver.busy || uv_is_closing((uv_handle_t *)&self->timer) != 0) {
         return;
     }
     if (self->trouble.text[0] != 0 || uv_hrtime() >= self->close_by ||
         yk_usbip_verdict(&self->reconciler, &self->seen, text) != YK_REPORT_PENDING) {
         release_lock(self);
         uv_close((uv_handle_t *)&self->timer, on_timer_closed);
+        yk_link_port_close(&self->link);
         yk_usbip_upkeep_close(&self->upkeep); /* libuv closes the last handle first */
     } else if (uv_is_active((uv_handle_t *)&self->timer) == 0) {
         wait_ms(self, LOCK_AGAIN_MS);
@@ -296,7 +331,7 @@ static bool run_action(struct consumer *self)
     struct yk_usbip_action action;
 
     yk_usbip_scan(&self->seen, self->paths);
-    if (self->tool != NULL || self->saver.busy) { /* these do not delay a release */
+    if (is_calling(self) || self->saver.busy) { /* these do not delay a release */
         action = yk_usbip_next_release(&self->reconciler, &self->seen, uv_hrtime());
     } else {
         action = yk_usbip_next(&self->reconciler, &self->seen, self->lock >= 0, uv_hrtime());
@@ -323,7 +358,7 @@ static void run_actions(struct consumer *self)
     if (is_idle(self)) {
         release_lock(self);
     }
-    is_slow = self->tool != NULL && self->tool_does == YK_USBIP_ATTACH &&
+    is_slow = is_calling(self) && self->tool_does == YK_USBIP_ATTACH &&
               uv_hrtime() - self->tool_since >= SLOW_ATTACH;
     yk_usbip_upkeep_tend(&self->upkeep, &self->seen, is_slow ? &self->target : NULL);
 }
@@ -344,8 +379,8 @@ static void on_unreachable(void *owner)
 {
     struct consumer *self = owner;
 
-    if (self->tool != NULL && yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
-        yk_usbip_tool_stop(self->tool);
+    if (yk_usbip_upkeep_is_unreachable(&self->upkeep, &self->target)) {
+        stop_call(self);
     }
     drive(self);
 }
@@ -387,6 +422,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
                               on_unreachable, why)) {
         return false;
     }
+    yk_link_port_open(&self->link, &self->env, self->paths, self, link_attached);
     uv_timer_init(env->loop, &self->timer); /* cannot fail */
     self->timer.data = self;
     yk_saver_init(&self->saver, self->journal_file, self, saved);
@@ -402,8 +438,8 @@ static void want(struct consumer *self, uint64_t generation, const struct yk_usb
         load(self);
     }
     yk_usbip_want(&self->reconciler, media, uv_hrtime());
-    if (self->tool != NULL && !yk_usbip_media_has(media, &self->target)) {
-        yk_usbip_tool_stop(self->tool);
+    if (!yk_usbip_media_has(media, &self->target)) {
+        stop_call(self);
     }
     drive(self);
 }
@@ -428,6 +464,7 @@ static void detach(void *context, uint64_t generation, enum yk_detach_reason rea
             self->closed != NULL ? CLOSE_FLUSH_LIMIT : YK_USBIP_STOP_FLUSH_MS * YK_MS;
     }
     self->refused.text[0] = 0;
+    self->link.loss[0] = 0;
     want(self, generation, &nothing);
 }
 

@@ -39,10 +39,10 @@ static bool read_host(struct yk_usbip_target *target, const struct yk_json *json
     return true;
 }
 
-static bool read_port(struct yk_usbip_target *target, const struct yk_json *json,
+static bool read_port(struct yk_usbip_target *target, const struct yk_json *json, const char *name,
                       struct yk_refusal *why)
 {
-    size_t token = yk_json_member(json, 0, "port");
+    size_t token = yk_json_member(json, 0, name);
 
     if (token == 0) {
         return yk_member_missing("media", "port", "the TCP port of usbipd, such as 3240", why);
@@ -50,7 +50,7 @@ static bool read_port(struct yk_usbip_target *target, const struct yk_json *json
     if (!yk_announced_port(&target->port, json, token)) {
         return yk_refuse(
             why, YK_EXIT_CONFIG,
-            "media.port: %s is not a port; the source must announce an integer from 1 to 65535",
+            "media.%s: %s is not a port; the source must announce an integer from 1 to 65535", name,
             YK_ANNOUNCED(json, token));
     }
     return true;
@@ -125,7 +125,9 @@ bool yk_usbip_media_read(struct yk_usbip_media *media, struct yk_slice json, str
     if (!yk_announced_index(&index, json)) {
         return yk_refuse(why, YK_EXIT_CONFIG, "media: not an object; example: " EXAMPLE);
     }
-    ok = read_host(&site, &index, why) && read_port(&site, &index, why) &&
+    media->is_encrypted = yk_json_member(&index, 0, "tls_port") != 0;
+    ok = read_host(&site, &index, why) &&
+         read_port(&site, &index, media->is_encrypted ? "tls_port" : "port", why) &&
          read_busids(media, &site, &index, why);
     if (!ok) {
         media->count = 0;

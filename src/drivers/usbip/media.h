@@ -9,7 +9,8 @@
 #define YK_USBIP_TCP_PORT 3240 /* usbipd's default port */
 
 struct yk_usbip_media {
-    size_t count; /* 0: no devices */
+    bool is_encrypted; /* "tls_port" was announced in place of "port" */
+    size_t count;      /* 0: no devices */
     struct yk_usbip_target targets[YK_USBIP_BUSIDS_MAX];
 };
 

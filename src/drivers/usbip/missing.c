@@ -12,7 +12,7 @@ static bool is_there(const char *path)
     return access(path, F_OK) == 0;
 }
 
-void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role,
+void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role, bool needs_tool,
                            void (*note)(const char *line))
 {
     bool consumes = role == YK_ROLE_CONSUMER;
@@ -28,7 +28,7 @@ void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role
         note(line);
         all = false;
     }
-    if (!yk_file_is_program(paths->tool)) {
+    if (needs_tool && !yk_file_is_program(paths->tool)) {
         snprintf(line, sizeof line, "usbip: missing: program %s; run apt install usbip",
                  paths->tool);
         note(line);

@@ -6,5 +6,5 @@
 
 /* Calls `note` with a line for each missing thing and its remedy, or with one line that nothing
  * is missing. Changes nothing. */
-void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role,
+void yk_usbip_missing_text(const struct yk_usbip_paths *paths, enum yk_role role, bool needs_tool,
                            void (*note)(const char *line));

@@ -11,6 +11,7 @@
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/importers.h"
+#include "drivers/usbip/link_source.h"
 #include "drivers/usbip/locate.h"
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/producer_daemon.h"
@@ -46,6 +47,8 @@ struct producer {
         char use[YK_USBIP_USE_MAX];
     } act;
     struct yk_usbip_daemon daemon;
+    struct yk_link_source server; /* in place of the daemon and the view, if it is encrypted */
+    bool is_attached;
     bool answered;         /* the call with this generation was answered by a report */
     enum yk_report status; /* the last report's status and text */
     char text[YK_USBIP_MESSAGE_MAX];
@@ -146,7 +149,10 @@ static void report_state(struct producer *self, bool again)
     find_host(self, host);
     facts = facts_of(self, host);
     announce(self, &facts);
-    if (!self->binder.on) {
+    if (self->is_attached && self->server.obstacle.text[0] != 0) {
+        status = YK_REPORT_ERROR;
+        snprintf(text, sizeof text, "%.*s", (int)sizeof text - 1, self->server.obstacle.text);
+    } else if (!self->binder.on) {
         if (!yk_usbip_release_text(&facts, &status, text)) {
             if (!again) {
                 return;
@@ -318,13 +324,14 @@ static void close_when_done(struct producer *self)
         self->handles = 2;
         uv_close((uv_handle_t *)&self->limit, on_timer_closed);
         uv_close((uv_handle_t *)&self->again, on_timer_closed);
+        yk_link_source_close(&self->server); /* libuv closes the last handle first */
     }
 }
 
 static void drive(struct producer *self)
 {
     start_next_step(self);
-    if (self->binder.on && self->closed == NULL) {
+    if (self->binder.on && self->closed == NULL && !self->settings.encrypt) {
         yk_usbip_view_update(&self->view, self->env.loop, uv_hrtime());
     }
     if (self->closed == NULL) {
@@ -378,6 +385,12 @@ static void load(struct producer *self)
     }
 }
 
+static bool may_bind(struct producer *self)
+{
+    return self->is_attached &&
+           (!self->settings.encrypt || yk_link_source_check(&self->server, self->settings.port));
+}
+
 static void begin(struct producer *self, uint64_t generation, bool on)
 {
     self->generation = generation;
@@ -389,7 +402,8 @@ static void begin(struct producer *self, uint64_t generation, bool on)
     } else if (self->settings.usbipd) {
         yk_usbip_daemon_start(&self->daemon, self->paths->daemon);
     }
-    yk_usbip_binder_begin(&self->binder, on);
+    self->is_attached = on;
+    yk_usbip_binder_begin(&self->binder, may_bind(self));
     drive(self);
 }
 
@@ -409,8 +423,11 @@ static void poll_driver(void *context)
 {
     struct producer *self = context;
 
+    if (may_bind(self) != self->binder.on) {
+        yk_usbip_binder_begin(&self->binder, !self->binder.on);
+    }
     start_next_step(self);
-    if (self->binder.on) {
+    if (self->binder.on && !self->settings.encrypt) {
         yk_usbip_view_update(&self->view, self->env.loop, uv_hrtime());
     }
     report_state(self, true);
@@ -429,6 +446,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     yk_usbip_view_init(&self->view, self->paths, self->settings.port, &self->binder, self,
                        view_seen);
     yk_usbip_importers_init(&self->importers, &self->env, &self->settings, self->paths);
+    yk_link_source_open(&self->server, &self->env, self->paths, &self->binder, self, view_seen);
     yk_usbip_daemon_init(&self->daemon, &self->env, self->settings.port, self, daemon_changed);
     load(self);
     return true;
@@ -495,11 +513,18 @@ static void describe(void *context, struct yk_driver_traits *out)
     }
 }
 
+static bool needs_key(void *context)
+{
+    const struct producer *self = context;
+
+    return self->settings.encrypt;
+}
+
 static void survey(void *context, void (*note)(const char *line))
 {
     struct producer *self = context;
 
-    yk_usbip_missing_text(self->paths, YK_ROLE_PRODUCER, note);
+    yk_usbip_missing_text(self->paths, YK_ROLE_PRODUCER, !self->settings.encrypt, note);
 }
 
 const struct yk_driver_ops yk_driver_usbip_producer = {
@@ -508,6 +533,7 @@ const struct yk_driver_ops yk_driver_usbip_producer = {
     .parse = parse,
     .check_media = check_media,
     .longest_media = longest_media,
+    .needs_key = needs_key,
     .survey = survey,
     .open = open_driver,
     .attach = attach,

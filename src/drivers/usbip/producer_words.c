@@ -29,8 +29,8 @@ void yk_usbip_media_text(char out[YK_FRAME_MAX], const struct yk_usbip_facts *fa
             any = true;
         }
     }
-    snprintf(out + used, YK_FRAME_MAX - used, "],\"host\":\"%s\",\"port\":%u}", facts->host,
-             facts->settings->port);
+    snprintf(out + used, YK_FRAME_MAX - used, "],\"host\":\"%s\",\"%s\":%u}", facts->host,
+             facts->settings->encrypt ? "tls_port" : "port", facts->settings->port);
     if (!any) {
         out[0] = 0;
     }
@@ -121,7 +121,7 @@ void yk_usbip_problem_text(const struct yk_usbip_facts *facts, char problem[YK_U
     } else if (facts->settings->usbipd && (yk_process_state(facts->daemon) == YK_PROCESS_STARTS ||
                                            yk_process_state(facts->daemon) == YK_PROCESS_ENDS)) {
         *waits = true;
-    } else {
+    } else if (!facts->settings->encrypt) {
         describe_view(facts, problem, waits);
     }
 }
@@ -137,8 +137,9 @@ void yk_usbip_evidence_text(const struct yk_usbip_facts *facts, char text[YK_USB
                       item->seen.status == YK_USBIP_EXPORT_USED ? " (in use)" : "");
         }
     }
-    yk_append(text, YK_USBIP_MESSAGE_MAX, "", "%s bound, usbipd at %s:%u",
-              text[0] == 0 ? "no device" : "", facts->host, facts->settings->port);
+    yk_append(text, YK_USBIP_MESSAGE_MAX, "", "%s bound, %s at %s:%u",
+              text[0] == 0 ? "no device" : "", facts->settings->encrypt ? "encrypted" : "usbipd",
+              facts->host, facts->settings->port);
     if (facts->skipped->foreign[0] != 0) {
         yk_append(text, YK_USBIP_MESSAGE_MAX, "; ", "%s is exported by another source or program",
                   facts->skipped->foreign);

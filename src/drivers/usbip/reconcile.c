@@ -156,14 +156,15 @@ static void step_attach(struct yk_usbip_reconciler *reconciler, const struct yk_
     }
 }
 
-/* Checks whether the producer offers devices that we have imported. Such imports are dead. */
+/* Checks whether the producer offers devices that we have imported. Such imports are dead. An
+ * encrypted import needs no check: its link ends when the source has lost it. */
 static void step_list(struct yk_usbip_reconciler *reconciler, bool locked,
                       struct yk_usbip_action *action, yk_time now)
 {
     bool waits = false;
 
-    if (reconciler->wanted.count == 0 || reconciler->failure[0] != 0 ||
-        !has_stage(&reconciler->journal, YK_USBIP_HELD) ||
+    if (reconciler->wanted.count == 0 || reconciler->wanted.is_encrypted ||
+        reconciler->failure[0] != 0 || !has_stage(&reconciler->journal, YK_USBIP_HELD) ||
         find_missing(reconciler, &waits) < reconciler->wanted.count || waits ||
         now < reconciler->list_due) {
         return;

@@ -1,5 +1,6 @@
 #include "drivers/usbip/sysfs.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -33,6 +34,26 @@ bool yk_sysfs_line(char *out, size_t capacity, const char *format, ...)
     out[got > 0 ? got : 0] = 0;
     out[strcspn(out, "\n")] = 0;
     return out[0] != 0;
+}
+
+int yk_sysfs_write(const char *text, const char *format, ...)
+{
+    char path[PATH_MAX];
+    va_list arguments;
+    ssize_t done;
+    int fd, error;
+
+    va_start(arguments, format);
+    make_path(path, format, arguments);
+    va_end(arguments);
+    fd = open(path, O_WRONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return errno;
+    }
+    done = write(fd, text, strlen(text));
+    error = done < 0 ? errno : 0;
+    close(fd);
+    return error == 0 && (size_t)done != strlen(text) ? EIO : error;
 }
 
 bool yk_sysfs_resolve(char out[PATH_MAX], const char *format, ...)

@@ -1,5 +1,5 @@
-/* sysfs.h - reads attributes, links and folders of sysfs. Each function takes its path as a printf
- * format, and treats a path that is too long as missing. */
+/* sysfs.h - accesses attributes, links and folders of sysfs. Each function takes its path as a
+ * printf format, and treats a path that is too long as missing. */
 #pragma once
 
 #include <dirent.h>
@@ -10,6 +10,8 @@
 /* Reads the first line of an attribute, without its newline. False and "" when there is none. */
 __attribute__((format(printf, 3, 4))) bool yk_sysfs_line(char *out, size_t capacity,
                                                          const char *format, ...);
+/* Writes an attribute in one call. Returns 0 or an errno. */
+__attribute__((format(printf, 2, 3))) int yk_sysfs_write(const char *text, const char *format, ...);
 /* Resolves all links of a path. False and "" when it does not exist. */
 __attribute__((format(printf, 2, 3))) bool yk_sysfs_resolve(char out[PATH_MAX], const char *format,
                                                             ...);

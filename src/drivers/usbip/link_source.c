@@ -1,0 +1,263 @@
+#include "drivers/usbip/link_source.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/handle.h"
+#include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/sysfs.h"
+
+#define BACKLOG 128
+/* Processes of handshakes, including those that were stopped and have not exited. */
+#define UNFINISHED_MAX (2 * YK_LINK_HANDSHAKES_MAX)
+
+/* ---- requests */
+
+static enum yk_link_speed read_speed(const char *devices, const char *busid)
+{
+    unsigned long mbits;
+    char text[16];
+
+    (void)yk_sysfs_line(text, sizeof text, "%s/%s/speed", devices, busid);
+    mbits = strtoul(text, NULL, 10);
+    if (mbits >= 5000) { /* Linux 6.1's vhci-hcd knows nothing faster */
+        return YK_LINK_SUPER;
+    }
+    if (mbits >= 480) {
+        return YK_LINK_HIGH;
+    }
+    return mbits >= 12 ? YK_LINK_FULL : YK_LINK_LOW;
+}
+
+static struct yk_link_reply grant(const struct yk_link_source *source, const struct yk_link *link)
+{
+    const char *busid = link->request.busid, *devices = source->paths->devices;
+    const struct yk_usbip_item *item = yk_usbip_binder_find(source->binder, busid);
+    struct yk_usbip_device now = {0};
+    char text[16];
+
+    if (strcmp(link->request.source, source->env->site.node_id) != 0) {
+        return (struct yk_link_reply){.answer = YK_LINK_OTHER_SOURCE};
+    }
+    if (!source->binder->on || item == NULL || !item->wanted || !yk_usbip_item_is_bound(item) ||
+        !yk_usbip_item_is_right(item)) {
+        return (struct yk_link_reply){.answer = YK_LINK_NOT_EXPORTED};
+    }
+    yk_usbip_device_read(&now, busid, devices);
+    if (now.status != YK_USBIP_EXPORT_FREE || now.devnum != item->seen.devnum) {
+        return (struct yk_link_reply){.answer = YK_LINK_BUSY}; /* also during a reset */
+    }
+    snprintf(text, sizeof text, "%d", link->kernel);
+    if (yk_sysfs_write(text, "%s/%s/usbip_sockfd", devices, busid) != 0) {
+        return (struct yk_link_reply){.answer = YK_LINK_KERNEL_REFUSED};
+    }
+    return (struct yk_link_reply){.answer = YK_LINK_GRANTED,
+                                  .speed = read_speed(devices, busid),
+                                  .devid = (uint32_t)strtoul(busid, NULL, 10) << 16 | now.devnum};
+}
+
+static void on_established(void *owner, struct yk_link *link)
+{
+    static const char *const refusals[YK_LINK_ANSWERS] = {
+        [YK_LINK_OTHER_SOURCE] = "that is another source",
+        [YK_LINK_NOT_EXPORTED] = "this source does not export it",
+        [YK_LINK_BUSY] = "it is in use",
+        [YK_LINK_KERNEL_REFUSED] = "the kernel rejected the connection; check the kernel log",
+    };
+    struct yk_link_source *source = owner;
+    const struct yk_link_request *request = &link->request;
+    const struct yk_link_reply reply = grant(source, link);
+
+    yk_link_answer(link, &reply);
+    if (reply.answer == YK_LINK_GRANTED) {
+        source->env->log(source->env->host, YK_LOG_INFO, "%s: imported by %s at %s, encrypted",
+                         request->busid, request->port, link->address);
+        source->changed(source->owner);
+    } else {
+        source->env->log(source->env->host,
+                         reply.answer == YK_LINK_BUSY ? YK_LOG_INFO : YK_LOG_WARNING,
+                         "refused %s of %s to %s at %s: %s", request->busid, request->source,
+                         request->port, link->address, refusals[reply.answer]);
+    }
+}
+
+/* A stranger's failure is only logged: anyone on the network could otherwise raise a fault. */
+static void on_ended(void *owner, struct yk_link *link, enum yk_link_end end)
+{
+    struct yk_link_source *source = owner;
+    bool is_normal = end == YK_LINK_RELEASED || end == YK_LINK_PEER_CLOSED;
+
+    if (link->stage == YK_LINK_HANDSHAKE) {
+        source->env->log(source->env->host, YK_LOG_WARNING, "refused a connection from %s: %s",
+                         link->address, yk_link_end_text(end));
+    } else if (link->reply.answer == YK_LINK_GRANTED) {
+        source->env->log(source->env->host, is_normal ? YK_LOG_INFO : YK_LOG_WARNING,
+                         "%s: the link to %s has ended: %s", link->request.busid,
+                         link->request.port, yk_link_end_text(end));
+        source->changed(source->owner);
+    }
+}
+
+/* ---- connections */
+
+/* Stops an old handshake if a limit is reached. False when there is still no room. */
+static bool make_room(struct yk_link_source *source, const char *address)
+{
+    struct yk_link *oldest = NULL, *oldest_of_host = NULL, *replaced = NULL;
+    unsigned unfinished = 0, count = 0, count_of_host = 0;
+
+    for (struct yk_link *link = source->links.newest; link != NULL; link = link->next) {
+        unfinished += link->stage != YK_LINK_ESTABLISHED ? 1 : 0;
+        if (link->stage == YK_LINK_HANDSHAKE) {
+            oldest = link;
+            count++;
+            if (strcmp(link->address, address) == 0) {
+                oldest_of_host = link;
+                count_of_host++;
+            }
+        }
+    }
+    if (unfinished >= UNFINISHED_MAX) {
+        return false;
+    }
+    if (count_of_host >= YK_LINK_HANDSHAKES_PER_HOST) {
+        replaced = oldest_of_host;
+    } else if (count >= YK_LINK_HANDSHAKES_MAX) {
+        replaced = oldest;
+    }
+    if (replaced != NULL) {
+        source->env->log(source->env->host, YK_LOG_WARNING,
+                         "closed a connection from %s: too many unfinished handshakes",
+                         replaced->address);
+        yk_link_stop(replaced);
+    }
+    return true;
+}
+
+static void on_connection(uv_poll_t *poll, int status, int events)
+{
+    struct yk_link_source *source = poll->data;
+    const struct yk_auth *auth = source->env->credentials(source->env->host).auth;
+    struct sockaddr_in peer = {0};
+    socklen_t size = sizeof peer;
+    int fd = accept4(source->listener, (struct sockaddr *)&peer, &size, SOCK_CLOEXEC), unread = 0;
+    char address[INET_ADDRSTRLEN];
+    struct yk_refusal why;
+
+    (void)status;
+    (void)events;
+    if (fd < 0) {
+        return;
+    }
+    inet_ntop(AF_INET, &peer.sin_addr, address, sizeof address);
+    if (ioctl(fd, FIONREAD, &unread) != 0 || unread == 0) {
+        source->env->log(source->env->host, YK_LOG_WARNING, "closed an idle connection from %s",
+                         address);
+        close(fd);
+    } else if (!auth->key.set || !make_room(source, address)) {
+        close(fd);
+    } else if (yk_link_start(&source->links, fd, address, auth, NULL, &why) == NULL) {
+        source->env->log(source->env->host, YK_LOG_ERROR, "%s", why.text);
+    }
+}
+
+/* The kernel holds a connection back until it sends, so an idle one costs no process. Returns 0 or
+ * an errno. */
+static int start_listening(struct yk_link_source *source, uint16_t port)
+{
+    const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port)};
+    const int on = 1, defer_s = YK_LINK_HANDSHAKE_MS / 1000;
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), error;
+
+    if (fd < 0) {
+        return errno;
+    }
+    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
+        setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer_s, sizeof defer_s) != 0 ||
+        bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
+        listen(fd, BACKLOG) != 0) {
+        error = errno;
+    } else {
+        error = -yk_poll_open(source->env->loop, &source->poll, fd, source, on_connection);
+    }
+    if (error == 0) {
+        source->listener = fd;
+    } else {
+        close(fd);
+    }
+    return error;
+}
+
+pid_t yk_usbip_find_usbipd(const struct yk_usbip_paths *paths)
+{
+    DIR *processes = yk_sysfs_list("%s", paths->proc);
+    pid_t found = 0;
+    char name[32];
+
+    for (const char *pid; (pid = yk_sysfs_next(&processes)) != NULL;) {
+        /* One that has exited keeps its name until it is collected, but has no command line. */
+        if (yk_sysfs_line(name, sizeof name, "%s/%s/comm", paths->proc, pid) &&
+            strcmp(name, "usbipd") == 0 &&
+            yk_sysfs_line(name, sizeof name, "%s/%s/cmdline", paths->proc, pid) && name[0] != 0) {
+            found = (pid_t)strtol(pid, NULL, 10);
+        }
+    }
+    return found;
+}
+
+bool yk_link_source_check(struct yk_link_source *source, uint16_t port)
+{
+    pid_t usbipd = yk_usbip_find_usbipd(source->paths);
+    int error;
+
+    source->obstacle.text[0] = 0;
+    if (!source->env->credentials(source->env->host).auth->key.set) {
+        return yk_refuse(&source->obstacle, YK_EXIT_CONFIG,
+                         "cannot encrypt without a site key; set psk_file");
+    }
+    if (usbipd != 0) {
+        return yk_refuse(&source->obstacle, YK_EXIT_CONFIG,
+                         "usbipd (process %ld) would serve the devices unencrypted, so they are "
+                         "not exported; stop it",
+                         (long)usbipd);
+    }
+    error = source->listener < 0 ? start_listening(source, port) : 0;
+    return error == 0 || yk_refuse(&source->obstacle, YK_EXIT_CONFIG,
+                                   "cannot listen on TCP port %u: %s; see \"ss -ltnp\", or set "
+                                   "driver.port",
+                                   port, strerror(error));
+}
+
+void yk_link_source_open(struct yk_link_source *source, const struct yk_driver_env *env,
+                         const struct yk_usbip_paths *paths, struct yk_usbip_binder *binder,
+                         void *owner, void (*changed)(void *owner))
+{
+    *source = (struct yk_link_source){.env = env,
+                                      .paths = paths,
+                                      .binder = binder,
+                                      .owner = owner,
+                                      .changed = changed,
+                                      .listener = -1};
+    source->links = (struct yk_links){.loop = env->loop,
+                                      .is_source = true,
+                                      .owner = source,
+                                      .established = on_established,
+                                      .ended = on_ended};
+}
+
+void yk_link_source_close(struct yk_link_source *source)
+{
+    yk_links_close(&source->links);
+    if (source->listener >= 0) {
+        yk_handle_close(&source->poll);
+        close(source->listener);
+        source->listener = -1;
+    }
+}
