@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "command/print.h"
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/sockets.h"
 #include "drivers/usbip/sysfs.h"
 
 #define ROOT_PREFIX "usb" /* sysfs calls the root hub of bus 1 "usb1" */
@@ -106,19 +107,12 @@ static bool find_peer(char peer[YK_USBIP_BUSID_MAX + 1], const char *socket)
     return name_socket(peer, yk_file_base(target), strtoul(infix + strlen(PORT_INFIX), NULL, 10));
 }
 
-static bool is_at_or_behind(const char *socket, const char *busid)
-{
-    size_t size = strlen(socket);
-
-    return strncmp(socket, busid, size) == 0 && (busid[size] == '\0' || busid[size] == '.');
-}
-
 bool yk_usb_socket_contains(const char *socket, const char *busid)
 {
     char peer[YK_USBIP_BUSID_MAX + 1];
 
-    return is_at_or_behind(socket, busid) ||
-           (find_peer(peer, socket) && is_at_or_behind(peer, busid));
+    return yk_usbip_socket_has(socket, busid, yk_usbip_paths->devices) ||
+           (find_peer(peer, socket) && yk_usbip_socket_has(peer, busid, yk_usbip_paths->devices));
 }
 
 static bool is_empty(const char *socket)

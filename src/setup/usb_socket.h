@@ -14,7 +14,7 @@
  * it may be plugged in later. */
 bool yk_usb_socket_check(const char *socket, struct yk_refusal *why);
 
-/* True when `busid` is in `socket` or behind hubs there, whether or not anything is plugged in. */
+/* As yk_usbip_socket_has, but it also knows both bus IDs of a USB 3 socket that is empty. */
 bool yk_usb_socket_contains(const char *socket, const char *busid);
 
 /* Calls `found` for each hub that is plugged into this host. */
