@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-compare
+.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-usb bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -35,6 +35,12 @@ bench-sources: encoder ## benchmark: compare the CPU time of a large and a small
 bench-network: encoder ## benchmark: compare the CPU time of RTSP, SRT and HLS relaying with ffmpeg
 	$(Q)tools/deps screen-test
 	$(Q)BUILD=$(BUILD) bench/network
+
+# The default of ROUNDS is for much shorter rounds.
+bench-usb: ## benchmark: compare encrypted with plain USB/IP in virtual machines [ROUNDS=5 DEBIAN=13]
+	$(Q)tools/deps lab
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) bench/usb $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --kernel ,$(DEBIAN))
 
 bench-compare: $(BENCH_CORE) ## benchmark: benchmark this tree against another commit: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))

@@ -63,6 +63,9 @@ class Line:
         except OSError as error:
             raise LabError(f"{self.owner}: cannot be told anything: {error}") from None
 
+    def has_data(self, deadline):
+        return bool(self.buffer or select.select([self.socket], [], [], max(0, deadline - time.monotonic()))[0])
+
     def receive(self, deadline, what):
         while b"\n" not in self.buffer:
             left = deadline - time.monotonic()
@@ -189,15 +192,25 @@ class Guest:
         self.shell.send(f"{self.asked} {base64.b64encode(command.encode()).decode()}")
         return self.asked, command
 
+    def _receive_answer(self, deadline, command):
+        words = self.shell.receive(deadline, command).split(" ")
+        out, err = ("" if text == "-" else base64.b64decode(text).decode(errors="replace")
+                    for text in words[2:4])
+        self.answers[int(words[0])] = int(words[1]), out, err
+
     def wait(self, request, limit_s=COMMAND_LIMIT_S):
         number, command = request
         deadline = time.monotonic() + limit_s
         while number not in self.answers:
-            words = self.shell.receive(deadline, command).split(" ")
-            out, err = ("" if text == "-" else base64.b64decode(text).decode(errors="replace")
-                        for text in words[2:4])
-            self.answers[int(words[0])] = int(words[1]), out, err
+            self._receive_answer(deadline, command)
         return Result(command, *self.answers.pop(number))
+
+    def has_ended(self, request, within_s):
+        """Waits briefly for a command of send(). If it has ended, wait() returns at once."""
+        deadline = time.monotonic() + within_s
+        while request[0] not in self.answers and self.shell.has_data(deadline):
+            self._receive_answer(time.monotonic() + COMMAND_LIMIT_S, request[1])
+        return request[0] in self.answers
 
     def call(self, command, limit_s=COMMAND_LIMIT_S):
         """Runs a command, whatever its end."""

@@ -20,7 +20,7 @@ from toolchain import BUILD, HERE, NODE_MODULES
 C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "-DYK_BUILD_TIME=1",
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
 # Folders that scripts add to sys.path.
-PYTHON_PATH = ["tests/lib", "tests/browser", "tests/netns", "tests/vectors"]
+PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors"]
 PAGE_LOCK = threading.Lock()
 
 
@@ -34,7 +34,8 @@ def findings(argv: list[str], stdin: bytes = b"", **environment: str) -> str:
 
 def clang_tidy(program: str, path: pathlib.Path) -> str:
     # There is no header filter: a new header is checked as a translation unit of its own.
-    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--", *C_FLAGS])
+    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--", *C_FLAGS],
+                    GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed up the analyzer
 
 
 def ruff(program: str, path: pathlib.Path) -> str:
