@@ -26,6 +26,8 @@ KEYS = {"Tab": "\ue004", "Enter": "\ue007", "Escape": "\ue00c", "End": "\ue010",
 FLAGS = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
          "--disable-background-networking", "--disable-component-update", "--disable-sync",
          "--disable-dev-shm-usage", "--hide-scrollbars", "--force-color-profile=srgb",
+         # Two fewer processes to start. Pages keep their own.
+         "--in-process-gpu", "--enable-features=NetworkServiceInProcess2",
          # Chromium renders its own toolbar and popups as web pages at each start, though nobody sees them here.
          "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,PreloadTopChromeWebUI,"
          "InitialWebUI,WebUIReloadButton,SpareRendererForSitePerProcess"]

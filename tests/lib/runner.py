@@ -16,6 +16,10 @@ import tempfile
 import time
 import traceback
 
+# Each test is a process, which would otherwise compile the test library again.
+sys.pycache_prefix = str(pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "pycache")
+sys.dont_write_bytecode = False
+
 import case
 import lab
 
