@@ -339,6 +339,10 @@ $(UNIT_SOURCES:%.c=$(BUILD)/%.o): HARDEN = -fstack-protector-strong
 # gold links the many test programs in less than half the time.
 TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold)))
 $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
+# An agent looks for this program in its own folder.
+$(BUILD)/tests/test_usbip_link: $(BUILD)/tests/yoke-usb-link
+$(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
+	$(Q)install -D $< $@
 $(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network/network_timeline.o
 $(BUILD)/encoder/network/network_timeline.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)

@@ -8,6 +8,7 @@
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/journal.h"
+#include "drivers/usbip/link_wire.h"
 #include "drivers/usbip/list.h"
 #include "drivers/usbip/outcome.h"
 #include "fuzz/promises.h"
@@ -122,6 +123,32 @@ static void try_bindings(struct yk_slice text)
     free(encoded);
 }
 
+/* Reads the bytes as the messages of an encrypted link. Their texts go into paths and the log. */
+static void try_link(struct yk_slice bytes)
+{
+    uint8_t again[YK_LINK_REQUEST_SIZE];
+    struct yk_link_request request;
+    struct yk_link_reply reply;
+
+    if (yk_link_request_parse(&request, bytes)) {
+        struct yk_usbip_target target = {.host = "10.77.0.1", .port = 3240};
+
+        memcpy(target.busid, request.busid, sizeof target.busid);
+        check_target(&target);
+        FUZZ_CHECK(ends(request.port, sizeof request.port) &&
+                       ends(request.source, sizeof request.source),
+                   "the IDs are terminated");
+        FUZZ_CHECK(strpbrk(request.port, "\n\033/") == NULL &&
+                       strpbrk(request.source, "\n\033/") == NULL,
+                   "the IDs are safe to log");
+    }
+    if (yk_link_reply_parse(&reply, bytes)) {
+        yk_link_reply_write(again, &reply);
+        FUZZ_CHECK(reply.answer < YK_LINK_ANSWERS && memcmp(again, bytes.data, bytes.size) == 0,
+                   "a reply is written as it was read");
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct yk_usbip_target target = {
@@ -138,6 +165,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     try_media(text);
     try_journal(text);
     try_bindings(text);
+    try_link(text);
     (void)yk_usbip_table_has(text, "1-1", &words);
     FUZZ_CHECK(words <= size, "words of the table");
     yk_usbip_outcome_read(&outcome, &end, &target);

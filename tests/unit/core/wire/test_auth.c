@@ -238,6 +238,22 @@ START_TEST(a_signature_is_64_lower_case_hex_digits)
 }
 END_TEST
 
+/* RFC 5869, A.1: the first block of the output. */
+START_TEST(a_derived_key_is_hkdf_expand)
+{
+    static const char prk[] = "\x07\x77\x09\x36\x2c\x2e\x32\xdf\x0d\xdc\x3f\x0d\xc4\x7b\xba\x63"
+                              "\x90\xb6\xc7\x3b\xb5\x0f\x9c\x31\x22\xec\x84\x4a\xd7\xc2\xb3\xe5";
+    struct yk_auth auth = auth_of(prk, "");
+    uint8_t derived[YK_DIGEST_SIZE];
+
+    yk_key_derive(&auth.key, "\xf0\xf1\xf2\xf3\xf4\xf5\xf6\xf7\xf8\xf9", derived);
+    ck_assert_mem_eq(derived,
+                     "\x3c\xb2\x5f\x25\xfa\xac\xd5\x7a\x90\x43\x4f\x64\xd0\x36\x2f\x2a"
+                     "\x2d\x2d\x0a\x90\xcf\x1a\x5a\x4c\x5d\xb0\x2d\x56\xec\xc4\xc5\xbf",
+                     sizeof derived);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -249,6 +265,7 @@ int main(void)
         open_mode_signs_nothing_and_takes_only_unsigned,
         two_keys_verify_and_the_first_signs,
         open_mode_has_no_second_key,
+        a_derived_key_is_hkdf_expand,
         the_digest_differs_when_the_bytes_do,
         the_fingerprint_is_8_hex_digits_of_the_labelled_hash,
         nothing_of_a_key_is_left_behind,
