@@ -51,7 +51,7 @@ static bool drop_privileges(void)
            yk_sandbox_calls(YK_SANDBOX_PREVIEW, &why);
 }
 
-static void tell_agent(const void *message, size_t size)
+static void send_to_agent(const void *message, size_t size)
 {
     if (write(YK_LINK_FD_AGENT, message, size) != (ssize_t)size) {
         _exit(YK_LINK_RELEASED);
@@ -68,7 +68,7 @@ static struct yk_link_reply serve(SSL *tls)
     if (!yk_link_request_parse(&request, (struct yk_slice){asked, sizeof asked})) {
         _exit(YK_LINK_BAD_MESSAGE);
     }
-    tell_agent(&request, sizeof request);
+    send_to_agent(&request, sizeof request);
     if (read(YK_LINK_FD_AGENT, &reply, sizeof reply) != (ssize_t)sizeof reply) {
         _exit(YK_LINK_RELEASED);
     }
@@ -88,7 +88,7 @@ static struct yk_link_reply ask(SSL *tls, const struct yk_link_request *request)
     if (!yk_link_reply_parse(&reply, (struct yk_slice){answered, sizeof answered})) {
         _exit(YK_LINK_BAD_MESSAGE);
     }
-    tell_agent(&reply, sizeof reply);
+    send_to_agent(&reply, sizeof reply);
     return reply;
 }
 
