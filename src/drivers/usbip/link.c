@@ -24,8 +24,8 @@ const char *yk_link_end_text(enum yk_link_end end)
                                   "firewall on its host",
         [YK_LINK_UNREACHABLE] = "the other host is unreachable; check its cable and firewall",
         [YK_LINK_PEER_CLOSED] = "the other host closed the connection",
-        [YK_LINK_WRONG_KEY] = "the hosts have no site key in common; compare the keys that "
-                              "\"yoke status\" shows on both",
+        [YK_LINK_WRONG_KEY] = "the hosts have no site key in common; compare \"yoke version "
+                              "--psk-file FILE\" on both",
         [YK_LINK_CERTIFICATE] = "the peer has a certificate instead of the site key; check which "
                                 "program listens on that port",
         [YK_LINK_NOT_TLS] = "the peer does not speak TLS 1.3; both ends need yoke 0.3.0 or later",
