@@ -22,12 +22,21 @@ class Room:
         self.node: Node = building.node(self.guest, "tv", "consumer", {"type": "null"}, kind="hdmi",
                                         display={"type": "cec", "device": "/dev/cec1"})
         self.follower: int | None = None
+        self.has_cable_control = CABLE in self.guest.run("v4l2-ctl -d0 --list-ctrls")
+        if self.has_cable_control:
+            self.guest.run(f"v4l2-ctl -d0 -c {CABLE}=2")
 
-    def cable(self, plugged: bool) -> None:
-        if CABLE in self.guest.run("v4l2-ctl -d0 --list-ctrls"):
-            self.guest.run(f"v4l2-ctl -d0 -c {CABLE}={2 if plugged else 0}")
-        else:
-            self.guest.run(f"v4l2-ctl -d1 -c display_present={int(plugged)}")
+    def hot_plug(self, present: bool) -> None:
+        """The cable carries CEC in either case. In newer kernels, the signal follows the TV's EDID."""
+        if not self.has_cable_control:
+            self.guest.run(f"v4l2-ctl -d1 -c display_present={int(present)}")
+        if present or self.has_cable_control:
+            self.guest.run("v4l2-ctl -d0 --clear-edid")
+        if present:
+            # Newer kernels add the number of the input to this address.
+            self.guest.run(f"v4l2-ctl -d0 --set-edid type=hdmi,pa={0 if self.has_cable_control else 1}.0.0.0")
+        address = "1.0.0.0" if present else "f.f.f.f"
+        self.guest.wait_for(f"the screen has address {address}", f"cec-ctl -d1 | grep -q 'Physical Address *: {address}'")
 
     def start_tv(self, *options: str) -> None:
         self.stop_tv()
@@ -54,7 +63,6 @@ class Room:
 def room_of(building: Building) -> Iterator[Room]:
     building.screen.run(VIVID)
     room = Room(building)
-    room.cable(True)
     yield room
     room.node.stop()
     room.stop_tv()
@@ -92,12 +100,11 @@ def test_a_tv_is_switched_read_back_and_left_to_its_remote_control(building: Bui
 def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(building: Building) -> None:
     with room_of(building) as room:
         room.start_tv("--standby")
-        room.cable(False)
+        room.hot_plug(False)
         room.node.start()
         room.set_power("on")
         room.guest.wait_for("the TV wakes", "grep -q 'Changing state to on' /run/follower.log")
-        room.cable(True)
-        room.guest.run("v4l2-ctl -d0 --clear-edid && v4l2-ctl -d0 --set-edid type=hdmi,pa=1.0.0.0")
+        room.hot_plug(True)
         room.wait("on")
 
         room.stop_tv()
