@@ -270,10 +270,12 @@ static void log_importers(const struct survey *survey)
         }
         list_devices(survey, connection, devices);
         connection->is_logged = devices[0] != 0;
-        if (connection->is_logged) {
+        if (connection->is_logged && connection->port.size > 0) {
             env->log(env->host, YK_LOG_INFO, "%s: imported by %s (%s)", devices,
-                     connection->socket.peer,
-                     connection->port.size > 0 ? connection->port.text : "no paired port");
+                     connection->socket.peer, connection->port.text);
+        } else if (connection->is_logged) { /* after a restart, its port may not be known yet */
+            env->log(env->host, YK_LOG_INFO, "%s: imported by %s", devices,
+                     connection->socket.peer);
         }
     }
 }

@@ -189,7 +189,7 @@ START_TEST(a_stranger_is_reported_and_keeps_its_import)
     pass(30);
     ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
     ck_assert(importers.has_stranger && changes == 1);
-    ck_assert_ptr_nonnull(strstr(logged, "1-2: imported by 127.0.0.9 (no paired port)"));
+    ck_assert_ptr_nonnull(strstr(logged, "1-2: imported by 127.0.0.9"));
     ck_assert_ptr_nonnull(strstr(logged, "no paired port explains the import by 127.0.0.9;"));
     binder.items[1].seen.status = YK_USBIP_EXPORT_FREE;
     pass(1);
@@ -216,7 +216,7 @@ START_TEST(an_importer_over_ipv6_is_named)
     files_text("tcp6", " 0: 00000000000000000000000000000000:0CA8 "
                        "FDFDFDFD000000000000000001000001:0001 01 0:0 00:0 0 0 0 1\n");
     pass(1);
-    ck_assert_str_eq(logged, "1-1: imported by fdfd:fdfd::100:1 (no paired port)");
+    ck_assert_str_eq(logged, "1-1: imported by fdfd:fdfd::100:1");
 }
 END_TEST
 
