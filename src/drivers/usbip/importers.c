@@ -282,12 +282,12 @@ static void log_importers(const struct survey *survey)
 
 /* Counts, because sources may share a usbipd, and any other usbipd serves our devices too. An
  * active port has all devices, even if it connects from another of its addresses. */
-static void watch_for_strangers(const struct survey *survey)
+static void watch_for_unknown(const struct survey *survey)
 {
     struct yk_usbip_importers *importers = survey->importers;
     const struct yk_driver_env *env = importers->env;
-    char strangers[YK_REPORT_DETAIL_MAX] = "";
-    bool had_stranger = importers->has_stranger;
+    char addresses[YK_REPORT_DETAIL_MAX] = "";
+    bool had_unknown = importers->has_unknown;
     size_t explained = 0;
 
     for (size_t i = 0; i < importers->count; i++) {
@@ -296,19 +296,19 @@ static void watch_for_strangers(const struct survey *survey)
         if (connection->port.size > 0) {
             explained++;
         } else if (connection->is_logged) {
-            yk_append(strangers, sizeof strangers, ", ", "%s", connection->socket.peer);
+            yk_append(addresses, sizeof addresses, ", ", "%s", connection->socket.peer);
         }
     }
-    importers->has_stranger =
+    importers->has_unknown =
         has_lasted(&importers->unexplained_since,
                    explained < survey->used && !survey->has_active_port, survey->now);
-    if (importers->has_stranger && !had_stranger) {
+    if (importers->has_unknown && !had_unknown) {
         env->log(env->host, YK_LOG_WARNING,
                  "no paired port explains the import by %s; to keep other hosts out, set "
                  "driver.encrypt",
-                 strangers[0] != 0 ? strangers : "a client of another usbipd (see ss -tn)");
+                 addresses[0] != 0 ? addresses : "a client of another usbipd (see ss -tn)");
     }
-    if (importers->has_stranger != had_stranger) {
+    if (importers->has_unknown != had_unknown) {
         env->changed(env->host);
     }
 }
@@ -327,6 +327,6 @@ void yk_usbip_importers_update(struct yk_usbip_importers *importers, struct yk_u
     }
     if (!importers->settings->encrypt) { /* a connection there proves nothing until its handshake */
         log_importers(&survey);
-        watch_for_strangers(&survey);
+        watch_for_unknown(&survey);
     }
 }

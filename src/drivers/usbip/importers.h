@@ -1,5 +1,5 @@
 /* importers.h - tracks who imports a source's devices, from the connections to its TCP port and the
- * ports' announcements. Logs each importer, warns of strangers, and marks abandoned imports.
+ * ports' announcements. Logs each importer, warns of addresses, and marks abandoned imports.
  *
  * The kernel does not say which connection has which device. One that appears alone, together with
  * one import, is taken to be that import's; any of the others may have any other device. An import
@@ -45,7 +45,7 @@ struct yk_usbip_importers {
     struct yk_usbip_import imports[YK_USBIP_ITEMS_MAX]; /* one for each item of the binder */
     yk_time unexplained_since;                          /* 0: every import is explained */
     bool has_paired_port;                               /* that is live */
-    bool has_stranger; /* a plain source has an import that no paired port explains */
+    bool has_unknown; /* a plain source has an import that no paired port explains */
 };
 
 /* All pointers are borrowed. */
@@ -53,7 +53,7 @@ void yk_usbip_importers_init(struct yk_usbip_importers *importers, const struct 
                              const struct yk_usbip_settings *settings,
                              const struct yk_usbip_paths *paths);
 /* Call after each yk_usbip_binder_scan. Sets the items' `abandoned`, and calls the environment's
- * `changed` when `has_stranger` changes. */
+ * `changed` when `has_unknown` changes. */
 void yk_usbip_importers_update(struct yk_usbip_importers *importers, struct yk_usbip_binder *binder,
                                yk_time now);
 void yk_usbip_importers_close(struct yk_usbip_importers *importers);

@@ -508,7 +508,7 @@ static void describe(void *context, struct yk_driver_traits *out)
 {
     const struct producer *self = context;
 
-    if (self->importers.has_stranger) {
+    if (self->importers.has_unknown) {
         yk_faults_add(&out->faults, YK_FAULT_USB_UNKNOWN_IMPORTER);
     }
 }

@@ -137,7 +137,7 @@ START_TEST(a_silent_port_loses_its_import_only_when_its_host_is_gone_and_another
     files_text("net/arp", "127.0.0.1 0x1 0x0 00:00:00:00:00:00 * lo\n");
     waiter.is_paired = false;
     pass(30);
-    ck_assert(!binder.items[0].abandoned && !importers.has_stranger);
+    ck_assert(!binder.items[0].abandoned && !importers.has_unknown);
     waiter.is_paired = true;
     pass(8);
     ck_assert(!binder.items[0].abandoned);
@@ -188,12 +188,12 @@ START_TEST(a_stranger_is_reported_and_keeps_its_import)
     import(1, "127.0.0.9", 1);
     pass(30);
     ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
-    ck_assert(importers.has_stranger && changes == 1);
+    ck_assert(importers.has_unknown && changes == 1);
     ck_assert_ptr_nonnull(strstr(logged, "1-2: imported by 127.0.0.9"));
     ck_assert_ptr_nonnull(strstr(logged, "no paired port explains the import by 127.0.0.9;"));
     binder.items[1].seen.status = YK_USBIP_EXPORT_FREE;
     pass(1);
-    ck_assert(!importers.has_stranger && changes == 2);
+    ck_assert(!importers.has_unknown && changes == 2);
 }
 END_TEST
 
