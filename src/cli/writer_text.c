@@ -8,6 +8,7 @@
 #include "command/print.h"
 #include "diagnosis/location.h"
 #include "diagnosis/media.h"
+#include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/wall.h"
 
@@ -342,6 +343,10 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
         const struct yk_fault_info *info = yk_fault_info(yk_faults_next(&left));
 
         yk_append(warnings, sizeof warnings, ", ", "%s [%s]", info->label, info->code);
+        if (checks->is_of_source) { /* a screen's notes explain its warnings */
+            yk_print(out, "%-17s %s; %s", "warning", info->detail,
+                     yk_remedy_fill(info->remedy, node->text, false).text);
+        }
     }
     if (checks->is_wall_incomplete) {
         yk_append(warnings, sizeof warnings, ", ", "the video wall is incomplete");

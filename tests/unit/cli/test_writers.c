@@ -490,6 +490,21 @@ START_TEST(the_checks_of_a_source_have_different_labels)
 }
 END_TEST
 
+START_TEST(a_sources_warning_has_its_remedy)
+{
+    const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_USB_UNKNOWN_IMPORTER),
+                                          .is_of_source = true,
+                                          .count = 1,
+                                          .checks = {{"key", YK_CHECK_OK, "", ""}}};
+    char shown[512] = "";
+    FILE *stream = fmemopen(shown, sizeof shown, "w");
+
+    yk_writer(false)->checks(stream, &(struct yk_id){4, "keys"}, &checks, &(struct yk_problems){0});
+    fclose(stream);
+    ck_assert_ptr_nonnull(strstr(shown, "find its address in the log of yoke-agent@keys"));
+}
+END_TEST
+
 START_TEST(a_warning_is_not_reported_as_no_problems)
 {
     const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED),
@@ -530,6 +545,7 @@ int main(void)
         a_node_object_of_another_shape_is_refused,
         the_checks_of_a_source_have_different_labels,
         a_warning_is_not_reported_as_no_problems,
+        a_sources_warning_has_its_remedy,
         NULL,
     };
 
