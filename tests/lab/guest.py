@@ -228,9 +228,10 @@ class Guest:
         return int(self.run(f"setsid {command} >>/run/{log} 2>&1 & echo $!"))
 
     def write(self, path, data, mode=0o600):
-        """A file of the guest, durably."""
+        """Replaces a file of the guest, atomically and durably: an agent may be reading it."""
         packed = base64.b64encode(data if isinstance(data, bytes) else data.encode()).decode()
-        self.run(f"echo {packed} | base64 -d >{path} && chmod {mode:o} {path} && sync {path}")
+        self.run(f"echo {packed} | base64 -d >{path}.new && chmod {mode:o} {path}.new && "
+                 f"mv {path}.new {path} && sync {path} $(dirname {path})")
 
     def read(self, path):
         """The text of a file, or "" where there is none."""
