@@ -9,8 +9,8 @@ import case
 import node
 import usb
 import usb_port
-from guest import STORAGE_TEXT
-from usb_port import KEYBOARD_ID, STICK_ID, says
+from guest import SERIAL, STORAGE_TEXT
+from usb_port import KEYBOARD_ID, SERIAL_ID, STICK_ID, says
 
 ENCRYPTED = {"encrypt": True, "usbipd": False}
 NEXT_KEY = b"the key that replaces it"
@@ -202,6 +202,25 @@ def test_a_file_is_intact_after_a_replug_and_an_unpair(building):
 
 def test_a_held_key_is_released_when_the_cable_is_cut(building):
     usb_port.test_a_held_key_is_released_when_the_cable_is_cut_and_the_stick_stays(building, **ENCRYPTED)
+
+
+def test_a_waiting_port_gets_no_device_that_is_plugged_in_later(building):
+    desk = building.desk
+    _, seat = usb_port.paired(building, KEYBOARD_ID, SERIAL_ID, **ENCRYPTED)
+    second = usb.importer(building, building.attic, "second").start()
+    second.wait_hears("devices")
+    seat.guest.run(f"kill -STOP {seat.process}")  # so that the waiting port asks first
+    desk.unplug("2")
+    usb.wait_ports(building.screen, 1)
+    desk.plug("2", SERIAL)
+    usb.wait_status(desk, SERIAL_ID, 1)
+    second.pair("devices", wait="applied")
+    desk.wait_for("it is refused", f"grep -q 'refused {SERIAL_ID} of devices to second' /run/devices.log")
+    case.equal(usb.ports(building.attic), [], "the waiting port's imports")
+    seat.guest.run(f"kill -CONT {seat.process}")
+    usb.wait_ports(building.screen, 2)
+    seat.unpair()
+    usb.wait_ports(building.attic, 2)
 
 
 def test_a_crashed_computer_frees_its_device(building):

@@ -36,6 +36,18 @@ static enum yk_link_speed read_speed(const char *devices, const char *busid)
     return mbits >= 12 ? YK_LINK_FULL : YK_LINK_LOW;
 }
 
+/* A source serves one port at a time. Otherwise a waiting port could win a new keyboard. */
+static bool has_other_holder(const struct yk_link_source *source, const char *port)
+{
+    for (const struct yk_link *link = source->links.newest; link != NULL; link = link->next) {
+        if (link->stage == YK_LINK_ESTABLISHED && link->reply.answer == YK_LINK_GRANTED &&
+            strcmp(link->request.port, port) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct yk_link_reply grant(const struct yk_link_source *source, const struct yk_link *link)
 {
     const char *busid = link->request.busid, *devices = source->paths->devices;
@@ -51,7 +63,8 @@ static struct yk_link_reply grant(const struct yk_link_source *source, const str
         return (struct yk_link_reply){.answer = YK_LINK_NOT_EXPORTED};
     }
     yk_usbip_device_read(&now, busid, devices);
-    if (now.status != YK_USBIP_EXPORT_FREE || now.devnum != item->seen.devnum) {
+    if (now.status != YK_USBIP_EXPORT_FREE || now.devnum != item->seen.devnum ||
+        has_other_holder(source, link->request.port)) {
         return (struct yk_link_reply){.answer = YK_LINK_BUSY}; /* also during a reset */
     }
     snprintf(text, sizeof text, "%d", link->kernel);
