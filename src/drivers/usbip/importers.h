@@ -1,5 +1,5 @@
 /* importers.h - tracks who imports a source's devices, from the connections to its TCP port and the
- * ports' announcements. Logs each importer, warns of addresses, and marks abandoned imports.
+ * ports' announcements. Logs each importer, warns of unknown ones, and marks abandoned imports.
  *
  * The kernel does not say which connection has which device. One that appears alone, together with
  * one import, is taken to be that import's; any of the others may have any other device. An import
