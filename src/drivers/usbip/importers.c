@@ -95,6 +95,9 @@ static void update_connections(struct survey *survey)
             newest = item;
             begun++;
         }
+        if (!importers->imports[i].is_used || item->seen.urbs != importers->imports[i].urbs) {
+            importers->imports[i].active_at = survey->now;
+        }
         importers->imports[i].is_used = is_used(item);
         survey->used += is_used(item);
     }
@@ -108,15 +111,19 @@ static void update_connections(struct survey *survey)
     remove_closed(importers);
 }
 
-static bool may_have(const struct yk_usbip_importers *importers,
-                     const struct yk_usbip_connection *connection, const struct yk_usbip_item *item)
+static bool may_have(const struct survey *survey, const struct yk_usbip_connection *connection,
+                     const struct yk_usbip_item *item)
 {
+    const struct yk_usbip_importers *importers = survey->importers;
+
     for (size_t i = 0; i < importers->count; i++) {
         if (importers->connections[i].item == item) {
             return connection == &importers->connections[i];
         }
     }
-    return connection->item == NULL;
+    /* Every import begins with transfers, so a connection that came after the last one has none. */
+    return connection->item == NULL &&
+           connection->since <= importers->imports[item - survey->binder->items].active_at;
 }
 
 /* ---- ports */
@@ -209,7 +216,7 @@ static const struct yk_usbip_connection *find_loser(const struct survey *survey,
     for (size_t i = 0; i < importers->count; i++) {
         const struct yk_usbip_connection *connection = &importers->connections[i];
 
-        if (!may_have(importers, connection, &survey->binder->items[item])) {
+        if (!may_have(survey, connection, &survey->binder->items[item])) {
             continue;
         }
         if ((!connection->probe.is_unanswered && !connection->is_disowned[item]) ||
@@ -250,7 +257,7 @@ static void list_devices(const struct survey *survey, const struct yk_usbip_conn
     for (size_t i = 0; i < survey->binder->count; i++) {
         const struct yk_usbip_item *item = &survey->binder->items[i];
 
-        if (is_used(item) && may_have(survey->importers, connection, item)) {
+        if (is_used(item) && may_have(survey, connection, item)) {
             yk_append(text, YK_REPORT_DETAIL_MAX, " or ", "%s", item->busid);
         }
     }

@@ -2,9 +2,9 @@
  * ports' announcements. Logs each importer, warns of unknown ones, and marks abandoned imports.
  *
  * The kernel does not say which connection has which device. One that appears alone, together with
- * one import, is taken to be that import's; any of the others may have any other device. An import
- * is abandoned when, for YK_USBIP_IMPORT_GRACE, a paired port waits, there are no transfers, and
- * each connection that may have the device belongs to a port that
+ * one import, is taken to be that import's; any of the others may have any other device that has
+ * had a transfer since. An import is abandoned when, for YK_USBIP_IMPORT_GRACE, a paired port
+ * waits, there are no transfers, and each connection that may have the device belongs to a port that
  * - is offline, and whose host does not answer either (host_probe.h); or
  * - was active with that connection, and now announces that it is idle, is active with another
  *   source, or finds this very device busy. */
@@ -33,6 +33,7 @@ struct yk_usbip_connection {
 struct yk_usbip_import {
     bool is_used;
     uint32_t urbs;
+    yk_time active_at;  /* when it began, or last had a transfer */
     yk_time lost_since; /* 0: it may still work */
 };
 

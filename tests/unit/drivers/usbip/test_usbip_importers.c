@@ -170,6 +170,20 @@ START_TEST(a_live_port_loses_only_the_device_that_it_says_it_lacks)
 }
 END_TEST
 
+START_TEST(a_later_connection_does_not_keep_a_lost_import)
+{
+    start();
+    import(1, "127.0.0.1", 1); /* two at once: it is not known which has which */
+    pass(1);
+    import(0, "127.0.0.2", 2); /* the waiting port has got the first one back */
+    binder.items[0].seen.urbs++;
+    holder.is_paired = false;
+    holder.state = YK_STATE_IDLE;
+    pass(30);
+    ck_assert(!binder.items[0].abandoned && binder.items[1].abandoned);
+}
+END_TEST
+
 START_TEST(another_program_on_a_waiting_ports_host_keeps_its_import)
 {
     start();
@@ -225,6 +239,7 @@ int main(void)
     const TTest *const tests[] = {
         a_silent_port_loses_its_import_only_when_its_host_is_gone_and_another_waits,
         a_live_port_loses_only_the_device_that_it_says_it_lacks,
+        a_later_connection_does_not_keep_a_lost_import,
         another_program_on_a_waiting_ports_host_keeps_its_import,
         a_stranger_is_reported_and_keeps_its_import,
         nothing_is_freed_that_may_be_a_strangers,
