@@ -21,7 +21,7 @@ from guest import Guest
 
 IMAGES = BUILD / "router"
 GUEST_NEEDS = ("qemu-system-x86_64", "busybox", "cpio", "depmod", "mke2fs", "usbip", "curl", "cec-ctl", "nft",
-               "mmdebstrap")
+               "mmdebstrap", "openssl")
 
 
 def build_images():
