@@ -290,6 +290,17 @@ _Bool yk_interface_towards(struct in_addr group, int *ifindex, struct in_addr *a
     return 1;
 }
 
+_Bool yk_interface_for_group(const char *interface, const uint8_t group[4], int *ifindex,
+                             struct in_addr *address)
+{
+    struct in_addr destination;
+    struct yk_refusal why;
+
+    memcpy(&destination, group, sizeof destination);
+    return yk_interface_find(interface, ifindex, address, &why) &&
+           (*ifindex != 0 || yk_interface_towards(destination, ifindex, address));
+}
+
 static _Bool has_flag(int ifindex, int flag)
 {
     struct ifreq request = {0};

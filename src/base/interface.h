@@ -16,6 +16,10 @@ _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *add
 /* Finds the interface to which the kernel's route to a group leads. False and errno
  * when there is no route. */
 _Bool yk_interface_towards(struct in_addr group, int *ifindex, struct in_addr *address);
+/* Finds the interface that carries a group: `interface`, or for "0.0.0.0" the one that the route
+ * leads to. False when there is none at present. */
+_Bool yk_interface_for_group(const char *interface, const uint8_t group[4], int *ifindex,
+                             struct in_addr *address);
 /* Returns how many bits of an address of this host are its network's; 0: unknown. */
 unsigned yk_interface_prefix(struct in_addr address);
 /* Finds the first interface that is up and has an address in a network, which any address there and

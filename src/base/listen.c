@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -11,20 +12,35 @@
 #define SEND_BUFFER (64 * 1024)
 #define RECEIVE_BUFFER (16 * 1024)
 
-static int bind_socket(int fd, const struct yk_endpoint *endpoint)
+static bool set_option(int fd, int level, int name, int value)
+{
+    return value == 0 || setsockopt(fd, level, name, &value, sizeof value) == 0;
+}
+
+int yk_listen_with(struct yk_endpoint *endpoint, const struct yk_listen_options *options)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(endpoint->port)};
-    int on = 1, send_buffer = SEND_BUFFER, receive_buffer = RECEIVE_BUFFER;
+    socklen_t size = sizeof address;
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), error;
 
-    memcpy(&address.sin_addr, endpoint->ip, sizeof endpoint->ip);
-    /* Accepted connections inherit the buffer sizes. */
-    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-        setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &send_buffer, sizeof send_buffer) != 0 ||
-        setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &receive_buffer, sizeof receive_buffer) != 0 ||
-        bind(fd, (const struct sockaddr *)&address, sizeof address) != 0) {
+    if (fd < 0) {
         return -1;
     }
-    return listen(fd, SOMAXCONN);
+    memcpy(&address.sin_addr, endpoint->ip, sizeof endpoint->ip);
+    if (set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1) &&
+        set_option(fd, SOL_SOCKET, SO_SNDBUF, options->send_buffer) &&
+        set_option(fd, SOL_SOCKET, SO_RCVBUF, options->receive_buffer) &&
+        set_option(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, options->defer_s) &&
+        bind(fd, (const struct sockaddr *)&address, sizeof address) == 0 &&
+        listen(fd, options->backlog) == 0 &&
+        getsockname(fd, (struct sockaddr *)&address, &size) == 0) {
+        endpoint->port = ntohs(address.sin_port);
+        return fd;
+    }
+    error = errno;
+    close(fd);
+    errno = error;
+    return -1;
 }
 
 static bool refuse_address(const struct yk_endpoint *endpoint, const char *slot,
@@ -44,18 +60,12 @@ static bool refuse_address(const struct yk_endpoint *endpoint, const char *slot,
 
 int yk_listen(struct yk_endpoint *endpoint, const char *slot, struct yk_refusal *why)
 {
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    struct sockaddr_in address;
-    socklen_t size = sizeof address;
+    static const struct yk_listen_options options = {
+        .backlog = SOMAXCONN, .send_buffer = SEND_BUFFER, .receive_buffer = RECEIVE_BUFFER};
+    int fd = yk_listen_with(endpoint, &options);
 
-    if (fd < 0 || bind_socket(fd, endpoint) != 0 ||
-        getsockname(fd, (struct sockaddr *)&address, &size) != 0) {
+    if (fd < 0) {
         refuse_address(endpoint, slot, why);
-        if (fd >= 0) {
-            close(fd);
-        }
-        return -1;
     }
-    endpoint->port = ntohs(address.sin_port);
     return fd;
 }

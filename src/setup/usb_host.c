@@ -10,6 +10,7 @@
 #include "drivers/usbip/in_use.h"
 #include "drivers/usbip/link_source.h"
 #include "drivers/usbip/producer_settings.h"
+#include "drivers/usbip/sockets.h"
 #include "drivers/usbip/sysfs.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
@@ -97,7 +98,7 @@ static const struct source *find_other(const struct host *host, bool is_encrypte
 static bool has_in_socket(const struct source *source, const char *busid)
 {
     for (size_t i = 0; i < source->settings.socket_count; i++) {
-        if (yk_usb_socket_contains(source->settings.sockets[i], busid)) {
+        if (yk_usbip_socket_has(source->settings.sockets[i], busid, yk_usbip_paths->devices)) {
             return true;
         }
     }

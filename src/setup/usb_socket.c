@@ -1,39 +1,23 @@
 #include "setup/usb_socket.h"
 
 #include <dirent.h>
-#include <glob.h>
 #include <stdlib.h>
-#include <unistd.h>
 
-#include "base/file.h"
 #include "command/print.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/sockets.h"
 #include "drivers/usbip/sysfs.h"
 
-#define ROOT_PREFIX "usb" /* sysfs calls the root hub of bus 1 "usb1" */
-#define PORT_INFIX "-port"
-
 /* A root hub or an external one. */
 struct hub {
-    char name[YK_USBIP_BUSID_MAX + sizeof ROOT_PREFIX];
+    char name[YK_USBIP_HUB_MAX];
     struct yk_usbip_device device;
     unsigned long socket_count; /* 0: unknown */
 };
 
 static bool is_root(const char *hub)
 {
-    return strncmp(hub, ROOT_PREFIX, strlen(ROOT_PREFIX)) == 0;
-}
-
-/* False if the result is too long for a bus ID. */
-static bool name_socket(char out[YK_USBIP_BUSID_MAX + 1], const char *hub, unsigned long number)
-{
-    char text[PATH_MAX];
-
-    snprintf(text, sizeof text, "%s%c%lu", hub + (is_root(hub) ? strlen(ROOT_PREFIX) : 0),
-             is_root(hub) ? '-' : '.', number);
-    return yk_usbip_busid_parse(out, yk_slice_of(text));
+    return strncmp(hub, YK_USBIP_ROOT_HUB, strlen(YK_USBIP_ROOT_HUB)) == 0;
 }
 
 static void read_hub(struct hub *hub)
@@ -45,25 +29,14 @@ static void read_hub(struct hub *hub)
     hub->socket_count = strtoul(text, NULL, 10);
 }
 
-/* Reads the hub that a valid socket belongs to, and returns the socket's number there. */
-static unsigned long find_hub(struct hub *hub, const char *socket)
-{
-    const char *dot = strrchr(socket, '.'), *end = dot != NULL ? dot : strchr(socket, '-');
-
-    *hub = (struct hub){0};
-    snprintf(hub->name, sizeof hub->name, "%s%.*s", dot != NULL ? "" : ROOT_PREFIX,
-             (int)(end - socket), socket);
-    read_hub(hub);
-    return strtoul(end + 1, NULL, 10);
-}
-
 bool yk_usb_socket_check(const char *socket, struct yk_refusal *why)
 {
-    struct hub hub;
-    unsigned long number = find_hub(&hub, socket);
+    struct hub hub = {0};
+    unsigned long number = yk_usbip_socket_split(hub.name, socket);
     const char *kind = is_root(hub.name) ? "bus" : "hub";
-    const char *name = hub.name + (is_root(hub.name) ? strlen(ROOT_PREFIX) : 0);
+    const char *name = hub.name + (is_root(hub.name) ? strlen(YK_USBIP_ROOT_HUB) : 0);
 
+    read_hub(&hub);
     if (hub.device.imported) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "--socket: %s holds devices that this host imports; add the source on the "
@@ -82,37 +55,6 @@ bool yk_usb_socket_check(const char *socket, struct yk_refusal *why)
                        socket, kind, name);
     }
     return true;
-}
-
-/* A USB 3 socket has a second bus ID for slower devices. Even while it is empty, the link
- * HUB/INTERFACE/HUB-portN/peer points to the other HUB-portN. */
-static bool find_peer(char peer[YK_USBIP_BUSID_MAX + 1], const char *socket)
-{
-    char pattern[PATH_MAX], target[PATH_MAX] = "", *infix = NULL;
-    struct hub hub;
-    unsigned long number = find_hub(&hub, socket);
-    glob_t found = {0};
-
-    snprintf(pattern, sizeof pattern, "%s/%s/*:*/%s" PORT_INFIX "%lu/peer", yk_usbip_paths->devices,
-             hub.name, hub.name, number);
-    if (glob(pattern, 0, NULL, &found) == 0 &&
-        readlink(found.gl_pathv[0], target, sizeof target - 1) > 0) {
-        infix = strstr(yk_file_base(target), PORT_INFIX);
-    }
-    globfree(&found);
-    if (infix == NULL) {
-        return false;
-    }
-    *infix = '\0';
-    return name_socket(peer, yk_file_base(target), strtoul(infix + strlen(PORT_INFIX), NULL, 10));
-}
-
-bool yk_usb_socket_contains(const char *socket, const char *busid)
-{
-    char peer[YK_USBIP_BUSID_MAX + 1];
-
-    return yk_usbip_socket_has(socket, busid, yk_usbip_paths->devices) ||
-           (find_peer(peer, socket) && yk_usbip_socket_has(peer, busid, yk_usbip_paths->devices));
 }
 
 static bool is_empty(const char *socket)
@@ -165,8 +107,9 @@ static void list_hub(void *owner, const char *name, const struct yk_usbip_device
                  name, product);
     }
     for (unsigned long number = 1; number <= hub.socket_count; number++) {
-        if (name_socket(socket, name, number) && is_empty(socket) &&
-            (!find_peer(peer, socket) || (strverscmp(socket, peer) < 0 && is_empty(peer)))) {
+        if (yk_usbip_socket_join(socket, name, number) && is_empty(socket) &&
+            (!yk_usbip_socket_peer(peer, socket, yk_usbip_paths->devices) ||
+             (strverscmp(socket, peer) < 0 && is_empty(peer)))) {
             yk_append(owner, YK_PRINT_MAX, ", ", "%s", socket);
         }
     }

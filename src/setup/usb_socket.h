@@ -14,9 +14,6 @@
  * it may be plugged in later. */
 bool yk_usb_socket_check(const char *socket, struct yk_refusal *why);
 
-/* As yk_usbip_socket_has, but it also knows both bus IDs of a USB 3 socket that is empty. */
-bool yk_usb_socket_contains(const char *socket, const char *busid);
-
 /* Calls `found` for each hub that is plugged into this host. */
 void yk_usb_hubs_each(void *owner, void (*found)(void *owner, const char *busid,
                                                  const struct yk_usbip_device *hub));

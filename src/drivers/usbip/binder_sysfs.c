@@ -2,7 +2,6 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,30 +16,11 @@
 
 /* ---- scanning */
 
-/* Reads a file of at most `capacity` - 1 bytes and terminates it; "" when it cannot be read. */
-static size_t read_text(const char *folder, const char *busid, const char *name, char *out,
-                        size_t capacity)
-{
-    char path[PATH_MAX];
-    ssize_t got = -1;
-    int fd;
-
-    if (snprintf(path, sizeof path, "%s/%s/%s", folder, busid, name) < (int)sizeof path) {
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-        if (fd >= 0) {
-            got = read(fd, out, capacity - 1);
-            close(fd);
-        }
-    }
-    out[got > 0 ? got : 0] = 0;
-    return got > 0 ? (size_t)got : 0;
-}
-
 static unsigned long read_number(const char *folder, const char *busid, const char *name, int base)
 {
     char text[WORD_MAX];
 
-    read_text(folder, busid, name, text, sizeof text);
+    yk_sysfs_line(text, sizeof text, "%s/%s/%s", folder, busid, name);
     return strtoul(text, NULL, base);
 }
 
@@ -78,8 +58,7 @@ void yk_usbip_device_read(struct yk_usbip_device *seen, const char *busid, const
     seen->vendor = (uint16_t)read_number(devices, busid, "idVendor", 16);
     seen->product = (uint16_t)read_number(devices, busid, "idProduct", 16);
     seen->urbs = (uint32_t)read_number(devices, busid, "urbnum", 10);
-    read_text(devices, busid, "serial", seen->serial, sizeof seen->serial);
-    seen->serial[strcspn(seen->serial, "\n")] = 0;
+    yk_sysfs_line(seen->serial, sizeof seen->serial, "%s/%s/serial", devices, busid);
     read_link(devices, busid, "/driver", text);
     slash = strrchr(text, '/');
     snprintf(seen->driver, sizeof seen->driver, "%.*s", YK_USBIP_DRIVER_MAX - 1,
@@ -113,8 +92,7 @@ void yk_usbip_devices_each(const char *devices, void *owner,
 
 void yk_usbip_device_name(char *out, size_t capacity, const char *busid, const char *devices)
 {
-    read_text(devices, busid, "product", out, capacity);
-    out[strcspn(out, "\n")] = 0;
+    yk_sysfs_line(out, capacity, "%s/%s/product", devices, busid);
 }
 
 bool yk_usbip_table_has(struct yk_slice text, const char *busid, size_t *count)
@@ -140,15 +118,15 @@ bool yk_usbip_table_has(struct yk_slice text, const char *busid, size_t *count)
 void yk_usbip_binder_scan(struct yk_usbip_binder *binder, const struct yk_usbip_paths *paths)
 {
     char table[TABLE_MAX];
-    struct yk_slice text = {(const uint8_t *)table, 0};
 
     binder->loaded = access(paths->host_driver, F_OK) == 0;
-    text.size = read_text(paths->host_driver, ".", "match_busid", table, sizeof table);
+    yk_sysfs_line(table, sizeof table, "%s/match_busid", paths->host_driver);
     for (size_t i = 0; i < binder->count; i++) {
         struct yk_usbip_item *item = &binder->items[i];
 
         yk_usbip_device_read(&item->seen, item->busid, paths->devices);
-        item->seen.in_table = yk_usbip_table_has(text, item->busid, &binder->table_used);
+        item->seen.in_table =
+            yk_usbip_table_has(yk_slice_of(table), item->busid, &binder->table_used);
     }
 }
 

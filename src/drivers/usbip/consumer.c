@@ -9,12 +9,9 @@
 #include <unistd.h>
 
 #include "base/members.h"
-#include "base/saver.h"
-#include "drivers/usbip/link_port.h"
+#include "drivers/usbip/consumer_internal.h"
 #include "drivers/usbip/lock.h"
 #include "drivers/usbip/missing.h"
-#include "drivers/usbip/reconcile.h"
-#include "drivers/usbip/upkeep.h"
 #include "drivers/usbip/usbip.h"
 
 #define LOCK_AGAIN_MS 100
@@ -22,33 +19,6 @@
 #define CLOSE_LIMIT_MS 3000
 #define CLOSE_FLUSH_LIMIT YK_SECOND
 #define SLOW_ATTACH YK_SECOND /* then the source's TCP port is probed */
-
-struct consumer {
-    char journal_file[PATH_MAX];
-    const char *node_id;
-    const struct yk_usbip_paths *paths;
-    struct yk_driver_env env;
-    uint64_t generation;
-    char boot_id[YK_USBIP_BOOT_ID_MAX + 1];
-    struct yk_refusal trouble; /* why the journal cannot be used; text "": it was read */
-    struct yk_refusal refused; /* why the media cannot be used; text "": they can */
-    struct yk_usbip_reconciler reconciler;
-    struct yk_usbip_seen seen; /* of the last scan */
-    struct yk_usbip_upkeep upkeep;
-    struct yk_saver saver;
-    struct yk_usbip_tool *tool; /* NULL: no call in progress */
-    struct yk_link_port link;   /* attaches in place of the tool, if the source is encrypted */
-    enum yk_usbip_do tool_does;
-    struct yk_usbip_target target; /* of that call */
-    yk_time tool_since;
-    int lock; /* -1: not held */
-    uv_timer_t timer;
-    bool answered;         /* the call with this generation was answered by a report */
-    enum yk_report status; /* the last report's status and text */
-    char text[YK_USBIP_TEXT_MAX];
-    void (*closed)(void *host); /* called when closed; NULL until close is called */
-    uint64_t close_by;          /* uv_hrtime */
-};
 
 static void drive(struct consumer *self);
 
@@ -76,49 +46,6 @@ static void survey(void *context, void (*note)(const char *line))
     struct consumer *self = context;
 
     yk_usbip_missing_text(self->paths, YK_ROLE_CONSUMER, true, note);
-}
-
-/* ---- reports */
-
-static void report(struct consumer *self, enum yk_report status, const char text[YK_USBIP_TEXT_MAX])
-{
-    yk_faults faults = status == YK_REPORT_ERROR && self->refused.text[0] != 0
-                           ? YK_FAULTS(YK_FAULT_BAD_MEDIA)
-                           : yk_usbip_verdict_faults(&self->reconciler, status);
-
-    self->answered = true;
-    self->status = status;
-    memcpy(self->text, text, sizeof self->text);
-    self->env.report(self->env.host, self->generation, status, faults, self->text);
-}
-
-/* Reports changes; with `again`, reports in any case. Progress of a release is not reported: a
- * detach is answered when its result is certain. */
-static void report_state(struct consumer *self, bool again)
-{
-    char text[YK_USBIP_TEXT_MAX];
-    enum yk_report status;
-
-    if (self->closed != NULL) {
-        return;
-    }
-    yk_usbip_expire_notice(&self->reconciler, uv_hrtime());
-    status = yk_usbip_verdict(&self->reconciler, &self->seen, text);
-    if (self->trouble.text[0] != 0 || (self->refused.text[0] != 0 && status == YK_REPORT_IDLE)) {
-        const struct yk_refusal *why = self->trouble.text[0] != 0 ? &self->trouble : &self->refused;
-
-        status = YK_REPORT_ERROR;
-        snprintf(text, sizeof text, "%.*s", (int)sizeof text - 1, why->text);
-    }
-    if (status == YK_REPORT_ERROR && self->link.loss[0] != 0) {
-        yk_append(text, sizeof text, "; ", "%s", self->link.loss);
-    }
-    if (!again && self->reconciler.wanted.count == 0 && status == YK_REPORT_PENDING) {
-        return;
-    }
-    if (again || !self->answered || status != self->status || strcmp(text, self->text) != 0) {
-        report(self, status, text);
-    }
 }
 
 static void log_line(void *owner, const char *line)
@@ -258,7 +185,8 @@ static bool acquire_lock(struct consumer *self)
     return self->lock >= 0;
 }
 
-/* Returns true when the next action may follow at once. */
+/* Returns true when the next action may follow at once. A release may be due behind a save or a
+ * call of the tool. */
 static bool perform(struct consumer *self, const struct yk_usbip_action *action)
 {
     uint64_t now = uv_hrtime();
@@ -271,7 +199,7 @@ static bool perform(struct consumer *self, const struct yk_usbip_action *action)
         return false;
     case YK_USBIP_SAVE:
         save(self);
-        return false;
+        return true;
     case YK_USBIP_LOCK:
         if (!acquire_lock(self)) {
             wait_ms(self, LOCK_AGAIN_MS);
@@ -281,7 +209,7 @@ static bool perform(struct consumer *self, const struct yk_usbip_action *action)
     case YK_USBIP_ATTACH:
     case YK_USBIP_LIST:
         start_tool(self, action);
-        return !is_calling(self);
+        return true;
     case YK_USBIP_FLUSH:
     case YK_USBIP_DETACH:
         yk_usbip_upkeep_perform(&self->upkeep, action, &self->seen);
@@ -339,9 +267,7 @@ static bool run_action(struct consumer *self)
             release_lock(self);
         }
     }
-    /* A release may be due behind a save or a call of the tool. */
-    return perform(self, &action) || action.what == YK_USBIP_SAVE ||
-           action.what == YK_USBIP_ATTACH || action.what == YK_USBIP_LIST;
+    return perform(self, &action);
 }
 
 static void run_actions(struct consumer *self)
@@ -369,7 +295,7 @@ static void drive(struct consumer *self)
     if (self->trouble.text[0] == 0) {
         run_actions(self);
     }
-    report_state(self, false);
+    yk_usbip_consumer_report(self, false);
     if (self->closed != NULL) {
         close_when_done(self);
     }
@@ -472,11 +398,11 @@ static void poll_driver(void *context)
 {
     struct consumer *self = context;
 
-    self->answered = true; /* report_state reports below; avoid a second report */
+    self->answered = true; /* the report follows below; avoid a second one */
     if (self->trouble.text[0] == 0) {
         run_actions(self);
     }
-    report_state(self, true);
+    yk_usbip_consumer_report(self, true);
 }
 
 static void close_driver(void *context, void (*closed)(void *host))

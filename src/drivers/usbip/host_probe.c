@@ -11,6 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/connect.h"
+
 /* True when the ARP cache has a hardware address for the host. Sets `entry->arp_dev` then. */
 static bool is_resolved(const char *host, const char *proc, struct arpreq *entry)
 {
@@ -44,32 +46,28 @@ static bool has_tcp_answer(int fd)
                                          error == 0 || error == ECONNREFUSED);
 }
 
+/* The kernel would trust a cached address for up to a minute. If this fails, it only takes that
+ * much longer. */
+static void forget_address(int fd, void *entry)
+{
+    ioctl(fd, SIOCDARP, entry);
+}
+
 static bool start_attempt(struct yk_usbip_host_probe *probe,
                           const struct yk_usbip_tcp_socket *connection, const char *proc)
 {
     /* Nothing listens on the importer's own port of the connection. */
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(connection->peer_port)};
     struct arpreq entry = {.arp_flags = 0};
+    bool is_cached;
 
     if (inet_pton(AF_INET, connection->peer, &address.sin_addr) != 1) {
         return false;
     }
-    probe->fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (probe->fd < 0) {
-        return false;
-    }
-    /* The kernel would trust a cached address for up to a minute. If this fails, it only takes
-     * that much longer. */
-    if (is_resolved(connection->peer, proc, &entry) && (entry.arp_flags & ATF_PERM) == 0) {
-        memcpy(&entry.arp_pa, &address, sizeof address);
-        ioctl(probe->fd, SIOCDARP, &entry);
-    }
-    if (connect(probe->fd, (const struct sockaddr *)&address, sizeof address) != 0 &&
-        errno != EINPROGRESS) {
-        close(probe->fd);
-        return false;
-    }
-    return true;
+    is_cached = is_resolved(connection->peer, proc, &entry) && (entry.arp_flags & ATF_PERM) == 0;
+    memcpy(&entry.arp_pa, &address, sizeof address);
+    probe->fd = yk_connect(&address, is_cached ? forget_address : NULL, &entry);
+    return probe->fd >= 0;
 }
 
 void yk_usbip_host_probe_run(struct yk_usbip_host_probe *probe,

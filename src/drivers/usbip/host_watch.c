@@ -7,6 +7,8 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
+#include "base/connect.h"
+
 static void end_probe(struct yk_usbip_host_watch *watch, size_t i)
 {
     if (watch->probes[i] >= 0) {
@@ -45,31 +47,32 @@ static void collect_answers(struct yk_usbip_host_watch *watch)
     }
 }
 
-/* A probe that this host lacks the resources for proves nothing, and is not counted. */
-static void send_probe(struct yk_usbip_host_watch *watch)
+/* The kernel then delays the handshake's last ACK by 200 ms, and close sends a reset. */
+static void prepare_probe(int fd, void *context)
 {
     static const struct linger reset = {.l_onoff = 1, .l_linger = 0};
     static const int off = 0;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    struct epoll_event event = {.events = EPOLLOUT, .data.fd = fd};
-    bool is_sent;
 
-    if (fd < 0) {
-        return;
-    }
-    /* The kernel then delays the handshake's last ACK by 200 ms, and close sends a reset. */
+    (void)context;
     setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof off);
     setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
-    is_sent = connect(fd, (const struct sockaddr *)&watch->address, sizeof watch->address) == 0 ||
-              errno == EINPROGRESS || errno == ECONNREFUSED;
-    if (is_sent && epoll_ctl(watch->epoll, EPOLL_CTL_ADD, fd, &event) == 0) {
+}
+
+/* A probe that this host lacks the resources for proves nothing, and is not counted. */
+static void send_probe(struct yk_usbip_host_watch *watch)
+{
+    int fd = yk_connect(&watch->address, prepare_probe, NULL);
+    struct epoll_event event = {.events = EPOLLOUT, .data.fd = fd};
+
+    if (fd >= 0 && epoll_ctl(watch->epoll, EPOLL_CTL_ADD, fd, &event) == 0) {
         watch->probes[watch->count++] = fd;
-        return;
-    }
-    if (errno == ENETUNREACH || errno == EHOSTUNREACH || errno == ENETDOWN) {
+    } else if (fd >= 0) {
+        close(fd);
+    } else if (errno == ECONNREFUSED) {
+        forget_probes(watch);
+    } else if (errno == ENETUNREACH || errno == EHOSTUNREACH || errno == ENETDOWN) {
         watch->probes[watch->count++] = -1;
     }
-    close(fd);
 }
 
 static void on_answer(uv_poll_t *poll, int status, int events)

@@ -3,6 +3,8 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 
+#include "drivers/usbip/outcome.h"
+
 #define LASTING (500 * YK_MS) /* list requests and refused attaches end sooner */
 
 /* One update. */
@@ -128,17 +130,16 @@ static bool may_have(const struct survey *survey, const struct yk_usbip_connecti
 
 /* ---- ports */
 
-/* A port in error may still have other devices, so only its text tells which one it lacks. Every
- * release words it like this (outcome.c). */
+/* A port in error may still have other devices, so only its text tells which one it lacks. */
 static bool finds_busy(const struct yk_driver_port *port, const char *busid)
 {
-    char text[YK_FRAME_MAX], phrase[YK_USBIP_BUSID_MAX + sizeof "  is busy"];
+    char text[YK_FRAME_MAX], phrase[YK_USBIP_BUSID_MAX + sizeof "  " YK_USBIP_BUSY];
 
     if (port->error.size == 0) {
         return false;
     }
     snprintf(text, sizeof text, " %.*s", (int)port->error.size, (const char *)port->error.data);
-    snprintf(phrase, sizeof phrase, " %s is busy", busid);
+    snprintf(phrase, sizeof phrase, " %s " YK_USBIP_BUSY, busid);
     return strstr(text, phrase) != NULL;
 }
 

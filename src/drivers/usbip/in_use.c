@@ -140,13 +140,10 @@ static bool has_used_disk(const char *busid, const struct yk_usbip_paths *paths,
  * is down. */
 static bool name_interface(char name[IF_NAMESIZE], const char *interface, const uint8_t group[4])
 {
-    struct in_addr address, destination;
-    struct yk_refusal why;
+    struct in_addr address;
     int index;
 
-    memcpy(&destination, group, sizeof destination);
-    if (yk_interface_find(interface, &index, &address, &why) &&
-        (index != 0 || yk_interface_towards(destination, &index, &address))) {
+    if (yk_interface_for_group(interface, group, &index, &address)) {
         return if_indextoname((unsigned)index, name) != NULL;
     }
     return snprintf(name, IF_NAMESIZE, "%s", interface) < IF_NAMESIZE;

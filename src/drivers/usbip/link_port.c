@@ -12,20 +12,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/connect.h"
 #include "base/handle.h"
 #include "drivers/usbip/status.h"
 #include "drivers/usbip/sysfs.h"
-
-/* The source looks for "BUSID is busy" in a port's error (importers.h). */
-static const char busy[] = "another USB port has it; unpair that port";
-
-static void describe(struct yk_usbip_outcome *outcome, const struct yk_usbip_target *target,
-                     const char *cause, bool is_transient)
-{
-    *outcome = (struct yk_usbip_outcome){.transient = is_transient};
-    snprintf(outcome->text, sizeof outcome->text, "%s %s %.15s:%u: %.300s", target->busid,
-             cause == busy ? "is busy at" : "from", target->host, target->port, cause);
-}
 
 static void finish(struct yk_link_port *port, const char *cause, bool is_transient)
 {
@@ -33,7 +23,7 @@ static void finish(struct yk_link_port *port, const char *cause, bool is_transie
 
     port->attaching = NULL;
     uv_timer_stop(&port->cancel);
-    describe(&outcome, &port->target, cause, is_transient);
+    yk_usbip_outcome_link(&outcome, &port->target, cause, is_transient);
     port->attached(port->owner, &outcome);
 }
 
@@ -109,7 +99,7 @@ static void on_established(void *owner, struct yk_link *link)
     static const char *const refusals[YK_LINK_ANSWERS] = {
         [YK_LINK_OTHER_SOURCE] = "another source answers there; give each source its own port",
         [YK_LINK_NOT_EXPORTED] = "the source does not export it; plug it in there",
-        [YK_LINK_BUSY] = busy,
+        [YK_LINK_BUSY] = yk_usbip_link_busy,
         [YK_LINK_KERNEL_REFUSED] = "the source's kernel refused it; check the log there",
     };
     struct yk_link_port *port = owner;
@@ -154,29 +144,13 @@ void yk_link_port_cancel(struct yk_link_port *port)
     }
 }
 
-/* Returns a socket that is connecting, or -1 and errno. */
-static int start_connecting(const struct yk_usbip_target *target)
-{
-    const struct sockaddr_in address = {.sin_family = AF_INET,
-                                        .sin_port = htons(target->port),
-                                        .sin_addr.s_addr = inet_addr(target->host)};
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-
-    if (fd >= 0 && connect(fd, (const struct sockaddr *)&address, sizeof address) != 0 &&
-        errno != EINPROGRESS) {
-        int error = errno;
-
-        close(fd);
-        errno = error;
-        return -1;
-    }
-    return fd;
-}
-
 bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target *target,
                          struct yk_usbip_outcome *outcome)
 {
     const struct yk_driver_credentials ours = port->env->credentials(port->env->host);
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons(target->port),
+                                        .sin_addr.s_addr = inet_addr(target->host)};
     struct yk_link_request request = {0};
     struct yk_refusal why;
     int network;
@@ -188,7 +162,7 @@ bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target
     snprintf(request.busid, sizeof request.busid, "%s", target->busid);
     if (!ours.auth->key.set) {
         yk_refuse(&why, YK_EXIT_CONFIG, "the source is encrypted; give this node the site key");
-    } else if ((network = start_connecting(target)) < 0) {
+    } else if ((network = yk_connect(&address, NULL, NULL)) < 0) {
         yk_refuse(&why, YK_EXIT_CONFIG, "cannot connect: %s; check this host's network",
                   strerror(errno));
     } else {
@@ -196,7 +170,7 @@ bool yk_link_port_attach(struct yk_link_port *port, const struct yk_usbip_target
             yk_link_start(&port->links, network, target->host, ours.auth, &request, &why);
     }
     if (port->attaching == NULL) {
-        describe(outcome, target, why.text, false);
+        yk_usbip_outcome_link(outcome, target, why.text, false);
     }
     return port->attaching != NULL;
 }

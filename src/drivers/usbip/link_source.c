@@ -2,7 +2,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/handle.h"
+#include "base/listen.h"
 #include "drivers/usbip/binder_sysfs.h"
 #include "drivers/usbip/sysfs.h"
 
@@ -185,21 +185,14 @@ static void on_connection(uv_poll_t *poll, int status, int events)
  * an errno. */
 static int start_listening(struct yk_link_source *source, uint16_t port)
 {
-    const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port)};
-    const int on = 1, defer_s = YK_LINK_HANDSHAKE_MS / 1000;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0), error;
+    static const struct yk_listen_options options = {.backlog = BACKLOG,
+                                                     .defer_s = YK_LINK_HANDSHAKE_MS / 1000};
+    int fd = yk_listen_with(&(struct yk_endpoint){.port = port}, &options), error;
 
     if (fd < 0) {
         return errno;
     }
-    if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) != 0 ||
-        setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &defer_s, sizeof defer_s) != 0 ||
-        bind(fd, (const struct sockaddr *)&address, sizeof address) != 0 ||
-        listen(fd, BACKLOG) != 0) {
-        error = errno;
-    } else {
-        error = -yk_poll_open(source->env->loop, &source->poll, fd, source, on_connection);
-    }
+    error = -yk_poll_open(source->env->loop, &source->poll, fd, source, on_connection);
     if (error == 0) {
         source->listener = fd;
     } else {

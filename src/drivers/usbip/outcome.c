@@ -14,7 +14,8 @@ static const struct hint {
     const char *meaning;
 } hints[] = {
     {"Device busy", true,
-     "is busy at %s: imported by another host, or by this one before a crash; unpair that USB "
+     YK_USBIP_BUSY
+     " at %s: imported by another host, or by this one before a crash; unpair that USB "
      "port, or run usbip unbind and bind on the source"},
     {"Device not found", false,
      "is not exported at %s; plug it in there, or bind it to usbip-host"},
@@ -113,4 +114,15 @@ void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usb
                  peer);
         break;
     }
+}
+
+const char yk_usbip_link_busy[] = "another USB port has it; unpair that port";
+
+void yk_usbip_outcome_link(struct yk_usbip_outcome *outcome, const struct yk_usbip_target *target,
+                           const char *cause, bool is_transient)
+{
+    *outcome = (struct yk_usbip_outcome){.transient = is_transient};
+    snprintf(outcome->text, sizeof outcome->text, "%s %s %.15s:%u: %.300s", target->busid,
+             cause == yk_usbip_link_busy ? YK_USBIP_BUSY " at" : "from", target->host, target->port,
+             cause);
 }

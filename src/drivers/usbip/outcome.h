@@ -6,6 +6,9 @@
 #include "drivers/usbip/tool.h"
 
 #define YK_USBIP_OUTCOME_MAX 384
+/* COMPATIBILITY: a source recognises a waiting port by a bus ID and these words in its error
+ * (importers.c). Every release uses them, so they must not change. */
+#define YK_USBIP_BUSY "is busy"
 
 struct yk_usbip_outcome {
     bool stuck;      /* the tool does not end */
@@ -19,3 +22,9 @@ void yk_usbip_outcome_unanswered(struct yk_usbip_outcome *outcome,
                                  const struct yk_usbip_target *target);
 void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usbip_end *end,
                            const struct yk_usbip_target *target);
+
+/* The cause when an encrypted source answers that a device is in use. */
+extern const char yk_usbip_link_busy[];
+/* For an attach through an encrypted link. */
+void yk_usbip_outcome_link(struct yk_usbip_outcome *outcome, const struct yk_usbip_target *target,
+                           const char *cause, bool is_transient);

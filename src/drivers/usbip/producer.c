@@ -1,181 +1,22 @@
-/* The producer's driver. It scans its devices, asks the binder for the next step, performs it in
- * a thread, and announces the devices that are bound. */
-#include <arpa/inet.h>
+/* The producer's driver. It scans its devices, asks the binder for the next step, and performs it
+ * in a thread. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/interface.h"
 #include "base/members.h"
-#include "base/saver.h"
 #include "drivers/usbip/binder_journal.h"
 #include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/importers.h"
-#include "drivers/usbip/link_source.h"
 #include "drivers/usbip/locate.h"
 #include "drivers/usbip/missing.h"
-#include "drivers/usbip/producer_daemon.h"
-#include "drivers/usbip/seen.h"
+#include "drivers/usbip/producer_internal.h"
 #include "drivers/usbip/usbip.h"
 
 #define LONGEST_HOST "255.255.255.255"
 #define CLOSE_LIMIT_MS 3000
 #define SETTLE_MS 100 /* pause between scans during a reset, which takes two or three of them */
 
-struct producer {
-    struct yk_usbip_settings settings;
-    const char *node_id, *control_interface;
-    const struct yk_usbip_paths *paths;
-    struct yk_driver_env env;
-    uint64_t generation;
-    char longest[YK_FRAME_MAX]; /* the longest media it can announce */
-    char media[YK_FRAME_MAX];   /* last announced media; "": none */
-    char boot_id[YK_USBIP_BOOT_ID_MAX + 1];
-    struct yk_refusal trouble; /* a problem with the journal; text "": none */
-    bool loaded;               /* the journal was read */
-    struct yk_usbip_binder binder;
-    struct yk_usbip_view view;
-    struct yk_usbip_skipped skipped;
-    struct yk_usbip_importers importers;
-    struct yk_saver saver;
-    struct {
-        struct yk_work work;
-        bool busy;
-        enum yk_usbip_step step;
-        struct yk_usbip_item *item;
-        int error;
-        char use[YK_USBIP_USE_MAX];
-    } act;
-    struct yk_usbip_daemon daemon;
-    struct yk_link_source server; /* in place of the daemon and the view, if it is encrypted */
-    bool is_attached;
-    bool answered;         /* the call with this generation was answered by a report */
-    enum yk_report status; /* the last report's status and text */
-    char text[YK_USBIP_MESSAGE_MAX];
-    uv_timer_t again; /* the next scan while a device is being reset */
-    uv_timer_t limit; /* limits the time of closing */
-    unsigned handles; /* handles that are not closed yet */
-    bool out_of_time;
-    void (*closed)(void *host); /* called when closed; NULL until close is called */
-};
-
 static void drive(struct producer *self);
-
-/* ---- media */
-
-static bool find_control_address(const struct producer *self, struct in_addr *address)
-{
-    struct yk_refusal why;
-    struct in_addr group;
-    int ifindex;
-
-    memcpy(&group, self->env.site.control_group, sizeof group);
-    return yk_interface_find(self->control_interface, &ifindex, address, &why) &&
-           (ifindex != 0 || yk_interface_towards(group, &ifindex, address)) && address->s_addr != 0;
-}
-
-/* Finds the address that consumers connect to; "" while there is none. */
-static void find_host(const struct producer *self, char host[INET_ADDRSTRLEN])
-{
-    struct in_addr address;
-
-    snprintf(host, INET_ADDRSTRLEN, "%s", self->settings.host);
-    if (host[0] == 0 && find_control_address(self, &address)) {
-        inet_ntop(AF_INET, &address, host, INET_ADDRSTRLEN);
-    }
-}
-
-static struct yk_usbip_facts facts_of(const struct producer *self, const char *host)
-{
-    return (struct yk_usbip_facts){.settings = &self->settings,
-                                   .binder = &self->binder,
-                                   .view = &self->view,
-                                   .skipped = &self->skipped,
-                                   .host = host,
-                                   .interface = self->control_interface,
-                                   .trouble = self->trouble.text,
-                                   .loaded = self->loaded,
-                                   .daemon = self->daemon.process,
-                                   .daemon_end = self->daemon.end};
-}
-
-static void announce(struct producer *self, const struct yk_usbip_facts *facts)
-{
-    char media[YK_FRAME_MAX] = "";
-
-    if (self->binder.on && facts->host[0] != 0 && self->view.other_listener == 0) {
-        yk_usbip_media_text(media, facts, false);
-    }
-    if (strcmp(media, self->media) != 0) {
-        memcpy(self->media, media, sizeof media);
-        self->env.announce(self->env.host, media);
-    }
-}
-
-/* ---- reports */
-
-static bool is_working(const struct producer *self)
-{
-    return self->act.busy || self->saver.busy;
-}
-
-static void report(struct producer *self, enum yk_report status,
-                   const char text[YK_USBIP_MESSAGE_MAX])
-{
-    self->answered = true;
-    self->status = status;
-    memcpy(self->text, text, YK_USBIP_MESSAGE_MAX);
-    self->env.report(self->env.host, self->generation, status,
-                     status == YK_REPORT_ERROR ? YK_FAULTS(YK_FAULT_USB_FAILED) : YK_NO_FAULTS,
-                     self->text);
-}
-
-/* Reports changes; with `again`, reports in any case. */
-static void report_state(struct producer *self, bool again)
-{
-    char host[INET_ADDRSTRLEN], text[YK_USBIP_MESSAGE_MAX];
-    enum yk_report status = YK_REPORT_PENDING;
-    struct yk_usbip_facts facts;
-    bool rechecks =
-        self->act.busy && self->act.item->use[0] != 0; /* the problem stands meanwhile */
-    bool waits = (is_working(self) && !rechecks) || yk_usbip_binder_is_unsettled(&self->binder);
-
-    if (self->answered && yk_usbip_binder_is_unsettled(&self->binder)) {
-        if (again) {
-            report(self, self->status, self->text);
-        }
-        return;
-    }
-    find_host(self, host);
-    facts = facts_of(self, host);
-    announce(self, &facts);
-    if (self->is_attached && self->server.obstacle.text[0] != 0) {
-        status = YK_REPORT_ERROR;
-        snprintf(text, sizeof text, "%.*s", (int)sizeof text - 1, self->server.obstacle.text);
-    } else if (!self->binder.on) {
-        if (!yk_usbip_release_text(&facts, &status, text)) {
-            if (!again) {
-                return;
-            }
-            status = YK_REPORT_PENDING;
-            strcpy(text, "releasing the devices");
-        }
-    } else {
-        yk_usbip_problem_text(&facts, text, &waits);
-        if (waits) {
-            strcpy(text,
-                   self->act.busy || self->saver.busy ? "binding the devices" : "querying usbipd");
-        } else if (text[0] != 0) {
-            status = YK_REPORT_ERROR;
-        } else {
-            status = YK_REPORT_ACTIVE;
-            yk_usbip_evidence_text(&facts, text);
-        }
-    }
-    if (again || !self->answered || status != self->status || strcmp(text, self->text) != 0) {
-        report(self, status, text);
-    }
-}
 
 /* ---- steps */
 
@@ -184,7 +25,7 @@ static bool host_needs(const struct producer *self, const char *busid, char why[
 {
     struct in_addr address;
 
-    if (!find_control_address(self, &address)) {
+    if (!yk_usbip_producer_address(self, &address)) {
         snprintf(why, YK_USBIP_USE_MAX, "the control interface is not up; check the network");
         return true;
     }
@@ -284,7 +125,7 @@ static void start_next_step(struct producer *self)
     struct yk_usbip_item *item = NULL;
     enum yk_usbip_step step;
 
-    if (is_working(self)) {
+    if (yk_usbip_producer_is_working(self)) {
         return;
     }
     scan(self);
@@ -311,12 +152,12 @@ static void on_timer_closed(uv_handle_t *handle)
 
 static void close_when_done(struct producer *self)
 {
-    struct yk_usbip_facts facts = facts_of(self, "");
+    struct yk_usbip_facts facts = yk_usbip_producer_facts(self, "");
     enum yk_report status;
     char text[YK_USBIP_MESSAGE_MAX];
 
-    if (is_working(self) || self->view.tool != NULL || self->daemon.process != NULL ||
-        uv_is_closing((uv_handle_t *)&self->limit)) {
+    if (yk_usbip_producer_is_working(self) || self->view.tool != NULL ||
+        self->daemon.process != NULL || uv_is_closing((uv_handle_t *)&self->limit)) {
         return;
     }
     if (self->out_of_time || yk_usbip_release_text(&facts, &status, text)) {
@@ -335,7 +176,7 @@ static void drive(struct producer *self)
         yk_usbip_view_update(&self->view, self->env.loop, uv_hrtime());
     }
     if (self->closed == NULL) {
-        report_state(self, false);
+        yk_usbip_producer_report(self, false);
     } else {
         close_when_done(self);
     }
@@ -430,7 +271,7 @@ static void poll_driver(void *context)
     if (self->binder.on && !self->settings.encrypt) {
         yk_usbip_view_update(&self->view, self->env.loop, uv_hrtime());
     }
-    report_state(self, true);
+    yk_usbip_producer_report(self, true);
 }
 
 static bool open_driver(void *context, const struct yk_driver_env *env, struct yk_refusal *why)
@@ -497,8 +338,8 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
 static const char *longest_media(void *context)
 {
     struct producer *self = context;
-    struct yk_usbip_facts facts =
-        facts_of(self, self->settings.host[0] != 0 ? self->settings.host : LONGEST_HOST);
+    struct yk_usbip_facts facts = yk_usbip_producer_facts(
+        self, self->settings.host[0] != 0 ? self->settings.host : LONGEST_HOST);
 
     yk_usbip_media_text(self->longest, &facts, true);
     return self->longest;

@@ -1,12 +1,14 @@
 #include "drivers/usbip/sockets.h"
 
+#include <glob.h>
+#include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
 
 #include "base/file.h"
 #include "drivers/usbip/binder_sysfs.h"
-#include "drivers/usbip/sysfs.h"
 
-#define ROOT_HUB "usb"
 #define PORT_INFIX "-port"
 
 static const struct yk_usbip_identity any_device;
@@ -18,34 +20,64 @@ struct search {
     struct yk_usbip_skipped *skipped;
 };
 
-/* The kernel names the port of 1-2 "usb1-port2", and that of 1-2.3 "1-2-port3". */
-static bool is_peer(const char *socket, const char *busid, const char *devices)
+unsigned long yk_usbip_socket_split(char hub[YK_USBIP_HUB_MAX], const char *socket)
 {
-    const char *dot = strrchr(socket, '.'), *end = dot != NULL ? dot : strchr(socket, '-');
-    char peer[PATH_MAX], port[YK_USBIP_BUSID_MAX + sizeof ROOT_HUB PORT_INFIX];
+    const char *dot = strrchr(socket, '.'),
+               *end = dot != NULL ? dot : socket + strcspn(socket, "-");
 
-    if (end == NULL || !yk_sysfs_resolve(peer, "%s/%s/port/peer", devices, busid)) {
+    snprintf(hub, YK_USBIP_HUB_MAX, "%s%.*s", dot != NULL ? "" : YK_USBIP_ROOT_HUB,
+             (int)(end - socket), socket);
+    return *end != 0 ? strtoul(end + 1, NULL, 10) : 0;
+}
+
+bool yk_usbip_socket_join(char socket[YK_USBIP_BUSID_MAX + 1], const char *hub,
+                          unsigned long number)
+{
+    bool is_root = strncmp(hub, YK_USBIP_ROOT_HUB, strlen(YK_USBIP_ROOT_HUB)) == 0;
+    char text[PATH_MAX];
+
+    snprintf(text, sizeof text, "%s%c%lu", hub + (is_root ? strlen(YK_USBIP_ROOT_HUB) : 0),
+             is_root ? '-' : '.', number);
+    return yk_usbip_busid_parse(socket, yk_slice_of(text));
+}
+
+/* Even while a socket is empty, the link HUB/INTERFACE/HUB-portN/peer points to the other
+ * HUB-portN. */
+bool yk_usbip_socket_peer(char peer[YK_USBIP_BUSID_MAX + 1], const char *socket,
+                          const char *devices)
+{
+    char hub[YK_USBIP_HUB_MAX], pattern[PATH_MAX], target[PATH_MAX] = "", *infix = NULL;
+    unsigned long number = yk_usbip_socket_split(hub, socket);
+    glob_t found = {0};
+
+    snprintf(pattern, sizeof pattern, "%s/%s/*:*/%s" PORT_INFIX "%lu/peer", devices, hub, hub,
+             number);
+    if (glob(pattern, 0, NULL, &found) == 0 &&
+        readlink(found.gl_pathv[0], target, sizeof target - 1) > 0) {
+        infix = strstr(yk_file_base(target), PORT_INFIX);
+    }
+    globfree(&found);
+    if (infix == NULL) {
         return false;
     }
-    snprintf(port, sizeof port, "%s%.*s" PORT_INFIX "%s", dot != NULL ? "" : ROOT_HUB,
-             (int)(end - socket), socket, end + 1);
-    return strcmp(yk_file_base(peer), port) == 0;
+    *infix = '\0';
+    return yk_usbip_socket_join(peer, yk_file_base(target),
+                                strtoul(infix + strlen(PORT_INFIX), NULL, 10));
+}
+
+static bool is_at_or_behind(const char *socket, const char *busid)
+{
+    size_t size = strlen(socket);
+
+    return strncmp(busid, socket, size) == 0 && (busid[size] == 0 || busid[size] == '.');
 }
 
 bool yk_usbip_socket_has(const char *socket, const char *busid, const char *devices)
 {
-    char upstream[YK_USBIP_BUSID_MAX + 1];
+    char peer[YK_USBIP_BUSID_MAX + 1];
 
-    snprintf(upstream, sizeof upstream, "%s", busid);
-    while (strcmp(upstream, socket) != 0 && !is_peer(socket, upstream, devices)) {
-        char *dot = strrchr(upstream, '.');
-
-        if (dot == NULL) {
-            return false;
-        }
-        *dot = 0;
-    }
-    return true;
+    return is_at_or_behind(socket, busid) ||
+           (yk_usbip_socket_peer(peer, socket, devices) && is_at_or_behind(peer, busid));
 }
 
 static bool is_in_sockets(const struct search *search, const char *busid)

@@ -46,7 +46,7 @@ int yk_sysfs_write(const char *text, const char *format, ...)
     va_start(arguments, format);
     make_path(path, format, arguments);
     va_end(arguments);
-    fd = open(path, O_WRONLY | O_CLOEXEC);
+    fd = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC);
     if (fd < 0) {
         return errno;
     }

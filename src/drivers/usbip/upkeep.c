@@ -2,31 +2,18 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
-#include "base/file.h"
 #include "drivers/usbip/claim.h"
 #include "drivers/usbip/errand.h"
+#include "drivers/usbip/sysfs.h"
 
 #define KEY_UP_MS 5000 /* the manual's limit for releasing a held key */
 #define DETACH_MS 500  /* allowed for the detach and the kernel's key-up */
 #define WAKE_AGAIN (2 * YK_SECOND)
 _Static_assert(YK_USBIP_UNREACHABLE_MS + DETACH_MS <= KEY_UP_MS, "keys are released in time");
-
-/* Returns 0 or an errno. */
-static int write_text(const char *path, const char *text)
-{
-    int fd = open(path, O_WRONLY | O_CLOEXEC | O_TRUNC);
-    int error = fd < 0 ? errno : yk_file_write_all(fd, text, strlen(text));
-
-    if (fd >= 0) {
-        close(fd);
-    }
-    return error;
-}
 
 /* Frees a port directly through sysfs. The tool refuses all ports when one is in an unexpected
  * state, and accepts only port numbers of 8 bits. */
@@ -37,7 +24,7 @@ static void detach_port(struct yk_usbip_upkeep *upkeep, unsigned port)
 
     snprintf(path, sizeof path, "%s/detach", upkeep->paths->vhci);
     snprintf(text, sizeof text, "%u", port);
-    error = write_text(path, text);
+    error = yk_sysfs_write(text, "%s", path);
     if (error != 0) {
         upkeep->env->log(upkeep->env->host, YK_LOG_WARNING, "%s: port %u: %s", path, port,
                          strerror(error));
@@ -91,7 +78,7 @@ void yk_usbip_upkeep_perform(struct yk_usbip_upkeep *upkeep, const struct yk_usb
 /* The write resumes a suspended device, and waits for it. */
 static int forbid_suspend(const void *path)
 {
-    return write_text(path, "on");
+    return yk_sysfs_write("on", "%s", (const char *)path);
 }
 
 static void wake(struct yk_usbip_upkeep *upkeep, struct yk_usbip_entry *entry,

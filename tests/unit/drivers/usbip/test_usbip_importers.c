@@ -170,6 +170,30 @@ START_TEST(a_live_port_loses_only_the_device_that_it_says_it_lacks)
 }
 END_TEST
 
+START_TEST(the_words_of_an_encrypted_port_and_of_an_older_release_are_recognised)
+{
+    static const struct yk_usbip_target target = {
+        .host = "127.0.0.1", .port = 3240, .busid = "1-1"};
+    struct yk_usbip_outcome outcome;
+
+    start();
+    import(1, "127.0.0.1", 1);
+    pass(1);
+    holder.state = YK_STATE_ERROR;
+    yk_usbip_outcome_link(&outcome, &target, "the attach was cancelled", false);
+    holder.error = yk_slice_of(outcome.text);
+    pass(30);
+    ck_assert(!binder.items[0].abandoned && !binder.items[1].abandoned);
+    yk_usbip_outcome_link(&outcome, &target, yk_usbip_link_busy, true);
+    holder.error = yk_slice_of(outcome.text);
+    pass(30);
+    ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
+    holder.error = yk_slice_of("1-2 is busy at 127.0.0.1:3240: imported by another host");
+    pass(30);
+    ck_assert(binder.items[1].abandoned);
+}
+END_TEST
+
 START_TEST(a_later_connection_does_not_keep_a_lost_import)
 {
     start();
@@ -239,6 +263,7 @@ int main(void)
     const TTest *const tests[] = {
         a_silent_port_loses_its_import_only_when_its_host_is_gone_and_another_waits,
         a_live_port_loses_only_the_device_that_it_says_it_lacks,
+        the_words_of_an_encrypted_port_and_of_an_older_release_are_recognised,
         a_later_connection_does_not_keep_a_lost_import,
         another_program_on_a_waiting_ports_host_keeps_its_import,
         a_stranger_is_reported_and_keeps_its_import,

@@ -542,9 +542,10 @@ static void in_tree(const char *script)
 START_TEST(a_socket_has_what_is_behind_it_on_either_bus)
 {
     make_tree();
-    in_tree("mkdir -p usb1-port2 1-2-port3 devices/2-2/port devices/2-2.3/port;"
-            "ln -s $PWD/usb1-port2 devices/2-2/port/peer; ln -s $PWD/1-2-port3 "
-            "devices/2-2.3/port/peer");
+    in_tree("cd devices; mkdir -p usb1/1-0:1.0/usb1-port2 usb2/2-0:1.0/usb2-port2 "
+            "1-2/1-2:1.0/1-2-port3 2-2/2-2:1.0/2-2-port3;"
+            "ln -s $PWD/usb2/*/usb2-port2 usb1/1-0:1.0/usb1-port2/peer;"
+            "ln -s $PWD/2-2/*/2-2-port3 1-2/1-2:1.0/1-2-port3/peer");
     ck_assert(yk_usbip_socket_has("1-2", "1-2", devices));
     ck_assert(yk_usbip_socket_has("1-2", "1-2.4.1", devices));
     ck_assert(yk_usbip_socket_has("1-2", "2-2.4", devices));

@@ -1,0 +1,9 @@
+/* connect.h - opens a TCP connection without blocking. */
+#pragma once
+
+#include <netinet/in.h>
+
+/* Returns a socket that is connecting, or -1 and errno. `prepare` may be NULL; it is called with
+ * `context` before anything is sent. */
+int yk_connect(const struct sockaddr_in *address, void (*prepare)(int fd, void *context),
+               void *context);
