@@ -129,6 +129,24 @@ def test_a_flush_to_a_source_that_is_gone_is_given_up_and_named(building, **driv
         building.desk.cable(True)
 
 
+def test_a_disk_that_its_source_cuts_off_is_named_if_it_was_mounted(building, **driver):
+    screen = building.screen
+    building.desk.format_stick()
+    devices, seat = paired(building, STICK_ID, **driver)
+    screen.wait_for("the stick is mounted", f"mount -t ext4 {find_disk(screen)} /mnt")
+    screen.run("umount /mnt")
+    devices.stop()
+    seat.wait_log("is free: the device was released")
+    devices.start().wait_state("active")
+    seat.wait_state("active", LONG_S)
+    case.equal(seat.me()["faults"], [], "faults after the loss of a disk that was unmounted")
+    with unwritten_file(building, "lost"):
+        devices.stop()
+        seat.wait_log(f"{STICK_ID} was lost while mounted at /mnt")
+        seat.wait_me("warns while the source is offline",
+                     lambda me: {"source-unreachable", "usb-not-flushed"} <= set(me["faults"]), LONG_S)
+
+
 def test_a_held_key_is_released_when_the_cable_is_cut_and_the_stick_stays(building, **driver):
     desk, screen = building.desk, building.screen
     _, seat = paired(building, KEYBOARD_ID, STICK_ID, **driver)

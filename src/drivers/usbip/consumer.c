@@ -301,7 +301,7 @@ static void drive(struct consumer *self)
     }
 }
 
-static void on_unreachable(void *owner)
+static void on_upkeep_changed(void *owner)
 {
     struct consumer *self = owner;
 
@@ -345,7 +345,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
 
     self->env = *env;
     if (!yk_usbip_upkeep_open(&self->upkeep, &self->env, self->paths, &self->reconciler, self,
-                              on_unreachable, why)) {
+                              on_upkeep_changed, why)) {
         return false;
     }
     yk_link_port_open(&self->link, &self->env, self->paths, self, link_attached);
@@ -405,6 +405,14 @@ static void poll_driver(void *context)
     yk_usbip_consumer_report(self, true);
 }
 
+/* A report's faults are not announced while the source is offline. */
+static void describe(void *context, struct yk_driver_traits *out)
+{
+    const struct consumer *self = context;
+
+    out->faults = YK_FAULTS(self->reconciler.notice.fault);
+}
+
 static void close_driver(void *context, void (*closed)(void *host))
 {
     struct consumer *self = context;
@@ -423,6 +431,7 @@ const struct yk_driver_ops yk_driver_usbip_consumer = {
     .attach = attach,
     .detach = detach,
     .poll = poll_driver,
+    .describe = describe,
     .close = close_driver,
     .free = free,
 };

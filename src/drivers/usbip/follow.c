@@ -316,6 +316,7 @@ static bool follow(struct yk_usbip_reconciler *reconciler, size_t i,
             "%s from %s:%u disconnected right after attaching; check the source's log",
             entry->target.busid, entry->target.host, entry->target.port);
     }
+    yk_usbip_note_loss(reconciler, entry, now);
     yk_usbip_drop(reconciler, i);
     return false;
 }

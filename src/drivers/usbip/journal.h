@@ -48,7 +48,7 @@ struct yk_usbip_entry {
         enum yk_usbip_flush flush;
         yk_time flush_since;
         int flush_error;                     /* errno */
-        char mount[YK_USBIP_MOUNT_TEXT_MAX]; /* a mount point at the time of the flush, or "" */
+        char mount[YK_USBIP_MOUNT_TEXT_MAX]; /* its last known mount point, or "" */
         yk_time wake_due;                    /* earliest time to disable autosuspend again */
     } now;
 };

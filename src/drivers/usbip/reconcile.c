@@ -237,6 +237,9 @@ struct yk_usbip_action yk_usbip_next(struct yk_usbip_reconciler *reconciler,
         choose_action(reconciler, seen, locked, &action, now);
         break;
     case YK_USBIP_ABSENT: /* the imports ended when the module was unloaded */
+        for (size_t i = 0; i < reconciler->journal.count; i++) {
+            yk_usbip_note_loss(reconciler, &reconciler->journal.entries[i], now);
+        }
         if (reconciler->journal.count > 0) {
             reconciler->journal.count = 0;
             reconciler->dirty = true;

@@ -22,6 +22,9 @@ void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until);
 /* Releases imports that are not wanted. Returns true while the kernel is freeing a port. */
 bool yk_usbip_step_release(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
                            struct yk_usbip_action *action, yk_time now);
+/* Call it for an import that has ended. Warns if that cut off a mounted disk. */
+void yk_usbip_note_loss(struct yk_usbip_reconciler *reconciler, struct yk_usbip_entry *entry,
+                        yk_time now);
 /* Ends the attempt for a cause that all devices share. What it has imported stays. The first cause
  * is kept. */
 __attribute__((format(printf, 2, 3))) void yk_usbip_fail(struct yk_usbip_reconciler *reconciler,

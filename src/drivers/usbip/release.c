@@ -50,6 +50,18 @@ static void conclude_flush(struct yk_usbip_reconciler *reconciler, struct yk_usb
     entry->now.flush = YK_USBIP_CONCLUDED;
 }
 
+void yk_usbip_note_loss(struct yk_usbip_reconciler *reconciler, struct yk_usbip_entry *entry,
+                        yk_time now)
+{
+    if (entry->now.flush == YK_USBIP_FLUSHED) {
+        conclude_flush(reconciler, entry, now);
+    } else if (entry->now.flush != YK_USBIP_CONCLUDED && entry->now.mount[0] != 0) {
+        give_notice(reconciler, YK_FAULT_USB_NOT_FLUSHED, now,
+                    "%s was lost while mounted at %s; unmount it and check its file system",
+                    entry->target.busid, entry->now.mount);
+    }
+}
+
 /* True when the import is proven to be ours at this moment, so that it may be detached. */
 static bool may_detach(const struct yk_usbip_entry *entry, enum yk_usbip_claim claim, yk_time now)
 {

@@ -2,10 +2,12 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/handle.h"
 #include "drivers/usbip/claim.h"
 #include "drivers/usbip/errand.h"
 #include "drivers/usbip/sysfs.h"
@@ -13,6 +15,7 @@
 #define KEY_UP_MS 5000 /* the manual's limit for releasing a held key */
 #define DETACH_MS 500  /* allowed for the detach and the kernel's key-up */
 #define WAKE_AGAIN (2 * YK_SECOND)
+#define MOUNTS_AGAIN (2 * YK_SECOND) /* for the mounts that our own table lacks (mounts.h) */
 _Static_assert(YK_USBIP_UNREACHABLE_MS + DETACH_MS <= KEY_UP_MS, "keys are released in time");
 
 /* Frees a port directly through sysfs. The tool refuses all ports when one is in an unexpected
@@ -141,11 +144,50 @@ void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep)
     }
 }
 
+static void on_mounts_changed(uv_poll_t *poll, int status, int events)
+{
+    struct yk_usbip_upkeep *upkeep = poll->data;
+
+    (void)status;
+    (void)events;
+    upkeep->mounts_due = 0;
+    upkeep->changed(upkeep->owner);
+}
+
+/* A lost disk's mount cannot be looked up afterwards. If this fails, mounts are only noticed later. */
+static void open_mount_table(struct yk_usbip_upkeep *upkeep)
+{
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/self/mountinfo", upkeep->paths->proc);
+    upkeep->mount_table = open(path, O_RDONLY | O_CLOEXEC);
+    if (upkeep->mount_table >= 0 &&
+        uv_poll_init(upkeep->env->loop, &upkeep->mount_poll, upkeep->mount_table) != 0) {
+        close(upkeep->mount_table);
+        upkeep->mount_table = -1;
+    }
+    upkeep->mount_poll.data = upkeep;
+}
+
+static void watch_mounts(struct yk_usbip_upkeep *upkeep, bool is_on)
+{
+    if (!yk_handle_is_open(&upkeep->mount_poll)) {
+        return;
+    }
+    if (!is_on) {
+        uv_poll_stop(&upkeep->mount_poll);
+    } else if (uv_is_active((uv_handle_t *)&upkeep->mount_poll) == 0) {
+        uv_poll_start(&upkeep->mount_poll, UV_PRIORITIZED, on_mounts_changed);
+    }
+}
+
 void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen,
                           const struct yk_usbip_target *slow)
 {
     struct yk_usbip_journal *journal = &upkeep->reconciler->journal;
     const struct yk_usbip_target *watched = slow;
+    yk_time now = uv_hrtime();
+    bool are_mounts_due = now >= upkeep->mounts_due;
 
     for (size_t i = 0; i < journal->count; i++) {
         struct yk_usbip_entry *entry = &journal->entries[i];
@@ -157,22 +199,31 @@ void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_
         if (port->has_hid || entry->now.flush == YK_USBIP_FLUSHING) {
             watched = &entry->target;
         }
+        if (are_mounts_due && entry->now.flush == YK_USBIP_UNFLUSHED) {
+            yk_usbip_mount_update(port->status.local, upkeep->paths, entry->now.mount);
+            upkeep->mounts_due = now + MOUNTS_AGAIN;
+        }
         if (port->may_suspend && entry->now.asked == 0) {
             wake(upkeep, entry, port);
         }
     }
+    watch_mounts(upkeep, journal->count > 0);
     yk_usbip_host_watch_set(&upkeep->watch, watched);
 }
 
 bool yk_usbip_upkeep_open(struct yk_usbip_upkeep *upkeep, const struct yk_driver_env *env,
                           const struct yk_usbip_paths *paths,
                           struct yk_usbip_reconciler *reconciler, void *owner,
-                          void (*unreachable)(void *owner), struct yk_refusal *why)
+                          void (*changed)(void *owner), struct yk_refusal *why)
 {
     int error;
 
-    *upkeep = (struct yk_usbip_upkeep){.env = env, .paths = paths, .reconciler = reconciler};
-    error = yk_usbip_host_watch_open(&upkeep->watch, env->loop, owner, unreachable);
+    *upkeep = (struct yk_usbip_upkeep){
+        .env = env, .paths = paths, .reconciler = reconciler, .owner = owner, .changed = changed};
+    error = yk_usbip_host_watch_open(&upkeep->watch, env->loop, owner, changed);
+    if (error == 0) {
+        open_mount_table(upkeep);
+    }
     return error == 0 ||
            yk_refuse(why, YK_EXIT_NOT_YET,
                      "driver usbip: cannot create an epoll descriptor: %s; raise the limit of open "
@@ -186,6 +237,10 @@ void yk_usbip_upkeep_close(struct yk_usbip_upkeep *upkeep)
         if (upkeep->chores[i].kind != 0) {
             close(upkeep->chores[i].errand);
         }
+    }
+    if (upkeep->mount_table >= 0) {
+        yk_handle_close(&upkeep->mount_poll);
+        close(upkeep->mount_table);
     }
     yk_usbip_host_watch_close(&upkeep->watch);
 }

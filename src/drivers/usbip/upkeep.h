@@ -1,5 +1,6 @@
-/* upkeep.h - looks after the consumer's imports: keeps them awake, watches their source's host, and
- * flushes and detaches those that must go. It does not wait for the tool or the journal. */
+/* upkeep.h - looks after the consumer's imports: keeps them awake, watches their mounts and their
+ * source's host, and flushes and detaches those that must go. It does not wait for the tool or the
+ * journal. */
 #pragma once
 
 #include "drivers/driver.h"
@@ -22,16 +23,21 @@ struct yk_usbip_upkeep {
     const struct yk_driver_env *env;
     const struct yk_usbip_paths *paths;
     struct yk_usbip_reconciler *reconciler;
+    void *owner;
+    void (*changed)(void *owner);
     struct yk_usbip_host_watch watch;
     struct yk_usbip_chore chores[YK_USBIP_CHORES_MAX];
+    int mount_table; /* -1: it is not watched */
+    uv_poll_t mount_poll;
+    yk_time mounts_due; /* when the imports' mount points are read again */
 };
 
-/* `unreachable` is called when the watched host has stopped answering. False and `why` on a lack of
- * resources. */
+/* `changed` is called when the watched host has stopped answering, or the mount table has changed.
+ * False and `why` on a lack of resources. */
 bool yk_usbip_upkeep_open(struct yk_usbip_upkeep *upkeep, const struct yk_driver_env *env,
                           const struct yk_usbip_paths *paths,
                           struct yk_usbip_reconciler *reconciler, void *owner,
-                          void (*unreachable)(void *owner), struct yk_refusal *why);
+                          void (*changed)(void *owner), struct yk_refusal *why);
 
 /* Passes ended flushes and an unreachable host on to the reconciler. Call it before asking that for
  * an action. */
@@ -39,8 +45,8 @@ void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep);
 /* Performs a FLUSH or DETACH. */
 void yk_usbip_upkeep_perform(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_action *action,
                              const struct yk_usbip_seen *seen);
-/* Wakes imports, and chooses the host to watch: that of an import with a HID interface or a running
- * flush, or else that of `slow`, an attach that takes long (or NULL). */
+/* Wakes imports, notes where they are mounted, and chooses the host to watch: that of an import with
+ * a HID interface or a running flush, or else that of `slow`, an attach that takes long (or NULL). */
 void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen,
                           const struct yk_usbip_target *slow);
 /* True when the host and port of `target` are watched and do not answer. */

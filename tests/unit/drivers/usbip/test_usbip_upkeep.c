@@ -107,6 +107,27 @@ START_TEST(a_mounted_disk_is_flushed_and_named)
 }
 END_TEST
 
+START_TEST(a_mounted_disk_that_the_source_cuts_off_is_named)
+{
+    struct yk_driver_traits described = {0};
+
+    start();
+    make_first_a_disk(false);
+    import_both();
+    usbip_drop(1);
+    usbip_wait_log(&rig, "1-2: port 1 is free");
+    ck_assert_ptr_null(strstr(rig.log, "was lost"));
+    usbip_drop(0);
+    usbip_wait_log(&rig,
+                   "1-1 was lost while mounted at /proc; unmount it and check its file system");
+    rig_poll(&rig);
+    usbip_expect_detail(&rig, "1-1 was lost while mounted at /proc");
+    rig.ops->describe(rig.self, &described);
+    ck_assert(yk_faults_equal(described.faults, YK_FAULTS(YK_FAULT_USB_NOT_FLUSHED)));
+    usbip_close(&rig);
+}
+END_TEST
+
 START_TEST(a_flush_that_hangs_blocks_neither_another_device_nor_the_exit)
 {
     start();
@@ -195,6 +216,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_mounted_disk_is_flushed_and_named,
+        a_mounted_disk_that_the_source_cuts_off_is_named,
         a_flush_that_hangs_blocks_neither_another_device_nor_the_exit,
         a_host_that_refuses_keeps_its_keyboard,
         a_silent_host_loses_only_its_keyboard,
