@@ -6,6 +6,7 @@
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/usb.h"
 #include "diagnosis/wall.h"
 
 /* Counts the live nodes: those that can keep an intent for a consumer that is absent. */
@@ -108,26 +109,27 @@ static void explain_role(const struct yk_request *operation)
     const struct yk_peers *peers = &operation->observer->site.peers;
     const struct yk_peer *first = yk_peers_find(peers, &operation->consumer.id);
     const struct yk_peer *second = yk_peers_find(peers, &operation->producer.id);
+    const char *noun = yk_consumer_noun(yk_peers_find(peers, &end->id));
     char label[YK_LABEL_MAX];
 
     yk_label(label, peers, &end->id);
     if (operation->options.is_listed && operation->options.op == YK_OP_PAIR) {
-        yk_print_error("%s is a %s; specify the screens first and one source last (see yoke list)",
-                       label, end->role == YK_ROLE_CONSUMER ? "source" : "screen");
+        yk_print_error("%s is a %s; specify the %ss first and one source last (see yoke list)",
+                       label, end->role == YK_ROLE_CONSUMER ? "source" : noun, noun);
     } else if (operation->options.op == YK_OP_UNPAIR) {
-        yk_print_error("%s is a source and cannot be unpaired; specify a screen (see yoke list)",
-                       label);
+        yk_print_error("%s is a source and cannot be unpaired; specify a %s (see yoke list)", label,
+                       noun);
     } else if (first != NULL && first->role == YK_ROLE_PRODUCER &&
                (second == NULL || second->role == YK_ROLE_CONSUMER)) {
-        yk_print_error("%s is a source, but the screen must come first; try: yoke pair %s %s",
-                       label, operation->producer.id.text, operation->consumer.id.text);
+        yk_print_error("%s is a source, but the %s must come first; try: yoke pair %s %s", label,
+                       noun, operation->producer.id.text, operation->consumer.id.text);
     } else if (end->role == YK_ROLE_CONSUMER) {
         yk_print_error(
-            "%s and %s are both sources; the first argument must be a screen (see yoke list)",
-            label, operation->producer.id.text);
+            "%s and %s are both sources; the first argument must be a %s (see yoke list)", label,
+            operation->producer.id.text, noun);
     } else {
-        yk_print_error("%s is a screen; the second argument must be a source (see yoke list)",
-                       label);
+        yk_print_error("%s is a %s; the second argument must be a source (see yoke list)", label,
+                       noun);
     }
 }
 
@@ -238,7 +240,7 @@ static void explain_absent(const struct yk_request *operation, struct yk_context
     yk_print_error("%s: offline; sent as version %llu, %s; %s", consumer,
                    (unsigned long long)operation->intent.version.n,
                    operation->version_guessed ? "a guess, so any existing pairing takes precedence"
-                                              : "which takes effect when the screen is back online",
+                                              : "which takes effect when it is back online",
                    next);
     if (count == 0) {
         yk_context_explain_silence(context);
@@ -283,6 +285,10 @@ static void explain_not_reached(const struct yk_request *operation, const char *
         yk_print_error(
             "%s: saved, but %s: %s; it retries automatically, see yoke list for its state",
             consumer, yk_presence_label(peer), reason);
+    } else if (peer != NULL && yk_usb_is_empty(yk_peers_find(peers, &peer->pairing.producer))) {
+        yk_print_error(
+            "%s: saved, but nothing is plugged in at the source %s; plug in a device there",
+            consumer, peer->pairing.producer.text);
     } else {
         yk_print_error("%s: saved, but no status received since; see yoke list for its state",
                        consumer);

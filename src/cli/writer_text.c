@@ -10,6 +10,7 @@
 #include "diagnosis/media.h"
 #include "diagnosis/remedy.h"
 #include "diagnosis/trouble.h"
+#include "diagnosis/usb.h"
 #include "diagnosis/wall.h"
 
 #define MEDIA_COLUMNS 32 /* media can be as long as a frame: only the beginning is shown */
@@ -157,6 +158,7 @@ static void print_problems(FILE *out, const struct yk_roster *roster)
 {
     const struct yk_problems *problems = &roster->problems;
     size_t count = problems->count, screens = problems->screen_count;
+    size_t ports = yk_usb_count(problems->screens, screens);
     char text[YK_PROBLEM_TEXT_MAX];
     struct yk_wall_problem wall;
 
@@ -169,8 +171,8 @@ static void print_problems(FILE *out, const struct yk_roster *roster)
     if (count == 0) {
         return;
     }
-    yk_print(out, "%zu problem%s, %zu screen%s affected", count, count == 1 ? "" : "s", screens,
-             screens == 1 ? "" : "s");
+    yk_print(out, "%zu problem%s, %s affected", count, count == 1 ? "" : "s",
+             yk_consumers_text(text, screens, ports));
     for (size_t i = 0; i < problems->count; i++) {
         yk_print(out, "  check %s", yk_problem_text(text, problems, &problems->list[i]));
     }
@@ -325,6 +327,12 @@ static const char *check_label(const char *name, const struct yk_path_checks *ch
 
     if (checks->is_of_source && strcmp(name, "heard") == 0) {
         return "source";
+    }
+    if (checks->is_usb && strcmp(name, "heard") == 0) {
+        return "usb-port";
+    }
+    if (checks->is_usb && strcmp(name, "screens") == 0) {
+        return "usb-ports";
     }
     for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
         if (strcmp(name, labels[i].name) == 0) {

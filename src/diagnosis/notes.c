@@ -5,6 +5,7 @@
 
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
+#include "diagnosis/usb.h"
 #include "media/playback.h"
 
 __attribute__((format(printf, 3, 4))) static void add(struct yk_notes *notes, const char *topic,
@@ -81,6 +82,23 @@ static void add_warnings(struct yk_notes *notes, const struct yk_peer *screen)
     }
 }
 
+/* Explains why a USB port without a fault lacks devices. */
+static void add_usb(struct yk_notes *notes, const struct yk_peers *peers,
+                    const struct yk_peer *port)
+{
+    const struct yk_peer *source = yk_peers_find(peers, &port->pairing.producer);
+    char label[YK_LABEL_MAX], error[YK_NOTE_MAX];
+
+    if (yk_usb_is_empty(source)) {
+        add(notes, YK_NOTE_MEDIA, "nothing is plugged in at the source %s",
+            yk_label(label, peers, &source->entry.id));
+    } else if (yk_usb_is_partial(source)) {
+        add(notes, "warning", "source %s is degraded: %s",
+            yk_label(label, peers, &source->entry.id),
+            yk_plain(error, sizeof error, yk_peer_text(source).err));
+    }
+}
+
 void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const struct yk_peer *peer,
                  const struct yk_node_verdict *verdict)
 {
@@ -104,6 +122,9 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     }
     if (verdict->is_muted) {
         add(notes, "volume", "muted (%s)", peer->settings.mute ? "mute=on" : "volume=0");
+    }
+    if (peer->kind == YK_KIND_USB && verdict->fault == YK_FAULT_NONE) {
+        add_usb(notes, peers, peer);
     }
     add_refusals(notes, peer);
     add_warnings(notes, peer);

@@ -5,12 +5,13 @@
 #include "diagnosis/verdict.h"
 
 #define YK_NOTES_MAX 8
-#define YK_NOTE_MAX 512 /* bytes */
+#define YK_NOTE_MAX 512       /* bytes */
+#define YK_NOTE_MEDIA "media" /* the topic of a note that repeats a check of the path */
 
 struct yk_notes {
     size_t count;
     struct yk_note {
-        const char *topic;      /* "display", "volume", "fallback" or "warning" */
+        const char *topic;      /* "display", "volume", "fallback", "media" or "warning" */
         char text[YK_NOTE_MAX]; /* not escaped */
     } list[YK_NOTES_MAX];
 };

@@ -280,7 +280,9 @@ static bool check_notes(struct yk_walk *walk)
 
     yk_notes_of(&notes, walk->peers, walk->consumer, &walk->checks->verdict);
     for (size_t i = 0; i < notes.count; i++) {
-        yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
+        if (strcmp(notes.list[i].topic, YK_NOTE_MEDIA) != 0) {
+            yk_walk_unchecked(walk, notes.list[i].topic, "", "%s", notes.list[i].text);
+        }
     }
     return true;
 }
@@ -334,8 +336,8 @@ static bool check_producer(struct yk_walk *walk)
     }
     snprintf(next, sizeof next, "yoke list%s", walk->facts->options);
     if (producer->role != YK_ROLE_PRODUCER) {
-        return yk_walk_broken(walk, "kind", next, "%s is a screen, not a source",
-                              producer->entry.id.text);
+        return yk_walk_broken(walk, "kind", next, "%s is a %s, not a source",
+                              producer->entry.id.text, yk_consumer_noun(producer));
     }
     if (producer->kind != walk->consumer->kind) {
         return yk_walk_broken(walk, "kind", next, "%s is %s, %s is %s", producer->entry.id.text,
@@ -478,6 +480,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     struct yk_walk walk = {.checks = checks, .facts = facts, .peers = peers, .consumer = consumer};
 
     checks->is_of_source = consumer != NULL && consumer->role == YK_ROLE_PRODUCER;
+    checks->is_usb = consumer != NULL && consumer->kind == YK_KIND_USB;
     if (consumer != NULL) {
         walk.producer =
             checks->is_of_source ? consumer : yk_peers_find(peers, &consumer->pairing.producer);

@@ -54,7 +54,7 @@ struct yk_path_facts {
 
 struct yk_path_checks {
     struct yk_node_verdict verdict;
-    bool is_of_source;
+    bool is_of_source, is_usb;
     yk_faults warnings;      /* of the node itself; they fail no check */
     bool is_host_at_fault;   /* the broken check is a finding about this host */
     bool is_wall_incomplete; /* also only a warning */

@@ -8,6 +8,7 @@
 #include "base/refusal.h"
 #include "diagnosis/location.h"
 #include "diagnosis/successor.h"
+#include "diagnosis/usb.h"
 
 #define SCREENS_NAMED_MAX 12
 
@@ -191,10 +192,16 @@ const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_probl
 {
     const struct yk_peer *successor = yk_successor_of(problems->peers, problem->peer);
     size_t count = problem->screen_count;
+    char affected[YK_CONSUMERS_TEXT_MAX];
 
     write_box(out, problems->peers, problem);
-    yk_append(out, YK_PROBLEM_TEXT_MAX, ": ", "%s; affects %zu screen%s",
-              yk_fault_info(problem->fault)->label, count, count == 1 ? "" : "s");
+    if (count == 0 && problem->peer != NULL && problem->peer->kind == YK_KIND_USB) {
+        snprintf(affected, sizeof affected, "0 USB ports");
+    } else {
+        yk_consumers_text(affected, count, yk_usb_count(problem->screens, count));
+    }
+    yk_append(out, YK_PROBLEM_TEXT_MAX, ": ", "%s; affects %s",
+              yk_fault_info(problem->fault)->label, affected);
     for (size_t i = 0; i < count && i < SCREENS_NAMED_MAX; i++) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, i == 0 ? ": " : ", ", "%s",
                   problem->screens[i]->entry.id.text);

@@ -104,7 +104,8 @@ static bool producer_missing(char *out, const struct yk_peers *peers, const stru
         snprintf(out, YK_TROUBLE_MAX, "%s was last seen %s ago", label,
                  yk_duration(age, now - producer->last_ann));
     } else if (producer->role != YK_ROLE_PRODUCER) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is a screen, not a source", label);
+        snprintf(out, YK_TROUBLE_MAX, "%s is a %s, not a source", label,
+                 yk_consumer_noun(producer));
     } else if (producer->kind != peer->kind) {
         snprintf(out, YK_TROUBLE_MAX, "%s is %s, but this node is %s", label,
                  yk_kind_name(producer->kind), yk_kind_name(peer->kind));
@@ -185,14 +186,15 @@ static void describe_source(char *out, const struct yk_site *site, const struct 
                             yk_time now)
 {
     char label[YK_LABEL_MAX], reason[YK_TROUBLE_MAX];
+    bool works = source->state == YK_STATE_ACTIVE || yk_usb_is_partial(source);
 
     if (!describe_own(reason, site, source, now)) {
         yk_plain(reason, sizeof reason, yk_peer_text(source).evidence);
     }
     snprintf(out, YK_TROUBLE_MAX, "source %s %s", yk_label(label, &site->peers, &source->entry.id),
-             source->state == YK_STATE_PENDING  ? "is not ready"
-             : source->state == YK_STATE_ACTIVE ? "is degraded"
-                                                : "has failed");
+             source->state == YK_STATE_PENDING ? "is not ready"
+             : works                           ? "is degraded"
+                                               : "has failed");
     if (reason[0] != '\0') {
         yk_append(out, YK_TROUBLE_MAX, ": ", "%s", reason);
     }

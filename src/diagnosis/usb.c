@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/refusal.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
 
@@ -73,4 +74,41 @@ bool yk_usb_is_empty(const struct yk_peer *source)
     return source != NULL && source->kind == YK_KIND_USB && source->role == YK_ROLE_PRODUCER &&
            source->presence == YK_PRESENCE_LIVE && source->state == YK_STATE_ACTIVE &&
            !source->has_media;
+}
+
+bool yk_usb_is_partial(const struct yk_peer *source)
+{
+    return source != NULL && source->kind == YK_KIND_USB && source->role == YK_ROLE_PRODUCER &&
+           source->presence == YK_PRESENCE_LIVE && source->state == YK_STATE_ERROR &&
+           source->has_media;
+}
+
+const char *yk_consumer_noun(const struct yk_peer *peer)
+{
+    return peer != NULL && peer->kind == YK_KIND_USB ? "USB port" : "screen";
+}
+
+size_t yk_usb_count(const struct yk_peer *const *peers, size_t count)
+{
+    size_t found = 0;
+
+    for (size_t i = 0; i < count; i++) {
+        found += peers[i]->kind == YK_KIND_USB ? 1 : 0;
+    }
+    return found;
+}
+
+const char *yk_consumers_text(char out[YK_CONSUMERS_TEXT_MAX], size_t count, size_t ports)
+{
+    size_t screens = count - ports;
+
+    out[0] = '\0';
+    if (screens > 0 || ports == 0) {
+        yk_append(out, YK_CONSUMERS_TEXT_MAX, "", "%zu screen%s", screens, screens == 1 ? "" : "s");
+    }
+    if (ports > 0) {
+        yk_append(out, YK_CONSUMERS_TEXT_MAX, " and ", "%zu USB port%s", ports,
+                  ports == 1 ? "" : "s");
+    }
+    return out;
 }

@@ -229,6 +229,8 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
 
     if (verdict.fault == YK_FAULT_DUPLICATE_ID) { /* the screen may be playing the other one */
         verdict = with_state(verdict, screen);
+    } else if (screen->state == YK_STATE_ACTIVE && yk_usb_is_partial(source)) {
+        verdict = (struct yk_node_verdict){0}; /* it has all that the source offers */
     } else if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
         /* An old agent joins the group anyway, and may report another source's picture as active. */
         verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);

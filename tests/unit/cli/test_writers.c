@@ -490,6 +490,69 @@ START_TEST(the_checks_of_a_source_have_different_labels)
 }
 END_TEST
 
+/* A USB source, which is in error if `error` is not NULL, and a port that is paired with it. */
+static void hear_desk(const char *media, const char *error, enum yk_state state,
+                      enum yk_fault fault)
+{
+    struct yk_frame source = cli_producer("keys", "", YK_KIND_USB, media);
+    struct yk_frame port = cli_consumer("seat", "", state, "keys", 1, "op-a");
+
+    source.as.ann.state = error != NULL ? YK_STATE_ERROR : YK_STATE_ACTIVE;
+    source.as.ann.has_err = error != NULL;
+    source.as.ann.err = yk_slice_of(error != NULL ? error : "");
+    port.as.ann.kind = YK_KIND_USB;
+    port.as.ann.has_faults = true;
+    port.as.ann.faults = YK_FAULTS(fault);
+    cli_rig_init(&rig);
+    cli_hear(&rig, source);
+    cli_hear(&rig, port);
+}
+
+static void expect_in_roster(const char *part, const char *absent)
+{
+    print_roster(&yk_writer_text);
+    ck_assert_msg(strstr(printed, part) != NULL && strstr(printed, absent) == NULL, "%s", printed);
+    free(printed);
+}
+
+START_TEST(a_port_of_an_empty_source_says_so_and_is_no_problem)
+{
+    hear_desk(NULL, NULL, YK_STATE_PENDING, YK_FAULT_SOURCE_NOT_READY);
+    expect_in_roster("\n    nothing is plugged in at the source keys\n", "problem");
+}
+END_TEST
+
+START_TEST(a_skipped_device_does_not_fail_its_source)
+{
+    static const char media[] = "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.1\",\"port\":3240}";
+
+    hear_desk(media, "2-4: not exported", YK_STATE_ACTIVE, YK_FAULT_NONE);
+    expect_in_roster("source keys is degraded: 2-4: not exported\n", "source-failed");
+    expect_in_roster("affects 0 USB ports", "has failed");
+    hear_desk(media, "2-4: not exported", YK_STATE_ERROR, YK_FAULT_USB_FAILED);
+    ck_assert_str_eq(trouble_of("seat"), "source keys is degraded: 2-4: not exported");
+    hear_desk(NULL, "2-4: not exported", YK_STATE_PENDING, YK_FAULT_SOURCE_NOT_READY);
+    ck_assert_str_eq(trouble_of("seat"), "source keys has failed: 2-4: not exported");
+}
+END_TEST
+
+START_TEST(usb_ports_are_not_called_screens)
+{
+    const struct yk_path_checks checks = {
+        .is_usb = true, .count = 1, .checks = {{"heard", YK_CHECK_BROKEN, "offline", ""}}};
+    char shown[128] = "";
+    FILE *stream = fmemopen(shown, sizeof shown, "w");
+
+    yk_writer(false)->checks(stream, &(struct yk_id){4, "seat"}, &checks, &(struct yk_problems){0});
+    fclose(stream);
+    ck_assert_str_eq(shown, "BROKEN  usb-port  offline\n");
+    hear_desk(NULL, "1-1: not plugged in", YK_STATE_PENDING, YK_FAULT_SOURCE_NOT_READY);
+    expect_in_roster("1 problem, 1 USB port affected", "screen");
+    cli_hear(&rig, cli_consumer("dec-1", "", YK_STATE_PENDING, "enc-1", 1, "op-a"));
+    expect_in_roster("2 problems, 1 screen and 1 USB port affected", "screens");
+}
+END_TEST
+
 START_TEST(a_sources_warning_has_its_remedy)
 {
     const struct yk_path_checks checks = {.warnings = YK_FAULTS(YK_FAULT_USB_UNKNOWN_IMPORTER),
@@ -545,6 +608,9 @@ int main(void)
         a_node_object_of_another_shape_is_refused,
         the_checks_of_a_source_have_different_labels,
         a_warning_is_not_reported_as_no_problems,
+        a_port_of_an_empty_source_says_so_and_is_no_problem,
+        a_skipped_device_does_not_fail_its_source,
+        usb_ports_are_not_called_screens,
         a_sources_warning_has_its_remedy,
         NULL,
     };
