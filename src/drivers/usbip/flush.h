@@ -5,8 +5,8 @@
 
 #define YK_USBIP_MOUNT_TEXT_MAX 48
 
-/* Sets `mount` to one of the mount points of the device at a local bus ID, escaped, or to "". Leaves
- * it unchanged when the device has no disk, so that it still names a disk that has just gone. */
+/* Sets `mount` to one of the mount points of the device at a local bus ID, escaped, or to "".
+ * Leaves it unchanged when the device has no disk, so that it still names one that has gone. */
 void yk_usbip_mount_update(const char *busid, const struct yk_usbip_paths *paths,
                            char mount[YK_USBIP_MOUNT_TEXT_MAX]);
 /* Updates `mount`, and starts an errand (errand.h) that flushes the device's file systems and block

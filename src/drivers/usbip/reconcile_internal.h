@@ -1,5 +1,5 @@
-/* reconcile_internal.h - shared by the files of the reconciler: reconcile.c, follow.c, release.c and
- * verdict.c. */
+/* reconcile_internal.h - shared by the files of the reconciler: reconcile.c, follow.c, release.c,
+ * notice.c and verdict.c. */
 #pragma once
 
 #include "drivers/usbip/reconcile.h"
@@ -22,6 +22,9 @@ void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until);
 /* Releases imports that are not wanted. Returns true while the kernel is freeing a port. */
 bool yk_usbip_step_release(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
                            struct yk_usbip_action *action, yk_time now);
+/* Tells what the flush achieved, just before the detach. */
+void yk_usbip_conclude_flush(struct yk_usbip_reconciler *reconciler, struct yk_usbip_entry *entry,
+                             yk_time now);
 /* Call it for an import that has ended. Warns if that cut off a mounted disk. */
 void yk_usbip_note_loss(struct yk_usbip_reconciler *reconciler, struct yk_usbip_entry *entry,
                         yk_time now);

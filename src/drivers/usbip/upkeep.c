@@ -154,7 +154,7 @@ static void on_mounts_changed(uv_poll_t *poll, int status, int events)
     upkeep->changed(upkeep->owner);
 }
 
-/* A lost disk's mount cannot be looked up afterwards. If this fails, mounts are only noticed later. */
+/* A lost disk's mount cannot be looked up afterwards. If this fails, mounts are noticed later. */
 static void open_mount_table(struct yk_usbip_upkeep *upkeep)
 {
     char path[PATH_MAX];
