@@ -148,7 +148,6 @@ def test_a_device_that_is_named_by_its_serial_is_found_in_another_socket(buildin
     devices.stop()
     for socket in ("3.2", "3.3"):
         desk.unplug(socket)
-    desk.reboot()  # usbip-host keeps the socket that was left, and rmmod would use its freed device (ADR 18)
 
 
 def test_a_stop_while_the_device_is_unplugged_harms_no_kernel(building):

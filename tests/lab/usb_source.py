@@ -91,7 +91,27 @@ def test_a_socket_exports_whatever_is_plugged_in(building):
     case.equal(usb.ports(building.screen), before, "the import after the source's crash")
     seat.stop()
     devices.stop()
-    desk.reboot()  # usbip-host's table keeps 1-5 until then
+    desk.reboot()  # removes the hubs
+
+
+def test_unplugged_devices_leave_the_table_of_usbip_host(building):
+    desk = building.desk
+    desk.run("dmesg -c >/dev/null")
+    devices, seat = export_sockets(building, "1-5").start(), usb.importer(building).start()
+    seat.wait_hears("devices")
+    seat.pair("devices", wait="applied")
+    for plugged, busid in (({"5": MOUSE}, "1-5"), ({"5": HUB, "5.1": MOUSE}, "1-5.1"), ({"5": MOUSE}, "1-5")):
+        for socket, device in plugged.items():
+            desk.plug(socket, device)
+        wait_exports(devices, busid)
+        seat.wait_state("active", LONG_S)
+        case.equal(usb.bound(desk), ([busid], [busid]), "bindings and table")
+        desk.unplug("5")  # a hub goes together with its device
+        wait_for("the table is empty", lambda: usb.bound(desk) == ([], []))
+        seat.wait_state("pending")
+        usb.wait_ports(building.screen, 0)
+    desk.wait_for("nothing is pinned", f"! ls -l /proc/{devices.process}/fd | grep /dev/bus/usb")
+    case.equal(desk.call("dmesg | grep -E 'BUG|Oops|WARNING|rebind failed'").out, "", "the kernel's complaints")
 
 
 def test_a_socket_follows_a_change_of_id(building):

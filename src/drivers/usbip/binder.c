@@ -94,6 +94,9 @@ static void update_hold(struct yk_usbip_binder *binder, struct yk_usbip_item *it
     bool bound = yk_usbip_item_is_bound(item);
 
     item->probed = bound ? item->seen.devnum : binder->loaded ? item->probed : 0;
+    if (!item->seen.in_table || (item->seen.present && item->seen.devnum != item->pinned)) {
+        item->pinned = 0; /* usbip-host may get a pointer to another device */
+    }
     if (!binder->loaded && item->entered) {
         item->entered = false; /* the table was lost with the module */
         binder->dirty = true;
@@ -169,11 +172,12 @@ static bool table_is_full(const struct yk_usbip_binder *binder, const struct yk_
 }
 
 /* True when its busid can be removed from the table: only while the device that usbip-host had
- * last is still plugged in. Otherwise the kernel would follow a dangling pointer, or NULL before
- * the first binding. */
+ * last is still plugged in, or is pinned. Otherwise the kernel would follow a dangling pointer, or
+ * NULL before the first binding. */
 static bool is_removable(const struct yk_usbip_item *item)
 {
-    return item->seen.in_table && item->seen.present && item->probed == item->seen.devnum;
+    return item->seen.in_table && item->probed != 0 &&
+           item->probed == (item->seen.present ? item->seen.devnum : item->pinned);
 }
 
 /* The step that returns a device without a driver to its own driver. */
@@ -247,6 +251,9 @@ static enum yk_usbip_step next_of(struct yk_usbip_binder *binder, struct yk_usbi
     if (item->seen.unsettled) {
         return YK_USBIP_REST;
     }
+    if (item->entered && !item->seen.present && is_removable(item)) {
+        return YK_USBIP_REMOVE;
+    }
     if (!binder->on || !item->wanted ||
         (item->hold != YK_USBIP_NOT_OURS && !yk_usbip_item_is_right(item))) {
         return next_to_return(binder, item);
@@ -282,6 +289,9 @@ enum yk_usbip_step yk_usbip_binder_next(struct yk_usbip_binder *binder, struct y
 void yk_usbip_binder_done(struct yk_usbip_binder *binder, struct yk_usbip_item *item,
                           enum yk_usbip_step step, int error)
 {
+    if (step == YK_USBIP_REMOVE && !item->seen.present) {
+        error = 0; /* no device is left without a driver, and the next one can use the entry */
+    }
     if (error != 0) {
         /* Keep the first error, not that of a failed return. */
         item->error = item->failed == YK_USBIP_REST ? error : item->error;
@@ -400,7 +410,7 @@ bool yk_usbip_item_problem(const struct yk_usbip_binder *binder, const struct yk
                  item->busid, item->busid);
     } else if (!yk_usbip_item_is_bound(item) && table_is_full(binder, item)) {
         snprintf(text, capacity,
-                 "%s: usbip-host is limited to %d busids; release one with usbip unbind, or reboot",
+                 "%s: usbip-host is limited to %d busids; unplug an exported device, or reboot",
                  item->busid, YK_USBIP_TABLE_MAX);
     } else {
         return false;

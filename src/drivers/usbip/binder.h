@@ -76,6 +76,7 @@ struct yk_usbip_item {
     enum yk_usbip_step failed; /* the step that failed in this attempt; REST: none */
     int error;                 /* its errno */
     uint32_t probed;           /* devnum of the last device bound to usbip-host; 0: not known */
+    uint32_t pinned;           /* devnum of the device that producer.c has pinned; 0: none */
     uint32_t let_go;           /* devnum of a device that somebody else unbound; 0: none */
     uint32_t urbs;             /* number of transfers at the last scan */
     yk_time quiet_since;

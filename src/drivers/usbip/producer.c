@@ -33,6 +33,23 @@ static bool host_needs(const struct producer *self, const char *busid, char why[
                               self->paths, why);
 }
 
+static struct yk_usbip_pin *pin_of_step(struct producer *self)
+{
+    return &self->pins[self->act.item - self->binder.items];
+}
+
+/* Without a pin the device is still exported, but its entry stays in the table after an unplug. */
+static void update_pin(struct producer *self)
+{
+    const struct yk_usbip_item *item = self->act.item;
+
+    if (self->act.step == YK_USBIP_BIND && self->act.error == 0) {
+        (void)yk_usbip_pin_hold(pin_of_step(self), item->busid, item->devnum, self->paths);
+    } else if (self->act.step != YK_USBIP_UNBIND) {
+        yk_usbip_pin_release(pin_of_step(self));
+    }
+}
+
 static void act(void *owner)
 {
     struct producer *self = owner;
@@ -42,6 +59,7 @@ static void act(void *owner)
     self->act.error = self->act.step == YK_USBIP_ACQUIRE && host_needs(self, busid, self->act.use)
                           ? EBUSY
                           : yk_usbip_binder_act(self->act.step, busid, self->paths);
+    update_pin(self);
 }
 
 static void report_step(const struct producer *self)
@@ -67,6 +85,7 @@ static void acted(void *owner)
 
     self->act.busy = false;
     memcpy(self->act.item->use, self->act.use, sizeof self->act.use);
+    self->act.item->pinned = pin_of_step(self)->is_held ? self->act.item->devnum : 0;
     yk_usbip_binder_done(&self->binder, self->act.item, self->act.step, self->act.error);
     if (!is_repeated) {
         report_step(self);
@@ -368,6 +387,16 @@ static void survey(void *context, void (*note)(const char *line))
     yk_usbip_missing_text(self->paths, YK_ROLE_PRODUCER, !self->settings.encrypt, note);
 }
 
+static void free_driver(void *context)
+{
+    struct producer *self = context;
+
+    for (size_t i = 0; i < YK_USBIP_ITEMS_MAX; i++) {
+        yk_usbip_pin_release(&self->pins[i]);
+    }
+    free(self);
+}
+
 const struct yk_driver_ops yk_driver_usbip_producer = {
     .name = "usbip",
     .stop_limit_ms = YK_USBIP_STOP_LIMIT_MS,
@@ -382,5 +411,5 @@ const struct yk_driver_ops yk_driver_usbip_producer = {
     .poll = poll_driver,
     .describe = describe,
     .close = close_driver,
-    .free = free,
+    .free = free_driver,
 };

@@ -6,6 +6,7 @@
 #include "base/saver.h"
 #include "drivers/usbip/importers.h"
 #include "drivers/usbip/link_source.h"
+#include "drivers/usbip/pin.h"
 #include "drivers/usbip/producer_daemon.h"
 #include "drivers/usbip/producer_words.h"
 #include "drivers/usbip/seen.h"
@@ -22,6 +23,7 @@ struct producer {
     struct yk_refusal trouble; /* a problem with the journal; text "": none */
     bool loaded;               /* the journal was read */
     struct yk_usbip_binder binder;
+    struct yk_usbip_pin pins[YK_USBIP_ITEMS_MAX]; /* in the order of the binder's items */
     struct yk_usbip_view view;
     struct yk_usbip_skipped skipped;
     struct yk_usbip_importers importers;

@@ -21,6 +21,8 @@ static struct world {
     bool loaded;
     size_t others;   /* entries of other programs in the table */
     uint32_t probed; /* devnum of the last device bound to usbip-host, or 0 */
+    bool can_pin;
+    uint32_t pinned; /* devnum of the device whose memory the agent keeps, or 0 */
     enum yk_usbip_step failing;
     int error;
     uint32_t next_devnum;
@@ -90,6 +92,7 @@ static void begin_life(void)
     if (journal == NULL) {
         memset(&binder, 0, sizeof binder);
     }
+    world.pinned = 0;
     ck_assert(yk_usbip_binder_want(&binder, "1-1", &any));
 }
 
@@ -122,6 +125,11 @@ static int apply(enum yk_usbip_step step)
 
     if (step == world.failing) {
         return world.error;
+    }
+    if (!device->present && step == YK_USBIP_REMOVE && world.pinned != 0) {
+        ck_assert_msg(device->in_table && world.probed == world.pinned, "oops: %s", trace);
+        device->in_table = false;
+        return 0;
     }
     if (!device->present) {
         ck_assert_msg(step != YK_USBIP_REMOVE, "oops: %s", trace);
@@ -181,6 +189,11 @@ static bool go(unsigned most)
             binder.dirty = false;
         } else {
             error = apply(step);
+            if (step != YK_USBIP_UNBIND) { /* as producer.c does */
+                world.pinned =
+                    step == YK_USBIP_BIND && error == 0 && world.can_pin ? item->devnum : 0;
+            }
+            item->pinned = world.pinned;
             yk_usbip_binder_done(&binder, item, step, error);
         }
         if (error != 0) {
@@ -334,7 +347,7 @@ START_TEST(a_full_table_is_found_before_anything_is_taken)
     world.others = YK_USBIP_TABLE_MAX;
     yk_usbip_binder_begin(&binder, true);
     expect("");
-    expect_problem("usbip-host is limited to 16 busids");
+    expect_problem("usbip-host is limited to 16 busids; unplug an exported device, or reboot");
     world.others--;
     expect("keep take enter bind keep ");
 }
@@ -396,6 +409,53 @@ START_TEST(the_place_of_an_unplugged_device_in_the_table_is_left_for_removing_it
     yk_usbip_binder_begin(&binder, false);
     expect("keep keep ");
     ck_assert_str_eq(world.device.driver, "usb");
+}
+END_TEST
+
+static void bound_and_pinned(void)
+{
+    reset();
+    world.can_pin = true;
+    yk_usbip_binder_begin(&binder, true);
+    expect("keep take enter bind keep ");
+}
+
+START_TEST(the_entry_of_a_pinned_device_is_removed_after_an_unplug)
+{
+    for (unsigned is_wanted = 0; is_wanted < 2; is_wanted++) {
+        bound_and_pinned();
+        unplug();
+        binder.items[0].wanted = is_wanted; /* a socket's device is not, once it has left */
+        expect("keep remove keep ");
+        ck_assert(!world.device.in_table && yk_usbip_binder_is_empty(&binder));
+    }
+    plug();
+    expect("keep take enter bind keep ");
+    world.failing = YK_USBIP_REMOVE;
+    world.error = EIO;
+    unplug();
+    expect("keep remove! keep ");
+    plug();
+    expect("keep take bind keep ");
+}
+END_TEST
+
+START_TEST(a_pin_does_not_cover_a_later_device_or_outlast_the_agent)
+{
+    bound_and_pinned();
+    unplug();
+    plug();
+    bind_by(OTHER);
+    expect("keep ");
+    unplug();
+    expect("");
+    bound_and_pinned();
+    begin_life();
+    yk_usbip_binder_begin(&binder, true);
+    expect("");
+    unplug();
+    expect("keep ");
+    ck_assert(world.device.in_table);
 }
 END_TEST
 
@@ -669,6 +729,7 @@ START_TEST(whatever_happens_nothing_of_ours_is_left_and_nothing_of_others_is_tou
         struct yk_rng rng = {.state = seed};
 
         reset();
+        world.can_pin = seed % 2 == 0;
         yk_usbip_binder_begin(&binder, true);
         for (int i = 0; i < 30; i++) {
             trace[0] = 0;
@@ -733,6 +794,8 @@ int main(void)
         a_replugged_device_is_bound_again,
         a_device_that_is_being_reset_is_still_ours,
         the_place_of_an_unplugged_device_in_the_table_is_left_for_removing_it_crashes_the_kernel,
+        the_entry_of_a_pinned_device_is_removed_after_an_unplug,
+        a_pin_does_not_cover_a_later_device_or_outlast_the_agent,
         a_stop_before_the_binding_leaves_nothing,
         a_stop_before_a_binding_that_fails_gives_the_device_back,
         another_device_in_the_socket_is_not_exported,

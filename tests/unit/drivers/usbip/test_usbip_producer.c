@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "drivers/usbip/binder_sysfs.h"
+#include "drivers/usbip/pin.h"
 #include "drivers/usbip/producer_settings.h"
 #include "drivers/usbip/sockets.h"
 #include "drivers/usbip/usbip.h"
@@ -539,6 +540,24 @@ static void in_tree(const char *script)
     ck_assert_int_eq(system(command), 0);
 }
 
+START_TEST(a_pin_holds_the_expected_device_and_its_hub_or_nothing)
+{
+    struct yk_usbip_pin pin = {0};
+    unsigned before = rig_descriptors();
+
+    make_tree();
+    in_tree("echo 1 >real/devnum; mkdir -p bus/usb/001; touch bus/usb/001/002 bus/usb/001/003");
+    ck_assert(!yk_usbip_pin_hold(&pin, "1-1", 2, &places)); /* the hub has no node */
+    in_tree("touch bus/usb/001/001");
+    ck_assert(yk_usbip_pin_hold(&pin, "1-1", 2, &places));
+    ck_assert_uint_eq(rig_descriptors(), before + 2);
+    ck_assert(!yk_usbip_pin_hold(&pin, "1-1", 3, &places));
+    ck_assert(!yk_usbip_pin_hold(&pin, "1-1", 4, &places));
+    ck_assert_uint_eq(rig_descriptors(), before);
+    remove_tree();
+}
+END_TEST
+
 START_TEST(a_socket_has_what_is_behind_it_on_either_bus)
 {
     make_tree();
@@ -636,6 +655,7 @@ int main(void)
         a_usbipd_of_its_own_runs_until_the_release,
         a_usbipd_that_ends_is_an_error_that_says_how,
         with_a_journal_that_cannot_be_read_nothing_is_touched,
+        a_pin_holds_the_expected_device_and_its_hub_or_nothing,
         a_socket_has_what_is_behind_it_on_either_bus,
         sockets_export_sixteen_devices_and_a_new_one_displaces_none,
         an_empty_socket_is_no_fault_and_reserves_the_longest_media,
