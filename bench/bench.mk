@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-usb bench-compare
+.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-usb bench-usb-link bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -41,6 +41,11 @@ bench-usb: ## benchmark: compare encrypted with plain USB/IP in virtual machines
 	$(Q)tools/deps lab
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/usb $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --kernel ,$(DEBIAN))
+
+bench-usb-link: ## benchmark: compare the encrypted USB link with plain TCP, without emulation [ROUNDS=5]
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) bench/usb-link $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
 
 bench-compare: $(BENCH_CORE) ## benchmark: benchmark this tree against another commit: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))
