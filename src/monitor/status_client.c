@@ -27,8 +27,9 @@ static int connect_to(const char *path, int timeout_ms)
     }
     memcpy(address.sun_path, path, strlen(path) + 1);
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd >= 0 && (setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) != 0 ||
-                    connect(fd, (const struct sockaddr *)&address, sizeof address) != 0)) {
+    if (fd >= 0 &&
+        (setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit) != 0 ||
+         TEMP_FAILURE_RETRY(connect(fd, (const struct sockaddr *)&address, sizeof address)) != 0)) {
         int error = errno == EAGAIN ? EBUSY : errno; /* the server's queue stayed full */
 
         close(fd);

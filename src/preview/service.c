@@ -43,7 +43,7 @@ static void send_answer(struct service *service, int client, const struct yk_pre
 {
     size_t size = yk_preview_answer_write(answer, service->packet);
 
-    if (send(client, service->packet, size, MSG_NOSIGNAL) < 0) {
+    if (TEMP_FAILURE_RETRY(send(client, service->packet, size, MSG_NOSIGNAL)) < 0) {
         shutdown(client, SHUT_RDWR);
     }
 }

@@ -3,8 +3,10 @@ tests/unit/control/core."""
 
 import json
 import os
+import pathlib
 import re
 import shutil
+import signal
 import time
 
 import agent
@@ -76,6 +78,19 @@ def test_the_verbs_switch_record_undo_and_show_the_log(lab):
     refused(control.yoke("switch", "tv-1"), 64, "--to SOURCE")
     equal((control.process.end(), follower.wait()), (0, 69), "the stop")
     refused(control.yoke("undo"), 69, "yoke pair")
+
+
+def test_a_waiting_command_survives_being_suspended(lab):
+    control, _ = bar(lab)
+    exits(control.yoke("switch", "tv-2", "--to", "sat"), 0, "switch")
+    follower = control.host.spawn("follow", [agent.YOKE, "log", "--follow"])
+    follower.wait_log("tv-2 to sat")
+    wait_for("its read of the stream", lambda: ") S " in pathlib.Path(f"/proc/{follower.pid}/stat").read_text())
+    follower.signal(signal.SIGSTOP)
+    wait_for("it is suspended", follower.is_stopped)
+    follower.signal(signal.SIGCONT)
+    exits(control.yoke("switch", "tv-2", "--to", "pc"), 0, "switch")
+    follower.wait_log("tv-2 to pc")
 
 
 def test_group_account_rooms_and_locks_decide_who_may(lab):

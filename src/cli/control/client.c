@@ -7,10 +7,13 @@
 #include <unistd.h>
 
 #include "base/escape.h"
+#include "base/file.h"
 #include "command/place.h"
 #include "command/print.h"
 
 #define SILENCE_S 30 /* a switch and its followers take 11 s at most */
+/* With HTTP/1.0 the body of the answer is all that follows, as it is. */
+#define REQUEST "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s"
 
 void yk_client_append(char *path, const char *before, const char *text)
 {
@@ -20,18 +23,33 @@ void yk_client_append(char *path, const char *before, const char *text)
     }
 }
 
-static FILE *connect_to_control(struct yk_refusal *why)
+/* Linux does not restart a call on a socket that has a time limit, even if no handler ran: see
+ * signal(7). Ctrl-Z interrupts it, and so does the kernel after libuv has closed an io_uring. */
+static ssize_t read_answer(void *fd, char *bytes, size_t size)
+{
+    return TEMP_FAILURE_RETRY(read((int)(intptr_t)fd, bytes, size));
+}
+
+static int close_answer(void *fd)
+{
+    return close((int)(intptr_t)fd);
+}
+
+/* Returns the stream of the answer. */
+static FILE *send_request(const char *request, struct yk_refusal *why)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
     const struct timeval limit = {.tv_sec = SILENCE_S};
+    const cookie_io_functions_t functions = {.read = read_answer, .close = close_answer};
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    FILE *connection;
+    FILE *answer;
 
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-    if (connect(fd, (const struct sockaddr *)&address, sizeof address) == 0 &&
-        (connection = fdopen(fd, "r")) != NULL) {
-        return connection;
+    if (TEMP_FAILURE_RETRY(connect(fd, (const struct sockaddr *)&address, sizeof address)) == 0 &&
+        (answer = fopencookie((void *)(intptr_t)fd, "r", functions)) != NULL) {
+        (void)yk_file_write_all(fd, request, strlen(request)); /* a refusal may still be read */
+        return answer;
     }
     if (errno == EACCES) {
         yk_refuse(why, YK_EXIT_NO,
@@ -55,17 +73,18 @@ static void refuse_silence(struct yk_refusal *why)
 
 FILE *yk_client_open(const char *method, const char *path, json_t *body, struct yk_refusal *why)
 {
-    char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL, line[256] = "";
+    char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL, line[256] = "", *request;
     FILE *connection = NULL;
 
     if (text == NULL && (strcmp(method, "PUT") == 0 || strcmp(method, "POST") == 0)) {
         yk_refuse(why, YK_EXIT_USAGE,
                   "an argument is not valid UTF-8; set the terminal's encoding to UTF-8");
-    } else if ((connection = connect_to_control(why)) != NULL) {
-        /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
-        dprintf(fileno(connection),
-                "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s", method, path,
-                text != NULL ? strlen(text) : 0, text != NULL ? text : "");
+    } else if (asprintf(&request, REQUEST, method, path, text != NULL ? strlen(text) : 0,
+                        text != NULL ? text : "") < 0) {
+        yk_refuse(why, YK_EXIT_INTERNAL, "out of memory");
+    } else {
+        connection = send_request(request, why);
+        free(request);
     }
     free(text);
     json_decref(body);
