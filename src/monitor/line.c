@@ -131,6 +131,12 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
     if (traits->address.ip[0] != 0) {
         yk_line_name(line, "announced_address", yk_host_address_format(address, traits->address));
     }
+    if (yk_mac_is_set(traits->mac)) {
+        yk_line_name(line, "mac", YK_MAC_TEXT(traits->mac));
+    }
+    if (yk_mac_is_set(traits->mac_found)) {
+        yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
+    }
     if (traits->is_private) {
         yk_line_bool(line, "private", true);
     }

@@ -19,6 +19,8 @@ enum ann {
     ANN_FAULTS,
     ANN_KEY_FRAME,
     ANN_KIND,
+    ANN_MAC,
+    ANN_MAC_FOUND,
     ANN_MEDIA,
     ANN_NAME,
     ANN_PAIRING,
@@ -32,11 +34,10 @@ enum ann {
     ANN_COUNT
 };
 static const char *const ann_names[] = {
-    "address", "alias",         "can",      "decodes",          "device",
-    "display", "driver_status", "err",      "faults",           "key_frame",
-    "kind",    "media",         "name",     "pairing",          "preview",
-    "private", "role",          "settings", "settings_partial", "showing",
-    "state"};
+    "address", "alias",   "can",       "decodes", "device", "display",   "driver_status",
+    "err",     "faults",  "key_frame", "kind",    "mac",    "mac_found", "media",
+    "name",    "pairing", "preview",   "private", "role",   "settings",  "settings_partial",
+    "showing", "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -330,6 +331,8 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     traits->preview_port = read_preview_port(decoder, members[ANN_PREVIEW]);
     traits->is_private = is(decoder, members[ANN_PRIVATE], YK_JSON_TRUE);
     yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
+    traits->mac = yk_mac_parse(word(decoder, members[ANN_MAC]));
+    traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
 }
 

@@ -73,6 +73,13 @@ static void write_traits(struct yk_json_writer *writer, const struct yk_ann *ann
     }
 }
 
+static void write_mac(struct yk_json_writer *writer, const char *key, struct yk_mac mac)
+{
+    if (yk_mac_is_set(mac)) {
+        write_name(writer, key, YK_MAC_TEXT(mac));
+    }
+}
+
 static void write_preview(struct yk_json_writer *writer, const struct yk_traits *traits)
 {
     if (traits->preview_port != 0) {
@@ -129,6 +136,8 @@ static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
         yk_json_raw(writer, yk_slice_of("true"));
     }
     write_name(writer, "kind", yk_kind_name(ann->kind));
+    write_mac(writer, "mac", ann->traits.mac);
+    write_mac(writer, "mac_found", ann->traits.mac_found);
     if (consumer || ann->media.size == 0) {
         write_null(writer, "media");
     } else {

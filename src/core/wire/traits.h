@@ -2,6 +2,7 @@
  * (docs/protocol.md#traits). */
 #pragma once
 
+#include "core/wire/mac.h"
 #include "core/wire/settings.h"
 
 #define YK_DEVICE_MAX 47 /* bytes of a device's address; a longer one is not announced */
@@ -40,6 +41,8 @@ struct yk_traits {
     struct yk_id showing; /* the fallback source, while the screen plays it */
     /* host or host:port of the appliance that the node drives; "": none */
     char device[YK_DEVICE_MAX + 1];
+    struct yk_mac mac;       /* of the node's own appliance */
+    struct yk_mac mac_found; /* of another device that answers at its address */
 };
 
 /* "" for YK_DISPLAY_NONE. */

@@ -220,6 +220,39 @@ START_TEST(traits_are_read_and_written_alike)
 }
 END_TEST
 
+START_TEST(a_mac_address_is_read_in_any_usual_form)
+{
+    static const char *const forms[] = {"C2:00:0A:6C:32:DB", "c2-00-0a-6c-32-db", "c200.0a6c.32db",
+                                        "C2000A6C32DB"};
+    static const char *const others[] = {"",
+                                         "C2:00:0A:6C:32",
+                                         "C2:00:0A:6C:32:DB:00",
+                                         "C2:00:0A:6C:32:DG",
+                                         "00:00:00:00:00:00",
+                                         "ff:ff:ff:ff:ff:ff",
+                                         "1.2E+11"};
+    const char *both = "\"mac\":\"C2:00:0A:6C:32:DB\",\"mac_found\":\"C2:00:00:00:00:01\",";
+    struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
+    uint8_t bytes[YK_FRAME_MAX + 1] = {0};
+    struct yk_auth open = {0};
+
+    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
+        const char *text = YK_MAC_TEXT(yk_mac_parse(yk_slice_of(forms[i])));
+
+        ck_assert_str_eq(text, forms[0]);
+    }
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++) {
+        struct yk_mac mac = yk_mac_parse(yk_slice_of(others[i]));
+
+        ck_assert_msg(YK_MAC_TEXT(mac)[0] == '\0' && !yk_mac_matches(mac, mac), "%s", others[i]);
+    }
+    frame.as.ann = read_ann(both, "");
+    ck_assert(yk_mac_matches(frame.as.ann.traits.mac, yk_mac_parse(yk_slice_of(forms[0]))));
+    ck_assert_uint_gt(yk_frame_encode(&frame, &open, bytes), 0);
+    ck_assert_ptr_nonnull(strstr((char *)bytes, both));
+}
+END_TEST
+
 START_TEST(traits_of_another_form_count_as_absent)
 {
     static const char *const others[] = {
@@ -271,6 +304,7 @@ START_TEST(traits_differ_in_every_member)
         {.can = 0},           {.display = YK_DISPLAY_ON}, {.decodes = YK_FORMAT_STREAM},
         {.can = 1},           {.showing = {1, "a"}},      {.device = "a"},
         {.preview_port = 80}, {.is_private = true},       {.address.prefix = 8},
+        {.mac = {{1}}},       {.mac_found = {{1}}},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {
@@ -292,6 +326,7 @@ int main(void)
         a_new_stamp_is_above_the_known_one_whatever_the_clock_says,
         text_is_cut_between_characters,
         traits_are_read_and_written_alike,
+        a_mac_address_is_read_in_any_usual_form,
         traits_of_another_form_count_as_absent,
         an_alias_is_any_valid_name,
         traits_differ_in_every_member,
