@@ -296,13 +296,16 @@ static void at_device(const struct yk_walk *walk, const struct yk_peer *peer, ch
              yk_verdict_remedy(&verdict).text);
 }
 
-/* No pairing and no source would give a picture to a screen whose appliance is down. */
+/* No pairing and no source would give a picture to a screen whose appliance is down, or refuses
+ * even the switch to its park channel. */
 static bool check_device(struct yk_walk *walk)
 {
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    bool cannot_park =
+        verdict->fault == YK_FAULT_WRONG_CHANNEL && walk->consumer->pairing.producer.size == 0;
     char text[YK_TROUBLE_MAX], next[YK_CHECK_NEXT_MAX];
 
-    if (!yk_faults_has(YK_DEVICE_FAULTS, verdict->fault) ||
+    if ((!yk_faults_has(YK_DEVICE_FAULTS, verdict->fault) && !cannot_park) ||
         walk->consumer->traits.device[0] == '\0') {
         return true;
     }

@@ -200,6 +200,20 @@ static void describe_source(char *out, const struct yk_site *site, const struct 
     }
 }
 
+/* Returns the node whose appliance answers at the address of `peer`; NULL: none is known. */
+static const struct yk_peer *find_device_owner(const struct yk_peers *peers,
+                                               const struct yk_peer *peer)
+{
+    const struct yk_peer *other = NULL, *owner = NULL;
+
+    while ((other = yk_peers_next(peers, other)) != NULL) { /* the latest claim counts */
+        if (other != peer && yk_mac_matches(other->traits.mac, peer->traits.mac_found)) {
+            owner = other;
+        }
+    }
+    return owner;
+}
+
 /* The node's own text is about its route, so it may not mention this fault. False when it does. */
 static bool describe_unmentioned(char *out, const struct yk_peers *peers,
                                  const struct yk_peer *peer, enum yk_fault fault)
@@ -222,8 +236,12 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
     }
     if (yk_faults_has(YK_DEVICE_FAULTS, fault) && peer->state != YK_STATE_ERROR &&
         peer->traits.device[0] != '\0') {
-        snprintf(out, YK_TROUBLE_MAX, "%s: %s; %s", peer->traits.device, info->detail,
-                 yk_peer_remedy(peer, fault).text);
+        const struct yk_peer *owner =
+            fault == YK_FAULT_WRONG_DEVICE ? find_device_owner(peers, peer) : NULL;
+
+        snprintf(out, YK_TROUBLE_MAX, "%s: %s%s; %s", peer->traits.device,
+                 owner != NULL ? "is the device of " : info->detail,
+                 owner != NULL ? owner->entry.id.text : "", yk_peer_remedy(peer, fault).text);
         return true;
     }
     if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||

@@ -14,6 +14,7 @@
 #include "core/wire/settings.h"
 #include "core/wire/traits.h"
 #include "core/wire/types.h"
+#include "drivers/identity.h"
 #include "drivers/probe.h"
 #include "media/stream.h"
 
@@ -69,6 +70,9 @@ struct yk_driver_env {
     void (*each_port)(void *host, yk_driver_port_found *found, void *context);
     /* Not to be called from `open`. */
     struct yk_driver_credentials (*credentials)(void *host);
+    /* For a driver with `probe`: checks the appliance that has answered at the node's address. Not
+     * to be called from `open`. */
+    struct yk_identity_result (*check_device)(void *host, struct yk_identity seen);
     /* Writes one line to the local log. */
     __attribute__((format(printf, 3, 4))) void (*log)(void *host, enum yk_log_level level,
                                                       const char *format, ...);

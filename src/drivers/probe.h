@@ -2,6 +2,7 @@
 #pragma once
 
 #include "base/endpoint.h"
+#include "core/wire/mac.h"
 #include "core/wire/protocol.h"
 #include "core/wire/types.h"
 
@@ -24,7 +25,9 @@ struct yk_probe {
 
     enum yk_probe_outcome outcome;
     enum yk_role role;
-    int channel; /* or YK_NO_CHANNEL */
+    struct yk_mac parsed_mac;
+    bool is_role_assumed; /* the device states none; set by yk_appliance_assume_role */
+    int channel;          /* or YK_NO_CHANNEL */
     bool has_old_firmware;
     bool seems_flexible; /* it has no single channel, as in Flexible mode */
     char name[YK_NAME_BYTES_MAX + 1];

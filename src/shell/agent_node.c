@@ -118,6 +118,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
     }
     node->host.each_port = each_port;
     node->host.credentials = credentials;
+    yk_agent_identity_open(node);
     yk_agent_settings_open(node, yk_agent_pump);
     return true;
 }

@@ -154,6 +154,8 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     yk_agent_display_describe(node, &now);
     now.traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
     now.traits.address = own_address(&node->agent->group);
+    now.traits.mac = node->identity.checker.record.device.mac;
+    now.traits.mac_found = node->identity.checker.found;
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
     }

@@ -86,6 +86,13 @@ static struct yk_driver_credentials credentials(void *host_)
     return host->credentials(host->owner);
 }
 
+static struct yk_identity_result check_device(void *host_, struct yk_identity seen)
+{
+    struct yk_driver_host *host = host_;
+
+    return host->check_device(host->owner, seen);
+}
+
 __attribute__((format(printf, 3, 4))) static void log_line(void *host_, enum yk_log_level level,
                                                            const char *format, ...)
 {
@@ -125,6 +132,7 @@ bool yk_driver_host_open(struct yk_driver_host *host, const struct yk_driver_ops
                                 .power_done = on_power_done,
                                 .each_port = each_port,
                                 .credentials = credentials,
+                                .check_device = check_device,
                                 .log = log_line};
     int error;
 

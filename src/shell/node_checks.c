@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/owner.h"
+#include "drivers/identity_file.h"
 #include "shell/agent.h"
 
 #define DEVICE_PORT_DEFAULT 80
@@ -99,6 +100,25 @@ static const char *device_of(const struct yk_config *config, json_int_t *port)
     return json_string_value(json_object_get(driver, "host"));
 }
 
+static struct yk_mac recorded_mac(const struct yk_config *config)
+{
+    struct yk_identity_record record;
+    char ignored[YK_CAUSE_MAX]; /* the node reports that when it starts */
+
+    yk_owner_begin();
+    yk_identity_load(config->state_file, &record, ignored);
+    yk_owner_end();
+    return record.device.mac;
+}
+
+/* Such nodes may share an address: the device of one has moved to where the other's used to be. */
+static bool have_different_devices(const struct yk_config *a, const struct yk_config *b)
+{
+    struct yk_mac first = recorded_mac(a), second = recorded_mac(b);
+
+    return yk_mac_is_set(first) && yk_mac_is_set(second) && !yk_mac_equal(first, second);
+}
+
 bool yk_node_check_distinct(const struct yk_config *config, const struct yk_config *other,
                             const char *other_path, struct yk_refusal *why)
 {
@@ -110,7 +130,8 @@ bool yk_node_check_distinct(const struct yk_config *config, const struct yk_conf
                          "node.id: \"%s\" is already used by %s; remove one file or change its ID",
                          config->id.text, yk_file_base(other_path));
     }
-    if (host != NULL && other_host != NULL && strcmp(host, other_host) == 0 && port == other_port) {
+    if (host != NULL && other_host != NULL && strcmp(host, other_host) == 0 && port == other_port &&
+        !have_different_devices(config, other)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "driver.host: %s is already used by %s; remove one file or correct its "
                          "address",

@@ -119,7 +119,13 @@ static void answer(struct world *world, unsigned value)
     } else if (answer.ask == YK_JAP_ASK_CHANNEL) {
         world->read = answer.channel;
     }
-    yk_jap_tuner_answer(&world->tuner, &answer, world->now);
+    if (answer.fate != YK_JAP_ANSWERED || answer.ask != YK_JAP_ASK_DEVICE || world->is_decoder) {
+        yk_jap_tuner_answer(&world->tuner, &answer, world->now);
+    } else if (answer.device.kind == YK_JAP_ENCODER) {
+        yk_jap_tuner_reject(&world->tuner, "is another", world->now);
+    } else {
+        yk_jap_tuner_postpone(&world->tuner, world->now);
+    }
 }
 
 static void wish(struct world *world, unsigned value)

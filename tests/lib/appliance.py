@@ -8,7 +8,7 @@ can be told to misbehave while it runs:
     box.trouble("silent", on="read")
     box.calm()
 
-A test may also set `status` (NO_SIGNAL), `name` and `flexible`, and read `tv`, `cec`, `osd`,
+A test may also set `status` (NO_SIGNAL), `name`, `mac`, `has_mode` and `flexible`, and read `tv`, `cec`, `osd`,
 `rotation`, `layout` and `bezel`. `lacks` names the FEATURES that this model refuses.
 appliance_rack.py runs many devices.
 
@@ -34,12 +34,13 @@ RESET = object()    # in what a trouble yields: the connection breaks
 FOREVER = object()  # nothing more is said
 
 NO_SIGNAL = "No Video from Source"  # the status of an encoder without an input
+SEARCHING = "Searching for Transmitter"  # of a decoder without a stream
 # Commands that only some decoders have, by the start of their path.
 FEATURES = {"cec": "/command/cec/", "osd": "/command/osd", "rotate": "/command/videowall/rotate/",
             "layout": "/command/videowall/layout", "bezel": "/command/videowall/bezel", "pull": "/command/imagepull"}
 LAYOUT_MEMBERS = ("totalRows", "totalColumns", "rowPosition", "columnPosition")
 
-Request = collections.namedtuple("Request", "at method path version headers body")
+Request = collections.namedtuple("Request", "at method path version headers body address")
 
 
 def http(status, body, *, more=(), length=None, version="HTTP/1.1", eol="\r\n"):
@@ -135,11 +136,12 @@ class Appliance:
 
     def __init__(self, host, *, channel=0, role="decoder", model=None, firmware="B2.3.9",
                  status=None, port=0, system="multicast", address=None, name="box", flexible=False,
-                 lacks=()):
+                 lacks=(), has_mode=True):
         self.host = host
         self.address = address or host.address
         self.name = name
-        self.flexible = flexible  # Flexible mode: no channel to read or set
+        self.flexible = flexible  # Flexible mode. True: no channel to read or set; "readable": only a switch fails
+        self.has_mode = has_mode  # its details say whether it is a receiver
         self.lacks = set(lacks)
         self.tv = None  # "on" or "off", after the first command
         self.cec = []   # what it has sent to the TV: "on", "off", or bytes like "EF 82 10 00"
@@ -165,6 +167,8 @@ class Appliance:
         self._closing = False
         self._listener = self._listen(port)
         self.port = self._listener.getsockname()[1]
+        unique = socket.inet_aton(self.address)[1:]
+        self.mac = (b"\xc2" + (0 if self.port == 80 else self.port).to_bytes(2, "big") + unique).hex(":").upper()
         host.lab.on_close(self.close)
 
     # ---- what a test does to it
@@ -195,6 +199,17 @@ class Appliance:
         for connection in broken:
             self._break(connection)
         threading.Timer(seconds, self._come_back, [channel]).start()
+
+    def give_up_address(self):
+        """It accepts no connections until take_address(). Open ones go on."""
+        with self._lock:
+            listener, self._listener = self._listener, None
+        acceptor.close(listener)
+
+    def take_address(self, address):
+        with self._lock:
+            self.address = address
+            self._listener = self._listen(self.port)
 
     def commands(self):
         """The channels it was commanded to, in order."""
@@ -292,7 +307,7 @@ class Appliance:
                    (line.partition(":") for line in lines)}
         while len(body) < int(headers.get("content-length", 0)):
             body += connection.recv(4096)
-        return Request(time.monotonic(), method, path.removeprefix(API), version, headers, body)
+        return Request(time.monotonic(), method, path.removeprefix(API), version, headers, body, connection.getsockname()[0])
 
     # ---- what it answers
 
@@ -322,7 +337,9 @@ class Appliance:
 
     def _obey(self, request, name):
         where = (request.method, request.path)
-        if self.flexible and request.path in ("/command/channel", "/details/channel"):
+        if self.flexible == "readable" and request.path == "/command/channel":
+            return 400, failure("Failed", request.path)
+        if self.flexible is True and request.path in ("/command/channel", "/details/channel"):
             return 404, failure("Invalid URI", request.path)
         if where == ("POST", "/command/channel"):
             if not re.fullmatch(rb"[0-9]{1,4}", request.body):
@@ -391,13 +408,12 @@ class Appliance:
             return self.channel
 
     def _describe(self):
+        mode = {"decoder": "Receiver", "encoder": "Transmitter"}.get(self.role, self.role)
         return {"firmware": {"date": "Wed, 05 Jul 2023 14:07:35 -0400", "version": self.firmware,
                              "update": {"eta": False, "progress": False}},
-                "hostname": "box", "mode": {"decoder": "Receiver", "encoder": "Transmitter"}.get(
-                    self.role, self.role),
+                "hostname": "box", **({"mode": mode} if self.has_mode else {}),
                 "model": self.model, "status": self.status, "uptime": "1:02:03",
-                "network": {"ipaddress": self.address, "mtu": 8000, "speed": "1G",
-                            "mac": "C2:00:00:" + socket.inet_aton(self.address)[1:].hex(":").upper()}}
+                "network": {"ipaddress": self.address, "mtu": 8000, "speed": "1G", "mac": self.mac}}
 
 
 class Second:

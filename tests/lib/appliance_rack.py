@@ -42,6 +42,16 @@ class Rack:
     def encoder(self, **options: Any) -> appliance.Appliance:
         return self.add(role="encoder", **options)
 
+    def move(self, addresses: dict[appliance.Appliance, str]) -> None:
+        """Gives devices other addresses, as DHCP may."""
+        for device in addresses:
+            device.give_up_address()
+        for device, address in addresses.items():
+            device.take_address(address)
+
+    def swap(self, one: appliance.Appliance, other: appliance.Appliance) -> None:
+        self.move({one: other.address, other: one.address})
+
     def unplug(self, device: appliance.Appliance) -> None:
         """Connections to it time out from now on."""
         self.host.run(["ip", "route", "add", "unreachable", device.address, "table", "local"])

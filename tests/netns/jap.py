@@ -238,7 +238,7 @@ def test_requests_are_as_the_device_wants_them(lab):
         equal(headers["connection"], "close", "Connection")
         equal(headers["host"], f"{box.address}:{box.port}", "Host")
         true("expect" not in headers and "transfer-encoding" not in headers, headers)
-    equal([r.path for r in box.requests[:3]], ["/details/device", "/details/channel",
+    equal([r.path for r in box.requests[:4]], ["/details/device", "/details/channel", "/details/device",
                                                "/command/channel"], "asked before it is commanded")
 
 
@@ -422,7 +422,7 @@ def test_check_device_asks_the_live_device(lab):
     case.refused(check_device(dec), 78, box.address, "Invalid URI")
     box.calm()
     box.role, box.model = "encoder", "3G TX"
-    case.refused(check_device(dec), 78, box.address, "is an encoder, but a screen needs a decoder")
+    case.refused(check_device(dec), 78, box.address, "is an encoder", "but a screen needs a decoder")
     box.close()
     case.refused(check_device(dec), 78, box.address, "refused the connection")
 

@@ -1,5 +1,6 @@
 """What list, why, pair and identify say about appliances, and what a receiver does for its TV."""
 
+import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -154,13 +155,32 @@ def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
 
 
 def test_a_receiver_without_video_is_not_active(lab: Lab) -> None:
-    at, _, full = start_room(lab)
-    full.status = appliance.NO_SIGNAL
-    wait_for("the fault", lambda: listed(at)["tv-1"]["faults"] == ["no-stream"], 90)
+    host = lab.host("server")
+    rack = Rack(lab.host("rack"))
+    sky, full, searching, starting = rack.encoder(channel=1), *(rack.decoder() for _ in range(3))
+    tvs = {"tv-1": full, "tv-2": searching, "tv-3": starting}
+    at = start(host, {"sky-1": sky, **tvs}, dict.fromkeys(tvs, "sky-1"))
+    full.status, searching.status, starting.status = appliance.NO_SIGNAL, appliance.SEARCHING, "Starting Services"
+    wait_for("the faults", lambda: all(at.nodes()[tv]["faults"] == ["no-stream"] for tv in tvs), 90)
+    has(exits(at.yoke("why", "tv-2"), 1, "why"), "no-stream", appliance.SEARCHING)
     has(exits(at.yoke("why", "tv-1"), 1, "why"), "has no video", f"{full.address}: No signal; affects 1 screen")
-    full.status = "Decoding Video"
-    wait_faults(at, 3, {})
+    for tv in tvs.values():
+        tv.status = "Decoding Video"
+    wait_faults(at, 4, {})
     equal(full.commands(), [1], "switches")
+
+
+def test_a_refused_switch_names_flexible_mode(lab: Lab) -> None:
+    host = lab.host("server")
+    rack = Rack(lab.host("rack"))
+    sources = {f"sky-{channel}": rack.encoder(channel=channel) for channel in (1, 2)}
+    tvs = {tv: rack.decoder(channel=1, flexible="readable") for tv in ("tv-1", "tv-2")}
+    at = start(host, {**sources, **tvs}, dict.fromkeys(tvs, "sky-1"))
+    at.yoke("pair", "tv-1", "sky-2")
+    at.yoke("unpair", "tv-2")
+    wait_faults(at, 4, {tv: ["wrong-channel"] for tv in tvs})
+    for tv in tvs:
+        wait_for(f"why {tv} names the mode", lambda one=tv: re.search("status 400.*Flexible mode", at.yoke("why", one).out))
 
 
 def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:

@@ -1,5 +1,6 @@
 #include "drivers/jap/answer.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,6 +13,8 @@
 #include "base/members.h"
 #include "core/wire/json.h"
 #include "drivers/jap/media.h"
+
+#define MODE_REMEDY "is it in Flexible mode? Use Unified mode"
 
 void yk_jap_answer_fail(struct yk_jap_answer *answer, enum yk_jap_ask ask, enum yk_jap_fate fate,
                         const char *format, ...)
@@ -37,15 +40,15 @@ static const json_t *error_words(const json_t *error)
     return details != NULL ? details : first != NULL ? first : error;
 }
 
-/* Returns what a person can do about a failure. A device that is not in Unified mode has no
- * channel to set or read. */
+/* Returns what a person can do about a failure. How a device in Flexible mode refuses a switch is
+ * not documented, so any refusal names that mode. */
 static const char *remedy(enum yk_jap_ask ask, long status)
 {
-    if (status != 404) {
-        return "check its web interface";
+    if (ask == YK_JAP_ASK_SET || (ask == YK_JAP_ASK_CHANNEL && (status == 400 || status == 404))) {
+        return MODE_REMEDY;
     }
-    return ask == YK_JAP_ASK_CHANNEL || ask == YK_JAP_ASK_SET ? "is it in Unified mode?"
-                                                              : "is this the device's API?";
+    return status == 404 || (status >= 300 && status < 400) ? "is this the device's API?"
+                                                            : "check its web interface";
 }
 
 static void refuse(struct yk_jap_answer *answer, long status, const json_t *error)
@@ -61,10 +64,9 @@ static void refuse(struct yk_jap_answer *answer, long status, const json_t *erro
                            "requires a login (status %ld), which yoke does not support; %s", status,
                            remedy(ask, status));
     } else if (status >= 300 && status < 400) {
-        yk_jap_answer_fail(
-            answer, ask, YK_JAP_REFUSED,
-            "returned a redirect (status %ld), which is not followed; is this the device's API?",
-            status);
+        yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED,
+                           "returned a redirect (status %ld), which is not followed; %s", status,
+                           remedy(ask, status));
     } else if (words[0] != 0) {
         yk_jap_answer_fail(answer, ask, YK_JAP_REFUSED, "rejected the request: %s (status %ld); %s",
                            words, status, remedy(ask, status));
@@ -123,29 +125,41 @@ static bool starts(const char *text, const char *with)
     return strncasecmp(text, with, strlen(with)) == 0;
 }
 
-/* For "mode" only "Transmitter" has been observed. The last word of the model gives the same
- * information. */
+/* True when `word` is in the text without a letter next to it, like RX in "MC-RX1". */
+static bool has_word(const char *text, const char *word)
+{
+    for (const char *at = text; (at = strcasestr(at, word)) != NULL; at++) {
+        if ((at == text || !isalpha((unsigned char)at[-1])) &&
+            !isalpha((unsigned char)at[strlen(word)])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* For "mode" only "Transmitter" has been observed, and it may be absent. Most models have RX or TX
+ * in their name. */
 static enum yk_jap_kind kind_of(const char *mode, const char *model)
 {
-    const char *last = strrchr(model, ' ');
+    bool is_tx = has_word(model, "TX"), is_rx = has_word(model, "RX");
 
-    last = last != NULL ? last + 1 : model;
     if (starts(mode, "Transmit") || starts(mode, "Encod")) {
         return YK_JAP_ENCODER;
     }
     if (starts(mode, "Receiv") || starts(mode, "Decod")) {
         return YK_JAP_DECODER;
     }
-    if (strcmp(last, "TX") == 0) {
-        return YK_JAP_ENCODER;
+    if (is_tx == is_rx) {
+        return YK_JAP_KIND_UNKNOWN;
     }
-    return strcmp(last, "RX") == 0 ? YK_JAP_DECODER : YK_JAP_KIND_UNKNOWN;
+    return is_tx ? YK_JAP_ENCODER : YK_JAP_DECODER;
 }
 
 /* The status is free text without a published list, so any other text counts as healthy. */
 static enum yk_fault input_of(const char *status)
 {
-    if (starts(status, "No Video") || starts(status, "No Signal")) {
+    if (starts(status, "No Video") || starts(status, "No Signal") ||
+        starts(status, "Searching for Transmitter")) {
         return YK_FAULT_NO_SIGNAL;
     }
     return starts(status, "Services Stopped") ? YK_FAULT_ENCODER_SILENT : YK_FAULT_NONE;
@@ -156,6 +170,8 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
     struct yk_jap_device *device = &answer->device;
     const char *mode = member_text(data, "mode", device->mode);
     const char *model = member_text(data, "model", device->model);
+    const char *status = member_text(data, "status", device->status);
+    const char *mac = member_text(json_object_get(data, "network"), "mac", device->mac);
 
     if (!json_is_object(data)) {
         yk_jap_answer_fail(answer, YK_JAP_ASK_DEVICE, YK_JAP_INVALID,
@@ -164,9 +180,10 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
         return;
     }
     device->kind = kind_of(mode, model);
-    device->input = input_of(member_text(data, "status", device->status));
+    device->input = input_of(status);
+    device->is_starting = starts(status, "Starting Services");
+    device->parsed_mac = yk_mac_parse(yk_slice_of(mac));
     member_text(json_object_get(data, "firmware"), "version", device->firmware);
-    member_text(json_object_get(data, "network"), "mac", device->mac);
 }
 
 static void read_name(struct yk_jap_answer *answer, const json_t *data)
@@ -257,8 +274,8 @@ static void read_confirmation(struct yk_jap_answer *answer, const json_t *data)
     if (json_is_null(data) && answer->ask != YK_JAP_ASK_SET) {
         refuse_null(answer);
     } else if (!json_is_string(data) || strcmp(json_string_value(data), "OK") != 0) {
-        yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID, "returned %s instead of \"OK\"",
-                           YK_SHOWN(data));
+        yk_jap_answer_fail(answer, answer->ask, YK_JAP_INVALID, "returned %s instead of \"OK\"%s",
+                           YK_SHOWN(data), answer->ask == YK_JAP_ASK_SET ? "; " MODE_REMEDY : "");
     }
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "core/wire/fault.h"
+#include "core/wire/mac.h"
 #include "core/wire/tile.h"
 #include "core/wire/types.h"
 
@@ -47,6 +48,8 @@ enum yk_jap_kind { YK_JAP_KIND_UNKNOWN = 1, YK_JAP_DECODER, YK_JAP_ENCODER };
 struct yk_jap_device {
     enum yk_jap_kind kind;
     enum yk_fault input; /* what `status` says is wrong with its picture */
+    bool is_starting;    /* `status` says so; there is no picture yet */
+    struct yk_mac parsed_mac;
     char mode[YK_JAP_WORD_MAX];
     char model[YK_JAP_WORD_MAX];
     char firmware[YK_JAP_WORD_MAX];

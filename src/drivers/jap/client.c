@@ -1,5 +1,6 @@
 #include "drivers/jap/client.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +20,7 @@
 struct yk_jap_client {
     void *owner;
     void (*answered)(void *owner, const struct yk_jap_answer *answer);
+    yk_jap_may_command *may_command; /* NULL: this client only reads */
     void (*closed)(void *owner);
     char address[32]; /* "10.0.5.20:80" */
     struct yk_jap_transport *transport;
@@ -27,6 +29,7 @@ struct yk_jap_client {
     struct yk_jap_transfer transfer;
     struct curl_slist *headers, *json_headers;
     enum yk_jap_ask ask;
+    enum yk_jap_ask held; /* the command that waits for this ASK_DEVICE; 0: none */
     char command[YK_JAP_COMMAND_MAX];
     size_t header_size, body_size;
     bool overflow; /* headers or body exceeded their limit */
@@ -172,11 +175,15 @@ void yk_jap_client_cancel(struct yk_jap_client *client)
     }
     free(client->body);
     client->body = NULL;
+    client->held = 0;
 }
+
+static bool start(struct yk_jap_client *client, enum yk_jap_ask ask);
 
 static void finish(void *context, CURLcode code)
 {
     struct yk_jap_client *client = context;
+    enum yk_jap_ask held = client->held;
     struct yk_jap_answer answer;
     long status = 0;
 
@@ -188,6 +195,13 @@ static void finish(void *context, CURLcode code)
         fail(client, code, &answer);
     }
     yk_jap_client_cancel(client);
+    if (held != 0 && answer.fate == YK_JAP_ANSWERED &&
+        client->may_command(client->owner, &answer.device, held, client->command)) {
+        if (start(client, held)) {
+            return;
+        }
+        yk_jap_answer_fail(&answer, held, YK_JAP_UNSENT, "could not be queried: out of memory");
+    }
     client->answered(client->owner, &answer);
 }
 
@@ -211,8 +225,14 @@ static struct curl_slist *make_headers(const char *content_type)
     return list;
 }
 
-static void set_options(struct yk_jap_client *client, const char *body)
+static bool is_command(enum yk_jap_ask ask)
 {
+    return ask >= YK_JAP_ASK_SET;
+}
+
+static void set_options(struct yk_jap_client *client)
+{
+    const char *body = is_command(client->ask) ? client->command : "";
     bool is_json = body[0] == '{' || body[0] == '[' || body[0] == '"';
     char url[URL_MAX];
     CURL *easy = client->transfer.easy;
@@ -235,10 +255,31 @@ static void set_options(struct yk_jap_client *client, const char *body)
     curl_easy_setopt(easy, CURLOPT_HEADERDATA, client);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, handle_body);
     curl_easy_setopt(easy, CURLOPT_WRITEDATA, client);
-    if (client->ask >= YK_JAP_ASK_SET) {
-        snprintf(client->command, sizeof client->command, "%s", body);
+    if (is_command(client->ask)) {
         curl_easy_setopt(easy, CURLOPT_POSTFIELDS, client->command);
     }
+}
+
+static bool start(struct yk_jap_client *client, enum yk_jap_ask ask)
+{
+    client->ask = ask;
+    client->header_size = client->body_size = 0;
+    client->overflow = false;
+    client->body = malloc(YK_JAP_BODY_MAX);
+    client->transfer.easy = client->body != NULL ? curl_easy_init() : NULL;
+    if (client->transfer.easy != NULL) {
+        set_options(client);
+        if (yk_jap_transport_start(client->transport, &client->transfer)) {
+            return true;
+        }
+    }
+    yk_jap_client_cancel(client);
+    return false;
+}
+
+void yk_jap_client_allow_commands(struct yk_jap_client *client, yk_jap_may_command *may_command)
+{
+    client->may_command = may_command;
 }
 
 bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel)
@@ -251,19 +292,13 @@ bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16
 
 bool yk_jap_client_send(struct yk_jap_client *client, enum yk_jap_ask ask, const char *body)
 {
-    client->ask = ask;
-    client->header_size = client->body_size = 0;
-    client->overflow = false;
-    client->body = malloc(YK_JAP_BODY_MAX);
-    client->transfer.easy = client->body != NULL ? curl_easy_init() : NULL;
-    if (client->transfer.easy != NULL) {
-        set_options(client, body);
-        if (yk_jap_transport_start(client->transport, &client->transfer)) {
-            return true;
-        }
+    if (!is_command(ask)) {
+        return start(client, ask);
     }
-    yk_jap_client_cancel(client);
-    return false;
+    assert(client->may_command != NULL);
+    snprintf(client->command, sizeof client->command, "%s", body);
+    client->held = ask;
+    return start(client, YK_JAP_ASK_DEVICE);
 }
 
 static void free_client(struct yk_jap_client *client)

@@ -1,6 +1,7 @@
 /* client.h - sends HTTP requests to one device from the agent's loop, one request at a time.
  * Each uses a new connection, because the devices close theirs. There is no proxy, no redirect
- * is followed, and sizes and times are limited. */
+ * is followed, and sizes and times are limited. Every command passes through here, and is sent
+ * only directly after the device has described itself and was accepted. */
 #pragma once
 
 #include <uv.h>
@@ -22,6 +23,12 @@ struct yk_jap_client *
 yk_jap_client_open(uv_loop_t *loop, const char *host, uint16_t port, void *owner,
                    void (*answered)(void *owner, const struct yk_jap_answer *answer),
                    struct yk_refusal *why);
+/* Allows commands. Before each one, the client sends ASK_DEVICE and passes the device to
+ * `may_command`. If that request fails or `may_command` returns false, the command is not sent,
+ * and `answered` gets the answer to ASK_DEVICE instead. `may_command` must not call the client. */
+typedef bool yk_jap_may_command(void *owner, const struct yk_jap_device *device,
+                                enum yk_jap_ask command, const char *body);
+void yk_jap_client_allow_commands(struct yk_jap_client *client, yk_jap_may_command *may_command);
 /* Sends a request; none may be in progress. `channel` is used by YK_JAP_ASK_SET. False without
  * memory; nothing was sent then. */
 bool yk_jap_client_ask(struct yk_jap_client *client, enum yk_jap_ask ask, uint16_t channel);

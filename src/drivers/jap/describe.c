@@ -46,6 +46,14 @@ static yk_setting_set abilities_of(const struct jap *self)
     return can;
 }
 
+/* Another device's picture must not be shown under this source's name. */
+static uint16_t preview_port_of(const struct jap *self)
+{
+    return self->settings.has_preview && self->tuner.health != YK_FAULT_WRONG_DEVICE
+               ? self->settings.port
+               : 0;
+}
+
 void yk_jap_describe_device(struct jap *self)
 {
     struct yk_traits *traits = &self->described.traits;
@@ -60,7 +68,7 @@ void yk_jap_describe_device(struct jap *self)
         traits->decodes = YK_FORMAT_CHANNEL;
         traits->display = YK_DISPLAY_UNKNOWN; /* the API cannot read the TV's power */
     }
-    traits->preview_port = self->settings.has_preview ? self->settings.port : 0;
+    traits->preview_port = preview_port_of(self);
     traits->can = abilities_of(self);
 }
 
@@ -74,9 +82,11 @@ void yk_jap_note_changes(struct jap *self)
     yk_faults faults = faults_of(self);
     yk_setting_set can = abilities_of(self);
 
-    if (!yk_faults_equal(faults, self->described.faults) || can != self->described.traits.can) {
+    if (!yk_faults_equal(faults, self->described.faults) || can != self->described.traits.can ||
+        preview_port_of(self) != self->described.traits.preview_port) {
         self->described.faults = faults;
         self->described.traits.can = can;
+        self->described.traits.preview_port = preview_port_of(self);
         self->env.changed(self->env.host);
     }
 }

@@ -4,8 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "drivers/identity_file.h"
 #include "drivers/jap/client.h"
 #include "drivers/jap/firmware.h"
+#include "drivers/jap/mismatch.h"
 
 /* Sends one request after another, on a loop of its own. */
 struct inspection {
@@ -42,13 +44,47 @@ static const char *word(const char *text)
     return text[0] != 0 ? text : "unknown";
 }
 
+/* Without the agent's view of the site, only the records on this host are known. */
+static bool find_owner(void *state_file, struct yk_mac mac, enum yk_owner_scope scope,
+                       struct yk_id *owner)
+{
+    return scope == YK_OWNERS_ALL && yk_identity_find_owner(state_file, mac, owner);
+}
+
+static bool check_identity(const struct yk_jap_device *device, const char *host,
+                           const struct yk_driver_facts *site, void (*warn)(const char *line),
+                           struct yk_refusal *why)
+{
+    char state_file[PATH_MAX], cause[YK_CAUSE_MAX], reason[YK_REPORT_DETAIL_MAX];
+    struct yk_identity_checker checker = {
+        .role = site->role, .find_owner = find_owner, .context = state_file};
+    struct yk_identity_result result;
+
+    snprintf(state_file, sizeof state_file, "%s", site->state_file);
+    if (!yk_identity_load(state_file, &checker.record, cause)) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "%s" YK_IDENTITY_SUFFIX ": %s; the MAC address is not checked", state_file,
+                  cause);
+        warn(why->text);
+    }
+    result = yk_identity_check(&checker, yk_jap_identity_of(device), uv_hrtime());
+    if (yk_identity_allows_commands(result.verdict)) {
+        return true;
+    }
+    yk_refuse(why, YK_EXIT_CONFIG, "driver.host: %s %s", host,
+              yk_jap_explain_mismatch(reason, site->role, device, &result));
+    if (result.verdict == YK_IDENTITY_UNDECIDED) {
+        warn(why->text);
+    }
+    return result.verdict == YK_IDENTITY_UNDECIDED;
+}
+
 static bool inspect_device(struct inspection *inspection, const struct yk_jap_settings *settings,
-                           enum yk_role role, void (*fact)(const char *line),
+                           const struct yk_driver_facts *site, void (*fact)(const char *line),
                            void (*warn)(const char *line), struct yk_refusal *why)
 {
     const struct yk_jap_answer *answer = ask(inspection, YK_JAP_ASK_DEVICE);
     const struct yk_jap_device *device = &answer->device;
-    enum yk_jap_kind right = role == YK_ROLE_CONSUMER ? YK_JAP_DECODER : YK_JAP_ENCODER;
     char line[5 * YK_JAP_WORD_MAX];
     char warning[YK_JAP_REASON_MAX], text[2 * YK_JAP_REASON_MAX];
 
@@ -63,14 +99,7 @@ static bool inspect_device(struct inspection *inspection, const struct yk_jap_se
         snprintf(text, sizeof text, "driver.host: %s: %s", settings->host, warning);
         warn(text);
     }
-    return device->kind == right ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "driver.host: %s is %s, but a %s needs %s; check the address", settings->host,
-                     device->kind == YK_JAP_ENCODER   ? "an encoder"
-                     : device->kind == YK_JAP_DECODER ? "a decoder"
-                                                      : "neither a decoder nor an encoder",
-                     role == YK_ROLE_CONSUMER ? "screen" : "source",
-                     role == YK_ROLE_CONSUMER ? "a decoder" : "an encoder");
+    return check_identity(device, settings->host, site, warn, why);
 }
 
 /* A device that is not in multicast mode accepts channel commands, but they have no effect. */
@@ -107,6 +136,10 @@ static bool inspect_channel(struct inspection *inspection, const struct yk_jap_s
         snprintf(line, sizeof line, "channel: %u", answer->channel);
     }
     fact(line);
+    if (role == YK_ROLE_CONSUMER) {
+        fact("Unified mode: not checked; a device in Flexible mode may show it only by refusing a "
+             "switch");
+    }
     return announced < 0 || announced == answer->channel ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      "media.channel: %d is announced, but %s sends on %u; change one to match",
@@ -143,8 +176,8 @@ static bool begin_inspection(struct inspection *inspection, const struct yk_jap_
     return inspection->client != NULL;
 }
 
-bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, int announced,
-                    void (*fact)(const char *line), void (*warn)(const char *line),
+bool yk_jap_inspect(const struct yk_jap_settings *settings, const struct yk_driver_facts *site,
+                    int announced, void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why)
 {
     struct inspection inspection;
@@ -153,10 +186,10 @@ bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, i
     if (!begin_inspection(&inspection, settings, why)) {
         return false;
     }
-    ok = inspect_device(&inspection, settings, role, fact, warn, why);
+    ok = inspect_device(&inspection, settings, site, fact, warn, why);
     if (ok) {
         inspect_system(&inspection, settings, warn);
-        ok = inspect_channel(&inspection, settings, role, announced, fact, why);
+        ok = inspect_channel(&inspection, settings, site->role, announced, fact, why);
     }
     end_inspection(&inspection);
     return ok;

@@ -7,7 +7,7 @@
 
 /* Queries the device's model, firmware, mode and channel, with one request each. `announced` is
  * the channel that a producer announces, or -1. False and `why` when the device does not answer
- * or does not fit the role. */
-bool yk_jap_inspect(const struct yk_jap_settings *settings, enum yk_role role, int announced,
-                    void (*fact)(const char *line), void (*warn)(const char *line),
+ * or is not the node's. */
+bool yk_jap_inspect(const struct yk_jap_settings *settings, const struct yk_driver_facts *site,
+                    int announced, void (*fact)(const char *line), void (*warn)(const char *line),
                     struct yk_refusal *why);

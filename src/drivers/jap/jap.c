@@ -8,6 +8,7 @@
 #include "drivers/jap/inspect.h"
 #include "drivers/jap/jap_internal.h"
 #include "drivers/jap/media.h"
+#include "drivers/jap/mismatch.h"
 #include "drivers/jap/probe.h"
 
 /* At a stop the device stays as it is. The driver waits only for a parking command in progress. */
@@ -109,10 +110,6 @@ static void tune(struct jap *self, yk_time now)
     if (!yk_jap_tuner_next(&self->tuner, now, &ask, &channel)) {
         return;
     }
-    if (ask == YK_JAP_ASK_SET) {
-        self->env.log(self->env.host, YK_LOG_INFO, "%s: set to channel %u", self->settings.host,
-                      channel);
-    }
     if (!yk_jap_client_ask(self->client, ask, channel)) {
         yk_jap_answer_fail(&failure, ask, YK_JAP_UNSENT, "could not be queried: out of memory");
         yk_jap_tuner_answer(&self->tuner, &failure, now);
@@ -192,6 +189,56 @@ static void note_model(struct jap *self, const struct yk_jap_device *device)
     }
 }
 
+static struct yk_identity_result check_device(struct jap *self, const struct yk_jap_device *device)
+{
+    struct yk_identity_result result =
+        self->env.check_device(self->env.host, yk_jap_identity_of(device));
+
+    if (result.verdict == YK_IDENTITY_SPARE) {
+        self->env.log(self->env.host, YK_LOG_WARNING,
+                      "%s: the device with MAC %s has replaced %s, and takes over this node",
+                      self->settings.host, YK_MAC_TEXT(device->parsed_mac),
+                      YK_MAC_TEXT(result.expected));
+    }
+    /* A spare needs all settings, even if it is the same model. So does the node's device when it
+     * returns, because they may have been read back from another. */
+    if (result.verdict != YK_IDENTITY_OWN) {
+        self->known_as[0] = '\0';
+    }
+    if (yk_identity_allows_commands(result.verdict)) {
+        note_model(self, device);
+    }
+    return result;
+}
+
+static bool may_command(void *context, const struct yk_jap_device *device, enum yk_jap_ask command,
+                        const char *body)
+{
+    struct jap *self = context;
+    bool is_allowed = yk_identity_allows_commands(check_device(self, device).verdict);
+
+    if (is_allowed && command == YK_JAP_ASK_SET) {
+        self->env.log(self->env.host, YK_LOG_INFO, "%s: set to channel %s", self->settings.host,
+                      body);
+    }
+    return is_allowed;
+}
+
+static void device_answered(struct jap *self, const struct yk_jap_answer *answer)
+{
+    struct yk_identity_result result = check_device(self, &answer->device);
+    char reason[YK_REPORT_DETAIL_MAX];
+
+    if (yk_identity_allows_commands(result.verdict)) {
+        yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    } else if (result.verdict == YK_IDENTITY_UNDECIDED) {
+        yk_jap_tuner_postpone(&self->tuner, uv_hrtime());
+    } else {
+        yk_jap_explain_mismatch(reason, self->site.role, &answer->device, &result);
+        yk_jap_tuner_reject(&self->tuner, reason, uv_hrtime());
+    }
+}
+
 static void control_answered(struct jap *self, const struct yk_jap_answer *answer)
 {
     const char *what = yk_jap_control_name(answer->ask);
@@ -211,14 +258,15 @@ static void tuner_answered(struct jap *self, const struct yk_jap_answer *answer)
 {
     enum yk_fault health = self->tuner.health;
 
-    if (answer->ask == YK_JAP_ASK_DEVICE && answer->fate == YK_JAP_ANSWERED) {
-        note_model(self, &answer->device);
-    }
     if (answer->ask == YK_JAP_ASK_SET && answer->fate != YK_JAP_ANSWERED) {
         self->env.log(self->env.host, YK_LOG_WARNING, "%s: %s; verifying its channel",
                       self->settings.host, answer->reason);
     }
-    yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    if (answer->ask == YK_JAP_ASK_DEVICE && answer->fate == YK_JAP_ANSWERED) {
+        device_answered(self, answer);
+    } else {
+        yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
+    }
     if (health != YK_FAULT_NONE && self->tuner.health == YK_FAULT_NONE) {
         yk_jap_controls_check_wall(&self->controls); /* it may have been reset or replaced */
         if (self->settings.has_preview) {
@@ -240,6 +288,9 @@ static void answered(void *context, const struct yk_jap_answer *answer)
 {
     struct jap *self = context;
 
+    if (answer->ask == YK_JAP_ASK_DEVICE) {
+        self->control_sent = 0; /* a command that it has prevented is repeated later */
+    }
     if (self->control_sent != 0) {
         control_answered(self, answer);
     } else {
@@ -270,6 +321,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     if (self->client == NULL) {
         return false;
     }
+    yk_jap_client_allow_commands(self->client, may_command);
     uv_timer_init(env->loop, &self->timer);
     self->timer.data = self;
     wait_until(self, next_deadline(self));
@@ -397,7 +449,7 @@ static bool inspect(void *context, void (*fact)(const char *line), void (*warn)(
 {
     struct jap *self = context;
 
-    return yk_jap_inspect(&self->settings, self->site.role, self->announced, fact, warn, why);
+    return yk_jap_inspect(&self->settings, &self->site, self->announced, fact, warn, why);
 }
 
 const struct yk_driver_ops yk_driver_jap = {

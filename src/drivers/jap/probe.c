@@ -7,6 +7,7 @@
 
 #include "drivers/jap/client.h"
 #include "drivers/jap/firmware.h"
+#include "drivers/jap/mismatch.h"
 #include "drivers/jap/settings.h"
 
 /* An unused address costs 3 s of ARP, so a /24 is queried in one round. More would risk the
@@ -56,15 +57,11 @@ static void read_device(struct yk_probe *probe, const struct yk_jap_device *devi
     unquote(probe->firmware, device->firmware);
     unquote(probe->mac, device->mac);
     unquote(probe->status, device->status);
-    probe->role = device->kind == YK_JAP_ENCODER   ? YK_ROLE_PRODUCER
-                  : device->kind == YK_JAP_DECODER ? YK_ROLE_CONSUMER
-                                                   : YK_ROLE_NONE;
+    probe->parsed_mac = device->parsed_mac;
+    probe->role = yk_jap_identity_of(device).role;
     probe->has_old_firmware = yk_jap_firmware_warning(device->firmware, warning);
     if (probe->has_old_firmware) {
         snprintf(probe->problem, sizeof probe->problem, "needs a firmware update: %s", warning);
-    }
-    if (probe->role == YK_ROLE_NONE) {
-        add_problem(probe, "is neither a receiver nor a transmitter; check the address");
     }
 }
 

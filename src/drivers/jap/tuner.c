@@ -187,7 +187,7 @@ yk_time yk_jap_tuner_deadline(const struct yk_jap_tuner *tuner)
 {
     bool is_stopped = tuner->goal == YK_JAP_LEAVE && tuner->role == YK_ROLE_PRODUCER;
 
-    return tuner->asked || is_stopped ? YK_TIME_NEVER : tuner->due;
+    return tuner->asked != 0 || is_stopped ? YK_TIME_NEVER : tuner->due;
 }
 
 bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner)
@@ -199,9 +199,9 @@ bool yk_jap_tuner_is_free(const struct yk_jap_tuner *tuner)
 {
     /* An encoder is not `known` between its polls. */
     bool is_encoder = tuner->role == YK_ROLE_PRODUCER && tuner->goal != YK_JAP_LEAVE &&
-                      tuner->device.kind == YK_JAP_ENCODER && tuner->health == YK_FAULT_NONE;
+                      tuner->is_accepted && tuner->health == YK_FAULT_NONE;
 
-    return (tuner->known || is_encoder) && !tuner->asked && !yk_jap_tuner_is_switching(tuner);
+    return (tuner->known || is_encoder) && tuner->asked == 0 && !yk_jap_tuner_is_switching(tuner);
 }
 
 bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask *ask,
@@ -210,21 +210,20 @@ bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask 
     if (now < yk_jap_tuner_deadline(tuner)) {
         return false;
     }
-    tuner->asked = true;
     *channel = tuner->want;
     if (!tuner->known || now - tuner->received > YK_JAP_SAME) {
-        /* Check the type first: an encoder switched by mistake would fail for all its viewers. */
         *ask = YK_JAP_ASK_DEVICE;
-        tuner->known = false; /* set again when the device's description confirms its type */
+        tuner->known = false; /* set again when its description is accepted */
     } else if (tuner->step == YK_JAP_SET) {
         *ask = YK_JAP_ASK_SET;
         tuner->step = YK_JAP_SETTLE_DOWN;
         tuner->set_reason[0] = 0;
-    } else if (is_showing(tuner) && tuner->channel_polls == 0) {
+    } else if ((is_showing(tuner) || tuner->goal == YK_JAP_LEAVE) && tuner->channel_polls == 0) {
         *ask = YK_JAP_ASK_DEVICE;
     } else {
         *ask = YK_JAP_ASK_CHANNEL;
     }
+    tuner->asked = *ask;
     return true;
 }
 
@@ -295,7 +294,7 @@ static void note_input(struct yk_jap_tuner *tuner, enum yk_fault input)
  * status and its channel each time. */
 static void note_video(struct yk_jap_tuner *tuner, yk_time now)
 {
-    bool has_video = tuner->device.input == YK_FAULT_NONE;
+    bool has_video = tuner->device.input == YK_FAULT_NONE && !tuner->device.is_starting;
 
     if (has_video && tuner->dark_since == 0 && tuner->channel_polls == 0 && !tuner->is_retrying) {
         watch(tuner, now);
@@ -304,12 +303,14 @@ static void note_video(struct yk_jap_tuner *tuner, yk_time now)
     tuner->dark_since = has_video ? 0 : tuner->dark_since != 0 ? tuner->dark_since : now;
 }
 
-/* The device has described itself as the right type. Its channel is usually read next. */
-static void on_right_device(struct yk_jap_tuner *tuner, yk_time now)
+/* The node's own device has described itself. Its channel is usually read next. */
+static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *device, yk_time now)
 {
+    tuner->device = *device;
     tuner->known = true;
     tuner->due = now;
     if (tuner->goal == YK_JAP_LEAVE) {
+        tuner->channel_polls = YK_JAP_IDLE_STATUS_EVERY - 1;
         if (tuner->health == YK_FAULT_NONE && !tuner->is_retrying) {
             watch(tuner, now);
         }
@@ -322,31 +323,6 @@ static void on_right_device(struct yk_jap_tuner *tuner, yk_time now)
     } else if (is_showing(tuner)) {
         note_video(tuner, now);
     }
-}
-
-static void on_device(struct yk_jap_tuner *tuner, const struct yk_jap_device *device, yk_time now)
-{
-    enum yk_jap_kind right = tuner->role == YK_ROLE_CONSUMER ? YK_JAP_DECODER : YK_JAP_ENCODER;
-    const char *need =
-        tuner->role == YK_ROLE_CONSUMER ? "a screen needs a decoder" : "a source needs an encoder";
-
-    tuner->device = *device;
-    if (device->kind == right) {
-        on_right_device(tuner, now);
-        return;
-    }
-    if (device->kind == YK_JAP_KIND_UNKNOWN) {
-        set_health(tuner, YK_FAULT_WRONG_DEVICE,
-                   "%s: is neither a decoder nor an encoder (mode %.40s, model %.40s); %s",
-                   tuner->host, device->mode[0] != 0 ? device->mode : "(none)",
-                   device->model[0] != 0 ? device->model : "(none)", need);
-    } else {
-        set_health(tuner, YK_FAULT_WRONG_DEVICE,
-                   "%s: is %s (mode %.40s, model %.40s), but %s; check driver.host", tuner->host,
-                   device->kind == YK_JAP_ENCODER ? "an encoder" : "a decoder", device->mode,
-                   device->model, need);
-    }
-    failed(tuner, YK_JAP_ANSWERED, now);
 }
 
 /* The device left its channel: it restarted, or somebody else switched it. The channel is set
@@ -431,11 +407,20 @@ static void found_elsewhere(struct yk_jap_tuner *tuner, uint16_t channel, yk_tim
 
 static void on_channel(struct yk_jap_tuner *tuner, uint16_t channel, yk_time now)
 {
+    bool is_there = channel == tuner->want && !(tuner->check && tuner->step == YK_JAP_CHECK);
+    bool is_unexpected =
+        tuner->step == YK_JAP_CHECK && channel != tuner->channel && !tuner->is_just_accepted;
+
+    tuner->channel = channel;
     tuner->health = YK_FAULT_NONE;
     tuner->is_retrying = false;
     if (tuner->goal == YK_JAP_LEAVE) {
+        tuner->channel_polls -= tuner->channel_polls > 0;
         watch(tuner, now);
-    } else if (channel == tuner->want && !(tuner->check && tuner->step == YK_JAP_CHECK)) {
+    } else if (is_there && is_unexpected) {
+        /* It needs no command, so nothing else would notice that this is another device. */
+        tuner->known = false;
+    } else if (is_there) {
         tuner->status_polls = YK_JAP_CHANNEL_EVERY - 1;
         arrived(tuner, now);
     } else {
@@ -484,10 +469,37 @@ static void on_failure(struct yk_jap_tuner *tuner, const struct yk_jap_answer *a
     failed(tuner, answer->fate, now);
 }
 
+/* Ends a request that resulted in ASK_DEVICE. If it was for a switch, that is still to be sent. */
+static void end_description(struct yk_jap_tuner *tuner, bool is_accepted)
+{
+    if (tuner->asked == YK_JAP_ASK_SET && tuner->step == YK_JAP_SETTLE_DOWN) {
+        tuner->step = YK_JAP_SET;
+    }
+    tuner->asked = 0;
+    tuner->is_accepted = is_accepted;
+    tuner->known = tuner->known && is_accepted;
+}
+
+void yk_jap_tuner_reject(struct yk_jap_tuner *tuner, const char *reason, yk_time now)
+{
+    end_description(tuner, false);
+    set_health(tuner, YK_FAULT_WRONG_DEVICE, "%s: %s", tuner->host, reason);
+    failed(tuner, YK_JAP_UNSENT, now); /* the node's own device was not reached */
+}
+
+void yk_jap_tuner_postpone(struct yk_jap_tuner *tuner, yk_time now)
+{
+    end_description(tuner, false);
+    tuner->due = now + YK_JAP_UNDECIDED_POLL;
+}
+
 void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer,
                          yk_time now)
 {
-    tuner->asked = false;
+    if (answer->ask == YK_JAP_ASK_DEVICE) {
+        end_description(tuner, answer->fate == YK_JAP_ANSWERED);
+    }
+    tuner->asked = 0;
     if (answer->fate == YK_JAP_ANSWERED || answer->fate == YK_JAP_REFUSED) {
         tuner->received = now;
     }
@@ -500,4 +512,5 @@ void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer 
     } else {
         on_channel(tuner, answer->channel, now);
     }
+    tuner->is_just_accepted = answer->ask == YK_JAP_ASK_DEVICE && tuner->is_accepted;
 }

@@ -16,6 +16,8 @@
  * for a second or so whenever the resolution changes. */
 #define YK_JAP_INPUT_CONFIRM (2 * YK_SECOND)
 #define YK_JAP_STATUS_EVERY 6 /* of this many polls of a decoder, one reads its status instead */
+#define YK_JAP_IDLE_STATUS_EVERY 3            /* the same for a decoder without a route */
+#define YK_JAP_UNDECIDED_POLL (2 * YK_SECOND) /* between polls of a device that may be a spare */
 /* A decoder's "no video" counts when it has lasted this long. That covers a switch, and lets a
  * failed encoder report its own fault first. */
 #define YK_JAP_VIDEO_GRACE (10 * YK_SECOND)
@@ -48,9 +50,12 @@ struct yk_jap_tuner {
     char what[YK_JAP_MEDIA_TEXT_MAX]; /* "channel 7 (239.92.0.7)" */
     enum yk_jap_step step;
     yk_time due;
-    bool asked;       /* a request is in progress */
-    bool known;       /* the device's type was checked, and contact was not lost since */
-    yk_time received; /* time of its last answer */
+    enum yk_jap_ask asked; /* the request in progress; 0: none */
+    bool known;            /* the device was accepted, and contact was not lost since */
+    bool is_accepted;      /* the last request for its description found the node's own device */
+    bool is_just_accepted; /* and no other request has followed */
+    uint16_t channel;      /* as last read */
+    yk_time received;      /* time of its last answer */
     struct yk_jap_device device;
     /* Why the device cannot be used, whatever the goal; it ends with the next complete poll. */
     enum yk_fault health;
@@ -88,14 +93,20 @@ void yk_jap_tuner_leave(struct yk_jap_tuner *tuner, yk_time now);
 void yk_jap_tuner_refuse(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
 
 /* Returns true when `ask` must be sent now, for ASK_SET with `channel`. The caller passes the
- * answer to yk_jap_tuner_answer. */
+ * answer to yk_jap_tuner_answer. In place of any command, also one that is not the tuner's, that
+ * may be the answer to the ASK_DEVICE which prevented it. */
 bool yk_jap_tuner_next(struct yk_jap_tuner *tuner, yk_time now, enum yk_jap_ask *ask,
                        uint16_t *channel);
 void yk_jap_tuner_answer(struct yk_jap_tuner *tuner, const struct yk_jap_answer *answer,
                          yk_time now);
+/* Called instead of that for a description which is not of the node's own device. `reason` follows
+ * the address in the report. */
+void yk_jap_tuner_reject(struct yk_jap_tuner *tuner, const char *reason, yk_time now);
+/* The same while that is undecided. Nothing is reported, and the device is asked again. */
+void yk_jap_tuner_postpone(struct yk_jap_tuner *tuner, yk_time now);
 /* True while a switch is in progress. */
 bool yk_jap_tuner_is_switching(const struct yk_jap_tuner *tuner);
-/* True when the device may be given other commands: it is the right type, it responds, and no
+/* True when the device may be given other commands: it is the right one, it responds, and no
  * switch or request is in progress. */
 bool yk_jap_tuner_is_free(const struct yk_jap_tuner *tuner);
 /* Returns when yk_jap_tuner_next must be called again, or YK_TIME_NEVER: only after an answer or

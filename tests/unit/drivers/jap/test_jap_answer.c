@@ -65,7 +65,12 @@ START_TEST(a_refusal_is_told_in_the_devices_words)
     fails(YK_JAP_ASK_CHANNEL, 404,
           "{\"error\":[{\"details\":\"Invalid URI\",\"uri\":\"/details/channel\"}]}\n",
           YK_JAP_REFUSED,
-          "rejected the request: \"Invalid URI\" (status 404); is it in Unified mode?");
+          "rejected the request: \"Invalid URI\" (status 404); is it in Flexible mode?");
+    fails(YK_JAP_ASK_SET, 400, "{\"error\":[{\"details\":\"Failed\"}]}", YK_JAP_REFUSED,
+          "Flexible");
+    fails(YK_JAP_ASK_SET, 200, "{\"error\":\"No\"}", YK_JAP_REFUSED, "Flexible");
+    fails(YK_JAP_ASK_SET, 500, "<html>", YK_JAP_REFUSED, "Flexible");
+    fails(YK_JAP_ASK_SET, 200, "{\"data\":null}", YK_JAP_INVALID, "Flexible");
     fails(YK_JAP_ASK_DEVICE, 404, "{\"error\":\"Nothing here\"}", YK_JAP_REFUSED,
           "\"Nothing here\" (status 404); is this the device's API?");
     fails(YK_JAP_ASK_SET, 200, "{\"error\":{\"details\":\"Busy\"}}", YK_JAP_REFUSED, "\"Busy\"");
@@ -136,7 +141,9 @@ START_TEST(its_sort_is_told_by_mode_then_by_model)
         {"Transmitter", "3G TX", YK_JAP_ENCODER}, {"Receiver", "3G+AVP RX", YK_JAP_DECODER},
         {"encoder", "x", YK_JAP_ENCODER},         {"Decoder", "", YK_JAP_DECODER},
         {"Transmitter", "3G RX", YK_JAP_ENCODER}, {"other", "3G+4+ TX", YK_JAP_ENCODER},
-        {"", "MC-RX", YK_JAP_KIND_UNKNOWN},       {"", "RX", YK_JAP_DECODER},
+        {"", "MC-RX1", YK_JAP_DECODER},           {"", "MC-TX2", YK_JAP_ENCODER},
+        {"", "3G rx PoE", YK_JAP_DECODER},        {"", "3G TX/RX", YK_JAP_KIND_UNKNOWN},
+        {"", "MATRX", YK_JAP_KIND_UNKNOWN},       {"", "RX", YK_JAP_DECODER},
         {"", "2G/3G SX", YK_JAP_KIND_UNKNOWN},    {"", "", YK_JAP_KIND_UNKNOWN},
     };
     char body[160];
@@ -243,6 +250,7 @@ START_TEST(only_known_status_texts_are_faults)
         enum yk_fault input;
     } cases[] = {{"\"No Video from Source\"", YK_FAULT_NO_SIGNAL},
                  {"\"no video from source.\"", YK_FAULT_NO_SIGNAL},
+                 {"\"Searching for Transmitter\"", YK_FAULT_NO_SIGNAL},
                  {"\"Services Stopped\"", YK_FAULT_ENCODER_SILENT},
                  {"\"Streaming Video\"", YK_FAULT_NONE},
                  {"\"Waiting for Receiver\"", YK_FAULT_NONE},

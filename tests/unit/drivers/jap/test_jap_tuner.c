@@ -13,10 +13,12 @@ enum happens {
     TUNE = 1, /* attach: `value` is the channel */
     UNPAIR,
     LEAVE,
-    DEVICE,   /* answer: the device has the type that the role needs */
-    NO_INPUT, /* the same from an encoder without a signal */
-    CHANNEL,  /* answer: the device is on channel `value` */
-    OK,       /* answer: the command succeeded */
+    DEVICE,    /* answer: it is the node's own device */
+    WRONG,     /* it is another */
+    UNDECIDED, /* it may be a spare */
+    NO_INPUT,  /* the same from an encoder without a signal */
+    CHANNEL,   /* answer: the device is on channel `value` */
+    OK,        /* answer: the command succeeded */
     REFUSED,
     SPOILT,
     UNSENT,
@@ -65,7 +67,6 @@ static void give(enum yk_jap_fate fate, unsigned channel, const char *reason)
 {
     struct yk_jap_answer answer = {.ask = asked, .fate = fate, .channel = (uint16_t)channel};
 
-    answer.device.kind = tuner.role == YK_ROLE_CONSUMER ? YK_JAP_DECODER : YK_JAP_ENCODER;
     answer.device.input = input;
     snprintf(answer.device.model, sizeof answer.device.model, "\"3G\"");
     snprintf(answer.device.status, sizeof answer.device.status, "\"Fine\"");
@@ -91,6 +92,12 @@ static void happen(size_t number, const struct row *row)
         input = row->what == NO_INPUT ? YK_FAULT_NO_SIGNAL : YK_FAULT_NONE;
         ck_assert_int_eq(asked, YK_JAP_ASK_DEVICE);
         give(YK_JAP_ANSWERED, 0, "");
+        break;
+    case WRONG:
+        yk_jap_tuner_reject(&tuner, "is another", now);
+        break;
+    case UNDECIDED:
+        yk_jap_tuner_postpone(&tuner, now);
         break;
     case CHANNEL:
         ck_assert_int_eq(asked, YK_JAP_ASK_CHANNEL);
@@ -511,47 +518,47 @@ START_TEST(the_same_wish_disturbs_nothing_that_is_under_way)
 }
 END_TEST
 
-static void answer_device(enum yk_jap_kind kind, const char *mode)
+START_TEST(a_wrong_device_is_reported_and_the_right_one_is_tuned_when_it_returns)
 {
-    struct yk_jap_answer answer = {.ask = YK_JAP_ASK_DEVICE, .fate = YK_JAP_ANSWERED};
-
-    answer.device.kind = kind;
-    snprintf(answer.device.mode, sizeof answer.device.mode, "%s", mode);
-    yk_jap_tuner_answer(&tuner, &answer, now);
-}
-
-START_TEST(the_wrong_sort_of_device_is_named_and_asked_again_what_it_is)
-{
-    CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL});
-    answer_device(YK_JAP_ENCODER, "\"Transmitter\"");
-    ck_assert_int_eq(tuner.status, YK_REPORT_ERROR);
-    ck_assert_ptr_nonnull(strstr(tuner.detail, "is an encoder (mode \"Transmitter\""));
-    tuner.event_log = false;
-    run((const struct row[]){{TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}}, 1);
-    answer_device(YK_JAP_KIND_UNKNOWN, "");
-    ck_assert_ptr_nonnull(strstr(tuner.detail, "neither a decoder nor an encoder (mode (none)"));
-    PRODUCER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL});
-    answer_device(YK_JAP_DECODER, "\"Receiver\"");
-    ck_assert_ptr_nonnull(strstr(tuner.detail, "is a decoder (mode \"Receiver\""));
+    CONSUMER({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL},
+             {WRONG, 0, NOTHING, 0, ERROR, HOST ": is another"});
+    ck_assert_int_eq(tuner.fault, YK_FAULT_WRONG_DEVICE);
+    THEN({WAIT, 3750, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, ASKS_CHANNEL, 0, 0, NULL},
+         {CHANNEL, 3, SETS, 7, 0, NULL});
+    PRODUCER(SENDING, {WAIT, 3750, ASKS_DEVICE, 0, 0, NULL}, {UNDECIDED, 0, NOTHING, 0, 0, NULL});
+    ck_assert(!yk_jap_tuner_is_free(&tuner));
 }
 END_TEST
 
-START_TEST(who_has_become_an_encoder_is_not_commanded)
+START_TEST(a_switch_that_the_check_prevented_is_sent_when_the_device_is_accepted)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 61, NOTHING, 0, 0, NULL},
-             {TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL});
-    answer_device(YK_JAP_ENCODER, "\"Transmitter\"");
-    tuner.event_log = false;
-    run((const struct row[]){{TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL}}, 1);
+    CONSUMER(TUNED, {TUNE, 8, ASKS_CHANNEL, 0, PENDING, NULL}, {CHANNEL, 7, SETS, 8, 0, NULL},
+             {UNDECIDED, 0, NOTHING, 0, 0, NULL}, {WAIT, 2000, ASKS_DEVICE, 0, 0, NULL},
+             {DEVICE, 0, SETS, 8, 0, NULL});
+    asked = YK_JAP_ASK_DEVICE; /* the check gets no answer, twice */
+    THEN({SPOILT, 0, NOTHING, 0, 0, NULL}, {WAIT, 500, ASKS_DEVICE, 0, 0, NULL},
+         {DEVICE, 0, SETS, 8, 0, NULL});
+    asked = YK_JAP_ASK_DEVICE;
+    THEN({SPOILT, 0, NOTHING, 0, ERROR, "says nothing"});
 }
 END_TEST
 
-START_TEST(what_it_says_it_is_while_it_is_left_is_asked_again)
+START_TEST(a_device_that_is_on_the_new_channel_by_itself_is_checked_first)
 {
-    CONSUMER(TUNED, {LEAVE, 0, NOTHING, 0, IDLE, ""}, {SUSPENDED, 61, NOTHING, 0, 0, NULL},
-             {TUNE, 8, ASKS_DEVICE, 0, PENDING, NULL}, {LEAVE, 0, NOTHING, 0, IDLE, ""});
-    answer_device(YK_JAP_ENCODER, "\"Transmitter\"");
-    run((const struct row[]){{TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL}}, 1);
+    CONSUMER(TUNED, {TUNE, 8, ASKS_CHANNEL, 0, PENDING, NULL},
+             {CHANNEL, 8, ASKS_DEVICE, 0, 0, NULL}, {WRONG, 0, NOTHING, 0, ERROR, "is another"});
+}
+END_TEST
+
+START_TEST(an_idle_decoder_is_checked_at_every_third_poll)
+{
+    CONSUMER({LATER, 0, ASKS_DEVICE, 0, 0, NULL}, {DEVICE, 0, NOTHING, 0, 0, NULL},
+             {WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, NOTHING, 0, 0, NULL},
+             {WAIT, 7500, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 3, NOTHING, 0, 0, NULL},
+             {WAIT, 7500, ASKS_DEVICE, 0, 0, NULL}, {WRONG, 0, NOTHING, 0, 0, NULL});
+    ck_assert_int_eq(tuner.health, YK_FAULT_WRONG_DEVICE);
+    ck_assert(!yk_jap_tuner_is_free(&tuner));
+    THEN({TUNE, 7, ASKS_DEVICE, 0, PENDING, NULL});
 }
 END_TEST
 
@@ -612,7 +619,8 @@ START_TEST(a_decoder_without_video_is_a_fault_after_a_grace_time)
     ck_assert_uint_le(watch_decoder(5000, YK_FAULT_NONE), 1020); /* one for each poll */
     watch_decoder(60, YK_FAULT_NO_SIGNAL);
     ck_assert_int_eq(tuner.fault, YK_FAULT_NO_STREAM);
-    THEN({TUNE, 8, ASKS_CHANNEL, 0, PENDING, "requested"}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL});
+    THEN({TUNE, 8, ASKS_CHANNEL, 0, PENDING, "requested"}, {CHANNEL, 7, SETS, 8, 0, NULL},
+         {OK, 0, ASKS_CHANNEL, 0, 0, NULL}, {CHANNEL, 8, NOTHING, 0, ACTIVE, NULL});
 }
 END_TEST
 
@@ -724,9 +732,10 @@ int main(void)
         who_was_not_heard_for_a_minute_is_asked_again_what_it_is,
         contact_that_is_lost_while_it_is_left_is_lost_all_the_same,
         the_same_wish_disturbs_nothing_that_is_under_way,
-        the_wrong_sort_of_device_is_named_and_asked_again_what_it_is,
-        who_has_become_an_encoder_is_not_commanded,
-        what_it_says_it_is_while_it_is_left_is_asked_again,
+        a_wrong_device_is_reported_and_the_right_one_is_tuned_when_it_returns,
+        a_switch_that_the_check_prevented_is_sent_when_the_device_is_accepted,
+        a_device_that_is_on_the_new_channel_by_itself_is_checked_first,
+        an_idle_decoder_is_checked_at_every_third_poll,
         a_producer_sets_nothing,
         each_poll_of_an_encoder_reads_its_status_and_every_third_its_channel,
         a_change_of_the_input_counts_when_it_is_read_twice,
