@@ -52,7 +52,7 @@ const struct yk_verb yk_verb_add = {
              "/etc/yoke/appliances, or none if a row has an error. The columns are id, host,\n"
              "and optionally name, role, channel, room, number and video_wall (yes or no);\n"
              "\"yoke scan\" writes such a file. Importing again updates existing nodes in place\n"
-             "and never removes one.\n"
+             "and never removes one. After addresses have changed, import a new scan.\n"
              "\n"
              "A host without a site key listens for 3 s and creates a new site if it finds\n"
              "none. If a site exists, run \"yoke join\" first.\n",
@@ -80,8 +80,9 @@ const struct yk_verb yk_verb_scan = {
              "\n"
              "  yoke scan 10.0.5.0/24 >site.csv\n"
              "\n"
-             "IDs and names come from the devices, or from their nodes on this host. Old\n"
-             "firmware, Flexible mode and transmitters that share a channel are reported on\n"
+             "IDs and names come from the devices, or from their nodes on this host. Run it as\n"
+             "root to recognize a node's device at a new address. Old firmware, Flexible mode\n"
+             "(where it is visible) and transmitters that share a channel are reported on\n"
              "standard error and in the column \"problem\", with the remedy.\n",
     .exit_statuses = "  0   at least one appliance was found\n"
                      "  64  invalid command line or range\n"
@@ -106,7 +107,7 @@ const struct yk_verb yk_verb_replace = {
              "The new device must have the same role. A receiver is tuned to the node's\n"
              "source. A transmitter keeps its own channel, and its screens follow.\n"
              "\n"
-             "If the address belongs to a spare node on this host, that node is removed. A\n"
+             "If the device belongs to a spare node on this host, that node is removed. A\n"
              "spare is not in use, and is in no room or preset.\n",
     .exit_statuses =
         "  0   success\n"

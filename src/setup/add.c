@@ -66,6 +66,19 @@ static bool check_address(const struct yk_draft *draft, const struct yk_inventor
                YK_ADDRESS_TEXT(address), YK_KNOWN_LABEL(holder));
 }
 
+static bool check_identity(const struct yk_probe *device, const struct yk_inventory *inventory,
+                           struct yk_refusal *why)
+{
+    const struct yk_known_node *owner = yk_inventory_find_mac(inventory, device->parsed_mac);
+
+    return owner == NULL || owner->is_offline ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "--host: the device at %s belongs to %s; if it has moved, run \"yoke replace "
+                     "%s --host %s\" on that node's host",
+                     YK_ADDRESS_TEXT(&device->address), YK_KNOWN_LABEL(owner), owner->id.text,
+                     YK_ADDRESS_TEXT(&device->address));
+}
+
 /* A receiver adopts the transmitter on its channel; a transmitter must be alone on its own. */
 static bool check_channel(struct adding *adding, const struct yk_inventory *inventory,
                           struct yk_refusal *why)
@@ -92,11 +105,12 @@ static bool check_channel(struct adding *adding, const struct yk_inventory *inve
 static bool check_appliance(struct adding *adding, struct yk_refusal *why)
 {
     struct yk_inventory inventory = {0};
-    bool good =
-        adding->draft.appliance.role == YK_ROLE_NONE ||
-        (yk_inventory_lock(why) &&
-         yk_inventory_load(&inventory, &adding->context->observer->site.peers, why) &&
-         check_address(&adding->draft, &inventory, why) && check_channel(adding, &inventory, why));
+    bool good = adding->draft.appliance.role == YK_ROLE_NONE ||
+                (yk_inventory_lock(why) &&
+                 yk_inventory_load(&inventory, &adding->context->observer->site.peers, why) &&
+                 check_address(&adding->draft, &inventory, why) &&
+                 check_identity(&adding->draft.appliance, &inventory, why) &&
+                 check_channel(adding, &inventory, why));
 
     yk_inventory_free(&inventory);
     return good;
@@ -158,6 +172,11 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     yk_plan_add(&adding->plan, has_url ? YK_STEP_SECRET : YK_STEP_FILE, text, "%s", draft->file);
     yk_plan_add(&adding->plan, YK_STEP_STATE, draft->file, "%s", adding->config.state_file)
         ->pairing = adding->pairing;
+    if (draft->appliance.role != YK_ROLE_NONE) {
+        yk_plan_add_record(&adding->plan, draft->id, adding->config.state_file,
+                           (struct yk_identity){draft->appliance.role, draft->appliance.parsed_mac},
+                           NULL);
+    }
     if (!adding->options->no_service) {
         yk_service_add(&adding->plan, draft->id, &draft->service);
     }

@@ -142,6 +142,13 @@ static void report(const struct adoption *adoption)
     }
 }
 
+/* Another node's receiver says nothing about what this screen shows. */
+static bool is_own_receiver(const struct yk_known_node *screen, const struct yk_probe *probe)
+{
+    return yk_mac_is_set(screen->record.device.mac) ? yk_known_node_has_device(screen, probe)
+                                                    : probe->role == YK_ROLE_CONSUMER;
+}
+
 static bool adopt_all(struct yk_context *context, const struct yk_inventory *inventory,
                       struct adoption *adoptions, const struct yk_probe *probes, size_t count,
                       struct yk_refusal *why)
@@ -153,7 +160,7 @@ static bool adopt_all(struct yk_context *context, const struct yk_inventory *inv
             yk_inventory_find_channel(inventory, probes[i].channel);
         const struct yk_known_node *screen = adoptions[i].screen;
 
-        if (source == NULL || probes[i].role != YK_ROLE_CONSUMER) {
+        if (source == NULL || !is_own_receiver(screen, &probes[i])) {
             continue;
         }
         /* Always version 1: if somebody has switched the screen since, that must stay. */

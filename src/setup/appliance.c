@@ -33,11 +33,25 @@ bool yk_appliance_parse_host(struct yk_endpoint *address, const char *host, stru
            yk_refuse(why, YK_EXIT_CONFIG, "--host: \"%.80s\" %s", YK_REDACTED(host), problem);
 }
 
-bool yk_appliance_probe(struct yk_probe *probe, struct yk_refusal *why)
+void yk_appliance_assume_role(struct yk_probe *probe, enum yk_role role)
 {
-    if (!yk_appliance_probe_all(probe, 1, why)) {
-        return false;
+    if (probe->outcome != YK_PROBE_UNUSABLE || probe->role != YK_ROLE_NONE) {
+        return;
     }
+    if (role == YK_ROLE_NONE) {
+        yk_append(probe->problem, sizeof probe->problem, "; it also ",
+                  "does not say whether it is a receiver or a transmitter; enter screen or source "
+                  "in the column \"role\" for \"yoke add --csv\"");
+        return;
+    }
+    probe->role = role;
+    probe->is_role_assumed = true;
+    probe->outcome = probe->channel != YK_NO_CHANNEL ? YK_PROBE_USABLE : YK_PROBE_UNUSABLE;
+}
+
+bool yk_appliance_check_usable(struct yk_probe *probe, enum yk_role role, struct yk_refusal *why)
+{
+    yk_appliance_assume_role(probe, role);
     if (probe->outcome != YK_PROBE_USABLE) {
         return yk_refuse(why, YK_EXIT_CONFIG, "--host: %s %s", YK_ADDRESS_TEXT(&probe->address),
                          probe->problem);

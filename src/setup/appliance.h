@@ -11,9 +11,12 @@
 bool yk_appliance_probe_all(struct yk_probe *probes, size_t count, struct yk_refusal *why);
 /* Reads the value of --host. */
 bool yk_appliance_parse_host(struct yk_endpoint *address, const char *host, struct yk_refusal *why);
-/* Probes the address in `probe`, and prints a warning if there is one. False and `why` unless the
- * device is usable. */
-bool yk_appliance_probe(struct yk_probe *probe, struct yk_refusal *why);
+/* Gives this role to a probed appliance that states none. With YK_ROLE_NONE, that becomes its
+ * problem. */
+void yk_appliance_assume_role(struct yk_probe *probe, enum yk_role role);
+/* For the probe of --host: prints a warning if there is one. False and `why` unless the device is
+ * usable, with `role` assumed as above. */
+bool yk_appliance_check_usable(struct yk_probe *probe, enum yk_role role, struct yk_refusal *why);
 
 /* "receiver" or "transmitter". */
 const char *yk_appliance_noun(enum yk_role role);

@@ -131,7 +131,9 @@ static bool make_appliance(struct yk_draft *draft, const struct yk_options *opti
     const char *host = options->host;
 
     if (!yk_ask(&host, "IPv4 address", NULL, "the address, such as --host 10.0.5.20", why) ||
-        !yk_appliance_parse_host(&device->address, host, why) || !yk_appliance_probe(device, why)) {
+        !yk_appliance_parse_host(&device->address, host, why) ||
+        !yk_appliance_probe_all(device, 1, why) ||
+        !yk_appliance_check_usable(device, YK_ROLE_NONE, why)) {
         return false;
     }
     if (options->video_wall && device->role == YK_ROLE_PRODUCER) {

@@ -188,7 +188,8 @@ static bool run_plan(struct yk_import *import, struct yk_refusal *why)
            yk_survey_load_new_key(import->context, &import->plan, why) &&
            yk_await_online(import->context, started, count, since, why);
     for (size_t i = 0; good && i < import->roster.count; i++) {
-        yk_import_marker_remove(import->items[i].row->id.text);
+        yk_import_marker_remove(import->items[i].row->id.text, YK_MARKER_NEW);
+        yk_import_marker_remove(import->items[i].row->id.text, YK_MARKER_EDITED);
     }
     free(started);
     return good;
@@ -205,13 +206,16 @@ static void update_given_name(const struct yk_import *import,
     const struct yk_peer *peer =
         yk_peers_find(&import->context->observer->site.peers, &item->row->id);
     const char *configured = item->node->name[0] != '\0' ? item->node->name : id;
+    bool is_set = peer != NULL && yk_setting_in(peer->settings.has_value, YK_SETTING_NAME);
+    /* After an interrupted import, a difference may only mean that the file was not read yet. */
+    bool may_differ = import->changes[i].was_renamed && peer != NULL;
     struct yk_refusal why;
 
-    if (listed != NULL && strcmp(listed, configured) != 0) {
+    if (listed != NULL && (is_set || (!may_differ && strcmp(listed, configured) != 0))) {
         if (!yk_placement_put(id, item->role, json_pack("{s:s}", "name", item->row->name), &why)) {
             yk_print_error("warning: %s keeps the name \"%s\": %s", id, listed, why.text);
         }
-    } else if (peer != NULL && (peer->settings.has_value & YK_SETTING_BIT(YK_SETTING_NAME)) != 0) {
+    } else if (is_set) {
         yk_print_error("warning: %s keeps the name that was set for it; run \"yoke set %s name=\" "
                        "to use the one in the file",
                        id, id);
@@ -227,8 +231,13 @@ static bool update_control(const struct yk_import *import, const struct yk_place
         return false;
     }
     for (size_t i = 0; i < import->roster.count; i++) {
-        if (import->items[i].place == YK_IMPORT_LOCAL && import->changes[i].changes_name) {
+        const struct yk_import_change *change = &import->changes[i];
+        const struct yk_import_item *item = &import->items[i];
+
+        if (item->place == YK_IMPORT_LOCAL && item->row->name[0] != '\0' &&
+            (change->changes_name || change->was_renamed)) {
             update_given_name(import, placements, i);
+            yk_import_marker_remove(item->row->id.text, YK_MARKER_RENAMED);
         }
     }
     return true;
@@ -267,6 +276,10 @@ static void report_updated(const struct yk_import_item *item, const struct yk_im
     if (change->changes_address) {
         yk_append(line, sizeof line, ", ", "host %s", YK_ADDRESS_TEXT(&item->row->address));
     }
+    if (change->changes_device) {
+        yk_append(line, sizeof line, ", ", "new device%s%s",
+                  yk_mac_is_set(item->device.mac) ? " " : "", YK_MAC_TEXT(item->device.mac));
+    }
     if (change->changes_channel) {
         yk_append(line, sizeof line, ", ", "channel %d", item->channel);
     }
@@ -276,6 +289,9 @@ static void report_updated(const struct yk_import_item *item, const struct yk_im
     if (change->changes_walls) {
         yk_append(line, sizeof line, ", ", "video walls %s",
                   item->row->has_walls ? "enabled" : "disabled");
+    }
+    if (change->was_edited) {
+        yk_append(line, sizeof line, ", ", "the changes of an interrupted import");
     }
     yk_print(stdout, "%s", line);
 }
@@ -291,7 +307,7 @@ static void report_rows(const struct yk_import *import)
         if (import->changes[i].needs_state) {
             report_added(item, &import->changes[i], is_dry_run);
             added++;
-        } else if (yk_import_edits(&import->changes[i])) {
+        } else if (yk_import_updates(&import->changes[i])) {
             report_updated(item, &import->changes[i], is_dry_run);
             updated++;
         } else if (item->place == YK_IMPORT_ELSEWHERE) {

@@ -101,6 +101,24 @@ static void check_channel(const struct yk_import_item *item, struct yk_roster *r
     }
 }
 
+/* Returns the node whose device the probe has found, also if it has a row; NULL: there is none. */
+static const struct yk_known_node *find_owner(const struct yk_import_item *item,
+                                              const struct yk_probe *probe,
+                                              const struct yk_inventory *inventory)
+{
+    if (yk_known_node_has_device(item->node, probe)) {
+        return item->node;
+    }
+    for (size_t i = 0; i < inventory->count; i++) {
+        const struct yk_known_node *node = &inventory->nodes[i];
+
+        if (!node->is_offline && yk_known_node_has_device(node, probe)) {
+            return node;
+        }
+    }
+    return NULL;
+}
+
 /* One dead TV must not block changes to the others, so a known device need not respond. */
 static void check_device(struct yk_import_item *item, struct yk_roster *roster,
                          const struct yk_probe *probe)
@@ -124,6 +142,8 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     if (probe->outcome == YK_PROBE_USABLE) {
         item->role = probe->role;
         item->channel = probe->channel;
+        item->device = (struct yk_identity){probe->role, probe->parsed_mac};
+        item->is_role_assumed = probe->is_role_assumed;
     }
     if (row->role != YK_ROLE_NONE && row->role != item->role) {
         yk_roster_refuse(roster, row, YK_FIELD_ROLE,
@@ -132,6 +152,65 @@ static void check_device(struct yk_import_item *item, struct yk_roster *roster,
     } else {
         check_channel(item, roster);
     }
+}
+
+/* True when a row gives this node another address, and with it another device. */
+static bool gives_up_device(const struct yk_known_node *node, const struct yk_import_item *items,
+                            const struct yk_probe *probes, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (items[i].node == node) {
+            return !keeps_address(&items[i]) && !yk_known_node_has_device(node, &probes[i]);
+        }
+    }
+    return false;
+}
+
+static bool is_mac_listed(const struct yk_roster *roster, struct yk_mac mac)
+{
+    for (size_t i = 0; i < roster->count; i++) {
+        if (yk_mac_matches(roster->rows[i].mac, mac)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Refuses a row whose address has gone to another node's or row's device. A row takes such a device
+ * only on purpose: by a new address, while its owner gets another. */
+static bool check_identity(const struct yk_import_item *items, size_t at, struct yk_roster *roster,
+                           const struct yk_probe *probes, const struct yk_known_node *owner)
+{
+    const struct yk_roster_row *row = items[at].row;
+    const char *address = YK_ADDRESS_TEXT(&row->address);
+    struct yk_mac mac = probes[at].parsed_mac;
+    bool is_outdated =
+        yk_mac_is_set(row->mac) && yk_mac_is_set(mac) && !yk_mac_equal(row->mac, mac);
+
+    if (items[at].place == YK_IMPORT_ELSEWHERE || (owner != NULL && owner == items[at].node)) {
+        return true;
+    }
+    if (owner != NULL && (is_outdated || keeps_address(&items[at]) ||
+                          !gives_up_device(owner, items, probes, roster->count))) {
+        yk_roster_refuse(roster, row, YK_FIELD_HOST,
+                         "the device at %s belongs to %s; if addresses have changed, run \"yoke "
+                         "scan\" as root and import its file",
+                         address, YK_KNOWN_LABEL(owner));
+        return false;
+    }
+    if (is_outdated && is_mac_listed(roster, mac)) {
+        yk_roster_refuse(roster, row, YK_FIELD_HOST,
+                         "%s has the MAC address %s, which is in another row; correct the "
+                         "addresses, or scan again",
+                         address, YK_MAC_TEXT(mac));
+        return false;
+    }
+    if (is_outdated) {
+        yk_print_error("warning: row %zu: %s has the MAC address %s, not %s; it is used as a "
+                       "replacement",
+                       row->line, address, YK_MAC_TEXT(mac), YK_MAC_TEXT(row->mac));
+    }
+    return true;
 }
 
 /* ---- a row and the other rows */
@@ -212,6 +291,12 @@ static void compare_devices(struct yk_roster *roster, const struct yk_import_ite
             "the new address",
             line, item->channel);
     }
+    if (yk_mac_matches(item->device.mac, earlier->device.mac) &&
+        !yk_address_equal(&row->address, &earlier->row->address)) {
+        yk_print_error("warning: row %zu: the device in row %zu also has the MAC address %s, so "
+                       "yoke cannot tell them apart; if it is the same device, remove one node",
+                       row->line, line, YK_MAC_TEXT(item->device.mac));
+    }
     if (row->number != 0 && row->number == earlier->row->number &&
         likely_role(item) != YK_ROLE_NONE && likely_role(item) == likely_role(earlier)) {
         yk_roster_refuse(roster, row, YK_FIELD_NUMBER,
@@ -247,12 +332,16 @@ static void compare_rows(struct yk_roster *roster, const struct yk_import_item *
 /* ---- a row and the nodes that are not in the file */
 
 static void check_address(const struct yk_import_item *item, struct yk_roster *roster,
-                          const struct yk_inventory *inventory)
+                          const struct yk_probe *probe, const struct yk_inventory *inventory)
 {
     const struct yk_known_node *other = yk_inventory_find_address(inventory, &item->row->address);
 
     if (other != NULL && other->is_offline) {
         yk_known_node_warn_offline(other);
+    } else if (other != NULL && yk_known_node_displaces(item->node, probe, other)) {
+        yk_print_error("warning: row %zu: %s was the address of %s, whose device is not in the "
+                       "file; scan and import again when it is connected",
+                       item->row->line, YK_ADDRESS_TEXT(&other->address), YK_KNOWN_LABEL(other));
     } else if (other != NULL && strcmp(other->id.text, item->row->id.text) != 0) {
         yk_roster_refuse(roster, item->row, YK_FIELD_HOST,
                          "%s already belongs to %s; use that ID, or remove that node first",
@@ -301,7 +390,7 @@ static void check_unused(const struct yk_import_item *item, struct yk_roster *ro
 }
 
 void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
-                     const struct yk_probe *probes, struct yk_inventory *inventory)
+                     struct yk_probe *probes, struct yk_inventory *inventory)
 {
     for (size_t i = 0; i < roster->count; i++) {
         items[i] = (struct yk_import_item){.row = &roster->rows[i], .channel = YK_NO_CHANNEL};
@@ -309,8 +398,13 @@ void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
     }
     for (size_t i = 0; i < roster->count; i++) {
         if (items[i].row->address.port != 0 && !items[i].is_replaced) {
-            check_address(&items[i], roster, inventory);
-            check_device(&items[i], roster, &probes[i]);
+            const struct yk_known_node *owner = find_owner(&items[i], &probes[i], inventory);
+
+            yk_appliance_assume_role(&probes[i], owner != NULL ? owner->role : items[i].row->role);
+            check_address(&items[i], roster, &probes[i], inventory);
+            if (check_identity(items, i, roster, probes, owner)) {
+                check_device(&items[i], roster, &probes[i]);
+            }
         }
         if (items[i].place == YK_IMPORT_NEW || items[i].place == YK_IMPORT_LOCAL) {
             check_unused(&items[i], roster, inventory);

@@ -20,12 +20,14 @@ struct yk_import_item {
     enum yk_role role;
     bool is_replaced; /* the row would undo a replacement, so it is not checked further */
     int channel;      /* as the device reports it, else as configured, else YK_NO_CHANNEL */
+    struct yk_identity device; /* at the row's address; zeroed unless it is usable */
+    bool is_role_assumed;      /* the device states none */
 };
 
 /* Fills one item for each row, and records all errors in `roster`. `probes` has the result for
- * each row's address. Nodes that a row names become excluded in `inventory`. */
+ * each row's address, and gets the role of a device that states none. Nodes that a row names become excluded in `inventory`. */
 void yk_import_check(struct yk_import_item *items, struct yk_roster *roster,
-                     const struct yk_probe *probes, struct yk_inventory *inventory);
+                     struct yk_probe *probes, struct yk_inventory *inventory);
 
 /* Returns the transmitter that uses a channel after the import; NULL: none is known. */
 const struct yk_id *yk_import_find_source(const struct yk_import_item *items, size_t count,

@@ -8,11 +8,16 @@
 #include "setup/memory.h"
 #include "setup/service.h"
 
-bool yk_import_edits(const struct yk_import_change *change)
+static bool edits_file(const struct yk_import_change *change)
 {
     return change->file.before != NULL &&
            (change->changes_name || change->changes_address || change->changes_channel ||
             change->changes_walls || change->changes_preview);
+}
+
+bool yk_import_updates(const struct yk_import_change *change)
+{
+    return edits_file(change) || change->changes_device || change->was_edited;
 }
 
 static bool is_in_folder(const struct yk_import_item *item)
@@ -70,6 +75,17 @@ static bool draft_new(struct yk_import_change *change, const struct yk_import_it
                path);
 }
 
+/* True when the row's device is usable, and is not the one in the node's record. */
+static bool needs_record(const struct yk_import_item *item)
+{
+    const struct yk_known_node *node = item->node;
+
+    return item->device.role != YK_ROLE_NONE &&
+           (node == NULL ||
+            (!node->state_not_found && (node->record.device.role != item->device.role ||
+                                        !yk_mac_equal(node->record.device.mac, item->device.mac))));
+}
+
 static bool draft_existing(struct yk_import_change *change, const struct yk_import_item *item,
                            struct yk_refusal *why)
 {
@@ -81,6 +97,11 @@ static bool draft_existing(struct yk_import_change *change, const struct yk_impo
     if (!yk_node_file_open(&change->file, item->node->file, why)) {
         return false;
     }
+    /* An agent without a record learns its device by itself, if that states its role. */
+    change->changes_device = needs_record(item) && (yk_mac_is_set(item->node->record.device.mac) ||
+                                                    item->is_role_assumed);
+    change->was_edited = yk_import_marker_is_set(item->row->id.text, YK_MARKER_EDITED);
+    change->was_renamed = yk_import_marker_is_set(item->row->id.text, YK_MARKER_RENAMED);
     /* Root creates the file, so a configuration must not choose the place. */
     change->needs_state = is_in_folder(item) && !yk_file_is_there(state_file) &&
                           strcmp(state_file, default_state_file(path, item)) == 0 &&
@@ -121,7 +142,7 @@ void yk_import_draft(struct yk_import *import)
 
 /* ---- agents */
 
-/* An import may have been interrupted after it wrote a file, and before it restarted the agent. */
+/* The file may have been changed without a marker: by hand, with --no-service, or by 0.2.0. */
 static bool is_outdated(const struct yk_peer *peer, const struct yk_import_item *item)
 {
     const struct yk_known_node *node = item->node;
@@ -142,11 +163,24 @@ static bool compare_agent(struct yk_import *import, size_t i)
         yk_peers_find(&import->context->observer->site.peers, &item->row->id);
     bool is_live = peer != NULL && peer->presence == YK_PRESENCE_LIVE;
     struct yk_import_change *change = &import->changes[i];
-    bool needs_restart = yk_import_edits(change) ||
+    bool needs_restart = yk_import_updates(change) ||
                          (item->place == YK_IMPORT_LOCAL && is_live && is_outdated(peer, item));
 
     change->needs_start = change->file.path != NULL && (needs_restart || !is_live);
     return needs_restart;
+}
+
+static void plan_markers(struct yk_plan *plan, const struct yk_import_item *item,
+                         const struct yk_import_change *change)
+{
+    if (item->place == YK_IMPORT_NEW) {
+        yk_import_marker_plan(plan, item->row->id.text, YK_MARKER_NEW);
+    } else if (yk_import_updates(change)) {
+        yk_import_marker_plan(plan, item->row->id.text, YK_MARKER_EDITED);
+        if (change->changes_name) {
+            yk_import_marker_plan(plan, item->row->id.text, YK_MARKER_RENAMED);
+        }
+    }
 }
 
 static bool plan_files(struct yk_import *import, size_t i, struct yk_refusal *why)
@@ -157,11 +191,16 @@ static bool plan_files(struct yk_import *import, size_t i, struct yk_refusal *wh
                                                        &import->inventory, item->channel);
     char state_file[YK_PATH_MAX];
 
-    /* Marker, node file, state: a second run completes a marked node that has no state. */
-    if (item->place == YK_IMPORT_NEW) {
-        yk_import_marker_plan(&import->plan, item->row->id.text);
+    /* A second run completes a marked node that has no state. The record precedes the node file,
+     * or that run would find another node's device at an unchanged address. */
+    plan_markers(&import->plan, item, change);
+    if (needs_record(item)) {
+        yk_plan_add_record(&import->plan, item->row->id.text,
+                           item->node != NULL ? item->node->state_file
+                                              : default_state_file(state_file, item),
+                           item->device, item->node != NULL ? &item->node->record : NULL);
     }
-    if (item->place == YK_IMPORT_NEW || yk_import_edits(change)) {
+    if (item->place == YK_IMPORT_NEW || edits_file(change)) {
         yk_node_file_save(&change->file, &import->plan);
     }
     if (!change->needs_state) {

@@ -9,6 +9,8 @@
 struct yk_import_change {
     struct yk_node_file file; /* zeroed unless the node is on this host */
     bool changes_name, changes_address, changes_channel, changes_walls, changes_preview;
+    bool changes_device; /* the node gets another appliance, or one that its agent would refuse */
+    bool was_edited, was_renamed; /* by an import that did not finish */
     /* A node in the folder can lack its state after an interrupted import. */
     bool needs_state;
     struct yk_pairing pairing; /* for that state, or else as saved */
@@ -33,5 +35,5 @@ void yk_import_draft(struct yk_import *import);
 /* Fills the plan. To be called only if the roster has no errors. */
 bool yk_import_plan(struct yk_import *import, struct yk_refusal *why);
 
-/* True when an existing node file gets new content. */
-bool yk_import_edits(const struct yk_import_change *change);
+/* True when an existing node changes, now or by an import that did not finish. */
+bool yk_import_updates(const struct yk_import_change *change);

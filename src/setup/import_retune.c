@@ -68,7 +68,7 @@ static bool report_local(const struct yk_import *import, size_t i)
 
     /* A receiver that was never paired keeps its channel. */
     if (item->role != YK_ROLE_CONSUMER || change->needs_state || change->pairing.version.n == 0 ||
-        (!change->changes_address && !changes_channel(import, source))) {
+        (!change->changes_address && !change->changes_device && !changes_channel(import, source))) {
         return false;
     }
     return report(import, &item->row->id, item->channel,

@@ -15,6 +15,7 @@
 #include "config/store.h"
 #include "diagnosis/successor.h"
 #include "diagnosis/verdict.h"
+#include "drivers/identity_file.h"
 #include "setup/address.h"
 #include "setup/memory.h"
 
@@ -81,6 +82,15 @@ static void read_document(struct yk_known_node *node, const json_t *root)
     }
 }
 
+static void load_record(struct yk_known_node *node)
+{
+    char ignored[YK_CAUSE_MAX]; /* its agent reports that */
+
+    yk_owner_begin();
+    yk_identity_load(node->state_file, &node->record, ignored);
+    yk_owner_end();
+}
+
 static void add_file(struct yk_inventory *inventory, const char *file, bool is_in_folder)
 {
     struct yk_legacy_paths *legacy = yk_array_new(1, sizeof *legacy);
@@ -94,6 +104,9 @@ static void add_file(struct yk_inventory *inventory, const char *file, bool is_i
     node->state_not_found = legacy->state_not_found;
     yk_config_add_own(root, file);
     read_document(node, root);
+    if (node->address.port != 0) {
+        load_record(node);
+    }
     json_decref(root);
     free(legacy);
 }
@@ -134,6 +147,7 @@ void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *p
     yk_host_text(node->host, peer);
     if (is_near) {
         yk_address_parse(&node->address, peer->traits.device);
+        node->record.device = (struct yk_identity){peer->role, peer->traits.mac};
     }
     json_decref(media);
 }
@@ -176,6 +190,18 @@ void yk_inventory_free(struct yk_inventory *inventory)
     *inventory = (struct yk_inventory){0};
 }
 
+bool yk_known_node_has_device(const struct yk_known_node *node, const struct yk_probe *probe)
+{
+    return node != NULL && yk_mac_matches(node->record.device.mac, probe->parsed_mac);
+}
+
+bool yk_known_node_displaces(const struct yk_known_node *node, const struct yk_probe *probe,
+                             const struct yk_known_node *holder)
+{
+    return yk_known_node_has_device(node, probe) && yk_mac_is_set(holder->record.device.mac) &&
+           !yk_known_node_has_device(holder, probe);
+}
+
 bool yk_known_node_load_state(const struct yk_known_node *node, struct yk_durable *state,
                               struct yk_refusal *why)
 {
@@ -212,6 +238,12 @@ static bool has_address(const struct yk_known_node *node, const void *address)
     return !node->is_excluded && yk_address_equal(&node->address, address);
 }
 
+static bool has_mac(const struct yk_known_node *node, const void *mac)
+{
+    return !node->is_excluded &&
+           yk_mac_matches(node->record.device.mac, *(const struct yk_mac *)mac);
+}
+
 static bool has_channel(const struct yk_known_node *node, const void *channel)
 {
     return !node->is_excluded && node->role == YK_ROLE_PRODUCER && node->channel != YK_NO_CHANNEL &&
@@ -233,6 +265,11 @@ struct yk_known_node *yk_inventory_find_address(const struct yk_inventory *inven
                                                 const struct yk_endpoint *address)
 {
     return find(inventory, address, has_address);
+}
+
+struct yk_known_node *yk_inventory_find_mac(const struct yk_inventory *inventory, struct yk_mac mac)
+{
+    return find(inventory, &mac, has_mac);
 }
 
 struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inventory, int channel)

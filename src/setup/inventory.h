@@ -4,6 +4,7 @@
 
 #include "core/site/peers.h"
 #include "diagnosis/location.h"
+#include "drivers/identity.h"
 #include "drivers/probe.h"
 
 struct yk_known_node {
@@ -12,6 +13,7 @@ struct yk_known_node {
     char new_name[YK_NAME_BYTES_MAX + 1]; /* announced instead of its file's `name`, or "" */
     enum yk_role role;                    /* YK_ROLE_NONE: its file is invalid */
     struct yk_endpoint address;           /* of its appliance; zeroed: it has none */
+    struct yk_identity_record record;     /* of its appliance; zeroed: not known */
     int channel;                          /* of a transmitter, or YK_NO_CHANNEL */
     char *file, *state_file;              /* NULL: it runs on another host */
     char host[YK_LOCATION_MAX];           /* of that other host */
@@ -43,6 +45,8 @@ void yk_inventory_free(struct yk_inventory *inventory);
 struct yk_known_node *yk_inventory_find_id(const struct yk_inventory *inventory, const char *id);
 struct yk_known_node *yk_inventory_find_address(const struct yk_inventory *inventory,
                                                 const struct yk_endpoint *address);
+struct yk_known_node *yk_inventory_find_mac(const struct yk_inventory *inventory,
+                                            struct yk_mac mac);
 struct yk_known_node *yk_inventory_find_channel(const struct yk_inventory *inventory, int channel);
 /* Matches IDs and names that look alike. */
 struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventory,
@@ -51,6 +55,13 @@ struct yk_known_node *yk_inventory_find_name(const struct yk_inventory *inventor
 /* Reads what a node announces into `node`. One in another network gets no address and no channel:
  * here, they may belong to other devices. */
 void yk_known_node_from_peer(struct yk_known_node *node, const struct yk_peer *peer);
+
+/* True when the probe has found the node's own device. */
+bool yk_known_node_has_device(const struct yk_known_node *node, const struct yk_probe *probe);
+/* True when the device of `node` has moved to the address of `holder`, which has another. The two
+ * can share that address until the other device is found. */
+bool yk_known_node_displaces(const struct yk_known_node *node, const struct yk_probe *probe,
+                             const struct yk_known_node *holder);
 
 /* Reads the state file of a node on this host. If it is missing or corrupt, `why` has the command that
  * recovers this node. */

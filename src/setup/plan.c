@@ -13,6 +13,7 @@
 #include "base/process.h"
 #include "command/print.h"
 #include "config/store.h"
+#include "drivers/identity_file.h"
 #include "setup/memory.h"
 
 #define COMMAND_WORDS_MAX 8
@@ -33,6 +34,19 @@ struct yk_step *yk_plan_add(struct yk_plan *plan, enum yk_step_kind kind, const 
     plan->steps[plan->count] = (struct yk_step){
         .kind = kind, .what = yk_checked(strdup(what)), .with = yk_checked(strdup(with))};
     return &plan->steps[plan->count++];
+}
+
+void yk_plan_add_record(struct yk_plan *plan, const char *id, const char *state_file,
+                        struct yk_identity device, const struct yk_identity_record *before)
+{
+    char text[YK_IDENTITY_TEXT_MAX];
+    struct yk_step *step;
+
+    yk_identity_encode(text, id, &(struct yk_identity_record){.device = device});
+    step = yk_plan_add(plan, YK_STEP_RECORD, text, "%s" YK_IDENTITY_SUFFIX, state_file);
+    if (before != NULL && before->device.role != YK_ROLE_NONE) {
+        step->before = yk_checked(strdup(yk_identity_encode(text, id, before)));
+    }
 }
 
 void yk_plan_free(struct yk_plan *plan)
@@ -81,6 +95,7 @@ void yk_plan_print(const struct yk_plan *plan)
             printf("cat >%s <<'END'\n%sEND\n", step->what, step->with);
             break;
         case YK_STEP_SECRET:
+        case YK_STEP_RECORD:
             print_private_file(step->what, step->with);
             break;
         case YK_STEP_STATE:
@@ -99,7 +114,7 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_ON_UNDO:
             break;
         case YK_STEP_FORGET:
-            yk_print(stdout, "rm -f %s{,.lock,.settings,.usbip}", step->what);
+            yk_print(stdout, "rm -f %s{,.device,.lock,.settings,.usbip}", step->what);
             break;
         case YK_STEP_DELETE:
             yk_print(stdout, "rm -d %s", step->what);
@@ -252,10 +267,33 @@ static bool make_state(const struct yk_step *step, struct yk_refusal *why)
                     why);
 }
 
-/* With the lock, the settings and the journal that its agent has made beside it. */
+/* Removes the file if `text` is NULL. A configuration can choose any other directory than the usual
+ * one, so there root acts as its owner. */
+static bool write_record(const char *path, const char *text, struct yk_refusal *why)
+{
+    char directory[YK_PATH_MAX];
+    bool is_usual = yk_file_directory(path, directory, sizeof directory) &&
+                    strcmp(directory, YK_STATE_DIRECTORY) == 0;
+    const char *part;
+    bool good;
+
+    if (!is_usual) {
+        yk_owner_begin();
+    }
+    good = text == NULL
+               ? remove_path(path, why)
+               : was_made(path, yk_atomic_write(path, text, strlen(text), YK_ATOMIC_REPLACE, &part),
+                          why);
+    if (!is_usual) {
+        yk_owner_end();
+    }
+    return good;
+}
+
+/* With the lock, the settings, record and journal that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {".usbip", ".settings", ".lock", ""};
+    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".lock", ""};
     char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 
@@ -298,6 +336,8 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
         return edit_file(step->what, step->with, why);
     case YK_STEP_STATE:
         return make_state(step, why);
+    case YK_STEP_RECORD:
+        return write_record(step->what, step->with, why);
     case YK_STEP_SUBFOLDER:
         return make_subfolder(step->what, why);
     case YK_STEP_ON_UNDO:
@@ -334,6 +374,8 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
         return remove_path(step->what, why);
     case YK_STEP_EDIT:
         return edit_file(step->what, step->before, why);
+    case YK_STEP_RECORD:
+        return write_record(step->what, step->before, why);
     case YK_STEP_ON_UNDO:
         return run_command(step->what, why);
     case YK_STEP_RUN:

@@ -3,6 +3,7 @@
 
 #include "base/file.h"
 #include "config/site_file.h"
+#include "drivers/identity.h"
 
 enum yk_step_kind {
     YK_STEP_SITE = 1,  /* begins `site` of the plan: its key and its file */
@@ -10,6 +11,7 @@ enum yk_step_kind {
     YK_STEP_SECRET,    /* the same, but only the agent may read it */
     YK_STEP_EDIT,      /* replaces the content `before` of the file `what` by `with` */
     YK_STEP_STATE,     /* commissions the configuration `with`: makes its state file `what` */
+    YK_STEP_RECORD,    /* replaces the record `before` of a node's appliance, if any, by `with` */
     YK_STEP_FOLDER,    /* makes the folder `what` */
     YK_STEP_SUBFOLDER, /* the same in YK_SITE_FOLDER, with its owner, group and mode */
     YK_STEP_LINK,      /* makes `what` a link to `with` */
@@ -24,7 +26,7 @@ struct yk_step {
     /* The words of a command are separated by blanks; no shell reads them. One after "; " may
      * fail. */
     char *what, *with;
-    char *before;              /* of YK_STEP_EDIT; the plan frees it */
+    char *before;              /* of YK_STEP_EDIT and YK_STEP_RECORD; the plan frees it */
     struct yk_pairing pairing; /* of YK_STEP_STATE: the node's first one */
 };
 
@@ -39,6 +41,9 @@ __attribute__((format(printf, 4, 5))) struct yk_step *yk_plan_add(struct yk_plan
                                                                   enum yk_step_kind kind,
                                                                   const char *with,
                                                                   const char *format, ...);
+/* Appends the step that makes `device` the appliance of a node. `before` is NULL for a new node. */
+void yk_plan_add_record(struct yk_plan *plan, const char *id, const char *state_file,
+                        struct yk_identity device, const struct yk_identity_record *before);
 void yk_plan_free(struct yk_plan *plan);
 bool yk_plan_begins_site(const struct yk_plan *plan);
 

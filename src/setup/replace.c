@@ -23,7 +23,7 @@ struct replacing {
     struct yk_inventory inventory;
     struct yk_placements control;
     struct yk_known_node *node;
-    struct yk_known_node *spare; /* the node that has the new address now; NULL: none */
+    struct yk_known_node *spare; /* the node that has the new device now; NULL: none */
     struct yk_probe device;
     struct yk_node_file file;
     struct yk_plan plan;
@@ -162,10 +162,24 @@ static const char *find_use(const struct replacing *replacing, const struct yk_k
     return is_placed(replacing, node) ? "is in a room or preset" : NULL;
 }
 
+/* Returns the other node that has the new device, or else its address; NULL: there is none. */
+static struct yk_known_node *find_holder(const struct replacing *replacing)
+{
+    const struct yk_probe *device = &replacing->device;
+    struct yk_known_node *owner = yk_inventory_find_mac(&replacing->inventory, device->parsed_mac);
+    struct yk_known_node *holder =
+        yk_inventory_find_address(&replacing->inventory, &device->address);
+
+    if (holder != NULL && yk_known_node_displaces(replacing->node, device, holder)) {
+        return NULL;
+    }
+    return owner != NULL && !owner->is_offline ? owner : holder;
+}
+
 static bool find_spare(struct replacing *replacing, struct yk_refusal *why)
 {
     const struct yk_endpoint *address = &replacing->device.address;
-    struct yk_known_node *holder = yk_inventory_find_address(&replacing->inventory, address);
+    struct yk_known_node *holder = find_holder(replacing);
     const char *use;
 
     if (holder == NULL) {
@@ -235,7 +249,12 @@ static bool check_device(struct replacing *replacing, struct yk_refusal *why)
     const struct yk_probe *device = &replacing->device;
     const struct yk_known_node *node = replacing->node, *other;
 
-    if (!yk_appliance_probe(&replacing->device, why)) {
+    if (!yk_appliance_probe_all(&replacing->device, 1, why)) {
+        return false;
+    }
+    other = yk_inventory_find_mac(&replacing->inventory, device->parsed_mac);
+    if (!yk_appliance_check_usable(&replacing->device, other != NULL ? other->role : node->role,
+                                   why)) {
         return false;
     }
     if (device->role != node->role) {
@@ -258,6 +277,7 @@ static bool check_device(struct replacing *replacing, struct yk_refusal *why)
 
 static bool make_plan(struct replacing *replacing, struct yk_refusal *why)
 {
+    const struct yk_known_node *node = replacing->node;
     struct yk_node_file *file = &replacing->file;
     char unit[YK_UNIT_MAX];
 
@@ -268,6 +288,11 @@ static bool make_plan(struct replacing *replacing, struct yk_refusal *why)
     replacing->is_managed = yk_service_find_unit(unit, file->path);
     if (replacing->is_managed) {
         yk_service_begin_change(&replacing->plan, unit);
+    }
+    if (!node->state_not_found) {
+        yk_plan_add_record(&replacing->plan, node->id.text, node->state_file,
+                           (struct yk_identity){node->role, replacing->device.parsed_mac},
+                           &node->record);
     }
     yk_node_file_save(file, &replacing->plan);
     if (replacing->is_managed) {
@@ -340,7 +365,8 @@ static int report(struct replacing *replacing)
         yk_print(stdout, "next, start or restart: yoke agent --config %s",
                  node->is_in_folder ? YK_APPLIANCE_FOLDER "/" : node->file);
     }
-    if (has_moved && node->role == YK_ROLE_PRODUCER && node->channel == replacing->device.channel) {
+    if (has_moved && node->role == YK_ROLE_PRODUCER && node->channel == replacing->device.channel &&
+        !yk_known_node_has_device(node, &replacing->device)) {
         yk_print(stdout, "next: disconnect %s, which is set to the same channel",
                  YK_ADDRESS_TEXT(&node->address));
     }

@@ -162,6 +162,7 @@ static void read_header(struct yk_roster *roster, const struct yk_sheet_row *hea
                       "this column appears twice; rename or remove one");
         }
     }
+    roster->mac_column = find_column(header, "mac", 0);
     for (size_t i = 0; i < header->count; i++) {
         if (header->cells[i][0] != '\0' && !is_field_column(roster, i + 1) &&
             !is_one_of(header->cells[i], YK_ROSTER_EXTRA_COLUMNS)) {
@@ -259,6 +260,9 @@ static void read_row(struct yk_roster *roster, const struct yk_sheet_row *cells)
     row = &roster->rows[roster->count++];
     row->line = cells->number;
     row->channel = YK_NO_CHANNEL;
+    if (roster->mac_column != 0) {
+        row->mac = yk_mac_parse(yk_slice_of(yk_sheet_cell(cells, roster->mac_column - 1)));
+    }
     for (enum yk_field field = 0; field < YK_FIELD_END; field++) {
         const char *cell = cell_of(roster, cells, field);
         const char *problem = cell[0] != '\0' ? read_cell(row, field, cell) : NULL;

@@ -20,7 +20,7 @@ enum yk_field {
 };
 #define YK_SCAN_FIELDS YK_FIELD_WALL /* `yoke scan` writes the fields before this one */
 extern const char *const yk_field_names[YK_FIELD_END];
-/* Columns that `yoke scan` adds for people; the import ignores them. */
+/* Columns that `yoke scan` adds for people; the import reads only "mac". */
 #define YK_ROSTER_EXTRA_COLUMNS "model,firmware,mac,problem"
 
 /* A cell that is empty or invalid leaves its member zeroed, and the channel YK_NO_CHANNEL. */
@@ -29,6 +29,7 @@ struct yk_roster_row {
     struct yk_id id;
     char name[YK_NAME_BYTES_MAX + 1], room[YK_NAME_BYTES_MAX + 1];
     struct yk_endpoint address;
+    struct yk_mac mac;
     enum yk_role role;
     int channel, number;
     bool has_wall_cell, has_walls;
@@ -41,6 +42,7 @@ struct yk_roster_error {
 
 struct yk_roster {
     size_t columns[YK_FIELD_END];     /* counted from 1; 0: the file lacks it */
+    size_t mac_column;                /* likewise; it is not a field, because it has no errors */
     char ignored[YK_REFUSAL_MAX / 2]; /* headers of unknown columns, as a list */
     size_t count, error_count;
     struct yk_roster_row *rows;

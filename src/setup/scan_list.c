@@ -96,18 +96,52 @@ static void note_shared_channel(struct yk_scan_row *rows, size_t count, struct y
     }
 }
 
+/* Ways to recognize the node of a device, the most reliable first. */
+enum match { BY_BOTH, BY_MAC, BY_ADDRESS, MATCH_END };
+
+static struct yk_known_node *find_node(const struct yk_inventory *inventory,
+                                       const struct yk_probe *probe, enum match match)
+{
+    struct yk_known_node *node = match == BY_MAC
+                                     ? yk_inventory_find_mac(inventory, probe->parsed_mac)
+                                     : yk_inventory_find_address(inventory, &probe->address);
+
+    if (match == BY_BOTH) {
+        return yk_known_node_has_device(node, probe) ? node : NULL;
+    }
+    /* A transmitter is no spare for a screen, nor a receiver for a source. */
+    return node != NULL && (probe->role == YK_ROLE_NONE || node->role == YK_ROLE_NONE ||
+                            probe->role == node->role)
+               ? node
+               : NULL;
+}
+
+static void match_nodes(struct yk_scan_row *rows, size_t count, struct yk_inventory *inventory,
+                        enum match match)
+{
+    for (struct yk_scan_row *row = rows; row < rows + count; row++) {
+        struct yk_known_node *node = row->is_added ? NULL : find_node(inventory, row->probe, match);
+
+        if (node != NULL) {
+            yk_cell_make_name(row->name, node->name);
+            yk_appliance_assume_role(row->probe, match != BY_ADDRESS ? node->role : YK_ROLE_NONE);
+            row->id = node->id;
+            row->is_added = node->is_excluded = true;
+        }
+    }
+}
+
 void yk_scan_list_name(struct yk_scan_row *rows, size_t count, struct yk_inventory *inventory)
 {
     bool *is_shared = yk_array_new(count, sizeof *is_shared);
 
+    for (enum match match = 0; match < MATCH_END; match++) {
+        match_nodes(rows, count, inventory, match);
+    }
     for (struct yk_scan_row *row = rows; row < rows + count; row++) {
-        struct yk_known_node *node = yk_inventory_find_address(inventory, &row->probe->address);
-
-        yk_cell_make_name(row->name, node != NULL ? node->name : row->probe->name);
-        row->is_added = node != NULL;
-        if (node != NULL) {
-            row->id = node->id;
-            node->is_excluded = true;
+        if (!row->is_added) {
+            yk_cell_make_name(row->name, row->probe->name);
+            yk_appliance_assume_role(row->probe, YK_ROLE_NONE);
         }
         note_shared_channel(rows, count, row->probe);
     }

@@ -10,7 +10,7 @@ struct yk_scan_row {
     struct yk_probe *probe;
     struct yk_id id;
     char name[YK_NAME_BYTES_MAX + 1]; /* "" if the device has none that is unique */
-    bool is_added;                    /* a node of this host has its address */
+    bool is_added;                    /* it has a node on this host */
 };
 
 /* Fills in the rows, whose `probe` is set. A device that has a node keeps that node's ID and name.

@@ -231,6 +231,25 @@ def test_an_import_that_was_killed_can_be_run_again(lab: Lab) -> None:
     assert_only_read(rack)
 
 
+def test_a_second_import_applies_the_edits_of_a_killed_one(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    control = server.start_control()
+    server.add_sheet(SMALL)
+    control.wait_heard("bar-2")
+    control.call("PUT", "/screens/bar-2", {"name": "Given"})
+    wait_for("the node has its name", lambda: server.nodes()["bar-2"]["name"] == "Given")
+    sheet = "id,host,name,video_wall\nsky,10.78.0.1\nbar-1,10.78.0.3,,yes\nbar-2,10.78.0.4,Door\n"
+    importing = server.host.spawn("import", [agent.YOKE, "add", "--preview", "--csv", server.write_sheet(sheet)], server.systemd.env)
+    server.systemd.before_command = lambda _: f"killed with {importing.kill()}"
+    equal(importing.wait(), -9, "the first run")
+    server.systemd.before_command = lambda _: None
+    true("0 added, 3 updated, 0 unchanged" in server.add_sheet(sheet, "--preview").out, "the second run")
+    wait_for("walls, preview and name", lambda: "tile" in (nodes := server.nodes())["bar-1"]["can"] and "preview" in nodes["sky"]
+             and nodes["bar-2"]["name"] == "Door", explain=server.nodes)
+    true("3 unchanged" in server.add_sheet(sheet, "--preview").out, "the third run")
+    equal((server.systemd.unit().starts, list(server.box.state.glob("*.importing"))), (2, []), "starts and markers")
+
+
 def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     server, rack = small_bar(lab)
     state, file = "/var/lib/yoke/bar-2.json", "/etc/yoke/appliances/bar-2.json"

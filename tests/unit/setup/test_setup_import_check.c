@@ -9,10 +9,27 @@
         {10, 0, 5, last}, 80 \
     }
 
+#define MAC(last)                  \
+    {                              \
+        {                          \
+            0xc2, 0, 0, 0, 0, last \
+        }                          \
+    }
+
+static uint8_t moved_from, moved_to; /* the last octets of a device that has moved */
 static char file[] = "/etc/yoke/node.json";
 static struct yk_known_node nodes[] = {
-    {.id = {3, "old"}, .name = "Old TV", .role = YK_ROLE_CONSUMER, .address = AT(50), .file = file},
-    {.id = {4, "dead"}, .role = YK_ROLE_CONSUMER, .address = AT(200), .file = file},
+    {.id = {3, "old"},
+     .name = "Old TV",
+     .role = YK_ROLE_CONSUMER,
+     .address = AT(50),
+     .file = file,
+     .record.device = {YK_ROLE_CONSUMER, MAC(50)}},
+    {.id = {4, "dead"},
+     .role = YK_ROLE_CONSUMER,
+     .address = AT(200),
+     .file = file,
+     .record.device = {YK_ROLE_CONSUMER, MAC(200)}},
     {.id = {3, "sky"}, .role = YK_ROLE_PRODUCER, .address = AT(109), .channel = 9, .file = file},
     {.id = {6, "player"}, .role = YK_ROLE_CONSUMER, .file = file},
     {.id = {3, "far"}, .role = YK_ROLE_CONSUMER, .address = AT(60), .host = "10.0.9.2"},
@@ -24,7 +41,7 @@ static struct yk_roster roster;
 /* The last octet of an address says what the device is, and its last digit is the channel. */
 static struct yk_probe probe_of(const struct yk_endpoint *address)
 {
-    uint8_t last = address->ip[3];
+    uint8_t last = address->ip[3] == moved_to ? moved_from : address->ip[3];
 
     if (last >= FIRST_DEAD) {
         return (struct yk_probe){
@@ -33,7 +50,8 @@ static struct yk_probe probe_of(const struct yk_endpoint *address)
     return (struct yk_probe){.outcome = YK_PROBE_USABLE,
                              .role =
                                  last >= FIRST_TRANSMITTER ? YK_ROLE_PRODUCER : YK_ROLE_CONSUMER,
-                             .channel = last % 10};
+                             .channel = last % 10,
+                             .parsed_mac = MAC(last)};
 }
 
 /* `error` is the start of the only error; "": there must be none. */
@@ -43,7 +61,7 @@ static void check(const char *rows, const char *error)
     struct yk_refusal why;
     char text[1024];
 
-    snprintf(text, sizeof text, "id,host,name,room,number,role,channel\n%s\n", rows);
+    snprintf(text, sizeof text, "id,host,name,room,number,role,channel,MAC\n%s\n", rows);
     yk_roster_free(&roster);
     ck_assert(yk_roster_parse(&roster, text, "site.csv", &why));
     for (size_t i = 0; i < roster.count; i++) {
@@ -104,6 +122,30 @@ START_TEST(other_nodes_keep_what_they_have)
 }
 END_TEST
 
+START_TEST(a_device_stays_with_its_node_when_it_moves)
+{
+    moved_from = 50;
+    moved_to = 200;
+    check("old,10.0.5.200", ""); /* although that is the address of another node */
+    check("dead,10.0.5.200", "row 2, column B (host): the device at 10.0.5.200 belongs to old");
+    moved_to = 7;
+    check("new,10.0.5.7", "row 2, column B (host): the device at 10.0.5.7 belongs to old");
+    check("dead,10.0.5.7", "row 2, column B (host): the device at 10.0.5.7 belongs to old");
+    check("dead,10.0.5.7\nold,10.0.5.8", "");
+    check("dead,10.0.5.7,,,,,,C2:00:00:00:00:07\nold,10.0.5.8", "row 2, column B (host)");
+    moved_to = 0;
+}
+END_TEST
+
+START_TEST(the_mac_column_reveals_an_outdated_scan)
+{
+    check("a,10.0.5.1,,,,,,c2-00-00-00-00-01\nb,10.0.5.2,,,,,,unknown", "");
+    check("a,10.0.5.1,,,,,,C2:00:00:00:00:09", ""); /* a replacement */
+    check("a,10.0.5.1,,,,,,C2:00:00:00:00:09\nb,10.0.5.2,,,,,,C2:00:00:00:00:01",
+          "row 2, column B (host): 10.0.5.1 has the MAC address C2:00:00:00:00:01, which is in");
+}
+END_TEST
+
 START_TEST(each_row_finds_its_place_and_its_source)
 {
     check("old,10.0.5.50\nfar,10.0.5.60\nlost,10.0.5.70\nnews,10.0.5.100", "");
@@ -124,6 +166,8 @@ int main(void)
         some_repeats_are_allowed,
         a_row_must_match_its_device,
         other_nodes_keep_what_they_have,
+        a_device_stays_with_its_node_when_it_moves,
+        the_mac_column_reveals_an_outdated_scan,
         each_row_finds_its_place_and_its_source,
         NULL,
     };
