@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/interface_master.h"
 #include "base/interface_name.h"
 
 /* True when the entry belongs to interface `name`; the label "eth0:1" belongs to "eth0". */
@@ -37,19 +38,30 @@ static struct in_addr address_of(const struct ifaddrs *entry)
     return address.sin_addr;
 }
 
-/* Finds the entry of an address, or the first IPv4 entry of an interface name. */
+_Bool yk_address_is_link_local(struct in_addr address)
+{
+    return ntohl(address.s_addr) >> 16 == (169 << 8 | 254);
+}
+
+/* Finds the entry of an address, or the first IPv4 entry of an interface name. The kernel lists a
+ * link-local address first, but it counts only where there is no other. */
 static const struct ifaddrs *find_entry(const struct ifaddrs *list, const char *interface)
 {
     struct in_addr wanted;
     _Bool by_address = inet_pton(AF_INET, interface, &wanted) == 1;
+    const struct ifaddrs *link_local = NULL;
 
     for (; list != NULL; list = list->ifa_next) {
-        if (is_ipv4(list) &&
-            (by_address ? address_of(list).s_addr == wanted.s_addr : is_on(list, interface))) {
+        if (!is_ipv4(list) ||
+            !(by_address ? address_of(list).s_addr == wanted.s_addr : is_on(list, interface))) {
+            continue;
+        }
+        if (!yk_address_is_link_local(address_of(list))) {
             return list;
         }
+        link_local = link_local != NULL ? link_local : list;
     }
-    return NULL;
+    return link_local;
 }
 
 static _Bool refuse_absent(const char *interface, struct yk_refusal *why)
@@ -87,10 +99,20 @@ static _Bool handle_entry(const struct ifaddrs *entry, const char *interface, in
     return *ifindex != 0 || refuse_absent(interface, why);
 }
 
+static _Bool handle_master(const struct ifaddrs *list, const char *interface, const char *master,
+                           int *ifindex, struct in_addr *address, struct yk_refusal *why)
+{
+    struct yk_refusal cause;
+
+    return handle_entry(find_entry(list, master), master, ifindex, address, &cause) ||
+           yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": is a port of %s; %.200s", interface,
+                     master, cause.text);
+}
+
 _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *address,
                         struct yk_refusal *why)
 {
-    char primary[IF_NAMESIZE];
+    char primary[IF_NAMESIZE], master[IF_NAMESIZE];
     const struct ifaddrs *entry;
     struct ifaddrs *list;
     _Bool found;
@@ -109,7 +131,9 @@ _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *add
     if (entry == NULL && yk_interface_primary_name(interface, primary)) {
         entry = find_entry(list, primary);
     }
-    found = handle_entry(entry, interface, ifindex, address, why);
+    found = yk_interface_master(entry != NULL ? entry->ifa_name : interface, master)
+                ? handle_master(list, interface, master, ifindex, address, why)
+                : handle_entry(entry, interface, ifindex, address, why);
     freeifaddrs(list);
     return found;
 }
@@ -149,6 +173,7 @@ unsigned yk_interface_list(char *names, size_t capacity)
     const unsigned wanted = IFF_UP | IFF_MULTICAST;
     struct ifaddrs *list;
     unsigned count = 0, last = 0;
+    char master[IF_NAMESIZE];
 
     names[0] = 0;
     if (getifaddrs(&list) != 0) {
@@ -157,8 +182,11 @@ unsigned yk_interface_list(char *names, size_t capacity)
     for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
         /* The addresses of one interface follow each other. */
         if (is_ipv4(entry) && (entry->ifa_flags & (wanted | IFF_LOOPBACK)) == wanted &&
-            if_nametoindex(entry->ifa_name) != last) {
-            yk_append(names, capacity, ", ", "%s", entry->ifa_name);
+            if_nametoindex(entry->ifa_name) != last &&
+            !yk_interface_master(entry->ifa_name, master)) {
+            /* Without the label of an address, like "eth0:avahi". */
+            yk_append(names, capacity, ", ", "%.*s", (int)strcspn(entry->ifa_name, ":"),
+                      entry->ifa_name);
             last = if_nametoindex(entry->ifa_name);
             count++;
         }
@@ -284,7 +312,8 @@ _Bool yk_interface_towards(struct in_addr group, int *ifindex, struct in_addr *a
         errno = EADDRNOTAVAIL;
         return 0;
     }
-    if (route.source.s_addr != INADDR_ANY) {
+    if (route.source.s_addr != INADDR_ANY && *ifindex == route.ifindex &&
+        !yk_address_is_link_local(route.source)) {
         *address = route.source;
     }
     return 1;

@@ -8,9 +8,12 @@
 
 #define YK_INTERFACE_ANY "0.0.0.0" /* let the kernel choose, by its route to the group */
 
-/* Finds an interface by one of its names or IPv4 addresses. Gives its index and first IPv4
- * address, or 0 for both if `interface` is "0.0.0.0", when the kernel chooses. False and `why` if
- * it does not exist, is down or has no address; that may change later. */
+/* True for 169.254.0.0/16, which a host assigns to itself while DHCP does not respond. */
+_Bool yk_address_is_link_local(struct in_addr address);
+/* Finds an interface by one of its names or IPv4 addresses; a port stands for its bridge or bond.
+ * Gives its index and first IPv4 address (a link-local one only if there is no other), or 0 for
+ * both if `interface` is "0.0.0.0", when the kernel chooses. False and `why` if it does not exist,
+ * is down or has no address; that may change later. */
 _Bool yk_interface_find(const char *interface, int *ifindex, struct in_addr *address,
                         struct yk_refusal *why);
 /* Finds the interface to which the kernel's route to a group leads. False and errno

@@ -31,6 +31,8 @@ bool yk_igmp_interface_find(struct yk_igmp_interface *found, const char *wanted,
         return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": disappeared; retrying", wanted);
     }
     found->index = (unsigned)index;
+    found->is_provisional =
+        yk_address_is_link_local(found->address) && inet_addr(wanted) != found->address.s_addr;
     return true;
 }
 
@@ -49,6 +51,11 @@ bool yk_igmp_interface_holds(const struct yk_igmp_interface *interface, struct y
     if (index != interface->index) {
         return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": was recreated; rejoining",
                          interface->name);
+    }
+    if (interface->is_provisional && yk_interface_find(interface->name, &owner, &address, why) &&
+        !yk_address_is_link_local(address)) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "interface \"%s\": has the new address %s; rejoining",
+                         interface->name, inet_ntoa(address));
     }
     inet_ntop(AF_INET, &interface->address, text, sizeof text);
     return yk_interface_find(text, &owner, &address, why) &&
