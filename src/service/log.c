@@ -253,6 +253,8 @@ static enum yk_log_level event_level(enum yk_event event)
     case YK_EVENT_IDENTIFIED:
     case YK_EVENT_SET:
     case YK_EVENT_NETWORK:
+    case YK_EVENT_REMOVED:
+    case YK_EVENT_CANNOT_SAVE:
     case YK_NOTE_SETTINGS_APPLIED:
     case YK_NOTE_SETTINGS_RESENT:
     case YK_NOTE_PEER_NEW:

@@ -355,11 +355,11 @@ static void read_settings(const struct yk_decoder *decoder, const size_t members
     ann->is_partial = is(decoder, members[ANN_PARTIAL], YK_JSON_TRUE);
 }
 
-static bool read_ann(struct yk_decoder *decoder, struct yk_ann *ann)
+bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
 {
     size_t members[ANN_COUNT];
 
-    yk_json_members(&decoder->json, decoder->body_token, ann_names, ANN_COUNT, members);
+    yk_json_members(&decoder->json, object, ann_names, ANN_COUNT, members);
     ann->role = yk_role_from_string(word(decoder, members[ANN_ROLE]));
     ann->kind = yk_kind_from_string(word(decoder, members[ANN_KIND]));
     ann->state = yk_state_from_string(word(decoder, members[ANN_STATE]));
@@ -445,7 +445,7 @@ bool yk_frame_read_body(struct yk_decoder *decoder, struct yk_frame *frame)
     memset(&frame->as, 0, sizeof(frame->as));
     switch (frame->type) {
     case YK_TYPE_ANN:
-        return read_ann(decoder, &frame->as.ann);
+        return yk_ann_read(decoder, decoder->body_token, &frame->as.ann);
     case YK_TYPE_INTENT:
         return read_intent(decoder, &frame->as.intent);
     case YK_TYPE_ACK:

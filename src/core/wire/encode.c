@@ -110,7 +110,7 @@ static void write_settings(struct yk_json_writer *writer, const struct yk_ann *a
     }
 }
 
-static void write_ann(struct yk_json_writer *writer, const struct yk_ann *ann)
+void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
 {
     bool consumer = ann->role == YK_ROLE_CONSUMER;
 
@@ -189,7 +189,7 @@ static void write_body(struct yk_json_writer *writer, const struct yk_frame *fra
     yk_json_open(writer, '{');
     switch (frame->type) {
     case YK_TYPE_ANN:
-        write_ann(writer, &frame->as.ann);
+        yk_ann_write(writer, &frame->as.ann);
         break;
     case YK_TYPE_INTENT:
         write_intent(writer, &frame->as.intent);

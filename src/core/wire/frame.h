@@ -113,6 +113,11 @@ YK_MUST_USE bool yk_frame_read_body(struct yk_decoder *decoder, struct yk_frame 
  * `decoder->json` must be the index of that object in canonical form. */
 void yk_frame_read_traits(const struct yk_decoder *decoder, struct yk_traits *traits);
 
+/* Reads an announcement's body into zeroed `ann` from an object of the frame that was read last. */
+YK_MUST_USE bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann);
+/* Writes the members of an announcement's body into an open object. */
+void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann);
+
 /* Signs `frame` and writes it to `out` in canonical form. Gives the size, or 0 when the frame is
  * larger than YK_FRAME_MAX and must not be sent. Texts must be valid UTF-8. */
 YK_MUST_USE size_t yk_frame_encode(const struct yk_frame *frame, const struct yk_auth *auth,

@@ -17,6 +17,7 @@ const EVENT_LABELS = new Map([
   ["identify", "Asked screens to identify themselves"],
   ["identified", "Showing its ID"],
   ["set", "Sent settings"],
+  ["removed", "Removed a node"],
 ]);
 
 // When a screen reports these itself, they are about its source.

@@ -1,0 +1,58 @@
+#include "core/wire/node_event.h"
+
+struct yk_slice yk_node_event_write(const struct yk_id *node, const struct yk_ann *ann,
+                                    uint8_t out[YK_FRAME_MAX])
+{
+    struct yk_json_writer writer;
+
+    yk_json_writer_init(&writer, out, YK_FRAME_MAX);
+    yk_json_open(&writer, '{');
+    if (ann != NULL) {
+        yk_json_key(&writer, "announcement");
+        yk_json_open(&writer, '{');
+        yk_ann_write(&writer, ann);
+        yk_json_close(&writer, '}');
+    }
+    yk_json_key(&writer, "node");
+    yk_json_string(&writer, yk_slice_of(node->text));
+    yk_json_close(&writer, '}');
+    return (struct yk_slice){out, writer.size};
+}
+
+static bool read_node(const struct yk_json *json, size_t detail, struct yk_id *node)
+{
+    size_t token = yk_json_member(json, detail, "node");
+
+    return token != 0 && json->tokens[token].type == YK_JSON_STRING &&
+           yk_id_parse(node, yk_json_raw_string(json, token));
+}
+
+static bool is_event(const struct yk_frame *frame, enum yk_event event)
+{
+    return frame->type == YK_TYPE_EVT && frame->as.evt.event == event;
+}
+
+bool yk_removed_event_read(const struct yk_frame *frame, struct yk_id *node)
+{
+    struct yk_json json;
+
+    return is_event(frame, YK_EVENT_REMOVED) &&
+           yk_json_index_canonical(&json, frame->as.evt.detail) && read_node(&json, 0, node);
+}
+
+bool yk_cannot_save_event_read(const struct yk_frame *frame, struct yk_decoder *decoder,
+                               struct yk_id *node, struct yk_ann *ann)
+{
+    const struct yk_json *json = &decoder->json;
+
+    if (!is_event(frame, YK_EVENT_CANNOT_SAVE)) {
+        return false;
+    }
+
+    size_t detail = yk_json_member(json, decoder->body_token, "detail");
+    size_t body = yk_json_member(json, detail, "announcement");
+
+    *ann = (struct yk_ann){0};
+    return read_node(json, detail, node) && body != 0 &&
+           json->tokens[body].type == YK_JSON_OBJECT && yk_ann_read(decoder, body, ann);
+}
