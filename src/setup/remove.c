@@ -7,13 +7,12 @@
 #include "config/config_defaults.h"
 #include "config/config_site.h"
 #include "config/folder.h"
-#include "config/settings_file.h"
 #include "config/store.h"
 #include "setup/import_marker.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
 #include "setup/power.h"
-#include "setup/reset_settings.h"
+#include "setup/removal_notice.h"
 #include "setup/service.h"
 #include "setup/setup.h"
 
@@ -99,37 +98,23 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
                                         id);
 }
 
-/* A damaged file leaves the entries that are valid. */
-static void read_settings(struct yk_settings *settings, const struct yk_plan *plan)
-{
-    char path[YK_PATH_MAX + sizeof YK_SETTINGS_SUFFIX], cause[YK_CAUSE_MAX];
-
-    *settings = (struct yk_settings){0};
-    for (size_t i = 0; i < plan->count; i++) {
-        if (plan->steps[i].kind == YK_STEP_FORGET) {
-            snprintf(path, sizeof path, "%s" YK_SETTINGS_SUFFIX, plan->steps[i].what);
-            yk_owner_begin();
-            yk_settings_file_load(path, settings, cause);
-            yk_owner_end();
-        }
-    }
-}
-
 bool yk_remove_node(const char *id, bool is_dry_run, struct yk_refusal *why)
 {
     struct yk_plan plan = {0};
     bool good = make_plan(&plan, id, why);
-    struct yk_settings settings;
+    struct yk_context *site = good && !is_dry_run ? yk_removal_notice_open(id) : NULL;
     struct yk_id node;
 
-    read_settings(&settings, &plan);
     good = good && (is_dry_run || yk_plan_run(&plan, why));
     if (!good) {
         yk_plan_undo(&plan);
     } else if (is_dry_run) {
         yk_plan_print(&plan);
-    } else if (yk_id_parse(&node, yk_slice_of(id))) {
-        yk_reset_settings(&node, &settings);
+    } else if (site != NULL && yk_id_parse(&node, yk_slice_of(id))) {
+        yk_removal_notice_send(site, &node);
+    }
+    if (site != NULL) {
+        yk_context_close(site);
     }
     yk_plan_free(&plan);
     return good;
@@ -195,7 +180,8 @@ const struct yk_verb yk_verb_remove = {
     .about = "Reverts \"yoke add\": stops and disables the node's services, and removes its\n"
              "configuration and state. The site key and your own drop-ins are kept.\n"
              "For one day, other hosts list the node as offline and restore its pairing to\n"
-             "a new node with the same ID. Its settings are not restored.\n"
+             "a new node with the same ID. Its settings are not restored. The control server\n"
+             "raises no alert. If this host is a copy, the original node is not affected.\n"
              "\n"
              "For a node in /etc/yoke/appliances, the agent of that folder is restarted. All\n"
              "appliances keep their picture, including the one that is removed.\n",

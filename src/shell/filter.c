@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "core/wire/node_event.h"
+
 size_t yk_filter_memory(uint32_t tracked)
 {
     return yk_table_memory(tracked, sizeof(struct yk_announced));
@@ -101,11 +103,19 @@ static void withdraw_announcement(struct yk_filter *filter)
     }
 }
 
+static bool read_event_target(const struct yk_frame *frame, struct yk_id *target)
+{
+    struct yk_settings settings;
+
+    return frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_SET
+               ? yk_set_event_read(frame->as.evt.detail, target, &settings)
+               : yk_removed_event_read(frame, target);
+}
+
 bool yk_filter_read(struct yk_filter *filter, struct yk_slice bytes, struct yk_address from,
                     enum yk_drop drop, yk_time now)
 {
     struct yk_frame *frame = &filter->frame;
-    struct yk_settings settings;
 
     if (!yk_drop_is_verified(drop) ||
         yk_frame_read_envelope(&filter->decoder, bytes, YK_PATH_AUTO, frame) != YK_DROP_NONE ||
@@ -122,8 +132,7 @@ bool yk_filter_read(struct yk_filter *filter, struct yk_slice bytes, struct yk_a
     }
     if (frame->type == YK_TYPE_INTENT) {
         read_intent(filter, now);
-    } else if (frame->type != YK_TYPE_EVT || frame->as.evt.event != YK_EVENT_SET ||
-               !yk_set_event_read(frame->as.evt.detail, &filter->target, &settings)) {
+    } else if (!read_event_target(frame, &filter->target)) {
         filter->target = (struct yk_id){0};
     }
     withdraw_announcement(filter);
@@ -158,7 +167,7 @@ static bool needs_announcement(const struct yk_filter *filter, const struct yk_f
 }
 
 /* A node resends the settings of the peers that it hears, unless another node was faster. So it
- * needs their `set` events as well as its own. */
+ * needs their `set` and `removed` events as well as its own. */
 static bool needs_event(const struct yk_filter *filter, const struct yk_filter_node *node)
 {
     if (filter->frame.as.evt.event == YK_EVENT_IDENTIFY) {

@@ -27,7 +27,7 @@ struct yk_filter {
     struct yk_frame frame;
     bool is_accepted;                     /* false: stale or a duplicate */
     bool has_new_type;                    /* an announcement changes its sender's role or kind */
-    struct yk_id target;                  /* the node that an intent or a `set` event is for */
+    struct yk_id target;                  /* the node that an intent or an event is about */
     struct yk_id was_paired, was_showing; /* in the sender's previous announcement */
     struct yk_announced producer;         /* of an intent; size 0: no recent announcement */
 };

@@ -2,6 +2,8 @@
 
 #include <stdio.h>
 
+#include "core/wire/node_event.h"
+
 /* Sends an acknowledgment at once. If it is lost, the tool repeats its intent and gets another. */
 static void acknowledge(struct yk_node *node, const struct yk_version *version, bool applied,
                         enum yk_reason reason)
@@ -269,6 +271,16 @@ static void compare_clocks(struct yk_node *node, const struct yk_frame *frame)
     }
 }
 
+static void on_removed(struct yk_node *node, const struct yk_frame *frame)
+{
+    int64_t wall_ns = (int64_t)yk_wall_at(&node->outbox.wall, node->outbox.now);
+    struct yk_id removed;
+
+    if (yk_removed_event_read(frame, &removed) && !yk_clock_is_recording(frame->ts_ms, wall_ns)) {
+        yk_settings_cache_removed(&node->settings_cache, &removed);
+    }
+}
+
 static void handle(struct yk_node *node, const struct yk_frame *frame,
                    const struct yk_peer_change *change)
 {
@@ -296,6 +308,8 @@ static void handle(struct yk_node *node, const struct yk_frame *frame,
             yk_identify_receive(&node->identify, frame, &node->outbox);
         } else if (frame->as.evt.event == YK_EVENT_SET) {
             yk_node_on_set_event(node, frame->as.evt.detail);
+        } else if (frame->as.evt.event == YK_EVENT_REMOVED) {
+            on_removed(node, frame);
         }
         break;
     case YK_TYPE_NONE:

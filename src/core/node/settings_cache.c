@@ -65,7 +65,11 @@ static struct yk_cached_settings *merge(struct yk_settings_cache *cache, const s
         }
         cached = yk_table_add(&cache->table, node);
     }
-    if (yk_settings_merge(&cached->settings, settings) != 0) {
+
+    yk_setting_set newer = yk_settings_merge(&cached->settings, settings);
+
+    if (newer != 0) {
+        cached->removed &= (yk_setting_set)~newer;
         renew(cache, cached, now);
     }
     return cached;
@@ -80,6 +84,33 @@ void yk_settings_cache_event(struct yk_settings_cache *cache, const struct yk_id
     cancel(cache, node, (yk_setting_set)~yk_settings_newer(&cached->settings, settings));
 }
 
+void yk_settings_cache_removed(struct yk_settings_cache *cache, const struct yk_id *node)
+{
+    struct yk_cached_settings *cached = yk_table_find(&cache->table, node);
+
+    if (cached != NULL) {
+        cached->removed = cached->settings.has_value;
+        cancel(cache, node, YK_SETTINGS_ALL);
+    }
+}
+
+/* Resets, unlike dropped values, also win in the caches that have missed the removal. */
+static void settle_removal(struct yk_cached_settings *cached, const struct yk_ann *ann)
+{
+    yk_setting_set keys = cached->removed & yk_ann_stated_settings(ann) & ann->traits.can;
+    struct yk_settings resets = {0};
+
+    if ((cached->removed & yk_settings_written(&ann->settings)) != 0) { /* it is the original */
+        cached->removed = 0;
+        return;
+    }
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        resets.stamps[key] = yk_setting_next_stamp(cached->settings.stamps[key], 0);
+    }
+    yk_settings_copy(&cached->settings, &resets, keys);
+    cached->removed &= (yk_setting_set)~keys;
+}
+
 yk_setting_set yk_settings_cache_announced(struct yk_settings_cache *cache,
                                            const struct yk_id *node, const struct yk_ann *ann,
                                            yk_time now)
@@ -89,6 +120,9 @@ yk_setting_set yk_settings_cache_announced(struct yk_settings_cache *cache,
 
     if (cached == NULL) {
         return 0;
+    }
+    if (cached->removed != 0) {
+        settle_removal(cached, ann);
     }
     behind = yk_settings_newer(&cached->settings, &ann->settings) & stated & ann->traits.can;
     cancel(cache, node, stated & (yk_setting_set)~behind);

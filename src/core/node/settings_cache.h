@@ -12,7 +12,8 @@
 struct yk_cached_settings {
     struct yk_entry entry;
     struct yk_settings settings;
-    yk_time renewed; /* when a newer value arrived, or the node was last seen up to date */
+    yk_setting_set removed; /* keys whose values belong to a node that was removed */
+    yk_time renewed;        /* when a newer value arrived, or the node was last seen up to date */
 };
 
 struct yk_settings_resend {
@@ -34,6 +35,9 @@ void yk_settings_cache_init(struct yk_settings_cache *cache, void *memory, uint3
 /* Records the values of a `set` event. A waiting resend loses the keys that the event covers. */
 void yk_settings_cache_event(struct yk_settings_cache *cache, const struct yk_id *node,
                              const struct yk_settings *settings, yk_time now);
+/* Handles a `removed` event. The values stay, since the removed node may have been a copy. They
+ * become resets if a node with that ID announces itself without them. */
+void yk_settings_cache_removed(struct yk_settings_cache *cache, const struct yk_id *node);
 /* Records an announcement. Returns the keys that it proves to be out of date. */
 yk_setting_set yk_settings_cache_announced(struct yk_settings_cache *cache,
                                            const struct yk_id *node, const struct yk_ann *ann,

@@ -111,6 +111,9 @@ const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
 function noteOf(screen) {
   const asked = askedOf(screen);
   const fault = faultOf(screen);
+  if (screen.removed) {
+    return { glyph: "unreached", text: "Removed" };
+  }
   if (asked && fault !== "unreached") {
     return { glyph: "asked", text: sourceName(asked.source) };
   }

@@ -254,6 +254,8 @@ START_TEST(a_setting_reaches_its_target_and_those_who_could_resend_it)
     ck_assert(!gets(&sky, "op", SET("cam")));
     ck_assert(gets(&sky, "cam", producer()));
     ck_assert(gets(&sky, "op", SET("cam")));
+    ck_assert(gets(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"cam\"}")));
+    ck_assert(!gets(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"other\"}")));
 }
 END_TEST
 

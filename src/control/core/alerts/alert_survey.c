@@ -76,7 +76,7 @@ json_t *yk_alert_survey(struct yk_control *control)
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         struct yk_node_verdict verdict = yk_device_verdict(control, *at);
 
-        if (verdict.fault != YK_FAULT_NONE) {
+        if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             add_finding(control, findings, *at, &verdict);
         }
     }

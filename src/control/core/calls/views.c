@@ -5,6 +5,7 @@
 #include "control/core/model/device_place.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/edit_summary.h"
+#include "control/core/model/hosts.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/spares.h"
@@ -59,6 +60,9 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
     const struct yk_site *site = &rights->control->observer.site;
     struct yk_node_verdict verdict = yk_device_verdict(rights->control, device);
 
+    if (yk_is_removed(rights->control, yk_device_id(device))) {
+        return (struct yk_node_verdict){0};
+    }
     if (peer == NULL) {
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");
@@ -220,6 +224,9 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
     if (yk_device_alias(device)[0] != 0) {
         json_object_set_new(view, "alias", json_string(yk_device_alias(device)));
+    }
+    if (yk_is_removed(control, yk_device_id(device))) {
+        json_object_set(view, "removed", json_true());
     }
     json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
     json_object_set_new(view, "problem_group",

@@ -67,3 +67,20 @@ void yk_host_forget(struct yk_control *control, struct yk_device *device)
     memset(device->host, 0, sizeof device->host);
     yk_record_drop(control, HOSTS, yk_device_id(device));
 }
+
+bool yk_is_removed(const struct yk_control *control, const char *id)
+{
+    return yk_flag_of(yk_record(control, HOSTS, id), "removed");
+}
+
+void yk_host_set_removed(struct yk_control *control, const struct yk_device *device,
+                         bool is_removed)
+{
+    const char *id = yk_device_id(device);
+    json_t *record = json_pack("{s:s*, s:o*}", "address", yk_host_of(control, id), "removed",
+                               is_removed ? json_true() : NULL);
+
+    json_object_set_new(yk_records(control, HOSTS), id, record);
+    yk_record_save(control, HOSTS, id);
+    yk_record_show(control, "devices", id);
+}

@@ -1,7 +1,7 @@
 /* hosts.h - the address from which each device was last heard. It is saved, so that a host that is
  * down when control starts is still recognized as one host.
  *
- *   hosts  ID: address */
+ *   hosts  ID: address, removed (by "yoke remove" on that host) */
 #pragma once
 
 #include "control/core/model/devices.h"
@@ -14,3 +14,7 @@ void yk_hosts_loaded(struct yk_control *control);
 void yk_host_forget(struct yk_control *control, struct yk_device *device);
 /* The address as text; NULL: unknown. */
 const char *yk_host_of(const struct yk_control *control, const char *id);
+/* True from the node's removal until it announces itself again. */
+bool yk_is_removed(const struct yk_control *control, const char *id);
+void yk_host_set_removed(struct yk_control *control, const struct yk_device *device,
+                         bool is_removed);

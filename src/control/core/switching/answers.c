@@ -8,6 +8,7 @@
 #include "control/core/model/tiles.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
+#include "control/core/switching/removal.h"
 #include "control/core/switching/replacing.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_sender.h"
@@ -397,6 +398,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
         device->position.source = peer->pairing.producer;
         device->position.is_unset = device->version.n == 0;
     }
+    yk_removal_announced(control, device, peer);
     note_facts(control, device, peer);
     note_traits(control, device, peer);
     note_appliance(control, device, peer);
@@ -459,6 +461,8 @@ void yk_answers_receive(struct yk_control *control, const struct yk_frame *frame
         on_ack(control, device, &frame->as.ack);
     } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_SET) {
         yk_settings_overhear(control, frame);
+    } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_REMOVED) {
+        yk_removal_receive(control, frame, from);
     } else if (frame->type == YK_TYPE_EVT && frame->as.evt.event == YK_EVENT_IDENTIFIED &&
                device != NULL) {
         device->identified_ms = yk_control_wall_ms(control);

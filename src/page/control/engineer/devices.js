@@ -50,7 +50,7 @@
 
   function updateFirstCells([{ children: [, address, state] }, name, number], device) {
     setText(address, plain(device.device ?? ""));
-    setText(state, faultOf(device) ? device.verdict.label : isPicture(device) ? "" : "USB");
+    setText(state, faultOf(device) ? device.verdict.label : device.removed ? "Removed" : isPicture(device) ? "" : "USB");
     setAttribute(state, "data-severity", faultOf(device) ? "bad" : null);
     setField(name, device.name === device.id ? "" : device.name);
     setField(number, String(device.number ?? ""));

@@ -6,6 +6,9 @@ const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
 const desk = {}; // its elements
 
 function sourceNote(source) {
+  if (source.removed) {
+    return { glyph: "nosource", text: "Removed" };
+  }
   if (source.look === "unreached") {
     return { glyph: "nosource", text: source.verdict.label };
   }

@@ -32,7 +32,7 @@ function paintSource(element, sourceId, look) {
 
 // For paintSource(). The fault of a TV that was switched off is named, but not red.
 function lookOfScreen(screen) {
-  const fault = faultOf(screen);
+  const fault = screen.removed ? "unreached" : faultOf(screen);
   return isOff(screen) && !hasProblem(screen) && fault !== "unreached" ? "off" : wallGapText(screen) ? "partial" : fault;
 }
 

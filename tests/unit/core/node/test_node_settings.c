@@ -402,6 +402,39 @@ START_TEST(a_lost_file_is_restored_from_announcements_for_a_day)
 }
 END_TEST
 
+static void hear_removed(const char *detail)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT,
+                             .as.evt = {.event = YK_EVENT_REMOVED, .detail = yk_slice_of(detail)}};
+
+    rig_hear(&rig, "cli-1", &frame);
+}
+
+START_TEST(a_removal_resets_a_new_node_but_not_the_original)
+{
+    rig_start_consumer(&rig);
+    hear_screen("tv", able, 5);
+    hear_removed("{\"node\":\"tv\"}");
+    hear_screen("tv", (struct yk_ann){.traits.can = NAME}, 0); /* its driver is not ready yet */
+    hear_screen("tv", able, 5);
+    ck_assert_uint_eq(resends_within(2 * YK_SECOND), 0);
+    hear_removed("{\"node\":[\"tv\"]}");
+    hear_removed("{\"node\":\"unknown\"}");
+    rig.wall_ns -= 2 * (int64_t)YK_HOUR; /* a replay */
+    hear_removed("{\"node\":\"tv\"}");
+    rig.wall_ns += 2 * (int64_t)YK_HOUR;
+    hear_screen("tv", able, 0);
+    resends_within(2 * YK_SECOND);
+    rig_expect_has(&rig, "\"settings\":{\"volume\":[5,40]}}");
+    hear_removed("{\"node\":\"tv\"}");
+    hear_set("tv", "{\"power\":[9,\"off\"]}");
+    hear_screen("tv", able, 0);
+    resends_within(2 * YK_SECOND);
+    rig_expect_has(&rig, "\"settings\":{\"power\":[9,\"off\"],\"volume\":[6,null]}}");
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_resend_is_suppressed_key_by_key)
 {
     rig_start_consumer(&rig);
@@ -596,6 +629,7 @@ int main(void)
         a_screen_that_returns_gets_what_it_missed_and_supports,
         a_node_without_sequence_numbers_resends_nothing,
         a_lost_file_is_restored_from_announcements_for_a_day,
+        a_removal_resets_a_new_node_but_not_the_original,
         a_resend_is_suppressed_key_by_key,
         a_partial_announcement_says_nothing_of_the_other_keys,
         the_cache_and_the_waiting_resends_are_bounded,

@@ -1,0 +1,10 @@
+/* removal_notice.h - tells the site that a node was removed (docs/protocol.md#removed). */
+#pragma once
+
+#include "cli/context.h"
+
+/* Finds the network and key of the node, which may still be running. Returns NULL if this host has
+ * none; otherwise the caller closes the context. */
+struct yk_context *yk_removal_notice_open(const char *id);
+/* A failure is printed as a warning. */
+void yk_removal_notice_send(struct yk_context *context, const struct yk_id *node);
