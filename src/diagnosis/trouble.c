@@ -66,8 +66,8 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
               "commission it again";
         break;
     case YK_REFUSED_LOW:
-        why = "their sequence numbers went backwards; restart its agent, and commission it again "
-              "if that does not help";
+        why = "their sequence numbers went backwards, as with an old state file; set its clock and "
+              "restart its agent, or else commission it again";
         break;
     }
     snprintf(out + used, left, "%s", why);

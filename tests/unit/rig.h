@@ -72,6 +72,7 @@ void rig_stop(struct rig *rig);
 void rig_return(struct rig *rig); /* of the network */
 /* The clock is set, so many nanoseconds later (or earlier); the node notices it. */
 void rig_set_clock(struct rig *rig, int64_t later_ns);
+void rig_trust_clock(struct rig *rig); /* other hosts have confirmed the new time */
 
 /* Frames from others. */
 void rig_hear(struct rig *rig, const char *origin, struct yk_frame *frame);

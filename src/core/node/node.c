@@ -232,9 +232,13 @@ static void on_start(struct yk_node *node, const struct yk_input *input)
     start_role(node);
 }
 
-static void on_clock_step(struct yk_node *node, int64_t wall_ns)
+static void on_clock_step(struct yk_node *node, int64_t wall_ns, bool is_trusted)
 {
     set_wall(node, wall_ns);
+    if (is_trusted) {
+        /* Where the state file does not survive a reboot, only the time exceeds the last run. */
+        yk_sequence_skip(&node->outbox.sequence, yk_wall_at(&node->outbox.wall, node->outbox.now));
+    }
     /* A save gives the state file a time by the new clock, for the next start. */
     yk_sequence_skip(&node->outbox.sequence, node->outbox.sequence.bound);
     /* with the new time; after a suspend, this also shows the others that we are back */
@@ -263,7 +267,7 @@ static void handle(struct yk_node *node, const struct yk_input *input)
         tick(node);
         break;
     case YK_INPUT_WALL:
-        on_clock_step(node, input->as.wall.wall_ns);
+        on_clock_step(node, input->as.wall.wall_ns, input->as.wall.is_trusted);
         break;
     case YK_INPUT_RETURN:
         on_network_restored(node);

@@ -71,6 +71,7 @@ struct yk_input {
         } datagram;
         struct {
             int64_t wall_ns;
+            bool is_trusted; /* the sequence numbers may continue from this time */
         } wall;
         struct {
             yk_time due; /* the deadline that was missed */

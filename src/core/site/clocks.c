@@ -33,13 +33,25 @@ static void insert(int64_t *sorted, unsigned count, int64_t value)
 
 void yk_clocks_compare(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since)
 {
+    yk_clocks_compare_others(clocks, peers, since, NULL);
+}
+
+static bool is_at(const struct yk_peer *peer, const uint8_t *host)
+{
+    return host != NULL && yk_peer_place(peer).network == YK_OWN_NETWORK &&
+           memcmp(yk_peer_host(peer), host, sizeof peer->source.address.ip) == 0;
+}
+
+void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since,
+                              const uint8_t *host)
+{
     int64_t sorted[YK_CLOCK_PEERS], low, high;
     const struct yk_peer *peer = NULL;
     unsigned count = 0;
 
     while (count < YK_CLOCK_PEERS && (peer = yk_peers_next_live(peers, peer)) != NULL &&
            peer->last_ann >= since) {
-        if (peer->has_clock) {
+        if (peer->has_clock && !is_at(peer, host)) {
             insert(sorted, count++, -peer->clock_ahead_ms);
         }
     }

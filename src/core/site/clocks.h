@@ -34,6 +34,9 @@ struct yk_clocks {
  * differences counts. So with three or more peers, one wrong clock does not matter, and with two,
  * both must differ from ours. */
 void yk_clocks_compare(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since);
+/* The same without the peers at the IPv4 address `host`, which share one clock; it may be NULL. */
+void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since,
+                              const uint8_t *host);
 
 /* Whether a difference is reported. */
 struct yk_clock_check {

@@ -57,9 +57,18 @@ static void note_clock(struct yk_site *site, const struct yk_frame *frame,
     yk_peers_note_clock(&site->peers, peer, yk_clock_ahead(frame->ts_ms, wall_ns));
 }
 
+/* A host that lost both its state and its clock sends what looks like a replay of its last run. */
+static bool may_have_restarted(const struct yk_peer *peer, const struct yk_frame *frame,
+                               struct yk_address from)
+{
+    return peer->presence != YK_PRESENCE_LIVE &&
+           frame->ts_ms < peer->source.latest_ms - YK_CLOCK_DELAY_MS &&
+           memcmp(from.ip, peer->source.address.ip, sizeof from.ip) == 0;
+}
+
 /* Why the frames of this sender are refused; 0 when the drop says nothing about the sender. */
 static enum yk_refused_why why_refused(const struct yk_site *site, const struct yk_frame *frame,
-                                       enum yk_drop drop, yk_time now)
+                                       enum yk_drop drop, struct yk_address from, yk_time now)
 {
     const struct yk_peer *peer;
 
@@ -77,14 +86,17 @@ static enum yk_refused_why why_refused(const struct yk_site *site, const struct 
                    : YK_REFUSED_HIGH;
     }
     peer = yk_peers_find(&site->peers, &frame->origin); /* a replayed copy has an old timestamp */
-    return peer != NULL && frame->ts_ms > peer->source.latest_ms ? YK_REFUSED_LOW : 0;
+    return peer != NULL &&
+                   (frame->ts_ms > peer->source.latest_ms || may_have_restarted(peer, frame, from))
+               ? YK_REFUSED_LOW
+               : 0;
 }
 
 static void note_refused(struct yk_site *site, const struct yk_frame *frame, enum yk_drop drop,
                          struct yk_address from, yk_time now)
 {
     struct yk_refused *record = &site->refused[0];
-    enum yk_refused_why why = why_refused(site, frame, drop, now);
+    enum yk_refused_why why = why_refused(site, frame, drop, from, now);
 
     if (why == 0) {
         return;

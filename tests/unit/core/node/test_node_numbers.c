@@ -122,6 +122,27 @@ START_TEST(a_pairing_whose_save_fails_puts_off_no_reservation)
 }
 END_TEST
 
+START_TEST(the_numbers_follow_only_a_trusted_clock_and_only_forwards)
+{
+    uint64_t bound;
+
+    started(YK_ROLE_CONSUMER);
+    rig_set_clock(&rig, 5 * (int64_t)YK_HOUR);
+    ck_assert_uint_lt(rig.disk.seq, (uint64_t)RIG_WALL_NS + YK_HOUR);
+    rig.hold_saves = true; /* the rig checks that each frame is below the saved bound */
+    rig_trust_clock(&rig);
+    rig_pass(&rig, 3 * YK_SECOND);
+    rig.hold_saves = false;
+    rig_saved(&rig, true);
+    bound = rig.disk.seq;
+    ck_assert_uint_gt(bound, (uint64_t)RIG_WALL_NS + 5 * YK_HOUR);
+    rig_set_clock(&rig, -5 * (int64_t)YK_HOUR);
+    rig_trust_clock(&rig);
+    ck_assert_uint_gt(rig.disk.seq, bound);
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(sequence_at_its_end_is_mute_and_never_wraps)
 {
     rig_init(&rig, YK_ROLE_CONSUMER);
@@ -203,6 +224,7 @@ int main(void)
         failed_reservation_releases_no_frame_and_is_tried_again,
         pairing_that_comes_while_a_reservation_is_saved_waits_for_it,
         a_pairing_whose_save_fails_puts_off_no_reservation,
+        the_numbers_follow_only_a_trusted_clock_and_only_forwards,
         sequence_at_its_end_is_mute_and_never_wraps,
         numbers_an_hour_ahead_of_the_clock_are_said,
         own_clock_proves_nothing_where_a_peer_would_take_our_frames,
