@@ -257,6 +257,11 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
     if (send_error != 0) {
         yk_print_error("cannot send to %s: %s; check the cable and --interface",
                        yk_context_network(context), strerror(send_error));
+    } else if (peer != NULL && peer->presence != YK_PRESENCE_GONE &&
+               yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED)) {
+        const struct yk_fault_info *info = yk_fault_info(YK_FAULT_STATE_NOT_SAVED);
+
+        yk_print_error("%s: not switched: %s; %s", consumer, info->detail, info->remedy);
     } else if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
         explain_absent(operation, context, consumer);
     } else if (context->accepted == 0) {

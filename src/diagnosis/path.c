@@ -146,6 +146,17 @@ static bool is_host_up(const struct yk_peers *peers, const struct yk_peer *peer)
     return false;
 }
 
+static bool fail_on_disk(struct yk_walk *walk, const struct yk_peer *peer, const char *name,
+                         const char *effect)
+{
+    const struct yk_fault_info *info = yk_fault_info(YK_FAULT_STATE_NOT_SAVED);
+    char label[YK_LABEL_MAX], next[YK_CHECK_NEXT_MAX];
+
+    snprintf(next, sizeof next, "on %s: %s", YK_HOST_TEXT(peer), info->remedy);
+    return yk_walk_broken(walk, name, next, "%s %s: %s",
+                          yk_label(label, walk->peers, &peer->entry.id), effect, info->detail);
+}
+
 static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, const struct yk_id *id,
                            const char *name)
 {
@@ -160,6 +171,9 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
     }
     if (peer == NULL) {
         return unheard(walk, id, name);
+    }
+    if (yk_peer_is_silenced(peer)) {
+        return fail_on_disk(walk, peer, name, "is offline");
     }
     yk_label(label, walk->peers, id);
     yk_duration(age, walk->facts->now - peer->last_ann);
@@ -256,12 +270,18 @@ static bool check_version(struct yk_walk *walk)
 {
     const struct yk_version *own = &walk->consumer->pairing.version;
     const struct yk_version *newest = &walk->facts->newest;
+    bool is_behind = yk_version_compare(newest, own) > 0;
     char next[YK_CHECK_NEXT_MAX];
 
-    if (yk_version_compare(newest, own) > 0) {
-        if (walk->facts->is_here && !check_host(walk, is_of_the_disk)) {
-            return false;
-        }
+    if (is_behind && walk->facts->is_here && !check_host(walk, is_of_the_disk)) {
+        return false;
+    }
+    /* Unless a switch is waiting, a worse fault is left to the later checks. */
+    if (is_behind ? yk_faults_has(walk->consumer->faults, YK_FAULT_STATE_NOT_SAVED)
+                  : walk->checks->verdict.fault == YK_FAULT_STATE_NOT_SAVED) {
+        return fail_on_disk(walk, walk->consumer, "saved", "cannot be switched");
+    }
+    if (is_behind) {
         yk_walk_unit_command(walk, walk->consumer, &walk->consumer->entry.id, "journalctl -n 20 -u",
                              next);
         return yk_walk_broken(walk, "saved", next,

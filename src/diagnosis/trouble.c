@@ -245,7 +245,7 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
         return true;
     }
     if (yk_faults_has(YK_DISPLAY_FAULTS, fault) || fault == YK_FAULT_PORT_OUTDATED ||
-        fault == YK_FAULT_USB_IN_USE) {
+        fault == YK_FAULT_USB_IN_USE || fault == YK_FAULT_STATE_NOT_SAVED) {
         snprintf(out, YK_TROUBLE_MAX, "%s; %s", info->detail, yk_peer_remedy(peer, fault).text);
         return true;
     }

@@ -71,8 +71,10 @@ static enum yk_fault fault_of_state(const struct yk_peer *peer)
 yk_faults yk_faults_of(const struct yk_peer *peer)
 {
     yk_faults faults = peer->has_faults ? peer->faults : faults_of_9424c83(peer);
+    enum yk_fault fault = worst(faults);
 
-    if (worst(faults) == YK_FAULT_NONE) {
+    if (fault == YK_FAULT_NONE ||
+        fault == YK_FAULT_STATE_NOT_SAVED) { /* neither explains a state */
         yk_faults_add(&faults, fault_of_state(peer));
     }
     return faults;
@@ -125,6 +127,9 @@ static enum yk_fault cause_of_loss(const struct yk_peers *peers, const struct yk
             return YK_FAULT_NETWORK_CUT_OFF;
         }
     }
+    if (yk_peer_is_silenced(peer)) {
+        return YK_FAULT_STATE_NOT_SAVED;
+    }
     return is_host_down(peers, peer) ? YK_FAULT_HOST_DOWN : YK_FAULT_OFFLINE;
 }
 
@@ -165,7 +170,8 @@ static struct yk_node_verdict source_fault(const struct yk_peer *source)
         return inherit(YK_FAULT_DUPLICATE_ID, &source->entry.id);
     }
     fault = worst(yk_faults_of(source));
-    if (fault == YK_FAULT_NONE || fault == YK_FAULT_NOT_READY) {
+    if (fault == YK_FAULT_NONE || fault == YK_FAULT_NOT_READY ||
+        fault == YK_FAULT_STATE_NOT_SAVED) {
         return (struct yk_node_verdict){0};
     }
     /* A label like "Offline" would seem to be about the screen. */
@@ -253,9 +259,12 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
 static struct yk_node_verdict find_fault(const struct yk_peers *peers, const struct yk_peer *peer)
 {
     if (peer->presence != YK_PRESENCE_LIVE) {
-        return yk_verdict_make(peer->presence == YK_PRESENCE_LOST ? cause_of_loss(peers, peer)
-                                                                  : YK_FAULT_OFFLINE,
-                               &peer->entry.id, peer->role);
+        struct yk_node_verdict verdict = yk_verdict_make(
+            peer->presence == YK_PRESENCE_LOST ? cause_of_loss(peers, peer) : YK_FAULT_OFFLINE,
+            &peer->entry.id, peer->role);
+
+        verdict.impact = YK_IMPACT_OFFLINE;
+        return verdict;
     }
     if (peer->source.is_two) {
         return with_state(yk_verdict_make(YK_FAULT_DUPLICATE_ID, &peer->entry.id, peer->role),

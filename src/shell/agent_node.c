@@ -110,6 +110,8 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
     node->hook.log = &node->log;
     uv_timer_init(loop, &node->timer);
     node->timer.data = node;
+    uv_timer_init(loop, &node->silence);
+    node->silence.data = node;
     yk_agent_words_open(node);
     yk_saver_init(&node->saver, config->state_file, node, yk_agent_saved);
     if (!yk_driver_host_open(&node->host, config->driver, config->driver_self, &config->site, loop,
@@ -126,6 +128,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
 void yk_agent_node_close(struct yk_agent_node *node)
 {
     yk_handle_close(&node->timer);
+    yk_handle_close(&node->silence);
     yk_handle_close(&node->words_due);
     yk_agent_display_close(node);
     yk_hook_close(&node->hook);

@@ -141,7 +141,9 @@ static void open_up(struct yk_control *control)
     if (control->open_at == YK_TIME_NEVER) {
         control->open_at = control->devices.count > 0 ? control->now : control->heard_at;
         while ((peer = yk_peers_next(&control->observer.site.peers, peer)) != NULL) {
-            yk_answers_announced(control, peer);
+            if (!yk_peer_is_silenced(peer)) { /* its record may not be an announcement */
+                yk_answers_announced(control, peer);
+            }
         }
     }
 }

@@ -46,12 +46,11 @@ enum yk_save_outcome yk_barrier_persisted(struct yk_barrier *barrier, bool ok,
 
     barrier->saving = barrier->carries = false;
     *intent = barrier->carried;
+    barrier->has_failed = !ok;
     if (!ok) {
-        if (yk_sequence_wants_save(&outbox->sequence)) {
-            yk_backoff_schedule(&barrier->retry, outbox->now);
-            if (barrier->retry.wait > SAVE_RETRY_MAX) {
-                barrier->retry.wait = SAVE_RETRY_MAX;
-            }
+        yk_backoff_schedule(&barrier->retry, outbox->now);
+        if (barrier->retry.wait > SAVE_RETRY_MAX) {
+            barrier->retry.wait = SAVE_RETRY_MAX;
         }
         return YK_SAVE_FAILED;
     }
@@ -60,14 +59,19 @@ enum yk_save_outcome yk_barrier_persisted(struct yk_barrier *barrier, bool ok,
     return carried ? YK_SAVE_COMMITTED : YK_SAVE_RESERVED;
 }
 
-/* True when a save should start now. After a failed reservation of numbers, the next one waits for
- * its retry; a staged pairing does not. */
+bool yk_barrier_is_failing(const struct yk_barrier *barrier, yk_time now)
+{
+    return barrier->has_failed || (barrier->saving && now >= barrier->started_at + YK_SAVE_OVERDUE);
+}
+
+/* True when a save should start now. After a failure, the next one waits for its retry; a staged
+ * pairing does not. */
 static bool wants_save(struct yk_barrier *barrier, const struct yk_outbox *outbox)
 {
     if (barrier->staged) {
         return true;
     }
-    if (!yk_sequence_wants_save(&outbox->sequence)) {
+    if (!barrier->has_failed && !yk_sequence_wants_save(&outbox->sequence)) {
         return false;
     }
     return barrier->retry.due == YK_TIME_NEVER || yk_backoff_next(&barrier->retry, outbox->now);
@@ -80,6 +84,7 @@ void yk_barrier_pump(struct yk_barrier *barrier, const struct yk_pairing *commit
         return;
     }
     barrier->saving = true;
+    barrier->started_at = outbox->now;
     barrier->carries = barrier->staged;
     barrier->carried = barrier->intent;
     barrier->staged = false;

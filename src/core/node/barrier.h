@@ -14,7 +14,9 @@ struct yk_barrier {
     struct yk_intent carried; /* the last intent whose pairing was given to a save */
     bool staged;              /* `intent` waits for the next save */
     struct yk_intent intent;
-    struct yk_backoff retry; /* for a reservation of numbers that failed */
+    yk_time started_at;      /* of the last save */
+    bool has_failed;         /* the last save that has ended */
+    struct yk_backoff retry; /* after a failure, until a save succeeds */
 };
 
 void yk_barrier_init(struct yk_barrier *barrier);
@@ -36,8 +38,11 @@ enum yk_save_outcome {
 enum yk_save_outcome yk_barrier_persisted(struct yk_barrier *barrier, bool ok,
                                           struct yk_outbox *outbox, struct yk_intent *intent);
 
-/* Starts a save if one is needed and none is running: for a staged pairing,
- * or to reserve numbers. */
+/* True when the last save has failed, or this one has run for YK_SAVE_OVERDUE. */
+bool yk_barrier_is_failing(const struct yk_barrier *barrier, yk_time now);
+
+/* Starts a save if one is needed and none is running: for a staged pairing, to reserve numbers, or
+ * to find out whether the disk works again. */
 void yk_barrier_pump(struct yk_barrier *barrier, const struct yk_pairing *committed,
                      struct yk_outbox *outbox);
 

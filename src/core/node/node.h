@@ -9,6 +9,8 @@
 #include "core/wire/protocol.h"
 #include "core/wire/report.h"
 
+#define YK_SAVE_OVERDUE (10 * YK_SECOND) /* a save that takes this long is a fault */
+
 struct yk_node;
 
 /* What a node last announced itself as. */

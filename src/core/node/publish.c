@@ -14,6 +14,9 @@ static void current_status(const struct yk_node *node, struct yk_status_text *st
         yk_producer_status(&node->producer, status);
     }
     status->faults = yk_faults_merge(status->faults, node->trait_faults);
+    if (yk_barrier_is_failing(&node->barrier, node->outbox.now)) {
+        yk_faults_add(&status->faults, YK_FAULT_STATE_NOT_SAVED);
+    }
     if (node->own_settings.retry_delay != 0) {
         yk_faults_add(&status->faults, YK_FAULT_SETTINGS_NOT_SAVED);
     }
@@ -45,8 +48,13 @@ static void report_transition(struct yk_node *node, enum yk_state before,
 static void publish_state(struct yk_node *node)
 {
     enum yk_state before = node->published.state;
+    bool was_unsaved = yk_faults_has(node->published.faults, YK_FAULT_STATE_NOT_SAVED);
 
     current_status(node, &node->published);
+    if (node->announced &&
+        yk_faults_has(node->published.faults, YK_FAULT_STATE_NOT_SAVED) != was_unsaved) {
+        yk_node_announce_by(node, node->outbox.now);
+    }
     if (node->announced && node->published.state != before) {
         node->announce_pending = true;
         report_transition(node, before, &node->published);

@@ -130,6 +130,11 @@ static void on_event(struct yk_observer *observer, const struct yk_peer *peer,
     }
 }
 
+static bool is_periodic(enum yk_event event)
+{
+    return event == YK_EVENT_NETWORK || event == YK_EVENT_CANNOT_SAVE;
+}
+
 static void record(struct yk_observer *observer, const struct yk_received_frame *received,
                    const struct yk_peer_change *peer)
 {
@@ -148,7 +153,9 @@ static void record(struct yk_observer *observer, const struct yk_received_frame 
         }
         break;
     case YK_TYPE_EVT:
-        if (received->frame.as.evt.event != YK_EVENT_NETWORK) { /* periodic, so no change */
+        if (peer->is_silenced) {
+            add_change(observer, YK_CHANGE_LOST, &peer->peer->entry.id)->event = YK_EVENT_PEER_LOST;
+        } else if (!is_periodic(received->frame.as.evt.event)) {
             on_event(observer, peer->peer, &received->frame);
         }
         break;

@@ -45,6 +45,12 @@ struct yk_place yk_peer_place(const struct yk_peer *peer)
     return (struct yk_place){peer->source.address.network, peer->is_confined};
 }
 
+bool yk_peer_is_silenced(const struct yk_peer *peer)
+{
+    return peer->presence == YK_PRESENCE_LOST &&
+           yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED);
+}
+
 const uint8_t *yk_peer_host(const struct yk_peer *peer)
 {
     return peer->source.address.network == YK_OWN_NETWORK ? peer->source.address.ip

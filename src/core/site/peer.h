@@ -79,6 +79,8 @@ struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
 /* Copies the texts. Those of one frame always fit; those of an agent's status may be truncated. */
 void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text);
 struct yk_place yk_peer_place(const struct yk_peer *peer);
+/* True when the peer is offline, and was last known to be unable to save its state. */
+bool yk_peer_is_silenced(const struct yk_peer *peer);
 /* The four bytes of the peer's own address, never its relay's; zero: not known. */
 const uint8_t *yk_peer_host(const struct yk_peer *peer);
 /* The same for the second node with its ID, if `source.is_two`. */

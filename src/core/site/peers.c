@@ -312,6 +312,30 @@ void yk_peers_note_event(struct yk_peers *peers, const struct yk_peer *peer, enu
     own_record(peers, peer)->event_state = state;
 }
 
+const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_id *id,
+                                       const struct yk_ann *ann, const char *key,
+                                       struct yk_address from, yk_time now)
+{
+    struct yk_peer *peer = yk_table_find(&peers->table, id);
+
+    if (peer == NULL) {
+        const struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = *id, .as.ann = *ann};
+        struct yk_peer_change change;
+
+        /* It is recorded as having just timed out. */
+        yk_peers_announce(peers, id, ann, key, now > YK_PEER_TIMEOUT ? now - YK_PEER_TIMEOUT : 0,
+                          &change);
+        yk_peers_note_source(peers, &frame, YK_DROP_NONE, from, now);
+        peer = own_record(peers, change.peer);
+    } else if (peer->presence == YK_PRESENCE_LIVE || yk_peer_is_silenced(peer)) {
+        return NULL;
+    }
+    peer->has_faults = true;
+    yk_faults_add(&peer->faults, YK_FAULT_STATE_NOT_SAVED);
+    set_presence(peers, peer, YK_PRESENCE_LOST);
+    return peer;
+}
+
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin)
 {
     struct yk_peer *peer = yk_table_find(&peers->table, origin);

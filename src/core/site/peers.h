@@ -27,6 +27,7 @@ struct yk_peer_change {
     bool has_returned;  /* announced again after it was lost or gone */
     bool has_left;      /* sent a bye */
     bool has_new_media; /* the media differs from the last announcement's, or became or was null */
+    bool is_silenced;   /* the frame made `peer`, which is not its sender, silenced (peer.h) */
     bool has_two_senders; /* this frame proved that two senders use the id */
 };
 /* Records an announcement. If the table is full, the peer whose last
@@ -50,6 +51,11 @@ void yk_peers_note_event(struct yk_peers *peers, const struct yk_peer *peer, enu
 /* Records the values of a `set` event for a known peer. */
 void yk_peers_note_set(struct yk_peers *peers, const struct yk_id *id,
                        const struct yk_settings *values);
+/* Handles a `cannot-save` event, unless the node is live. `ann` describes a node that is not known.
+ * Returns the peer if it was not silenced before; otherwise NULL. */
+const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_id *id,
+                                       const struct yk_ann *ann, const char *key,
+                                       struct yk_address from, yk_time now);
 /* Handles a bye. Gives the peer, or NULL when it was not known or not live. */
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin);
 /* Marks the next live peer that has timed out as lost, and gives it; NULL when there is none. */

@@ -1,5 +1,7 @@
 #include "core/site/site.h"
 
+#include "core/wire/node_event.h"
+
 size_t yk_site_memory(uint32_t tracked)
 {
     return yk_aligned(yk_receiver_memory(tracked)) + yk_aligned(yk_peers_memory(tracked));
@@ -55,6 +57,21 @@ static void note_clock(struct yk_site *site, const struct yk_frame *frame,
     int64_t wall_ns = (int64_t)yk_wall_at(&site->receiver.wall, now);
 
     yk_peers_note_clock(&site->peers, peer, yk_clock_ahead(frame->ts_ms, wall_ns));
+}
+
+static void note_cannot_save(struct yk_site *site, const struct yk_frame *frame,
+                             struct yk_address from, yk_time now, struct yk_peer_change *change)
+{
+    struct yk_ann ann;
+    struct yk_id node;
+
+    if (yk_cannot_save_event_read(frame, &site->receiver.decoder, &node, &ann) &&
+        !yk_id_equal(&node, &site->self)) {
+        change->peer = yk_peers_silence(&site->peers, &node, &ann,
+                                        yk_receiver_signer(&site->receiver), from, now);
+        change->is_silenced = change->peer != NULL;
+        change->has_two_senders = false; /* that would be about the sender */
+    }
 }
 
 /* A host that lost both its state and its clock sends what looks like a replay of its last run. */
@@ -145,6 +162,8 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
     record(site, frame, from, yk_receiver_signer(&site->receiver), now, change);
     if (frame->type == YK_TYPE_ANN) {
         note_clock(site, frame, change->peer, now);
+    } else {
+        note_cannot_save(site, frame, from, now, change);
     }
     return drop;
 }

@@ -197,6 +197,9 @@ function refusalText(line) {
   case "waiting":
     return isSettingResult(line) ? "offline, will change when it reconnects" : "offline, will switch when it reconnects";
   case "unanswered":
+    if (line.reason === "state-not-saved") {
+      return "cannot save, check its disk";
+    }
     return screen?.look === "unreached" ? "offline, try again when it reconnects" : "no response yet";
   case "forbidden":
     return isSettingResult(line) ? given : line.source ? sourceName(line.source) + " is not available in this room"

@@ -6,14 +6,15 @@
 #include "diagnosis/location.h"
 
 /* Unlike in lists, the offline nodes of one host are one alert even if other nodes there are
- * online. */
+ * online. So are the nodes that cannot save, since they share a disk. */
 static void set_group(struct yk_control *control, json_t *finding,
                       const struct yk_node_verdict *verdict)
 {
     const struct yk_device *device = yk_table_find(&control->devices, &verdict->node);
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
 
-    if (device != NULL && !yk_device_is_live(control, device)) {
+    if (device != NULL &&
+        (!yk_device_is_live(control, device) || verdict->fault == YK_FAULT_STATE_NOT_SAVED)) {
         enum yk_fault fault = yk_device_verdict(control, device).fault;
 
         suspect = yk_device_suspect(device, yk_is_cut_off(fault) ? fault : YK_FAULT_HOST_DOWN);
@@ -57,7 +58,8 @@ static void add_finding(struct yk_control *control, json_t *findings,
         json_object_update_new(finding, json_pack("{s:s, s:s, s:s}", "code", info->code, "detail",
                                                   info->detail, "remedy", info->remedy));
     }
-    if (is_own && !yk_device_is_live(control, device)) {
+    if (is_own && !yk_device_is_live(control, device) &&
+        verdict->fault != YK_FAULT_STATE_NOT_SAVED) { /* then its host is up */
         add_whereabouts(control, finding, device, verdict->fault);
     }
     if (is_problem) {

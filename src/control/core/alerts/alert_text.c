@@ -146,7 +146,8 @@ static json_t *describe_cause(struct yk_control *control, json_t *findings, cons
         yk_append(summary, sizeof summary, "", "host %s is offline, with %s", host, names);
         return cause_of(info->code, summary, info->remedy, host);
     }
-    if (control->observer.site.peers.live_count == 0) {
+    if (control->observer.site.peers.live_count == 0 &&
+        !yk_text_is(code, yk_fault_info(YK_FAULT_STATE_NOT_SAVED)->code)) {
         yk_append(summary, sizeof summary, "", "the control server receives nothing from %s",
                   names);
         return cause_of("all-offline", summary,

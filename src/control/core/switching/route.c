@@ -229,6 +229,19 @@ static bool decide_absent(struct yk_control *control, struct yk_switch_line *lin
     return true;
 }
 
+static void decide_unanswered(const struct yk_control *control, struct yk_switch_line *line)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &line->screen);
+    const struct yk_fault_info *info = yk_fault_info(YK_FAULT_STATE_NOT_SAVED);
+
+    if (peer != NULL && yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED)) {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, info->code,
+                         json_sprintf("%s; %s", info->detail, info->remedy));
+    } else {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
+    }
+}
+
 static void advance_sent(struct yk_control *control, struct yk_device *screen,
                          struct yk_switch_line *line)
 {
@@ -256,7 +269,7 @@ static void advance_sent(struct yk_control *control, struct yk_device *screen,
         screen->asked.is_promised = line->result == YK_RESULT_WAITING;
         yk_device_changed(control, screen);
     } else if (yk_control_is_due(control, line->sent_at + line->of->timeout)) {
-        yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
+        decide_unanswered(control, line);
         line->send_at = YK_TIME_NEVER;
         yk_device_changed(control, screen);
     }

@@ -1,6 +1,7 @@
 /* One cause is one alert, with one end; and a failing webhook costs nothing but messages. */
 #include "control/core/alerts/alert_queue.h"
 #include "control/core/alerts/alert_text.h"
+#include "core/wire/node_event.h"
 #include "unit/schedule_trace.h"
 
 #define AFTER (10 * YK_SECOND)
@@ -318,6 +319,64 @@ START_TEST(an_alert_has_the_room_the_unit_and_the_address)
 }
 END_TEST
 
+/* Gives control an event about a node from the host 10.0.0.HOST. */
+static void receive_event(enum yk_event event, const char *id, uint8_t host)
+{
+    static const struct yk_auth open_mode;
+    static uint64_t seq;
+    const struct yk_id node = yk_id_from(id);
+    const struct yk_ann ann = {
+        .role = YK_ROLE_CONSUMER, .kind = YK_KIND_HDMI, .state = YK_STATE_IDLE};
+    uint8_t detail[YK_FRAME_MAX], bytes[YK_FRAME_MAX];
+    const struct yk_frame frame = {
+        .type = YK_TYPE_EVT,
+        .origin = yk_id_from("cli-host"),
+        .seq = ++seq,
+        .ts_ms = yk_control_wall_ms(bar.control),
+        .as.evt = {
+            .event = event,
+            .detail = yk_node_event_write(&node, event == YK_EVENT_REMOVED ? NULL : &ann, detail)}};
+    struct yk_slice raw = {bytes, yk_frame_encode(&frame, &open_mode, bytes)};
+
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_DATAGRAM,
+                                       .as.datagram = {raw, {.ip = {10, 0, 0, host}}}});
+}
+
+START_TEST(only_a_removal_from_its_own_host_ends_the_alerts_of_a_node)
+{
+    open_site();
+    bar_stop("tv-1");
+    bar_stop("tv-2");
+    receive_event(YK_EVENT_REMOVED, "tv-1", 1);
+    receive_event(YK_EVENT_REMOVED, "tv-2", 99); /* a copy */
+    receive_event(YK_EVENT_REMOVED, "unknown", 1);
+    pass(NOTICED);
+    POSTED("problem offline tv-2 / tv-2");
+    bar_power("tv-1", true);
+    bar_power("tv-2", true);
+    pass(NOTICED);
+    POSTED("resolved offline tv-2 / tv-2");
+    bar_stop("tv-1");
+    pass(NOTICED);
+    POSTED("problem offline tv-1 / tv-1");
+}
+END_TEST
+
+START_TEST(a_disk_that_silences_the_only_host_is_one_alert_with_its_cause)
+{
+    open_site();
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar_stop(bar.nodes[i].id);
+        bar_pass(100 * YK_MS);
+        receive_event(YK_EVENT_CANNOT_SAVE, bar.nodes[i].id, 1);
+    }
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 1);
+    MENTIONS(list_posts(), "problem state-not-saved ");
+    MENTIONS(last_text(), "disk is read-only");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -332,6 +391,8 @@ int main(void)
         a_test_alert_is_answered_with_its_result,
         names_stay_text_in_a_chat,
         an_alert_has_the_room_the_unit_and_the_address,
+        only_a_removal_from_its_own_host_ends_the_alerts_of_a_node,
+        a_disk_that_silences_the_only_host_is_one_alert_with_its_cause,
         NULL};
 
     return suite_main("control alerts", tests);

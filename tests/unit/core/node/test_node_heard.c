@@ -111,8 +111,10 @@ START_TEST(numbers_above_a_copys_are_saved_before_they_are_used)
     ck_assert_uint_lt(next_number(), own + 100);
     rig_saved(&rig, false);
     rig_pass(&rig, 5 * YK_SECOND); /* it is tried again */
+    rig_forget(&rig);
     rig_saved(&rig, true);
-    ck_assert_uint_eq(next_number(), copys + 1);
+    rig_expect(&rig, "ann idle never\n"); /* without the fault */
+    ck_assert_uint_eq(next_number(), copys + 2);
     rig_fini(&rig);
 }
 END_TEST

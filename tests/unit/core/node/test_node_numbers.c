@@ -122,6 +122,27 @@ START_TEST(a_pairing_whose_save_fails_puts_off_no_reservation)
 }
 END_TEST
 
+START_TEST(a_save_that_fails_or_hangs_is_a_fault_until_one_succeeds)
+{
+    started(YK_ROLE_CONSUMER);
+    rig.hold_saves = true;
+    rig_intent(&rig, "dec-1", "enc-1", 1, "op-a");
+    rig_pass(&rig, YK_SAVE_OVERDUE - YK_SECOND);
+    ck_assert(!yk_faults_has(rig.announced, YK_FAULT_STATE_NOT_SAVED));
+    rig_pass(&rig, 4 * YK_SECOND);
+    ck_assert(yk_faults_has(rig.announced, YK_FAULT_STATE_NOT_SAVED));
+    rig_saved(&rig, false);
+    rig_intent(&rig, "dec-1", "dec-1", 2, "op-b"); /* rejected, so no pairing is left to save */
+    rig_forget(&rig);
+    rig_pass(&rig, 3 * YK_SECOND);
+    rig_expect_has(&rig, "persist bound+0 never\n");
+    ck_assert(yk_faults_has(rig.announced, YK_FAULT_STATE_NOT_SAVED));
+    rig_saved(&rig, true);
+    rig_pass(&rig, YK_SECOND / 4);
+    ck_assert(!yk_faults_has(rig.announced, YK_FAULT_STATE_NOT_SAVED));
+}
+END_TEST
+
 START_TEST(the_numbers_follow_only_a_trusted_clock_and_only_forwards)
 {
     uint64_t bound;
@@ -224,6 +245,7 @@ int main(void)
         failed_reservation_releases_no_frame_and_is_tried_again,
         pairing_that_comes_while_a_reservation_is_saved_waits_for_it,
         a_pairing_whose_save_fails_puts_off_no_reservation,
+        a_save_that_fails_or_hangs_is_a_fault_until_one_succeeds,
         the_numbers_follow_only_a_trusted_clock_and_only_forwards,
         sequence_at_its_end_is_mute_and_never_wraps,
         numbers_an_hour_ahead_of_the_clock_are_said,
