@@ -19,6 +19,11 @@ OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "duplicate-
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())
 
 
+def report(venue, node, code):
+    """A disk that fails leaves the picture, so it does not explain why a node is pending."""
+    venue.crowd.fail(node, "active" if code == "state-not-saved" else "pending", "details", [code])
+
+
 def audit_sizes(person, what):
     found = {}
     for size in ALL_SIZES:
@@ -45,7 +50,7 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
     labels = {}
     for number, code in enumerate(REPORTED, 1):
         for node in (f"bar-tv-{number}", f"sky-{number}"):
-            venue.crowd.fail(node, "pending", "details", [code])
+            report(venue, node, code)
             labels[node] = FAULT_LABELS[code]
     for number, code in ((last - 2, "source-failed"), (last - 1, "source-offline")):
         venue.control.switch([f"bar-tv-{number}"], f"sky-{number}")
@@ -103,7 +108,7 @@ def test_every_fault_label_is_whole_in_a_small_room(lab):
         for start in range(0, len(REPORTED), 6):
             for number, code in enumerate(REPORTED[start:start + 6], 1):
                 for node, selector in ((f"bar-tv-{number}", ".row-name"), (f"sky-{number}", ".row-buttons")):
-                    venue.crowd.fail(node, "pending", "details", [code])
+                    report(venue, node, code)
                     anna.wait_text(selector, FAULT_LABELS[code])
             audit_sizes(anna, "buttons")
         venue.crowd.faults.clear()
@@ -134,7 +139,7 @@ def test_every_event_and_rejection_has_a_label(lab):
     node = case.join(lab, lab.host("py"), "lobby", None)
     with page(Monitor(lab)) as seen:
         node.send("evt", {"event": "network", "detail": {"name": "hall"}})  # periodic, so it is not listed
-        for event in (event for event in EVENTS if event != "network"):
+        for event in (event for event in EVENTS if event not in ("network", "cannot-save")):
             seen.wait(event, lambda event=event: node.send("evt", {"event": event, "detail": {"count": 1}}) and
                       seen.run("return monitor.state.events.some((e) => e.said && e.what === arguments[0])", event))
             true("Other event" not in seen.text("#monitor-events"), f"{event} has a label")

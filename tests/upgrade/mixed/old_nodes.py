@@ -6,7 +6,7 @@ import agent
 import case
 import history
 from case import equal, exits, true
-from lab import command
+from lab import command, wait_for
 
 
 def released_yoke(lab, version="0.1.0"):
@@ -55,6 +55,31 @@ def test_old_nodes_and_tools_keep_working(lab):
 
     screen.stop()
     start_with(old_yoke, screen).wait_shows("old-source")  # a downgrade ignores the settings file
+
+
+def test_old_nodes_accept_the_reports_of_a_failing_card(lab):
+    old_yoke, observer = released_yoke(lab, "0.2.0"), case.observe(lab)
+    old, screen = start_with(old_yoke, case.encoder(lab, start=False)), case.decoder(lab)
+    case.wait_both(old, screen)
+
+    def wait_listed(is_live):
+        def listed():
+            done = old.host.call([old_yoke, "list", "--config", old.config_file, "--json"])
+            return [line["live"] for line in map(json.loads, done.stdout.splitlines()) if line.get("id") == "dec"]
+        wait_for(f"the release lists the screen as live: {is_live}", lambda: listed() == [is_live])
+
+    screen.host.run(["mount", "--bind", "-o", "ro", screen.state_dir, screen.state_dir])
+    exits(screen.yoke("pair", "dec", "enc", "--timeout", "1"), 69, "pair")
+    observer.wait("the fault", "ann", "dec", lambda body: "state-not-saved" in body.get("faults", []), count=2)
+    wait_listed(True)
+    screen.stop()
+    screen.start(wait=False)
+    observer.wait("the report", "evt", None, lambda body: body["event"] == "cannot-save", count=2)
+    wait_listed(False)
+    screen.host.run(["mount", "-o", "remount,bind,rw", screen.state_dir])
+    screen.wait_shows("enc")
+    wait_listed(True)
+    equal({reason: count for reason, count in case.drops(old).items() if reason != "dup" and count}, {}, "drops")
 
 
 def test_the_released_tool_ends_a_wall_and_an_old_screen_cannot_join_one(lab):

@@ -1,0 +1,95 @@
+"""yoke remove affects only its own node, and the control server tells removals from faults."""
+
+import shutil
+
+import case
+from case import equal, exits, true
+from control import Control
+from installer import Installer
+from lab import wait_for
+from webhook import DIRECT, Webhook
+
+SETTINGS = {"rotate": 90, "volume": 40, "name": "Menu board"}
+
+
+def install(server, node_id, role="consumer"):
+    server.box.write(f"{node_id}.json", {"node": {"role": role, "kind": "hdmi"}, "driver": {"type": "null"},
+                                         **({"media": {"of": node_id}} if role == "producer" else {})})
+    server.succeed("agent", "--config", f"/etc/yoke/{node_id}.json", "--commission")
+    unit = server.systemd.unit(f"yoke-agent@{node_id}.service")
+    true(unit.start(), f"{node_id} starts")
+    return unit
+
+
+def settings_of(observer, since):
+    """From the fourth announcement, by which time others have resent what they have."""
+    body = observer.wait("announcements", "ann", "tv", since=since, count=4).frame["body"]
+    return {key: body["name"] if key == "name" else value for key, (_, value) in body.get("settings", {}).items() if value is not None}
+
+
+def start_alerting(host):
+    webhook = Webhook(host)
+    return webhook, Control(host, alerts={"webhook": webhook.url, "after_s": 5}).start(DIRECT)
+
+
+@case.early
+def test_removing_a_copy_leaves_the_original_alone(lab):
+    observer, original, copy = case.observe(lab), Installer(lab, "original"), Installer(lab, "copy")
+    witness, control = case.encoder(lab), Control(lab.host("office")).start()
+    unit = install(original, "tv")
+    original.succeed("set", "tv", *(f"{key}={value}" for key, value in SETTINGS.items()), "--timeout", "60")
+    wait_for("control has the name", lambda: control.devices().get("tv", {}).get("name") == SETTINGS["name"])
+    witness.wait_status("has the name", lambda status: any(node["name"] == SETTINGS["name"] for node in status["nodes"]))
+    for is_online in (True, False):
+        if not is_online:
+            unit.stop()
+        shutil.copy(original.file("tv"), copy.box.etc)
+        shutil.copytree(original.box.state, copy.box.state, dirs_exist_ok=True)
+        mark = observer.mark()
+        copy.succeed("remove", "tv")
+        observer.wait("the notice", "evt", None, lambda body: body["event"] == "removed", since=mark)
+        true("removed" not in control.devices()["tv"], "the original counts as removed")
+        unit.start()
+        equal(settings_of(observer, mark), SETTINGS, f"the settings of the original (online: {is_online})")
+
+
+@case.early
+def test_a_removed_node_raises_no_alert_and_keeps_its_place(lab):
+    server, observer = Installer(lab), case.observe(lab)
+    webhook, control = start_alerting(lab.host("office"))
+    crashing = case.decoder(lab, "crashing")
+    install(server, "tv")
+    control.wait_heard("tv", "crashing")
+    control.call("PUT", "/screens/tv", {"number": 7, "name": "Old"})
+    wait_for("the node has the name", lambda: server.nodes()["tv"]["name"] == "Old")
+    server.succeed("remove", "tv")
+    wait_for("control has the removal", lambda: control.devices()["tv"].get("removed"))
+    equal(control.process.end(), 0, "the server's exit status")
+    control.start(DIRECT)
+    control.wait_heard("crashing")
+    crashing.kill()
+    equal([node["id"] for node in webhook.next()["alert"]["nodes"]], ["crashing"], "the first alert")
+    device = control.devices()["tv"]
+    equal((device["removed"], device["verdict"], device["replaceable"]), (True, None, True), "the removed screen")
+    mark = observer.mark()
+    unit = install(server, "tv")
+    equal(settings_of(observer, mark), {}, "the settings of a new node with that ID")
+    device = control.devices()["tv"]
+    equal((device.get("removed"), device["name"], device["number"]), (None, "tv", 7), "the new screen")
+    unit.stop()
+    equal([node["id"] for node in webhook.next()["alert"]["nodes"]], ["tv"], "the alert for a stop")
+
+
+@case.early
+def test_the_switch_and_the_alert_name_a_read_only_card(lab):
+    webhook, control = start_alerting(lab.host("office"))
+    case.encoder(lab)
+    dec = case.decoder(lab)
+    control.wait_heard("enc", "dec")
+    dec.host.run(["mount", "--bind", "-o", "ro", dec.state_dir, dec.state_dir])
+    wait_for("a switch names the cause", lambda: "disk is read-only" in exits(control.yoke("switch", "dec", "--to", "enc"), 69, "switch").out)
+    equal(webhook.next()["alert"]["code"], "state-not-saved", "the alert")
+    dec.stop()
+    dec.start(wait=False)
+    wait_for("the silent screen has the cause", lambda: ((device := control.devices()["dec"])["look"], device["verdict"]["code"]) ==
+             ("unreached", "state-not-saved"))
