@@ -59,6 +59,8 @@ local words = {
     ["identified"] = "the screen shows its name",
     ["set"] = "new settings for a node",
     ["network"] = "a relay names its network and those that it hears",
+    ["removed"] = "a tool has removed a node from its host",
+    ["cannot-save"] = "a node cannot announce itself because it cannot save its state",
   },
 }
 
