@@ -9,14 +9,19 @@
 #include "base/nearest.h"
 
 #define ZONE_MAX YK_TIME_ZONE_NAME_MAX
+#define LINKS_MAX 8 /* in a chain; a link may point to another link */
 
-/* Reads the next name from a line "Z NAME ..." or "L TARGET NAME". */
-static bool next_zone(FILE *list, char zone[ZONE_MAX])
+/* Reads the next line "Z NAME ..." or "L TARGET NAME". A zone is its own target. */
+static bool next_zone(FILE *list, char zone[ZONE_MAX], char target[ZONE_MAX])
 {
     char line[256];
 
     while (fgets(line, sizeof line, list) != NULL) {
-        if (sscanf(line, "Z %63s", zone) == 1 || sscanf(line, "L %*s %63s", zone) == 1) {
+        if (sscanf(line, "Z %63s", zone) == 1) {
+            memcpy(target, zone, strlen(zone) + 1);
+            return true;
+        }
+        if (sscanf(line, "L %63s %63s", target, zone) == 2) {
             return true;
         }
     }
@@ -59,16 +64,33 @@ bool yk_time_zone_is_offset(const char *name)
     return fnmatch("[-+][01][0-9]:[0-5][0-9]", name, 0) == 0;
 }
 
-bool yk_time_zone_find(const char *name, const char *list, char exact[YK_TIME_ZONE_NAME_MAX])
+static bool find_line(FILE *list, const char *name, struct yk_time_zone_entry *line)
+{
+    if (fseek(list, 0, SEEK_SET) != 0) {
+        return false;
+    }
+    while (next_zone(list, line->name, line->zone)) {
+        if (strcasecmp(name, line->name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool yk_time_zone_find(const char *name, const char *list, struct yk_time_zone_entry *entry)
 {
     FILE *file = fopen(list, "re");
-    bool is_found = false;
+    struct yk_time_zone_entry next;
+    bool is_found;
 
     if (file == NULL) {
         return false;
     }
-    while (!is_found && next_zone(file, exact)) {
-        is_found = strcasecmp(name, exact) == 0;
+    is_found = find_line(file, name, entry);
+    for (int links = 1; is_found && links < LINKS_MAX && find_line(file, entry->zone, &next) &&
+                        strcmp(next.name, next.zone) != 0;
+         links++) {
+        memcpy(entry->zone, next.zone, sizeof entry->zone);
     }
     (void)fclose(file);
     return is_found;
@@ -77,14 +99,14 @@ bool yk_time_zone_find(const char *name, const char *list, char exact[YK_TIME_ZO
 bool yk_time_zone_check(const char *name, const char *list, const char *place,
                         struct yk_refusal *why)
 {
-    char zone[ZONE_MAX], best[ZONE_MAX] = "";
+    char zone[ZONE_MAX], target[ZONE_MAX], best[ZONE_MAX] = "";
     bool is_known = yk_time_zone_is_offset(name);
     FILE *file = fopen(list, "re");
 
     if (file == NULL) {
         return true;
     }
-    while (!is_known && next_zone(file, zone)) {
+    while (!is_known && next_zone(file, zone, target)) {
         is_known = strcasecmp(name, zone) == 0;
         /* "UTC+1" is near "Etc/GMT+1", whose sign means the opposite. */
         if (strpbrk(name, "0123456789") == NULL && is_nearer(name, zone, best)) {

@@ -10,8 +10,16 @@
 
 /* True for a fixed offset like "+01:00". */
 bool yk_time_zone_is_offset(const char *name);
-/* Writes the zone or link of `list` that is called `name` in any case. False: there is none. */
-bool yk_time_zone_find(const char *name, const char *list, char exact[YK_TIME_ZONE_NAME_MAX]);
+
+struct yk_time_zone_entry {
+    char name[YK_TIME_ZONE_NAME_MAX];
+    /* The zone whose file has the rules. Debian 13 has files for links such as US/Eastern only in
+     * the package tzdata-legacy. */
+    char zone[YK_TIME_ZONE_NAME_MAX];
+};
+
+/* Finds the zone or link of `list` that is called `name` in any case. False: there is none. */
+bool yk_time_zone_find(const char *name, const char *list, struct yk_time_zone_entry *entry);
 
 /* False and `why`, with the most similar name, if `list` (zic input, as in YK_TIME_ZONE_LIST) has
  * no zone or link called `name`. As in browsers, case does not matter, and "+01:00" is valid. True

@@ -36,15 +36,13 @@ static int64_t find_change(int64_t before, int64_t after)
     return after;
 }
 
-static void read_rules(struct yk_zone_file *file)
+static void read_rules(struct yk_zone *zone, const char *tz)
 {
-    struct yk_zone *zone = &file->zone;
-
     /* The C library reads a zone's file again only after TZ has changed. Once the variable exists,
      * this replaces one pointer, which other threads tolerate. */
     setenv("TZ", "<-00>0", 1);
     tzset();
-    setenv("TZ", file->tz, 1);
+    setenv("TZ", tz, 1);
     tzset();
     zone->periods[0] = (struct yk_zone_period){.offset_s = offset_at(FIRST_S)};
     zone->count = 1;
@@ -88,6 +86,9 @@ static struct stat facts_of(const struct yk_zone_file *file)
 
 static void load(struct yk_zone_file *file)
 {
+    char tz[sizeof file->tz] = "";
+    struct yk_time_zone_entry entry;
+
     file->facts = facts_of(file);
     if (file->is_host_zone) {
         name_host_zone(&file->zone);
@@ -96,20 +97,28 @@ static void load(struct yk_zone_file *file)
     if (file->tz[0] == 0 ||
         (file->tz[0] == ':' && !file->is_host_zone && !S_ISREG(file->facts.st_mode))) {
         file->zone.count = 0;
+    } else if (file->is_host_zone && !S_ISREG(file->facts.st_mode) &&
+               yk_time_zone_find(file->zone.name, YK_TIME_ZONE_LIST, &entry)) {
+        yk_append(tz, sizeof tz, "", ":" ZONE_FOLDER "%s", entry.zone); /* a dangling link */
+        read_rules(&file->zone, tz);
     } else {
-        read_rules(file);
+        read_rules(&file->zone, file->tz);
     }
 }
 
 void yk_zone_file_open(struct yk_zone_file *file, const char *name)
 {
     const char *inherited = getenv("TZ");
-    char exact[YK_TIME_ZONE_NAME_MAX];
+    struct yk_time_zone_entry entry;
 
     *file = (struct yk_zone_file){0};
     if (name == NULL && inherited != NULL && inherited[0] != 0) {
         set_name(&file->zone, inherited + (inherited[0] == ':'));
-        yk_append(file->tz, sizeof file->tz, "", "%s", file->zone.name);
+        if (yk_time_zone_find(file->zone.name, YK_TIME_ZONE_LIST, &entry)) {
+            yk_append(file->tz, sizeof file->tz, "", ":" ZONE_FOLDER "%s", entry.zone);
+        } else {
+            yk_append(file->tz, sizeof file->tz, "", "%s", file->zone.name);
+        }
     } else if (name == NULL) {
         file->is_host_zone = true;
         yk_append(file->tz, sizeof file->tz, "", ":" HOST_ZONE);
@@ -117,9 +126,9 @@ void yk_zone_file_open(struct yk_zone_file *file, const char *name)
         set_name(&file->zone, name);
         yk_append(file->tz, sizeof file->tz, "", "<%.3s%s>%c%s", name, name + 4,
                   name[0] == '+' ? '-' : '+', name + 1);
-    } else if (yk_time_zone_find(name, YK_TIME_ZONE_LIST, exact)) {
-        set_name(&file->zone, exact);
-        yk_append(file->tz, sizeof file->tz, "", ":" ZONE_FOLDER "%s", exact);
+    } else if (yk_time_zone_find(name, YK_TIME_ZONE_LIST, &entry)) {
+        set_name(&file->zone, entry.name);
+        yk_append(file->tz, sizeof file->tz, "", ":" ZONE_FOLDER "%s", entry.zone);
     } else {
         set_name(&file->zone, name);
     }

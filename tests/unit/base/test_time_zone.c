@@ -2,6 +2,7 @@
 
 #include "base/time_zone.h"
 #include "lib/suite.h"
+#include "unit/files.h"
 
 #define LIST                                                                 \
     "# version test\nR E 1981 ma - Mar lastSu 1u 1 S\nZ Europe/London 0 E\n" \
@@ -55,11 +56,29 @@ START_TEST(a_mistake_gets_the_nearest_name)
 }
 END_TEST
 
+START_TEST(links_are_followed_to_their_zone)
+{
+    static const char list[] = LIST "L US/Eastern Old/Eastern\nL America/New_York US/Eastern\n"
+                                    "L Loop/A Loop/B\nL Loop/B Loop/A\n";
+    struct yk_time_zone_entry entry;
+
+    files_write("tzdata.zi", list, strlen(list), 0644);
+    ck_assert(yk_time_zone_find("old/eastern", files_path("tzdata.zi"), &entry));
+    ck_assert_str_eq(entry.name, "Old/Eastern");
+    ck_assert_str_eq(entry.zone, "America/New_York");
+    ck_assert(yk_time_zone_find("Europe/Lisbon", files_path("tzdata.zi"), &entry));
+    ck_assert_str_eq(entry.zone, "Europe/Lisbon");
+    ck_assert(yk_time_zone_find("Loop/A", files_path("tzdata.zi"), &entry));
+    ck_assert(!yk_time_zone_find("US/Western", files_path("tzdata.zi"), &entry));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
         zones_links_and_offsets_are_valid,
         a_mistake_gets_the_nearest_name,
+        links_are_followed_to_their_zone,
         NULL,
     };
 

@@ -64,6 +64,19 @@ START_TEST(local_time_stands_still_in_a_repeated_hour)
 }
 END_TEST
 
+/* Debian 13 has no file for such a name without tzdata-legacy. */
+START_TEST(a_link_keeps_its_name_and_uses_the_file_of_its_target)
+{
+    for (int is_inherited = 0; is_inherited <= 1; is_inherited++) {
+        setenv("TZ", "US/Eastern", 1);
+        yk_zone_file_open(&file, is_inherited ? NULL : "us/eastern");
+        ck_assert_str_eq(file.zone.name, "US/Eastern");
+        ck_assert_str_eq(file.tz, ":/usr/share/zoneinfo/America/New_York");
+        ck_assert_int_eq(file.zone.periods[0].offset_s, -18000);
+    }
+}
+END_TEST
+
 START_TEST(an_unknown_zone_is_not_taken_for_utc)
 {
     static const char *const names[] = {"Europe/Lisboa", "Europe", "../../../etc/passwd", "UTC+1"};
@@ -113,6 +126,7 @@ int main(void)
 {
     const TTest *const tests[] = {a_local_time_has_one_instant_also_when_it_is_skipped_or_repeated,
                                   local_time_stands_still_in_a_repeated_hour,
+                                  a_link_keeps_its_name_and_uses_the_file_of_its_target,
                                   an_unknown_zone_is_not_taken_for_utc,
                                   without_a_setting_the_zone_is_that_of_the_process,
                                   a_zone_is_read_again_when_its_file_is_replaced,
