@@ -43,7 +43,8 @@ static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum
     }
 }
 
-/* A receiver offers these settings until its device has refused them. */
+/* A receiver offers these settings until its device has refused them. Agents of release 0.2.0
+ * announce no warning for that. */
 static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
 {
     const struct yk_traits *traits = &screen->traits;
@@ -51,11 +52,13 @@ static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
     if (traits->device[0] == '\0' || traits->decodes != YK_FORMAT_CHANNEL) {
         return;
     }
-    if (!yk_setting_in(traits->can, YK_SETTING_POWER)) {
-        add(notes, "display", "this receiver model cannot switch the TV on or off (no CEC)");
+    if (!yk_setting_in(traits->can, YK_SETTING_POWER) &&
+        !yk_faults_has(screen->faults, YK_FAULT_POWER_UNSUPPORTED)) {
+        add(notes, "display", "%s", yk_fault_info(YK_FAULT_POWER_UNSUPPORTED)->detail);
     }
-    if (!yk_setting_in(traits->can, YK_SETTING_ROTATE)) {
-        add(notes, "display", "this receiver model cannot rotate the picture");
+    if (!yk_setting_in(traits->can, YK_SETTING_ROTATE) &&
+        !yk_faults_has(screen->faults, YK_FAULT_ROTATE_UNSUPPORTED)) {
+        add(notes, "display", "%s", yk_fault_info(YK_FAULT_ROTATE_UNSUPPORTED)->detail);
     }
 }
 

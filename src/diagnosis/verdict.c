@@ -277,13 +277,18 @@ static struct yk_node_verdict find_fault(const struct yk_peers *peers, const str
                                            : own_verdict(peers, peer, NULL);
 }
 
+bool yk_has_power_fault(const struct yk_peer *peer)
+{
+    return yk_faults_any(yk_faults_common(peer->faults, YK_DISPLAY_FAULTS)) ||
+           yk_faults_has(peer->faults, YK_FAULT_POWER_UNSUPPORTED);
+}
+
 enum yk_off yk_off_of(const struct yk_peer *peer)
 {
     enum yk_power power =
         yk_setting_in(peer->traits.can, YK_SETTING_POWER) ? peer->settings.power : YK_POWER_UNSET;
 
-    if (peer->traits.display == YK_DISPLAY_ON ||
-        yk_faults_any(yk_faults_common(peer->faults, YK_DISPLAY_FAULTS)) ||
+    if (peer->traits.display == YK_DISPLAY_ON || yk_has_power_fault(peer) ||
         (peer->is_asked_on && peer->presence != YK_PRESENCE_LIVE)) {
         return YK_OFF_NO;
     }

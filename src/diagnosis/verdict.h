@@ -48,6 +48,8 @@ yk_faults yk_faults_of(const struct yk_peer *peer);
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer);
 /* True when it should be counted or raise an alert: the fault of a TV that is off is only shown. */
 bool yk_verdict_is_problem(const struct yk_node_verdict *verdict);
+/* True when the display may not have followed the last power setting. */
+bool yk_has_power_fault(const struct yk_peer *peer);
 enum yk_off yk_off_of(const struct yk_peer *peer);
 /* "", "setting" or "remote". */
 const char *yk_off_name(enum yk_off off);

@@ -10,6 +10,7 @@ static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts
 enum ann {
     ANN_ADDRESS,
     ANN_ALIAS,
+    ANN_APPLYING,
     ANN_CAN,
     ANN_DECODES,
     ANN_DEVICE,
@@ -33,11 +34,18 @@ enum ann {
     ANN_STATE,
     ANN_COUNT
 };
-static const char *const ann_names[] = {
-    "address", "alias",   "can",       "decodes", "device", "display",   "driver_status",
-    "err",     "faults",  "key_frame", "kind",    "mac",    "mac_found", "media",
-    "name",    "pairing", "preview",   "private", "role",   "settings",  "settings_partial",
-    "showing", "state"};
+static const char *const ann_names[] = {"address",   "alias",
+                                        "applying",  "can",
+                                        "decodes",   "device",
+                                        "display",   "driver_status",
+                                        "err",       "faults",
+                                        "key_frame", "kind",
+                                        "mac",       "mac_found",
+                                        "media",     "name",
+                                        "pairing",   "preview",
+                                        "private",   "role",
+                                        "settings",  "settings_partial",
+                                        "showing",   "state"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -327,6 +335,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     if (is(decoder, members[ANN_DISPLAY], YK_JSON_STRING)) {
         traits->display = yk_display_find(word(decoder, members[ANN_DISPLAY]));
     }
+    traits->is_applying = is(decoder, members[ANN_APPLYING], YK_JSON_TRUE);
     traits->address = yk_host_address_parse(word(decoder, members[ANN_ADDRESS]));
     traits->preview_port = read_preview_port(decoder, members[ANN_PREVIEW]);
     traits->is_private = is(decoder, members[ANN_PRIVATE], YK_JSON_TRUE);

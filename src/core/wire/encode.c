@@ -57,6 +57,10 @@ static void write_traits(struct yk_json_writer *writer, const struct yk_ann *ann
         yk_json_key(writer, "alias");
         yk_json_string(writer, ann->alias);
     }
+    if (traits->is_applying) {
+        yk_json_key(writer, "applying");
+        yk_json_raw(writer, yk_slice_of("true"));
+    }
     if (traits->can != 0) {
         yk_json_key(writer, "can");
         yk_can_write(writer, traits->can);

@@ -36,6 +36,7 @@ struct yk_traits {
     uint16_t preview_port; /* where `device` serves a picture of its input; 0: it does not */
     struct yk_host_address address;
     bool is_private;      /* a source that shows somebody's desktop */
+    bool is_applying;     /* its device has yet to take or refuse `power` or `rotate` */
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
     yk_setting_set can;   /* 0: the node is too old for settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */

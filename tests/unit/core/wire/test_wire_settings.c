@@ -198,7 +198,8 @@ END_TEST
 START_TEST(traits_are_read_and_written_alike)
 {
     struct yk_frame frame = {.type = YK_TYPE_ANN, .origin = {1, "a"}, .seq = 1};
-    const char *before = "\"address\":\"10.3.0.21/24\",\"can\":[\"name\",\"power\"],"
+    const char *before = "\"address\":\"10.3.0.21/24\",\"applying\":true,"
+                         "\"can\":[\"name\",\"power\"],"
                          "\"decodes\":[\"channel\",\"stream\"],"
                          "\"device\":\"10.0.5.1:80\",\"display\":\"changing\",";
     const char *after = "\"settings\":{\"name\":[4,true],\"power\":[0,null]},"
@@ -304,7 +305,7 @@ START_TEST(traits_differ_in_every_member)
         {.can = 0},           {.display = YK_DISPLAY_ON}, {.decodes = YK_FORMAT_STREAM},
         {.can = 1},           {.showing = {1, "a"}},      {.device = "a"},
         {.preview_port = 80}, {.is_private = true},       {.address.prefix = 8},
-        {.mac = {{1}}},       {.mac_found = {{1}}},
+        {.mac = {{1}}},       {.mac_found = {{1}}},       {.is_applying = true},
     };
 
     for (size_t i = 1; i < sizeof each / sizeof *each; i++) {

@@ -1,0 +1,36 @@
+#include "diagnosis/setting_fault.h"
+
+#include "diagnosis/verdict.h"
+
+static yk_faults faults_against(const struct yk_peer *screen, enum yk_setting key)
+{
+    yk_faults device = YK_DEVICE_FAULTS;
+
+    if (key == YK_SETTING_ROTATE) {
+        return yk_faults_merge(device, YK_FAULTS(YK_FAULT_ROTATE_FAILED));
+    }
+    if (key == YK_SETTING_BEZEL) {
+        return yk_faults_merge(device, YK_FAULTS(YK_FAULT_WALL_FAILED));
+    }
+    if (screen->settings.power == YK_POWER_UNSET) {
+        return YK_NO_FAULTS;
+    }
+    /* Another input is a person's choice, so it is no failure of the setting. */
+    return yk_faults_merge(device,
+                           YK_FAULTS(YK_FAULT_DISPLAY_NOT_SWITCHED, YK_FAULT_DISPLAY_UNREACHABLE,
+                                     YK_FAULT_DISPLAY_PASSWORD, YK_FAULT_DISPLAY_CONTROL_FAILED,
+                                     YK_FAULT_POWER_UNSUPPORTED));
+}
+
+enum yk_fault yk_setting_fault(const struct yk_peer *screen, yk_setting_set keys)
+{
+    yk_faults faults = YK_NO_FAULTS;
+
+    for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
+        if (yk_setting_in(keys & YK_DEVICE_SETTINGS, key)) {
+            faults = yk_faults_merge(faults, faults_against(screen, key));
+        }
+    }
+    faults = yk_faults_common(faults, screen->faults);
+    return yk_faults_next(&faults);
+}
