@@ -108,14 +108,18 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
         add_values(&line, &request->settings, sent);
         yk_json_key(&line, "unsupported");
         yk_can_write(&line, request->unsupported);
+        if (request->fault != YK_FAULT_NONE) {
+            yk_line_name(&line, "fault", yk_fault_info(request->fault)->code);
+        }
         yk_line_close(&line, stdout);
         return;
     }
-    yk_print(stdout, "%-13s %s%s%s%s%s%s", outcomes[request->outcome].label,
+    yk_print(stdout, "%-13s %s%s%s%s%s%s%s", outcomes[request->outcome].label,
              yk_label(label, peers, &request->node), sent != 0 ? " " : "",
              yk_settings_format(&request->settings, sent, values, sizeof values),
              request->unsupported != 0 ? " (cannot set " : "",
-             key_list(missing, request->unsupported), request->unsupported != 0 ? ")" : "");
+             key_list(missing, request->unsupported), request->unsupported != 0 ? ")" : "",
+             request->fault != YK_FAULT_NONE ? " (not applied)" : "");
 }
 
 static void explain_waiting(struct yk_context *context, const struct yk_set_request *request,
@@ -152,6 +156,18 @@ static void explain_unsupported(const struct yk_peer *peer, yk_setting_set keys,
     }
     yk_print_error("%s does not support %s, only %s; see docs/operate/settings.md", label,
                    key_list(missing, keys), key_list(can, peer->traits.can));
+}
+
+static void warn_of_device(const struct yk_set_request *request, const struct yk_peer *peer,
+                           const char *label)
+{
+    if (request->fault != YK_FAULT_NONE) {
+        yk_print_error("warning: %s: %s; %s", label, yk_fault_info(request->fault)->detail,
+                       yk_peer_remedy(peer, request->fault).text);
+    } else if (request->is_applying) {
+        yk_print_error("warning: %s: its device has not accepted the setting yet; see yoke why %s",
+                       label, request->node.text);
+    }
 }
 
 static void explain_outcome(struct yk_context *context, const struct yk_set_request *request,
@@ -198,6 +214,9 @@ int yk_set_print_results(struct yk_context *context, const struct yk_set_request
         if (request->unsupported != 0 && !has_unsupported && peer != NULL) {
             has_unsupported = true;
             explain_unsupported(peer, request->unsupported, label);
+        }
+        if (request->outcome == YK_SET_SAVED && peer != NULL) {
+            warn_of_device(request, peer, label);
         }
         if (!is_explained[request->outcome] && send_error == 0) {
             is_explained[request->outcome] = true;

@@ -1,6 +1,7 @@
 #include "cli/set_request.h"
 
 #include "core/site/resend.h"
+#include "diagnosis/setting_fault.h"
 
 /* Stops sending the keys that the node does not support. */
 static void drop_unsupported(struct yk_set_request *request, const struct yk_peer *peer)
@@ -45,6 +46,21 @@ static void check_confirmed(struct yk_set_request *request, const struct yk_peer
     request->outcome = request->superseded != 0 ? YK_SET_SUPERSEDED : YK_SET_SAVED;
 }
 
+/* The device may still refuse what its node has saved. */
+static void check_device(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
+{
+    yk_setting_set sent = yk_settings_written(&request->settings);
+
+    request->saved_at = request->saved_at != 0 ? request->saved_at : now;
+    request->is_applying = peer->traits.is_applying && (sent & YK_AWAITED_SETTINGS) != 0;
+    if (!request->is_applying) {
+        request->fault = yk_setting_fault(peer, sent);
+    } else if (now < request->until && now < request->saved_at + YK_APPLYING_WAIT) {
+        request->outcome = YK_SET_RUNNING;
+        request->send_at = now + YK_RESEND_MIN; /* for the next step; nothing is sent */
+    }
+}
+
 static void check_time(struct yk_set_request *request, const struct yk_peer *peer, yk_time now)
 {
     if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
@@ -65,6 +81,10 @@ bool yk_set_request_step(struct yk_set_request *request, const struct yk_peer *p
     }
     if (request->outcome == YK_SET_RUNNING && peer != NULL) {
         check_confirmed(request, peer);
+        if (request->outcome == YK_SET_SAVED) {
+            check_device(request, peer, now);
+            return false;
+        }
     }
     if (request->outcome == YK_SET_RUNNING && request->send_at != 0) { /* it was sent once */
         check_time(request, peer, now);

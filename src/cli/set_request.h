@@ -26,6 +26,9 @@ struct yk_set_request {
     enum yk_set_outcome outcome;
     yk_time offline_until, until; /* when to give up on a node that is offline, and on any node */
     yk_time send_at, delay;
+    yk_time saved_at;    /* when the node confirmed; 0: it has not */
+    bool is_applying;    /* saved, but the device has not responded yet */
+    enum yk_fault fault; /* that keeps the device from following the saved values */
 };
 
 /* `peer` is NULL for a node that is not known. */

@@ -89,7 +89,7 @@ static void forget_device(struct yk_control *control, struct yk_device *device)
     if (device != NULL) {
         yk_route_supersede(&device->sent, "an admin");
         yk_route_supersede(&device->queued, "an admin");
-        yk_settings_abandon(device);
+        yk_settings_abandon(control, device);
         yk_outages_forget(control, device);
         yk_table_remove(&control->devices, device);
     }

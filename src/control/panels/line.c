@@ -63,7 +63,18 @@ static void reply_unknown(struct yk_panel *panel, const char *word, enum yk_role
     reply(panel, error_reply("unknown", text, ""));
 }
 
-/* The line of a switch that went worst; NULL: all were saved. */
+/* True for a saved setting that its display or receiver has not followed. */
+static bool is_not_applied(const json_t *line)
+{
+    const json_t *verdict = json_object_get(line, "verdict");
+
+    return json_object_get(line, "set") != NULL &&
+           yk_text_is(yk_text_of(line, "outcome"), "saved") &&
+           yk_text_is(yk_text_of(verdict, "node"), yk_text_of(line, "screen")) &&
+           !yk_text_is(yk_text_of(verdict, "code"), "player-missing");
+}
+
+/* The line of a switch that went worst; NULL: all succeeded. */
 static const json_t *find_worst(const json_t *answer, bool has_followers)
 {
     static const char *const outcomes[] = {"forbidden",  "locked",  "refused",
@@ -77,6 +88,11 @@ static const json_t *find_worst(const json_t *answer, bool has_followers)
                 !yk_flag_of(line, "released") && (has_followers || !yk_flag_of(line, "follower"))) {
                 return line;
             }
+        }
+    }
+    json_array_foreach (json_object_get(answer, "results"), i, line) {
+        if (is_not_applied(line)) {
+            return line;
         }
     }
     return NULL;
@@ -122,6 +138,9 @@ static json_t *describe(const struct yk_matrix *matrix, const char *word, const 
     }
     if (yk_text_is(word, "waiting") || yk_text_is(word, "unanswered")) {
         return error_reply(word, yk_matrix_name(matrix, yk_text_of(problem, "screen")), "");
+    }
+    if (is_not_applied(problem)) {
+        return error_reply("not-applied", yk_text_of(problem, "text"), "");
     }
     return error_reply(reason != NULL ? reason : word,
                        json_object_get(problem, "set") != NULL && !yk_text_is(reason, "unknown")

@@ -12,7 +12,9 @@
 /** @type {Required<Settings>} */
 const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null, bezel: null };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_DEFAULTS));
-const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd"];
+// These last as long as the receiver, so they give way to a tile's other notes.
+const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported"];
+const SETTING_WARNINGS = ["settings-not-saved", "rotate-failed", "fallback-failed", "no-osd", ...MODEL_WARNINGS];
 
 /**
  * The newest value, whether or not the screen has confirmed it.

@@ -118,9 +118,13 @@ async function sendSwitch(path, body, said, title) {
 
 // What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
 function correctLines(row) {
-  const keyOf = (line) => JSON.stringify([line.screen, line.set]);
-  const newer = new Map(row?.lines.map((line) => [keyOf(line), line]));
-  lastSwitch.lines = lastSwitch.lines.map((line) => ({ verdict: line.verdict, off: line.off, ...(newer.get(keyOf(line)) || line) }));
+  const newer = groupBy(row?.lines ?? [], (line) => line.screen);
+  // A setting that its device refuses later moves to a line of its own.
+  const isPartOf = (part, line) => line.set ? Boolean(part.set) && Object.keys(part.set).every((key) => key in line.set) : !part.set;
+  lastSwitch.lines = lastSwitch.lines.flatMap((line) => {
+    const parts = newer.get(line.screen)?.filter((part) => isPartOf(part, line)) ?? [];
+    return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict: line.verdict, off: line.off, ...part }));
+  });
 }
 
 onChange((what, row) => {

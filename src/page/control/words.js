@@ -120,7 +120,8 @@ function noteOf(screen) {
   if (fault) {
     return { glyph: fault, text: screen.verdict.label };
   }
-  const [warning] = settingWarnings(screen);
+  const warnings = settingWarnings(screen);
+  const warning = warnings.find(({ code }) => !MODEL_WARNINGS.includes(code));
   if (warning) {
     return { glyph: "failed", text: warning.label };
   }
@@ -129,6 +130,9 @@ function noteOf(screen) {
   }
   if (screen.lock) {
     return { glyph: "locked", text: lockText(screen.lock) };
+  }
+  if (warnings.length > 0) {
+    return { glyph: "failed", text: warnings[0].label };
   }
   if (screen.tile) {
     return { glyph: "wall", text: "Wall: " + tileText(screen.tile) };

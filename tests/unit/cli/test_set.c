@@ -102,6 +102,23 @@ START_TEST(only_the_announcement_of_every_key_confirms)
 }
 END_TEST
 
+START_TEST(a_saved_request_waits_for_the_device_until_its_timeout)
+{
+    for (int responds = 0; responds <= 1; responds++) {
+        ck_assert(start(YK_PRESENCE_LIVE, VOLUME | POWER));
+        yk_peer_set_settings(&peer, &request.settings);
+        peer.traits.is_applying = true;
+        peer.faults = YK_FAULTS(YK_FAULT_DISPLAY_NOT_SWITCHED);
+        ck_assert(!yk_set_request_step(&request, &peer, 2 * YK_SECOND));
+        ck_assert_int_eq(request.outcome, YK_SET_RUNNING);
+        peer.traits.is_applying = !responds;
+        ck_assert((finish(&peer) < request.until) == responds);
+        ck_assert_int_eq(request.outcome, YK_SET_SAVED);
+        ck_assert_int_eq(request.fault, responds ? YK_FAULT_DISPLAY_NOT_SWITCHED : YK_FAULT_NONE);
+    }
+}
+END_TEST
+
 START_TEST(a_newer_different_value_supersedes)
 {
     start(YK_PRESENCE_LIVE, VOLUME | POWER);
@@ -145,6 +162,7 @@ int main(void)
         common_spellings_are_accepted,
         errors_have_the_argument_and_the_remedy,
         only_the_announcement_of_every_key_confirms,
+        a_saved_request_waits_for_the_device_until_its_timeout,
         a_newer_different_value_supersedes,
         unsupported_keys_are_never_sent,
         each_kind_of_silence_has_its_outcome,

@@ -11,8 +11,14 @@ static bool asks_for_source(const struct yk_control *control, const struct yk_as
 static enum yk_off off_while_offline(const struct yk_control *control,
                                      const struct yk_device *screen, enum yk_off announced)
 {
-    enum yk_power power = screen->setting_state.newest.power;
+    const struct yk_setting_state *state = &screen->setting_state;
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &screen->entry.id);
+    enum yk_power power = state->newest.power;
 
+    if (peer != NULL && yk_has_power_fault(peer) &&
+        yk_setting_compare(&state->newest, &state->confirmed, YK_SETTING_POWER) == 0) {
+        return YK_OFF_NO;
+    }
     if (power == YK_POWER_AUTO) {
         return asks_for_source(control, &screen->asked) ||
                        asks_for_source(control, &screen->foreign)

@@ -19,8 +19,11 @@ struct yk_setting_state {
     struct yk_setting_origin origins[YK_SETTING_END];
 
     /* Not saved. */
-    struct yk_switch_line *lines[YK_SETTING_END]; /* that wait for an asked key; may be NULL */
-    struct yk_id sender;                          /* of the last change past control, if heard */
+    struct yk_switch_line *lines[YK_SETTING_END];   /* that wait for an asked key; may be NULL */
+    struct yk_switch_line *watched[YK_SETTING_END]; /* see setting_watch.h; may be NULL */
+    yk_time watched_until;
+    yk_setting_set lost;           /* confirmed earlier, missing now, and not asked for again yet */
+    struct yk_id sender;           /* of the last change past control, if heard */
     yk_time send_at, pause;        /* of the next copy; `send_at` 0: none is scheduled */
     yk_time send_until;            /* copies go on until then, or while a line is open */
     yk_time retry_at, retry_pause; /* of the single copies that answer later announcements */

@@ -71,12 +71,14 @@ struct yk_control {
     yk_time number_at; /* when new devices get their numbers */
 
     struct yk_switch *switches; /* that can still change, oldest first */
+    bool has_revised_switch;    /* see yk_switch_revised */
     json_int_t last_request;
     json_t *outcomes;      /* see yk_control_outcomes */
     struct yk_call *calls; /* that wait for the store, oldest first */
     uint64_t hashing;      /* the ticket of the call whose password is being hashed; 0: none */
 
     struct yk_scheduler *scheduler;
+    bool is_caught_up; /* no run of a schedule is overdue */
     struct yk_alerts *alerts;
     struct yk_preview_service previews;
 

@@ -1,5 +1,7 @@
 #include "control/core/schedules/schedule_report.h"
 
+#include <stdlib.h>
+
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/switch.h"
@@ -186,6 +188,37 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const json_
             yk_control_emit(control, YK_CONTROL_NOTE,
                             json_sprintf("schedule %s ran (%s), but the database cannot record it",
                                          name, text));
+        }
+    }
+}
+
+static void revise(struct yk_control *control, const struct yk_switch *request)
+{
+    const char *serial = NULL;
+    json_t *progress = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULE_RUNS), serial, progress) {
+        if (yk_integer_of(json_object_get(progress, "last"), "request") == request->request) {
+            json_t *answer = json_pack("{s:I, s:o}", "request", request->request, "results",
+                                       yk_switch_answer_results(request));
+
+            yk_report_result(control, strtoll(serial, NULL, 10), answer);
+            json_decref(answer);
+            return;
+        }
+    }
+}
+
+void yk_report_revisions(struct yk_control *control)
+{
+    if (!control->has_revised_switch) {
+        return;
+    }
+    control->has_revised_switch = false;
+    for (struct yk_switch *request = control->switches; request != NULL; request = request->next) {
+        if (request->is_revised) {
+            request->is_revised = false;
+            revise(control, request);
         }
     }
 }

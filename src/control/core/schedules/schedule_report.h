@@ -10,5 +10,7 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
                        yk_local_time due);
 /* `answer` is that of the switch. The schedule may have been deleted meanwhile. */
 void yk_report_result(struct yk_control *control, json_int_t serial, const json_t *answer);
+/* Corrects the last run of a schedule whose switch a device has revised since its answer. */
+void yk_report_revisions(struct yk_control *control);
 /* Updates the note about schedules that cannot run. */
 void yk_report_problems(struct yk_control *control);

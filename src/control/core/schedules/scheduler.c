@@ -204,6 +204,7 @@ static yk_time review(struct yk_control *control)
                      : 60 * YK_MINUTE_MS;
     bool is_delayed = wait_ms <= 0 && !may_run;
 
+    control->is_caught_up = name == NULL || scheduler->zone.count == 0 || (may_run && wait_ms > 0);
     if (is_delayed != scheduler->is_delayed) {
         scheduler->is_delayed = is_delayed;
         show_all(control);
@@ -233,6 +234,7 @@ void yk_scheduler_advance(struct yk_control *control)
         return;
     }
     if (json_object_size(yk_records(control, YK_SCHEDULES)) == 0) {
+        control->is_caught_up = true;
         yk_report_problems(control);
         scheduler->review_at = YK_TIME_NEVER;
         return;
@@ -280,6 +282,7 @@ void yk_scheduler_collect(struct yk_control *control)
         scheduler->running = 0;
         json_decref(answer);
     }
+    yk_report_revisions(control);
     if (needs_review) {
         scheduler->review_at = control->now;
         yk_control_is_due(control, control->now + 1);

@@ -12,6 +12,7 @@
 #include "control/core/switching/replacing.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_sender.h"
+#include "control/core/switching/setting_watch.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
@@ -370,6 +371,7 @@ static void note_settings(struct yk_control *control, struct yk_device *device,
         json_object_set(line->of->row, "past_lock", json_true());
     }
     yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
+    yk_settings_watch(control, device, keys, line);
 }
 
 void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer)

@@ -88,10 +88,17 @@ yk_setting_set yk_add_settings(struct yk_switch *request, const struct yk_device
 
 /* ---- admitting */
 
-/* What a preset gives to a pattern or a room is meant for those of its screens that support it. */
-static yk_setting_set optional_keys(const struct yk_switch_line *line)
+/* What a preset gives to a pattern or a room is meant for those of its screens that support it.
+ * But a receiver lacks power or rotation only because its device has refused them. */
+static yk_setting_set optional_keys(const struct yk_switch_line *line,
+                                    const struct yk_device *screen)
 {
-    return line->of->is_preset ? (yk_setting_set)~line->set->named : 0;
+    yk_setting_set required = line->set->named;
+
+    if (screen->traits.device[0] != 0) {
+        required |= YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_ROTATE);
+    }
+    return line->of->is_preset ? (yk_setting_set)~required : 0;
 }
 
 void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk_device *screen)
@@ -104,7 +111,8 @@ void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk
                          json_string("its version of yoke has no settings; upgrade it"));
     } else {
         yk_switch_decide(
-            line, (keys & optional_keys(line)) == keys ? YK_RESULT_SKIPPED : YK_RESULT_REFUSED,
+            line,
+            (keys & optional_keys(line, screen)) == keys ? YK_RESULT_SKIPPED : YK_RESULT_REFUSED,
             "unsupported", json_sprintf("does not support %s", yk_setting_names(names, keys)));
     }
 }
@@ -147,7 +155,8 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
             json_sprintf("only an admin can set %s", yk_setting_names(names, forbidden)));
     }
     if (screen->has_traits) {
-        yk_setting_set optional = screen->traits.can != 0 ? lacking & optional_keys(line) : 0;
+        yk_setting_set optional =
+            screen->traits.can != 0 ? lacking & optional_keys(line, screen) : 0;
 
         split_unsupported(line, screen, lacking & (yk_setting_set)~optional);
         split_unsupported(line, screen, optional);

@@ -5,6 +5,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_undo.h"
+#include "control/core/switching/setting_watch.h"
 #include "core/site/resend.h"
 
 #define SENDING_MIN YK_SECOND /* for an offline node: until the agents have heard the event */
@@ -41,11 +42,13 @@ static struct yk_switch_line *release(struct yk_setting_state *state, enum yk_se
     return line;
 }
 
-static void settle(struct yk_setting_state *state, yk_setting_set keys, bool are_saved)
+static void settle(struct yk_control *control, struct yk_device *device, yk_setting_set keys,
+                   bool are_saved)
 {
     YK_EACH_SETTING (key, keys) {
-        struct yk_switch_line *line = release(state, key);
+        struct yk_switch_line *line = release(&device->setting_state, key);
 
+        yk_settings_watch(control, device, YK_SETTING_BIT(key), are_saved ? line : NULL);
         if (line != NULL) {
             line->set->overridden |= are_saved ? 0 : YK_SETTING_BIT(key);
             conclude(line);
@@ -114,9 +117,9 @@ static bool review_lines(struct yk_control *control, struct yk_setting_state *st
     return is_open;
 }
 
-void yk_settings_abandon(struct yk_device *device)
+void yk_settings_abandon(struct yk_control *control, struct yk_device *device)
 {
-    settle(&device->setting_state, device->setting_state.asked, false);
+    settle(control, device, YK_SETTINGS_ALL, false);
 }
 
 /* ---- sending */
@@ -169,7 +172,7 @@ void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
 {
     struct yk_setting_state *state = &device->setting_state;
 
-    settle(state, keys, false);
+    settle(control, device, keys, false);
     yk_settings_copy(&state->newest, values, keys);
     state->asked |= keys;
     state->asked_until = control->now + YK_INTENT_CACHE_TTL;
@@ -238,12 +241,13 @@ void yk_settings_submit(struct yk_switch_line *line)
 /* ---- receiving */
 
 /* Takes the values that win over all that we know, and returns their keys. */
-static yk_setting_set learn(struct yk_control *control, struct yk_setting_state *state,
+static yk_setting_set learn(struct yk_control *control, struct yk_device *device,
                             const struct yk_settings *values)
 {
+    struct yk_setting_state *state = &device->setting_state;
     yk_setting_set keys = yk_settings_merge(&state->newest, values);
 
-    settle(state, keys, false);
+    settle(control, device, keys, false);
     YK_EACH_SETTING (key, keys) {
         state->origins[key] = (struct yk_setting_origin){yk_control_next_request(control), 0};
     }
@@ -258,7 +262,7 @@ void yk_settings_overhear(struct yk_control *control, const struct yk_frame *fra
 
     if (yk_set_event_read(frame->as.evt.detail, &id, &values) &&
         (device = yk_table_find(&control->devices, &id)) != NULL &&
-        learn(control, &device->setting_state, &values) != 0) {
+        learn(control, device, &values) != 0) {
         device->setting_state.sender = frame->origin;
         yk_device_changed(control, device);
     }
@@ -290,6 +294,38 @@ static yk_setting_set keys_set_past_control(const struct yk_setting_state *state
     return keys;
 }
 
+/* An order of ours that was given up must not come back with the lost value. */
+static void note_lost(struct yk_setting_state *state, yk_setting_set keys)
+{
+    YK_EACH_SETTING (key, keys & (yk_setting_set)~state->asked) {
+        if (state->origins[key].panel != 0) {
+            yk_setting_copy(&state->newest, &state->confirmed, key);
+        }
+        state->lost |= YK_SETTING_BIT(key);
+    }
+}
+
+/* The values keep their stamps, so a display that has had its order is not switched again. Power
+ * waits for missed schedules, which may replace it. */
+static void restore_lost(struct yk_control *control, struct yk_device *device)
+{
+    struct yk_setting_state *state = &device->setting_state;
+    const struct yk_settings values = state->newest;
+    yk_setting_set keys = state->lost;
+    char names[YK_SETTING_NAMES_MAX];
+
+    if (!control->is_caught_up) {
+        keys &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_POWER);
+    }
+    if (keys != 0) {
+        state->lost &= (yk_setting_set)~keys;
+        yk_settings_enqueue(control, device, &values, keys);
+        yk_control_emit(control, YK_CONTROL_NOTE,
+                        json_sprintf("%s no longer announces its settings; restoring %s",
+                                     yk_device_id(device), yk_setting_names(names, keys)));
+    }
+}
+
 yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_device *device,
                                      const struct yk_peer *peer)
 {
@@ -297,23 +333,31 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
     struct yk_settings announced = yk_peer_settings(peer);
     yk_setting_set asked = state->asked, newer = yk_settings_newer(&announced, &state->confirmed);
     yk_setting_set lost = yk_settings_newer(&state->confirmed, &announced);
-    yk_setting_set unheard = learn(control, state, &announced);
+    yk_setting_set unheard = learn(control, device, &announced);
     yk_setting_set current = (yk_setting_set)~yk_settings_newer(&state->newest, &announced);
     yk_setting_set ours = state->asked & current, unsupported = (yk_setting_set)~peer->traits.can;
+    yk_setting_set restored = state->lost; /* by another agent, if they are current now */
 
+    note_lost(state, lost & YK_LINE_SETTINGS);
+    state->lost &= (yk_setting_set) ~(current | unsupported | state->asked);
     state->confirmed = announced;
     if (unheard != 0) {
         state->sender = yk_id_from(NULL);
     }
+    yk_settings_review_watched(control, device, peer);
     refuse(device, state->asked & unsupported);
-    settle(state, state->asked & ours, true);
+    settle(control, device, state->asked & ours, true);
     if (state->asked != 0) {
         retry(control, state, (newer & asked) != 0);
+    }
+    if (state->lost != 0 && !peer->source.is_two) {
+        restore_lost(control, device);
     }
     state->heard_at = control->now;
     if (newer != 0 || lost != 0 || asked != state->asked) {
         yk_device_changed(control, device);
     }
     yk_settings_advance(control, device);
-    return newer & current & (yk_setting_set)~ours & keys_set_past_control(state);
+    return newer & current & (yk_setting_set) ~(ours | (restored & ~unheard)) &
+           keys_set_past_control(state);
 }

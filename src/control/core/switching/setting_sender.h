@@ -18,10 +18,11 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
 /* Does what is due. */
 void yk_settings_advance(struct yk_control *control, struct yk_device *device);
 /* Gives up all that was asked of a device that is being removed. */
-void yk_settings_abandon(struct yk_device *device);
+void yk_settings_abandon(struct yk_control *control, struct yk_device *device);
 
 /* Handles a `set` event of another sender. */
 void yk_settings_overhear(struct yk_control *control, const struct yk_frame *frame);
-/* Handles an announcement. Returns the keys that it confirms for a sender other than control. */
+/* Handles an announcement, and restores the settings that the node has lost. Returns the keys that
+ * it confirms for a sender other than control. */
 yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_device *device,
                                      const struct yk_peer *peer);

@@ -4,8 +4,10 @@
 
 #include "control/core/model/networks.h"
 #include "control/core/switching/switch_results.h"
+#include "core/wire/times.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
+#include "diagnosis/setting_fault.h"
 #include "diagnosis/wall.h"
 
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
@@ -38,7 +40,10 @@ void yk_switch_free(struct yk_switch *request)
         if (screen != NULL && screen->sent == line) {
             screen->sent = NULL;
         }
-        YK_EACH_SETTING (key, screen != NULL && line->set != NULL ? line->set->open : 0) {
+        YK_EACH_SETTING (key, screen != NULL && line->set != NULL ? line->set->keys : 0) {
+            if (screen->setting_state.watched[key] == line) {
+                screen->setting_state.watched[key] = NULL;
+            }
             if (screen->setting_state.lines[key] == line) {
                 screen->setting_state.lines[key] = NULL;
             }
@@ -190,6 +195,13 @@ void yk_switch_changed(struct yk_switch *request)
     if (request->report_at == YK_TIME_NEVER) {
         request->report_at = request->control->now + REPORT_DELAY;
     }
+}
+
+void yk_switch_revised(struct yk_switch *request)
+{
+    request->is_revised = request->is_answered;
+    request->control->has_revised_switch |= request->is_revised;
+    yk_switch_changed(request);
 }
 
 json_t *yk_lock_view(const struct yk_control *control, const json_t *lock)
@@ -454,6 +466,14 @@ static void answer(struct yk_switch *request)
     request->ticket = 0;
 }
 
+static bool can_answer(const struct yk_switch *request)
+{
+    yk_time wait = yk_earlier(request->timeout, YK_APPLYING_WAIT);
+
+    return request->open == 0 &&
+           (request->applying == 0 || yk_control_is_due(request->control, request->started + wait));
+}
+
 static void publish(struct yk_switch *request)
 {
     struct yk_control *control = request->control;
@@ -462,7 +482,7 @@ static void publish(struct yk_switch *request)
 
     json_object_set_new(row, "lines", yk_switch_results(request, true));
     request->report_at = YK_TIME_NEVER;
-    if (!request->is_answered && (request->open == 0 || control->is_stopping)) {
+    if (!request->is_answered && (can_answer(request) || control->is_stopping)) {
         answer(request);
     }
     if (is_logged) {
@@ -481,12 +501,12 @@ void yk_switches_report(struct yk_control *control)
     for (struct yk_switch **at = &control->switches, *request; (request = *at) != NULL;) {
         bool is_urgent = control->is_stopping
                              ? !request->is_answered || request->report_at != YK_TIME_NEVER
-                             : request->ticket != 0 && request->open == 0;
+                             : request->ticket != 0 && can_answer(request);
 
         if (is_urgent || yk_control_is_due(control, request->report_at)) {
             publish(request);
         }
-        if (request->open == 0 && request->report_at == YK_TIME_NEVER &&
+        if (request->open == 0 && request->ticket == 0 && request->report_at == YK_TIME_NEVER &&
             (request->held == 0 || closed > SWITCHES_MAX)) {
             *at = request->next;
             yk_switch_free(request);

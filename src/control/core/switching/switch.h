@@ -31,6 +31,8 @@ struct yk_line_settings {
     yk_setting_set open;       /* sent and not confirmed */
     yk_setting_set overridden; /* by a later change, before they were confirmed */
     bool has_earlier;          /* it was sent */
+    bool is_applying;          /* saved, but its device has yet to respond */
+    enum yk_fault fault;       /* that keeps the device from following the saved values */
 };
 
 struct yk_switch_line {
@@ -69,6 +71,7 @@ struct yk_switch {
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
     bool is_preset, passes_locks;
+    bool is_revised;     /* see yk_switch_revised */
     bool is_continued;   /* a later step of the same slider has taken over its row */
     json_t *spared;      /* {SCREEN: true} of those that it must not change; may be NULL */
     json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */
@@ -79,6 +82,7 @@ struct yk_switch {
     struct yk_switch_line *lines, **lines_end;
     struct yk_switch_line *buckets[YK_SWITCH_BUCKETS]; /* its lines, hashed by screen */
     size_t open;                                       /* lines without a result */
+    size_t applying;                                   /* lines that delay the answer for a while */
     size_t held;                                       /* lines that their screens point to */
 };
 
@@ -115,6 +119,9 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
                       json_t *text);
 /* Schedules an update of its log row. */
 void yk_switch_changed(struct yk_switch *request);
+/* Likewise, because a device has changed the result of a saved setting. If the switch was answered
+ * already, the scheduler corrects its run at the end of the step. */
+void yk_switch_revised(struct yk_switch *request);
 /* Why a screen cannot get a source. */
 struct yk_objection {
     enum yk_result result;

@@ -29,6 +29,17 @@ static json_t *describe_fault(const struct yk_device *device, enum yk_fault faul
                         address, yk_fault_info(fault)->detail);
 }
 
+void yk_result_add_screen_fault(json_t *result, const struct yk_device *screen, enum yk_fault fault)
+{
+    struct yk_node_verdict verdict = yk_verdict_make(fault, &screen->entry.id, screen->role);
+
+    if (fault != YK_FAULT_NONE) {
+        verdict.is_appliance = screen->traits.device[0] != 0;
+        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
+        json_object_set_new(result, "text", describe_fault(screen, fault));
+    }
+}
+
 void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result)
 {
     const struct yk_control *control = line->of->control;
@@ -150,14 +161,10 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
     if (is_watched && json_object_get(result, "verdict") == NULL) {
         faults = yk_faults_merge(faults, yk_faults_common(peer->faults, YK_DISPLAY_FAULTS));
     }
-    if (yk_faults_any(faults)) {
-        struct yk_node_verdict verdict =
-            yk_verdict_make(yk_faults_next(&faults), &line->screen, screen->role);
-
-        verdict.is_appliance = screen->traits.device[0] != 0;
-        json_object_set_new(result, "verdict", yk_verdict_value(&verdict));
-        json_object_set_new(result, "text", describe_fault(screen, verdict.fault));
+    if (line->set != NULL) {
+        yk_faults_add(&faults, line->set->fault);
     }
+    yk_result_add_screen_fault(result, screen, yk_faults_next(&faults));
     if (off != YK_OFF_NO) {
         json_object_set_new(result, "off", json_string(yk_off_name(off)));
     }

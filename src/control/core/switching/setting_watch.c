@@ -1,0 +1,85 @@
+#include "control/core/switching/setting_watch.h"
+
+#include "control/core/switching/setting_lines.h"
+#include "control/core/switching/switch_results.h"
+#include "diagnosis/setting_fault.h"
+
+#define WATCH_TIME (150 * YK_SECOND) /* an agent tries a display for 2 minutes */
+
+static yk_setting_set watched_keys(const struct yk_device *screen,
+                                   const struct yk_switch_line *line)
+{
+    yk_setting_set keys = 0;
+
+    YK_EACH_SETTING (key, YK_DEVICE_SETTINGS) {
+        keys |= screen->setting_state.watched[key] == line ? YK_SETTING_BIT(key) : 0;
+    }
+    return keys;
+}
+
+/* `line` may be NULL. */
+static void update_applying(const struct yk_device *screen, struct yk_switch_line *line)
+{
+    if (line != NULL) {
+        line->of->applying -= line->set->is_applying;
+        line->set->is_applying =
+            screen->traits.is_applying && (watched_keys(screen, line) & YK_AWAITED_SETTINGS) != 0;
+        line->of->applying += line->set->is_applying;
+    }
+}
+
+void yk_settings_watch(struct yk_control *control, struct yk_device *screen, yk_setting_set keys,
+                       struct yk_switch_line *line)
+{
+    struct yk_setting_state *state = &screen->setting_state;
+
+    YK_EACH_SETTING (key, keys & YK_DEVICE_SETTINGS) {
+        struct yk_switch_line *previous = state->watched[key];
+
+        yk_switch_hold(&state->watched[key], line);
+        update_applying(screen, previous);
+        update_applying(screen, line);
+        state->watched_until = line != NULL ? control->now + WATCH_TIME : state->watched_until;
+    }
+}
+
+/* Returns the fault that the line has now. */
+static enum yk_fault review_fault(struct yk_switch_line *line, const struct yk_device *screen,
+                                  const struct yk_peer *peer)
+{
+    enum yk_fault fault = yk_setting_fault(peer, watched_keys(screen, line));
+
+    if (line->result == YK_RESULT_SAVED && fault != line->set->fault) {
+        line->set->fault = fault;
+        json_decref(line->more);
+        line->more = json_object();
+        yk_result_add_screen_fault(line->more, screen, fault);
+        yk_switch_revised(line->of);
+    }
+    return fault;
+}
+
+void yk_settings_review_watched(struct yk_control *control, struct yk_device *screen,
+                                const struct yk_peer *peer)
+{
+    struct yk_setting_state *state = &screen->setting_state;
+
+    YK_EACH_SETTING (key, YK_DEVICE_SETTINGS) {
+        struct yk_switch_line *line = state->watched[key];
+
+        if (line == NULL) {
+            continue;
+        }
+        update_applying(screen, line);
+        if (control->now >= state->watched_until) {
+            yk_settings_watch(control, screen, YK_SETTING_BIT(key), NULL);
+        } else if (!yk_setting_in(peer->traits.can, key)) {
+            yk_settings_watch(control, screen, YK_SETTING_BIT(key), NULL);
+            yk_settings_decide_unsupported(yk_switch_split(line, YK_SETTING_BIT(key)), screen);
+            yk_switch_revised(line->of);
+        } else if (!peer->traits.is_applying &&
+                   review_fault(line, screen, peer) == YK_FAULT_DEVICE_OFFLINE) {
+            state->watched_until = control->now + WATCH_TIME; /* the command waits for it */
+        }
+    }
+}
