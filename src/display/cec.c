@@ -21,7 +21,7 @@ struct cec {
     struct yk_display_worker worker;
     struct yk_cec_bus bus; /* the worker's */
     struct yk_cec_follower follower;
-    bool was_displaced;        /* the worker's copy, from the start of the request */
+    bool has_selected;         /* since the last ON */
     struct listener *listener; /* NULL: the device is not open */
     char device[PATH_MAX];
 };
@@ -119,8 +119,10 @@ static void run(void *context)
     struct yk_display_result *result = &self->worker.result;
 
     yk_cec_perform(&self->bus);
-    if (self->was_displaced && result->fault == YK_FAULT_NONE) {
+    result->is_input_unverified = true;
+    if (self->bus.is_displaced && result->fault == YK_FAULT_NONE) {
         result->is_on_other_input = true;
+        result->is_on_own_source = self->bus.is_on_tv;
         snprintf(result->text, sizeof result->text, "the TV was switched to another input");
     }
 }
@@ -140,6 +142,12 @@ static void *open_cec(const struct yk_display_settings *settings, const struct y
     return self;
 }
 
+/* Somebody has chosen another input since ours was selected, so selecting it again would undo that. */
+static bool is_overruled(const struct cec *self)
+{
+    return self->has_selected && self->follower.is_displaced && !self->follower.is_on_tv;
+}
+
 static void start(void *context, enum yk_display_request request)
 {
     struct cec *self = context;
@@ -147,11 +155,15 @@ static void start(void *context, enum yk_display_request request)
     if (self->listener == NULL && self->worker.env.notice != NULL) {
         start_listening(self);
     }
-    if (request != YK_REQUEST_READ) {
-        self->follower.is_active = request == YK_REQUEST_ON || request == YK_REQUEST_SELECT;
+    if (request == YK_REQUEST_ON || (request == YK_REQUEST_SELECT && !is_overruled(self))) {
+        self->follower.is_active = true;
         self->follower.is_displaced = false;
+        self->has_selected = request == YK_REQUEST_SELECT;
+    } else if (request == YK_REQUEST_OFF) {
+        self->follower.is_active = false;
     }
-    self->was_displaced = self->follower.is_displaced;
+    self->bus.is_displaced = self->follower.is_displaced;
+    self->bus.is_on_tv = self->follower.is_on_tv;
     yk_display_worker_start(&self->worker, request);
 }
 
@@ -174,7 +186,9 @@ static bool survey(const struct yk_display_settings *settings, struct yk_display
 }
 
 const struct yk_display_ops yk_display_cec = {
-    .advice = "enable CEC and its power control in the TV's menu, and disable its eco standby",
+    .advice = "enable CEC and its power control in the TV's menu, and disable its eco standby; "
+              "some TVs, such as many LG models, never switch off by CEC and need the display type "
+              "\"command\"",
     .open = open_cec,
     .start = start,
     .close = close_cec,

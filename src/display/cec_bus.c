@@ -259,15 +259,22 @@ static bool switch_on(const struct call *call)
            (call->physical == YK_CEC_NO_ADDRESS || become_active_source(call));
 }
 
-/* Some TVs obey only the active source. Becoming it could wake a TV, so that is the second try. */
+/* Some TVs obey only the active source. Becoming it could wake a TV, so that is the second try.
+ * Others never obey, so it is tried once, and not while somebody watches another input. */
 static bool switch_off(const struct call *call)
 {
+    struct yk_cec_bus *bus = call->bus;
     struct cec_msg message;
 
+    if (bus->standby == YK_CEC_STANDBY_SENT && !bus->is_displaced) {
+        if (!become_active_source(call)) {
+            return false;
+        }
+        bus->standby = YK_CEC_STANDBY_SENT_AS_SOURCE;
+    }
     cec_msg_init(&message, call->logical, CEC_LOG_ADDR_TV);
     cec_msg_standby(&message);
-    call->result->is_accepted =
-        (!call->bus->is_standby_ignored || become_active_source(call)) && transmit(call, &message);
+    call->result->is_accepted = transmit(call, &message);
     return call->result->is_accepted;
 }
 
@@ -286,12 +293,28 @@ static void converse(struct call *call, enum yk_display_request request)
         return;
     }
     if (request == YK_REQUEST_SELECT && result->reading == YK_READING_ON) {
-        result->is_accepted = become_active_source(call);
+        result->is_accepted = call->bus->is_displaced || become_active_source(call);
     } else if (request == YK_REQUEST_INSPECT) {
         snprintf(result->text, sizeof result->text, "this host has CEC address %x.%x.%x.%x",
                  call->physical >> 12, call->physical >> 8 & 0xf, call->physical >> 4 & 0xf,
                  call->physical & 0xf);
     }
+}
+
+static enum yk_cec_standby next_standby(enum yk_cec_standby standby,
+                                        enum yk_display_request request,
+                                        enum yk_display_reading reading)
+{
+    if (request == YK_REQUEST_ON || reading == YK_READING_OFF ||
+        reading == YK_READING_TURNING_OFF) {
+        return YK_CEC_STANDBY_UNSENT;
+    }
+    if (standby == YK_CEC_STANDBY_SENT_AS_SOURCE) {
+        return standby;
+    }
+    return reading == YK_READING_ON && (request == YK_REQUEST_OFF || standby == YK_CEC_STANDBY_SENT)
+               ? YK_CEC_STANDBY_SENT
+               : YK_CEC_STANDBY_UNSENT;
 }
 
 void yk_cec_perform(struct yk_cec_bus *bus)
@@ -305,7 +328,5 @@ void yk_cec_perform(struct yk_cec_bus *bus)
         converse(&call, request);
         close(call.fd);
     }
-    bus->is_standby_ignored =
-        call.result->reading == YK_READING_ON &&
-        (request == YK_REQUEST_OFF || (request == YK_REQUEST_READ && bus->is_standby_ignored));
+    bus->standby = next_standby(bus->standby, request, call.result->reading);
 }

@@ -3,11 +3,15 @@
 
 #include "display/worker.h"
 
+/* What a TV has ignored since it was last in standby, or was last switched on. */
+enum yk_cec_standby { YK_CEC_STANDBY_UNSENT, YK_CEC_STANDBY_SENT, YK_CEC_STANDBY_SENT_AS_SOURCE };
+
 struct yk_cec_bus {
     struct yk_display_worker *worker;
     const char *device;
     uint16_t configured_address; /* YK_CEC_NO_ADDRESS: none */
-    bool is_standby_ignored;     /* Standby was sent, and each read since then said "on" */
+    enum yk_cec_standby standby;
+    bool is_displaced, is_on_tv; /* the follower's, from the start of the request */
 };
 
 /* Opens the device without blocking. Returns -1 and a fault in `result` on failure. */

@@ -36,7 +36,11 @@ static void note_route(struct yk_cec_follower *follower, const struct cec_msg *m
                (opcode == CEC_MSG_ROUTING_CHANGE || opcode == CEC_MSG_ROUTING_INFORMATION ||
                 opcode == CEC_MSG_SET_STREAM_PATH)) {
         follower->is_displaced = !leads_to_us(follower, message, at);
+    } else {
+        return;
     }
+    follower->is_on_tv =
+        follower->is_displaced && message->msg[at] == 0 && message->msg[at + 1] == 0;
 }
 
 /* Only a source that the TV has chosen, or that is still selected, may announce itself: anything

@@ -10,6 +10,7 @@ struct yk_cec_follower {
     uint8_t logical;
     bool is_active;    /* the TV shows our input, as far as is known */
     bool is_displaced; /* a message has said that it shows another one */
+    bool is_on_tv;     /* that one is the TV's own source, address 0.0.0.0 */
 };
 
 /* Follows a received message. Returns true if it has filled `reply`. */

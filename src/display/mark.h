@@ -1,9 +1,9 @@
-/* mark.h - keeps a node's yk_power_mark in a file below /run, which a boot removes. */
+/* mark.h - the file format of a yk_power_mark. */
 #pragma once
 
 #include "display/power.h"
 
-/* A missing or damaged file gives a zeroed mark. */
-void yk_power_mark_load(struct yk_power_mark *mark, const char *path);
-/* Returns 0 or an errno. */
-int yk_power_mark_save(const struct yk_power_mark *mark, const char *path);
+/* False, and a zeroed mark, if the file is missing or damaged. */
+bool yk_power_mark_load(struct yk_power_mark *mark, const char *path);
+/* Returns the text of the file, for the caller to free; NULL when memory is short. */
+char *yk_power_mark_encode(const struct yk_power_mark *mark);

@@ -8,6 +8,34 @@
 #define CONCLUSIVE_MISSES 2
 /* A display that acknowledges commands but reports no state gets this many, a grace time apart. */
 #define BLIND_COMMANDS 2
+#define SELECTIONS_MAX 4             /* in one attempt */
+#define SELECT_AGAIN (4 * YK_SECOND) /* Panasonic TVs ignore a selection for their first 3 s */
+#define UPTIME_ROUNDING_S 2
+#define UPTIME_STEP_S 60 /* of the mark, because each change is written to disk */
+
+/* Only "auto" depends on the pairing. */
+static struct yk_power_order relevant_part(const struct yk_power_order *order)
+{
+    bool is_auto = order->power == YK_POWER_AUTO;
+
+    return (struct yk_power_order){order->power, order->stamp, is_auto ? order->pairing : 0,
+                                   is_auto && order->is_paired};
+}
+
+static enum yk_power target_of(const struct yk_power_order *order)
+{
+    return order->power == YK_POWER_ON || order->is_paired ? YK_POWER_ON : YK_POWER_OFF;
+}
+
+/* The state that a display is in, or on its way to; UNSET: not known. */
+static enum yk_power state_of(enum yk_display_reading reading)
+{
+    if (reading == YK_READING_UNKNOWN) {
+        return YK_POWER_UNSET;
+    }
+    return reading == YK_READING_ON || reading == YK_READING_TURNING_ON ? YK_POWER_ON
+                                                                        : YK_POWER_OFF;
+}
 
 static bool order_equal(const struct yk_power_order *a, const struct yk_power_order *b)
 {
@@ -18,7 +46,8 @@ static bool order_equal(const struct yk_power_order *a, const struct yk_power_or
 bool yk_power_mark_equal(const struct yk_power_mark *a, const struct yk_power_mark *b)
 {
     return order_equal(&a->order, &b->order) && a->is_confirmed == b->is_confirmed &&
-           a->expires_at == b->expires_at;
+           a->expires_at == b->expires_at && a->failure == b->failure && a->seen == b->seen &&
+           a->uptime_s == b->uptime_s && a->booted_at == b->booted_at;
 }
 
 static bool is_queued(const struct yk_power_machine *machine, const struct yk_power_order *order)
@@ -107,6 +136,7 @@ static void begin(struct yk_power_machine *machine, enum yk_power target, yk_tim
 
     machine->attempt = (struct yk_power_attempt){.order = machine->order,
                                                  .target = target,
+                                                 .wakes = wakes,
                                                  .accepted = accepted,
                                                  .phase = YK_POWER_SWITCHING,
                                                  .started_at = now,
@@ -120,20 +150,118 @@ static void begin(struct yk_power_machine *machine, enum yk_power target, yk_tim
 /* An earlier run of the agent has carried the order out. */
 static void resume(struct yk_power_machine *machine, enum yk_power target, yk_time now)
 {
-    machine->attempt = (struct yk_power_attempt){.order = machine->order,
-                                                 .target = target,
-                                                 .accepted = 1,
-                                                 .has_reacted = machine->mark.is_confirmed};
+    const struct yk_power_mark *mark = &machine->mark;
+
+    machine->attempt =
+        (struct yk_power_attempt){.order = machine->order,
+                                  .target = target,
+                                  .accepted = 1,
+                                  .has_reacted = mark->is_confirmed,
+                                  .lacks_input = mark->failure == YK_POWER_NO_INPUT,
+                                  .is_overdue = mark->failure != YK_POWER_NO_FAILURE};
     watch_from(machine, now);
 }
 
+/* ---- after a boot */
+
+void yk_power_mark_boot(struct yk_power_mark *mark, const struct yk_power_order *stored,
+                        yk_time now)
+{
+    struct yk_power_order order = relevant_part(stored);
+    bool is_unsent = mark->expires_at != 0;
+
+    if (order.power != YK_POWER_UNSET && !order_equal(&mark->order, &order)) {
+        /* Without any mark, the order is the best guess at the display's last state. */
+        is_unsent = mark->order.power != YK_POWER_UNSET;
+        *mark = (struct yk_power_mark){
+            .order = order, .seen = target_of(&order), .uptime_s = YK_POWER_UPTIME_MAX_S};
+    }
+    mark->expires_at = is_unsent ? now + YK_POWER_QUEUE_LIMIT : 0;
+    mark->booted_at = now;
+}
+
+static void cancel_restore(struct yk_power_machine *machine)
+{
+    machine->restore = (struct yk_power_restore){0};
+    machine->mark.booted_at = 0;
+}
+
+static void plan_restore(struct yk_power_machine *machine)
+{
+    const struct yk_power_mark *mark = &machine->mark;
+    struct yk_power_restore *restore = &machine->restore;
+
+    *restore = (struct yk_power_restore){.target = target_of(&mark->order),
+                                         .at = mark->booted_at + YK_POWER_BOOT_WAIT};
+    if (mark->expires_at != 0) { /* the order was never sent */
+        return;
+    }
+    if (!machine->can_read || mark->seen == YK_POWER_UNSET) {
+        restore->awaits_receiver = true;
+    } else if (mark->failure == YK_POWER_NOT_SWITCHED) { /* nobody chose that state */
+        cancel_restore(machine);
+    } else {
+        restore->target = mark->seen;
+    }
+}
+
+static yk_time restore_deadline(const struct yk_power_machine *machine)
+{
+    return machine->restore.target != YK_POWER_UNSET && !machine->restore.awaits_receiver
+               ? machine->restore.at
+               : YK_TIME_NEVER;
+}
+
+/* The mark keeps `booted_at` until the display accepts a command, so a restart loses nothing. */
+static void start_restore(struct yk_power_machine *machine, yk_time now)
+{
+    enum yk_power target = machine->restore.target;
+    bool is_in_standby = target == YK_POWER_OFF && machine->silences > 0;
+
+    if (machine->mark.expires_at == 0 &&
+        (is_in_standby || now >= machine->mark.booted_at + YK_POWER_QUEUE_LIMIT)) {
+        cancel_restore(machine);
+        return;
+    }
+    machine->restore = (struct yk_power_restore){0};
+    begin(machine, target, now);
+    machine->attempt.is_restore = true;
+}
+
+void yk_power_postpone_restore(struct yk_power_machine *machine, yk_time now)
+{
+    if (machine->restore.target != YK_POWER_UNSET) {
+        machine->restore.at =
+            yk_earlier(now + YK_POWER_BOOT_WAIT, machine->mark.booted_at + YK_POWER_BOOT_WAIT_MAX);
+    }
+}
+
+/* A receiver that kept running has gained at least the time since the host booted. */
+void yk_power_receiver_seen(struct yk_power_machine *machine, uint32_t uptime_s, yk_time now)
+{
+    struct yk_power_mark *mark = &machine->mark;
+
+    if (machine->restore.awaits_receiver) {
+        uint64_t unbroken_s = mark->uptime_s + (now - mark->booted_at) / YK_SECOND;
+
+        machine->restore.awaits_receiver = false;
+        if ((uint64_t)uptime_s + UPTIME_ROUNDING_S >= unbroken_s) {
+            cancel_restore(machine);
+        }
+    }
+    if (mark->booted_at == 0) {
+        mark->uptime_s = uptime_s < YK_POWER_UPTIME_MAX_S ? uptime_s - uptime_s % UPTIME_STEP_S
+                                                          : YK_POWER_UPTIME_MAX_S;
+    }
+}
+
+/* ---- a new order */
+
 bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order *order, yk_time now)
 {
-    bool is_auto = order->power == YK_POWER_AUTO;
-    struct yk_power_order fresh = {order->power, order->stamp, is_auto ? order->pairing : 0,
-                                   is_auto && order->is_paired};
-    enum yk_power target =
-        fresh.power == YK_POWER_ON || fresh.is_paired ? YK_POWER_ON : YK_POWER_OFF;
+    struct yk_power_order fresh = relevant_part(order);
+    enum yk_power target = target_of(&fresh);
+    bool is_marked = order_equal(&machine->mark.order, &fresh);
     bool was_queued = is_queued(machine, &fresh); /* by an earlier run, whose queue is lost */
 
     if (order_equal(&machine->order, &fresh)) {
@@ -141,14 +269,20 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
     }
     machine->order = fresh;
     machine->off_at = YK_TIME_NEVER;
+    if (!is_marked) {
+        cancel_restore(machine);
+    }
     if (fresh.power == YK_POWER_UNSET) {
         machine->attempt = (struct yk_power_attempt){0};
         machine->is_stale = true;
         forget_display(machine);
         watch_from(machine, YK_TIME_NEVER);
-    } else if (order_equal(&machine->mark.order, &fresh) && !was_queued) {
+    } else if (machine->mark.booted_at != 0) {
         resume(machine, target, now);
-    } else if (is_auto && !fresh.is_paired && !was_queued) {
+        plan_restore(machine);
+    } else if (is_marked && !was_queued) {
+        resume(machine, target, now);
+    } else if (fresh.power == YK_POWER_AUTO && !fresh.is_paired && !was_queued) {
         machine->off_at = now + YK_POWER_AUTO_DELAY;
         watch_from(machine, now);
     } else {
@@ -161,8 +295,25 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
 
 static void set_mark(struct yk_power_machine *machine)
 {
-    machine->mark = (struct yk_power_mark){.order = machine->attempt.order,
-                                           .is_confirmed = machine->attempt.has_reacted};
+    const struct yk_power_attempt *attempt = &machine->attempt;
+    struct yk_power_mark *mark = &machine->mark;
+
+    assert(machine->restore.target == YK_POWER_UNSET);
+    if (!order_equal(&mark->order, &attempt->order)) {
+        *mark = (struct yk_power_mark){.order = attempt->order, .uptime_s = mark->uptime_s};
+    }
+    mark->is_confirmed |= attempt->has_reacted;
+    mark->expires_at = mark->booted_at = 0;
+    mark->failure = !attempt->is_overdue || is_asleep(machine) ? YK_POWER_NO_FAILURE
+                    : attempt->lacks_input                     ? YK_POWER_NO_INPUT
+                                                               : YK_POWER_NOT_SWITCHED;
+    if (attempt->has_reacted && machine->reading != YK_READING_UNKNOWN) {
+        mark->seen = state_of(machine->reading);
+    } else if (is_asleep(machine)) {
+        mark->seen = YK_POWER_OFF;
+    } else if (machine->silences >= CONCLUSIVE_MISSES && mark->seen == YK_POWER_ON) {
+        mark->seen = YK_POWER_UNSET; /* somebody may have put it in standby */
+    }
 }
 
 static void end_attempt(struct yk_power_machine *machine, bool is_overdue, yk_time now)
@@ -171,6 +322,13 @@ static void end_attempt(struct yk_power_machine *machine, bool is_overdue, yk_ti
     machine->attempt.is_overdue = is_overdue;
     set_mark(machine);
     watch_from(machine, now + (is_approaching(machine) ? YK_POWER_CHECK : YK_POWER_POLL));
+    if (machine->attempt.target != target_of(&machine->attempt.order)) {
+        /* It restored the choice of a remote control. What follows is judged by the order. */
+        machine->attempt.target = target_of(&machine->attempt.order);
+        machine->attempt.has_reacted = machine->mark.is_confirmed;
+        machine->attempt.lacks_input = false;
+        machine->attempt.starting_until = 0;
+    }
 }
 
 /* After a command that was not accepted: 2, 4, 8, then 10 s. */
@@ -228,6 +386,9 @@ enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time 
         machine->off_at = YK_TIME_NEVER;
         begin(machine, YK_POWER_OFF, now);
     }
+    if (now >= restore_deadline(machine)) {
+        start_restore(machine, now);
+    }
     if (now >= limit_of(&machine->attempt)) {
         end_attempt(machine, true, now);
     }
@@ -242,7 +403,9 @@ enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time 
 
 yk_time yk_power_deadline(const struct yk_power_machine *machine)
 {
-    return yk_earlier(yk_earlier(machine->off_at, limit_of(&machine->attempt)),
+    yk_time next_attempt = yk_earlier(machine->off_at, restore_deadline(machine));
+
+    return yk_earlier(yk_earlier(next_attempt, limit_of(&machine->attempt)),
                       machine->in_flight == YK_REQUEST_NONE ? machine->next_at : YK_TIME_NEVER);
 }
 
@@ -255,6 +418,15 @@ yk_time yk_power_expiry(const struct yk_power_machine *machine, yk_time now)
 void yk_power_dequeued(struct yk_power_machine *machine)
 {
     machine->mark.expires_at = 0;
+}
+
+/* While a new order waits, the failure is that of the previous one. */
+void yk_power_driver_failed(struct yk_power_machine *machine, enum yk_power_failure failure)
+{
+    if (machine->attempt.phase == YK_POWER_WATCHING && machine->attempt.target != YK_POWER_UNSET) {
+        machine->attempt.is_overdue = true;
+        machine->mark.failure = failure;
+    }
 }
 
 void yk_power_notice(struct yk_power_machine *machine, yk_time now)
@@ -284,18 +456,55 @@ static void record(struct yk_power_machine *machine, const struct yk_display_res
     }
 }
 
-static void after_watching(struct yk_power_machine *machine, yk_time now)
+/* Some TVs return to their own source while they start, and others miss an early selection. Any
+ * other input is a person's choice. */
+static bool needs_selecting_again(const struct yk_power_machine *machine,
+                                  const struct yk_display_result *result, yk_time now)
+{
+    const struct yk_power_attempt *attempt = &machine->attempt;
+
+    if (now >= attempt->starting_until || attempt->selections == SELECTIONS_MAX ||
+        result->reading != YK_READING_ON || !order_equal(&attempt->order, &machine->order)) {
+        return false;
+    }
+    return result->is_on_other_input ? result->is_on_own_source
+                                     : result->is_input_unverified && attempt->selections == 1;
+}
+
+static void note_reading(struct yk_power_machine *machine)
 {
     struct yk_power_attempt *attempt = &machine->attempt;
-    bool is_first_error =
-        machine->error == YK_FAULT_DISPLAY_UNREACHABLE && !is_unreachable(machine);
+    enum yk_power state = state_of(machine->reading);
 
+    if (machine->restore.target != YK_POWER_UNSET && machine->mark.expires_at == 0 &&
+        state != YK_POWER_UNSET &&
+        (state == machine->restore.target || machine->restore.awaits_receiver)) {
+        cancel_restore(machine);
+    }
+    if (machine->restore.target != YK_POWER_UNSET || attempt->target == YK_POWER_UNSET) {
+        return;
+    }
     if (is_at_target(machine)) {
         attempt->is_overdue = attempt->lacks_input;
         attempt->has_reacted = true;
-        set_mark(machine);
+    } else if (!attempt->has_reacted && is_opposed(machine)) { /* a restart cut the attempt short */
+        attempt->is_overdue = true;
     }
-    if (machine->reading == YK_READING_TURNING_ON || machine->reading == YK_READING_TURNING_OFF) {
+    set_mark(machine);
+}
+
+static void after_watching(struct yk_power_machine *machine, const struct yk_display_result *result,
+                           yk_time now)
+{
+    bool is_first_error =
+        machine->error == YK_FAULT_DISPLAY_UNREACHABLE && !is_unreachable(machine);
+
+    note_reading(machine);
+    if (needs_selecting_again(machine, result, now)) {
+        machine->attempt.phase = YK_POWER_SELECTING;
+        machine->next_at = now;
+    } else if (machine->reading == YK_READING_TURNING_ON ||
+               machine->reading == YK_READING_TURNING_OFF) {
         watch_from(machine, now + YK_POWER_RETRY);
     } else {
         watch_from(machine, now + (is_first_error ? YK_POWER_CHECK : YK_POWER_POLL));
@@ -310,13 +519,15 @@ static void after_switching(struct yk_power_machine *machine, yk_time now)
 
     attempt->has_reacted |=
         is_asleep(machine) || (is_trusted && (is_at_target(machine) || is_approaching(machine)));
-    if (attempt->accepted > 0 || attempt->has_reacted) {
-        set_mark(machine);
-    }
+    attempt->wakes |= machine->reading != YK_READING_ON;
     if (is_trusted && is_at_target(machine) && attempt->target == YK_POWER_ON) {
         attempt->phase = YK_POWER_SELECTING;
         attempt->lacks_input = true;
         attempt->is_overdue = false;
+        if (attempt->wakes) {
+            attempt->starting_until =
+                yk_earlier(now + YK_POWER_START_UP, limit_of(attempt) - YK_POWER_RETRY);
+        }
         machine->next_at = now;
     } else if ((is_trusted && is_at_target(machine)) || is_overridden || is_asleep(machine) ||
                (!machine->can_read && attempt->accepted > 0)) {
@@ -327,14 +538,23 @@ static void after_switching(struct yk_power_machine *machine, yk_time now)
         attempt->is_overdue |= now >= attempt->started_at + YK_POWER_GRACE && !attempt->has_reacted;
         machine->next_at = now + (only_retries ? backoff(attempt) : YK_POWER_CHECK);
     }
+    if (attempt->phase != YK_POWER_WATCHING && (attempt->accepted > 0 || attempt->has_reacted)) {
+        set_mark(machine);
+    }
 }
 
-static void after_selecting(struct yk_power_machine *machine, bool is_accepted, yk_time now)
+static void after_selecting(struct yk_power_machine *machine,
+                            const struct yk_display_result *result, yk_time now)
 {
-    if (is_accepted || is_opposed(machine)) {
+    if (result->is_accepted || is_opposed(machine)) {
         machine->attempt.lacks_input = false;
+        machine->attempt.selections++;
         end_attempt(machine, false, now);
+        if (needs_selecting_again(machine, result, now)) {
+            watch_from(machine, now + SELECT_AGAIN);
+        }
     } else {
+        set_mark(machine);
         machine->next_at = now + (machine->attempt.is_overdue ? YK_POWER_RETRY : YK_POWER_CHECK);
     }
 }
@@ -358,13 +578,13 @@ void yk_power_done(struct yk_power_machine *machine, const struct yk_display_res
     }
     switch (machine->attempt.phase) {
     case YK_POWER_WATCHING:
-        after_watching(machine, now);
+        after_watching(machine, result, now);
         break;
     case YK_POWER_SWITCHING:
         after_switching(machine, now);
         break;
     case YK_POWER_SELECTING:
-        after_selecting(machine, result->is_accepted, now);
+        after_selecting(machine, result, now);
         break;
     }
     if (result->is_queued) {
@@ -389,7 +609,8 @@ enum yk_fault yk_power_fault(const struct yk_power_machine *machine)
         return machine->error;
     }
     if (attempt->is_overdue && !is_asleep(machine)) {
-        return YK_FAULT_DISPLAY_NOT_SWITCHED;
+        return machine->mark.failure == YK_POWER_UNSUPPORTED ? YK_FAULT_POWER_UNSUPPORTED
+                                                             : YK_FAULT_DISPLAY_NOT_SWITCHED;
     }
     return attempt->phase == YK_POWER_WATCHING && attempt->target == YK_POWER_ON &&
                    is_at_target(machine) && machine->is_on_other_input
@@ -413,6 +634,17 @@ enum yk_display yk_power_state(const struct yk_power_machine *machine)
         return YK_DISPLAY_CHANGING;
     }
     return states[machine->reading];
+}
+
+bool yk_power_is_undelivered(const struct yk_power_machine *machine)
+{
+    const struct yk_power_attempt *attempt = &machine->attempt;
+
+    if (attempt->phase == YK_POWER_SWITCHING) {
+        return attempt->accepted == 0 && !attempt->has_reacted &&
+               yk_power_fault(machine) == YK_FAULT_NONE;
+    }
+    return is_queued(machine, &machine->order) && machine->restore.target == YK_POWER_UNSET;
 }
 
 bool yk_power_is_off(const struct yk_power_machine *machine)

@@ -1,7 +1,8 @@
 /* power.h - decides when a display is switched and when it is read. No I/O, no clock (ADR 50).
  *
  * Each new order starts one attempt: SWITCHING until the state is read back, then SELECTING the
- * input. Outside an attempt the display is only read, so a remote control has the last word. */
+ * input. Outside an attempt the display is only read, so a remote control has the last word. After
+ * a boot, one attempt may restore the state in which the display was last seen. */
 #pragma once
 
 #include "core/node/rng.h"
@@ -16,7 +17,14 @@
 #define YK_POWER_LIMIT (120 * YK_SECOND)     /* of an attempt */
 #define YK_POWER_POLL (30 * YK_SECOND)       /* between reads at other times */
 #define YK_POWER_AUTO_DELAY (60 * YK_SECOND) /* auto: from unpairing to off */
-#define YK_POWER_QUEUE_LIMIT YK_HOUR /* how long a driver may hold a command for its device */
+#define YK_POWER_QUEUE_LIMIT YK_HOUR       /* how long a driver may hold a command for its device */
+#define YK_POWER_START_UP (30 * YK_SECOND) /* a TV that was just woken may lose its input */
+/* From a boot, or the return of the network, until a display is restored. The control server waits
+ * up to 90 s before it runs a missed schedule, and may boot more slowly than this host. */
+#define YK_POWER_BOOT_WAIT (150 * YK_SECOND)
+#define YK_POWER_BOOT_WAIT_MAX (600 * YK_SECOND) /* on a host without a network */
+/* A receiver that has run for this much longer than the agent did not restart with the host. */
+#define YK_POWER_UPTIME_MAX_S 600
 
 /* The power setting, and the pairing that "auto" follows. */
 struct yk_power_order {
@@ -26,11 +34,30 @@ struct yk_power_order {
     bool is_paired;
 };
 
-/* The last order that was carried out or queued. It outlives the agent, but not the boot. */
+enum yk_power_failure {
+    YK_POWER_NO_FAILURE,
+    YK_POWER_NOT_SWITCHED,
+    YK_POWER_NO_INPUT,   /* it is on, but has not selected our input */
+    YK_POWER_UNSUPPORTED /* the receiver's model has no CEC */
+};
+
+/* The last order that was carried out or queued, and what came of it. It outlives the agent and
+ * the boot; see mark_store.h. */
 struct yk_power_mark {
     struct yk_power_order order;
     bool is_confirmed;  /* the display was seen to follow it */
     yk_time expires_at; /* while the command is queued; otherwise 0 */
+    enum yk_power_failure failure;
+    enum yk_power seen; /* ON or OFF, as last read after the order; UNSET: not known */
+    uint32_t uptime_s;  /* of the receiver, as last read; at most YK_POWER_UPTIME_MAX_S */
+    yk_time booted_at;  /* while the display may have to be restored after a boot; otherwise 0 */
+};
+
+/* What is to be done after a boot. */
+struct yk_power_restore {
+    enum yk_power target; /* UNSET: nothing */
+    yk_time at;
+    bool awaits_receiver; /* it is done only if the receiver has restarted too */
 };
 
 enum yk_power_phase { YK_POWER_WATCHING, YK_POWER_SWITCHING, YK_POWER_SELECTING };
@@ -40,8 +67,11 @@ struct yk_power_attempt {
     enum yk_power target; /* ON or OFF; UNSET before the first attempt */
     enum yk_power_phase phase;
     yk_time started_at, commanded_at;
-    yk_time trusted_at; /* until then, readings may still reflect the previous attempt */
-    unsigned commands, accepted;
+    yk_time trusted_at;     /* until then, readings may still reflect the previous attempt */
+    yk_time starting_until; /* until then, the input may be selected again */
+    unsigned commands, accepted, selections;
+    bool is_restore;
+    bool wakes; /* the display was not known to be on */
     bool is_last_accepted;
     bool has_reacted; /* the display was read at the target, or on its way there */
     bool lacks_input; /* it is on, and our input is not selected yet */
@@ -54,6 +84,7 @@ struct yk_power_machine {
     struct yk_power_order order;
     struct yk_power_mark mark;
     struct yk_power_attempt attempt;
+    struct yk_power_restore restore;
     yk_time off_at, next_at, finished_at;
     enum yk_display_request in_flight;
     bool is_stale; /* the request in flight belongs to an earlier order */
@@ -64,7 +95,10 @@ struct yk_power_machine {
     unsigned silences;   /* consecutive results without a state or a definite failure */
 };
 
-/* `mark` is zeroed after a boot. */
+/* Adapts a mark from an earlier boot, which is zeroed if there is none. `stored` is the order that
+ * the node had at its start, and `now` the time of that start. */
+void yk_power_mark_boot(struct yk_power_mark *mark, const struct yk_power_order *stored,
+                        yk_time now);
 void yk_power_init(struct yk_power_machine *machine, const struct yk_power_mark *mark,
                    uint64_t seed);
 /* The type of control was chosen or replaced. A request in flight will not be answered. */
@@ -81,6 +115,12 @@ void yk_power_done(struct yk_power_machine *machine, const struct yk_display_res
 yk_time yk_power_expiry(const struct yk_power_machine *machine, yk_time now);
 /* The driver has sent the queued command, or has given up. */
 void yk_power_dequeued(struct yk_power_machine *machine);
+/* The driver reports that its last command has failed. */
+void yk_power_driver_failed(struct yk_power_machine *machine, enum yk_power_failure failure);
+/* Passes the receiver's present uptime; UINT32_MAX if it does not tell. */
+void yk_power_receiver_seen(struct yk_power_machine *machine, uint32_t uptime_s, yk_time now);
+/* The host has no network, so a missed schedule cannot arrive yet. */
+void yk_power_postpone_restore(struct yk_power_machine *machine, yk_time now);
 /* The display hinted at a change: reads it soon. */
 void yk_power_notice(struct yk_power_machine *machine, yk_time now);
 /* When yk_power_next has to be called; YK_TIME_NEVER if only another input can change anything. */
@@ -88,6 +128,8 @@ yk_time yk_power_deadline(const struct yk_power_machine *machine);
 
 enum yk_display yk_power_state(const struct yk_power_machine *machine);
 enum yk_fault yk_power_fault(const struct yk_power_machine *machine);
+/* True from a new order until the display or appliance has accepted its command, or has failed. */
+bool yk_power_is_undelivered(const struct yk_power_machine *machine);
 /* True while the screen is meant to be off and nobody has switched the display on again. */
 bool yk_power_is_off(const struct yk_power_machine *machine);
 bool yk_power_mark_equal(const struct yk_power_mark *a, const struct yk_power_mark *b);

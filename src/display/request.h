@@ -28,6 +28,8 @@ struct yk_display_result {
     bool is_queued;   /* accepted by a driver, which has yet to send it */
     enum yk_display_reading reading;
     bool is_on_other_input;         /* READ only; `text` then says which one */
+    bool is_on_own_source;          /* that input is the TV's own tuner or home screen */
+    bool is_input_unverified;       /* the type cannot read the input back */
     enum yk_fault fault;            /* none, or one of YK_FAULT_DISPLAY_* */
     char text[YK_DISPLAY_TEXT_MAX]; /* with a fault: "cause; remedy" */
 };

@@ -83,6 +83,8 @@ struct yk_driver_traits {
     struct yk_traits traits; /* except `showing`, and the name in `can`, which the shell adds */
     bool is_on_fallback;     /* the player has been given the media of `stand_by` */
     yk_faults faults;        /* that do not affect the route, and so are in no report */
+    uint32_t uptime_s;       /* of its device; UINT32_MAX: the device does not tell */
+    yk_time uptime_at;       /* when that was read (uv_hrtime); 0: never */
 };
 
 /* How a screen presents its picture and sound. */

@@ -114,7 +114,7 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_ON_UNDO:
             break;
         case YK_STEP_FORGET:
-            yk_print(stdout, "rm -f %s{,.device,.lock,.settings,.usbip}", step->what);
+            yk_print(stdout, "rm -f %s{,.device,.display,.lock,.settings,.usbip}", step->what);
             break;
         case YK_STEP_DELETE:
             yk_print(stdout, "rm -d %s", step->what);
@@ -290,10 +290,11 @@ static bool write_record(const char *path, const char *text, struct yk_refusal *
     return good;
 }
 
-/* With the lock, the settings, record and journal that its agent has made beside it. */
+/* With the files that its agent has made beside it. */
 static bool remove_state(const char *state, struct yk_refusal *why)
 {
-    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".lock", ""};
+    static const char *const endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings",
+                                          ".display",         ".lock",  ""};
     char path[YK_PATH_MAX + sizeof ".settings"];
     bool good = true;
 

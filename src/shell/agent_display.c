@@ -6,13 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/owner.h"
+#include "diagnosis/verdict.h"
 #include "display/display.h"
-#include "display/mark.h"
 #include "service/log.h"
 #include "shell/agent_internal.h"
-
-#define MARK_PATH YK_STATUS_DIRECTORY "/%s.display"
+#include "shell/mark_store.h"
 
 struct yk_display_control {
     uv_timer_t timer; /* first: its close frees the struct */
@@ -20,11 +18,12 @@ struct yk_display_control {
     struct yk_power_machine machine;
     const struct yk_display_ops *ops;
     void *self; /* NULL while nothing may touch the display */
-    char mark_path[sizeof MARK_PATH + YK_ID_MAX];
-    struct yk_power_mark saved_mark;
+    struct yk_mark_store *marks;
+    yk_time uptime_at; /* when the driver read the last uptime that the machine was given */
     char cause[YK_DISPLAY_TEXT_MAX]; /* of the last result; "": it had no fault */
     enum yk_fault logged_fault;
     enum yk_display_reading logged_reading;
+    yk_time logged_restore_at; /* the start of the last attempt that was logged as a restore */
 };
 
 static struct yk_display_settings settings_of(const struct yk_agent_node *node)
@@ -38,26 +37,6 @@ static struct yk_display_settings settings_of(const struct yk_agent_node *node)
     return settings;
 }
 
-static void save_mark(struct yk_display_control *control)
-{
-    int error;
-
-    if (yk_power_mark_equal(&control->saved_mark, &control->machine.mark)) {
-        return;
-    }
-    control->saved_mark = control->machine.mark;
-    yk_owner_begin();
-    error = yk_power_mark_save(&control->saved_mark, control->mark_path);
-    yk_owner_end();
-    if (error != 0) {
-        yk_log_from(
-            &control->node->log, YK_LOG_WARNING,
-            "display: cannot write %s: %s; until that directory is writable, restarting the "
-            "agent switches the display again",
-            control->mark_path, strerror(error));
-    }
-}
-
 static void log_changes(struct yk_display_control *control)
 {
     const struct yk_power_machine *machine = &control->machine;
@@ -68,8 +47,14 @@ static void log_changes(struct yk_display_control *control)
         yk_log_from(&control->node->log, YK_LOG_INFO, "display: reports that it is %s", reading);
     }
     control->logged_reading = machine->reading;
-    if (fault == control->logged_fault) {
-        return;
+    if (machine->attempt.is_restore && machine->attempt.started_at != control->logged_restore_at) {
+        control->logged_restore_at = machine->attempt.started_at;
+        yk_log_from(&control->node->log, YK_LOG_INFO,
+                    "display: switching it %s, to restore its state from before the boot",
+                    machine->attempt.target == YK_POWER_ON ? "on" : "off");
+    }
+    if (fault == control->logged_fault || fault == YK_FAULT_POWER_UNSUPPORTED) {
+        return; /* the driver logs what its model lacks */
     }
     if (fault == YK_FAULT_NONE) {
         yk_log_from(&control->node->log, YK_LOG_INFO, "display: %s is cleared",
@@ -94,7 +79,7 @@ static void settle(struct yk_display_control *control)
 {
     yk_time deadline = yk_power_deadline(&control->machine), now = uv_hrtime();
 
-    save_mark(control);
+    yk_mark_store_save(control->marks, &control->machine.mark);
     log_changes(control);
     if (deadline == YK_TIME_NEVER) {
         uv_timer_stop(&control->timer);
@@ -108,9 +93,11 @@ static void settle(struct yk_display_control *control)
 static void on_done(void *owner, const struct yk_display_result *result)
 {
     struct yk_display_control *control = owner;
+    bool is_wrong_input =
+        result->is_on_other_input && control->machine.attempt.target == YK_POWER_ON;
 
     snprintf(control->cause, sizeof control->cause, "%s",
-             result->fault != YK_FAULT_NONE || result->is_on_other_input ? result->text : "");
+             result->fault != YK_FAULT_NONE || is_wrong_input ? result->text : "");
     yk_power_done(&control->machine, result, uv_hrtime());
     settle(control);
     control->node->settings.wake(control->node);
@@ -140,7 +127,8 @@ static void on_driver_power_done(void *owner)
 
     if (control != NULL) {
         yk_power_dequeued(&control->machine);
-        save_mark(control);
+        yk_mark_store_save(control->marks, &control->machine.mark);
+        uv_timer_start(&control->timer, on_due, 0, 0); /* announces the result */
     }
 }
 
@@ -193,25 +181,33 @@ static void reconnect(struct yk_display_control *control)
     yk_power_connect(&control->machine, yk_display_can_read(&settings), uv_hrtime());
 }
 
-static struct yk_display_control *new_control(struct yk_agent_node *node)
+/* `stored` is the order that the node had at its start. */
+static struct yk_display_control *new_control(struct yk_agent_node *node,
+                                              const struct yk_power_order *stored)
 {
+    struct yk_power_mark mark;
     struct yk_refusal why;
+    bool has_booted;
     uint64_t seed;
     struct yk_display_control *control =
         yk_random(&seed, sizeof seed, &why) ? yk_new(sizeof *control, &why) : NULL;
 
-    if (control == NULL) {
+    if (control != NULL) {
+        control->marks = yk_mark_store_open(&node->agent->loop, node->config, &node->log, &mark,
+                                            &has_booted, &why);
+    }
+    if (control == NULL || control->marks == NULL) {
         yk_log_from(&node->log, YK_LOG_ERROR, "display: %s", why.text);
+        free(control);
         return NULL;
+    }
+    if (has_booted) {
+        yk_power_mark_boot(&mark, stored, node->agent->started);
     }
     control->node = node;
     uv_timer_init(&node->agent->loop, &control->timer);
     control->timer.data = control;
-    snprintf(control->mark_path, sizeof control->mark_path, MARK_PATH, node->config->id.text);
-    yk_owner_begin();
-    yk_power_mark_load(&control->saved_mark, control->mark_path);
-    yk_owner_end();
-    yk_power_init(&control->machine, &control->saved_mark, seed);
+    yk_power_init(&control->machine, &mark, seed);
     reconnect(control);
     return control;
 }
@@ -224,7 +220,9 @@ static void follow(struct yk_agent_node *node, const struct yk_settings *setting
     struct yk_agent_display *display = &node->display;
 
     if (display->is_open && display->control == NULL && order.power != YK_POWER_UNSET) {
-        display->control = new_control(node);
+        bool is_stored = order.stamp == node->settings.loaded.stamps[YK_SETTING_POWER];
+
+        display->control = new_control(node, is_stored ? &order : &(struct yk_power_order){0});
     }
     if (display->control != NULL && yk_power_set(&display->control->machine, &order, uv_hrtime())) {
         if (order.power == YK_POWER_UNSET) {
@@ -251,6 +249,7 @@ void yk_agent_display_close(struct yk_agent_node *node)
 {
     if (node->display.control != NULL) {
         disconnect(node->display.control);
+        yk_mark_store_close(node->display.control->marks);
         uv_close((uv_handle_t *)&node->display.control->timer, free_control);
     }
     json_decref(node->display.config);
@@ -281,6 +280,51 @@ void yk_agent_display_reload(struct yk_agent_node *node, const json_t *document)
 void yk_agent_display_update(struct yk_agent_node *node, const struct yk_node_view *view)
 {
     follow(node, view->settings, view->pairing);
+    node->display.unsaved = node->settings.save_failure[0] == '\0'
+                                ? yk_settings_newer(view->received, view->settings)
+                                : 0;
+}
+
+void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver_traits *driver)
+{
+    struct yk_display_control *control = node->display.control;
+    struct yk_power_mark before;
+
+    if (control == NULL) {
+        return;
+    }
+    before = control->machine.mark;
+    if (before.booted_at != 0 && node->agent->group.join.problem[0] != '\0') {
+        yk_power_postpone_restore(&control->machine, uv_hrtime());
+    }
+    if (yk_faults_has(driver->faults, YK_FAULT_POWER_UNSUPPORTED)) {
+        yk_power_driver_failed(&control->machine, YK_POWER_UNSUPPORTED);
+    } else if (yk_faults_has(driver->faults, YK_FAULT_DISPLAY_NOT_SWITCHED)) {
+        yk_power_driver_failed(&control->machine, YK_POWER_NOT_SWITCHED);
+    }
+    if (driver->uptime_at != control->uptime_at) {
+        control->uptime_at = driver->uptime_at;
+        yk_power_receiver_seen(&control->machine, driver->uptime_s, driver->uptime_at);
+        settle(control);
+    } else if (before.failure != control->machine.mark.failure) {
+        settle(control);
+    }
+}
+
+/* This begins before a value is saved, so the announcement that confirms it already tells its
+ * sender to wait for the device. A command for an appliance with a fault may wait for an hour. */
+static bool is_applying(const struct yk_agent_node *node, const struct yk_driver_traits *driver)
+{
+    const struct yk_agent_display *display = &node->display;
+    bool is_appliance = node->host.ops->set_power != NULL;
+
+    if ((display->config == NULL && !is_appliance) ||
+        yk_faults_any(yk_faults_common(driver->faults, YK_DEVICE_FAULTS))) {
+        return false;
+    }
+    return driver->traits.is_applying || yk_setting_in(display->unsaved, YK_SETTING_POWER) ||
+           (is_appliance && yk_setting_in(display->unsaved, YK_SETTING_ROTATE)) ||
+           (display->control != NULL && yk_power_is_undelivered(&display->control->machine));
 }
 
 void yk_agent_display_adjust(const struct yk_agent_node *node, struct yk_presentation *output)
@@ -295,6 +339,7 @@ void yk_agent_display_describe(const struct yk_agent_node *node, struct yk_drive
 {
     const struct yk_display_control *control = node->display.control;
 
+    out->traits.is_applying = is_applying(node, out);
     if (node->display.config != NULL) {
         out->traits.can |= YK_SETTING_BIT(YK_SETTING_POWER);
         out->traits.display = control != NULL ? yk_power_state(&control->machine) : YK_DISPLAY_NONE;

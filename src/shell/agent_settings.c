@@ -151,6 +151,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     if (node->host.ops->describe != NULL) {
         node->host.ops->describe(node->host.self, &now);
     }
+    yk_agent_display_observe(node, &now);
     yk_agent_display_describe(node, &now);
     now.traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
     now.traits.address = own_address(&node->agent->group);

@@ -106,6 +106,22 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     admin.wait_text(".troubles summary", "2 problems on 4 screens")
 
 
+def test_a_refused_setting_is_never_done(lab: Lab) -> None:
+    bar = Bar(lab)
+    bar.boxes["tv-1"].lacks.add("cec")
+    bar.boxes["tv-2"].lacks.add("rotate")
+    with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:
+        admin.wait_text("[data-screen=tv-1] [aria-pressed=true]", "Sky 1")
+        admin.run("sendSettings(['tv-1', 'tv-2'], {power: 'off', rotate: 90})")
+        admin.wait_answer("Partly changed Bar TV 1: does not support power Bar TV 2: does not support rotate")
+        press(admin, "#person", "Tile view", "[data-screen=tv-3]")
+        admin.wait_text("[data-screen=tv-1]", "No TV control")
+        admin.wait_text("[data-screen=tv-2]", "Cannot rotate")
+        admin.audit("refused settings", axe=False)
+        admin.tab("log")
+        admin.wait_text(".listing", "Partly changed")
+
+
 def test_a_rack_with_three_faults_names_each_box(lab: Lab) -> None:
     bar = Bar(lab)
     with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:

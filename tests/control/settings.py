@@ -6,6 +6,7 @@ import pathlib
 import agent
 import api
 from case import equal, exits, true
+from display_site import screen
 from lab import Lab, wait_for
 from line import converse
 from panel import Site
@@ -17,6 +18,18 @@ def saved(node: agent.Agent) -> dict[str, object]:
     path = pathlib.Path(f"{node.state_file}.settings")
     entries = json.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
     return {key: value for key, (_, value) in entries.items() if value is not None}
+
+
+def test_a_panel_hears_that_a_display_has_failed(lab: Lab) -> None:
+    site = Site(lab, screens=1, desks=1)
+    tv = screen(lab, {"type": "command", "on": ["/bin/false"], "off": ["/bin/false"]}, "hall")
+    site.control.wait_heard(tv.id)
+    line = site.line()
+
+    def answer() -> str:  # a panel's time limit is fixed, and may pass first on a busy host
+        return line.ask("SET hall power off")
+
+    wait_for("the error", lambda: answer().startswith('ERR not-applied "hall: '), 60, explain=answer)
 
 
 def test_a_panel_sets_and_a_preset_restores(lab: Lab) -> None:

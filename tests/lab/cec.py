@@ -14,6 +14,8 @@ from node import Node
 VIVID = "modprobe vivid num_inputs=1 input_types=3 num_outputs=1 output_types=1 node_types=0x101"
 CABLE = "hdmi_000_0_is_connected_to"  # in newer kernels; 2 is the output, and 0 is unplugged
 ASK_FOR_SOURCE = "cec-ctl -d0 --request-active-source | grep -q 'phys-addr: 1.0.0.0'"
+ROUTE_TO = "cec-ctl -d0 --routing-change orig-phys-addr=1.0.0.0,new-phys-addr="
+CLAIMS = 'grep -c " ACTIVE_SOURCE" /run/bus.log'
 
 
 class Room:
@@ -50,6 +52,23 @@ class Room:
             self.guest.wait_for("the follower has ended", f"! kill -0 {self.follower}")
             self.follower = None
 
+    @contextlib.contextmanager
+    def listening(self) -> Iterator[None]:
+        """Writes the messages that the TV sends and receives to /run/bus.log."""
+        self.guest.run(": >/run/bus.log")
+        monitor = self.guest.spawn("bus.log", "cec-ctl -d0 --monitor --skip-info")
+        self.guest.wait_for("the monitor listens", "grep -q 'Initial Event' /run/bus.log")
+        yield
+        self.guest.run(f"kill {monitor}")
+
+    def claims_during_off(self) -> int:
+        """Sets power=off on a TV that ignores it. Returns the number of Active Source messages."""
+        with self.listening():
+            self.set_power("off")
+            self.guest.wait_for("four attempts", "[ $(grep -c STANDBY /run/bus.log) -ge 4 ]")
+            self.wait("on", "display-not-switched")
+        return int(self.guest.call(CLAIMS).out)
+
     def set_power(self, value: str) -> None:
         result = self.node.yoke(f"set tv power={value} --timeout 50")
         case.equal(result.status, 0, repr(result))
@@ -66,7 +85,7 @@ def room_of(building: Building) -> Iterator[Room]:
     yield room
     room.node.stop()
     room.stop_tv()
-    room.guest.run("rmmod vivid && rm -rf /run/yoke")
+    room.guest.run("rmmod vivid && rm -rf /run/yoke /disk/*.display")
 
 
 def test_a_tv_is_switched_read_back_and_left_to_its_remote_control(building: Building) -> None:
@@ -95,6 +114,38 @@ def test_a_tv_is_switched_read_back_and_left_to_its_remote_control(building: Bui
         room.set_power("off")
         node.wait_log("reports that it is cooling down")
         room.wait("off")
+
+
+def test_a_tv_that_routes_to_itself_while_it_starts_gets_the_input_again(building: Building) -> None:
+    with room_of(building) as room:
+        guest = room.guest
+        room.start_tv("--standby")
+        room.node.start()
+        with room.listening():
+            room.set_power("on")
+            # The TV's move has to fall within 30 s of its start, so the guest makes it by itself.
+            guest.spawn("route.log", f"sh -c 'until [ $({CLAIMS}) -ge 3 ]; do sleep 1; done; {ROUTE_TO}0.0.0.0'")
+            guest.wait_for("the TV has left our input", "grep -q ROUTING_CHANGE /run/bus.log")
+            guest.wait_for("the input is selected again", "sed 1,/ROUTING_CHANGE/d /run/bus.log | grep -q ' ACTIVE_SOURCE'")
+        room.wait("on")
+        guest.run(f"{ROUTE_TO}2.0.0.0")
+        room.wait("on", "display-wrong-input")
+
+
+def test_a_tv_that_ignores_standby_is_not_pulled_from_another_input(building: Building) -> None:
+    with room_of(building) as room:
+        guest = room.guest
+        room.start_tv("--ignore", "all,0x36")
+        room.node.start()
+        room.set_power("on")
+        room.wait("on")
+        guest.wait_for("the screen is the active source", ASK_FOR_SOURCE)
+        guest.run(f"{ROUTE_TO}2.0.0.0")
+        room.wait("on", "display-wrong-input")
+        case.equal(room.claims_during_off(), 0, "selections while somebody watches another input")
+        room.node.wait_log("never switch off by CEC")
+        guest.run(f"{ROUTE_TO}1.0.0.0")
+        case.equal(room.claims_during_off(), 1, "selections while the TV may show our input")
 
 
 def test_a_tv_without_hot_plug_is_woken_and_an_unplugged_adapter_is_a_fault(building: Building) -> None:

@@ -157,6 +157,7 @@ class Appliance:
         self.firmware = firmware
         self.status = status or ("Streaming Video" if role == "encoder" else "Decoding Video")
         self.system = system
+        self.uptime = "1:02:03"
         self.requests = []
         self.busiest = 0  # most requests that waited for an answer at once
         self._waiting = 0
@@ -412,7 +413,7 @@ class Appliance:
         return {"firmware": {"date": "Wed, 05 Jul 2023 14:07:35 -0400", "version": self.firmware,
                              "update": {"eta": False, "progress": False}},
                 "hostname": "box", **({"mode": mode} if self.has_mode else {}),
-                "model": self.model, "status": self.status, "uptime": "1:02:03",
+                "model": self.model, "status": self.status, "uptime": self.uptime,
                 "network": {"ipaddress": self.address, "mtu": 8000, "speed": "1G", "mac": self.mac}}
 
 

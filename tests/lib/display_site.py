@@ -1,5 +1,7 @@
 """What the tests of display control share: a screen with a "display", and its announced state."""
 
+import json
+import pathlib
 import signal
 from typing import Any
 
@@ -39,8 +41,27 @@ def reload(made: Agent) -> None:
     wait_for("the reload", lambda: made.process.log().count("configuration reloaded") > before)
 
 
-def reboot(made: Agent) -> None:
-    """Of a boot, the agent notices only that /run is empty."""
-    made.kill()
+def mark_file(made: Agent) -> pathlib.Path:
+    path: pathlib.Path = made.host.root / f"run/yoke/{made.id}.display"
+    return path
+
+
+def mark_of(made: Agent) -> dict[str, Any]:
+    mark: dict[str, Any] = json.loads(mark_file(made).read_text()) if mark_file(made).exists() else {}
+    return mark
+
+
+def boot(made: Agent) -> Agent:
+    """Starts a stopped agent. Of a boot, it notices only that /run is empty."""
     made.host.run(["sh", "-c", "rm /run/yoke/*"])
+    made.start()
+    return made
+
+
+def skip_boot_wait(made: Agent) -> None:
+    """Moves the boot 150 s into the past, for an agent that is waiting to restore its display."""
+    made.stop()
+    mark = mark_of(made)
+    case.true(mark["booted_at"], f"the agent has nothing to restore: {mark}")
+    mark_file(made).write_text(json.dumps({**mark, "booted_at": max(1, mark["booted_at"] - 150 * 10**9)}))
     made.start()

@@ -20,8 +20,12 @@ void power_rig_open(struct power_rig *rig, struct power_model model, bool can_re
 
 void power_rig_restart(struct power_rig *rig, bool is_boot)
 {
-    start_agent(rig, is_boot ? (struct yk_power_mark){0} : rig->machine.mark,
-                rig->machine.rng.state);
+    struct yk_power_mark mark = rig->machine.mark;
+
+    if (is_boot) {
+        yk_power_mark_boot(&mark, &rig->order, rig->now);
+    }
+    start_agent(rig, mark, rig->machine.rng.state);
 }
 
 void power_rig_set(struct power_rig *rig, enum yk_power power)
@@ -79,12 +83,16 @@ static struct yk_display_result respond(struct power_rig *rig, enum yk_display_r
         power_rig_press(rig, rig->model.ignores ? rig->is_on : request == YK_REQUEST_ON);
     } else if (is_ready && request == YK_REQUEST_SELECT && rig->is_on) {
         result.is_accepted = rig->has_input = !rig->model.refuses_input;
+        rig->route = POWER_OUR_INPUT;
         result.fault = rig->has_input ? YK_FAULT_NONE : YK_FAULT_DISPLAY_NOT_SWITCHED;
     }
     if (is_sleeping(rig)) {
         result.fault = YK_FAULT_DISPLAY_UNREACHABLE;
     } else {
         result.reading = reading_of(rig);
+        result.is_input_unverified = rig->model.is_cec;
+        result.is_on_other_input = rig->route != POWER_OUR_INPUT;
+        result.is_on_own_source = rig->route == POWER_OWN_SOURCE;
     }
     return result;
 }

@@ -12,6 +12,7 @@ struct power_model {
     bool sleeps;          /* does not respond in standby, except to ON */
     bool refuses_input;   /* SELECT is a fault */
     bool queues;          /* a driver accepts each command for later */
+    bool is_cec;          /* the input cannot be read back */
     enum yk_fault broken; /* every request fails with this */
 };
 
@@ -22,6 +23,11 @@ struct power_rig {
     yk_time now;
     bool can_read;
     bool is_on, has_input; /* the display's own state */
+    enum {
+        POWER_OUR_INPUT,
+        POWER_OWN_SOURCE,
+        POWER_OTHER_INPUT
+    } route; /* that it announced last */
     yk_time settled_at;
     enum yk_display_request pending;
     yk_time answer_at;
@@ -32,7 +38,7 @@ struct power_rig {
 };
 
 void power_rig_open(struct power_rig *rig, struct power_model model, bool can_read, uint64_t seed);
-/* Restarts the agent. A boot also removes the mark. */
+/* Restarts the agent. After a boot, the mark is the one beside the state file. */
 void power_rig_restart(struct power_rig *rig, bool is_boot);
 /* Writes the setting with a new stamp. */
 void power_rig_set(struct power_rig *rig, enum yk_power power);

@@ -43,8 +43,9 @@ def test_lost_control_records_are_reported(lab):
 def test_lost_settings_marks_and_appliance_members_are_reported(lab):
     release = copy_release(lab, "0.2.0")
     files = release / "venue/files"
-    for name in ("var/lib/yoke/left.json.settings", "run/yoke/hall.display", "run/yoke/foyer.display", "run/yoke/patio.display"):
-        (files / name).unlink()
+    (files / "var/lib/yoke/left.json.settings").unlink()
+    for node in ("hall", "foyer", "patio"):  # a missing mark would be a boot, after which the agent waits
+        replace(files / f"run/yoke/{node}.display", '"stamp":1', '"stamp":2')
     replace(files / "etc/yoke/appliances/bar-1.json", '"hdmi_input": 3', '"hdmi_input": 1')
     expect_losses(lab, release, venue_readers.venue_nodes, "/left/settings/volume", "/left/name", "/left/tile", "/displays/hall",
                   "/displays/foyer", "/expired command/sent", "/commands to the TV/1")

@@ -1,14 +1,13 @@
 """Display control by command, appliance and blanking; projectors.py has PJLink, tests/lab/cec.py CEC."""
 
 import json
-import pathlib
 import signal
 
 import case
 from agent import Agent
 from appliance import Appliance
 from appliance_rack import NETWORK, Rack
-from display_site import output, reboot, reload, screen, set_power, wait_display
+from display_site import boot, mark_file, mark_of, output, reload, screen, set_power, skip_boot_wait, wait_display
 from lab import Lab, wait_for
 
 
@@ -77,8 +76,8 @@ def test_without_display_control_off_blanks_and_auto_ends_that_with_a_pairing(la
     set_power(tv, "off")
     wait_display(tv, "unknown")
     tv.stop()
-    tv.start()
-    case.equal(tv.process.log().count("output: "), 1, "changes of the output after a restart")
+    case.equal(output(boot(tv)), "volume 100, muted, rotation 0, blank", "the output after a boot")
+    case.equal(tv.process.log().count("output: "), 1, "changes of the output after a boot")
     set_power(tv, "auto")
     case.equal(output(tv), "volume 100, muted, rotation 0, blank", "the output while unpaired")
     case.pair(tv, "tv", "enc")
@@ -101,8 +100,29 @@ def test_an_appliance_switches_its_tv_once_per_stamp(lab: Lab) -> None:
     case.equal(device.tv, "on", "the TV after a restart")
 
 
-def mark_file(tv: Agent) -> pathlib.Path:
-    return tv.host.root / "run/yoke/tv.display"
+def test_a_boot_repeats_an_order_only_if_the_receiver_restarted_too(lab: Lab) -> None:
+    device = Appliance(lab.host("receiver"), role="decoder", port=80)
+    tv = case.decoder(lab, "tv", driver={"type": "jap", "host": device.address, "hdmi_input": 0})
+    set_power(tv, "on")
+    tv.process.wait_log("sent the power command")
+    tv.stop()
+    device.tv = "off"  # with the remote control
+    case.equal(commands_so_far(boot(tv), device), ["on"], "commands after a boot of the host alone")
+    wait_for("nothing is left to restore", lambda: mark_of(tv)["booted_at"] == 0)
+    tv.stop()
+    device.uptime = "0:01:30"
+    case.equal(commands_so_far(boot(tv), device), ["on"], "commands right after a power cut")
+    skip_boot_wait(tv)
+    wait_for("the TV is on", lambda: device.cec == ["on", "on"])
+
+
+def test_off_is_repeated_and_can_select_the_input_first(lab: Lab) -> None:
+    device = Appliance(lab.host("receiver"), role="decoder", port=80)
+    driver = {"type": "jap", "host": device.address, "select_before_off": True}
+    wrong = case.decoder(lab, "wrong", driver={**driver, "hdmi_input": 0}, start=False)
+    case.refused(case.run_agent(wrong, "--check"), 78, "select_before_off: true needs an input")
+    set_power(case.decoder(lab, "tv", driver=driver), "off")
+    wait_for("the commands", lambda: device.cec == ["EF 82 10 00", "off", "off"], explain=lambda: str(device.cec))
 
 
 def offline_receiver(lab: Lab, power: str) -> tuple[Agent, Rack]:
@@ -111,7 +131,7 @@ def offline_receiver(lab: Lab, power: str) -> tuple[Agent, Rack]:
     rack = Rack(lab.host("rack"))
     tv = case.decoder(lab, "tv", host, driver={"type": "jap", "host": str(NETWORK[1]), "hdmi_input": 0})
     set_power(tv, power)
-    wait_for("the driver has the command", mark_file(tv).exists)
+    wait_for("the driver has the command", lambda: mark_of(tv).get("expires_at"))
     return tv, rack
 
 
@@ -124,37 +144,40 @@ def commands_so_far(tv: Agent, device: Appliance) -> list[str]:
 
 
 def test_a_command_for_an_offline_receiver_survives_a_restart_and_is_sent_once(lab: Lab) -> None:
-    tv, rack = offline_receiver(lab, "off")
+    tv, rack = offline_receiver(lab, "on")
     tv.stop()
     tv.start()
     wait_display(tv, "unknown", "device-offline")
     device = rack.decoder()
     tv.process.wait_log("sent the power command")
-    case.equal(device.cec, ["off"], "commands after the receiver has returned")
+    case.equal(device.cec, ["on"], "commands after the receiver has returned")
     tv.kill()
-    case.equal(commands_so_far(tv.start(), device), ["off"], "commands after another restart")
+    case.equal(commands_so_far(tv.start(), device), ["on"], "commands after another restart")
 
 
 def test_a_command_for_an_offline_receiver_survives_a_crash_and_a_power_cut(lab: Lab) -> None:
-    tv, rack = offline_receiver(lab, "off")
+    tv, rack = offline_receiver(lab, "on")
     tv.kill()
     device = rack.decoder()
-    case.equal(commands_so_far(tv.start(), device), ["off"], "commands after a crash")
+    tv.start().process.wait_log("sent the power command")
+    case.equal(device.cec, ["on"], "commands after a crash")
     rack.unplug(device)
-    set_power(tv, "on")
-    tv.kill()
+    set_power(tv, "off")
+    tv.stop()
     rack.plug(device)
-    reboot(tv)
-    wait_for("the TV is on", lambda: device.cec == ["off", "on"])
+    skip_boot_wait(boot(tv))
+    wait_for("the TV is off", lambda: device.cec[:2] == ["on", "off"])
 
 
 def test_an_expired_command_is_a_fault_and_is_not_sent(lab: Lab) -> None:
     tv, rack = offline_receiver(lab, "off")
     tv.stop()
-    mark_file(tv).write_text(json.dumps({**json.loads(mark_file(tv).read_text()), "expires_at": 1}))
+    mark_file(tv).write_text(json.dumps({**mark_of(tv), "expires_at": 1}))
     device = rack.decoder()
     wait_display(tv.start(), "unknown", "display-not-switched")
     case.equal(commands_so_far(tv, device), [], "commands")
+    tv.stop()
+    wait_display(boot(tv), "unknown", "display-not-switched")
     set_power(tv, "")
     wait_display(tv, "unknown")
 

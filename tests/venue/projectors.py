@@ -5,7 +5,7 @@ import pathlib
 
 import case
 from agent import Agent, key_file
-from display_site import output, reboot, reload, screen, set_power, wait_display
+from display_site import boot, output, reload, screen, set_power, skip_boot_wait, wait_display
 from lab import BUILD, Lab, wait_for
 from projector import PASSWORD, Inquiry, Model, Projector
 
@@ -79,7 +79,7 @@ def test_a_day_with_a_slow_projector(lab: Lab) -> None:
     case.equal(projector.commands, ["POWR 1", "INPT 32", "POWR 0"], "all commands")
 
 
-def test_a_restart_wakes_nothing_but_a_boot_or_a_new_stamp_does(lab: Lab) -> None:
+def test_a_boot_restores_the_state_that_was_last_seen(lab: Lab) -> None:
     tv, projector = room(lab, Model())
     set_power(tv, "on")
     wait_display(tv, "on")
@@ -87,9 +87,13 @@ def test_a_restart_wakes_nothing_but_a_boot_or_a_new_stamp_does(lab: Lab) -> Non
     projector.is_on = False  # with the remote control
     wait_display(tv.start(), "off")
     case.equal(projector.commands, ["POWR 1"], "commands after a restart")
-    reboot(tv)
-    wait_display(tv, "on")
-    projector.is_on = False
+    tv.stop()
+    projector.is_on = True  # it starts by itself after a power cut
+    wait_display(boot(tv), "on")
+    case.equal(projector.commands, ["POWR 1"], "commands right after the boot")
+    skip_boot_wait(tv)
+    wait_display(tv, "off")
+    tv.process.wait_log("switching it off, to restore its state from before the boot")
     set_power(tv, "on")
     wait_for("it is on again", lambda: projector.is_on)
 

@@ -137,7 +137,7 @@ def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
     equal([request.path for request in full.requests if "rotate" in request.path or "cec" in request.path], [],
           "requests without settings")
     exits(at.yoke("set", "tv-1", "volume=40"), 1, "set the volume")
-    exits(at.yoke("set", "tv-1", "tv-2", "power=on", "rotate=90"), 0, "set")
+    exits(at.yoke("set", "tv-1", "tv-2", "power=on", "rotate=90", "--timeout", "40"), 1, "set, which tv-2 refuses")
     wait_for("on, its input, and rotated", lambda: full.cec[:2] == ["on", "EF 82 10 00"] and full.rotation == 90)
     at.wait("tv-2 has refused both", lambda nodes: nodes["tv-2"]["can"] == ["name"])
     has(at.yoke("why", "tv-2"), "cannot switch the TV", "cannot rotate")
@@ -148,7 +148,7 @@ def test_a_receiver_switches_and_rotates_its_tv(lab: Lab) -> None:
     has(exits(at.yoke("why", "tv-1"), 0, "why"), "(power=off)", "the TV is off; no problems")
     has(exits(at.yoke("pair", "tv-1", "sky-1"), 0, "pair"), 'the TV is off; to switch it on, run "yoke set tv-1 power=on"')
     sky.status = appliance.NO_SIGNAL
-    wait_faults(at, 3, {"sky-1": ["no-signal"]})
+    wait_faults(at, 3, {"sky-1": ["no-signal"], "tv-2": ["power-unsupported", "rotate-unsupported"]})
     node = listed(at)["tv-1"]
     equal((node["off"], node["verdict"]["code"], node["problem"]), ("setting", "no-signal", None), "a TV that is off")
     has(at.yoke("list"), "1 problem, 1 screen affected", "(power=off)")
@@ -189,7 +189,7 @@ def test_a_hanging_cec_command_gives_way_to_a_switch(lab: Lab) -> None:
     exits(at.yoke("set", "tv-1", "power=off"), 0, "set")
     wait_for("the command", lambda: full.cec)
     exits(at.yoke("unpair", "tv-1", "--wait", "idle"), 0, "unpair")
-    wait_for("the command again", lambda: len(full.cec) == 2)
-    equal([request.path for request in full.requests if request.method == "POST"][-3:],
+    wait_for("the command again", lambda: len(full.cec) >= 2)
+    equal([request.path for request in full.requests if request.method == "POST"][1:4],
           ["/command/cec/tv", "/command/channel", "/command/cec/tv"], "commands")
     true(at.process and "did not respond" not in at.process.log(), "the switch waited for the command's timeout")

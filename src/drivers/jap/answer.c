@@ -13,6 +13,7 @@
 #include "base/members.h"
 #include "core/wire/json.h"
 #include "drivers/jap/media.h"
+#include "drivers/jap/uptime.h"
 
 #define MODE_REMEDY "is it in Flexible mode? Use Unified mode"
 
@@ -184,6 +185,7 @@ static void read_device(struct yk_jap_answer *answer, const json_t *data)
     device->is_starting = starts(status, "Starting Services");
     device->parsed_mac = yk_mac_parse(yk_slice_of(mac));
     member_text(json_object_get(data, "firmware"), "version", device->firmware);
+    device->uptime_s = yk_jap_uptime_read(json_object_get(data, "uptime"));
 }
 
 static void read_name(struct yk_jap_answer *answer, const json_t *data)

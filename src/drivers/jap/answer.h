@@ -55,6 +55,7 @@ struct yk_jap_device {
     char firmware[YK_JAP_WORD_MAX];
     char status[YK_JAP_WORD_MAX];
     char mac[YK_JAP_WORD_MAX];
+    uint32_t uptime_s; /* see uptime.h */
 };
 
 struct yk_jap_answer {

@@ -5,10 +5,28 @@
 
 #include "core/wire/identify_event.h"
 #include "core/wire/json.h"
+#include "core/wire/times.h"
 #include "media/preview.h"
 
 #define UNREACHED_PAUSE (2 * YK_SECOND)
 #define PER_MILLE 1000u
+
+struct yk_jap_power_step {
+    enum yk_jap_ask ask; /* 0 ends a sequence */
+    yk_time pause;       /* after the previous step */
+};
+
+static const struct yk_jap_power_step only_on[] = {{YK_JAP_ASK_POWER, 0}, {0}};
+static const struct yk_jap_power_step on_and_select[] = {
+    {YK_JAP_ASK_POWER, 0}, {YK_JAP_ASK_CEC, 0}, {YK_JAP_ASK_CEC, YK_JAP_SELECT_AGAIN}, {0}};
+static const struct yk_jap_power_step only_off[] = {
+    {YK_JAP_ASK_POWER, 0}, {YK_JAP_ASK_POWER, YK_JAP_OFF_AGAIN}, {0}};
+/* Some TVs obey only the selected input. This is optional, because it wakes many others. */
+static const struct yk_jap_power_step select_and_off[] = {
+    {YK_JAP_ASK_CEC, 0},
+    {YK_JAP_ASK_POWER, YK_JAP_SELECT_BEFORE_OFF},
+    {YK_JAP_ASK_POWER, YK_JAP_OFF_AGAIN},
+    {0}};
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input)
 {
@@ -24,8 +42,13 @@ void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time
 {
     controls->is_on = is_on;
     controls->power_expires_at = expires_at;
-    controls->selections = is_on && controls->hdmi_input != 0 ? 2 : 0;
-    start(&controls->jobs[YK_JAP_POWER], YK_JAP_ASK_POWER);
+    controls->is_power_taken = false;
+    if (is_on) {
+        controls->power_step = controls->hdmi_input != 0 ? on_and_select : only_on;
+    } else {
+        controls->power_step = controls->selects_before_off ? select_and_off : only_off;
+    }
+    start(&controls->jobs[YK_JAP_POWER], controls->power_step->ask);
 }
 
 void yk_jap_controls_cancel_power(struct yk_jap_controls *controls)
@@ -37,9 +60,7 @@ void yk_jap_controls_cancel_power(struct yk_jap_controls *controls)
 
 bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls)
 {
-    const struct yk_jap_job *job = &controls->jobs[YK_JAP_POWER];
-
-    return job->progress == YK_JAP_WORKING && job->ask == YK_JAP_ASK_POWER;
+    return controls->jobs[YK_JAP_POWER].progress == YK_JAP_WORKING && !controls->is_power_taken;
 }
 
 void yk_jap_controls_rotate(struct yk_jap_controls *controls, uint16_t degrees)
@@ -210,7 +231,7 @@ bool yk_jap_controls_next(struct yk_jap_controls *controls, yk_time now, enum yk
 
     /* Selecting the input expires too, because it wakes many TVs. */
     if (power->progress == YK_JAP_WORKING && now >= controls->power_expires_at) {
-        power->progress = power->ask == YK_JAP_ASK_POWER ? YK_JAP_FAILED : YK_JAP_DONE;
+        power->progress = controls->is_power_taken ? YK_JAP_DONE : YK_JAP_FAILED;
     }
     for (size_t i = 0; i < YK_JAP_CONTROL_END; i++) {
         struct yk_jap_job *job = &controls->jobs[i];
@@ -290,6 +311,33 @@ static void note_layout(struct yk_jap_controls *controls, bool is_right, yk_time
     }
 }
 
+static void next_power_step(struct yk_jap_controls *controls, yk_time now)
+{
+    struct yk_jap_job *job = &controls->jobs[YK_JAP_POWER];
+
+    if (job->ask == YK_JAP_ASK_POWER && !controls->is_power_taken) {
+        controls->is_power_taken = true;
+        controls->power_expires_at =
+            yk_earlier(controls->power_expires_at, now + YK_JAP_POWER_FOLLOW_UP);
+    }
+    controls->power_step++;
+    start(job, controls->power_step->ask);
+    job->due = now + controls->power_step->pause;
+    if (job->ask == 0) {
+        job->progress = YK_JAP_DONE;
+    }
+}
+
+/* A model that cannot select the input can still switch the TV, and one "off" may be enough. */
+static bool is_dispensable(const struct yk_jap_controls *controls,
+                           const struct yk_jap_answer *answer)
+{
+    if (answer->ask == YK_JAP_ASK_CEC) {
+        return answer->is_unsupported || !controls->is_on;
+    }
+    return answer->ask == YK_JAP_ASK_POWER && controls->is_power_taken;
+}
+
 static void on_success(struct yk_jap_controls *controls, struct yk_jap_job *job,
                        const struct yk_jap_answer *answer, yk_time now)
 {
@@ -305,10 +353,8 @@ static void on_success(struct yk_jap_controls *controls, struct yk_jap_job *job,
         job->ask = answer->ask == YK_JAP_ASK_LAYOUT ? YK_JAP_ASK_TILE : YK_JAP_ASK_ROTATE;
         retry(job, now);
         job->due = now;
-    } else if (job == &controls->jobs[YK_JAP_POWER] && controls->selections > 0) {
-        controls->selections--;
-        job->due = job->ask == YK_JAP_ASK_CEC ? now + YK_JAP_SELECT_AGAIN : now;
-        job->ask = YK_JAP_ASK_CEC;
+    } else if (job == &controls->jobs[YK_JAP_POWER]) {
+        next_power_step(controls, now);
     } else {
         job->progress = YK_JAP_DONE;
     }
@@ -328,9 +374,12 @@ void yk_jap_controls_answer(struct yk_jap_controls *controls, const struct yk_ja
             on_success(controls, job, answer, now);
         } else if (answer->fate == YK_JAP_UNSENT) {
             job->due = now + UNREACHED_PAUSE; /* until the tuner finds it offline, or it returns */
+        } else if (is_dispensable(controls, answer) && controls->is_power_taken) {
+            job->progress = YK_JAP_DONE;
+        } else if (is_dispensable(controls, answer)) {
+            next_power_step(controls, now);
         } else if (answer->is_unsupported) {
-            /* A model that cannot select the input has still switched the TV on. */
-            job->progress = answer->ask == YK_JAP_ASK_CEC ? YK_JAP_DONE : YK_JAP_UNSUPPORTED;
+            job->progress = YK_JAP_UNSUPPORTED;
         } else {
             retry(job, now);
         }

@@ -9,6 +9,10 @@
 #define YK_JAP_ATTEMPTS 4 /* of one command; the pauses between them are 1, 2 and 4 s */
 /* A TV that is still starting ignores the selection of its input, so that is sent twice. */
 #define YK_JAP_SELECT_AGAIN (10 * YK_SECOND)
+/* Some TVs miss one "off". The second follows before anybody could switch the TV on again. */
+#define YK_JAP_OFF_AGAIN (3 * YK_SECOND)
+#define YK_JAP_SELECT_BEFORE_OFF (3 * YK_SECOND) /* for the TV to change its input */
+#define YK_JAP_POWER_FOLLOW_UP (60 * YK_SECOND)  /* limit of the steps after "on" or "off" */
 /* A device forgets image pull when it restarts, so it is read again. */
 #define YK_JAP_PULL_CHECK (30 * YK_SECOND)
 #define YK_JAP_PULL_RETRY (300 * YK_SECOND)  /* after all attempts have failed */
@@ -44,9 +48,11 @@ struct yk_jap_job {
 struct yk_jap_controls {
     struct yk_jap_job jobs[YK_JAP_CONTROL_END];
     uint8_t hdmi_input;
+    bool selects_before_off; /* set by the owner after yk_jap_controls_init */
     bool is_on;
+    bool is_power_taken; /* the device has accepted the first "on" or "off" */
     yk_time power_expires_at;
-    unsigned selections; /* of the input, that are still to be sent */
+    const struct yk_jap_power_step *power_step; /* the one in progress */
     uint16_t degrees;
     struct yk_tile tile;
     yk_time tile_seen_at; /* the last read that found `tile`; 0: the device may have another */

@@ -12,6 +12,12 @@ static yk_faults faults_of(const struct jap *self)
     if (progress_of(self, YK_JAP_POWER) == YK_JAP_FAILED) {
         yk_faults_add(&faults, YK_FAULT_DISPLAY_NOT_SWITCHED);
     }
+    if (progress_of(self, YK_JAP_POWER) == YK_JAP_UNSUPPORTED) {
+        yk_faults_add(&faults, YK_FAULT_POWER_UNSUPPORTED);
+    }
+    if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_UNSUPPORTED && self->controls.degrees != 0) {
+        yk_faults_add(&faults, YK_FAULT_ROTATE_UNSUPPORTED);
+    }
     if (progress_of(self, YK_JAP_ROTATE) == YK_JAP_FAILED) {
         yk_faults_add(&faults, YK_FAULT_ROTATE_FAILED);
     }
@@ -72,6 +78,11 @@ void yk_jap_describe_device(struct jap *self)
     traits->can = abilities_of(self);
 }
 
+static bool is_rotating(const struct jap *self)
+{
+    return progress_of(self, YK_JAP_ROTATE) == YK_JAP_WORKING;
+}
+
 void yk_jap_describe(void *context, struct yk_driver_traits *out)
 {
     *out = ((const struct jap *)context)->described;
@@ -82,6 +93,10 @@ void yk_jap_note_changes(struct jap *self)
     yk_faults faults = faults_of(self);
     yk_setting_set can = abilities_of(self);
 
+    if (is_rotating(self) != self->described.traits.is_applying) {
+        self->described.traits.is_applying = is_rotating(self);
+        self->env.changed(self->env.host);
+    }
     if (!yk_faults_equal(faults, self->described.faults) || can != self->described.traits.can ||
         preview_port_of(self) != self->described.traits.preview_port) {
         self->described.faults = faults;

@@ -230,6 +230,8 @@ static void device_answered(struct jap *self, const struct yk_jap_answer *answer
     char reason[YK_REPORT_DETAIL_MAX];
 
     if (yk_identity_allows_commands(result.verdict)) {
+        self->described.uptime_s = answer->device.uptime_s;
+        self->described.uptime_at = uv_hrtime();
         yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
     } else if (result.verdict == YK_IDENTITY_UNDECIDED) {
         yk_jap_tuner_postpone(&self->tuner, uv_hrtime());
@@ -312,6 +314,7 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     }
     yk_jap_tuner_init(&self->tuner, self->site.role, self->settings.host, seed);
     yk_jap_controls_init(&self->controls, self->settings.hdmi_input);
+    self->controls.selects_before_off = self->settings.selects_before_off;
     if (self->settings.has_preview) {
         yk_jap_controls_pull(&self->controls);
     }
@@ -418,6 +421,7 @@ static void set_output(void *context, const struct yk_presentation *output)
             yk_jap_controls_bezel(&self->controls, output->bezel);
         }
     }
+    yk_jap_note_changes(self);
     wait_until(self, next_deadline(self)); /* not at once: an attach may follow, and goes first */
 }
 

@@ -52,8 +52,8 @@ static bool is_absent(const json_t *config, const char *name, struct yk_refusal 
 bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *config,
                            enum yk_role role, struct yk_refusal *why)
 {
-    static const char *const known[] = {"type",       "host", "port",   "park_channel",
-                                        "hdmi_input", "wall", "preview"};
+    static const char *const known[] = {"type",       "host", "port",    "park_channel",
+                                        "hdmi_input", "wall", "preview", "select_before_off"};
     json_int_t port = YK_JAP_PORT, park = YK_JAP_PARK_CHANNEL, input = 1;
 
     memset(settings, 0, sizeof *settings);
@@ -62,19 +62,26 @@ bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *confi
         !yk_member_integer(config, JSON_PATH, "port", 1, UINT16_MAX, &port, why) ||
         !yk_member_integer(config, JSON_PATH, "park_channel", 0, YK_JAP_CHANNEL_MAX, &park, why) ||
         !yk_member_integer(config, JSON_PATH, "hdmi_input", 0, HDMI_INPUT_MAX, &input, why) ||
+        !yk_member_boolean(config, JSON_PATH, "select_before_off", &settings->selects_before_off,
+                           why) ||
         !yk_member_boolean(config, JSON_PATH, "wall", &settings->has_walls, why) ||
         !yk_member_boolean(config, JSON_PATH, "preview", &settings->has_preview, why)) {
         return false;
     }
     if (role == YK_ROLE_PRODUCER &&
         !(is_absent(config, "park_channel", why) && is_absent(config, "hdmi_input", why) &&
-          is_absent(config, "wall", why))) {
+          is_absent(config, "wall", why) && is_absent(config, "select_before_off", why))) {
         return false;
     }
     if (role == YK_ROLE_CONSUMER && settings->has_preview) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          JSON_PATH ".preview: true is not allowed on a screen; set it on the "
                                    "transmitter's node");
+    }
+    if (settings->selects_before_off && input == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         JSON_PATH ".select_before_off: true needs an input to select; set "
+                                   "driver.hdmi_input to the TV's input instead of 0");
     }
     settings->hdmi_input = (uint8_t)input;
     settings->port = (uint16_t)port;

@@ -16,8 +16,9 @@ struct yk_jap_settings {
     uint16_t port;
     uint16_t park_channel; /* used by consumers */
     uint8_t hdmi_input;    /* the TV's input that a decoder is plugged into; 0: never select one */
-    bool has_walls;        /* yoke sets the decoder's video wall layout */
-    bool has_preview;      /* yoke keeps the encoder's image pull running */
+    bool selects_before_off;
+    bool has_walls;   /* yoke sets the decoder's video wall layout */
+    bool has_preview; /* yoke keeps the encoder's image pull running */
 };
 
 bool yk_jap_settings_parse(struct yk_jap_settings *settings, const json_t *config,

@@ -56,6 +56,7 @@ START_TEST(another_input_is_noted_only_when_a_message_names_one)
     for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
         expect(steps[i].message, "");
         ck_assert_msg(follower.is_displaced == steps[i].is_displaced, "%s", steps[i].message);
+        ck_assert(follower.is_on_tv == (strcmp(steps[i].message, "0f:82:00:00") == 0));
     }
     follower = (struct yk_cec_follower){.physical = 0x1000, .logical = 4};
 }

@@ -100,7 +100,7 @@ START_TEST(a_display_that_ignores_off_stays_muted)
 }
 END_TEST
 
-START_TEST(each_stamp_and_each_boot_acts_but_a_restart_does_not)
+START_TEST(each_stamp_acts_but_a_restart_does_not)
 {
     OPEN(0);
     set_and_run(YK_POWER_ON, SECONDS(5));
@@ -111,11 +111,83 @@ START_TEST(each_stamp_and_each_boot_acts_but_a_restart_does_not)
     EXPECT(YK_DISPLAY_OFF, YK_FAULT_NONE);
     set_and_run(YK_POWER_ON, SECONDS(5));
     ck_assert(rig.is_on);
-    power_rig_press(&rig, false);
-    power_rig_restart(&rig, true);
-    power_rig_run(&rig, SECONDS(5));
-    ck_assert(rig.is_on);
-    ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 3);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 2);
+}
+END_TEST
+
+START_TEST(a_failure_outlasts_a_restart_and_a_boot)
+{
+    for (int is_boot = 0; is_boot <= 1; is_boot++) {
+        OPEN(.refuses_input = true);
+        set_and_run(YK_POWER_ON, SECONDS(10));
+        power_rig_restart(&rig, is_boot);
+        power_rig_run(&rig, YK_HOUR);
+        EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
+
+        power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
+        set_and_run(YK_POWER_OFF, SECONDS(1));
+        yk_power_dequeued(&rig.machine);
+        yk_power_driver_failed(&rig.machine, YK_POWER_UNSUPPORTED);
+        power_rig_restart(&rig, is_boot);
+        EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_POWER_UNSUPPORTED);
+        power_rig_set(&rig, YK_POWER_ON);
+        yk_power_driver_failed(&rig.machine, YK_POWER_UNSUPPORTED); /* of the previous order */
+        power_rig_run(&rig, SECONDS(5));
+        EXPECT(YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    }
+}
+END_TEST
+
+START_TEST(an_attempt_that_a_restart_cut_short_is_still_judged)
+{
+    OPEN(.ignores = true);
+    rig.is_on = true;
+    set_and_run(YK_POWER_OFF, SECONDS(5));
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, YK_POWER_POLL);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_NOT_SWITCHED);
+}
+END_TEST
+
+static void route_away(bool is_own_source)
+{
+    rig.route = is_own_source ? POWER_OWN_SOURCE : POWER_OTHER_INPUT;
+    yk_power_notice(&rig.machine, rig.now);
+    power_rig_run(&rig, SECONDS(3));
+}
+
+START_TEST(a_tv_that_returns_to_its_own_source_while_it_starts_gets_the_input_again)
+{
+    OPEN(.is_cec = true);
+    set_and_run(YK_POWER_ON, SECONDS(10));
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_SELECT], 2); /* the first may come too early */
+    route_away(true);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_NONE);
+    for (int i = 0; i < 5; i++) {
+        route_away(true);
+    }
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_SELECT], 4);
+    EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_WRONG_INPUT);
+}
+END_TEST
+
+START_TEST(a_person_keeps_the_input_that_they_chose)
+{
+    static const struct {
+        bool was_on, is_own_source;
+        unsigned after_s, selections;
+    } cases[] = {{false, false, 3, 1}, {false, true, 34, 2}, {true, true, 3, 1}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        OPEN(.is_cec = true);
+        set_and_run(cases[i].was_on ? YK_POWER_ON : YK_POWER_OFF, YK_HOUR);
+        rig.counts[YK_REQUEST_SELECT] = 0;
+        set_and_run(YK_POWER_ON, SECONDS(cases[i].after_s));
+        route_away(cases[i].is_own_source);
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert_uint_eq(rig.counts[YK_REQUEST_SELECT], cases[i].selections);
+        EXPECT(YK_DISPLAY_ON, YK_FAULT_DISPLAY_WRONG_INPUT);
+    }
 }
 END_TEST
 
@@ -339,7 +411,11 @@ int main(void)
         a_reading_from_before_a_reversed_command_does_not_confirm,
         off_mutes_at_once_and_until_somebody_switches_on,
         a_display_that_ignores_off_stays_muted,
-        each_stamp_and_each_boot_acts_but_a_restart_does_not,
+        each_stamp_acts_but_a_restart_does_not,
+        a_failure_outlasts_a_restart_and_a_boot,
+        an_attempt_that_a_restart_cut_short_is_still_judged,
+        a_tv_that_returns_to_its_own_source_while_it_starts_gets_the_input_again,
+        a_person_keeps_the_input_that_they_chose,
         a_restart_before_the_command_was_delivered_does_not_lose_it,
         a_restart_repeats_a_queued_command_with_its_expiry_until_it_was_sent,
         a_new_order_does_not_inherit_the_expiry_of_a_queued_one,

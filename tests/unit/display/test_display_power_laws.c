@@ -19,6 +19,7 @@ static struct world {
     struct yk_rng rng;
     uint64_t seed;
     yk_time on_until, off_from, off_until; /* when commands are allowed */
+    yk_time restore_from, restore_until;   /* likewise for either command, after a boot */
     bool is_over;                          /* the time for the current order has passed */
 } world;
 
@@ -57,6 +58,9 @@ static void check_request(struct power_rig *rig, enum yk_display_request request
 {
     LAW(rig->order.power != YK_POWER_UNSET);
     LAW(rig->can_read || request == YK_REQUEST_ON || request == YK_REQUEST_OFF);
+    if (rig->now >= world.restore_from && rig->now < world.restore_until) {
+        return;
+    }
     if (request == YK_REQUEST_ON || request == YK_REQUEST_SELECT) {
         LAW(rig->now < world.on_until);
     } else if (request == YK_REQUEST_OFF) {
@@ -77,12 +81,23 @@ static struct power_model random_model(void)
     model.is_mute = roll(6) == 0;
     model.sleeps = roll(6) == 0;
     model.refuses_input = roll(8) == 0;
+    model.is_cec = roll(2) == 0;
     return model;
 }
 
 static void restart(bool is_boot)
 {
-    if (is_boot || !world.is_over) {
+    yk_time now = world.rig.now;
+
+    if (is_boot) {
+        world.on_until = world.off_until = 0;
+        world.restore_from = now + YK_POWER_BOOT_WAIT;
+        world.restore_until = world.restore_from + YK_POWER_LIMIT;
+    } else if (now < world.restore_until) {
+        world.restore_until =
+            (now > world.restore_from ? now : world.restore_from) + YK_POWER_LIMIT;
+    }
+    if (!is_boot && !world.is_over) {
         allow_commands();
     }
     power_rig_restart(&world.rig, is_boot);
@@ -140,7 +155,8 @@ static void live(uint64_t seed)
         world.is_over |= world.rig.now > world.on_until && world.rig.now > world.off_until;
         LAW((yk_power_state(&world.rig.machine) == YK_DISPLAY_NONE) ==
             (world.rig.order.power == YK_POWER_UNSET));
-        LAW(!wants_on() || !yk_power_is_off(&world.rig.machine));
+        LAW(!wants_on() || world.rig.now < world.restore_until ||
+            !yk_power_is_off(&world.rig.machine));
     }
 }
 

@@ -1,6 +1,5 @@
 #include "display/settings.h"
 
-#include "display/mark.h"
 #include "display/pjlink_auth.h"
 #include "lib/suite.h"
 #include "unit/files.h"
@@ -114,25 +113,6 @@ START_TEST(a_password_file_is_read_as_editors_save_it)
 }
 END_TEST
 
-START_TEST(a_mark_is_kept_and_a_damaged_one_counts_as_none)
-{
-    const struct yk_power_mark mark = {
-        {YK_POWER_AUTO, YK_STAMP_MAX, INT64_MAX, true}, true, INT64_MAX};
-    struct yk_power_mark loaded;
-
-    ck_assert_int_eq(yk_power_mark_save(&mark, files_path("mark")), 0);
-    yk_power_mark_load(&loaded, files_path("mark"));
-    ck_assert(yk_power_mark_equal(&loaded, &mark));
-    yk_power_mark_load(&loaded,
-                       files_text("no-expiry", "{\"power\":\"on\",\"stamp\":7,\"pairing\":0,"
-                                               "\"paired\":false,\"confirmed\":false}"));
-    ck_assert(yk_power_mark_equal(
-        &loaded, &(struct yk_power_mark){.order = {.power = YK_POWER_ON, .stamp = 7}}));
-    yk_power_mark_load(&loaded, files_text("cut", "{\"power\":\"on\""));
-    ck_assert(yk_power_mark_equal(&loaded, &(struct yk_power_mark){0}));
-}
-END_TEST
-
 int main(void)
 {
     const TTest *const tests[] = {
@@ -140,7 +120,6 @@ int main(void)
         a_mistake_is_refused_with_place_value_and_remedy,
         proofs_match_the_examples_of_pjlink,
         a_password_file_is_read_as_editors_save_it,
-        a_mark_is_kept_and_a_damaged_one_counts_as_none,
         NULL,
     };
 

@@ -47,7 +47,7 @@ static void expect_end(enum yk_jap_control control, enum yk_jap_progress progres
     ck_assert_uint_eq(yk_jap_controls_deadline(&controls), YK_TIME_NEVER);
 }
 
-START_TEST(on_selects_the_input_twice_and_off_does_not)
+START_TEST(on_selects_the_input_twice_and_off_is_sent_twice)
 {
     begin(2);
     expect_end(YK_JAP_POWER, YK_JAP_UNUSED);
@@ -62,6 +62,40 @@ START_TEST(on_selects_the_input_twice_and_off_does_not)
     yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
     expect(0, YK_JAP_ASK_POWER, "off");
     succeed(0);
+    ck_assert(!yk_jap_controls_is_power_pending(&controls));
+    expect(3, YK_JAP_ASK_POWER, "off");
+    give((struct yk_jap_answer){.fate = YK_JAP_REFUSED}); /* the first one counts */
+    expect_end(YK_JAP_POWER, YK_JAP_DONE);
+}
+END_TEST
+
+START_TEST(off_can_select_the_input_first_and_goes_on_if_that_is_refused)
+{
+    for (int is_refused = 0; is_refused <= 1; is_refused++) {
+        begin(2);
+        controls.selects_before_off = true;
+        yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
+        expect(0, YK_JAP_ASK_CEC, "\"EF 82 20 00\"");
+        give((struct yk_jap_answer){.fate = is_refused ? YK_JAP_REFUSED : YK_JAP_ANSWERED});
+        ck_assert(yk_jap_controls_is_power_pending(&controls));
+        for (int i = 0; i < 2; i++) {
+            expect(3, YK_JAP_ASK_POWER, "off");
+            succeed(0);
+        }
+        expect_end(YK_JAP_POWER, YK_JAP_DONE);
+    }
+}
+END_TEST
+
+START_TEST(a_receiver_that_drops_out_gets_no_late_repeat)
+{
+    char body[YK_JAP_COMMAND_MAX];
+
+    begin(1);
+    yk_jap_controls_power(&controls, false, YK_TIME_NEVER);
+    expect(0, YK_JAP_ASK_POWER, "off");
+    succeed(0);
+    ck_assert(!yk_jap_controls_next(&controls, now + 60 * YK_SECOND, &asked, body));
     expect_end(YK_JAP_POWER, YK_JAP_DONE);
 }
 END_TEST
@@ -298,7 +332,9 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
-        on_selects_the_input_twice_and_off_does_not,
+        on_selects_the_input_twice_and_off_is_sent_twice,
+        off_can_select_the_input_first_and_goes_on_if_that_is_refused,
+        a_receiver_that_drops_out_gets_no_late_repeat,
         input_zero_is_never_selected,
         an_answer_to_an_older_value_does_not_count,
         retries_are_bounded_but_wait_for_an_unreachable_device,
