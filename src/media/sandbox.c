@@ -323,7 +323,7 @@ static void allow_preview_calls(scmp_filter_ctx filter)
                         "getpeername getsockopt mmap mmap2 munmap mremap brk futex futex_time64 "
                         "clock_gettime clock_gettime64 gettimeofday getrandom getpid gettid "
                         "rt_sigprocmask rt_sigaction rt_sigreturn sigreturn restart_syscall "
-                        "exit exit_group");
+                        "sigaltstack exit exit_group");
     (void)seccomp_rule_add(filter, SCMP_ACT_ALLOW, SCMP_SYS(sendto), 1, SCMP_A4(SCMP_CMP_EQ, 0, 0));
     /* libcurl sets a socket's flags, and 7.88 connects it again. That call now does nothing. */
     allow_use(filter, SCMP_SYS(fcntl), 1, UINT32_MAX, F_GETFL);

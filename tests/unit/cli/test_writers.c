@@ -503,6 +503,7 @@ static void hear_desk(const char *media, const char *error, enum yk_state state,
     port.as.ann.kind = YK_KIND_USB;
     port.as.ann.has_faults = true;
     port.as.ann.faults = YK_FAULTS(fault);
+    cli_rig_fini(&rig); /* of an earlier call */
     cli_rig_init(&rig);
     cli_hear(&rig, source);
     cli_hear(&rig, port);
