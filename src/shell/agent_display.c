@@ -280,9 +280,11 @@ void yk_agent_display_reload(struct yk_agent_node *node, const json_t *document)
 void yk_agent_display_update(struct yk_agent_node *node, const struct yk_node_view *view)
 {
     follow(node, view->settings, view->pairing);
-    node->display.unsaved = node->settings.save_failure[0] == '\0'
-                                ? yk_settings_newer(view->received, view->settings)
-                                : 0;
+    /* A setting that the device has refused is saved, but never comes into effect. */
+    node->display.unsaved =
+        node->settings.save_failure[0] == '\0'
+            ? yk_settings_newer(view->received, view->settings) & view->traits->can
+            : 0;
 }
 
 void yk_agent_display_observe(struct yk_agent_node *node, const struct yk_driver_traits *driver)

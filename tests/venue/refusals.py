@@ -67,6 +67,19 @@ def test_refused_rotation_is_in_the_result(lab):
     case.equal(boxes["full"].rotation, 90, "the rotation when the answer came")
 
 
+def test_a_refused_setting_does_not_hide_the_result_of_another(lab):
+    control, _, boxes = open_rack(lab)
+    boxes["full"].lacks.add("cec")
+    case.equal(switch_off(control)["full", "power"], "unsupported", "the power")
+    boxes["full"].trouble("stuck", on="set")
+    control.call("POST", "/switch", {"screens": ["full"], "set": {"rotate": 90}, "timeout_ms": 60000})
+
+    def logged_fault():
+        return (control.call("GET", "/log")["rows"][0]["lines"][0].get("verdict") or {}).get("code")
+
+    wait_for("the log has the fault", lambda: logged_fault() == "rotate-failed", explain=logged_fault)
+
+
 def test_a_projector_that_fails_is_in_both_results(lab):
     host = lab.host("server")
     projector = Projector(host, Model(is_broken=True))
