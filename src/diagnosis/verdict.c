@@ -279,8 +279,13 @@ static struct yk_node_verdict find_fault(const struct yk_peers *peers, const str
 
 bool yk_has_power_fault(const struct yk_peer *peer)
 {
+    /* Not device-offline: a receiver may lose its power together with the TV. */
+    bool gets_no_commands = yk_faults_has(peer->faults, YK_FAULT_WRONG_DEVICE) ||
+                            yk_faults_has(peer->faults, YK_FAULT_DEVICE_REFUSED);
+
     return yk_faults_any(yk_faults_common(peer->faults, YK_DISPLAY_FAULTS)) ||
-           yk_faults_has(peer->faults, YK_FAULT_POWER_UNSUPPORTED);
+           yk_faults_has(peer->faults, YK_FAULT_POWER_UNSUPPORTED) ||
+           (gets_no_commands && peer->traits.display != YK_DISPLAY_OFF);
 }
 
 enum yk_off yk_off_of(const struct yk_peer *peer)

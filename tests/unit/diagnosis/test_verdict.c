@@ -228,6 +228,28 @@ START_TEST(a_tv_that_is_off_keeps_its_fault_but_is_no_problem)
 }
 END_TEST
 
+START_TEST(a_tv_whose_receiver_gets_no_commands_is_off_only_if_it_says_so)
+{
+    static const struct {
+        enum yk_fault fault;
+        enum yk_display display;
+        enum yk_off off;
+    } cases[] = {
+        {YK_FAULT_WRONG_DEVICE, YK_DISPLAY_UNKNOWN, YK_OFF_NO},
+        {YK_FAULT_DEVICE_REFUSED, YK_DISPLAY_UNKNOWN, YK_OFF_NO},
+        {YK_FAULT_WRONG_DEVICE, YK_DISPLAY_OFF, YK_OFF_BY_SETTING},
+        {YK_FAULT_DEVICE_OFFLINE, YK_DISPLAY_UNKNOWN, YK_OFF_BY_SETTING},
+    };
+
+    begin();
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        report(with_power(screen(), "off", cases[i].display), cases[i].fault);
+        ck_assert_msg(verdict("tv").off == cases[i].off, "case %zu", i);
+    }
+    cli_rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_fallback_does_not_hide_the_fault)
 {
     struct yk_frame frame = with_power(saying(screen(), YK_STATE_PENDING, ""), "", YK_DISPLAY_NONE);
@@ -332,6 +354,7 @@ int main(void)
                                   a_screen_inherits_the_fault_of_its_source,
                                   a_host_is_down_while_all_its_nodes_are_silent,
                                   a_tv_that_is_off_keeps_its_fault_but_is_no_problem,
+                                  a_tv_whose_receiver_gets_no_commands_is_off_only_if_it_says_so,
                                   a_fallback_does_not_hide_the_fault,
                                   only_formats_that_are_known_to_differ_are_refused,
                                   a_host_that_is_down_is_one_problem,
