@@ -342,9 +342,11 @@ static json_t *who_set(const struct yk_setting_state *state)
 }
 
 /* Settings that were changed past control are logged, as such switches are. `name` is the one that
- * the device had before this announcement; "": it was not known. */
+ * the device had before this announcement; "": it was not known. `could` has the settings that it
+ * offered then. It cannot have accepted others, but announces their old values when it offers them
+ * again, as the agent of a receiver does after each restart. */
 static void note_settings(struct yk_control *control, struct yk_device *device,
-                          const struct yk_peer *peer, const char *name)
+                          const struct yk_peer *peer, const char *name, yk_setting_set could)
 {
     const struct yk_setting_state *state = &device->setting_state;
     struct yk_settings earlier = state->confirmed;
@@ -357,7 +359,7 @@ static void note_settings(struct yk_control *control, struct yk_device *device,
         !yk_text_is(name, yk_device_name(device))) {
         yk_name_log(control, device, who_set(state), name);
     }
-    keys &= YK_LINE_SETTINGS;
+    keys &= YK_LINE_SETTINGS & could;
     if (keys == 0 || !is_known || device->role != YK_ROLE_CONSUMER) {
         return;
     }
@@ -384,8 +386,10 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
         yk_checksum(yk_checksum((json_int_t)(peer->state_since / 2), text.err), text.evidence),
         faults);
     char name[YK_NAME_BYTES_MAX + 1] = "";
+    yk_setting_set could = 0;
 
     if (device != NULL && device->has_traits) {
+        could = device->traits.can;
         yk_append(name, sizeof name, "", "%s", yk_device_name(device));
     }
     if (peer->traits.can == 0) {
@@ -407,7 +411,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     if (device->role == YK_ROLE_CONSUMER) {
         on_pairing(control, device, peer);
     }
-    note_settings(control, device, peer, name);
+    note_settings(control, device, peer, name, could);
     yk_tile_review(control, device, peer);
     checksum = yk_checksum(checksum, text.media); /* a preview's series depends on them */
     checksum = yk_checksum(checksum, twin);

@@ -52,6 +52,26 @@ START_TEST(a_model_without_cec_makes_every_run_partial)
 }
 END_TEST
 
+START_TEST(a_refused_setting_that_is_offered_again_is_not_logged_as_saved)
+{
+    size_t rows;
+
+    open_bar();
+    bar_set("tv-1", YK_SETTING_POWER, "off");
+    bar_pass(YK_SECOND);
+    describe("tv-1", 0, YK_DISPLAY_UNKNOWN, YK_FAULT_POWER_UNSUPPORTED);
+    rows = json_array_size(trace_get("root GET /log", "rows"));
+    for (int restarts = 0; restarts <= 1; restarts++) {
+        if (restarts) {
+            trace_restart();
+        }
+        describe("tv-1", RECEIVER, YK_DISPLAY_UNKNOWN, YK_FAULT_POWER_UNSUPPORTED);
+        describe("tv-1", 0, YK_DISPLAY_UNKNOWN, YK_FAULT_POWER_UNSUPPORTED);
+        ck_assert_uint_eq(json_array_size(trace_get("root GET /log", "rows")), rows);
+    }
+}
+END_TEST
+
 START_TEST(a_display_that_does_not_follow_corrects_log_and_run_for_a_while)
 {
     open_bar();
@@ -197,6 +217,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_model_without_cec_makes_every_run_partial,
+        a_refused_setting_that_is_offered_again_is_not_logged_as_saved,
         a_display_that_does_not_follow_corrects_log_and_run_for_a_while,
         a_command_that_expires_for_an_offline_receiver_is_never_a_success,
         the_answer_waits_for_a_receiver_but_not_for_ever,
