@@ -190,6 +190,13 @@ static bool check_identity(const struct yk_import_item *items, size_t at, struct
     if (items[at].place == YK_IMPORT_ELSEWHERE || (owner != NULL && owner == items[at].node)) {
         return true;
     }
+    if (owner != NULL && owner->file == NULL) {
+        yk_roster_refuse(roster, row, YK_FIELD_HOST,
+                         "the device at %s belongs to %s; delete this row, and if addresses have "
+                         "changed, import a new \"yoke scan\" on that host",
+                         address, YK_KNOWN_LABEL(owner));
+        return false;
+    }
     if (owner != NULL && (is_outdated || keeps_address(&items[at]) ||
                           !gives_up_device(owner, items, probes, roster->count))) {
         yk_roster_refuse(roster, row, YK_FIELD_HOST,
@@ -339,9 +346,11 @@ static void check_address(const struct yk_import_item *item, struct yk_roster *r
     if (other != NULL && other->is_offline) {
         yk_known_node_warn_offline(other);
     } else if (other != NULL && yk_known_node_displaces(item->node, probe, other)) {
-        yk_print_error("warning: row %zu: %s was the address of %s, whose device is not in the "
-                       "file; scan and import again when it is connected",
-                       item->row->line, YK_ADDRESS_TEXT(&other->address), YK_KNOWN_LABEL(other));
+        yk_print_error("warning: row %zu: %s was the address of %s%s", item->row->line,
+                       YK_ADDRESS_TEXT(&other->address), YK_KNOWN_LABEL(other),
+                       other->file == NULL ? "; scan and import on that host too"
+                                           : ", whose device is not in the file; scan and import "
+                                             "again when it is connected");
     } else if (other != NULL && strcmp(other->id.text, item->row->id.text) != 0) {
         yk_roster_refuse(roster, item->row, YK_FIELD_HOST,
                          "%s already belongs to %s; use that ID, or remove that node first",

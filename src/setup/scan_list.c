@@ -96,6 +96,23 @@ static void note_shared_channel(struct yk_scan_row *rows, size_t count, struct y
     }
 }
 
+/* The device that took over by itself may have been no spare, but a stranger that got the address. */
+static void note_displaced(const struct yk_inventory *inventory, struct yk_probe *probe)
+{
+    for (size_t i = 0; i < inventory->count; i++) {
+        const struct yk_known_node *node = &inventory->nodes[i];
+
+        if (yk_mac_matches(node->record.replaced, probe->parsed_mac)) {
+            yk_append(probe->problem, sizeof probe->problem, "; it also ",
+                      "was the device of %s until another took over at %s; if that is no spare, "
+                      "run \"yoke replace %s --host %s\" and scan again",
+                      node->id.text, YK_ADDRESS_TEXT(&node->address), node->id.text,
+                      YK_ADDRESS_TEXT(&probe->address));
+            return;
+        }
+    }
+}
+
 /* Ways to recognize the node of a device, the most reliable first. */
 enum match { BY_BOTH, BY_MAC, BY_ADDRESS, MATCH_END };
 
@@ -142,6 +159,7 @@ void yk_scan_list_name(struct yk_scan_row *rows, size_t count, struct yk_invento
         if (!row->is_added) {
             yk_cell_make_name(row->name, row->probe->name);
             yk_appliance_assume_role(row->probe, YK_ROLE_NONE);
+            note_displaced(inventory, row->probe);
         }
         note_shared_channel(rows, count, row->probe);
     }

@@ -131,6 +131,34 @@ def test_an_unknown_spare_takes_over_and_that_is_logged(lab: Lab) -> None:
     wait_for("the record", lambda: f'"mac":"{spare.mac}"' in (server.box.state / "tv-1.json.device").read_text())
 
 
+def test_a_scan_names_a_device_whose_place_a_stranger_has_taken(lab: Lab) -> None:
+    server, rack, devices = bar(lab, 1, 1)
+    own, stranger = devices["tv-1"], rack.decoder(channel=9999)
+    rack.swap(own, stranger)
+    wait_for("the takeover", lambda: f'"mac":"{stranger.mac}"' in (server.box.state / "tv-1.json.device").read_text(), NOTICED_S)
+    true(f'"yoke replace tv-1 --host {own.address}"' in server.succeed("scan", "10.78.0.0/27").err, "the remedy")
+    server.succeed("replace", "tv-1", "--host", own.address)
+    true("0 with a problem" in server.succeed("scan", "10.78.0.0/27").err, "the second scan")
+    equal(server.nodes()["tv-1"]["mac"], own.mac, "the node's device")
+
+
+def test_each_host_imports_its_own_rows_after_a_swap(lab: Lab) -> None:
+    one, two = Installer(lab, "one"), Installer(lab, "two")
+    rack = Rack(lab.host("rack"))
+    left, right = rack.decoder(channel=9999), rack.decoder(channel=9999)
+    one.add_sheet(f"id,host\nleft,{left.address}\n")
+    two.add_sheet(f"id,host\nright,{right.address}\n")
+    wait_for("the hosts hear each other", lambda: len(one.nodes()) == len(two.nodes()) == 2)
+    rack.swap(left, right)
+    sheet = one.succeed("scan", "10.78.0.0/27").out
+    refused(one.yoke("add", "--csv", one.write_sheet(sheet)), 78, "belongs to right on", "delete this row")
+    true("on that host too" in one.add_sheet(f"id,host\nleft,{left.address}\n").err, "the warning")
+    two.add_sheet(f"id,host\nright,{right.address}\n")
+    wait_for("the addresses", lambda: {name: node["device"] for name, node in one.nodes().items()}
+             == {"left": left.address, "right": right.address})
+    assert_only_read(rack)
+
+
 def test_a_device_that_is_off_does_not_keep_another_from_moving_to_its_address(lab: Lab) -> None:
     server, rack, devices = bar(lab, 2, 2)
     devices["tv-2"].close()
