@@ -74,7 +74,7 @@ def test_key_rotation_backup_and_recovery(lab):
                "systemctl enable --now yoke-agent@screen-1", pasted=SCREEN)
     rotate_key(server, screen)
     restore(screen, spare)
-    run(*manual.blocks(BACKUP, "Recover without a backup"), spare)
+    run(manual.blocks(BACKUP, "Recover without a backup")[0], spare)
     wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
     check_switching(server, spare)
     for box in (server, spare):
