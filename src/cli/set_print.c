@@ -99,6 +99,7 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
 {
     char label[YK_LABEL_MAX], values[VALUES_MAX], missing[VALUES_MAX];
     yk_setting_set sent = yk_settings_written(&request->settings);
+    bool is_unconfirmed = request->outcome == YK_SET_SAVED && request->is_applying;
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
 
@@ -111,6 +112,9 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
         if (request->fault != YK_FAULT_NONE) {
             yk_line_name(&line, "fault", yk_fault_info(request->fault)->code);
         }
+        if (is_unconfirmed) {
+            yk_line_bool(&line, "unconfirmed", true);
+        }
         yk_line_close(&line, stdout);
         return;
     }
@@ -119,7 +123,9 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
              yk_settings_format(&request->settings, sent, values, sizeof values),
              request->unsupported != 0 ? " (cannot set " : "",
              key_list(missing, request->unsupported), request->unsupported != 0 ? ")" : "",
-             request->fault != YK_FAULT_NONE ? " (not applied)" : "");
+             request->fault != YK_FAULT_NONE ? " (not applied)"
+             : is_unconfirmed                ? " (not confirmed)"
+                                             : "");
 }
 
 static void explain_waiting(struct yk_context *context, const struct yk_set_request *request,

@@ -113,13 +113,18 @@ def test_a_refused_setting_is_never_done(lab: Lab) -> None:
     with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:
         admin.wait_text("[data-screen=tv-1] [aria-pressed=true]", "Sky 1")
         admin.run("sendSettings(['tv-1', 'tv-2'], {power: 'off', rotate: 90})")
-        admin.wait_answer("Partly changed Bar TV 1: does not support power Bar TV 2: does not support rotate")
+        for part in ("Partly changed", "Bar TV 1: does not support power", "Bar TV 2: does not support rotate"):
+            admin.wait_text(".answer", part)  # the screens are listed in the order of their refusals
         press(admin, "#person", "Tile view", "[data-screen=tv-3]")
         admin.wait_text("[data-screen=tv-1]", "No TV control")
         admin.wait_text("[data-screen=tv-2]", "Cannot rotate")
         admin.audit("refused settings", axe=False)
         admin.tab("log")
         admin.wait_text(".listing", "Partly changed")
+        admin.tab("screens")
+        # A real receiver's command is unconfirmed for only a few seconds.
+        admin.run("reportOutcome({title: 'Done', lines: [{screen: 'tv-3', outcome: 'saved', set: {power: 'off'}, unconfirmed: true}]})")
+        admin.wait_answer("Saved, but check 1 screen Bar TV 3: Not confirmed by the device")
 
 
 def test_a_rack_with_three_faults_names_each_box(lab: Lab) -> None:

@@ -30,6 +30,9 @@ def test_a_panel_hears_that_a_display_has_failed(lab: Lab) -> None:
         return line.ask("SET hall power off")
 
     wait_for("the error", lambda: answer().startswith('ERR not-applied "hall: '), 60, explain=answer)
+    site.call("PUT", f"/accounts/{ANNA}", {"role": "staff"})
+    [result] = exits(as_anna(site.control, "set", "hall", "power=on", "--json", "--timeout", "60"), 0, "set without the key").json()
+    true("fault" in result or result.get("unconfirmed"), f"the failure in {result}")
 
 
 def test_a_panel_sets_and_a_preset_restores(lab: Lab) -> None:

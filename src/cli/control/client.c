@@ -247,6 +247,9 @@ const char *yk_client_line(char out[YK_REFUSAL_MAX], const json_t *line)
         yk_append(out, YK_REFUSAL_MAX, strcmp(outcome, "waiting") == 0 ? ": " : ", but ", "%s; %s",
                   text != NULL ? text : yk_client_text(verdict, "detail", ""),
                   yk_client_text(verdict, "remedy", ""));
+    } else if (text != NULL && json_object_get(line, "unconfirmed") != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, ", but ", "%s; see yoke why %s", text,
+                  yk_client_text(line, "screen", ""));
     } else if (text != NULL && json_object_get(line, "off") != NULL) {
         yk_append(out, YK_REFUSAL_MAX, ", but ", "%s; to switch it on, run: yoke set %s power=on",
                   text, yk_client_text(line, "screen", ""));

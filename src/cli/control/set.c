@@ -231,6 +231,9 @@ static void merge_result(json_t *line, const json_t *result)
         json_object_set_new(line, "outcome", json_string(outcome));
         json_object_set(line, "text", json_object_get(result, "text"));
     }
+    json_object_update_new(
+        line, json_pack("{s:O*, s:O*}", "unconfirmed", json_object_get(result, "unconfirmed"),
+                        "fault", json_object_get(json_object_get(result, "verdict"), "code")));
     json_object_foreach (set, key, value) {
         if (is_unsupported) {
             json_array_append_new(json_object_get(line, "unsupported"), json_string(key));

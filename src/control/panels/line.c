@@ -70,8 +70,9 @@ static bool is_not_applied(const json_t *line)
 
     return json_object_get(line, "set") != NULL &&
            yk_text_is(yk_text_of(line, "outcome"), "saved") &&
-           yk_text_is(yk_text_of(verdict, "node"), yk_text_of(line, "screen")) &&
-           !yk_text_is(yk_text_of(verdict, "code"), "player-missing");
+           (yk_flag_of(line, "unconfirmed") ||
+            (yk_text_is(yk_text_of(verdict, "node"), yk_text_of(line, "screen")) &&
+             !yk_text_is(yk_text_of(verdict, "code"), "player-missing")));
 }
 
 /* The line of a switch that went worst; NULL: all succeeded. */

@@ -22,8 +22,11 @@ const isSkipped = (line) => line.outcome === "skipped";
 const skippedText = (line) => `skipped (${plain(line.text)})`;
 const isApplied = (line) => !refusalText(line) && !isSkipped(line);
 
-// The lines that were applied by a screen with a fault of its own, and those that were switched to a source with one.
-const faultyLines = (lines) => lines.filter((line) => isApplied(line) && line.verdict?.node === line.screen);
+// Why a screen may not show what it has saved; otherwise undefined.
+const doubtText = (line) => line.verdict?.node === line.screen ? line.verdict.label : line.unconfirmed && "Not confirmed by the device";
+
+// The lines that were applied by a screen with a problem of its own, and those that were switched to a source with a fault.
+const faultyLines = (lines) => lines.filter((line) => isApplied(line) && doubtText(line));
 const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verdict && line.verdict.node !== line.screen && !isSettingResult(line));
 
 // The lines that gave a source to a TV that stays off.
@@ -77,7 +80,7 @@ function reportOutcome({ title, lines }) {
   if (failed.length + faulty.length > 0) {
     const done = lines.every(isSettingResult) ? "Saved" : "Switched";
     const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, "screen")}`;
-    const texts = [linesText(failed, refusalText), linesText(faulty, (line) => line.verdict.label), linesText(unseen, () => "switched, but the TV is off")];
+    const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => "switched, but the TV is off")];
     return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen));
   }
   if (unseen.length > 0) {

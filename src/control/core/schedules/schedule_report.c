@@ -57,6 +57,7 @@ enum fate {
     DONE,
     CHANGED,
     OFFLINE,
+    UNCONFIRMED,
     NO_SOURCE,
     FAULTY,
     LOCKED,
@@ -87,6 +88,9 @@ static enum fate fate_of(const json_t *result)
 
     if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(YK_RESULT_SKIPPED))) {
         return yk_text_is(yk_text_of(result, "reason"), YK_LATER_RUN) ? LATER : LACKING;
+    }
+    if (failed == NULL && yk_flag_of(result, "unconfirmed")) {
+        return UNCONFIRMED;
     }
     for (size_t i = 0; i < sizeof fates / sizeof *fates; i++) {
         if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(fates[i].result))) {
@@ -132,9 +136,11 @@ static struct tally count_fates(const json_t *results)
 static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_MAX])
 {
     static const char *const words[FATES] = {
-        [LATER] = "left to a later run",      [CHANGED] = "changed since", [OFFLINE] = "offline",
-        [NO_SOURCE] = "with a failed source", [FAULTY] = "with a fault",   [LOCKED] = "locked",
-        [UNANSWERED] = "no response",         [FORBIDDEN] = "not allowed", [REFUSED] = "refused"};
+        [LATER] = "left to a later run", [CHANGED] = "changed since",
+        [OFFLINE] = "offline",           [NO_SOURCE] = "with a failed source",
+        [FAULTY] = "with a fault",       [LOCKED] = "locked",
+        [UNANSWERED] = "no response",    [FORBIDDEN] = "not allowed",
+        [REFUSED] = "refused",           [UNCONFIRMED] = "not confirmed by the device"};
     struct tally tally = count_fates(results);
     size_t left = tally.screens[LACKING] + tally.screens[LATER];
     const char *separator = "; ";

@@ -23,8 +23,18 @@ static void update_applying(const struct yk_device *screen, struct yk_switch_lin
     if (line != NULL) {
         line->of->applying -= line->set->is_applying;
         line->set->is_applying =
-            screen->traits.is_applying && (watched_keys(screen, line) & YK_AWAITED_SETTINGS) != 0;
+            line->set->is_unconfirmed && (watched_keys(screen, line) & YK_AWAITED_SETTINGS) != 0;
         line->of->applying += line->set->is_applying;
+    }
+}
+
+/* A line stays unconfirmed if its watch ends first, as when a newer request takes its keys. */
+static void note_response(const struct yk_device *screen, struct yk_switch_line *line)
+{
+    if (line->set->is_applying && !screen->traits.is_applying) {
+        line->set->is_unconfirmed = false;
+        update_applying(screen, line);
+        yk_switch_revised(line->of);
     }
 }
 
@@ -36,6 +46,9 @@ void yk_settings_watch(struct yk_control *control, struct yk_device *screen, yk_
     YK_EACH_SETTING (key, keys & YK_DEVICE_SETTINGS) {
         struct yk_switch_line *previous = state->watched[key];
 
+        if (line != NULL && yk_setting_in(YK_AWAITED_SETTINGS, key)) {
+            line->set->is_unconfirmed = screen->traits.is_applying;
+        }
         yk_switch_hold(&state->watched[key], line);
         update_applying(screen, previous);
         update_applying(screen, line);
@@ -70,7 +83,7 @@ void yk_settings_review_watched(struct yk_control *control, struct yk_device *sc
         if (line == NULL) {
             continue;
         }
-        update_applying(screen, line);
+        note_response(screen, line);
         if (control->now >= state->watched_until) {
             yk_settings_watch(control, screen, YK_SETTING_BIT(key), NULL);
         } else if (!yk_setting_in(peer->traits.can, key)) {

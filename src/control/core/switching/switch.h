@@ -31,7 +31,8 @@ struct yk_line_settings {
     yk_setting_set open;       /* sent and not confirmed */
     yk_setting_set overridden; /* by a later change, before they were confirmed */
     bool has_earlier;          /* it was sent */
-    bool is_applying;          /* saved, but its device has yet to respond */
+    bool is_unconfirmed;       /* saved, but its device was not heard to accept or refuse it */
+    bool is_applying;          /* unconfirmed, and still watched */
     enum yk_fault fault;       /* that keeps the device from following the saved values */
 };
 

@@ -21,12 +21,31 @@ static bool is_acknowledged(const struct yk_switch_line *line)
 }
 
 /* Returns a new sentence with the device to check: "Sky 2 at 10.0.5.3: ...". */
-static json_t *describe_fault(const struct yk_device *device, enum yk_fault fault)
+static json_t *describe(const struct yk_device *device, const char *problem)
 {
     const char *address = device->traits.device;
 
     return json_sprintf("%s%s%s: %s", yk_device_name(device), address[0] != 0 ? " at " : "",
-                        address, yk_fault_info(fault)->detail);
+                        address, problem);
+}
+
+static json_t *describe_fault(const struct yk_device *device, enum yk_fault fault)
+{
+    return describe(device, yk_fault_info(fault)->detail);
+}
+
+static void add_unconfirmed(const struct yk_switch_line *line, json_t *result)
+{
+    const struct yk_device *screen = yk_device_find(line->of->control, line->screen.text);
+
+    if (line->set == NULL || !line->set->is_unconfirmed || line->result != YK_RESULT_SAVED) {
+        return;
+    }
+    json_object_set(result, "unconfirmed", json_true());
+    if (screen != NULL && yk_text_of(result, "text") == NULL) {
+        json_object_set_new(result, "text",
+                            describe(screen, "the device has not accepted the command"));
+    }
 }
 
 void yk_result_add_screen_fault(json_t *result, const struct yk_device *screen, enum yk_fault fault)
@@ -102,7 +121,10 @@ json_t *yk_switch_results(const struct yk_switch *request, bool has_open)
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         if (has_open || line->result != YK_RESULT_OPEN) {
-            json_array_append_new(results, result_of(line));
+            json_t *result = result_of(line);
+
+            add_unconfirmed(line, result);
+            json_array_append_new(results, result);
         }
     }
     return results;
@@ -191,6 +213,7 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         } else if (is_acknowledged(line) && screen != NULL) {
             report_screen(line, screen, powered, result);
         }
+        add_unconfirmed(line, result);
         json_array_append_new(results, result);
     }
     json_decref(powered);

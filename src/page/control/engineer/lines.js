@@ -106,8 +106,8 @@ function verdictOf(line, isDry) {
   if (isSkipped(line)) {
     return verdict(5, null, "done", skippedText(line), isSettingResult(line) ? "with a setting skipped" : "skipped");
   }
-  if (line.verdict?.node === line.screen) {
-    return verdict(2, "waiting", "failed", line.verdict.label, "with a fault");
+  if (doubtText(line)) {
+    return verdict(2, "waiting", "failed", doubtText(line), line.verdict ? "with a fault" : "not confirmed");
   }
   if (isSettingResult(line)) {
     return isDry ? verdict(3, null, "asked", "will be set", "would be set") : verdict(3, "good", "done", "set");

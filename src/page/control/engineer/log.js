@@ -153,7 +153,7 @@
     const dark = darkLines(lines);
     const faulty = faultyLines(lines);
     const details = [lines.length === 1 ? capitalised(reasonOf(lines[0]) ?? "") : linesText(failed, reasonOf), darkText(dark),
-      linesText(faulty, (line) => line.verdict.label)].filter(Boolean).join("\n");
+      linesText(faulty, doubtText)].filter(Boolean).join("\n");
     if (row.past_lock || !details) {
       return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", linesText(lines.filter(isSkipped), skippedText), "good"];
     }

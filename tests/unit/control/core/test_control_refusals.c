@@ -120,6 +120,44 @@ START_TEST(the_answer_waits_for_a_receiver_but_not_for_ever)
 }
 END_TEST
 
+/* For each line of the row, 0 being the newest. */
+static const char *logged_unconfirmed(size_t row)
+{
+    return trace_members(
+        json_object_get(json_array_get(trace_get("root GET /log", "rows"), row), "lines"),
+        "unconfirmed");
+}
+
+START_TEST(a_run_is_partial_until_the_device_accepts_the_command)
+{
+    open_bar();
+    describe("tv-1", RECEIVER, YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+    trace_reach("2027-01-16T01:00Z");
+    bar_pass(10 * YK_SECOND);
+    ck_assert_str_eq(LAST("close", "result"), "partial");
+    ck_assert_str_eq(LAST("close", "text"), "2 of 3 screens; 1 not confirmed by the device");
+    ck_assert_str_eq(logged_unconfirmed(0), "true - -");
+    describe("tv-1", RECEIVER, YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    ck_assert_str_eq(LAST("close", "result"), "ok");
+    ck_assert_str_eq(logged_unconfirmed(0), "- - -");
+    describe("tv-1", RECEIVER, YK_DISPLAY_CHANGING, YK_FAULT_NONE); /* for another command */
+    ck_assert_str_eq(logged_unconfirmed(0), "- - -");
+}
+END_TEST
+
+START_TEST(a_command_that_is_replaced_before_its_response_stays_unconfirmed)
+{
+    open_bar();
+    describe("tv-1", RECEIVER, YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+    CALL(SET("tv-1", "'rotate':90"), "tv-1 rotate=90 saved");
+    CALL(SET("tv-1", "'rotate':180"), "tv-1 rotate=180 saved");
+    describe("tv-1", RECEIVER, YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+    trace_restart();
+    ck_assert_str_eq(logged_unconfirmed(0), "-");
+    ck_assert_str_eq(logged_unconfirmed(1), "true");
+}
+END_TEST
+
 START_TEST(a_fault_belongs_to_the_newest_request_also_one_past_control)
 {
     open_bar();
@@ -221,6 +259,8 @@ int main(void)
         a_display_that_does_not_follow_corrects_log_and_run_for_a_while,
         a_command_that_expires_for_an_offline_receiver_is_never_a_success,
         the_answer_waits_for_a_receiver_but_not_for_ever,
+        a_run_is_partial_until_the_device_accepts_the_command,
+        a_command_that_is_replaced_before_its_response_stays_unconfirmed,
         a_fault_belongs_to_the_newest_request_also_one_past_control,
         lost_settings_return_with_their_stamps_and_without_a_log_entry,
         lost_power_waits_for_a_missed_schedule,
