@@ -1,15 +1,17 @@
 #include "cli/set_request.h"
 
 #include "core/site/resend.h"
+#include "core/wire/model_refusal.h"
 #include "diagnosis/setting_fault.h"
 
 /* Stops sending the keys that the node does not support. */
 static void drop_unsupported(struct yk_set_request *request, const struct yk_peer *peer)
 {
     static const struct yk_settings none;
+    yk_setting_set accepted =
+        peer->traits.can | yk_refusals_reset_by(peer->faults, &request->settings);
 
-    request->unsupported |=
-        yk_settings_written(&request->settings) & (yk_setting_set)~peer->traits.can;
+    request->unsupported |= yk_settings_written(&request->settings) & (yk_setting_set)~accepted;
     yk_settings_copy(&request->settings, &none, request->unsupported);
     if (yk_settings_written(&request->settings) == 0) {
         request->outcome = peer->traits.can == 0 ? YK_SET_UPGRADE : YK_SET_UNSUPPORTED;

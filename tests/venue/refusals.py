@@ -80,6 +80,36 @@ def test_a_refused_setting_does_not_hide_the_result_of_another(lab):
     wait_for("the log has the fault", lambda: logged_fault() == "rotate-failed", explain=logged_fault)
 
 
+def test_a_command_that_the_receiver_has_not_accepted_is_no_plain_success(lab):
+    control, folder, boxes = open_rack(lab)
+    boxes["full"].trouble("fault-500", on="set")
+
+    # On a busy host, the limit may pass before the node has saved.
+    wait_for("the mark in JSON", lambda: folder.yoke("set", "full", "power=off", "--timeout", "1", "--json").json()[0].get("unconfirmed"))
+    wait_for("the mark in text", lambda: "power=on (not confirmed)" in folder.yoke("set", "full", "power=on", "--timeout", "1").out)
+    control.call("PUT", "/salvos/Open", {"lines": [{"screen": "full", "set": {"power": "on"}}]})
+    wait_for("the preset's result", lambda: "the device has not accepted the command; see yoke why full" in control.yoke("preset", "Open").out)
+
+
+def test_a_reset_clears_the_warning_of_a_model(lab):
+    control, folder, boxes = open_rack(lab)
+
+    def wait_warnings(*codes):
+        wait_for(f"the warnings {codes}", lambda: [warning["code"] for warning in control.devices()["basic"]["warnings"]] == list(codes))
+
+    for _ in range(2):
+        answer = control.call("POST", "/switch", {"screens": ["basic"], "set": {"power": "off", "rotate": 90}, "timeout_ms": 60000})
+        case.equal({line["reason"] for line in answer["results"]}, {"unsupported"}, "the results")
+        wait_warnings("power-unsupported", "rotate-unsupported")
+        case.exits(folder.yoke("set", "basic", "rotate=", "--timeout", "60"), 0, "the reset of the rotation")
+        wait_warnings("power-unsupported")
+        answer = control.call("POST", "/switch", {"screens": ["basic"], "set": {"power": None}, "timeout_ms": 60000})
+        case.equal([(line["outcome"], line["text"]) for line in answer["results"]], [("saved", None)], "the reset of the power")
+        wait_warnings()
+    restart(control, folder)
+    case.equal((control.devices()["basic"]["warnings"], boxes["basic"].cec), ([], []), "warnings and commands after a restart")
+
+
 def test_a_projector_that_fails_is_in_both_results(lab):
     host = lab.host("server")
     projector = Projector(host, Model(is_broken=True))

@@ -63,7 +63,8 @@ struct yk_node {
     struct yk_settings_cache settings_cache;
     struct yk_traits traits; /* as the shell reported them */
     yk_faults trait_faults;
-    struct yk_extras extras; /* derived by yk_node_update_extras */
+    yk_faults announced_trait_faults; /* without the refusals of settings that were reset */
+    struct yk_extras extras;          /* derived by yk_node_update_extras */
 
     /* No numbers are reserved yet, because the clock may be wrong: numbers reserved by a clock that
      * is ahead would make this node mute for as long as it is ahead

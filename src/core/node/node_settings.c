@@ -1,20 +1,26 @@
 /* Connects the node's settings and traits to its frames. */
 #include "core/node/announce.h"
 #include "core/node/node_internal.h"
+#include "core/wire/model_refusal.h"
 
 /* Derives what the node announces from the shell's traits and the saved settings. */
 void yk_node_update_extras(struct yk_node *node)
 {
     struct yk_extras *extras = &node->extras;
+    const struct yk_settings *saved = &node->own_settings.saved;
+    yk_setting_set reset =
+        yk_refusals_reset_by(node->trait_faults, saved) & yk_settings_written(saved);
 
     node->options.name = node->configured_name;
     extras->traits = node->traits;
+    extras->traits.can |= reset; /* or the reset could not be confirmed */
+    node->announced_trait_faults = yk_refusals_clear(node->trait_faults, reset);
     if (yk_setting_in(extras->traits.can, YK_SETTING_NAME) &&
         !yk_announce_fits_any_name(&node->options, extras->traits.can)) {
         extras->traits.can &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_NAME);
     }
     memset(&extras->settings, 0, sizeof extras->settings);
-    yk_settings_copy(&extras->settings, &node->own_settings.saved, extras->traits.can);
+    yk_settings_copy(&extras->settings, saved, extras->traits.can);
     if (yk_setting_in(extras->settings.has_value, YK_SETTING_NAME)) {
         node->options.name = yk_slice_of(extras->settings.name);
     }
@@ -65,7 +71,9 @@ void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail)
     if (!yk_id_equal(&screen, &node->options.id)) {
         yk_peers_note_set(&node->site.peers, &screen, &settings);
         yk_settings_cache_event(&node->settings_cache, &screen, &settings, node->outbox.now);
-    } else if (yk_own_settings_offer(&node->own_settings, &settings, node->extras.traits.can)) {
+    } else if (yk_own_settings_offer(&node->own_settings, &settings,
+                                     node->extras.traits.can |
+                                         yk_refusals_reset_by(node->trait_faults, &settings))) {
         yk_node_announce_by(node, node->outbox.now);
     }
 }

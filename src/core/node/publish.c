@@ -13,7 +13,7 @@ static void current_status(const struct yk_node *node, struct yk_status_text *st
     } else {
         yk_producer_status(&node->producer, status);
     }
-    status->faults = yk_faults_merge(status->faults, node->trait_faults);
+    status->faults = yk_faults_merge(status->faults, node->announced_trait_faults);
     if (yk_barrier_is_failing(&node->barrier, node->outbox.now)) {
         yk_faults_add(&status->faults, YK_FAULT_STATE_NOT_SAVED);
     }

@@ -169,7 +169,10 @@ void yk_jap_controls_new_model(struct yk_jap_controls *controls)
     if (controls->jobs[YK_JAP_POWER].progress == YK_JAP_UNSUPPORTED) {
         controls->jobs[YK_JAP_POWER].progress = YK_JAP_UNUSED;
     }
-    if (controls->jobs[YK_JAP_ROTATE].progress != YK_JAP_UNUSED) {
+    if (controls->jobs[YK_JAP_ROTATE].progress == YK_JAP_UNSUPPORTED) {
+        /* The node sets it again, unless it was reset since the refusal. */
+        controls->jobs[YK_JAP_ROTATE].progress = YK_JAP_UNUSED;
+    } else if (controls->jobs[YK_JAP_ROTATE].progress != YK_JAP_UNUSED) {
         start(&controls->jobs[YK_JAP_ROTATE], YK_JAP_ASK_ROTATION);
     }
     if (controls->jobs[YK_JAP_TILE].progress != YK_JAP_UNUSED) {

@@ -3,6 +3,7 @@
 #include "base/members.h"
 #include "control/core/access/names.h"
 #include "control/core/model/device_status.h"
+#include "core/wire/model_refusal.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
 
@@ -142,8 +143,13 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
     const struct yk_device *screen = yk_device_find(rights->control, line->screen.text);
     yk_setting_set allowed = rights->rank == YK_RANK_ADMIN ? YK_LINE_SETTINGS : YK_STAFF_SETTINGS;
     yk_setting_set forbidden = line->set->keys & (yk_setting_set)~allowed;
+    const struct yk_peer *peer =
+        yk_peers_find(&rights->control->observer.site.peers, &line->screen);
+    yk_setting_set accepted =
+        screen->traits.can |
+        (peer != NULL ? yk_refusals_reset_by(peer->faults, &line->set->values) : 0);
     /* A screen whose abilities are not known is judged when it announces itself. */
-    yk_setting_set lacking = line->set->keys & allowed & (yk_setting_set)~screen->traits.can;
+    yk_setting_set lacking = line->set->keys & allowed & (yk_setting_set)~accepted;
     char names[YK_SETTING_NAMES_MAX];
 
     if (!yk_switch_admit(line, rights)) {

@@ -7,6 +7,7 @@
 #include "control/core/switching/setting_undo.h"
 #include "control/core/switching/setting_watch.h"
 #include "core/site/resend.h"
+#include "core/wire/model_refusal.h"
 
 #define SENDING_MIN YK_SECOND /* for an offline node: until the agents have heard the event */
 /* For a node that announces itself but does not confirm, such as one with a full disk. */
@@ -345,7 +346,8 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
         state->sender = yk_id_from(NULL);
     }
     yk_settings_review_watched(control, device, peer);
-    refuse(device, state->asked & unsupported);
+    refuse(device, state->asked & unsupported &
+                       (yk_setting_set)~yk_refusals_reset_by(peer->faults, &state->newest));
     settle(control, device, state->asked & ours, true);
     if (state->asked != 0) {
         retry(control, state, (newer & asked) != 0);

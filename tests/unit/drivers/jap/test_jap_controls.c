@@ -184,6 +184,19 @@ START_TEST(a_model_without_cec_is_asked_once)
 }
 END_TEST
 
+START_TEST(a_new_model_gets_a_refused_rotation_only_if_it_is_still_set)
+{
+    begin(1);
+    yk_jap_controls_rotate(&controls, 90);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+    refuse_as_unsupported();
+    yk_jap_controls_new_model(&controls);
+    expect_end(YK_JAP_ROTATE, YK_JAP_UNUSED);
+    yk_jap_controls_rotate(&controls, 90);
+    expect(0, YK_JAP_ASK_ROTATION, "");
+}
+END_TEST
+
 START_TEST(rotation_is_written_only_if_it_differs_and_is_read_back)
 {
     begin(1);
@@ -341,6 +354,7 @@ int main(void)
         power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_its_expiry,
         a_withdrawn_power_command_is_not_repeated,
         a_model_without_cec_is_asked_once,
+        a_new_model_gets_a_refused_rotation_only_if_it_is_still_set,
         rotation_is_written_only_if_it_differs_and_is_read_back,
         a_name_stays_text_and_is_removed,
         image_pull_is_started_whenever_it_is_off,
