@@ -80,6 +80,38 @@ def test_a_removed_node_raises_no_alert_and_keeps_its_place(lab):
     equal([node["id"] for node in webhook.next()["alert"]["nodes"]], ["tv"], "the alert for a stop")
 
 
+def test_a_removed_node_is_left_out_of_patterns_and_lists(lab):
+    server, control = Installer(lab), Control(lab.host("office")).start()
+    for node_id in ("tv", "other"):
+        install(server, node_id)
+    control.wait_heard("tv", "other")
+    equal(control.switch(["tv"], None), {"tv": "saved"}, "a switch, which the other node hears too")
+    control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None, "set": {"volume": 7}}]})
+    server.succeed("remove", "tv")
+    wait_for("control has the removal", lambda: control.devices()["tv"].get("removed"))
+    answer = control.call("POST", "/salvos/Close/run", {"timeout_ms": 60000})
+    equal({(line["screen"], line["outcome"]) for line in answer["results"]}, {("other", "saved")}, "the preset's results")
+    wait_for("the list has only the other node", lambda: list(server.nodes()) == ["other"], explain=server.nodes)
+
+
+def test_removing_a_running_copy_ends_the_duplicate(lab):
+    original, copy, control = Installer(lab, "original"), Installer(lab, "copy"), Control(lab.host("office")).start()
+
+    def faults():
+        return [(node["verdict"] or {}).get("code") for node in (control.devices()["tv"], original.nodes()["tv"])]
+
+    install(original, "tv")
+    control.wait_heard("tv")
+    shutil.copy(original.file("tv"), copy.box.etc)
+    shutil.copytree(original.box.state, copy.box.state, dirs_exist_ok=True)
+    true(copy.systemd.unit("yoke-agent@tv.service").start(), "the copy starts")
+    wait_for("the duplicate", lambda: faults() == ["duplicate-id"] * 2, explain=faults)
+    copy.succeed("remove", "tv")
+    # By itself, the fault would last for 60 s.
+    wait_for("the original alone", lambda: faults() == [None] * 2 and "removed" not in control.devices()["tv"], 45, explain=faults)
+    equal(control.switch(["tv"], None), {"tv": "saved"}, "a switch of the original")
+
+
 @case.early
 def test_the_switch_and_the_alert_name_a_read_only_card(lab):
     webhook, control = start_alerting(lab.host("office"))

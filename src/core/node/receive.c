@@ -271,13 +271,29 @@ static void compare_clocks(struct yk_node *node, const struct yk_frame *frame)
     }
 }
 
+/* A copy of this node that ran for a moment started later, so its numbers are higher and the others
+ * now drop our frames. When the copy is silent, we go on above its numbers. */
+static void outnumber_copy(struct yk_node *node)
+{
+    if (node->conflict_seq != 0) {
+        yk_sequence_skip(&node->outbox.sequence, node->conflict_seq);
+        node->conflict_seq = 0;
+    }
+}
+
 static void on_removed(struct yk_node *node, const struct yk_frame *frame)
 {
     int64_t wall_ns = (int64_t)yk_wall_at(&node->outbox.wall, node->outbox.now);
     struct yk_id removed;
 
-    if (yk_removed_event_read(frame, &removed) && !yk_clock_is_recording(frame->ts_ms, wall_ns)) {
-        yk_settings_cache_removed(&node->settings_cache, &removed);
+    if (!yk_removed_event_read(frame, &removed) || yk_clock_is_recording(frame->ts_ms, wall_ns)) {
+        return;
+    }
+    yk_settings_cache_removed(&node->settings_cache, &removed);
+    if (node->id_conflict && yk_id_equal(&removed, &node->options.id)) { /* that was our copy */
+        node->id_conflict = false;
+        outnumber_copy(node);
+        yk_node_announce_by(node, node->outbox.now);
     }
 }
 
@@ -367,16 +383,6 @@ yk_time yk_node_conflict_deadline(const struct yk_node *node)
     return node->conflict_seq != 0 ? node->conflict_at + YK_PEER_TIMEOUT : YK_TIME_NEVER;
 }
 
-/* A copy of this node that ran for a moment started later, so its numbers are higher and the others
- * now drop our frames. When the copy is silent, we go on above its numbers. */
-static void outnumber_copy(struct yk_node *node)
-{
-    if (node->outbox.now >= yk_node_conflict_deadline(node)) {
-        yk_sequence_skip(&node->outbox.sequence, node->conflict_seq);
-        node->conflict_seq = 0;
-    }
-}
-
 void yk_node_on_timeout(struct yk_node *node)
 {
     yk_time now = node->outbox.now;
@@ -398,7 +404,9 @@ void yk_node_on_timeout(struct yk_node *node)
     yk_intents_expire(&node->intents, now, YK_STEP_FORGET_MAX);
     yk_node_resend_settings(node);
     yk_site_forget(&node->site, now, YK_STEP_FORGET_MAX);
-    outnumber_copy(node);
+    if (now >= yk_node_conflict_deadline(node)) {
+        outnumber_copy(node);
+    }
     if (node->id_conflict && now >= node->conflict_at + YK_CONFLICT_MEMORY) {
         node->id_conflict = false;
     }

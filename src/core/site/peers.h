@@ -56,6 +56,9 @@ void yk_peers_note_set(struct yk_peers *peers, const struct yk_id *id,
 const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_id *id,
                                        const struct yk_ann *ann, const char *key,
                                        struct yk_address from, yk_time now);
+/* Handles a `removed` event: forgets the peer if it is offline and was last heard from `from`. The
+ * protected one stays. */
+void yk_peers_note_removal(struct yk_peers *peers, const struct yk_id *id, struct yk_address from);
 /* Handles a bye. Gives the peer, or NULL when it was not known or not live. */
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin);
 /* Marks the next live peer that has timed out as lost, and gives it; NULL when there is none. */

@@ -74,6 +74,18 @@ static void note_cannot_save(struct yk_site *site, const struct yk_frame *frame,
     }
 }
 
+static void note_removal(struct yk_site *site, const struct yk_frame *frame, struct yk_address from,
+                         yk_time now)
+{
+    struct yk_id node;
+
+    /* The caller still needs the sender's own record. */
+    if (yk_removed_event_read(frame, &node) && !yk_id_equal(&node, &frame->origin) &&
+        !yk_clock_is_recording(frame->ts_ms, (int64_t)yk_wall_at(&site->receiver.wall, now))) {
+        yk_peers_note_removal(&site->peers, &node, from);
+    }
+}
+
 /* A host that lost both its state and its clock sends what looks like a replay of its last run. */
 static bool may_have_restarted(const struct yk_peer *peer, const struct yk_frame *frame,
                                struct yk_address from)
@@ -164,6 +176,7 @@ enum yk_drop yk_site_receive(struct yk_site *site, struct yk_slice bytes, struct
         note_clock(site, frame, change->peer, now);
     } else {
         note_cannot_save(site, frame, from, now, change);
+        note_removal(site, frame, from, now);
     }
     return drop;
 }

@@ -125,6 +125,12 @@ bool yk_source_note(struct yk_source *source, const struct yk_frame *frame, enum
     return false;
 }
 
+bool yk_source_note_removal(struct yk_source *source, struct yk_address from)
+{
+    source->is_two = source->is_suspect = false;
+    return is_same(source->accepted_at, from);
+}
+
 /* True when `address` was the relay's. */
 static bool relocate(struct yk_address *address, struct yk_address relay)
 {

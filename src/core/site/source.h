@@ -32,6 +32,9 @@ struct yk_source {
  * True when this frame proves that two senders use the id. */
 bool yk_source_note(struct yk_source *source, const struct yk_frame *frame, enum yk_drop drop,
                     struct yk_address from, yk_time now);
+/* Handles the removal of a node with this id at `from`. A second sender has to be proved anew. True
+ * when the last accepted frame came from there. */
+bool yk_source_note_removal(struct yk_source *source, struct yk_address from);
 /* Corrects the addresses that have proved to be those of `relay`. `announced` is the address that
  * the node announces. */
 void yk_source_note_relay(struct yk_source *source, struct yk_address relay,

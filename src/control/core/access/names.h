@@ -16,7 +16,8 @@ bool yk_names_one(const struct yk_rights *rights, const char *word);
 /* Refuses a word for screens that is too long, or one pattern too many: matching takes time. */
 bool yk_call_check_word(struct yk_call *call, const char *word);
 /* Returns a new list with the ids that a word stands for, or NULL and `problem`. A pattern or a
- * room stands for the account's screens of `kind`, of all kinds for YK_KIND_NONE. */
+ * room stands for the account's screens of `kind` that were not removed from their hosts. For
+ * YK_KIND_NONE it stands for all of them, also for removed ones. */
 json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum yk_kind kind,
                         json_t **problem);
 /* Returns a new object whose keys are the ids that a list of words stands for, or refuses the
