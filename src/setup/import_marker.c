@@ -23,7 +23,8 @@ void yk_import_marker_plan(struct yk_plan *plan, const char *id, enum yk_import_
     char path[YK_PATH_MAX];
 
     if (!yk_file_is_there(beside_state(path, id, suffixes[marker]))) {
-        yk_plan_add(plan, YK_STEP_FILE, "", "%s", path);
+        /* With content, so that a full disk stops the import before it restarts the agent. */
+        yk_plan_add(plan, YK_STEP_FILE, "unfinished import\n", "%s", path);
     }
 }
 

@@ -280,6 +280,7 @@ static bool write_record(const char *path, const char *text, struct yk_refusal *
     if (!is_usual) {
         yk_owner_begin();
     }
+    yk_atomic_sweep(path); /* if the agent is saving the record just now, it retries */
     good = text == NULL
                ? remove_path(path, why)
                : was_made(path, yk_atomic_write(path, text, strlen(text), YK_ATOMIC_REPLACE, &part),
@@ -323,6 +324,10 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     const char *part;
     bool good = false;
 
+    if (step->kind == YK_STEP_FILE || step->kind == YK_STEP_SECRET || step->kind == YK_STEP_EDIT ||
+        step->kind == YK_STEP_STATE) {
+        yk_atomic_sweep(step->what); /* the inventory's lock excludes other writers */
+    }
     switch (step->kind) {
     case YK_STEP_SITE:
         return yk_site_file_begin(&plan->site, why);

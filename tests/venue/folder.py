@@ -14,6 +14,7 @@ import web
 from appliance_rack import Rack
 from case import equal, exits, true
 from clock import Clock
+from control import Control
 from lab import BUILD, DEADLINE_S, Lab, wait_for
 from node_folder import Folder
 
@@ -77,6 +78,23 @@ def test_the_site_is_logged_once_and_all_nodes_say_goodbye(lab: Lab) -> None:
     equal(process.end(), 0, "exit status")
     wait_announcements(observer, ["sky-1", "sky-2", *ids], "bye")
     equal(list((folder.host.root / "run/yoke").iterdir()), [], "sockets left")
+
+
+def test_an_agent_that_starts_on_a_full_disk_stays_up_and_other_hosts_see_why(lab: Lab) -> None:
+    folder, ids = bar(lab)
+    control, first = Control(lab.host("office")).start(), folder.start()
+    control.wait_heard(*ids)
+    equal(first.end(), 0, "exit status")
+    folder.host.run(["sh", "-ec", f"cd {folder.states.parent}; cp -a states kept; mount -t tmpfs -o size=64k,mode=0755 tmpfs states; "
+                     "cp -a kept/* states; ! cat /dev/zero >states/fill"])
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
+        manager.bind(str(lab.dir / "notify"))
+        manager.settimeout(60)
+        folder.start({"NOTIFY_SOCKET": str(lab.dir / "notify"), "WATCHDOG_USEC": "1000000"})
+        wait_for("the agent is ready", lambda: manager.recv(999) == b"READY=1")
+        for _ in range(3):
+            wait_for("the watchdog", lambda: manager.recv(999) == b"WATCHDOG=1")
+    wait_for("the cause", lambda: [(control.devices().get(one, {}).get("verdict") or {}).get("code") for one in ids] == ["state-not-saved"] * len(ids))
 
 
 def test_a_reload_changes_key_and_hooks_of_all_nodes(lab: Lab) -> None:

@@ -250,6 +250,30 @@ def test_a_second_import_applies_the_edits_of_a_killed_one(lab: Lab) -> None:
     equal((server.systemd.unit().starts, list(server.box.state.glob("*.importing"))), (2, []), "starts and markers")
 
 
+def test_a_second_import_removes_the_temporary_files_of_a_killed_one(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    server.add_sheet("id,host\nsky,10.78.0.1\n", "--no-service")
+    files = [server.box.state / name for name in ("sky.json.edit.importing", "news.json.importing", "news.json", "news.json.device")]
+    files += [server.box.etc / "appliances" / name for name in ("sky.json", "news.json")]
+    leftovers = [path.with_name(f".{path.name}.0123456789abcdef.tmp") for path in files]
+    foreign = server.box.state / ".news.json.mine.tmp"
+    for path in (*leftovers, foreign):
+        path.touch()
+    server.add_sheet(SMALL, "--no-service")
+    equal([path for path in (*leftovers, foreign) if path.exists()], [foreign], "temporary files")
+
+
+def test_a_full_state_directory_stops_the_import_before_it_restarts_the_agent(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    server.host.run(["mount", "-t", "tmpfs", "-o", "size=200k,mode=0755", "tmpfs", "/var/lib/yoke"])
+    server.add_sheet(SMALL)
+    server.host.call(["sh", "-c", "cat /dev/zero >/var/lib/yoke/fill"])
+    before = server.snapshot()
+    refused(server.yoke("add", "--csv", server.write_sheet("id,host,video_wall\nbar-1,10.78.0.3,yes\n")), 73,
+            "/var/lib/yoke/", "No space left on device")
+    equal((server.snapshot(), server.systemd.unit().starts), (before, 1), "the files and the agent's starts")
+
+
 def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     server, rack = small_bar(lab)
     state, file = "/var/lib/yoke/bar-2.json", "/etc/yoke/appliances/bar-2.json"
