@@ -221,6 +221,42 @@ START_TEST(a_twin_that_counts_below_us_is_a_conflict_and_our_own_past_is_not)
 }
 END_TEST
 
+static bool has_conflict_after_removal(const char *detail)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT,
+                             .as.evt = {.event = YK_EVENT_REMOVED, .detail = yk_slice_of(detail)}};
+    struct yk_node_view view;
+
+    rig_forget(&rig);
+    rig_hear(&rig, "cli-1", &frame);
+    rig_pass(&rig, YK_SECOND / 4);
+    yk_node_view(rig.node, &view);
+    return view.id_conflict;
+}
+
+START_TEST(the_removal_of_a_copy_ends_the_conflict_at_once)
+{
+    struct yk_frame frame = {.type = YK_TYPE_BYE};
+
+    started(YK_ROLE_PRODUCER);
+    frame.seq = rig.disk.seq + YK_SECOND;
+    rig_hear(&rig, "enc-1", &frame);
+    ck_assert(has_conflict_after_removal("{\"node\":\"enc-2\"}"));
+    ck_assert_uint_lt(rig.disk.seq, frame.seq);
+    ck_assert(!has_conflict_after_removal("{\"node\":\"enc-1\"}"));
+    ck_assert_uint_gt(rig.disk.seq, frame.seq);
+    rig_expect_has(&rig, "ann active");
+
+    rig_pass(&rig, 4 * YK_SECOND);
+    frame.seq = 4; /* a copy with lower numbers */
+    rig_hear(&rig, "enc-1", &frame);
+    rig_expect_has(&rig, "note id-conflict\n");
+    ck_assert(!has_conflict_after_removal("{\"node\":\"enc-1\"}"));
+    rig_expect_not(&rig, "persist");
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_twin_among_our_own_numbers_is_a_conflict_and_a_late_echo_is_not)
 {
     struct yk_frame frame = {.type = YK_TYPE_BYE};
@@ -544,6 +580,7 @@ int main(void)
         own_frames_that_the_kernel_loops_back_count_nowhere,
         newer_frames_under_our_id_are_a_conflict_and_older_ones_a_replay,
         a_twin_that_counts_below_us_is_a_conflict_and_our_own_past_is_not,
+        the_removal_of_a_copy_ends_the_conflict_at_once,
         a_twin_among_our_own_numbers_is_a_conflict_and_a_late_echo_is_not,
         our_past_under_a_clock_that_was_ahead_is_no_twin,
         media_that_cannot_fit_names_how_much_is_too_much,

@@ -435,6 +435,25 @@ START_TEST(a_removal_resets_a_new_node_but_not_the_original)
 }
 END_TEST
 
+START_TEST(a_reset_ends_the_warning_for_that_setting_only)
+{
+    const yk_setting_set rotate = YK_SETTING_BIT(YK_SETTING_ROTATE);
+
+    start_screen(VOLUME);
+    rig_traits(&rig, &(struct yk_traits){.can = VOLUME},
+               YK_FAULTS(YK_FAULT_POWER_UNSUPPORTED, YK_FAULT_ROTATE_UNSUPPORTED));
+    hear_set("dec-1", "{\"rotate\":[5,90]}");
+    rig_expect_not(&rig, "save settings");
+    hear_set("dec-1", "{\"rotate\":[6,null]}");
+    rig_settings_saved(&rig, true);
+    rig_pass(&rig, 3 * YK_SECOND);
+    ck_assert_uint_eq(rig.last.traits.can, VOLUME | rotate);
+    ck_assert(!yk_faults_has(rig.announced, YK_FAULT_ROTATE_UNSUPPORTED));
+    ck_assert(yk_faults_has(rig.announced, YK_FAULT_POWER_UNSUPPORTED));
+    rig_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_resend_is_suppressed_key_by_key)
 {
     rig_start_consumer(&rig);
@@ -630,6 +649,7 @@ int main(void)
         a_node_without_sequence_numbers_resends_nothing,
         a_lost_file_is_restored_from_announcements_for_a_day,
         a_removal_resets_a_new_node_but_not_the_original,
+        a_reset_ends_the_warning_for_that_setting_only,
         a_resend_is_suppressed_key_by_key,
         a_partial_announcement_says_nothing_of_the_other_keys,
         the_cache_and_the_waiting_resends_are_bounded,

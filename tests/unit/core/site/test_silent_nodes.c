@@ -112,6 +112,39 @@ START_TEST(a_report_of_another_form_or_about_ourselves_is_ignored)
 }
 END_TEST
 
+static bool is_known_after_removal(const char *sender, const char *text)
+{
+    struct yk_id id = id_of(text);
+    uint8_t detail[YK_FRAME_MAX];
+    struct yk_frame frame = {
+        .type = YK_TYPE_EVT,
+        .as.evt = {.event = YK_EVENT_REMOVED, .detail = yk_node_event_write(&id, NULL, detail)}};
+
+    ck_assert_int_eq(snoop_frame(&rig, sender, &frame), YK_DROP_NONE);
+    return peer_of(text) != NULL;
+}
+
+START_TEST(a_removal_drops_only_an_offline_node_of_the_senders_host)
+{
+    const struct yk_id paired = id_of("enc-2");
+
+    snoop_init(&rig);
+    snoop_producer(&rig, "enc-1", YK_STATE_ACTIVE);
+    snoop_producer(&rig, "enc-2", YK_STATE_ACTIVE);
+    ck_assert(is_known_after_removal("cli-1", "enc-1")); /* it is live */
+    snoop_bye(&rig, "enc-1");
+    snoop_bye(&rig, "enc-2");
+    ck_assert(is_known_after_removal("enc-1", "enc-1"));
+    rig.from.ip[3]++; /* a copy's host */
+    ck_assert(is_known_after_removal("cli-1", "enc-1"));
+    rig.from.ip[3]--;
+    ck_assert(!is_known_after_removal("cli-1", "enc-1"));
+    yk_table_pin(&rig.observer->site.peers.table, &paired);
+    ck_assert(is_known_after_removal("cli-1", "enc-2"));
+    snoop_fini(&rig);
+}
+END_TEST
+
 START_TEST(the_longest_report_fits_a_frame)
 {
     uint8_t name[64], detail[YK_FRAME_MAX];
@@ -164,6 +197,7 @@ int main(void)
         a_report_gives_an_offline_node_its_cause_once,
         a_report_adds_an_unknown_node_as_offline_and_its_host_is_not_down,
         a_report_of_another_form_or_about_ourselves_is_ignored,
+        a_removal_drops_only_an_offline_node_of_the_senders_host,
         the_longest_report_fits_a_frame,
         old_frames_from_the_address_of_an_offline_node_mean_that_its_numbers_went_back,
         NULL,
