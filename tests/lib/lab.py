@@ -344,6 +344,13 @@ class Host:
                 groups[".".join(map(str, number))] = int(words[1])
         return groups
 
+    def spawn_listener(self, name, argv, group):
+        """Like spawn, but returns only when the program has joined the multicast group."""
+        before = self.memberships().get(group, 0)
+        process = self.spawn(name, argv)
+        wait_for(f"{name} listens", lambda: self.memberships().get(group, 0) > before, explain=process.log)
+        return process
+
     def wait_read(self, port):
         """Until the programs here have read all datagrams that came for a port."""
         table = pathlib.Path(f"/proc/{self.keeper.pid}/net/udp")

@@ -43,7 +43,7 @@ def test_control_refuses_and_why_explains_a_source_in_an_unheard_hall(lab):
     campus = Campus(lab)
     campus.start_relays(star=True)
     lobby, screen, control = two_halls(campus)
-    monitor = lobby.host.spawn("snoop", [agent.YOKE, "snoop", "--check", "--for", "6", "--config", lobby.config_file])
+    monitor = lobby.host.spawn_listener("snoop", [agent.YOKE, "snoop", "--check", "--for", "6", "--config", lobby.config_file], agent.GROUP)
     wait_hears(control, "tv", "sat", ["centre"], "hall-1")
     true("it is in the network hall-1, which hall-2 does not hear" in refusal(control, "tv", "sat"), "the reason")
     equal(control.switch(["lobby"], "sat"), {"lobby": "saved"}, "a screen in the centre")

@@ -1,5 +1,6 @@
 """Agents and tools of release 9424c83, which know nothing of relays."""
 
+import agent
 import case
 from campus import ROUTED_MEDIA, Campus
 from case import equal, true
@@ -16,7 +17,7 @@ def test_released_agents_take_part_unchanged(lab):
     for first, second in ((source, screen), (source, new), (screen, new)):
         case.wait_both(first, second)
     true("can" not in screen.status()["self"], "the release's agent is running")
-    monitor = screen.host.spawn("snoop", [old_yoke, "snoop", "--check", "--for", "8", "--config", screen.config_file])
+    monitor = screen.host.spawn_listener("snoop", [old_yoke, "snoop", "--check", "--for", "8", "--config", screen.config_file], agent.GROUP)
 
     done = screen.host.call([old_yoke, "pair", "new-screen", "old-source", "--wait", "active", "--timeout", "40", "--config", screen.config_file])
     equal(done.returncode, 0, f"the release's pair: {done.stderr}")

@@ -41,8 +41,8 @@ def has(result, *texts):
 def test_a_wall_changes_without_a_whole_picture_and_any_switch_ends_it(lab):
     desk, first, second, third, last = site(lab, *WALL)
     case.wait_both(desk, case.encoder(lab, "news", media=case.OTHER_MEDIA))
-    snoop = desk.host.spawn("snoop", [agent.YOKE, "snoop", "--check", "--record", lab.dir / "wall.pcap",
-                                      "--config", desk.config_file])
+    snoop = desk.host.spawn_listener("snoop", [agent.YOKE, "snoop", "--check", "--record", lab.dir / "wall.pcap",
+                                               "--config", desk.config_file], agent.GROUP)
     exits(desk.yoke("set", "tv-*", "bezel=12,20"), 0, "set")
     done = exits(desk.yoke("pair", "tv-*", "sat", "--wall", "2x2", "--json", *WAIT), 0, "pair")
     equal({line["consumer"]: line["tile"] for line in done.json()}, WALL, "the results")
