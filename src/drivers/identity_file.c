@@ -121,10 +121,6 @@ static bool find_local_owner(const char *state_file, struct yk_mac mac, struct y
 
 bool yk_identity_find_owner(const char *state_file, struct yk_mac mac, struct yk_id *owner)
 {
-    json_t *remote = yk_remote_devices_load(state_file);
-    bool is_found =
-        find_local_owner(state_file, mac, owner) || yk_remote_devices_find(remote, mac, owner);
-
-    json_decref(remote);
-    return is_found;
+    return find_local_owner(state_file, mac, owner) ||
+           yk_remote_devices_find_saved(state_file, mac, owner);
 }

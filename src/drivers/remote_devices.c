@@ -62,3 +62,12 @@ bool yk_remote_devices_find(json_t *nodes, struct yk_mac mac, struct yk_id *owne
     }
     return false;
 }
+
+bool yk_remote_devices_find_saved(const char *state_file, struct yk_mac mac, struct yk_id *owner)
+{
+    json_t *nodes = yk_remote_devices_load(state_file);
+    bool is_found = yk_remote_devices_find(nodes, mac, owner);
+
+    json_decref(nodes);
+    return is_found;
+}

@@ -19,3 +19,5 @@ json_t *yk_remote_devices_load(const char *state_file);
 char *yk_remote_devices_encode(json_t *nodes);
 /* Finds the node with this device in such an object. */
 bool yk_remote_devices_find(json_t *nodes, struct yk_mac mac, struct yk_id *owner);
+/* The same in the file that lies beside this state file. */
+bool yk_remote_devices_find_saved(const char *state_file, struct yk_mac mac, struct yk_id *owner);

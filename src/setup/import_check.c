@@ -188,14 +188,13 @@ static bool check_absent_owner(const struct yk_import_item *item, struct yk_rost
     const char *address = YK_ADDRESS_TEXT(&row->address);
     const char *state_file = item->node != NULL ? item->node->state_file : NULL;
     struct yk_id owner;
-    json_t *remote;
     bool is_owned;
 
     yk_owner_begin();
-    remote = yk_remote_devices_load(state_file != NULL ? state_file : YK_STATE_DIRECTORY "/");
+    is_owned = yk_remote_devices_find_saved(
+                   state_file != NULL ? state_file : YK_STATE_DIRECTORY "/", mac, &owner) &&
+               !yk_id_equal(&owner, &row->id);
     yk_owner_end();
-    is_owned = yk_remote_devices_find(remote, mac, &owner) && !yk_id_equal(&owner, &row->id);
-    json_decref(remote);
     if (is_owned && item->node != NULL) {
         yk_roster_refuse(roster, row, YK_FIELD_HOST,
                          "the device at %s belongs to %s, whose host is down; correct the "
