@@ -252,18 +252,23 @@ static void update_note(struct yk_control *control, struct yk_alert_queue *queue
                         const struct yk_post_result *result)
 {
     struct yk_alert_lane *lane = &queue->lanes[result->channel];
-    char note[YK_CHANNELS * YK_REFUSAL_MAX] = "";
+    char reasons[YK_CHANNELS * YK_REFUSAL_MAX] = "", note[sizeof reasons] = "";
+    bool is_partial = true;
 
+    lane->is_partial = result->is_partial;
     snprintf(lane->problem, sizeof lane->problem, "%s", result->problem);
     if (lane->dropped > 0) {
         yk_append(lane->problem, sizeof lane->problem, " ", "(%u dropped)", lane->dropped);
     }
     for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
         if (queue->lanes[channel].problem[0] != 0) {
-            yk_append(note, sizeof note, "; also, ", "%s%s",
-                      note[0] == 0 ? "alerts are not delivered: " : "",
-                      queue->lanes[channel].problem);
+            yk_append(reasons, sizeof reasons, "; also, ", "%s", queue->lanes[channel].problem);
+            is_partial = is_partial && queue->lanes[channel].is_partial;
         }
+    }
+    if (reasons[0] != 0) {
+        yk_append(note, sizeof note, "", "alerts are not delivered%s: %s",
+                  is_partial ? " to every recipient" : "", reasons);
     }
     yk_control_note(control, YK_NOTE_ALERTS, note);
 }

@@ -20,6 +20,7 @@ struct yk_alert_lane {
     unsigned dropped;             /* messages, since the last delivery */
     bool has_overflowed;          /* since the last delivery */
     char problem[YK_REFUSAL_MAX]; /* its part of the note; "": none */
+    bool is_partial;              /* that problem concerns only some recipients */
 
     enum { YK_TEST_NONE, YK_TEST_PENDING, YK_TEST_PASSED, YK_TEST_FAILED } test;
     char test_text[YK_REFUSAL_MAX]; /* the receipt, or why it failed */

@@ -423,7 +423,8 @@ static json_t *view_note(const struct yk_rights *rights, const char *key, json_t
     }
     /* The reason can name mail addresses and servers. */
     if (yk_text_is(key, YK_NOTE_ALERTS) && rights->rank < YK_RANK_ADMIN) {
-        return json_string("alerts are not delivered; ask an admin to check them");
+        return json_sprintf("%.*s; ask an admin to check them",
+                            (int)strcspn(json_string_value(text), ":"), json_string_value(text));
     }
     return json_incref(text);
 }

@@ -130,7 +130,9 @@ START_TEST(a_mail_that_some_recipients_have_is_reported_and_not_repeated)
     results[YK_CHANNEL_MAIL].is_partial = true;
     fail_and_recover();
     EVENTS(YK_CHANNEL_MAIL, "problem resolved");
-    MENTIONS(problem(), "one is unknown");
+    ck_assert_str_eq(problem(), "alerts are not delivered to every recipient: one is unknown");
+    MENTIONS(trace_members(trace_get("marc GET /state", "notes"), "text"),
+             "alerts are not delivered to every recipient; ask an admin");
     ck_assert_str_ne(yk_text_of(json_array_get(sent[YK_CHANNEL_MAIL], 0), "id"),
                      yk_text_of(json_array_get(sent[YK_CHANNEL_MAIL], 1), "id"));
 }
