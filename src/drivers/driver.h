@@ -81,6 +81,7 @@ struct yk_driver_env {
 /* What a driver adds to its node's announcements. */
 struct yk_driver_traits {
     struct yk_traits traits; /* except `showing`, and the name in `can`, which the shell adds */
+    bool has_fallback;       /* it will replace a missing picture, as far as the driver knows */
     bool is_on_fallback;     /* the player has been given the media of `stand_by` */
     yk_faults faults;        /* that do not affect the route, and so are in no report */
     uint32_t uptime_s;       /* of its device; UINT32_MAX: the device does not tell */

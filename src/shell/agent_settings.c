@@ -157,6 +157,7 @@ static void collect_traits(struct yk_agent_node *node, const struct yk_settings 
     now.traits.address = own_address(&node->agent->group);
     now.traits.mac = node->identity.checker.record.device.mac;
     now.traits.mac_found = node->identity.checker.found;
+    node->words.has_fallback = now.has_fallback;
     if (now.is_on_fallback) {
         now.traits.showing = in_effect->fallback;
     }

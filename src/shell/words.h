@@ -19,6 +19,7 @@ struct yk_words {
     bool has_player;           /* other drivers show only YK_TOPIC_NAME, if anything */
     bool is_quiet;             /* only YK_TOPIC_NAME is wanted (driver.words) */
     bool has_logo;             /* it stands for YK_TOPIC_NO_SOURCE (driver.logo) */
+    bool has_fallback;         /* it comes in place of YK_TOPIC_TROUBLE */
     yk_time identify_until;    /* 0: nobody looks for this node */
     bool is_identified;        /* the screen shows the name, and the core was told */
     enum yk_topic topic;       /* of the last text */

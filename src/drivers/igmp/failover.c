@@ -4,6 +4,10 @@
 
 #include "core/wire/times.h"
 
+#define DECODING_TIME (2 * YK_SECOND)  /* from a keyframe to the report of its picture */
+#define RARE_KEYFRAMES (6 * YK_SECOND) /* apart; yoke's encoder makes one every 5 s */
+#define RESUMED_AFTER YK_SECOND        /* of a phase; earlier datagrams show no interruption */
+
 static yk_time doubled(yk_time wait)
 {
     return yk_time_clamp(2 * wait, YK_FAILOVER_DELAY, YK_FAILOVER_WAIT_MAX);
@@ -14,6 +18,7 @@ static void enter(struct yk_failover *failover, enum yk_failover_phase phase, yk
     failover->phase = phase;
     failover->since = now;
     failover->picture_at = failover->steady_since = failover->first_arrival = 0;
+    failover->starting_at = 0;
     failover->is_showing = failover->is_showing && phase != YK_FAILOVER_SOURCE;
 }
 
@@ -22,12 +27,57 @@ static yk_time missing_for(const struct yk_failover *failover, yk_time now)
     return now - (failover->picture_at != 0 ? failover->picture_at : failover->since);
 }
 
-/* Later attempts last longer, because some streams have few keyframes. */
+static bool is_starting(const struct yk_failover *failover, yk_time now)
+{
+    return failover->starting_at != 0 && now - failover->starting_at < DECODING_TIME;
+}
+
+/* True while the player's stream may be healthy, and only lacks a keyframe. */
+static bool awaits_keyframe(const struct yk_failover *failover, yk_time now)
+{
+    yk_time known = failover->phase == YK_FAILOVER_FALLBACK ? 0 : failover->key_interval;
+
+    return is_starting(failover, now) &&
+           missing_for(failover, now) <
+               yk_time_clamp(known, YK_KEY_INTERVAL_MAX, YK_FAILOVER_WAIT_MAX) + YK_FAILOVER_DELAY;
+}
+
+static bool is_picture_lost(const struct yk_failover *failover, yk_time now)
+{
+    return missing_for(failover, now) >= YK_FAILOVER_DELAY && !awaits_keyframe(failover, now);
+}
+
+/* Later attempts last longer, because some streams have few datagrams. */
 static bool has_attempt_failed(const struct yk_failover *failover,
                                const struct yk_failover_input *input, yk_time wait, yk_time now)
 {
-    return input->is_unplayable ||
-           now - failover->since >= yk_time_clamp(wait, YK_FAILOVER_DELAY, YK_FAILOVER_ATTEMPT_MAX);
+    return input->reception == YK_RECEPTION_UNPLAYABLE ||
+           (is_picture_lost(failover, now) &&
+            (now - failover->since >= wait || now - failover->since >= YK_FAILOVER_ATTEMPT_MAX));
+}
+
+static bool has_rare_keyframes(const struct yk_failover *failover)
+{
+    return (failover->key_interval != 0 ? failover->key_interval
+                                        : failover->picture_at - failover->since) > RARE_KEYFRAMES;
+}
+
+/* How long the source, which has just failed, must send before it is tried. A sender that starts
+ * begins with a keyframe, and the next one may be far off. A trial that waits for a keyframe in
+ * vain freezes the fallback for long, so those are rare. */
+static yk_time choose_return_wait(const struct yk_failover *failover, enum yk_reception reception,
+                                  yk_time now)
+{
+    if (reception == YK_RECEPTION_STARTING) {
+        return yk_time_clamp(2 * failover->return_wait, YK_FAILOVER_STABLE, YK_FAILOVER_WAIT_MAX);
+    }
+    if (failover->phase == YK_FAILOVER_TRIAL || now < failover->relapse_until) {
+        return doubled(failover->return_wait);
+    }
+    return reception == YK_RECEPTION_SILENT &&
+                   (failover->picture_at == 0 || has_rare_keyframes(failover))
+               ? 0
+               : YK_FAILOVER_DELAY;
 }
 
 static void step_source(struct yk_failover *failover, const struct yk_failover_input *input,
@@ -39,15 +89,14 @@ static void step_source(struct yk_failover *failover, const struct yk_failover_i
         failover->retry_wait = 0;
         failover->has_failed = false;
     }
-    if (missing < YK_FAILOVER_DELAY || missing < failover->retry_wait) {
+    if (!is_picture_lost(failover, now) || missing < failover->retry_wait) {
         return;
     }
     if (!input->fallback_arrives) {
         failover->has_failed = true;
         return;
     }
-    failover->return_wait =
-        now < failover->relapse_until ? doubled(failover->return_wait) : YK_FAILOVER_DELAY;
+    failover->return_wait = choose_return_wait(failover, input->reception, now);
     failover->is_showing = failover->retry_wait == 0;
     enter(failover, YK_FAILOVER_FALLBACK, now);
 }
@@ -77,13 +126,14 @@ static void step_fallback(struct yk_failover *failover, const struct yk_failover
     if (has_picture && failover->picture_at - failover->since >= YK_FAILOVER_STABLE) {
         failover->retry_wait = 0;
     }
-    if (has_picture ? missing_for(failover, now) >= YK_FAILOVER_DELAY
+    if (has_picture ? is_picture_lost(failover, now)
                     : has_attempt_failed(failover, input, failover->retry_wait, now)) {
         failover->retry_wait = doubled(failover->retry_wait);
         failover->has_failed = true;
         enter(failover, YK_FAILOVER_SOURCE, now);
     } else if (is_source_back(failover, input->source_arrives, now) &&
-               (has_picture || failover->return_wait == 0)) {
+               (has_picture || failover->return_wait == 0 ||
+                failover->first_arrival - failover->since >= RESUMED_AFTER)) {
         enter(failover, YK_FAILOVER_TRIAL, now);
     }
 }
@@ -97,7 +147,7 @@ static void step_trial(struct yk_failover *failover, const struct yk_failover_in
         failover->has_failed = false;
         enter(failover, YK_FAILOVER_SOURCE, now);
     } else if (has_attempt_failed(failover, input, failover->return_wait, now)) {
-        failover->return_wait = doubled(failover->return_wait);
+        failover->return_wait = choose_return_wait(failover, input->reception, now);
         enter(failover, YK_FAILOVER_FALLBACK, now);
     }
 }
@@ -110,9 +160,12 @@ void yk_failover_reset(struct yk_failover *failover, yk_time now)
 /* The fallback stays until the new source sends, and that is then tried at once. */
 void yk_failover_source_changed(struct yk_failover *failover, yk_time now)
 {
-    failover->return_wait = failover->relapse_until = 0;
+    failover->return_wait = failover->relapse_until = failover->key_interval = 0;
     if (failover->phase == YK_FAILOVER_SOURCE) {
+        bool had_fallback = failover->is_available || failover->has_failed;
+
         yk_failover_reset(failover, now);
+        failover->is_available = had_fallback;
     } else if (failover->phase == YK_FAILOVER_TRIAL) {
         enter(failover, YK_FAILOVER_FALLBACK, now);
     }
@@ -129,6 +182,12 @@ void yk_failover_step(struct yk_failover *failover, const struct yk_failover_inp
     if (input->picture_at >= failover->since && input->picture_at > failover->picture_at) {
         failover->picture_at = input->picture_at;
     }
+    if (input->reception == YK_RECEPTION_STARTING) {
+        failover->starting_at = now;
+    }
+    if (failover->phase == YK_FAILOVER_SOURCE && input->key_interval != 0) {
+        failover->key_interval = input->key_interval;
+    }
     switch (failover->phase) {
     case YK_FAILOVER_SOURCE:
         step_source(failover, input, now);
@@ -140,6 +199,7 @@ void yk_failover_step(struct yk_failover *failover, const struct yk_failover_inp
         step_trial(failover, input, now);
         break;
     }
+    failover->is_available = !failover->has_failed;
     failover->wants_fallback = failover->phase != YK_FAILOVER_SOURCE || failover->has_failed ||
                                missing_for(failover, now) >= YK_FAILOVER_JOIN;
 }

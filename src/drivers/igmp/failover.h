@@ -2,12 +2,12 @@
  * source (ADR 51). Does no I/O and has no clock. */
 #pragma once
 
-#include "core/wire/types.h"
+#include "media/reception.h"
 
 #define YK_FAILOVER_JOIN (3 * YK_SECOND)       /* without a picture, until the fallback is joined */
 #define YK_FAILOVER_DELAY (5 * YK_SECOND)      /* until it is shown; also the shortest wait */
 #define YK_FAILOVER_WAIT_MAX (120 * YK_SECOND) /* between two attempts to play a stream */
-#define YK_FAILOVER_ATTEMPT_MAX (20 * YK_SECOND) /* for a stream's first picture */
+#define YK_FAILOVER_ATTEMPT_MAX (20 * YK_SECOND) /* for a stream that pauses, like a slide show */
 #define YK_FAILOVER_STABLE (60 * YK_SECOND)      /* of pictures, until failures are forgotten */
 
 enum yk_failover_phase {
@@ -21,8 +21,9 @@ struct yk_failover_input {
     /* Datagrams arrive. This is needed only for a stream that the player does not have. */
     bool source_arrives, fallback_arrives;
     /* Of the stream that the player has: */
-    yk_time picture_at; /* its newest picture; 0: none */
-    bool is_unplayable; /* the player knows that none will come */
+    enum yk_reception reception;
+    yk_time picture_at;   /* its newest picture; 0: none */
+    yk_time key_interval; /* between its last two keyframes; 0: unknown */
 };
 
 struct yk_failover {
@@ -30,10 +31,14 @@ struct yk_failover {
     bool wants_fallback; /* its group has to be joined */
     bool is_showing;     /* the fallback is on the screen, or is about to be */
     bool has_failed;     /* the fallback is needed, but gives no picture */
+    bool is_available;   /* there is a fallback, and it has not failed */
 
-    yk_time since;      /* the start of this phase, or the last change of source */
-    yk_time picture_at; /* the newest picture since then; 0: none */
-    /* The source's datagrams have to arrive for so long before it is tried. */
+    yk_time since;        /* the start of this phase, or the last change of source */
+    yk_time picture_at;   /* the newest picture since then; 0: none */
+    yk_time starting_at;  /* when the player last waited for a keyframe, since then; 0: never */
+    yk_time key_interval; /* of the source; 0: unknown */
+    /* The source's datagrams have to arrive for so long before it is tried. With 0, they must be
+     * left in the socket, because they may begin with a keyframe. */
     yk_time return_wait;
     yk_time steady_since, first_arrival; /* of those datagrams, in this phase; 0: none */
     yk_time relapse_until;               /* a failure before this doubles `return_wait` */

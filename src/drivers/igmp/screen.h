@@ -10,6 +10,7 @@
 #include "core/wire/fault.h"
 #include "media/multicast.h"
 #include "media/protocol.h"
+#include "media/reception.h"
 #include "media/stream.h"
 
 struct yk_igmp_screen;
@@ -17,8 +18,9 @@ struct yk_igmp_screen;
 /* What has become of the stream that the player was given last. */
 struct yk_igmp_progress {
     bool has_player;
-    yk_time picture_at; /* loop time of its newest picture; 0: none */
-    bool is_unplayable; /* the player has found a reason why there is none */
+    enum yk_reception reception;
+    yk_time picture_at;   /* loop time of its newest picture; 0: none */
+    yk_time key_interval; /* 0: unknown */
 };
 
 /* Starts to connect to the player of this node. `changed` is called from the loop when the answer

@@ -5,9 +5,8 @@
 #include "drivers/igmp/arrival.h"
 #include "drivers/igmp/screen_internal.h"
 
-#define SILENT_MS 2000 /* without a datagram, until the stream counts as missing */
-#define STILL_MS 3000  /* without a new picture, until the picture counts as frozen */
-#define LOSS_STEP 5    /* percent; rounded, so that the reported text rarely changes */
+#define STILL_MS 3000 /* without a new picture, until the picture counts as frozen */
+#define LOSS_STEP 5   /* percent; rounded, so that the reported text rarely changes */
 
 static enum yk_fault append_problem(char text[YK_REFUSAL_MAX], enum yk_playback_feature feature,
                                     const char *state)
@@ -39,7 +38,7 @@ static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *fault
     enum yk_fault cause = reported_cause(facts);
 
     if (cause == YK_FAULT_NONE || facts->generation != screen->generation ||
-        facts->silent_ms >= SILENT_MS ||
+        facts->silent_ms >= YK_SILENT_MS ||
         (cause == YK_FAULT_DECODER_TOO_SLOW && facts->still_ms < STILL_MS)) {
         return false;
     }
@@ -107,7 +106,7 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
     *faults = YK_FAULTS(YK_FAULT_NO_PICTURE);
     if (facts->generation != screen->generation) {
         why = "waiting for the player to open the stream";
-    } else if (facts->silent_ms >= SILENT_MS) {
+    } else if (facts->silent_ms >= YK_SILENT_MS) {
         *faults = YK_FAULTS(YK_FAULT_NO_STREAM);
         why = yk_igmp_nothing_arrives;
     } else if (facts->picture_ms == 0) {
@@ -136,7 +135,7 @@ void yk_igmp_screen_see(const struct yk_igmp_screen *screen, struct yk_stream_se
         return;
     }
     *stream = (struct yk_stream_seen){.is_known = true,
-                                      .arrives = facts->silent_ms < SILENT_MS,
+                                      .arrives = facts->silent_ms < YK_SILENT_MS,
                                       .is_measured = true,
                                       .bits_per_s = screen->bits_per_s,
                                       .datagrams_per_s = screen->datagrams_per_s,
@@ -163,7 +162,6 @@ struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *scr
 {
     const struct yk_screen_facts *facts = &screen->facts;
     struct yk_igmp_progress progress = {.has_player = screen->connection != NULL};
-    enum yk_fault cause = reported_cause(facts);
 
     if (!progress.has_player || yk_igmp_screen_stream(screen)->socket < 0 ||
         facts->generation != screen->generation) {
@@ -172,6 +170,9 @@ struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *scr
     if (facts->picture_ms != 0 && facts->still_ms < screen->facts_at) {
         progress.picture_at = (screen->facts_at - facts->still_ms) * YK_MS;
     }
-    progress.is_unplayable = cause != YK_FAULT_NONE && cause != YK_FAULT_DECODER_TOO_SLOW;
+    progress.reception = yk_reception_of(facts, reported_cause(facts));
+    if (facts->key_frame_ms < screen->facts_at) {
+        progress.key_interval = facts->key_frame_ms * YK_MS;
+    }
     return progress;
 }

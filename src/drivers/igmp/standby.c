@@ -1,5 +1,6 @@
 #include "drivers/igmp/standby.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -32,7 +33,7 @@ struct yk_igmp_standby {
     char source_problem[YK_REFUSAL_MAX];
 
     enum yk_failover_phase applied; /* what the player and the host were last told */
-    bool was_showing, had_failed;
+    bool was_showing, had_failed, was_available;
 };
 
 static yk_time loop_time(const struct yk_igmp_standby *standby)
@@ -165,11 +166,23 @@ static void apply(struct yk_igmp_standby *standby)
         leave(standby);
     }
     if (failover->is_showing != standby->was_showing ||
-        failover->has_failed != standby->had_failed) {
+        failover->has_failed != standby->had_failed ||
+        failover->is_available != standby->was_available) {
+        standby->was_available = failover->is_available;
         standby->was_showing = failover->is_showing;
         standby->had_failed = failover->has_failed;
         driver->env.changed(driver->env.host);
     }
+}
+
+static bool hears_source(const struct yk_igmp_standby *standby)
+{
+    struct pollfd source = {.fd = standby->driver->membership.fd, .events = POLLIN};
+
+    if (standby->failover.return_wait == 0) {
+        return poll(&source, 1, 0) > 0 && (source.revents & POLLIN) != 0;
+    }
+    return yk_igmp_discard(source.fd);
 }
 
 /* Nobody else reads the socket that the player does not have. */
@@ -179,7 +192,7 @@ static void listen_to_idle_stream(struct yk_igmp_standby *standby, yk_time now)
         if (yk_igmp_discard(standby->membership.fd)) {
             standby->fallback_heard_at = now;
         }
-    } else if (yk_igmp_discard(standby->driver->membership.fd)) {
+    } else if (hears_source(standby)) {
         standby->source_heard_at = now;
     } else if (!is_recent(standby->source_heard_at, now)) {
         standby->source_faults = YK_NO_FAULTS; /* it may return with another stream */
@@ -209,7 +222,8 @@ static void step(uv_timer_t *timer)
                                     .source_arrives = is_recent(standby->source_heard_at, now),
                                     .fallback_arrives = is_recent(standby->fallback_heard_at, now),
                                     .picture_at = progress.picture_at,
-                                    .is_unplayable = progress.is_unplayable},
+                                    .key_interval = progress.key_interval,
+                                    .reception = progress.reception},
         now);
     if (standby->failover.phase == YK_FAILOVER_FALLBACK && before != YK_FAILOVER_FALLBACK) {
         remember_source_problem(standby);
@@ -296,6 +310,7 @@ yk_faults yk_igmp_standby_explain(const struct yk_igmp_standby *standby, char te
 void yk_igmp_standby_describe(const struct yk_igmp_standby *standby, struct yk_driver_traits *out)
 {
     out->is_on_fallback = standby->failover.is_showing;
+    out->has_fallback = standby->failover.is_available;
     if (standby->failover.has_failed || standby->fallback == FALLBACK_UNUSABLE) {
         yk_faults_add(&out->faults, YK_FAULT_FALLBACK_FAILED);
     }

@@ -71,6 +71,18 @@ START_TEST(a_picture_that_stands_still_is_explained_a_second_after_its_report)
 }
 END_TEST
 
+START_TEST(trouble_is_not_named_while_a_fallback_can_come)
+{
+    begin("{\"player\": \"screen\"}");
+    words.has_fallback = true;
+    pair(2);
+    after(0);
+    ck_assert_int_eq(after(30), YK_TOPIC_NOTHING);
+    words.has_fallback = false;
+    ck_assert_int_eq(after(30.5), YK_TOPIC_TROUBLE);
+}
+END_TEST
+
 /* Its encoder may send although its agent is gone, or somebody floods the control network. */
 START_TEST(a_picture_whose_producer_is_not_heard_stands_alone)
 {
@@ -122,6 +134,7 @@ int main(void)
         a_screen_without_a_source_says_so_unless_it_has_a_logo,
         a_switch_has_three_seconds_before_its_trouble_is_named,
         a_picture_that_stands_still_is_explained_a_second_after_its_report,
+        trouble_is_not_named_while_a_fallback_can_come,
         a_picture_whose_producer_is_not_heard_stands_alone,
         whoever_looks_for_a_screen_comes_first,
         a_driver_without_a_screen_is_told_only_the_name,

@@ -9,6 +9,7 @@ enum health {
     GOOD,
     SCRAMBLED, /* datagrams, and the player finds out why there is no picture */
     FROZEN,    /* datagrams, but no picture and no cause */
+    NO_KEYS,   /* video without keyframes */
     SLIDES     /* a picture, but datagrams only now and then */
 };
 
@@ -17,7 +18,8 @@ static struct world {
     struct yk_failover failover;
     yk_time now, ordered_at, picture_at;
     enum health source, fallback;
-    yk_time key_frame_wait; /* of the source */
+    yk_time source_keys, fallback_keys; /* apart; 0: every frame is one */
+    bool knows_keys;                    /* the player has measured that */
     bool has_fallback;
     unsigned trials, returns, fallbacks;
 } world;
@@ -48,26 +50,40 @@ static void note_change(enum yk_failover_phase before)
     world.returns += before == YK_FAILOVER_TRIAL && phase == YK_FAILOVER_SOURCE;
 }
 
+static enum yk_reception reception_of(enum health health, yk_time age)
+{
+    if (health == DEAD) {
+        return YK_RECEPTION_SILENT;
+    }
+    if (health == SCRAMBLED && age >= CAUSE_DELAY) {
+        return YK_RECEPTION_UNPLAYABLE;
+    }
+    return health != FROZEN && world.picture_at != world.now ? YK_RECEPTION_STARTING
+                                                             : YK_RECEPTION_RUNNING;
+}
+
 static void step(void)
 {
     enum yk_failover_phase before = world.failover.phase;
     bool has_source = before != YK_FAILOVER_FALLBACK;
     enum health played = has_source ? world.source : world.fallback;
-    yk_time age;
+    yk_time keys = has_source ? world.source_keys : world.fallback_keys, age;
 
     world.now += STEP;
     age = world.now - world.ordered_at;
-    if ((played == GOOD || played == SLIDES) && age > (has_source ? world.key_frame_wait : 0)) {
+    if ((played == GOOD || played == SLIDES) &&
+        (keys == 0 || world.now % keys == 0 || world.picture_at == world.now - STEP)) {
         world.picture_at = world.now;
     }
     yk_failover_step(
         &world.failover,
-        &(struct yk_failover_input){.has_fallback = world.has_fallback,
-                                    .source_arrives = arrives(world.source),
-                                    .fallback_arrives =
-                                        world.failover.wants_fallback && arrives(world.fallback),
-                                    .picture_at = world.picture_at,
-                                    .is_unplayable = played == SCRAMBLED && age >= CAUSE_DELAY},
+        &(struct yk_failover_input){
+            .has_fallback = world.has_fallback,
+            .source_arrives = arrives(world.source),
+            .fallback_arrives = world.failover.wants_fallback && arrives(world.fallback),
+            .picture_at = world.picture_at,
+            .key_interval = world.knows_keys && world.picture_at != 0 ? keys : 0,
+            .reception = reception_of(played, age)},
         world.now);
     note_change(before);
     if (world.failover.phase == YK_FAILOVER_SOURCE ? world.failover.is_showing
@@ -107,8 +123,8 @@ static void change_source(enum health health)
 START_TEST(the_fallback_comes_after_five_seconds_and_goes_after_five)
 {
     start(GOOD, GOOD);
-    run(10);
-    ck_assert(!world.failover.wants_fallback);
+    run(5);
+    ck_assert(!world.failover.wants_fallback && world.failover.is_available);
     world.source = DEAD;
     ck_assert_uint_eq(until(YK_FAILOVER_FALLBACK), 5000);
     ck_assert(world.failover.is_showing && !world.failover.has_failed);
@@ -179,6 +195,8 @@ START_TEST(a_source_that_keeps_failing_does_not_make_the_screen_flap)
     }
     ck_assert_uint_le(world.returns, 600 / 120 + 1);
     until(YK_FAILOVER_SOURCE);
+    world.source_keys = STEP;
+    world.knows_keys = true;
     run(61);
     world.source = DEAD;
     run(10);
@@ -187,15 +205,87 @@ START_TEST(a_source_that_keeps_failing_does_not_make_the_screen_flap)
 }
 END_TEST
 
-START_TEST(a_source_with_few_keyframes_or_few_datagrams_returns)
+START_TEST(a_source_with_rare_keyframes_is_not_hidden_at_boot_or_after_a_switch)
+{
+    for (unsigned seconds = 2; seconds <= 30; seconds += 4) {
+        start(GOOD, GOOD);
+        world.source_keys = seconds * YK_SECOND;
+        run(seconds);
+        ck_assert_uint_eq(world.picture_at, world.now);
+        world.picture_at = 0;
+        change_source(GOOD);
+        run(seconds);
+        ck_assert_uint_eq(world.picture_at, world.now);
+        ck_assert(world.fallbacks == 0 && world.failover.is_available);
+    }
+}
+END_TEST
+
+START_TEST(a_source_with_rare_keyframes_returns_with_its_first_one)
+{
+    static const unsigned intervals[] = {10, 30, 100};
+
+    for (size_t i = 0; i < sizeof intervals / sizeof *intervals; i++) {
+        start(GOOD, GOOD);
+        run(1);
+        world.source_keys = intervals[i] * YK_SECOND;
+        world.knows_keys = i > 0;
+        run(9);
+        world.source = DEAD;
+        run(10);
+        world.source = GOOD;
+        ck_assert_uint_eq(until(YK_FAILOVER_TRIAL), 100);
+        until(YK_FAILOVER_SOURCE);
+        ck_assert_uint_eq(world.now, (i == 0 ? 30 : intervals[i]) * YK_SECOND);
+        ck_assert_uint_eq(world.trials, 1);
+        world.source = DEAD; /* a relapse is still treated with caution */
+        run(10);
+        world.source = GOOD;
+        ck_assert_uint_eq(until(YK_FAILOVER_TRIAL), 5100);
+    }
+}
+END_TEST
+
+START_TEST(a_source_that_starts_late_is_tried_at_once)
+{
+    start(DEAD, GOOD);
+    run(20);
+    world.source = GOOD;
+    ck_assert_uint_eq(until(YK_FAILOVER_TRIAL), 100);
+}
+END_TEST
+
+START_TEST(video_without_keyframes_ends_in_the_fallback)
+{
+    start(NO_KEYS, GOOD);
+    ck_assert_uint_eq(until(YK_FAILOVER_FALLBACK), 35000);
+    ck_assert_uint_eq(until(YK_FAILOVER_TRIAL) / 1000, 60);
+    ck_assert_uint_eq(until(YK_FAILOVER_FALLBACK), 35000);
+    ck_assert_uint_eq(until(YK_FAILOVER_TRIAL) / 1000, 120);
+}
+END_TEST
+
+START_TEST(a_fallback_with_rare_keyframes_is_awaited_unless_the_source_returns)
+{
+    for (int returns = 0; returns < 2; returns++) {
+        start(GOOD, GOOD);
+        world.fallback_keys = 30 * YK_SECOND;
+        run(1);
+        world.source = DEAD;
+        run(8);
+        world.source = returns ? GOOD : DEAD;
+        run(returns ? 6 : 21);
+        ck_assert_uint_eq(world.picture_at, world.now);
+        ck_assert(world.fallbacks == 1 && !world.failover.has_failed);
+    }
+}
+END_TEST
+
+START_TEST(a_source_with_few_datagrams_returns)
 {
     start(GOOD, GOOD);
-    world.key_frame_wait = 15 * YK_SECOND;
-    until(YK_FAILOVER_FALLBACK);
-    until(YK_FAILOVER_SOURCE);
-    ck_assert_uint_eq(world.trials, 3);
-
-    start(DEAD, GOOD);
+    run(1);
+    world.source = DEAD;
     run(10);
     world.source = SLIDES;
     ck_assert_uint_le(until(YK_FAILOVER_SOURCE), 140000);
@@ -208,7 +298,7 @@ START_TEST(a_silent_fallback_is_reported_and_never_played)
     run(4);
     ck_assert(!world.failover.has_failed);
     run(60);
-    ck_assert(world.failover.has_failed && world.fallbacks == 0);
+    ck_assert(world.failover.has_failed && !world.failover.is_available && world.fallbacks == 0);
     world.fallback = GOOD;
     ck_assert_uint_eq(until(YK_FAILOVER_FALLBACK), 100);
     run(1);
@@ -282,8 +372,8 @@ START_TEST(after_any_history_the_best_stream_is_shown)
         start(GOOD, GOOD);
         for (int i = 0; i < 20; i++) {
             random = random * 1664525 + 1013904223;
-            world.source = (enum health)((random >> 8) % 5);
-            world.fallback = (enum health)((random >> 12) % 5);
+            world.source = (enum health)((random >> 8) % 6);
+            world.fallback = (enum health)((random >> 12) % 6);
             if ((random >> 16) % 8 == 0) {
                 change_source(world.source);
             }
@@ -291,7 +381,7 @@ START_TEST(after_any_history_the_best_stream_is_shown)
         }
         world.source = round % 2 == 0 ? GOOD : DEAD;
         world.fallback = round % 4 == 0 ? FROZEN : GOOD;
-        run(150);
+        run(160);
         ck_assert_int_eq(world.failover.phase,
                          world.source == GOOD ? YK_FAILOVER_SOURCE : YK_FAILOVER_FALLBACK);
         ck_assert(world.picture_at == world.now && !world.failover.has_failed);
@@ -301,19 +391,25 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {the_fallback_comes_after_five_seconds_and_goes_after_five,
-                                  a_short_outage_changes_nothing,
-                                  a_restart_of_the_player_does_not_count_as_five_seconds,
-                                  a_source_without_a_picture_is_tried_less_and_less_often,
-                                  a_source_that_keeps_failing_does_not_make_the_screen_flap,
-                                  a_source_with_few_keyframes_or_few_datagrams_returns,
-                                  a_silent_fallback_is_reported_and_never_played,
-                                  a_fallback_without_a_picture_is_claimed_only_once,
-                                  a_switch_does_not_wait_and_a_dead_source_leaves_the_fallback,
-                                  each_new_source_gets_five_seconds,
-                                  a_fallback_that_is_removed_ends_at_once,
-                                  after_any_history_the_best_stream_is_shown,
-                                  NULL};
+    const TTest *const tests[] = {
+        the_fallback_comes_after_five_seconds_and_goes_after_five,
+        a_short_outage_changes_nothing,
+        a_restart_of_the_player_does_not_count_as_five_seconds,
+        a_source_without_a_picture_is_tried_less_and_less_often,
+        a_source_that_keeps_failing_does_not_make_the_screen_flap,
+        a_source_with_rare_keyframes_is_not_hidden_at_boot_or_after_a_switch,
+        a_source_with_rare_keyframes_returns_with_its_first_one,
+        a_source_that_starts_late_is_tried_at_once,
+        video_without_keyframes_ends_in_the_fallback,
+        a_fallback_with_rare_keyframes_is_awaited_unless_the_source_returns,
+        a_source_with_few_datagrams_returns,
+        a_silent_fallback_is_reported_and_never_played,
+        a_fallback_without_a_picture_is_claimed_only_once,
+        a_switch_does_not_wait_and_a_dead_source_leaves_the_fallback,
+        each_new_source_gets_five_seconds,
+        a_fallback_that_is_removed_ends_at_once,
+        after_any_history_the_best_stream_is_shown,
+        NULL};
 
     return suite_main("igmp failover", tests);
 }
