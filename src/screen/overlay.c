@@ -20,7 +20,8 @@ static bool shows_text(const struct yk_overlay *overlay)
 static void draw(const struct yk_overlay *overlay)
 {
     char events[sizeof DARKNESS + YK_LETTERING_MAX] = DARKNESS;
-    char *letters = overlay->cover == YK_COVER_NONE ? events : events + strlen(DARKNESS);
+    char *letters =
+        overlay->cover == YK_COVER_NONE && !overlay->is_stale ? events : events + strlen(DARKNESS);
 
     letters[0] = '\0';
     if (shows_text(overlay)) {
@@ -68,6 +69,14 @@ void yk_overlay_set_rotation(struct yk_overlay *overlay, uint16_t rotate)
 {
     if (overlay->rotate != rotate) {
         overlay->rotate = rotate;
+        draw(overlay);
+    }
+}
+
+void yk_overlay_set_stale(struct yk_overlay *overlay, bool is_stale)
+{
+    if (overlay->is_stale != is_stale) {
+        overlay->is_stale = is_stale;
         draw(overlay);
     }
 }

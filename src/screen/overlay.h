@@ -16,6 +16,7 @@ struct yk_overlay {
     double aspect;   /* width of the screen, in its heights */
     uint16_t rotate; /* of the text, in degrees clockwise */
     enum yk_cover cover;
+    bool is_stale; /* the video is hidden, but texts are shown as without a cover */
     char text[YK_SCREEN_TEXT_MAX + 1];
     bool is_large;
     yk_time text_until; /* YK_TIME_NEVER: until the next text */
@@ -32,4 +33,5 @@ bool yk_overlay_identifies(const struct yk_overlay *overlay);
 /* These redraw only if the value has changed. */
 void yk_overlay_set_aspect(struct yk_overlay *overlay, double aspect);
 void yk_overlay_set_rotation(struct yk_overlay *overlay, uint16_t rotate);
+void yk_overlay_set_stale(struct yk_overlay *overlay, bool is_stale);
 void yk_overlay_set_cover(struct yk_overlay *overlay, enum yk_cover cover);

@@ -18,6 +18,7 @@
 #include "screen/devices.h"
 #include "screen/output.h"
 #include "screen/picture.h"
+#include "screen/stale.h"
 #include "screen/window.h"
 
 #define FACTS_PERIOD YK_SECOND
@@ -40,6 +41,7 @@ struct player {
     struct yk_servo servo;
     struct yk_damage damage;
     struct yk_output output;
+    enum yk_frame_state frame;
     bool is_blank;
 };
 
@@ -273,6 +275,18 @@ static void save_output(struct player *player, const struct yk_screen_facts *fac
                                                                                : YK_COVER_NONE);
 }
 
+static void hide_stale_frame(struct player *player, const struct yk_screen_facts *facts, yk_time at)
+{
+    struct yk_picture *picture = &player->picture;
+
+    if (player->stream >= 0) {
+        player->frame = yk_stale_next(player->frame, facts, at - picture->moved_at);
+    } else if (picture->is_seen) {
+        player->frame = YK_FRAME_NONE;
+    }
+    yk_overlay_set_stale(&picture->overlay, player->frame == YK_FRAME_STALE);
+}
+
 /* ---- the loop */
 
 /* An order takes effect at once. A stream that changes often is loaded once per heartbeat at
@@ -350,6 +364,7 @@ static int go_on(struct player *player)
         report(player, &facts, at);
         try_other_sender(player, &facts, at);
         save_output(player, &facts, at);
+        hide_stale_frame(player, &facts, at);
         if (!yk_picture_tick(&player->picture, at)) {
             return EXIT_FAILURE;
         }

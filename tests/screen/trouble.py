@@ -83,7 +83,7 @@ def test_each_kind_of_stream_gives_a_moving_picture_without_black(lab):
     case.true("black" not in screen.eye.seen_since(start), f"{screen.eye.changes}; starts of the player: {screen.fact()['starts']}")
 
 
-def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
+def test_a_stream_without_pictures_leaves_the_last_one_for_some_seconds(lab):
     need_everything()
     film = make_picture(lab.dir / "red.ts", "red")
     Source(lab, RED, film)
@@ -91,9 +91,10 @@ def test_a_stream_without_pictures_leaves_the_last_one_standing(lab):
     screen = Screen(lab)
     screen.play(RED)
     start = screen.eye.wait("red")
-    screen.play(BLUE)
+    switched = screen.play(BLUE)
     screen.wait_fact("it is waited for", lambda facts: facts["waiting_ms"] > 4000 and facts["picture_ms"] == 0)
-    case.equal(screen.eye.seen_since(start), ["red"], "what was seen")
+    case.true(screen.eye.wait("black") - switched > 5, "the last picture stays for some seconds")
+    case.equal(screen.eye.seen_since(start), ["red", "black"], "what was seen")
 
 
 def test_a_stream_that_cannot_be_played_is_logged_once(lab):

@@ -60,8 +60,9 @@ def test_an_output_that_nobody_needs_is_dark_until_the_next_picture(lab):
     source.process.kill()
     screen.eye.wait("black")
     screen.send("text", text="Lobby", large=1)  # somebody looks for it
-    screen.eye.wait("red")
+    screen.eye.wait_ink(lambda ink: ink > LETTERS)
     screen.send("text", text="")
+    screen.eye.wait_ink(lambda ink: ink == 0)
     screen.eye.wait("black")
     source.start()
     screen.eye.wait("red")
