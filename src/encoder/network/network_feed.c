@@ -31,8 +31,10 @@ static int64_t schedule(struct yk_feed *feed, enum yk_track track, int64_t dts)
     int64_t now = av_gettime_relative(), ahead = dts + feed->delay - now;
 
     if (feed->input->delivery == YK_DELIVERY_REAL_TIME) {
-        feed->delay = now - dts;
-    } else if (track == YK_TRACK_VIDEO && (ahead < 0 || feed->ends_at == 0)) {
+        return track == YK_TRACK_VIDEO ? feed->jitter.connection.due
+                                       : yk_jitter_audio(&feed->jitter, dts, now);
+    }
+    if (track == YK_TRACK_VIDEO && (ahead < 0 || feed->ends_at == 0)) {
         feed->delay = now + pacing->reserve - dts;
     } else if (track == YK_TRACK_VIDEO && pacing->backlog != INT64_MAX &&
                (ahead > pacing->backlog || yk_queue_is_half_full(feed->queue))) {
@@ -221,6 +223,7 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
     feed->video.is_started = true;
     feed->first_pts = keyframe->pts;
     yk_timeline_restart(&feed->timeline);
+    yk_jitter_restart(&feed->jitter);
 }
 
 /* In an open GOP, the frames that are shown before the first keyframe lack their references. */
@@ -246,6 +249,20 @@ static int64_t derive_dts(struct yk_feed *feed, const AVPacket *packet, bool is_
     return yk_reorder_dts(&feed->reorder, packet->pts, is_b_frame);
 }
 
+/* A frame without a timestamp of its own gets the time at which it is due. */
+static void place_real_time_frame(struct yk_feed *feed, struct yk_times *times)
+{
+    const struct yk_upstream *input = feed->input;
+
+    if (input->is_untimed) {
+        times->pts = times->dts = yk_jitter_video(&feed->jitter, YK_NO_TIME, false, input->read_at);
+    }
+    yk_timeline_video(&feed->timeline, times, input->read_at - feed->frame_at);
+    if (!input->is_untimed) {
+        (void)yk_jitter_video(&feed->jitter, times->dts, feed->audio.is_started, input->read_at);
+    }
+}
+
 static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_frame)
 {
     const struct yk_upstream *input = feed->input;
@@ -257,9 +274,11 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
     if (input->lacks_dts && times.pts != YK_NO_TIME) {
         times.dts = derive_dts(feed, packet, is_b_frame);
     }
-    yk_timeline_video(&feed->timeline, &times,
-                      input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - feed->frame_at
-                                                               : 0);
+    if (input->delivery == YK_DELIVERY_REAL_TIME) {
+        place_real_time_frame(feed, &times);
+    } else {
+        yk_timeline_video(&feed->timeline, &times, 0);
+    }
     feed->frame_at = input->read_at;
     return enqueue(feed, YK_TRACK_VIDEO, packet, &times);
 }

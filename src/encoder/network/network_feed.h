@@ -3,6 +3,7 @@
 #pragma once
 
 #include "encoder/decoder.h"
+#include "encoder/network/network_jitter.h"
 #include "encoder/network/network_queue.h"
 #include "encoder/network/network_timeline.h"
 #include "encoder/network/network_upstream.h"
@@ -27,8 +28,9 @@ struct yk_feed {
     struct yk_queue *queue;
     const struct yk_upstream *input;
     struct yk_timeline timeline;
-    int64_t delay;   /* from a packet's dts to the time at which it is due */
-    int64_t ends_at; /* when the queue runs empty */
+    struct yk_jitter jitter; /* paces real-time input */
+    int64_t delay;           /* from a packet's dts to the time at which it is due */
+    int64_t ends_at;         /* when the queue runs empty */
 
     struct yk_feed_track video;
     struct yk_bitstream *bitstream; /* NULL for codecs that it does not support */

@@ -21,14 +21,14 @@ struct yk_upstream {
     AVFormatContext *format;
     enum yk_delivery delivery;
     bool is_hls;
-    bool lacks_dts;
+    bool lacks_dts, is_untimed;
     int64_t deadline;                    /* when waiting is aborted; the caller extends it */
     int64_t read_at;                     /* when the last packet was read */
     bool is_scrambled[YK_UPSTREAM_PIDS]; /* by PID, for plain MPEG-TS */
     /* private */
     enum yk_cause aborted;
     int error, open_error, open_count;
-    bool is_connected, is_untimed, is_ts;
+    bool is_connected, is_ts;
     int64_t connect_by, measured_at, frame_count;
     long resident_pages; /* shortly after the last packet */
     int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);
