@@ -107,6 +107,11 @@ TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vec
 .DEFAULT_GOAL := all
 .SECONDARY:
 
+# Each of these starts a make that builds the programs, so they run in turn. That make is parallel.
+ifneq ($(filter all screen encoder screen-test devices-test bench-scenarios,$(MAKECMDGOALS)),)
+.NOTPARALLEL:
+endif
+
 all: ## build: build the programs (installs missing packages first, unless YOKE_INSTALL=0)
 	$(Q)tools/deps build
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
