@@ -352,6 +352,8 @@ $(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network/network_timeline.
 $(BUILD)/encoder/network/network_timeline.o: FOLDER_PKGS =
 $(BUILD)/tests/test_network_jitter: $(BUILD)/encoder/network/network_jitter.o
 $(BUILD)/encoder/network/network_jitter.o: FOLDER_PKGS =
+$(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
+$(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
 	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 

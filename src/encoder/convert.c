@@ -11,7 +11,6 @@
 #define WHITE_NITS 203 /* HDR reference white, ITU-R BT.2408 */
 #define HLG_PEAK_NITS 1000
 #define PQ_PEAK_NITS 10000
-#define INTERLACED_RATE_MAX 30 /* frames per second; a faster output gets a frame per field */
 
 /* ---- geometry */
 
@@ -66,12 +65,28 @@ static int nearest_even(double length, int limit)
     return 2 * (int)lround(av_clipd(length, 2, limit) / 2);
 }
 
+static double pixel_aspect_of(const AVFrame *frame)
+{
+    AVRational pixel = frame->sample_aspect_ratio;
+
+    return pixel.num > 0 && pixel.den > 0 ? av_q2d(pixel) : 1;
+}
+
+/* Pixels become square by stretching one side, so that no detail is lost. */
+struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is_interlaced)
+{
+    double pixel = pixel_aspect_of(frame);
+    double width = frame->width * fmax(pixel, 1), height = frame->height / fmin(pixel, 1);
+    bool transposes = orientation_of(frame).transposes;
+
+    return (struct yk_content){transposes ? height : width, transposes ? width : height, frame_rate,
+                               is_interlaced};
+}
+
 /* The largest size within the limits that has the frame's display aspect ratio. */
 static struct size fit(const AVFrame *frame, int width, int height)
 {
-    AVRational pixel = frame->sample_aspect_ratio;
-    double aspect =
-        (pixel.num > 0 && pixel.den > 0 ? av_q2d(pixel) : 1) * frame->width / frame->height;
+    double aspect = pixel_aspect_of(frame) * frame->width / frame->height;
 
     return (struct size){nearest_even(height * aspect, width),
                          nearest_even(width / aspect, height)};
@@ -233,10 +248,10 @@ bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame 
     return deinterlacer->graph != NULL || yk_frame_is_interlaced(frame);
 }
 
-int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, int frame_rate)
+int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, bool keeps_fields)
 {
     return yk_filter_send(deinterlacer,
-                          frame_rate > INTERLACED_RATE_MAX ? "yadif=send_field:deint=interlaced"
-                                                           : "yadif=send_frame:deint=interlaced",
+                          keeps_fields ? "yadif=send_field:deint=interlaced"
+                                       : "yadif=send_frame:deint=interlaced",
                           frame);
 }

@@ -5,15 +5,18 @@
 #include <stdbool.h>
 
 #include "encoder/filter.h"
+#include "encoder/video_format.h"
 
 /* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
  * limited-range BT.709 yuv420p. `matrix` is AVCOL_SPC_BT709, or AVCOL_SPC_BT470BG for opaque frames
  * that are RGB or have that matrix. */
 int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix);
+/* Describes the content of which `frame` is a part. */
+struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is_interlaced);
 bool yk_is_hdr(const AVFrame *frame);
 
 /* True from the first interlaced frame on, because the deinterlacer holds one frame back. */
 bool yk_needs_deinterlacing(const struct yk_filter *deinterlacer, const AVFrame *frame);
-/* Passes a frame to the deinterlacer, for an output of `frame_rate`; see yk_filter_receive. */
-int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, int frame_rate);
+/* Passes a frame to the deinterlacer; see yk_filter_receive. */
+int yk_deinterlace(struct yk_filter *deinterlacer, const AVFrame *frame, bool keeps_fields);

@@ -1,6 +1,7 @@
 #include "encoder/load.h"
 
 #include <libavutil/common.h>
+#include <math.h>
 
 #include "encoder/status.h"
 
@@ -8,12 +9,12 @@
 #define SLOW_SECONDS 4  /* until that is reported, and until the report is withdrawn */
 
 /* A single stall counts as one second, however long it was. */
-void yk_load_count(struct yk_load *load, int dropped, int frame_rate)
+void yk_load_count(struct yk_load *load, int dropped, double frame_rate)
 {
     bool is_slow;
 
     load->sent++;
-    load->dropped += dropped;
+    load->dropped += FFMIN(dropped, (int)ceil(frame_rate));
     if (load->sent + load->dropped < frame_rate) {
         return;
     }
@@ -25,12 +26,12 @@ void yk_load_count(struct yk_load *load, int dropped, int frame_rate)
     load->sent = load->dropped = 0;
 }
 
-void yk_load_count_live(struct yk_load *load, int dropped, int frame_rate, const char *input)
+void yk_load_count_live(struct yk_load *load, int dropped, double frame_rate, const char *input)
 {
     struct yk_failure overload;
     bool was_too_slow = load->is_too_slow;
 
-    yk_load_count(load, FFMIN(dropped, frame_rate), frame_rate);
+    yk_load_count(load, dropped, frame_rate);
     if (load->is_too_slow != was_too_slow) {
         yk_fail(&overload, YK_FAULT_SOURCE_TOO_SLOW,
                 "%s: this host is too slow to encode every frame; lower driver.size or "

@@ -11,6 +11,6 @@ struct yk_load {
 };
 
 /* Counts one frame that was sent, and those that were dropped after it. */
-void yk_load_count(struct yk_load *load, int dropped, int frame_rate);
+void yk_load_count(struct yk_load *load, int dropped, double frame_rate);
 /* The same for a live source, whose overload is reported at once. `input` names it. */
-void yk_load_count_live(struct yk_load *load, int dropped, int frame_rate, const char *input);
+void yk_load_count_live(struct yk_load *load, int dropped, double frame_rate, const char *input);

@@ -2,20 +2,32 @@
 
 #include <assert.h>
 #include <libavutil/opt.h>
+#include <math.h>
 #include <pthread.h>
 #include <stdlib.h>
 
 #include "encoder/audio.h"
+#include "encoder/compat.h"
 #include "encoder/convert.h"
+#include "encoder/frame_rate.h"
 
 #define KEYFRAME_PERIOD_S 5 /* unless one is requested */
 #define FAST_FRAME_RATE 30
-#define QUANTIZER_MIN 12 /* below it, x264 keeps refining a still image with no visible gain */
+#define RATE_TERM_MAX 100000 /* of the frame rate as a fraction */
+#define QUANTIZER_MIN 12     /* below it, x264 keeps refining a still image with no visible gain */
+
+/* What the frames have shown so far, for format.follows_frames. */
+struct observed {
+    int width, height;
+    bool is_interlaced; /* broadcasts mix interlaced and progressive frames */
+    struct yk_rate_meter meter;
+};
 
 struct yk_output {
     pthread_mutex_t lock;
     struct yk_sender *sender;
     struct yk_output_format format;
+    struct observed observed;
     AVCodecContext *encoder;
     struct yk_audio *audio; /* NULL without audio */
     struct yk_filter deinterlacer, converter;
@@ -82,6 +94,7 @@ static enum AVColorSpace colorspace_of(const struct yk_output_format *format)
 static int open_encoder(struct yk_output *output)
 {
     const struct yk_output_format *format = &output->format;
+    const struct yk_video_format *video = &format->video;
     const AVCodec *codec = avcodec_find_encoder_by_name("libx264");
     AVCodecContext *encoder = codec == NULL ? NULL : avcodec_alloc_context3(codec);
     int result;
@@ -90,26 +103,26 @@ static int open_encoder(struct yk_output *output)
         return AVERROR_ENCODER_NOT_FOUND;
     }
     output->encoder = encoder;
-    encoder->width = format->width;
-    encoder->height = format->height;
+    encoder->width = video->width;
+    encoder->height = video->height;
     encoder->sample_aspect_ratio = (AVRational){1, 1};
     encoder->pix_fmt = AV_PIX_FMT_YUV420P;
     encoder->colorspace = colorspace_of(format);
     encoder->color_primaries = AVCOL_PRI_BT709;
     encoder->color_trc = AVCOL_TRC_BT709;
     encoder->color_range = AVCOL_RANGE_MPEG;
-    encoder->framerate = (AVRational){format->frame_rate, 1};
+    encoder->framerate = av_d2q(video->frame_rate, RATE_TERM_MAX);
     encoder->time_base = AV_TIME_BASE_Q;
-    encoder->gop_size = KEYFRAME_PERIOD_S * format->frame_rate;
+    encoder->gop_size = (int)lround(KEYFRAME_PERIOD_S * video->frame_rate);
     encoder->max_b_frames = 0;
     encoder->qmin = QUANTIZER_MIN;
     /* A small buffer keeps keyframes from becoming bursts that a switch would drop. */
-    encoder->bit_rate = encoder->rc_max_rate = format->kbits_per_s * INT64_C(1000);
-    encoder->rc_buffer_size = format->kbits_per_s * 1000 / 4;
+    encoder->bit_rate = encoder->rc_max_rate = video->kbits_per_s * INT64_C(1000);
+    encoder->rc_buffer_size = video->kbits_per_s * 1000 / 4;
     result = av_set_options_string(
         encoder, "preset=veryfast:tune=zerolatency:forced-idr=1:sc_threshold=0", "=", ":");
     /* This saves a quarter of the time, and changes the SSIM by less than 0.001. */
-    if (result >= 0 && format->is_live && format->frame_rate > FAST_FRAME_RATE) {
+    if (result >= 0 && format->is_live && video->frame_rate > FAST_FRAME_RATE) {
         result = av_opt_set(encoder->priv_data, "x264-params", "subme=1:weightp=0", 0);
     }
     return result < 0 ? result : avcodec_open2(encoder, NULL, NULL);
@@ -120,11 +133,12 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     AVCodecParameters *video = avcodec_parameters_alloc();
     struct yk_marker marker = {.has_whole_frames = true,
                                .sends_key_frames = true,
+                               .has_own_shape = format->has_own_shape,
                                .hold_ms =
                                    format->is_live && !format->has_audio ? 0 : YK_SENDER_HOLD_MS};
     int result;
 
-    assert(format->frame_rate > 0);
+    assert(format->video.frame_rate > 0);
     pthread_mutex_lock(&output->lock);
     release(output);
     output->format = *format;
@@ -145,10 +159,58 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     return result;
 }
 
+/* The muxer needs no restart, because H.264 carries its format in each keyframe. */
+static int set_video(struct yk_output *output, const struct yk_video_format *video)
+{
+    bool is_same = yk_video_format_is_same(&output->format.video, video);
+
+    output->format.video = *video;
+    if (is_same && output->encoder != NULL && avcodec_is_open(output->encoder)) {
+        return 0;
+    }
+    avcodec_free_context(&output->encoder);
+    av_frame_unref(output->last);
+    output->next_frame_at = 0;
+    return open_encoder(output);
+}
+
+int yk_output_set_video(struct yk_output *output, const struct yk_video_format *video)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    result = set_video(output, video);
+    pthread_mutex_unlock(&output->lock);
+    return result;
+}
+
+static int follow(struct yk_output *output, const AVFrame *frame)
+{
+    struct observed *observed = &output->observed;
+    struct yk_content content;
+    struct yk_video_format video;
+
+    if (frame->width != observed->width || frame->height != observed->height) {
+        *observed = (struct observed){.width = frame->width, .height = frame->height};
+    }
+    observed->is_interlaced |= yk_frame_is_interlaced(frame);
+    yk_rate_meter_add(&observed->meter, frame->pts);
+    content = yk_content_of(frame, observed->meter.rate, observed->is_interlaced);
+    video = yk_video_format_choose(output->format.follows_frames, &content);
+    return set_video(output, &video);
+}
+
+/* The content's own rate is an estimate, and must not cost frames when it is too low. */
+static double rate_limit(const struct yk_video_format *video)
+{
+    return video->has_own_rate ? YK_RATE_TOLERANCE * fmax(video->frame_rate, YK_FRAME_RATE_DEFAULT)
+                               : video->frame_rate;
+}
+
 /* Limits the average rate, but lets a frame be early by most of a period to allow for jitter. */
 static bool admit(struct yk_output *output, int64_t pts)
 {
-    int64_t period = AV_TIME_BASE / output->format.frame_rate;
+    int64_t period = (int64_t)(AV_TIME_BASE / rate_limit(&output->format.video));
 
     if (pts < output->next_frame_at - period * 3 / 4) {
         return false;
@@ -188,8 +250,8 @@ static int send_frame(struct yk_output *output)
         av_frame_unref(frame);
         return 0;
     }
-    result = yk_convert(&output->converter, frame, output->format.width, output->format.height,
-                        colorspace_of(&output->format));
+    result = yk_convert(&output->converter, frame, output->format.video.width,
+                        output->format.video.height, colorspace_of(&output->format));
     if (result < 0) {
         return result;
     }
@@ -198,19 +260,30 @@ static int send_frame(struct yk_output *output)
     return send_last(output, output->last->pts);
 }
 
-int yk_output_video(struct yk_output *output, const AVFrame *frame)
+static int send_video(struct yk_output *output, const AVFrame *frame)
 {
     int result;
 
-    pthread_mutex_lock(&output->lock);
-    assert(output->encoder != NULL);
     if (yk_needs_deinterlacing(&output->deinterlacer, frame)) {
-        result = yk_deinterlace(&output->deinterlacer, frame, output->format.frame_rate);
+        result = yk_deinterlace(&output->deinterlacer, frame, output->format.video.keeps_fields);
         while (result >= 0 && yk_filter_receive(&output->deinterlacer, output->frame) >= 0) {
             result = send_frame(output);
         }
     } else if ((result = av_frame_ref(output->frame, frame)) >= 0) {
         result = send_frame(output);
+    }
+    return result;
+}
+
+int yk_output_video(struct yk_output *output, const AVFrame *frame)
+{
+    int result;
+
+    pthread_mutex_lock(&output->lock);
+    assert(output->encoder != NULL || output->format.follows_frames != NULL);
+    result = output->format.follows_frames != NULL ? follow(output, frame) : 0;
+    if (result >= 0) {
+        result = send_video(output, frame);
     }
     pthread_mutex_unlock(&output->lock);
     return result;

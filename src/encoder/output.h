@@ -10,11 +10,13 @@
 #include <stdbool.h>
 
 #include "encoder/sender.h"
+#include "encoder/video_format.h"
 
 struct yk_output_format {
-    int width, height;
-    int frame_rate;
-    int kbits_per_s;
+    struct yk_video_format video;
+    /* If set, `video` is chosen again for each frame, with these settings and the measured rate. */
+    const struct yk_encoder_settings *follows_frames;
+    bool has_own_shape; /* see struct yk_marker */
     bool has_audio;
     bool is_live;  /* somebody waits for each frame, as opposed to a file */
     bool is_bt601; /* encode with that matrix, which the frames have already; otherwise BT.709 */
@@ -29,6 +31,8 @@ void yk_output_free(struct yk_output *output);
 
 /* Call this each time a source was opened, before its first frame. Starts with a keyframe. */
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format);
+/* Changes the video format from the next frame on, without interrupting the audio. */
+int yk_output_set_video(struct yk_output *output, const struct yk_video_format *video);
 /* Frees the encoders and all references to the caller's frames. The main loop calls it after a run. */
 void yk_output_stop(struct yk_output *output);
 /* Sends a frame. Drops it if it exceeds the frame rate or is older than the previous one. */

@@ -20,13 +20,13 @@ struct yk_output_format yk_source_format(const struct yk_source *source)
 {
     const struct yk_encoder_settings *settings = source->settings;
 
-    return (struct yk_output_format){.width = settings->width,
-                                     .height = settings->height,
-                                     .frame_rate = settings->frame_rate,
-                                     .kbits_per_s = settings->kbits_per_s,
-                                     .is_live = settings->kind->type == YK_SOURCE_DESKTOP ||
-                                                settings->kind->type == YK_SOURCE_CAPTURE,
-                                     .is_bt601 = settings->kind->type == YK_SOURCE_DESKTOP};
+    return (struct yk_output_format){
+        .video = yk_video_format_choose(settings, NULL),
+        .follows_frames = settings->kind->type == YK_SOURCE_NETWORK ? settings : NULL,
+        .has_own_shape = yk_encoder_follows_content(settings) && !settings->has_size,
+        .is_live =
+            settings->kind->type == YK_SOURCE_DESKTOP || settings->kind->type == YK_SOURCE_CAPTURE,
+        .is_bt601 = settings->kind->type == YK_SOURCE_DESKTOP};
 }
 
 bool yk_fail_encoding(struct yk_failure *failure, int error)

@@ -30,7 +30,7 @@ extern const struct yk_source_ops yk_capture_source, yk_desktop_source, yk_file_
 /* Enters the sandbox of a role, with access to `paths`, which ends with NULL. Logs a warning if the
  * kernel lacks a feature. */
 void yk_source_confine(enum yk_sandbox_role role, const char *const *paths);
-/* The configured size and rates, without audio. */
+/* The configured or default size and rates, without audio. */
 struct yk_output_format yk_source_format(const struct yk_source *source);
 /* Fills `failure` from a libav error of the output. Always returns false. */
 bool yk_fail_encoding(struct yk_failure *failure, int error);

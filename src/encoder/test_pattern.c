@@ -4,8 +4,8 @@
 #include "encoder/decoder.h"
 #include "encoder/source.h"
 
-#define GRAPH                                                                                  \
-    "testsrc2=size=%dx%d:rate=%d[out0];aevalsrc=0.1*sin(2765*t)*lt(mod(t\\,1)\\,0.1):s=48000[" \
+#define GRAPH                                                                                     \
+    "testsrc2=size=%dx%d:rate=%d/%d[out0];aevalsrc=0.1*sin(2765*t)*lt(mod(t\\,1)\\,0.1):s=48000[" \
     "out1]"
 #define LATE_MAX_US 500000 /* after a longer stall, the pattern resumes instead of catching up */
 
@@ -28,6 +28,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 static int open_pattern(struct pattern *pattern, const struct yk_output_format *format)
 {
     char graph[sizeof GRAPH + 32];
+    AVRational rate = av_d2q(format->video.frame_rate, AV_TIME_BASE);
     int result;
 
     pattern->packet = av_packet_alloc();
@@ -35,7 +36,8 @@ static int open_pattern(struct pattern *pattern, const struct yk_output_format *
     if (pattern->packet == NULL || pattern->frame == NULL) {
         return AVERROR(ENOMEM);
     }
-    snprintf(graph, sizeof graph, GRAPH, format->width, format->height, format->frame_rate);
+    snprintf(graph, sizeof graph, GRAPH, format->video.width, format->video.height, rate.num,
+             rate.den);
     result = avformat_open_input(&pattern->input, graph, av_find_input_format("lavfi"), NULL);
     for (int i = 0; result >= 0 && i < YK_TRACK_COUNT; i++) {
         result = yk_decoder_open(&pattern->decoders[i], pattern->input->streams[i], YK_DECODE_LIVE);

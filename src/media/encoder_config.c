@@ -10,10 +10,8 @@
 #include "base/redact.h"
 #include "media/language.h"
 
-#define WIDTH_MIN 160
-#define WIDTH_MAX 3840
-#define HEIGHT_MIN 90
-#define HEIGHT_MAX 2160
+#define SIDE_MAX 16384 /* x264's limit */
+#define PIXELS_MAX (3840 * 2160)
 #define TYPE(name) (1U << YK_SOURCE_##name)
 #define ALL_TYPES (~0U)
 
@@ -38,26 +36,43 @@ static bool read_integer(int *out, int least, int most, const struct input *inpu
     return true;
 }
 
+static bool is_valid_size(int width, int height)
+{
+    int longer = width > height ? width : height, shorter = width > height ? height : width;
+
+    return shorter >= YK_SHORT_SIDE_MIN && longer >= YK_LONG_SIDE_MIN && longer <= SIDE_MAX &&
+           width * height <= PIXELS_MAX && width % 2 == 0 && height % 2 == 0;
+}
+
 static bool read_size(struct yk_encoder_settings *settings, const struct input *input)
 {
     char extra;
 
     settings->has_size =
-        sscanf(input->text, "%4dx%4d%c", &settings->width, &settings->height, &extra) == 2 &&
-        settings->width >= WIDTH_MIN && settings->width <= WIDTH_MAX && settings->width % 2 == 0 &&
-        settings->height >= HEIGHT_MIN && settings->height <= HEIGHT_MAX &&
-        settings->height % 2 == 0;
+        sscanf(input->text, "%5dx%5d%c", &settings->width, &settings->height, &extra) == 2 &&
+        is_valid_size(settings->width, settings->height);
     return settings->has_size ||
-           yk_refuse(
-               input->why, YK_EXIT_CONFIG,
-               "%s: invalid size %s; use even numbers from %dx%d to %dx%d, such as \"1280x720\"",
-               input->place, YK_SHOWN(input->value), WIDTH_MIN, HEIGHT_MIN, WIDTH_MAX, HEIGHT_MAX);
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: invalid size %s; use even numbers, such as \"1280x720\" or "
+                     "\"1080x1920\", from %dx%d up to the pixel count of 3840x2160 and %d a side",
+                     input->place, YK_SHOWN(input->value), YK_LONG_SIDE_MIN, YK_SHORT_SIDE_MIN,
+                     SIDE_MAX);
+}
+
+static bool read_max_pixels(struct yk_encoder_settings *settings, const struct input *input)
+{
+    return read_integer(&settings->max_pixels, YK_LONG_SIDE_MIN * YK_SHORT_SIDE_MIN, PIXELS_MAX,
+                        input);
 }
 
 static bool read_frame_rate(struct yk_encoder_settings *settings, const struct input *input)
 {
-    settings->has_frame_rate = read_integer(&settings->frame_rate, 1, 60, input);
-    return settings->has_frame_rate;
+    settings->frame_rate = yk_encoder_frame_rate(json_number_value(input->value));
+    settings->has_frame_rate = settings->frame_rate > 0;
+    return settings->has_frame_rate ||
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: invalid value %s; use an integer from 1 to %d, or 23.976, 29.97 or 59.94",
+                     input->place, YK_SHOWN(input->value), YK_FRAME_RATE_MAX);
 }
 
 static bool read_bit_rate(struct yk_encoder_settings *settings, const struct input *input)
@@ -111,6 +126,7 @@ static const struct member {
     {"size", read_size, ALL_TYPES, ""},
     {"frame_rate", read_frame_rate, ALL_TYPES, ""},
     {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
+    {"max_pixels", read_max_pixels, TYPE(FILE) | TYPE(NETWORK), "a file or a network stream"},
     {"seconds", read_seconds, TYPE(FILE), "a folder (file:/PATH)"},
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
     {"program", read_program, TYPE(NETWORK), "a network stream"},

@@ -8,19 +8,33 @@
 
 enum { SOURCE = 1, GROUP, PORT, INTERFACE, SIZE, FRAME_RATE, KBITS_PER_S, FIRST_OPTION };
 
+#define RATE_PRECISION 0.005 /* 23.976 is also written as 23.98 */
+
+double yk_encoder_frame_rate(double number)
+{
+    static const double fractional[] = {YK_NTSC_RATE(24), YK_NTSC_RATE(30), YK_NTSC_RATE(60)};
+
+    for (size_t i = 0; i < sizeof fractional / sizeof *fractional; i++) {
+        if (number > fractional[i] - RATE_PRECISION && number < fractional[i] + RATE_PRECISION) {
+            return fractional[i];
+        }
+    }
+    return number >= 1 && number <= YK_FRAME_RATE_MAX && number == (int)number ? number : 0;
+}
+
+bool yk_encoder_follows_content(const struct yk_encoder_settings *settings)
+{
+    return settings->kind->type == YK_SOURCE_FILE || settings->kind->type == YK_SOURCE_NETWORK;
+}
+
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
 {
     if (!settings->has_size) {
-        settings->width = 1280;
-        settings->height = 720;
+        settings->width = YK_WIDTH_DEFAULT;
+        settings->height = YK_HEIGHT_DEFAULT;
     }
     if (!settings->has_frame_rate) {
-        settings->frame_rate = 30;
-    }
-    if (!settings->has_kbits_per_s) {
-        int64_t pixels_per_s = (int64_t)settings->width * settings->height * settings->frame_rate;
-
-        settings->kbits_per_s = (int)(200 + pixels_per_s / 7300); /* 4 Mbit/s for 720p30 */
+        settings->frame_rate = YK_FRAME_RATE_DEFAULT;
     }
     if (settings->seconds == 0) {
         settings->seconds = 10;
@@ -31,7 +45,14 @@ static bool read_positive(int *value, const char *text)
 {
     char extra;
 
-    return sscanf(text, "%6d%c", value, &extra) == 1 && *value > 0;
+    return sscanf(text, "%7d%c", value, &extra) == 1 && *value > 0;
+}
+
+static bool read_rate(double *rate, const char *text)
+{
+    char extra;
+
+    return sscanf(text, "%lf%c", rate, &extra) == 1 && (*rate = yk_encoder_frame_rate(*rate)) > 0;
 }
 
 static bool read_text(char *out, size_t capacity, const char *text)
@@ -68,7 +89,7 @@ static bool read_video(struct yk_encoder_settings *settings, char **argv)
     return (!settings->has_size ||
             (sscanf(argv[SIZE], "%5dx%5d", &settings->width, &settings->height) == 2 &&
              settings->width > 0 && settings->height > 0)) &&
-           (!settings->has_frame_rate || read_positive(&settings->frame_rate, argv[FRAME_RATE])) &&
+           (!settings->has_frame_rate || read_rate(&settings->frame_rate, argv[FRAME_RATE])) &&
            (!settings->has_kbits_per_s || read_positive(&settings->kbits_per_s, argv[KBITS_PER_S]));
 }
 
@@ -82,6 +103,9 @@ static bool skip_prefix(const char **text, const char *prefix)
 
 static bool read_option(struct yk_encoder_settings *settings, const char *text)
 {
+    if (skip_prefix(&text, "max_pixels=")) {
+        return read_positive(&settings->max_pixels, text);
+    }
     if (skip_prefix(&text, "seconds=")) {
         return read_positive(&settings->seconds, text);
     }

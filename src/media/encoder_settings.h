@@ -2,7 +2,8 @@
  *
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
- * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is seconds, audio, program, language or ttl.
+ * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
+ * language or ttl.
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
 #pragma once
 
@@ -13,25 +14,40 @@
 
 #define YK_ENCODER_USAGE                                                               \
     "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \
-    "KBITS-PER-S [seconds=N] [audio=DEVICE] [program=N] [language=CODE] [ttl=N]\n"
+    "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] [ttl=N]\n"
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
+
+#define YK_WIDTH_DEFAULT 1280
+#define YK_HEIGHT_DEFAULT 720
+#define YK_LONG_SIDE_MIN 160
+#define YK_SHORT_SIDE_MIN 90
+#define YK_FRAME_RATE_DEFAULT 30
+#define YK_FRAME_RATE_MAX 60
+#define YK_NTSC_RATE(whole) ((whole)*1000.0 / 1001)
 
 struct yk_encoder_settings {
     const struct yk_source_kind *kind;
     char source[YK_URL_MAX]; /* "file:/a.mp4", or a normalized URL: show it only redacted */
     struct sockaddr_in group;
     struct in_addr interface;
-    int ttl;                                        /* of the stream's datagrams */
-    int width, height, frame_rate, kbits_per_s;     /* defaults if not given */
+    int ttl;           /* of the stream's datagrams */
+    int width, height; /* defaults if not given */
+    double frame_rate; /* the same */
+    int kbits_per_s;
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
-    int seconds;                                    /* per image of a folder */
-    char audio[128];                                /* ALSA capture device; "": no audio */
+    int max_pixels;   /* of a frame that has the content's size; 0: see video_format.c */
+    int seconds;      /* per image of a folder */
+    char audio[128];  /* ALSA capture device; "": no audio */
     int program;      /* MPEG-TS program number; 0: the first one with video */
     char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
 };
 
-/* Sets the size, rates and seconds that were not given. */
+/* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */
+double yk_encoder_frame_rate(double number);
+/* True for the kinds of source whose content has a size and rate of its own. */
+bool yk_encoder_follows_content(const struct yk_encoder_settings *settings);
+/* Sets the size, frame rate and seconds that were not given. */
 void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);
 /* Reads the command line, and the source from the socket `input` if it says so. Erases a URL from
  * `argv`. False on a usage error. */

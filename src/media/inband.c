@@ -11,7 +11,7 @@
 #define MAGIC_SIZE (sizeof MAGIC - 1)
 
 enum type { TYPE_MARKER = 1, TYPE_REPAIR };
-enum marker_flag { FLAG_WHOLE_FRAMES = 1, FLAG_KEY_FRAMES = 2 };
+enum marker_flag { FLAG_WHOLE_FRAMES = 1, FLAG_KEY_FRAMES = 2, FLAG_OWN_SHAPE = 4 };
 
 /* Offsets in the payload. */
 enum { AT_TYPE = MAGIC_SIZE };
@@ -53,7 +53,8 @@ void yk_marker_write(uint8_t packet[YK_TS_SIZE], struct yk_marker marker)
     memcpy(packet, null_header, HEADER_SIZE);
     start_payload(payload, PAYLOAD_SIZE, TYPE_MARKER);
     payload[AT_FLAGS] = (marker.has_whole_frames ? FLAG_WHOLE_FRAMES : 0) |
-                        (marker.sends_key_frames ? FLAG_KEY_FRAMES : 0);
+                        (marker.sends_key_frames ? FLAG_KEY_FRAMES : 0) |
+                        (marker.has_own_shape ? FLAG_OWN_SHAPE : 0);
     payload[AT_HOLD] = (uint8_t)(marker.hold_ms >> 8);
     payload[AT_HOLD + 1] = (uint8_t)marker.hold_ms;
 }
@@ -67,6 +68,7 @@ bool yk_marker_read(struct yk_marker *marker, const uint8_t packet[YK_TS_SIZE])
     }
     marker->has_whole_frames = (payload[AT_FLAGS] & FLAG_WHOLE_FRAMES) != 0;
     marker->sends_key_frames = (payload[AT_FLAGS] & FLAG_KEY_FRAMES) != 0;
+    marker->has_own_shape = (payload[AT_FLAGS] & FLAG_OWN_SHAPE) != 0;
     marker->hold_ms = (uint16_t)(payload[AT_HOLD] << 8 | payload[AT_HOLD + 1]);
     return true;
 }

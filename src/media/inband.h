@@ -22,6 +22,7 @@
 struct yk_marker {
     bool has_whole_frames; /* each PES packet is one frame, so no parser is needed */
     bool sends_key_frames; /* on request */
+    bool has_own_shape;    /* the picture has the shape of its content, which walls keep */
     uint16_t hold_ms;
 };
 

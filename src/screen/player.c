@@ -314,6 +314,7 @@ static bool follow_stream(struct player *player, yk_time at)
     }
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
+        picture->view.has_own_shape = supply.has_own_shape;
         yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);

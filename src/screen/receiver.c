@@ -282,6 +282,7 @@ struct yk_supply yk_receiver_supply(const struct yk_receiver *receiver, yk_time 
         .audio_lag = yk_selector_audio_lag(&receiver->selector, audio),
         .frame_interval = yk_pid_interval(pid_of(receiver, YK_SLOT_VIDEO)),
         .has_whole_frames = remux->has_whole_frames,
+        .has_own_shape = timing->has_marker && timing->marker.has_own_shape,
         .wants_key_frame = remux->is_open && (receiver->is_damaged || remux->wants_restart) &&
                            timing->marker.sends_key_frames,
         .is_disturbed = now - receiver->disturbed_at < DISTURBANCE_MEMORY,

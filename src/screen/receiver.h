@@ -49,6 +49,7 @@ struct yk_supply {
     double audio_lag;            /* negative when the audio arrives first */
     double frame_interval;
     bool has_whole_frames; /* see ts/remux.h */
+    bool has_own_shape;    /* see struct yk_marker */
     bool wants_key_frame;  /* the picture needs one, and the sender accepts requests */
 
     bool is_disturbed; /* data was lost or read late in the last seconds */

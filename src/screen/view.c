@@ -1,5 +1,6 @@
 #include "screen/view.h"
 
+#include <math.h>
 #include <mpv/client.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,6 +8,7 @@
 
 #include "screen/window.h"
 
+#define ASPECT_STEP 0.001 /* a smaller change of the window is not worth new filters */
 #define FILTERS_ROOM (sizeof "," + YK_GEOMETRY_FILTERS_MAX)
 
 static bool copy_filters(struct yk_view *view, const char *own)
@@ -67,7 +69,9 @@ struct yk_entry_options yk_view_start(struct yk_view *view,
 {
     bool is_tile = yk_tile_is_set(selection->tile);
 
-    view->geometry = (struct yk_geometry){.tile = selection->tile, .bezel = selection->bezel};
+    view->geometry = (struct yk_geometry){.tile = selection->tile,
+                                          .bezel = selection->bezel,
+                                          .keeps_shape = is_tile && view->has_own_shape};
     view->is_stretched = false;
     write_filters(view);
     return (struct yk_entry_options){
@@ -92,8 +96,11 @@ void yk_view_set_rotation(struct yk_view *view, uint16_t rotate)
 void yk_view_update(struct yk_view *view)
 {
     bool is_tile = yk_tile_is_set(view->geometry.tile);
+    bool is_turned = view->geometry.rotate != total_rotation(view);
+    bool is_reshaped =
+        view->geometry.keeps_shape && fabs(view->geometry.aspect / view->aspect - 1) > ASPECT_STEP;
 
-    if (view->geometry.rotate != total_rotation(view) && (is_tile || view->draws_in_software)) {
+    if (is_reshaped || (is_turned && (is_tile || view->draws_in_software))) {
         write_filters(view);
         yk_loader_set(view->mpv, "file-local-options/vf", view->filters);
     }

@@ -8,8 +8,9 @@
 
 struct yk_view {
     struct mpv_handle *mpv;
-    double aspect;   /* width of the window, in its heights; the caller updates it */
-    uint16_t rotate; /* the setting */
+    double aspect;      /* width of the window, in its heights; the caller updates it */
+    uint16_t rotate;    /* the setting */
+    bool has_own_shape; /* the next entry; the caller sets it */
 
     /* From the user's options for mpv: */
     bool draws_in_software;

@@ -12,6 +12,7 @@
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
+#include "setup/node_file.h"
 #include "setup/placement.h"
 #include "setup/power.h"
 #include "setup/setup.h"
@@ -156,7 +157,7 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     const struct yk_draft *draft = &adding->draft;
     char text[FILE_TEXT_MAX];
     /* What a device calls itself must not control the terminal. */
-    size_t flags = JSON_INDENT(2) | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
+    size_t flags = YK_NODE_FILE_DUMP | (adding->options->dry_run ? JSON_ENSURE_ASCII : 0);
     bool has_url = draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK;
     size_t size;
 

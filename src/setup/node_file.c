@@ -55,10 +55,10 @@ bool yk_node_file_check(const struct yk_node_file *file, struct yk_refusal *why)
 
 void yk_node_file_save(const struct yk_node_file *file, struct yk_plan *plan)
 {
-    size_t size = json_dumpb(file->document, NULL, 0, JSON_INDENT(2));
+    size_t size = json_dumpb(file->document, NULL, 0, YK_NODE_FILE_DUMP);
     char *text = yk_array_new(size + 1, 1);
 
-    text[json_dumpb(file->document, text, size, JSON_INDENT(2))] = '\n';
+    text[json_dumpb(file->document, text, size, YK_NODE_FILE_DUMP)] = '\n';
     if (file->before == NULL) {
         yk_plan_add(plan, YK_STEP_FILE, text, "%s", file->path);
     } else {

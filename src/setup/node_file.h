@@ -3,6 +3,8 @@
 
 #include "setup/plan.h"
 
+#define YK_NODE_FILE_DUMP (JSON_INDENT(2) | JSON_REAL_PRECISION(15)) /* keeps 29.97 as it is */
+
 struct yk_node_file {
     char *path;
     char *before;     /* its present text; NULL: it is new */

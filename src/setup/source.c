@@ -15,6 +15,8 @@
 #include "media/stream_url.h"
 #include "setup/ask.h"
 
+#define DIGITS "0123456789"
+#define NEW_SOURCE_PIXELS (1920 * 1080)
 #define NUMBER_DIGITS_MAX 9
 
 /* An option that becomes a member of the configuration. */
@@ -160,14 +162,17 @@ static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settin
 
 /* ---- its settings */
 
-/* Returns an integer for digits, otherwise a string; NULL when the text is not UTF-8. */
+/* Returns a number for digits with or without a point, otherwise a string; NULL when the text is not UTF-8. */
 static json_t *value_of(const char *text)
 {
-    size_t digits = strspn(text, "0123456789");
+    size_t digits = strspn(text, DIGITS);
+    size_t decimals = text[digits] == '.' ? strspn(text + digits + 1, DIGITS) : 0;
 
-    return digits > 0 && digits <= NUMBER_DIGITS_MAX && text[digits] == '\0'
-               ? json_integer(atoi(text))
-               : json_string(text);
+    if (digits == 0 || digits > NUMBER_DIGITS_MAX ||
+        text[digits + (decimals > 0) + decimals] != '\0') {
+        return json_string(text);
+    }
+    return decimals > 0 ? json_real(strtod(text, NULL)) : json_integer(atoi(text));
 }
 
 static bool apply(json_t *object, struct yk_encoder_settings *settings,
@@ -213,15 +218,15 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
     bool prompts = options->from == NULL && kind != NULL && kind->type != YK_SOURCE_TEST;
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
     bool records = prompts && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
-    bool copies = prompts && kind->type == YK_SOURCE_NETWORK;
+    bool follows = kind != NULL && yk_encoder_follows_content(settings);
     const struct setting all[] = {
         {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL, "10",
          false},
         {"--audio", "audio", options->audio, records ? "Audio device (see arecord -L)" : NULL,
          "none", false},
-        {"--size", "size", options->size, "Video size", copies ? "original" : "1280x720", false},
+        {"--size", "size", options->size, "Video size", follows ? "original" : "1280x720", false},
         {"--frame-rate", "frame_rate", options->frame_rate, "Frame rate",
-         copies ? "original" : "30", false},
+         follows ? "original" : "30", false},
         {"--program", "program", options->program, .selects_in_stream = true},
         {"--language", "language", options->language, .selects_in_stream = true},
     };
@@ -233,6 +238,9 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
         } else if (prompts && all[i].prompt != NULL) {
             is_valid = prompt_for(object, settings, all[i], why);
         }
+    }
+    if (follows && !(settings->has_size && settings->has_frame_rate)) {
+        json_object_set_new(object, "max_pixels", json_integer(NEW_SOURCE_PIXELS));
     }
     /* One spelling per language, so that duplicate sources are recognized. */
     return is_valid && (options->language == NULL ||

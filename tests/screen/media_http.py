@@ -184,7 +184,7 @@ def test_video_is_transcoded_if_only_its_container_has_the_aspect_ratio(lab):
     coded = ffmpeg(f"{VIDEO} -t 2 {H264} -aspect 4:3 -movflags faststart", lab.dir / "coded.mp4")
     ffmpeg(f"-i {coded} -c copy -aspect 2:1 -movflags faststart", lab.dir / "stated.mp4")
     relays = [Relay(host, f"{web.url}/{name}.mp4") for name in ("coded", "stated")]
-    case.equal([relay.tracks() for relay in relays], [["h264 160"], ["h264 1280"]], "tracks")
+    case.equal([relay.tracks() for relay in relays], [["h264 160"], ["h264 180"]], "tracks")
 
 
 def test_an_mp4_file_that_needs_range_requests_is_named(lab):
@@ -205,7 +205,7 @@ def test_other_codecs_are_transcoded(lab):
     camera, mpeg2 = Relay(host, f"{web.url}/camera"), Relay(host, f"{web.url}/mpeg2.ts", size="128x72")
     camera.wait_frames(30)
     camera.process.kill()
-    case.equal([camera.tracks(), mpeg2.tracks()], [["h264 1280"], ["h264 128", "aac 48000"]], "tracks")
+    case.equal([camera.tracks(), mpeg2.tracks()], [["h264 160"], ["h264 128", "aac 48000"]], "tracks")
     case.true(camera.video[30].pts - camera.video[0].pts > 2, "the camera's 10 frames per second keep their pace")
     mpeg2.wait_frames(3 * RATE)
     mpeg2.expect_continuous()

@@ -48,7 +48,9 @@ def test_options_become_settings(lab):
     equal(written(box, "tv")["media"], {"group": "232.1.2.3", "port": 1234, "sender": "10.0.0.9", "program": 2, "language": "deu"}, "media")
     exits(box.yoke(*ADD, "pc", *"--from desktop --display :9 --audio hw:1,0 --size 640x360 --frame-rate 25".split()), 0, "add")
     equal(written(box, "pc")["driver"], {"type": "igmp", "source": "desktop", "audio": "hw:1,0", "size": "640x360", "frame_rate": 25}, "driver")
-    for line, message in (("--from test --size 720p", '--size: invalid size "720p"'), ("--from test --frame-rate 29.97", "1 to 60"),
+    exits(box.yoke(*ADD, "menu", *f"--from file:{FOLDER} --size 2160x3840 --frame-rate 29.97".split()), 0, "add")
+    true('"size": "2160x3840",\n    "frame_rate": 29.97\n' in (box.etc / "menu.json").read_text(), "the rate as it was typed")
+    for line, message in (("--from test --size 720p", '--size: invalid size "720p"'), ("--from test --frame-rate 29.5", "1 to 60, or 23.976"),
                           ("--from test --audio hw:1", "--audio: applies only"), (f"--from file:{FOLDER} --seconds 0", "--seconds"),
                           ("--stream 239.1.1.1:1 --size 640x360", "requires --from"), ("--stream 239.1.1.1:1 --program 65536", "65535"),
                           ("--stream 239.1.1.1:1 --language german", "ISO 639"), ("--from udp://@239.1.1.1:1", "with --stream")):
@@ -69,7 +71,8 @@ def test_a_terminal_is_prompted_for_the_settings(lab):
             os.write(ours, answer + b"\n")
         equal(process.wait(), 0, "add")
     os.close(ours)
-    equal(written(box, "ads")["driver"], {"type": "igmp", "source": f"file:{FOLDER}", "seconds": 8, "frame_rate": 25}, "driver")
+    equal(written(box, "ads")["driver"], {"type": "igmp", "source": f"file:{FOLDER}", "seconds": 8, "frame_rate": 25,
+                                          "max_pixels": 1920 * 1080}, "driver")
 
 
 def test_a_password_is_shown_nowhere(lab):

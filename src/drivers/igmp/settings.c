@@ -79,13 +79,16 @@ static bool parse_player(struct yk_igmp_settings *settings, const json_t *config
 
 /* ---- the encoder */
 
-static json_t *number_or_auto(bool is_given, int number)
+static json_t *number_or_auto(bool is_given, double number)
 {
-    return is_given ? json_sprintf("%d", number) : json_string(YK_ENCODER_AUTO);
+    return is_given ? json_sprintf("%g", number) : json_string(YK_ENCODER_AUTO);
 }
 
 static void append_options(json_t *command, const struct yk_encoder_settings *encoder)
 {
+    if (encoder->max_pixels != 0) {
+        json_array_append_new(command, json_sprintf("max_pixels=%d", encoder->max_pixels));
+    }
     if (encoder->seconds != 0) {
         json_array_append_new(command, json_sprintf("seconds=%d", encoder->seconds));
     }
@@ -158,9 +161,10 @@ const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
 bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *config,
                             struct yk_refusal *why)
 {
-    static const char *const known[] = {
-        "type", "interface",  "command",     "player",  "words", "logo",    "blank_after", "source",
-        "size", "frame_rate", "kbits_per_s", "seconds", "audio", "program", "language"};
+    static const char *const known[] = {"type",    "interface",  "command",     "player",
+                                        "words",   "logo",       "blank_after", "source",
+                                        "size",    "frame_rate", "kbits_per_s", "max_pixels",
+                                        "seconds", "audio",      "program",     "language"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

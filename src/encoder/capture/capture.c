@@ -134,8 +134,8 @@ static int check_input(struct session *session, bool has_event)
 
 static int send_frame(struct session *session, const AVFrame *frame)
 {
-    int frame_rate = session->source->settings->frame_rate;
-    int64_t period = AV_TIME_BASE / frame_rate, busy;
+    double frame_rate = session->source->settings->frame_rate;
+    int64_t period = (int64_t)(AV_TIME_BASE / frame_rate), busy;
     int error = session->is_sending ? 0 : yk_audio_input_start_output(session->source);
 
     session->is_sending = true;

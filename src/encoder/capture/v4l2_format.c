@@ -1,6 +1,7 @@
 #include "encoder/capture/v4l2_format.h"
 
 #include <errno.h>
+#include <math.h>
 
 #define ENUMERATION_MAX 256 /* in case a driver ignores the index */
 #define RAW(fourcc, pixels)                                              \
@@ -66,7 +67,7 @@ static struct v4l2_area matching_size(const struct yk_v4l2 *device, uint32_t fou
         if (listed.width >= output.width &&
             FFABS(scaled_width - listed.width) <= listed.width / 100 &&
             (best.width == 0 || listed.width < best.width) &&
-            !is_too_slow(device, &size, wanted->frame_rate)) {
+            !is_too_slow(device, &size, (int)lround(wanted->frame_rate))) {
             best = listed;
         }
     }
@@ -166,7 +167,7 @@ int yk_v4l2_format_select(struct yk_v4l2_format *format, const struct yk_v4l2 *d
     if (error < 0) {
         return error == AVERROR(EINVAL) ? AVERROR_DECODER_NOT_FOUND : error;
     }
-    set_rate_and_area(device, &format->pix, wanted->frame_rate);
+    set_rate_and_area(device, &format->pix, (int)lround(wanted->frame_rate));
     format->pixel_aspect = pixel_aspect(&format->pix, signal);
     format->is_bottom_field_first = is_bottom_field_first(format->pix.field, signal);
     return 0;

@@ -83,7 +83,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 static void run(struct yk_source *source, struct yk_failure *failure)
 {
     struct desktop *desktop = source->state;
-    int64_t period = AV_TIME_BASE / source->settings->frame_rate;
+    int64_t period = (int64_t)(AV_TIME_BASE / source->settings->frame_rate);
     struct yk_load load = {0};
     int error = yk_audio_input_start_output(source);
     int64_t due = av_gettime_relative(), late, missed = 0;

@@ -9,6 +9,7 @@
 #include "encoder/file/image.h"
 #include "encoder/file/reader.h"
 #include "encoder/file/signature.h"
+#include "encoder/frame_rate.h"
 
 #define FIRST_FRAME_READS_MAX 200
 #define SLIDE_MIN_US 1000000 /* a video of one frame that is no longer than this is an image */
@@ -24,6 +25,8 @@ struct yk_clip {
     int fd;
     const struct yk_encoder_settings *settings;
     struct track video, audio;
+    struct yk_rate_meter meter;
+    struct yk_video_format format;
     struct yk_filter deinterlacer, converter;
     AVFrame *due;      /* the frame to show; empty once it was taken */
     bool is_converted; /* `due` */
@@ -39,6 +42,24 @@ static bool has_data(const AVFrame *frame)
 static int64_t image_duration(const struct yk_clip *clip)
 {
     return clip->settings->seconds * (int64_t)AV_TIME_BASE;
+}
+
+static struct yk_video_format format_for(const struct yk_clip *clip, const AVFrame *frame,
+                                         bool is_interlaced)
+{
+    struct yk_content content = yk_content_of(frame, clip->meter.rate, is_interlaced);
+
+    return yk_video_format_choose(clip->settings, &content);
+}
+
+/* Headers may state only the rate at which a file starts, so the meter can raise it. */
+static void start_meter(struct yk_clip *clip)
+{
+    const AVStream *stream = clip->video.reader.stream;
+    double rate =
+        yk_frame_rate_of_file(av_q2d(stream->r_frame_rate), av_q2d(stream->avg_frame_rate));
+
+    clip->meter = (struct yk_rate_meter){.rate = rate, .only_rises = true};
 }
 
 /* ---- reading ahead */
@@ -61,6 +82,7 @@ static int read_repeating(struct yk_clip *clip, AVFrame *frame)
     }
     if (result >= 0) {
         frame->pts += clip->offset;
+        yk_rate_meter_add(&clip->meter, frame->pts);
     }
     return result;
 }
@@ -77,7 +99,7 @@ static int read_deinterlaced(struct yk_clip *clip, AVFrame *frame)
         } else if (result >= 0 && yk_needs_deinterlacing(filter, frame) &&
                    !clip->video.reader.container.is_image && /* PNG flags its progressive loading */
                    !yk_container_is(&clip->video.reader.container, "apng")) {
-            result = yk_deinterlace(filter, frame, clip->settings->frame_rate);
+            result = yk_deinterlace(filter, frame, format_for(clip, frame, true).keeps_fields);
             av_frame_unref(frame);
         } else {
             return result;
@@ -113,6 +135,7 @@ static int read_first_frames(struct yk_clip *clip)
 {
     struct track *video = &clip->video;
 
+    start_meter(clip);
     clip->is_still = true; /* until a second frame is found */
     for (int i = 0; !peek(clip, video); i++) {
         if (video->result < 0 || i == FIRST_FRAME_READS_MAX) {
@@ -131,8 +154,11 @@ static int read_first_frames(struct yk_clip *clip)
 
 static int convert(struct yk_clip *clip)
 {
-    int width = clip->settings->width, height = clip->settings->height;
+    int width, height;
 
+    clip->format = format_for(clip, clip->due, clip->deinterlacer.graph != NULL);
+    width = clip->format.width;
+    height = clip->format.height;
     clip->is_converted = true;
     return clip->is_still ? yk_image_convert(clip->due, width, height)
                           : yk_convert(&clip->converter, clip->due, width, height, AVCOL_SPC_BT709);
@@ -154,6 +180,7 @@ static int load(struct yk_clip *clip)
     }
     if (clip->is_still) {
         yk_reader_close(&clip->video.reader); /* its decoder holds the full-size image */
+        clip->meter.rate = 0;
     }
     return convert(clip);
 }
@@ -222,6 +249,11 @@ bool yk_clip_is_still(const struct yk_clip *clip)
 bool yk_clip_has_audio(const struct yk_clip *clip)
 {
     return clip->has_audio;
+}
+
+const struct yk_video_format *yk_clip_format(const struct yk_clip *clip)
+{
+    return &clip->format;
 }
 
 static bool has_failed(const struct track *track)

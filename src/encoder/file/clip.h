@@ -4,7 +4,7 @@
 #include <libavutil/frame.h>
 
 #include "encoder/status.h"
-#include "media/encoder_settings.h"
+#include "encoder/video_format.h"
 
 struct yk_clip;
 
@@ -18,6 +18,8 @@ const char *yk_clip_path(const struct yk_clip *clip);
 /* True for a single frame without audio. */
 bool yk_clip_is_still(const struct yk_clip *clip);
 bool yk_clip_has_audio(const struct yk_clip *clip);
+/* The format of the frame that was converted last. */
+const struct yk_video_format *yk_clip_format(const struct yk_clip *clip);
 /* The end of the longer track; INT64_MAX until both have been read. */
 int64_t yk_clip_end(const struct yk_clip *clip);
 /* True and `failure` if an error ended the video. */

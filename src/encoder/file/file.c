@@ -1,6 +1,7 @@
-/* The source "file:PATH": plays a file or folder in a loop, at a constant frame rate. */
+/* The source "file:PATH": plays a file or folder in a loop, each clip at a constant frame rate. */
 #include <errno.h>
 #include <libavutil/time.h>
+#include <math.h>
 #include <string.h>
 
 #include "encoder/file/file_error.h"
@@ -23,6 +24,8 @@ struct player {
     int64_t origin, tick, period; /* frame number `tick` is sent next */
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
     int64_t audio_start, video_start;
+    int64_t phase;       /* of the clip's frames against the ticks */
+    bool is_aligned;     /* `phase` is up to date */
     int64_t playable_at; /* when the playlist last had something to play */
     struct yk_load load;
 };
@@ -46,17 +49,28 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
 
 static int64_t tick_time(const struct player *player)
 {
-    return player->origin + av_rescale(player->tick, AV_TIME_BASE, player->format.frame_rate);
+    return player->origin +
+           llround((double)player->tick * AV_TIME_BASE / player->format.video.frame_rate);
+}
+
+/* Takes the clip's format, and counts the ticks from `time`. */
+static void set_pace(struct player *player, int64_t time)
+{
+    player->format.video = *yk_clip_format(player->clip);
+    player->period = (int64_t)(AV_TIME_BASE / player->format.video.frame_rate);
+    player->origin = time;
+    player->tick = 0;
+    player->is_aligned = false;
 }
 
 static void next_tick(struct player *player)
 {
     int64_t late = av_gettime_relative() - tick_time(player) - LATE_MAX_US;
     int64_t dropped = FFMAX(late / player->period, 0);
-    int rate = player->format.frame_rate;
 
     player->tick += 1 + dropped;
-    yk_load_count(&player->load, (int)FFMIN(dropped, rate), rate);
+    yk_load_count(&player->load, (int)FFMIN(dropped, YK_FRAME_RATE_MAX),
+                  player->format.video.frame_rate);
 }
 
 /* ---- clips */
@@ -104,7 +118,7 @@ static int switch_if_due(struct player *player, int64_t time)
     }
     yk_clip_close(player->clip);
     player->clip = next;
-    player->is_rejected = false;
+    player->is_rejected = player->is_aligned = false;
     return needs_audio(player) && !player->format.has_audio ? start_output(player) : 0;
 }
 
@@ -112,13 +126,14 @@ static int switch_if_due(struct player *player, int64_t time)
 static void decode_until(struct player *player, int64_t time)
 {
     /* The quarter period absorbs rounded timestamps. */
-    int64_t wanted = time - player->video_start + player->period / 4;
+    int64_t wanted = time - player->video_start + player->phase + player->period / 4;
     int64_t behind =
         wanted - yk_clip_advance(player->clip, wanted, LATE_MAX_US + 2 * player->period);
 
     if (behind > LATE_MAX_US) {
         player->video_start += behind;
         player->audio_start += behind;
+        player->is_aligned = false;
     }
 }
 
@@ -130,6 +145,24 @@ static int send_audio(struct player *player, int64_t until)
     while (result >= 0 && yk_clip_next_audio(player->clip, until - player->audio_start, frame)) {
         frame->pts += player->audio_start;
         result = yk_output_audio(player->source->output, frame);
+    }
+    return result;
+}
+
+/* Adapts to the new frame. Without the phase, frames whose rounded timestamps fall close to the
+ * boundary between two ticks would be repeated and dropped in turn. */
+static int follow_clip(struct player *player, int64_t time)
+{
+    int result = 0;
+
+    if (!yk_video_format_is_same(yk_clip_format(player->clip), &player->format.video)) {
+        set_pace(player, time);
+        result = yk_output_set_video(player->source->output, &player->format.video);
+    }
+    if (!player->is_aligned) {
+        player->is_aligned = true;
+        player->phase = llround(remainder((double)(player->frame->pts + player->video_start - time),
+                                          (double)player->period));
     }
     return result;
 }
@@ -149,6 +182,9 @@ static int play_tick(struct player *player)
         return result;
     }
     is_new = yk_clip_next_video(player->clip, player->frame);
+    if (is_new && (result = follow_clip(player, time)) < 0) {
+        return result;
+    }
     player->frame->pts = time;
     yk_sleep_until(time);
     return is_new ? yk_output_video(output, player->frame) : yk_output_repeat(output, time);
@@ -196,9 +232,10 @@ static int play(struct player *player)
         return 0;
     }
     yk_playlist_state(player->playlist, &player->state);
+    player->format.video = *yk_clip_format(player->clip);
     result = start_output(player);
-    player->origin = player->audio_start = player->video_start =
-        yk_sender_now(player->source->sender);
+    set_pace(player, yk_sender_now(player->source->sender));
+    player->audio_start = player->video_start = player->origin;
     while (result >= 0 && has_something_to_play(player)) {
         result = play_tick(player);
         report_warning(player);
@@ -212,7 +249,6 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     struct player player = {.source = source,
                             .playlist = source->state,
                             .format = yk_source_format(source),
-                            .period = AV_TIME_BASE / source->settings->frame_rate,
                             .frame = av_frame_alloc()};
     int result = player.frame == NULL ? AVERROR(ENOMEM) : play(&player);
 

@@ -75,7 +75,7 @@ START_TEST(the_encoder_reads_its_url_from_standard_input)
     ck_assert(yk_encoder_settings_read(&settings, COUNT(argv), argv, ends[1]));
     ck_assert_str_eq(settings.source, "rtsp://u:p@cam");
     ck_assert(!settings.has_size && settings.has_frame_rate && !settings.has_kbits_per_s);
-    ck_assert(settings.width == 1280 && settings.height == 720 && settings.kbits_per_s == 3356);
+    ck_assert(settings.width == 1280 && settings.height == 720 && settings.frame_rate == 25);
     ck_assert(settings.program == 3 && settings.seconds == 10);
     ck_assert_str_eq(settings.language, "deu");
 }

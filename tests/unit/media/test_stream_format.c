@@ -14,6 +14,9 @@ START_TEST(a_marker_has_the_documented_bytes)
     packet[9] = 0xfe; /* with flags of the future */
     ck_assert(yk_marker_read(&marker, packet));
     ck_assert(!marker.has_whole_frames && marker.sends_key_frames && marker.hold_ms == 300);
+    ck_assert(marker.has_own_shape);
+    yk_marker_write(packet, (struct yk_marker){.has_own_shape = true});
+    ck_assert_uint_eq(packet[9], 4);
     packet[8] = 3;
     ck_assert(!yk_marker_read(&marker, packet));
 }

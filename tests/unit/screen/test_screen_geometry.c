@@ -106,10 +106,24 @@ START_TEST(rotation_changes_the_shape_of_a_tile_but_not_its_content)
 }
 END_TEST
 
+START_TEST(video_that_keeps_its_shape_is_padded_to_the_wall_as_the_viewer_sees_it)
+{
+    struct yk_geometry geometry = {
+        .tile = yk_tile_at(1, 2, 0), .bezel = {.width = 200}, .keeps_shape = true, .aspect = WIDE};
+
+    ck_assert_ptr_nonnull(
+        strstr(filters_of(geometry),
+               "pad=w='if(between(a,3.486,3.989)+between(a,1.743,1.813),iw,max(iw,ih*3.91111))'"));
+    geometry.rotate = 90;
+    ck_assert_ptr_nonnull(strstr(filters_of(geometry), "max(iw,ih*1.2375)"));
+}
+END_TEST
+
 START_TEST(the_longest_filters_fit)
 {
     const char *filters = filters_of((struct yk_geometry){.tile = yk_tile_at(16, 16, 255),
                                                           .bezel = {YK_BEZEL_MAX, YK_BEZEL_MAX},
+                                                          .keeps_shape = true,
                                                           .aspect = 32768,
                                                           .transpose = 270});
 
@@ -140,13 +154,15 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_bezel_hides_a_strip_between_neighbours_only,
-                                  the_tiles_and_gaps_of_every_layout_cover_the_video,
-                                  a_whole_picture_needs_filters_only_to_be_turned,
-                                  rotation_changes_the_shape_of_a_tile_but_not_its_content,
-                                  the_longest_filters_fit,
-                                  tiles_use_the_copying_variant_of_each_decoder,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_bezel_hides_a_strip_between_neighbours_only,
+        the_tiles_and_gaps_of_every_layout_cover_the_video,
+        a_whole_picture_needs_filters_only_to_be_turned,
+        rotation_changes_the_shape_of_a_tile_but_not_its_content,
+        video_that_keeps_its_shape_is_padded_to_the_wall_as_the_viewer_sees_it,
+        the_longest_filters_fit,
+        tiles_use_the_copying_variant_of_each_decoder,
+        NULL};
 
     return suite_main("screen geometry", tests);
 }

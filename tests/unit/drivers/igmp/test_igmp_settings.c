@@ -139,6 +139,12 @@ START_TEST(a_source_becomes_a_command_of_the_encoder)
     expect_encoder("{\"source\": \"file:/srv/a film.mp4\", \"size\": \"160x90\", "
                    "\"frame_rate\": 60, \"kbits_per_s\": 50000}",
                    "file:/srv/a film.mp4 160x90 60 50000");
+    expect_encoder("{\"source\": \"test\", \"size\": \"2160x3840\", \"frame_rate\": 29.97}",
+                   "test 2160x3840 29.97 auto");
+    expect_encoder("{\"source\": \"test\", \"size\": \"11520x720\", \"frame_rate\": 23.98}",
+                   "test 11520x720 23.976 auto");
+    expect_encoder("{\"source\": \"file:/a\", \"max_pixels\": 2073600}",
+                   "file:/a auto auto auto max_pixels=2073600");
 }
 END_TEST
 
@@ -161,11 +167,12 @@ END_TEST
 START_TEST(a_picture_has_bounds)
 {
     static const char *const details[] = {
-        "\"size\": \"1281x720\"", "\"size\": \"1280x721\"", "\"size\": \"158x90\"",
-        "\"size\": \"160x88\"",   "\"size\": \"3842x90\"",  "\"size\": \"160x2162\"",
-        "\"size\": \"-1x720\"",   "\"size\": \"720p\"",     "\"size\": \"1280x720p\"",
-        "\"size\": 720",          "\"frame_rate\": 0",      "\"frame_rate\": 61",
-        "\"frame_rate\": \"30\"", "\"kbits_per_s\": 199",   "\"kbits_per_s\": 50001"};
+        "\"size\": \"1281x720\"", "\"size\": \"1280x721\"",  "\"size\": \"158x90\"",
+        "\"size\": \"160x88\"",   "\"size\": \"3842x2160\"", "\"size\": \"90x16386\"",
+        "\"size\": \"-1x720\"",   "\"size\": \"720p\"",      "\"size\": \"1280x720p\"",
+        "\"size\": 720",          "\"frame_rate\": 0",       "\"frame_rate\": 61",
+        "\"frame_rate\": \"30\"", "\"kbits_per_s\": 199",    "\"kbits_per_s\": 50001",
+        "\"frame_rate\": 29.5",   "\"max_pixels\": 2073600"};
     char config[128], place[64];
 
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
