@@ -58,7 +58,10 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
 {
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
     uint8_t detail[YK_FRAME_MAX];
+    struct yk_settings rest = *settings;
 
-    frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_write(node, settings, detail)};
-    yk_transmitter_send(transmitter, &frame);
+    do {
+        frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_take(node, &rest, detail)};
+        yk_transmitter_send(transmitter, &frame);
+    } while (yk_settings_written(&rest) != 0);
 }

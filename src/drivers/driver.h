@@ -91,7 +91,7 @@ struct yk_driver_traits {
 /* How a screen presents its picture and sound. */
 struct yk_presentation {
     uint8_t volume; /* 0 to YK_VOLUME_MAX */
-    bool is_muted, is_blank;
+    bool is_muted, is_blank, has_captions;
     uint16_t rotate;     /* degrees clockwise */
     bool has_rotate;     /* `rotate` was set, and is not just the default */
     struct yk_tile tile; /* the one in force; zeroed: the whole picture */
@@ -141,11 +141,14 @@ struct yk_driver_ops {
      * removes it. `is_large`: somebody looks for the screen, which may be switched off. True when a
      * player has it. NULL in drivers without such a player. */
     bool (*say)(void *self, const char *text, bool is_large);
-    /* The next four are NULL in drivers that have no use for them. */
+    /* The next five are NULL in drivers that have no use for them. */
     /* Fills in zeroed `out`. Called very often, so it must be cheap. */
     void (*describe)(void *self, struct yk_driver_traits *out);
     /* Called after `open`, before the first attach, and at each change. */
     void (*set_output)(void *self, const struct yk_presentation *output);
+    /* Shows the message until `until` (uv_hrtime), or removes it if its text is empty. Called at
+     * each change, and first when it is known whether there is one. */
+    void (*show_message)(void *self, const struct yk_message *message, yk_time until);
     /* The media to show while the paired source has no picture (borrowed for the call); size 0:
      * none. Called at each change. */
     void (*stand_by)(void *self, struct yk_slice media);

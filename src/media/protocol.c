@@ -7,7 +7,8 @@
 static const char *const orders[YK_SCREEN_ORDER_END] = {[YK_SCREEN_PLAY] = "play",
                                                         [YK_SCREEN_STOP] = "stop",
                                                         [YK_SCREEN_TEXT] = "text",
-                                                        [YK_SCREEN_OUTPUT] = "output"};
+                                                        [YK_SCREEN_OUTPUT] = "output",
+                                                        [YK_SCREEN_MESSAGE] = "message"};
 
 static size_t finish(struct yk_json_writer *writer)
 {
@@ -30,6 +31,9 @@ static void write_text(struct yk_json_writer *writer, const char *name, const ch
 static void write_output(struct yk_json_writer *writer, const struct yk_screen_output *output)
 {
     write_number(writer, "blank", output->is_blank);
+    if (output->has_captions) {
+        write_number(writer, "captions", 1);
+    }
     write_number(writer, "mute", output->is_muted);
     write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);
     write_number(writer, "rotate", output->rotate);
@@ -74,15 +78,25 @@ size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t 
         write_output(&writer, &request->output);
     } else if (request->order == YK_SCREEN_PLAY) {
         write_play(&writer, request->generation, &request->selection);
-    } else if (request->order == YK_SCREEN_TEXT) {
+    } else if (request->order == YK_SCREEN_TEXT || request->order == YK_SCREEN_MESSAGE) {
         write_number(&writer, "large", request->large);
         write_number(&writer, "ms", request->ms);
-        write_text(&writer, "order", orders[YK_SCREEN_TEXT]);
+        write_text(&writer, "order", orders[request->order]);
         write_text(&writer, "text", request->text);
     } else {
         write_text(&writer, "order", orders[request->order]);
     }
     return finish(&writer);
+}
+
+void yk_screen_request_set_end(struct yk_screen_request *request, yk_time until, yk_time now)
+{
+    yk_time ms = until > now ? (until - now) / YK_MS : 0;
+
+    request->ms = ms < UINT32_MAX ? (uint32_t)ms : UINT32_MAX;
+    if (ms == 0) {
+        request->text[0] = '\0';
+    }
 }
 
 static size_t write_facts(const struct yk_screen_facts *facts, uint8_t *out)
@@ -147,6 +161,7 @@ static bool read_output(struct yk_screen_output *output, const struct yk_json *j
     *output = (struct yk_screen_output){.volume = (uint8_t)volume,
                                         .is_muted = read_number(json, "mute") != 0,
                                         .is_blank = read_number(json, "blank") != 0,
+                                        .has_captions = read_number(json, "captions") != 0,
                                         .rotate = (uint16_t)rotate};
     return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;
 }
@@ -178,7 +193,7 @@ bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice m
 {
     struct yk_json json;
     uint64_t ms, program, hold;
-    char word[8];
+    char word[16];
 
     memset(request, 0, sizeof *request);
     if (!is_object(&json, message)) {

@@ -12,13 +12,15 @@
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
+ *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions; since revision 3
+ *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen; since revision 3
  *
  * The agent joins and leaves the group. It passes a UDP socket that is bound to group and port, with
  * IP_MULTICAST_ALL off and a large SO_RCVBUF, and shut down for writing. To leave, the agent uses
  * IP_DROP_MEMBERSHIP, because closing its copy is not enough while the player has the other.
  *
  * The old picture stays until the first one of the new stream. When the agent disconnects, the picture goes on
- * while the group is joined, and stands still when it was left; the text goes. A player that dies or hangs is started again within
+ * while the group is joined, and stands still when it was left; the text goes, and a message stays until its end. A player that dies or hangs is started again within
  * about a second, with the last orders. The connection stays, and the facts report no picture until there is
  * one. */
 #pragma once
@@ -36,9 +38,10 @@
 #define YK_SCREEN_TEXT_MAX 400       /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
-#define YK_SCREEN_REVISION_OUTPUT 1 /* the first that knows YK_SCREEN_OUTPUT */
-#define YK_SCREEN_REVISION_TILE 2   /* the first that shows a tile */
-#define YK_SCREEN_REVISION 2
+#define YK_SCREEN_REVISION_OUTPUT 1  /* the first that knows YK_SCREEN_OUTPUT */
+#define YK_SCREEN_REVISION_TILE 2    /* the first that shows a tile */
+#define YK_SCREEN_REVISION_MESSAGE 3 /* the first that shows messages and captions */
+#define YK_SCREEN_REVISION 3
 #define YK_SCREEN_VOLUME_MAX 100
 
 enum yk_screen_order {
@@ -46,13 +49,14 @@ enum yk_screen_order {
     YK_SCREEN_STOP,
     YK_SCREEN_TEXT,
     YK_SCREEN_OUTPUT,
+    YK_SCREEN_MESSAGE,
     YK_SCREEN_ORDER_END
 };
 
 /* Volume and rotation apply on top of the player's own options. */
 struct yk_screen_output {
     uint8_t volume; /* up to YK_SCREEN_VOLUME_MAX */
-    bool is_muted, is_blank;
+    bool is_muted, is_blank, has_captions;
     uint16_t rotate; /* degrees clockwise: 0, 90, 180 or 270 */
 };
 
@@ -70,9 +74,9 @@ struct yk_screen_request {
     enum yk_screen_order order;
     uint64_t generation;                  /* PLAY: repeated in the facts */
     struct yk_screen_selection selection; /* PLAY */
-    char text[YK_SCREEN_TEXT_MAX + 1];    /* TEXT: "" removes the last one */
-    uint32_t ms;                          /* TEXT: how long; 0: until the next one */
-    bool large;                           /* TEXT: to be read from far away */
+    char text[YK_SCREEN_TEXT_MAX + 1];    /* TEXT, MESSAGE: "" removes the last one */
+    uint32_t ms;                          /* TEXT, MESSAGE: how long; 0: until the next one */
+    bool large;                           /* TEXT: to be read from far away; MESSAGE: full screen */
     struct yk_screen_output output;       /* OUTPUT */
 };
 
@@ -123,6 +127,8 @@ struct yk_screen_facts {
  * long. Facts always fit: `trouble` is shortened if necessary. */
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out);
 size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out);
+/* Sets `ms` to the time that is left, or removes the text if there is none. */
+void yk_screen_request_set_end(struct yk_screen_request *request, yk_time until, yk_time now);
 /* Return false when the message is not valid. Texts that are too long are cut. */
 bool yk_screen_request_read(struct yk_screen_request *request, struct yk_slice message);
 bool yk_screen_facts_read(struct yk_screen_facts *facts, struct yk_slice message);

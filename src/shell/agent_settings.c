@@ -59,7 +59,8 @@ static bool is_same_output(const struct yk_presentation *a, const struct yk_pres
     return a->volume == b->volume && a->is_muted == b->is_muted && a->is_blank == b->is_blank &&
            a->rotate == b->rotate && a->has_rotate == b->has_rotate &&
            yk_tile_equal(a->tile, b->tile) && a->bezel.width == b->bezel.width &&
-           a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel;
+           a->bezel.height == b->bezel.height && a->has_bezel == b->has_bezel &&
+           a->has_captions == b->has_captions;
 }
 
 static void set_output(struct yk_agent_node *node, const struct yk_settings *in_effect,
@@ -70,6 +71,7 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
         .volume = yk_setting_in(in_effect->has_value, YK_SETTING_VOLUME) ? in_effect->volume
                                                                          : YK_VOLUME_MAX,
         .is_muted = in_effect->mute,
+        .has_captions = in_effect->captions,
         .rotate = in_effect->rotate,
         .has_rotate = yk_setting_in(in_effect->has_value, YK_SETTING_ROTATE),
         .tile = node->settings.wall.tile,
@@ -81,6 +83,28 @@ static void set_output(struct yk_agent_node *node, const struct yk_settings *in_
     if (node->host.ops->set_output != NULL && (is_first || !is_same_output(&output, last))) {
         *last = output;
         node->host.ops->set_output(node->host.self, &output);
+    }
+}
+
+/* After a start, the player keeps what it has until the end of a saved message is known. */
+static void show_message(struct yk_agent_node *node, const struct yk_node_view *view)
+{
+    static const struct yk_message none;
+    struct yk_agent_settings *settings = &node->settings;
+    bool is_timed = view->message_until != YK_TIME_NEVER;
+    const struct yk_message *message = is_timed ? &view->settings->message : &none;
+
+    if (node->host.ops->show_message == NULL) {
+        return;
+    }
+    if (settings->has_message ? message->style != settings->message.style ||
+                                    strcmp(message->text, settings->message.text) != 0 ||
+                                    view->message_until != settings->message_until
+                              : is_timed || view->received->message.text[0] == '\0') {
+        settings->has_message = true;
+        settings->message = *message;
+        settings->message_until = view->message_until;
+        node->host.ops->show_message(node->host.self, message, view->message_until);
     }
 }
 
@@ -203,6 +227,7 @@ bool yk_agent_settings_apply(struct yk_agent_node *node)
         update_tile(node, &view);
     }
     set_output(node, view.settings, false);
+    show_message(node, &view);
     stand_by(node, &view);
     collect_traits(node, view.settings);
     return node->settings.has_traits;

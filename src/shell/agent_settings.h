@@ -19,6 +19,9 @@ struct yk_agent_settings {
     bool has_traits;                 /* likewise for `traits` */
     struct yk_driver_traits traits;
     struct yk_presentation output; /* as the driver has it */
+    struct yk_message message;     /* likewise, if `has_message` */
+    yk_time message_until;
+    bool has_message;
     struct yk_tile_in_force wall;
     size_t fallback_size;
     uint8_t fallback[YK_FRAME_MAX]; /* the media that the driver stands by for */

@@ -105,6 +105,10 @@ bool settings_next_input(struct agent *agent, struct yk_input *input)
     return false;
 }
 
+#define FOUR(text) text text text text
+#define LONGEST_MESSAGE \
+    "banner:99999999999:" FOUR("\\\\\\\\\\\"\"\"\"\"") FOUR("123456789 123456789 123456789 ")
+
 /* A valid value, often the longest; "" resets. */
 static const char *draw_value(struct dice *dice, enum yk_setting key,
                               char text[YK_SETTING_TEXT_MAX])
@@ -113,6 +117,10 @@ static const char *draw_value(struct dice *dice, enum yk_setting key,
         [YK_SETTING_BEZEL] = {"0,0", "12,20", "250,250"},
         [YK_SETTING_TILE] = {ANY_TILE, ANY_TILE, ANY_TILE},
         [YK_SETTING_FALLBACK] = {"enc-09", "x", NULL},
+        [YK_SETTING_CAPTIONS] = {"on", "off", "on"},
+        /* These never end; a screen's own reset has no author that the laws could name. */
+        [YK_SETTING_MESSAGE] = {"banner:99999999999:Last orders", "full:99999999999:\"",
+                                LONGEST_MESSAGE},
         [YK_SETTING_MUTE] = {"on", "off", "on"},
         [YK_SETTING_NAME] = {"Bar \"1\"", NULL, NULL},
         [YK_SETTING_POWER] = {"on", "off", "auto"},

@@ -182,7 +182,7 @@ static void send_intent(struct world *world, struct tool *tool)
     tool->tries++;
 }
 
-static void send_settings(struct world *world, struct tool *tool)
+static void send_set_event(struct world *world, struct tool *tool, struct yk_settings *rest)
 {
     const struct agent *host = &world->agents[tool->host];
     struct yk_frame frame = {.type = YK_TYPE_EVT, .origin = tool->id, .seq = ++tool->seq};
@@ -191,14 +191,23 @@ static void send_settings(struct world *world, struct tool *tool)
 
     frame.ts_ms = clock_wall(&host->clock, world->now) / (int64_t)YK_MS;
     frame.as.evt.event = YK_EVENT_SET;
-    frame.as.evt.detail = (struct yk_slice){
-        detail, yk_set_event_write(&tool->intent.consumer, &tool->settings, detail)};
+    frame.as.evt.detail =
+        (struct yk_slice){detail, yk_set_event_take(&tool->intent.consumer, rest, detail)};
     sent = sent_make(&host->keys, tool->number, ++world->sent_count,
                      (struct yk_slice){bytes, yk_frame_encode(&frame, &host->keys.auth, bytes)});
     check_that(world, sent != NULL, "encodes", NULL, "a set event does not fit a frame");
     network_send(world, sent);
     archive_add(&world->archive, sent);
     sent_release(sent);
+}
+
+static void send_settings(struct world *world, struct tool *tool)
+{
+    struct yk_settings rest = tool->settings;
+
+    do {
+        send_set_event(world, tool, &rest);
+    } while (yk_settings_written(&rest) != 0);
 }
 
 static void author(struct world *world, struct tool *tool)

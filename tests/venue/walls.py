@@ -46,7 +46,7 @@ def test_a_wall_changes_without_a_whole_picture_and_any_switch_ends_it(lab):
     exits(desk.yoke("set", "tv-*", "bezel=12,20"), 0, "set")
     done = exits(desk.yoke("pair", "tv-*", "sat", "--wall", "2x2", "--json", *WAIT), 0, "pair")
     equal({line["consumer"]: line["tile"] for line in done.json()}, WALL, "the results")
-    has(exits(first.yoke("set", "tv-1"), 0, "show"), "tv-1: bezel=12,20 (supports bezel, mute, name, power, rotate, volume)")
+    has(exits(first.yoke("set", "tv-1"), 0, "show"), "tv-1: bezel=12,20 (supports bezel, captions, message, mute, name, power, rotate, volume)")
     has(exits(desk.yoke("pair", "tv-*", "news", "--wall", "2x2", *WAIT), 0, "another source"), "as row 2, column 2 of a 2x2 wall")
     exits(desk.yoke("pair", "tv-*", "news", "--wall", "1x4", *WAIT), 0, "another layout")
     wait_pictures(last, "2x2:2,2, bezel 12,20", "1x4:1,4, bezel 12,20")

@@ -60,6 +60,7 @@ struct yk_node *yk_node_init(void *memory, const struct yk_node_options *options
     node->outbox.origin = &node->options.id;
     node->outbox.auth = options->auth;
     node->drops_due = node->stop_due = node->clocks.since = node->ready_at = YK_TIME_NEVER;
+    node->message_timer.due = YK_TIME_NEVER;
     return node;
 }
 
@@ -316,6 +317,7 @@ void yk_node_step(struct yk_node *node, const struct yk_input *input, struct yk_
         yk_barrier_pump(&node->barrier, saved_pairing(node), &node->outbox);
     }
     if (!node->stopping) {
+        yk_node_time_message(node);
         yk_own_settings_pump(&node->own_settings, &node->outbox);
     }
     yk_node_publish(node);
@@ -343,6 +345,7 @@ yk_time yk_node_deadline(const struct yk_node *node)
     if (node->stopping) {
         return due;
     }
+    due = yk_earlier(due, node->message_timer.due);
     due = yk_earlier(due, yk_own_settings_deadline(&node->own_settings));
     return yk_earlier(due, yk_barrier_deadline(&node->barrier));
 }
@@ -378,6 +381,7 @@ void yk_node_view(const struct yk_node *node, struct yk_node_view *view)
         .traits = &node->extras.traits,
         .settings = &node->extras.settings,
         .received = &node->own_settings.wanted,
+        .message_until = node->message_timer.until,
         .settings_cache = &node->settings_cache,
     };
 }

@@ -210,6 +210,7 @@ struct yk_node_view {
     const struct yk_traits *traits;     /* as announced */
     const struct yk_settings *settings; /* saved and in effect: only keys in traits->can */
     const struct yk_settings *received; /* also those that are not saved yet */
+    yk_time message_until; /* when the message in `settings` ends; YK_TIME_NEVER: not known yet */
     const struct yk_settings_cache *settings_cache;
 };
 void yk_node_view(const struct yk_node *node, struct yk_node_view *view);

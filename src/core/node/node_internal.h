@@ -6,6 +6,7 @@
 #include "core/node/barrier.h"
 #include "core/node/consumer.h"
 #include "core/node/identify.h"
+#include "core/node/message_timer.h"
 #include "core/node/node.h"
 #include "core/node/own_settings.h"
 #include "core/node/producer.h"
@@ -60,6 +61,7 @@ struct yk_node {
     struct yk_identify identify; /* only for consumers with a picture */
 
     struct yk_own_settings own_settings;
+    struct yk_message_timer message_timer;
     struct yk_settings_cache settings_cache;
     struct yk_traits traits; /* as the shell reported them */
     yk_faults trait_faults;
@@ -137,7 +139,9 @@ void yk_node_commit(struct yk_node *node, const struct yk_intent *intent);
 void yk_node_update_extras(struct yk_node *node);
 void yk_node_set_traits(struct yk_node *node, const struct yk_traits *traits, yk_faults faults);
 void yk_node_settings_saved(struct yk_node *node, bool ok);
-void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail);
+void yk_node_on_set_event(struct yk_node *node, const struct yk_frame *frame);
+/* Resets the node's message when it has ended. */
+void yk_node_time_message(struct yk_node *node);
 /* Sends the resends that are due, and removes cached settings that are too old. */
 void yk_node_resend_settings(struct yk_node *node);
 

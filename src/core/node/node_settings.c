@@ -19,8 +19,17 @@ void yk_node_update_extras(struct yk_node *node)
         !yk_announce_fits_any_name(&node->options, extras->traits.can)) {
         extras->traits.can &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_NAME);
     }
+    /* Only control characters make a configured name so long that a message has no room. */
+    if (yk_json_string_size(node->configured_name) - 2 > YK_NAME_BYTES_MAX) {
+        extras->traits.can &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    }
     memset(&extras->settings, 0, sizeof extras->settings);
     yk_settings_copy(&extras->settings, saved, extras->traits.can);
+    /* The end counts at once, also if it cannot be saved. */
+    if (node->message_timer.is_over &&
+        node->message_timer.stamp == saved->stamps[YK_SETTING_MESSAGE]) {
+        yk_settings_set_message(&extras->settings, &(struct yk_message){0});
+    }
     if (yk_setting_in(extras->settings.has_value, YK_SETTING_NAME)) {
         node->options.name = yk_slice_of(extras->settings.name);
     }
@@ -60,20 +69,39 @@ void yk_node_settings_saved(struct yk_node *node, bool ok)
     yk_outbox_note(&node->outbox, YK_NOTE_SETTINGS_APPLIED, NULL, yk_slice_of(text));
 }
 
-void yk_node_on_set_event(struct yk_node *node, struct yk_slice detail)
+/* The reset keeps the stamp: it wins over the message everywhere, and over nothing newer. */
+void yk_node_time_message(struct yk_node *node)
+{
+    if (yk_message_timer_update(&node->message_timer, &node->own_settings.saved, &node->site,
+                                node->outbox.now)) {
+        struct yk_settings reset = {.stamps[YK_SETTING_MESSAGE] = node->message_timer.stamp};
+
+        yk_own_settings_offer(&node->own_settings, &reset, YK_SETTING_BIT(YK_SETTING_MESSAGE));
+        yk_node_update_extras(node);
+        node->extras.next = YK_SETTING_MESSAGE;
+        yk_node_announce_by(node, node->outbox.now);
+    }
+}
+
+void yk_node_on_set_event(struct yk_node *node, const struct yk_frame *frame)
 {
     struct yk_settings settings;
     struct yk_id screen;
 
-    if (!yk_set_event_read(detail, &screen, &settings)) {
+    if (!yk_set_event_read(frame->as.evt.detail, &screen, &settings)) {
         return;
     }
     if (!yk_id_equal(&screen, &node->options.id)) {
         yk_peers_note_set(&node->site.peers, &screen, &settings);
         yk_settings_cache_event(&node->settings_cache, &screen, &settings, node->outbox.now);
-    } else if (yk_own_settings_offer(&node->own_settings, &settings,
-                                     node->extras.traits.can |
-                                         yk_refusals_reset_by(node->trait_faults, &settings))) {
+        return;
+    }
+    if (yk_setting_compare(&settings, &node->own_settings.wanted, YK_SETTING_MESSAGE) > 0) {
+        yk_message_timer_hear(&node->message_timer, &settings, frame->ts_ms, node->outbox.now);
+    }
+    if (yk_own_settings_offer(&node->own_settings, &settings,
+                              node->extras.traits.can |
+                                  yk_refusals_reset_by(node->trait_faults, &settings))) {
         yk_node_announce_by(node, node->outbox.now);
     }
 }
@@ -91,8 +119,9 @@ void yk_node_resend_settings(struct yk_node *node)
         struct yk_frame frame = {.type = YK_TYPE_EVT};
 
         frame.as.evt.event = YK_EVENT_SET;
+        /* What does not fit is resent after the node's next announcement. */
         frame.as.evt.detail =
-            (struct yk_slice){detail, yk_set_event_write(&screen, &settings, detail)};
+            (struct yk_slice){detail, yk_set_event_take(&screen, &settings, detail)};
         if (yk_outbox_send(&node->outbox, &frame)) {
             yk_outbox_note(&node->outbox, YK_NOTE_SETTINGS_RESENT, &screen,
                            (struct yk_slice){NULL, 0});

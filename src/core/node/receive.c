@@ -323,7 +323,7 @@ static void handle(struct yk_node *node, const struct yk_frame *frame,
             node->options.kind == YK_KIND_HDMI) {
             yk_identify_receive(&node->identify, frame, &node->outbox);
         } else if (frame->as.evt.event == YK_EVENT_SET) {
-            yk_node_on_set_event(node, frame->as.evt.detail);
+            yk_node_on_set_event(node, frame);
         } else if (frame->as.evt.event == YK_EVENT_REMOVED) {
             on_removed(node, frame);
         }

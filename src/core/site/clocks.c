@@ -42,10 +42,10 @@ static bool is_at(const struct yk_peer *peer, const uint8_t *host)
            memcmp(yk_peer_host(peer), host, sizeof peer->source.address.ip) == 0;
 }
 
-void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since,
-                              const uint8_t *host)
+/* Sorts the differences between our clock and the peers', and returns their number. */
+static unsigned collect(int64_t *sorted, const struct yk_peers *peers, yk_time since,
+                        const uint8_t *host)
 {
-    int64_t sorted[YK_CLOCK_PEERS], low, high;
     const struct yk_peer *peer = NULL;
     unsigned count = 0;
 
@@ -55,6 +55,24 @@ void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *p
             insert(sorted, count++, -peer->clock_ahead_ms);
         }
     }
+    return count;
+}
+
+int64_t yk_clocks_site_ahead(const struct yk_peers *peers, yk_time since)
+{
+    int64_t sorted[YK_CLOCK_PEERS + 1];
+    unsigned count = collect(sorted, peers, since, NULL);
+
+    insert(sorted, count, 0);
+    return -sorted[count / 2];
+}
+
+void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since,
+                              const uint8_t *host)
+{
+    int64_t sorted[YK_CLOCK_PEERS], low, high;
+    unsigned count = collect(sorted, peers, since, host);
+
     *clocks = (struct yk_clocks){.peers = count};
     if (count > 0) {
         low = sorted[(count - 1) / 2];

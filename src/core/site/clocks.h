@@ -1,6 +1,6 @@
 /* clocks.h - compares this host's wall clock with the timestamps that the peers put in their
  * frames. The result is reported. Otherwise it serves only a node that starts with a doubtful clock
- * (docs/protocol.md#sequence-numbers). */
+ * (docs/protocol.md#sequence-numbers), and the end of a message. */
 #pragma once
 
 #include "core/site/peers.h"
@@ -37,6 +37,10 @@ void yk_clocks_compare(struct yk_clocks *clocks, const struct yk_peers *peers, y
 /* The same without the peers at the IPv4 address `host`, which share one clock; it may be NULL. */
 void yk_clocks_compare_others(struct yk_clocks *clocks, const struct yk_peers *peers, yk_time since,
                               const uint8_t *host);
+
+/* How far the site's time is ahead of our clock, in milliseconds: the median of those clocks and
+ * ours. Of two middle ones the later counts, because a host without a battery starts in the past. */
+int64_t yk_clocks_site_ahead(const struct yk_peers *peers, yk_time since);
 
 /* Whether a difference is reported. */
 struct yk_clock_check {

@@ -74,8 +74,10 @@ struct yk_settings yk_peer_settings(const struct yk_peer *peer)
                                    .rotate = kept->rotate,
                                    .volume = kept->volume,
                                    .mute = kept->mute,
+                                   .captions = kept->captions,
                                    .has_value = kept->has_value,
-                                   .fallback = kept->fallback};
+                                   .fallback = kept->fallback,
+                                   .message = kept->message};
 
     memcpy(settings.stamps, kept->stamps, sizeof settings.stamps);
     if (yk_setting_in(kept->has_value, YK_SETTING_NAME)) {
@@ -102,7 +104,9 @@ void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settin
                                                .rotate = settings->rotate,
                                                .volume = settings->volume,
                                                .mute = settings->mute,
+                                               .captions = settings->captions,
                                                .has_value = settings->has_value,
-                                               .fallback = settings->fallback};
+                                               .fallback = settings->fallback,
+                                               .message = settings->message};
     memcpy(peer->settings.stamps, settings->stamps, sizeof settings->stamps);
 }

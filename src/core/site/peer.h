@@ -31,9 +31,10 @@ struct yk_peer_settings {
     enum yk_power power;
     uint16_t rotate;
     uint8_t volume;
-    bool mute;
+    bool mute, captions;
     yk_setting_set has_value;
     struct yk_id fallback;
+    struct yk_message message;
 };
 
 /* Every announcement has at least this many bytes beside its texts and media. */

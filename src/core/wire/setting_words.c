@@ -26,12 +26,13 @@ static bool is_word(const char *text, const char *word)
 bool yk_setting_parse_typed(struct yk_settings *settings, enum yk_setting key, const char *text)
 {
     struct yk_slice value = yk_slice_of(text);
+    enum yk_setting like = key == YK_SETTING_CAPTIONS ? YK_SETTING_MUTE : key;
 
     if (key == YK_SETTING_VOLUME && value.size > 1 && text[value.size - 1] == '%') {
         value.size--;
     }
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (words[i].key == key && is_word(text, words[i].typed)) {
+        if (words[i].key == like && is_word(text, words[i].typed)) {
             value = yk_slice_of(words[i].meant);
         }
     }

@@ -5,6 +5,9 @@
 
 /* A value as canonical JSON. No character of a valid name takes more than four bytes. */
 #define VALUE_MAX (YK_NAME_BYTES_MAX + 2)
+_Static_assert(sizeof "'banner:99999999999:'" + YK_MESSAGE_TEXT_MAX + YK_MESSAGE_ESCAPES_MAX <=
+                   VALUE_MAX,
+               "a message is not longer than a name");
 
 enum value_type { TEXT, NUMBER, SWITCH };
 
@@ -14,7 +17,9 @@ static const struct {
     const char *values;
 } keys_table[YK_SETTING_END] = {
     [YK_SETTING_BEZEL] = {"bezel", TEXT, "two whole numbers from 0 to 250, such as 12,20"},
+    [YK_SETTING_CAPTIONS] = {"captions", SWITCH, "on or off"},
     [YK_SETTING_FALLBACK] = {"fallback", TEXT, "the ID of a source"},
+    [YK_SETTING_MESSAGE] = {"message", TEXT, "one line of up to 160 bytes"},
     [YK_SETTING_MUTE] = {"mute", SWITCH, "on or off"},
     [YK_SETTING_NAME] = {"name", TEXT, "1 to 64 characters, without control characters"},
     [YK_SETTING_POWER] = {"power", TEXT, "on, off or auto"},
@@ -60,6 +65,10 @@ void yk_setting_copy(struct yk_settings *to, const struct yk_settings *from, enu
     to->has_value = (yk_setting_set)((to->has_value & ~bit) | (from->has_value & bit));
     if (key == YK_SETTING_BEZEL) {
         to->bezel = from->bezel;
+    } else if (key == YK_SETTING_CAPTIONS) {
+        to->captions = from->captions;
+    } else if (key == YK_SETTING_MESSAGE) {
+        to->message = from->message;
     } else if (key == YK_SETTING_FALLBACK) {
         to->fallback = from->fallback;
     } else if (key == YK_SETTING_MUTE) {
@@ -84,6 +93,22 @@ void yk_settings_copy(struct yk_settings *to, const struct yk_settings *from, yk
         if (yk_setting_in(keys, key)) {
             yk_setting_copy(to, from, key);
         }
+    }
+}
+
+void yk_settings_set_message(struct yk_settings *settings, const struct yk_message *message)
+{
+    const yk_setting_set bit = YK_SETTING_BIT(YK_SETTING_MESSAGE);
+
+    settings->message = *message;
+    settings->has_value =
+        (yk_setting_set)((settings->has_value & ~bit) | (message->text[0] != '\0' ? bit : 0));
+}
+
+void yk_settings_expire(struct yk_settings *settings, int64_t unix_ms)
+{
+    if (!yk_message_is_up(&settings->message, unix_ms)) {
+        yk_settings_set_message(settings, &(struct yk_message){0});
     }
 }
 
@@ -121,15 +146,8 @@ static bool parse_name(struct yk_slice text, char name[YK_NAME_BYTES_MAX + 1])
 {
     size_t points;
 
-    if (!yk_utf8_valid(text, &points) || points > YK_NAME_MAX) {
+    if (!yk_text_is_one_line(text, &points) || points > YK_NAME_MAX) {
         return false;
-    }
-    for (size_t i = 0; i < text.size; i++) {
-        /* In valid UTF-8 a byte follows 0xc2; together they may be a C1 control character. */
-        if (text.data[i] < ' ' || text.data[i] == 0x7f ||
-            (text.data[i] == 0xc2 && text.data[i + 1] < 0xa0)) {
-            return false;
-        }
     }
     memcpy(name, text.data, text.size);
     return true;
@@ -149,9 +167,12 @@ static bool parse_value(struct yk_settings *settings, enum yk_setting key, struc
     if (key == YK_SETTING_FALLBACK) {
         return yk_id_parse(&settings->fallback, text);
     }
-    if (key == YK_SETTING_MUTE) {
-        settings->mute = is_word(text, "on");
-        return settings->mute || is_word(text, "off");
+    if (key == YK_SETTING_MESSAGE) {
+        return yk_message_parse(text, &settings->message);
+    }
+    if (keys_table[key].type == SWITCH) {
+        *(key == YK_SETTING_MUTE ? &settings->mute : &settings->captions) = is_word(text, "on");
+        return is_word(text, "on") || is_word(text, "off");
     }
     if (key == YK_SETTING_NAME) {
         return parse_name(text, settings->name);
@@ -189,6 +210,11 @@ bool yk_setting_parse(struct yk_settings *settings, enum yk_setting key, struct 
     return true;
 }
 
+static bool is_on(const struct yk_settings *settings, enum yk_setting key)
+{
+    return key == YK_SETTING_MUTE ? settings->mute : settings->captions;
+}
+
 const char *yk_setting_format(const struct yk_settings *settings, enum yk_setting key,
                               char out[YK_SETTING_TEXT_MAX])
 {
@@ -198,6 +224,8 @@ const char *yk_setting_format(const struct yk_settings *settings, enum yk_settin
         snprintf(out, YK_SETTING_TEXT_MAX, "%d,%d", settings->bezel.width, settings->bezel.height);
     } else if (key == YK_SETTING_TILE) {
         yk_tile_format(out, YK_SETTING_TEXT_MAX, settings->tile, settings->tile_version);
+    } else if (key == YK_SETTING_MESSAGE) {
+        yk_message_format(out, YK_SETTING_TEXT_MAX, &settings->message);
     } else if (keys_table[key].type == NUMBER) {
         snprintf(out, YK_SETTING_TEXT_MAX, "%d",
                  key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
@@ -206,7 +234,7 @@ const char *yk_setting_format(const struct yk_settings *settings, enum yk_settin
                  key == YK_SETTING_FALLBACK ? settings->fallback.text
                  : key == YK_SETTING_NAME   ? settings->name
                  : key == YK_SETTING_POWER  ? power_names[settings->power]
-                 : settings->mute           ? "on"
+                 : is_on(settings, key)     ? "on"
                                             : "off");
     }
     return out;
@@ -244,7 +272,7 @@ void yk_setting_write(struct yk_json_writer *writer, const struct yk_settings *s
     if (!yk_setting_in(settings->has_value, key)) {
         yk_json_raw(writer, yk_slice_of("null"));
     } else if (keys_table[key].type == SWITCH) {
-        yk_json_raw(writer, yk_slice_of(settings->mute ? "true" : "false"));
+        yk_json_raw(writer, yk_slice_of(is_on(settings, key) ? "true" : "false"));
     } else if (keys_table[key].type == NUMBER) {
         yk_json_unsigned(writer, key == YK_SETTING_ROTATE ? settings->rotate : settings->volume);
     } else {
@@ -352,6 +380,19 @@ size_t yk_set_event_write(const struct yk_id *screen, const struct yk_settings *
     yk_json_close(&writer, '}');
     assert(!writer.full);
     return writer.size;
+}
+
+size_t yk_set_event_take(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out)
+{
+    static const struct yk_settings none;
+    const yk_setting_set message = YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    const yk_setting_set texts = message | YK_SETTING_BIT(YK_SETTING_NAME);
+    yk_setting_set keys = YK_SETTINGS_ALL ^ ((rest->has_value & texts) == texts ? message : 0);
+    struct yk_settings taken = {0};
+
+    yk_settings_copy(&taken, rest, keys);
+    yk_settings_copy(rest, &none, keys);
+    return yk_set_event_write(screen, &taken, out);
 }
 
 bool yk_set_event_read(struct yk_slice detail, struct yk_id *screen, struct yk_settings *settings)

@@ -3,12 +3,15 @@
 #pragma once
 
 #include "core/wire/json.h"
+#include "core/wire/message.h"
 #include "core/wire/tile.h"
 
 /* In the order of their names, which is the canonical order of the members. */
 enum yk_setting {
     YK_SETTING_BEZEL,
+    YK_SETTING_CAPTIONS,
     YK_SETTING_FALLBACK,
+    YK_SETTING_MESSAGE,
     YK_SETTING_MUTE,
     YK_SETTING_NAME,
     YK_SETTING_POWER,
@@ -17,10 +20,10 @@ enum yk_setting {
     YK_SETTING_VOLUME,
     YK_SETTING_END
 };
-typedef uint8_t yk_setting_set;
+typedef uint16_t yk_setting_set;
 #define YK_SETTING_BIT(key) ((yk_setting_set)(1u << (key)))
 #define YK_SETTINGS_ALL ((yk_setting_set)((1u << YK_SETTING_END) - 1))
-_Static_assert(YK_SETTING_END <= 8, "a bit for each key");
+_Static_assert(YK_SETTING_END < 16, "a bit for each key");
 /* The keys that people set by name; a tile is set by a switch. */
 #define YK_SETTINGS_TYPED ((yk_setting_set)(YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_TILE)))
 
@@ -39,10 +42,11 @@ struct yk_settings {
     enum yk_power power;
     uint16_t rotate; /* degrees clockwise */
     uint8_t volume;
-    bool mute;
+    bool mute, captions;
     yk_setting_set has_value; /* a key that is not in it has its default */
     struct yk_id fallback;
     char name[YK_NAME_BYTES_MAX + 1];
+    struct yk_message message;
 };
 
 static inline bool yk_setting_in(yk_setting_set keys, enum yk_setting key)
@@ -66,6 +70,11 @@ const char *yk_setting_format(const struct yk_settings *settings, enum yk_settin
 /* Writes "power=off volume=40" for these keys, cut to `capacity`. Returns `out`. */
 const char *yk_settings_format(const struct yk_settings *settings, yk_setting_set keys, char *out,
                                size_t capacity);
+
+/* Sets a valid message, or none. Leaves the stamp alone. */
+void yk_settings_set_message(struct yk_settings *settings, const struct yk_message *message);
+/* Removes a message that has ended at this time, as its screen does: the stamp stays. */
+void yk_settings_expire(struct yk_settings *settings, int64_t unix_ms);
 
 /* Sets a valid tile for this pairing version. Leaves the stamp alone. */
 void yk_settings_set_tile(struct yk_settings *settings, struct yk_tile tile,
@@ -106,9 +115,12 @@ yk_setting_set yk_settings_read(const struct yk_json *json, size_t object,
                                 struct yk_settings *settings);
 
 /* Writes the detail of a `set` event with every key that has a stamp. `out` needs YK_FRAME_MAX
- * bytes; the event always fits a frame. Returns the size. */
+ * bytes. Returns the size. */
 size_t yk_set_event_write(const struct yk_id *screen, const struct yk_settings *settings,
                           uint8_t *out);
+/* The same with as many keys as always fit a frame, which it removes from `rest`. A message that
+ * comes with a name remains for a second event. */
+size_t yk_set_event_take(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out);
 /* False when the detail names no node or has no valid setting. */
 YK_MUST_USE bool yk_set_event_read(struct yk_slice detail, struct yk_id *screen,
                                    struct yk_settings *settings);

@@ -215,6 +215,9 @@ static void describe(void *context, struct yk_driver_traits *out)
     if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_TILE) {
         out->traits.can |= YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE);
     }
+    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_MESSAGE) {
+        out->traits.can |= YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    }
     yk_igmp_standby_describe(self->standby, out);
 }
 
@@ -225,12 +228,23 @@ static void set_output(void *context, const struct yk_presentation *output)
     if (self->screen == NULL) {
         return;
     }
-    yk_igmp_screen_set_output(self->screen, (struct yk_screen_output){.volume = output->volume,
-                                                                      .is_muted = output->is_muted,
-                                                                      .is_blank = output->is_blank,
-                                                                      .rotate = output->rotate});
+    yk_igmp_screen_set_output(self->screen,
+                              (struct yk_screen_output){.volume = output->volume,
+                                                        .is_muted = output->is_muted,
+                                                        .is_blank = output->is_blank,
+                                                        .has_captions = output->has_captions,
+                                                        .rotate = output->rotate});
     if (yk_igmp_screen_set_tile(self->screen, output->tile, output->bezel)) {
         yk_igmp_report_state(self); /* a screen that is pending gets a key frame */
+    }
+}
+
+static void show_message(void *context, const struct yk_message *message, yk_time until)
+{
+    struct yk_igmp *self = context;
+
+    if (self->screen != NULL) {
+        yk_igmp_screen_show_message(self->screen, message, until);
     }
 }
 
@@ -292,6 +306,7 @@ const struct yk_driver_ops yk_driver_igmp = {
     .say = say,
     .describe = describe,
     .set_output = set_output,
+    .show_message = show_message,
     .stand_by = stand_by,
     .close = close_driver,
     .free = free_driver,

@@ -139,7 +139,7 @@ void yk_igmp_screen_divert(struct yk_igmp_screen *screen, int socket,
 static bool is_same_output(struct yk_screen_output a, struct yk_screen_output b)
 {
     return a.volume == b.volume && a.is_muted == b.is_muted && a.is_blank == b.is_blank &&
-           a.rotate == b.rotate;
+           a.rotate == b.rotate && a.has_captions == b.has_captions;
 }
 
 /* An older player logs an order that it does not know. Until a player has reported its revision, it
@@ -161,6 +161,28 @@ void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_o
         screen->output = (struct yk_screen_request){.order = YK_SCREEN_OUTPUT, .output = output};
         send_output(screen);
     }
+}
+
+/* Waits for the player's revision, because an older player logs an order that it does not know. */
+static void send_message(struct yk_igmp_screen *screen)
+{
+    struct yk_screen_request request = screen->message;
+
+    if (request.order != 0 && screen->facts_at != 0 &&
+        screen->revision >= YK_SCREEN_REVISION_MESSAGE) {
+        yk_screen_request_set_end(&request, screen->message_until, uv_hrtime());
+        send_request(screen, &request, -1);
+    }
+}
+
+void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_message *message,
+                                 yk_time until)
+{
+    screen->message = (struct yk_screen_request){.order = YK_SCREEN_MESSAGE,
+                                                 .large = message->style == YK_MESSAGE_FULL};
+    memcpy(screen->message.text, message->text, sizeof message->text);
+    screen->message_until = until;
+    send_message(screen);
 }
 
 bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
@@ -268,6 +290,7 @@ static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_f
     if (is_first) {
         screen->revision = facts->revision;
         send_output(screen);
+        send_message(screen);
     }
     if (screen->revision != revision) {
         screen->changed(screen->owner);

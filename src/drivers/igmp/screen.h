@@ -8,6 +8,7 @@
 
 #include "base/refusal.h"
 #include "core/wire/fault.h"
+#include "core/wire/message.h"
 #include "media/multicast.h"
 #include "media/protocol.h"
 #include "media/reception.h"
@@ -47,6 +48,9 @@ void yk_igmp_screen_divert(struct yk_igmp_screen *screen, int socket,
 
 /* Applies from now on, also when the player comes later. */
 void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_output output);
+/* Shows the message until `until` (uv_hrtime), also when the player comes later. */
+void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_message *message,
+                                 yk_time until);
 /* Applies to the source's stream, now and later. Returns true if that stream was ordered again,
  * and so waits for a key frame. A picture that is held stays as it is. */
 bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,

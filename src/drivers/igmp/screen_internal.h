@@ -25,9 +25,11 @@ struct yk_igmp_screen {
     uint64_t generation;                    /* number of the last order to play */
     struct yk_screen_request text;          /* the last one */
     struct yk_screen_request output;        /* order 0: not set yet */
-    struct yk_tile tile;                    /* of the source; the fallback is shown whole */
-    struct yk_bezel bezel;                  /* zeroed without a tile */
-    uint64_t revision;                      /* of the last player that reported; ours until then */
+    struct yk_screen_request message;       /* likewise */
+    yk_time message_until;
+    struct yk_tile tile;   /* of the source; the fallback is shown whole */
+    struct yk_bezel bezel; /* zeroed without a tile */
+    uint64_t revision;     /* of the last player that reported; ours until then */
     struct yk_screen_facts facts;
     uint64_t facts_at;                                  /* loop time in ms */
     struct yk_screen_facts counted;                     /* at the end of the last period */

@@ -10,6 +10,7 @@ struct null {
     bool attached;
     struct yk_tile tile;
     struct yk_bezel bezel;
+    bool has_message;
 };
 
 static void *parse(json_t *config, const struct yk_driver_facts *site, struct yk_refusal *why)
@@ -103,7 +104,8 @@ static void describe(void *context, struct yk_driver_traits *out)
     if (is_screen(context)) {
         out->traits.can = YK_SETTING_BIT(YK_SETTING_MUTE) | YK_SETTING_BIT(YK_SETTING_POWER) |
                           YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME) |
-                          YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE);
+                          YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE) |
+                          YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
     }
 }
 
@@ -126,11 +128,26 @@ static void set_output(void *context, const struct yk_presentation *output)
     struct null *self = context;
 
     if (is_screen(self)) {
-        self->env.log(self->env.host, YK_LOG_INFO, "output: volume %u%s, rotation %u%s",
+        self->env.log(self->env.host, YK_LOG_INFO, "output: volume %u%s, rotation %u%s%s",
                       output->volume, output->is_muted ? ", muted" : "", output->rotate,
-                      output->is_blank ? ", blank" : "");
+                      output->is_blank ? ", blank" : "", output->has_captions ? ", captions" : "");
         set_tile(self, output->tile, output->bezel);
     }
+}
+
+static void show_message(void *context, const struct yk_message *message, yk_time until)
+{
+    struct null *self = context;
+    bool has_message = message->text[0] != '\0';
+
+    (void)until;
+    if (has_message) {
+        self->env.log(self->env.host, YK_LOG_INFO, "message: %s \"%s\"",
+                      yk_message_style_name(message->style), message->text);
+    } else if (self->has_message) {
+        self->env.log(self->env.host, YK_LOG_INFO, "message: none");
+    }
+    self->has_message = has_message;
 }
 
 static void close_driver(void *context, void (*closed)(void *host))
@@ -153,6 +170,7 @@ const struct yk_driver_ops yk_driver_null = {
     .say = say,
     .describe = describe,
     .set_output = set_output,
+    .show_message = show_message,
     .close = close_driver,
     .free = free,
 };

@@ -31,9 +31,10 @@ static void parse_again(struct yk_node_parsed *parsed, struct yk_frame frame)
 START_TEST(traits_and_settings_keep_their_values_and_stamps)
 {
     static const char *const values[][YK_SETTING_END] = {
-        {"12,250", "signage", "on", "Caf\u00e9 \"1\"", "auto", "270", "2x3:2,1@17.89abcdef", "100"},
-        {"0,0", "", "off", "", "off", "0", "", "0"},
-        {"", "", "", "", "", "", "", ""}};
+        {"12,250", "on", "signage", "full:99999999999:a \"b\"", "on", "Caf\u00e9 \"1\"", "auto",
+         "270", "2x3:2,1@17.89abcdef", "100"},
+        {"0,0", "off", "", "", "off", "", "off", "0", "", "0"},
+        {"", "", "", "", "", "", "", "", "", ""}};
     struct yk_frame frame = cli_consumer("tv", "", YK_STATE_IDLE, NULL, 0, "");
     struct yk_ann *ann = &frame.as.ann;
     struct yk_node_parsed parsed;

@@ -28,6 +28,7 @@ struct yk_setting_state {
     yk_time send_until;            /* copies go on until then, or while a line is open */
     yk_time retry_at, retry_pause; /* of the single copies that answer later announcements */
     yk_time heard_at;
+    yk_time message_due; /* when the views change because a message ends; 0: never */
 };
 
 /* The values that the node will have when all that we asked has arrived. */

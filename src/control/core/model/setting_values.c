@@ -10,6 +10,11 @@ static bool is_number(enum yk_setting key)
     return key == YK_SETTING_VOLUME || key == YK_SETTING_ROTATE;
 }
 
+static bool is_switch(enum yk_setting key)
+{
+    return key == YK_SETTING_MUTE || key == YK_SETTING_CAPTIONS;
+}
+
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key)
 {
     char text[YK_SETTING_TEXT_MAX];
@@ -20,8 +25,8 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
     if (is_number(key)) {
         return json_integer(key == YK_SETTING_VOLUME ? settings->volume : settings->rotate);
     }
-    return key == YK_SETTING_MUTE ? json_boolean(settings->mute)
-                                  : yk_text_value(yk_setting_format(settings, key, text));
+    yk_setting_format(settings, key, text);
+    return is_switch(key) ? json_boolean(yk_text_is(text, "on")) : yk_text_value(text);
 }
 
 bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value)
@@ -29,7 +34,7 @@ bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, co
     const char *text = json_is_null(value) ? "" : json_string_value(value);
     char digits[24];
 
-    if (json_is_boolean(value) && key == YK_SETTING_MUTE) {
+    if (json_is_boolean(value) && is_switch(key)) {
         text = json_is_true(value) ? "on" : "off";
     } else if (json_is_integer(value) && is_number(key)) {
         snprintf(digits, sizeof digits, "%" JSON_INTEGER_FORMAT, json_integer_value(value));

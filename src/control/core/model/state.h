@@ -80,7 +80,8 @@ struct yk_control {
     uint64_t hashing;      /* the ticket of the call whose password is being hashed; 0: none */
 
     struct yk_scheduler *scheduler;
-    bool is_caught_up; /* no run of a schedule is overdue */
+    const struct yk_zone *zone; /* the scheduler's */
+    bool is_caught_up;          /* no run of a schedule is overdue */
     struct yk_alerts *alerts;
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;

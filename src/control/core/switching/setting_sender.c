@@ -132,10 +132,12 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_SET};
 
     yk_settings_copy(&values, &device->setting_state.newest, device->setting_state.asked);
-    frame.as.evt.detail =
-        (struct yk_slice){detail, yk_set_event_write(&device->entry.id, &values, detail)};
-    yk_control_send(control, &frame);
     yk_peers_note_set(&control->observer.site.peers, &device->entry.id, &values);
+    do {
+        frame.as.evt.detail =
+            (struct yk_slice){detail, yk_set_event_take(&device->entry.id, &values, detail)};
+        yk_control_send(control, &frame);
+    } while (yk_settings_written(&values) != 0);
 }
 
 void yk_settings_advance(struct yk_control *control, struct yk_device *device)

@@ -123,7 +123,8 @@ START_TEST(a_screen_that_cannot_says_so_and_still_switches)
     LAST_TEXT("- - - its version of yoke has no settings; upgrade it does not support volume");
     STATE("anna", "screens", "can",
           "[\"power\"] [] "
-          "[\"bezel\",\"fallback\",\"mute\",\"name\",\"power\",\"rotate\",\"tile\",\"volume\"]");
+          "[\"bezel\",\"captions\",\"fallback\",\"message\",\"mute\",\"name\",\"power\",\"rotate\","
+          "\"tile\",\"volume\"]");
 }
 END_TEST
 

@@ -6,6 +6,7 @@
 #define VOLUME YK_SETTING_BIT(YK_SETTING_VOLUME)
 #define POWER YK_SETTING_BIT(YK_SETTING_POWER)
 #define NAME YK_SETTING_BIT(YK_SETTING_NAME)
+#define MESSAGE YK_SETTING_BIT(YK_SETTING_MESSAGE)
 #define NOT_SAVED YK_FAULTS(YK_FAULT_SETTINGS_NOT_SAVED)
 #define X_16 "xxxxxxxxxxxxxxxx"
 #define X_64 X_16 X_16 X_16 X_16
@@ -192,7 +193,7 @@ static void start_widest(void)
     rig.options.id = traits.showing;
     rig.disk.pairing =
         (struct yk_pairing){{63, X_16 X_16 X_16 "xxxxxxxxxxxxxxx"}, {YK_INT_MAX, {64, X_64}}};
-    rig.settings = (struct yk_settings){.has_value = YK_SETTINGS_ALL & ~NAME & ~POWER,
+    rig.settings = (struct yk_settings){.has_value = YK_SETTINGS_ALL & ~NAME & ~POWER & ~MESSAGE,
                                         .fallback = {64, X_64},
                                         .rotate = 270,
                                         .bezel = {250, 250},
@@ -213,12 +214,12 @@ START_TEST(the_widest_announcement_keeps_can_and_lists_every_setting_in_turn)
     start_widest();
     for (int i = 0; i < 20 * YK_SETTING_END; i++) {
         rig_pass(&rig, YK_SECOND / 4);
-        ck_assert(rig.last.traits.can == YK_SETTINGS_ALL && rig.last.is_partial);
+        ck_assert(rig.last.traits.can == (YK_SETTINGS_ALL & ~MESSAGE) && rig.last.is_partial);
         ck_assert_int_eq(yk_settings_newer(&rig.settings, &rig.last.settings) & rig.last.listed, 0);
         listed |= rig.last.listed;
         rig_forget(&rig);
     }
-    ck_assert_int_eq(listed, YK_SETTINGS_ALL);
+    ck_assert_int_eq(listed, YK_SETTINGS_ALL & ~MESSAGE);
     hear_set(X_64, "{\"power\":[5,\"off\"]}");
     rig_settings_saved(&rig, true);
     ck_assert_int_eq(rig.last.settings.power, YK_POWER_OFF); /* the confirmation comes first */

@@ -55,7 +55,9 @@ START_TEST(valid_values_come_back_as_text_and_through_an_event)
 {
     static const char *const valid[YK_SETTING_END][4] = {
         {"12,20", "0,0", "", "250,250"},
+        {"on", "off", "", "on"},
         {"sky-1", X_64, "", "0"},
+        {"banner:1:a", "full:99999999999:\"a\": \\", "", "banner:90:" X_64 X_64 X_16 X_16},
         {"on", "off", "", "on"},
         {"A \"B\" \\", TV_64, "", "\xc2\xa3"},
         {"on", "off", "", "auto"},
@@ -87,7 +89,9 @@ START_TEST(an_invalid_value_changes_nothing)
 {
     static const char *const invalid[YK_SETTING_END][6] = {
         {"12"},
+        {"true", "On", "1"},
         {"a b", X_64 "x", "\xc3\xa4"},
+        {"Last orders", "banner:1:"},
         {"true", "On", "1"},
         {"a\nb", "a\x7f", "a\xc2\x85", "\xff", TV_64 "x"},
         {"standby", "o"},
