@@ -14,17 +14,21 @@
 #define SMALLEST 8
 #define NARROWEST 200 /* percent of the letters' size */
 
+#define PLAIN "\\bord0\\shad0\\4a&HFF&"
+#define BAND_COLOUR "\\1c&H80400A&" /* blue, green, red */
+
 struct limits {
     unsigned size;   /* of the letters */
     unsigned tenths; /* of the area's height, for the text */
 };
-static const struct limits usual = {60, 6}, large = {180, 8};
+static const struct limits usual = {60, 6}, large = {180, 8}, banner = {64, 2};
 
 /* The screen as its viewer sees it. */
 struct area {
     double width;
     unsigned height; /* at most HEIGHT */
     unsigned rotate;
+    bool has_band; /* behind the text, which then needs no box or outline */
 };
 
 struct page {
@@ -155,8 +159,13 @@ static bool fill(struct page *page, const char *text)
 }
 
 /* libass does not turn the box behind a text, so a turned text gets a thick outline instead. */
-static int write_style(char *out, unsigned size, unsigned rotate)
+static int write_style(char *out, unsigned size, const struct area *area)
 {
+    unsigned rotate = area->rotate;
+
+    if (area->has_band) {
+        return sprintf(out, "{\\an5\\q2\\fe-1\\fs%u\\frz-%u" PLAIN "}", size, rotate);
+    }
     if (rotate == 0) {
         return sprintf(out, "{\\an5\\q2\\fe-1\\fs%u\\shad%u}", size, size / 4);
     }
@@ -170,26 +179,26 @@ static unsigned letter(char *out, const char *text, const struct area *area, uns
 {
     struct page page = {.out = out, .width = width, .lines = 1, .may_split = may_split};
 
-    page.used = (size_t)write_style(out, size, area->rotate);
+    page.used = (size_t)write_style(out, size, area);
     return fill(&page, text) ? page.lines : 0;
 }
 
-/* Returns false when the text is too high, or a word too long. Otherwise its lines are made as
- * equal as possible: none has a single word. */
-static bool fits(char *out, const char *text, const struct area *area, unsigned size,
-                 unsigned height, bool may_split)
+/* Returns the number of lines; 0 when the text is too high, or a word too long. The lines are made
+ * as equal as possible: none has a single word. */
+static unsigned fits(char *out, const char *text, const struct area *area, unsigned size,
+                     unsigned height, bool may_split)
 {
     unsigned width = (unsigned)(area->width * WIDTH_SHARE * 100 / size);
     unsigned lines = letter(out, text, area, size, width, may_split);
 
     if (lines == 0 || lines * size > height) {
-        return false;
+        return 0;
     }
     while (width > NARROWEST && letter(out, text, area, size, width - width / 32, false) == lines) {
         width -= width / 32;
     }
     letter(out, text, area, size, width, may_split);
-    return true;
+    return lines;
 }
 
 static void write_headline(char *out, const char *text, const struct area *area, bool is_large)
@@ -219,9 +228,9 @@ static void write_headline(char *out, const char *text, const struct area *area,
 void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect,
                         uint16_t rotate, bool is_large)
 {
-    const struct area upright = {HEIGHT * aspect, HEIGHT, rotate};
-    const struct area sideways = {HEIGHT, aspect < 1 ? (unsigned)(HEIGHT * aspect) : HEIGHT,
-                                  rotate};
+    const struct area upright = {HEIGHT * aspect, HEIGHT, rotate, false};
+    const struct area sideways = {HEIGHT, aspect < 1 ? (unsigned)(HEIGHT * aspect) : HEIGHT, rotate,
+                                  false};
     const struct area *area = rotate % 180 == 0 ? &upright : &sideways;
     const char *gap = is_large ? NULL : strstr(text, YK_SCREEN_SMALL_PRINT);
     char headline[YK_SCREEN_TEXT_MAX + 1];
@@ -237,4 +246,58 @@ void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double asp
     while (!fits(out, gap, area, size, area->height * 3 / 10, true) && size > SMALLEST) {
         size--;
     }
+}
+
+/* ---- messages */
+
+/* Writes the text in the largest letters that fit, and returns its height with a margin. Words are
+ * split only if they would otherwise be unreadable. */
+static unsigned fit_message(char *out, const char *text, const struct area *area,
+                            const struct limits *most)
+{
+    double shorter = area->width < area->height ? area->width : area->height;
+    unsigned largest = (unsigned)(most->size * shorter / HEIGHT);
+    unsigned readable = (unsigned)(READABLE * shorter / HEIGHT);
+    unsigned height = area->height * most->tenths / 10, size, lines;
+
+    for (size = largest; size > readable && size > SMALLEST; size -= size / 16 + 1) {
+        if ((lines = fits(out, text, area, size, height, false)) > 0) {
+            return lines * size + size / 2;
+        }
+    }
+    for (size = largest; size > SMALLEST; size -= size / 16 + 1) {
+        if ((lines = fits(out, text, area, size, height, true)) > 0) {
+            return lines * size + size / 2;
+        }
+    }
+    return area->height;
+}
+
+void yk_lettering_write_message(char out[YK_LETTERING_MAX], const char *text, double aspect,
+                                uint16_t rotate, bool is_full)
+{
+    const unsigned width = (unsigned)(HEIGHT * aspect + 0.5);
+    const bool is_upright = rotate % 180 == 0;
+    const struct area area = {is_upright ? width : HEIGHT, is_upright ? HEIGHT : width, rotate,
+                              true};
+    char letters[YK_LETTERING_MAX - 256];
+    unsigned depth = fit_message(letters, text, &area, is_full ? &large : &banner);
+    unsigned left = 0, top = 0, right = width, bottom = HEIGHT;
+
+    depth = is_full || depth > area.height ? area.height : depth;
+    if (rotate == 0) {
+        bottom = depth;
+    } else if (rotate == 90) {
+        left = width - depth;
+    } else if (rotate == 180) {
+        top = HEIGHT - depth;
+    } else {
+        right = depth;
+    }
+    /* One unit more covers what rounding leaves at the edge. */
+    snprintf(out, YK_LETTERING_MAX,
+             "{\\an7\\pos(0,0)" PLAIN BAND_COLOUR "\\p1}m %u %u l %u %u l %u %u l %u %u\n"
+             "{\\pos(%u,%u)}%s",
+             left, top, right + 1, top, right + 1, bottom + 1, left, bottom + 1, (left + right) / 2,
+             (top + bottom) / 2, letters);
 }

@@ -7,9 +7,13 @@
 #include "media/protocol.h"
 
 /* Each character may need an escape sequence or a line break in front of it. */
-#define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 256)
+#define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 512)
 
 /* Writes `text` (UTF-8) as an event of ASS subtitles, for a screen that is 720 units high and
  * `aspect` times as wide, turned clockwise by `rotate` degrees. A large text fills the screen. */
 void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double aspect,
                         uint16_t rotate, bool is_large);
+/* Writes a message as two events, on a line each: an opaque band along the edge that the viewer
+ * sees at the top, or over the full screen, and the text on it. */
+void yk_lettering_write_message(char out[YK_LETTERING_MAX], const char *text, double aspect,
+                                uint16_t rotate, bool is_full);

@@ -10,51 +10,88 @@
 #define DARKNESS \
     "{\\an7\\pos(0,0)\\bord0\\shad0\\1c&H000000&\\p1}m -9 -9 l 9999 -9 l 9999 9999 l -9 9999\n"
 
-static bool shows_text(const struct yk_overlay *overlay)
+static bool shows_message(const struct yk_overlay *overlay)
+{
+    return overlay->cover == YK_COVER_NONE && yk_overlay_has_message(overlay) &&
+           !yk_overlay_identifies(overlay);
+}
+
+static bool shows_words(const struct yk_overlay *overlay)
 {
     return overlay->cover == YK_COVER_NONE
-               ? overlay->text[0] != '\0'
+               ? overlay->words.text[0] != '\0'
                : overlay->cover == YK_COVER_BLANK && yk_overlay_identifies(overlay);
 }
 
+/* Each event is a line, and lies over those before it. */
 static void draw(const struct yk_overlay *overlay)
 {
-    char events[sizeof DARKNESS + YK_LETTERING_MAX] = DARKNESS;
-    char *letters =
-        overlay->cover == YK_COVER_NONE && !overlay->is_stale ? events : events + strlen(DARKNESS);
+    const struct yk_overlay_text *words = &overlay->words, *message = &overlay->message;
+    char events[sizeof DARKNESS + 2 * YK_LETTERING_MAX] = "";
 
-    letters[0] = '\0';
-    if (shows_text(overlay)) {
-        yk_lettering_write(letters, overlay->text, overlay->aspect, overlay->rotate,
-                           overlay->is_large);
+    if (overlay->cover != YK_COVER_NONE || overlay->is_stale) {
+        strcpy(events, DARKNESS);
+    }
+    if (shows_words(overlay)) {
+        yk_lettering_write(strchr(events, '\0'), words->text, overlay->aspect, overlay->rotate,
+                           words->is_large);
+        strcat(events, "\n");
+    }
+    if (shows_message(overlay)) {
+        yk_lettering_write_message(strchr(events, '\0'), message->text, overlay->aspect,
+                                   overlay->rotate, message->is_large);
     }
     yk_loader_overlay(overlay->mpv, events[0] != '\0' ? events : NULL);
 }
 
 void yk_overlay_init(struct yk_overlay *overlay, struct mpv_handle *mpv)
 {
-    *overlay =
-        (struct yk_overlay){.mpv = mpv, .aspect = YK_ASPECT_ASSUMED, .text_until = YK_TIME_NEVER};
+    *overlay = (struct yk_overlay){.mpv = mpv,
+                                   .aspect = YK_ASPECT_ASSUMED,
+                                   .words.until = YK_TIME_NEVER,
+                                   .message.until = YK_TIME_NEVER};
+}
+
+static void take(struct yk_overlay_text *text, const struct yk_screen_request *request, yk_time now)
+{
+    memcpy(text->text, request->text, sizeof text->text);
+    text->is_large = request->large;
+    text->until = request->ms == 0 ? YK_TIME_NEVER : now + request->ms * YK_MS;
 }
 
 void yk_overlay_write(struct yk_overlay *overlay, const struct yk_screen_request *text, yk_time now)
 {
-    memcpy(overlay->text, text->text, sizeof overlay->text);
-    overlay->is_large = text->large;
-    overlay->text_until = text->ms == 0 ? YK_TIME_NEVER : now + text->ms * YK_MS;
+    take(&overlay->words, text, now);
+    draw(overlay);
+}
+
+void yk_overlay_show_message(struct yk_overlay *overlay, const struct yk_screen_request *message,
+                             yk_time now)
+{
+    take(&overlay->message, message, now);
     draw(overlay);
 }
 
 void yk_overlay_tick(struct yk_overlay *overlay, yk_time now)
 {
-    if (now >= overlay->text_until) {
-        yk_overlay_write(overlay, &(struct yk_screen_request){.text = ""}, now);
+    static const struct yk_screen_request nothing;
+
+    if (now >= overlay->words.until) {
+        yk_overlay_write(overlay, &nothing, now);
+    }
+    if (now >= overlay->message.until) {
+        yk_overlay_show_message(overlay, &nothing, now);
     }
 }
 
 bool yk_overlay_identifies(const struct yk_overlay *overlay)
 {
-    return overlay->is_large && overlay->text[0] != '\0';
+    return overlay->words.is_large && overlay->words.text[0] != '\0';
+}
+
+bool yk_overlay_has_message(const struct yk_overlay *overlay)
+{
+    return overlay->message.text[0] != '\0';
 }
 
 void yk_overlay_set_aspect(struct yk_overlay *overlay, double aspect)

@@ -44,6 +44,8 @@ struct parent {
     int stream; /* the joined socket; -1: none */
     pid_t pid;
     struct order output, show, text;
+    struct yk_screen_request message; /* order 0: none */
+    yk_time message_until;
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
@@ -144,6 +146,18 @@ static void repeat(const struct parent *parent, const struct order *order, int s
     }
 }
 
+static void repeat_message(const struct parent *parent)
+{
+    struct yk_screen_request request = parent->message;
+    struct order order;
+
+    if (request.order != 0) {
+        yk_screen_request_set_end(&request, parent->message_until, yk_now());
+        order.size = yk_screen_request_write(&request, order.message);
+        repeat(parent, &order, -1);
+    }
+}
+
 static void start_player(struct parent *parent)
 {
     int ends[2];
@@ -167,6 +181,7 @@ static void start_player(struct parent *parent)
     repeat(parent, &parent->output, -1); /* before the first sound or picture */
     repeat(parent, &parent->show, parent->stream);
     repeat(parent, &parent->text, -1);
+    repeat_message(parent);
 }
 
 /* Waits for its end and reports to the agent that there is no picture. Returns the exit status; -1
@@ -236,6 +251,9 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
         keep(&parent->text, message);
     } else if (request.order == YK_SCREEN_OUTPUT) {
         keep(&parent->output, message);
+    } else if (request.order == YK_SCREEN_MESSAGE) {
+        parent->message = request;
+        parent->message_until = request.ms == 0 ? YK_TIME_NEVER : yk_now() + request.ms * YK_MS;
     } else {
         close_if_open(&parent->stream);
         parent->stream = stream;
@@ -250,7 +268,7 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
     }
 }
 
-/* The picture goes on. A text may soon be wrong: "No source", although there is one again. */
+/* The picture and a message go on. A text may soon be wrong: "No source", although there is one again. */
 static void lose_agent(struct parent *parent)
 {
     const struct yk_screen_request nothing = {.order = YK_SCREEN_TEXT};

@@ -107,6 +107,8 @@ static bool obey(struct player *player)
         play(player, &request, -1);
     } else if (request.order == YK_SCREEN_TEXT) {
         yk_overlay_write(&player->picture.overlay, &request, yk_now());
+    } else if (request.order == YK_SCREEN_MESSAGE) {
+        yk_overlay_show_message(&player->picture.overlay, &request, yk_now());
     } else if (request.order == YK_SCREEN_OUTPUT) {
         set_output(player, &request.output);
     }
@@ -263,11 +265,12 @@ static void keep_time(struct player *player, const struct yk_supply *supply, yk_
     yk_picture_set_pace(&player->picture, player->servo.pace);
 }
 
-/* The output stays on for pictures, and for somebody who looks for this screen. */
+/* The output stays on for pictures and messages, and for somebody who looks for this screen. */
 static void save_output(struct player *player, const struct yk_screen_facts *facts, yk_time at)
 {
     struct yk_overlay *overlay = &player->picture.overlay;
-    bool is_used = (facts->picture_ms != 0 && facts->still_ms < STILL_MS && !player->is_blank) ||
+    bool has_picture = facts->picture_ms != 0 && facts->still_ms < STILL_MS;
+    bool is_used = ((has_picture || yk_overlay_has_message(overlay)) && !player->is_blank) ||
                    yk_overlay_identifies(overlay);
 
     yk_overlay_set_cover(overlay, yk_output_turn(&player->output, is_used, at) ? YK_COVER_IDLE

@@ -11,6 +11,7 @@
 #include "control/core/model/networks.h"
 #include "control/core/saving.h"
 #include "control/core/schedules/scheduler.h"
+#include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/answers.h"
 #include "control/core/switching/route.h"
 #include "core/wire/times.h"
@@ -65,6 +66,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->new_rows = json_array();
     control->events = yk_events_new();
     control->scheduler = yk_scheduler_new();
+    control->zone = yk_scheduler_zone(control);
     control->alerts = yk_alerts_new(options);
     memcpy(control->has_channel, options->has_channel, sizeof control->has_channel);
     return control;

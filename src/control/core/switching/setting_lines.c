@@ -6,6 +6,9 @@
 #include "core/wire/model_refusal.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
+#define RECORDED                                                          \
+    (YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \
+     YK_SETTING_BIT(YK_SETTING_VOLUME))
 
 /* ---- reading */
 
@@ -239,8 +242,7 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
 json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_settings values = screen->setting_state.confirmed;
-    yk_setting_set keys = screen->traits.can & YK_STAFF_SETTINGS &
-                          (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    yk_setting_set keys = screen->traits.can & RECORDED;
 
     yk_device_read_back(control, screen, &values);
     if (values.power == YK_POWER_UNSET) {
