@@ -82,6 +82,7 @@ def test_foreign_formats_keep_shape_and_colours(lab):
         "H.264, interlaced with B-frames": (f"{halves('1440x1080', 'bt709', ',setsar=4/3')} {X264} -bf 2 -flags +ildct -frames:v 20", WIDTH),
         "MPEG-2, interlaced 4:3": (f"{halves('720x576', more=',setsar=16/15')} -c:v mpeg2video -q:v 2 -bf 2 -flags +ildct+ilme", 240),
         "MPEG-2, anamorphic": (f"{halves('720x576', more=',setsar=64/45')} -c:v mpeg2video -q:v 2", WIDTH),
+        "H.264, portrait": (f"{halves('1080x1920', 'bt709')} {X264} -frames:v 3", 102),
         "HEVC, 10 bits": (f"{halves()} {X265} -pix_fmt yuv420p10le", WIDTH),
         "MPEG-4, portrait": (f"{halves('360x640', 'bt709')} -c:v mpeg4 -q:v 2", 102),
     }
