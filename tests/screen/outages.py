@@ -64,3 +64,17 @@ def test_a_fallback_waits_for_a_rare_keyframe_and_comes_without_a_message(lab):
     resumed = time.monotonic()
     case.within(venue.eye.wait("red") - resumed, 17, "the return, at the second keyframe at the latest")
     venue.wait_left()
+
+
+def test_video_without_keyframes_ends_in_the_fallback(lab):
+    send(lab, BLUE, "blue")
+    camera = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
+    camera.process.kill()
+    camera.argv[-3:-3] = ["-bsf:v", "noise=drop=key"]
+    camera.start()
+    case.encoder(lab, "red", camera.host, media={"group": RED, "port": PORT})
+    venue = Venue(lab)
+    paired = time.monotonic()
+    case.pair(venue.decoder, ID, "red", wait="applied")
+    delay = venue.wait_fallback("no-picture") - paired
+    case.true(delay > 30, f"the fallback came after {delay:.1f} s")

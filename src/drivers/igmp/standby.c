@@ -175,7 +175,7 @@ static void apply(struct yk_igmp_standby *standby)
     }
 }
 
-static bool hears_source(const struct yk_igmp_standby *standby)
+static bool source_has_datagrams(const struct yk_igmp_standby *standby)
 {
     struct pollfd source = {.fd = standby->driver->membership.fd, .events = POLLIN};
 
@@ -192,7 +192,7 @@ static void listen_to_idle_stream(struct yk_igmp_standby *standby, yk_time now)
         if (yk_igmp_discard(standby->membership.fd)) {
             standby->fallback_heard_at = now;
         }
-    } else if (hears_source(standby)) {
+    } else if (source_has_datagrams(standby)) {
         standby->source_heard_at = now;
     } else if (!is_recent(standby->source_heard_at, now)) {
         standby->source_faults = YK_NO_FAULTS; /* it may return with another stream */
