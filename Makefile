@@ -348,10 +348,10 @@ $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BU
 $(BUILD)/tests/test_usbip_link: $(BUILD)/tests/yoke-usb-link
 $(BUILD)/tests/yoke-usb-link: $(BUILD)/yoke-usb-link
 	$(Q)install -D $< $@
-$(BUILD)/tests/test_network_timeline: $(BUILD)/encoder/network/network_timeline.o
-$(BUILD)/encoder/network/network_timeline.o: FOLDER_PKGS =
-$(BUILD)/tests/test_network_jitter: $(BUILD)/encoder/network/network_jitter.o
-$(BUILD)/encoder/network/network_jitter.o: FOLDER_PKGS =
+# These parts of the encoder need no FFmpeg, and have unit tests.
+PURE_ENCODER = damage $(addprefix network/network_,jitter ladder pace timeline)
+$(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(BUILD)/encoder/$(file).o))
+$(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
 $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
 $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "encoder/compat.h"
+#include "encoder/frame_check.h"
 #include "media/language.h"
 
 #define THREADS_MAX 8             /* each one holds a frame */
@@ -16,6 +17,8 @@ struct yk_decoder {
     const AVStream *stream;
     AVCodecContext *context;
     int64_t end;
+    struct yk_tally tally;
+    bool has_keyframe, is_encrypted;
     bool has_matrix;
     int32_t matrix[9]; /* the display matrix: rotation and flips */
 };
@@ -31,6 +34,17 @@ bool yk_is_main_content(const AVStream *stream)
 
     return (stream->disposition & secondary) == 0 &&
            (language == NULL || !yk_language_is_description(language->value));
+}
+
+bool yk_is_encrypted(const AVStream *stream, const AVPacket *packet)
+{
+    uint32_t tag = stream->codecpar->codec_tag;
+
+    return av_dict_get(stream->metadata, "enc_key_id", NULL, 0) != NULL || /* Matroska */
+           tag == AV_RL32("drmi") || tag == AV_RL32("drms") ||             /* iTunes */
+           tag == AV_RL32("encv") || tag == AV_RL32("enca") ||
+           (packet != NULL &&
+            av_packet_get_side_data(packet, AV_PKT_DATA_ENCRYPTION_INFO, NULL) != NULL);
 }
 
 /* Higher is better. Of equal tracks, the first one is used. */
@@ -118,6 +132,10 @@ static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_deco
     AVCodecContext *context = codec == NULL ? NULL : avcodec_alloc_context3(codec);
     int result;
 
+    if (yk_is_encrypted(stream, NULL)) {
+        avcodec_free_context(&context);
+        return YK_ERROR_ENCRYPTED;
+    }
     if (context == NULL) {
         return codec == NULL ? AVERROR_DECODER_NOT_FOUND : AVERROR(ENOMEM);
     }
@@ -132,10 +150,14 @@ static int init(struct yk_decoder *decoder, const AVStream *stream, enum yk_deco
     if (mode == YK_DECODE_IMAGE) {
         /* Half a JPEG file would yield half an image. Other decoders would reject valid files. */
         context->err_recognition = codec->id == AV_CODEC_ID_MJPEG ? AV_EF_EXPLODE : 0;
+    } else if (mode == YK_DECODE_CHECK) {
+        context->skip_frame = AVDISCARD_NONINTRA; /* such as the second field */
+        context->skip_loop_filter = AVDISCARD_ALL;
     } else if (codec->type == AVMEDIA_TYPE_VIDEO) {
         context->thread_count = FFMIN(av_cpu_count(), THREADS_MAX);
         context->thread_type = FF_THREAD_SLICE | (mode == YK_DECODE_FILE ? FF_THREAD_FRAME : 0);
     }
+    yk_frame_check_prepare(context);
     return result < 0 ? result : avcodec_open2(context, codec, NULL);
 }
 
@@ -162,10 +184,39 @@ void yk_decoder_close(struct yk_decoder **decoder)
 
 /* ---- frames */
 
+/* Errors before the first keyframe are normal for a start in the middle of a stream. */
+static int count_error(struct yk_decoder *decoder, int result)
+{
+    decoder->tally.bad_frames +=
+        decoder->has_keyframe && result < 0 && result != AVERROR(EAGAIN) && result != AVERROR_EOF;
+    return result;
+}
+
+static void count_frame(struct yk_decoder *decoder, const AVFrame *frame)
+{
+    bool is_bad = decoder->has_keyframe && yk_frame_is_damaged(frame);
+
+    decoder->tally.bad_frames += is_bad;
+    if (frame->pict_type == AV_PICTURE_TYPE_I) {
+        decoder->tally.bad_keyframes += is_bad;
+        decoder->tally.good_keyframes += !is_bad;
+    }
+}
+
 int yk_decoder_send(struct yk_decoder *decoder, const AVPacket *packet)
 {
+    if (packet == NULL) {
+        return avcodec_send_packet(decoder->context, NULL);
+    }
+    decoder->is_encrypted |= yk_is_encrypted(decoder->stream, packet);
+    if (decoder->is_encrypted) {
+        return YK_ERROR_ENCRYPTED;
+    }
+    decoder->has_keyframe |= (packet->flags & AV_PKT_FLAG_KEY) != 0;
+    decoder->tally.frames++;
     /* An empty packet, as Theora has for a repeated frame, would end decoding. */
-    return packet != NULL && packet->size == 0 ? 0 : avcodec_send_packet(decoder->context, packet);
+    return packet->size == 0 ? 0
+                             : count_error(decoder, avcodec_send_packet(decoder->context, packet));
 }
 
 int64_t yk_microseconds(int64_t count, AVRational unit)
@@ -228,10 +279,15 @@ static int set_geometry(struct yk_decoder *decoder, AVFrame *frame)
 
 int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
 {
-    int result = avcodec_receive_frame(decoder->context, frame);
+    int result = decoder->is_encrypted
+                     ? YK_ERROR_ENCRYPTED
+                     : count_error(decoder, avcodec_receive_frame(decoder->context, frame));
 
     if (result < 0) {
         return result;
+    }
+    if (decoder->context->codec_type == AVMEDIA_TYPE_VIDEO) {
+        count_frame(decoder, frame);
     }
     frame->pts = frame->best_effort_timestamp == AV_NOPTS_VALUE
                      ? decoder->end
@@ -243,4 +299,31 @@ int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame)
 int64_t yk_decoder_end(const struct yk_decoder *decoder)
 {
     return decoder->end;
+}
+
+struct yk_tally yk_decoder_take_tally(struct yk_decoder *decoder)
+{
+    struct yk_tally tally = decoder->tally;
+
+    decoder->tally = (struct yk_tally){.frames = 0};
+    return tally;
+}
+
+struct yk_tally yk_check_keyframe(const AVStream *stream, const AVPacket *keyframe)
+{
+    struct yk_tally tally = {.frames = 0};
+    struct yk_decoder *decoder = NULL;
+    AVFrame *frame = av_frame_alloc();
+
+    if (frame != NULL && yk_decoder_open(&decoder, stream, YK_DECODE_CHECK) >= 0) {
+        (void)yk_decoder_send(decoder, keyframe);
+        if (yk_decoder_receive(decoder, frame) < 0) {
+            (void)yk_decoder_send(decoder, NULL);
+            (void)yk_decoder_receive(decoder, frame);
+        }
+        tally = decoder->tally;
+    }
+    yk_decoder_close(&decoder);
+    av_frame_free(&frame);
+    return tally;
 }

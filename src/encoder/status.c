@@ -14,7 +14,7 @@
 static struct {
     pthread_mutex_t lock;
     struct yk_encoder_link link;
-    struct yk_encoder_problem failure, warning, overload;
+    struct yk_encoder_problem failure, concerns[YK_CONCERN_COUNT];
     bool is_sending;
     int64_t reported_at;
 } agent = {.lock = PTHREAD_MUTEX_INITIALIZER};
@@ -40,13 +40,13 @@ static void report(void)
 {
     struct yk_encoder_status status = {.is_sending = agent.is_sending, .fault = agent.failure};
 
-    if (yk_fault_info(agent.warning.code)->impact == YK_IMPACT_NONE) {
-        status.warning = agent.warning;
-    } else if (agent.failure.code == YK_FAULT_NONE) {
-        status.fault = agent.warning;
-    }
-    if (status.fault.code == YK_FAULT_NONE) {
-        status.fault = agent.overload;
+    for (int i = 0; i < YK_CONCERN_COUNT; i++) {
+        bool is_warning = yk_fault_info(agent.concerns[i].code)->impact == YK_IMPACT_NONE;
+        struct yk_encoder_problem *reported = is_warning ? &status.warning : &status.fault;
+
+        if (reported->code == YK_FAULT_NONE) {
+            *reported = agent.concerns[i];
+        }
     }
     yk_encoder_link_report(&agent.link, &status);
     agent.reported_at = av_gettime_relative();
@@ -56,22 +56,22 @@ void yk_status_failed(const struct yk_failure *failure)
 {
     pthread_mutex_lock(&agent.lock);
     agent.is_sending = false;
-    agent.overload = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
+    agent.concerns[YK_CONCERN_OVERLOAD] = (struct yk_encoder_problem){.code = YK_FAULT_NONE};
     yk_encoder_problem_set(&agent.failure, failure->fault, "%s", failure->text);
     report();
     pthread_mutex_unlock(&agent.lock);
 }
 
-static void replace(struct yk_encoder_problem *kept, const struct yk_failure *warning)
+void yk_status_set(enum yk_concern concern, const struct yk_failure *problem)
 {
-    struct yk_encoder_problem problem = {.code = YK_FAULT_NONE};
+    struct yk_encoder_problem clean = {.code = YK_FAULT_NONE};
 
-    if (warning != NULL) {
-        yk_encoder_problem_set(&problem, warning->fault, "%s", warning->text);
+    if (problem != NULL) {
+        yk_encoder_problem_set(&clean, problem->fault, "%s", problem->text);
     }
     pthread_mutex_lock(&agent.lock);
-    if (!yk_encoder_problem_equal(kept, &problem)) {
-        *kept = problem;
+    if (!yk_encoder_problem_equal(&agent.concerns[concern], &clean)) {
+        agent.concerns[concern] = clean;
         report();
     }
     pthread_mutex_unlock(&agent.lock);
@@ -79,12 +79,12 @@ static void replace(struct yk_encoder_problem *kept, const struct yk_failure *wa
 
 void yk_status_warn(const struct yk_failure *warning)
 {
-    replace(&agent.warning, warning);
+    yk_status_set(YK_CONCERN_GENERAL, warning);
 }
 
 void yk_status_overload(const struct yk_failure *overload)
 {
-    replace(&agent.overload, overload);
+    yk_status_set(YK_CONCERN_OVERLOAD, overload);
 }
 
 void yk_status_sending(void)

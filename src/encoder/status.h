@@ -12,6 +12,18 @@ struct yk_failure {
     bool needs_restart;        /* a retry inside the sandbox cannot succeed, so the encoder exits */
 };
 
+/* Problems that do not stop the video, and come and go independently. The agent gets the first
+ * warning in this order, and the first problem that is worse. */
+enum yk_concern {
+    YK_CONCERN_PACE,
+    YK_CONCERN_GENERAL,
+    YK_CONCERN_OVERLOAD,
+    YK_CONCERN_PICTURE,
+    YK_CONCERN_AUDIO,
+    YK_CONCERN_VARIANT,
+    YK_CONCERN_COUNT
+};
+
 /* Fills `failure`, with needs_restart false. Always returns false. */
 __attribute__((format(printf, 3, 4))) bool yk_fail(struct yk_failure *failure, enum yk_fault fault,
                                                    const char *format, ...);
@@ -21,6 +33,8 @@ void yk_status_init(void);
 /* Reports that nothing can be sent. Holds until video is sent again. */
 void yk_status_failed(const struct yk_failure *failure);
 /* Reports a problem that does not stop the video. Holds until it is replaced; NULL clears it. */
+void yk_status_set(enum yk_concern concern, const struct yk_failure *problem);
+/* The same for YK_CONCERN_GENERAL. */
 void yk_status_warn(const struct yk_failure *warning);
 /* Reports that frames are dropped, independently of a warning. NULL or a failure clears it. */
 void yk_status_overload(const struct yk_failure *overload);

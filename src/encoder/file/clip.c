@@ -285,10 +285,19 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
         return false;
     }
     yk_fail_at(warning, YK_FAULT_AUDIO_INPUT_FAILED, clip->path,
-               clip->audio.result == AVERROR_STREAM_NOT_FOUND
-                   ? "the audio track is empty or scrambled; remove or replace it"
+               clip->audio.result == AVERROR_STREAM_NOT_FOUND ||
+                       clip->audio.result == YK_ERROR_ENCRYPTED
+                   ? "the audio track is empty, encrypted or scrambled; remove or replace it"
                    : "the audio track is damaged or unsupported; convert it to AAC");
     return true;
+}
+
+struct yk_tally yk_clip_take_tally(struct yk_clip *clip)
+{
+    struct yk_decoder *decoder = clip->video.reader.decoder;
+
+    return decoder != NULL ? yk_decoder_take_tally(decoder)
+                           : (struct yk_tally){.good_keyframes = 1};
 }
 
 /* ---- playing */

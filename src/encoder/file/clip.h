@@ -3,6 +3,7 @@
 
 #include <libavutil/frame.h>
 
+#include "encoder/damage.h"
 #include "encoder/status.h"
 #include "encoder/video_format.h"
 
@@ -26,6 +27,8 @@ int64_t yk_clip_end(const struct yk_clip *clip);
 bool yk_clip_failed(const struct yk_clip *clip, struct yk_failure *failure);
 /* True and `warning` if it has an audio track that cannot be decoded. */
 bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning);
+/* Counts the frames and errors since the previous call. */
+struct yk_tally yk_clip_take_tally(struct yk_clip *clip);
 
 /* Decodes video up to `time`, for at most `budget_us`. Returns the time that it reached. */
 int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us);

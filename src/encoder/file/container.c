@@ -92,6 +92,14 @@ static bool is_tiled(const AVFormatContext *input)
     return false;
 }
 
+static bool has_asf_drm(const struct yk_container *container)
+{
+    const AVDictionary *tags = container->input->metadata;
+
+    return yk_container_is(container, "asf") && (av_dict_get(tags, "ASF_Key_ID", NULL, 0) != NULL ||
+                                                 av_dict_get(tags, "encryption", NULL, 0) != NULL);
+}
+
 static int open_input(struct yk_container *container, const uint8_t *head, const char *name)
 {
     const AVInputFormat *format = NULL;
@@ -169,6 +177,9 @@ int yk_container_open(struct yk_container *container, int fd, const char *name)
     }
     if (index_exceeds_file(container)) {
         return YK_ERROR_INCOMPLETE;
+    }
+    if (has_asf_drm(container)) {
+        return YK_ERROR_ENCRYPTED;
     }
     return is_tiled(container->input) ? YK_ERROR_TILED : find_stream_info(container->input);
 }

@@ -28,6 +28,7 @@ struct player {
     bool is_aligned;     /* `phase` is up to date */
     int64_t playable_at; /* when the playlist last had something to play */
     struct yk_load load;
+    struct yk_damage damage;
 };
 
 static bool prepare(struct yk_source *source, struct yk_failure *failure)
@@ -206,6 +207,23 @@ static void report_warning(const struct player *player)
     yk_status_warn(warning.fault == YK_FAULT_NONE ? NULL : &warning);
 }
 
+/* The fault names the file with the latest error, also while the next one begins. */
+static void report_damage(struct player *player)
+{
+    struct yk_tally tally = yk_clip_take_tally(player->clip);
+    struct yk_failure fault;
+
+    yk_damage_update(&player->damage, tally, av_gettime_relative());
+    if (!player->damage.is_damaged) {
+        yk_status_set(YK_CONCERN_PICTURE, NULL);
+    } else if (tally.bad_frames > 0) {
+        yk_fail_at(
+            &fault, YK_FAULT_PICTURE_DAMAGED, yk_clip_path(player->clip),
+            "the video is damaged and the picture garbled; copy the file again, or replace it");
+        yk_status_set(YK_CONCERN_PICTURE, &fault);
+    }
+}
+
 static bool has_something_to_play(struct player *player)
 {
     int64_t now = av_gettime_relative();
@@ -239,6 +257,7 @@ static int play(struct player *player)
     while (result >= 0 && has_something_to_play(player)) {
         result = play_tick(player);
         report_warning(player);
+        report_damage(player);
         next_tick(player);
     }
     return result;
@@ -257,6 +276,7 @@ static void run(struct yk_source *source, struct yk_failure *failure)
         yk_fail_encoding(failure, result);
     }
     yk_status_warn(NULL);
+    yk_status_set(YK_CONCERN_PICTURE, NULL);
     yk_playlist_stopped(player.playlist);
     yk_clip_close(player.clip);
     av_frame_free(&player.frame);

@@ -169,6 +169,9 @@ int yk_reader_read(struct yk_reader *reader, AVFrame *frame)
         if (result >= 0) {
             return accept_frame(reader, frame);
         }
+        if (result == YK_ERROR_ENCRYPTED) {
+            return result;
+        }
         if (reader->is_draining && reader->errors > FINAL_ERRORS_MAX) {
             return AVERROR_INVALIDDATA;
         }

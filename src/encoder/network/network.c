@@ -3,6 +3,7 @@
 #include <libavutil/time.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_picture.h"
 #include "encoder/network/network_reader.h"
 #include "encoder/network/remux.h"
 
@@ -11,6 +12,7 @@
 
 struct network {
     struct yk_remux remux;
+    struct yk_picture_watch picture;
     bool is_skipping;
     int64_t slow_until; /* 0: no warning */
 };
@@ -56,6 +58,7 @@ static bool send_packet(struct network *network, struct yk_queued *item, struct 
 
     if (item->track == YK_TRACK_VIDEO) {
         check_lateness(network, item);
+        yk_picture_watch(&network->picture, url, item->packet, network->remux.video.decoder);
     }
     yk_clues.has_oversized_frames = false;
     result = network->is_skipping ? 0 : yk_remux_write(&network->remux, item->track, item->packet);
@@ -82,6 +85,7 @@ static void run(struct yk_source *source, struct yk_failure *failure)
             yk_status_failed(failure);
         }
     }
+    yk_picture_watch_stop(&network.picture);
     yk_remux_stop(&network.remux);
 }
 

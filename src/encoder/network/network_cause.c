@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <libavutil/avstring.h>
 #include <libavutil/crc.h>
+#include <libavutil/time.h>
 #include <srt/srt.h>
 #include <string.h>
 
@@ -68,6 +69,7 @@ static void watch_maps(const char *format, va_list arguments)
         location = av_crc(av_crc_get_table(AV_CRC_32_IEEE), offset, (const uint8_t *)url,
                           strcspn(url, "?"));
         playlist = (unsigned)va_arg(arguments, int);
+        yk_clues.requested_at = av_gettime_relative();
     } else if (av_strstart(format, "Downloading an initialization section", NULL) &&
                playlist < FF_ARRAY_ELEMS(yk_clues.maps)) {
         yk_clues.has_new_map |= yk_clues.maps[playlist] != 0 && yk_clues.maps[playlist] != location;
@@ -187,6 +189,23 @@ static const struct {
                                "that the channel is not scrambled"},
     [YK_CAUSE_SCRAMBLED] = {YK_FAULT_SCRAMBLED,
                             "the video is scrambled; descramble it at the sender"},
+    [YK_CAUSE_DRM] = {YK_FAULT_ENCRYPTED,
+                      "the video is encrypted (DRM), or its key is wrong; ask the provider for an "
+                      "unencrypted stream, or HLS with AES-128"},
+    [YK_CAUSE_ENCRYPTED_AUDIO] = {YK_FAULT_AUDIO_INPUT_FAILED,
+                                  "the audio is encrypted or scrambled; use an unencrypted stream"},
+    [YK_CAUSE_DAMAGED] = {YK_FAULT_PICTURE_DAMAGED,
+                          "the video is damaged and the picture garbled; check the sender and the "
+                          "network, and that the stream is not encrypted"},
+    [YK_CAUSE_SLOW_INPUT] = {YK_FAULT_INPUT_TOO_SLOW,
+                             "the stream arrives too slowly, so the picture pauses; check the "
+                             "connection, or lower the stream's bit rate"},
+    [YK_CAUSE_TRICKLE] = {YK_FAULT_SERVER_STALLED,
+                          "the stream arrives too slowly to play; check the connection, or lower "
+                          "the stream's bit rate"},
+    [YK_CAUSE_LOWER_VARIANT] = {YK_FAULT_REDUCED_QUALITY,
+                                "playing a lower variant, because the connection is too slow for "
+                                "the best one; check the connection"},
     [YK_CAUSE_NEW_MAP] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
                           "the playlist changes its initialization segment (EXT-X-MAP); use a "
                           "stream with a single one, or with TS segments"},
@@ -211,6 +230,16 @@ bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause ca
     assert(causes[cause].text != NULL);
     return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),
                    causes[cause].text);
+}
+
+void yk_cause_report(enum yk_concern concern, const char *url, enum yk_cause cause)
+{
+    struct yk_failure problem;
+
+    if (cause != YK_CAUSE_NONE) {
+        yk_cause_fail(&problem, url, cause);
+    }
+    yk_status_set(concern, cause != YK_CAUSE_NONE ? &problem : NULL);
 }
 
 bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int status, bool is_segment)

@@ -35,6 +35,12 @@ enum yk_cause {
     YK_CAUSE_NO_VIDEO,
     YK_CAUSE_SILENT_VIDEO,
     YK_CAUSE_SCRAMBLED,
+    YK_CAUSE_DRM,
+    YK_CAUSE_ENCRYPTED_AUDIO,
+    YK_CAUSE_DAMAGED,
+    YK_CAUSE_SLOW_INPUT,
+    YK_CAUSE_TRICKLE,
+    YK_CAUSE_LOWER_VARIANT,
     YK_CAUSE_NEW_MAP,
     YK_CAUSE_NO_KEYFRAME,
     YK_CAUSE_UNDECODABLE,
@@ -51,14 +57,17 @@ struct yk_clues {
     _Atomic bool needs_fallback;       /* to UDP for RTSP, or to HLS for an unrecognized playlist */
     _Atomic bool has_oversized_frames; /* a decoder has rejected them */
     /* For the reading thread only: */
-    bool has_new_map;   /* an HLS playlist has changed its initialization segment */
-    uint32_t maps[256]; /* a hash of that segment's location, by playlist; 0: none yet */
+    int64_t requested_at; /* when an HLS segment was last requested */
+    bool has_new_map;     /* an HLS playlist has changed its initialization segment */
+    uint32_t maps[256];   /* a hash of that segment's location, by playlist; 0: none yet */
 };
 
 extern struct yk_clues yk_clues;
 
 /* Installs the log handlers that fill yk_clues. */
 void yk_clues_collect(void);
+/* Reports a cause that does not stop the video. YK_CAUSE_NONE clears the concern. */
+void yk_cause_report(enum yk_concern concern, const char *url, enum yk_cause cause);
 /* These fill `failure`, with the URL redacted, and return false. */
 bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause);
 bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int status, bool is_segment);

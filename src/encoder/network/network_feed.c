@@ -4,6 +4,7 @@
 #include <libavutil/time.h>
 #include <math.h>
 
+#include "encoder/network/network_audio.h"
 #include "encoder/network/remux_format.h"
 
 #define SECOND INT64_C(1000000)
@@ -89,6 +90,13 @@ static bool set_track(struct yk_feed_track *track, const AVStream *stream)
     return track->format != NULL;
 }
 
+void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection)
+{
+    feed->selection = selection;
+    feed->link.input = feed->input;
+    yk_link_start(&feed->link, selection);
+}
+
 void yk_feed_disconnect(struct yk_feed *feed)
 {
     yk_bitstream_close(&feed->bitstream);
@@ -99,14 +107,24 @@ void yk_feed_disconnect(struct yk_feed *feed)
 
 /* ---- audio */
 
-static void warn_about_audio(struct yk_feed *feed, bool is_bad)
+static void warn_about_audio(struct yk_feed *feed, enum yk_cause cause)
 {
-    struct yk_failure warning;
+    if (cause != feed->audio_warning) {
+        feed->audio_warning = cause;
+        yk_cause_report(YK_CONCERN_AUDIO, feed->input->url, cause);
+    }
+}
 
-    if (is_bad != feed->has_audio_warning) {
-        feed->has_audio_warning = is_bad;
-        yk_cause_fail(&warning, feed->input->url, YK_CAUSE_BAD_AUDIO);
-        yk_status_warn(is_bad ? &warning : NULL);
+/* A scrambled track delivers nothing. Any other silent track is normal: many encoders announce
+ * audio although their input has none. */
+static void check_silent_audio(struct yk_feed *feed)
+{
+    const AVStream *audio = yk_select_announced(feed->selection, YK_TRACK_AUDIO);
+
+    if (feed->audio.stream == NULL) {
+        warn_about_audio(feed, yk_tap_is_scrambled(&feed->input->tap, audio, feed->input->is_hls)
+                                   ? YK_CAUSE_ENCRYPTED_AUDIO
+                                   : YK_CAUSE_NONE);
     }
 }
 
@@ -131,6 +149,12 @@ static bool decode_audio(struct yk_feed *feed, const AVPacket *packet)
 
 bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVPacket *packet)
 {
+    if (yk_is_encrypted(stream, packet)) {
+        set_track(&feed->audio, NULL);
+        feed->audio.stream = stream;
+        warn_about_audio(feed, YK_CAUSE_ENCRYPTED_AUDIO);
+        return false;
+    }
     if (!is_current(&feed->audio, stream)) {
         yk_decoder_close(&feed->audio_probe);
         feed->audio_errors = 0;
@@ -142,13 +166,13 @@ bool yk_feed_probe_audio(struct yk_feed *feed, const AVStream *stream, const AVP
         feed->audio.is_started = feed->audio_probe != NULL && decode_audio(feed, packet);
         feed->audio_errors = FFMIN(feed->audio_errors + 1, AUDIO_ERRORS_MAX);
         if (feed->audio.is_started || feed->audio_errors == AUDIO_ERRORS_MAX) {
-            warn_about_audio(feed, !feed->audio.is_started);
+            warn_about_audio(feed, feed->audio.is_started ? YK_CAUSE_NONE : YK_CAUSE_BAD_AUDIO);
         }
     }
     return feed->audio.is_started;
 }
 
-void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
+static void feed_audio_frame(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
 {
     if (yk_feed_probe_audio(feed, stream, packet) && feed->video.is_started) {
         struct yk_times times = times_of(feed, &feed->audio, packet);
@@ -158,6 +182,17 @@ void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packe
             (void)enqueue(feed, YK_TRACK_AUDIO, packet, &times);
         }
     }
+}
+
+void yk_feed_audio(struct yk_feed *feed, const AVStream *stream, AVPacket *packet)
+{
+    AVPacket *frame;
+
+    while ((frame = yk_audio_split(stream, packet)) != NULL) {
+        feed_audio_frame(feed, stream, frame);
+        av_packet_free(&frame);
+    }
+    feed_audio_frame(feed, stream, packet);
 }
 
 /* ---- video */
@@ -177,6 +212,15 @@ static bool is_repeated(const struct yk_feed *feed, const AVPacket *keyframe)
         }
     }
     return false;
+}
+
+/* libavformat decrypts SAMPLE-AES even with a wrong or missing key. */
+static bool fails_to_decrypt(const struct yk_feed *feed, const AVPacket *keyframe)
+{
+    const AVStream *stream = yk_track_format_of(feed->video.format)->stream;
+
+    return yk_tap_may_be_encrypted(&feed->input->tap) &&
+           yk_check_keyframe(stream, keyframe).bad_frames > 0;
 }
 
 static bool open_video(struct yk_feed *feed, const AVStream *stream)
@@ -215,9 +259,6 @@ static void start_video(struct yk_feed *feed, const AVPacket *keyframe,
         format->stream->codecpar->video_delay = depth;
         format->can_copy &= !loses_aspect(feed, probe.pixel_aspect);
         feed->reorder.depth = feed->input->lacks_dts ? depth : 0;
-    }
-    if (feed->audio.stream == NULL) {
-        warn_about_audio(feed, false);
     }
     format->audio = feed->audio.is_started ? av_buffer_ref(feed->audio.format) : NULL;
     feed->video.is_started = true;
@@ -267,9 +308,11 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
 {
     const struct yk_upstream *input = feed->input;
     struct yk_times times = times_of(feed, &feed->video, packet);
+    int64_t pts = packet->pts, previous_dts = feed->timeline.video.dts;
 
     if ((packet->flags & AV_PKT_FLAG_KEY) != 0) {
         feed->history[feed->history_count++ % YK_FEED_HISTORY] = fingerprint(packet);
+        check_silent_audio(feed);
     }
     if (input->lacks_dts && times.pts != YK_NO_TIME) {
         times.dts = derive_dts(feed, packet, is_b_frame);
@@ -280,6 +323,9 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
         yk_timeline_video(&feed->timeline, &times, 0);
     }
     feed->frame_at = input->read_at;
+    yk_link_note(&feed->link, pts, times.dts - previous_dts,
+                 input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - times.dts
+                                                          : feed->delay);
     return enqueue(feed, YK_TRACK_VIDEO, packet, &times);
 }
 
@@ -288,6 +334,9 @@ enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket
     struct yk_frame_facts facts = {stream->codecpar->width, stream->codecpar->height,
                                    (packet->flags & AV_PKT_FLAG_KEY) == 0};
 
+    if (yk_is_encrypted(stream, packet)) {
+        return YK_FED_ENCRYPTED;
+    }
     if ((!is_current(&feed->video, stream) && !open_video(feed, stream)) ||
         (feed->bitstream != NULL && yk_bitstream_rewrite(feed->bitstream, packet, &facts) < 0)) {
         return YK_FED_DROPPED;
@@ -299,10 +348,15 @@ enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket
         if ((packet->flags & AV_PKT_FLAG_KEY) == 0) {
             return YK_FED_DROPPED;
         }
-        if (is_repeated(feed, packet)) {
+        if (is_repeated(feed, packet) || yk_link_has_played(&feed->link, packet)) {
             return YK_FED_REPEATED;
         }
+        if (fails_to_decrypt(feed, packet)) {
+            return YK_FED_ENCRYPTED;
+        }
         start_video(feed, packet, &facts);
+    } else if (yk_link_wants_switch(&feed->link, packet)) {
+        return YK_FED_SWITCH;
     }
     return !is_leading(feed, packet->pts) && enqueue_video(feed, packet, facts.is_b_frame)
                ? YK_FED_QUEUED

@@ -4,6 +4,7 @@
 
 #include "encoder/decoder.h"
 #include "encoder/network/network_jitter.h"
+#include "encoder/network/network_link.h"
 #include "encoder/network/network_queue.h"
 #include "encoder/network/network_timeline.h"
 #include "encoder/network/network_upstream.h"
@@ -15,6 +16,8 @@ enum yk_fed {
     YK_FED_QUEUED,
     YK_FED_DROPPED,  /* damaged, or before the first keyframe */
     YK_FED_REPEATED, /* an earlier connection has delivered it */
+    YK_FED_SWITCH,   /* the connection must give way to one for another variant */
+    YK_FED_ENCRYPTED,
     YK_FED_TOO_LARGE
 };
 
@@ -27,6 +30,8 @@ struct yk_feed_track {
 struct yk_feed {
     struct yk_queue *queue;
     const struct yk_upstream *input;
+    const struct yk_selection *selection;
+    struct yk_link link;
     struct yk_timeline timeline;
     struct yk_jitter jitter; /* paces real-time input */
     int64_t delay;           /* from a packet's dts to the time at which it is due */
@@ -44,10 +49,11 @@ struct yk_feed {
     struct yk_decoder *audio_probe;
     int audio_errors;
     int64_t audio_duration; /* of a packet */
-    bool has_audio_warning;
+    enum yk_cause audio_warning;
 };
 
-/* Call this when a connection ends. */
+/* Call these when a connection is open, and when it ends. `selection` is kept. */
+void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection);
 void yk_feed_disconnect(struct yk_feed *feed);
 /* These may take the packet's content, and wait while enough is queued. */
 enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket *packet);

@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "encoder/network/network_audio.h"
 #include "encoder/network/network_feed.h"
 #include "encoder/network/network_select.h"
 
@@ -36,6 +37,7 @@ struct connection {
     int64_t frame_gap;           /* the longest recent one */
     int64_t packets, packets_since_frame, frames, queued_frames;
     enum yk_cause verdict; /* ends the connection */
+    bool must_switch;      /* to another variant */
 };
 
 struct reader {
@@ -78,6 +80,10 @@ static void feed_frame(struct reader *reader, const AVStream *stream, AVPacket *
     connection->packets_since_frame = 0;
     if (fed == YK_FED_TOO_LARGE) {
         connection->verdict = YK_CAUSE_TOO_LARGE;
+    } else if (fed == YK_FED_ENCRYPTED) {
+        connection->verdict = YK_CAUSE_DRM;
+    } else if (fed == YK_FED_SWITCH) {
+        connection->must_switch = true;
     } else if (fed != YK_FED_DROPPED) {
         connection->queued_frames += fed == YK_FED_QUEUED;
         connection->queued_at = now;
@@ -194,10 +200,11 @@ static bool read_packets(struct reader *reader)
         if (connection->packets++ == 0) {
             connection->first_packet_at = connection->input.read_at;
         }
-        if (needs_renewal(connection, packet)) {
+        if (connection->must_switch || needs_renewal(connection, packet)) {
             av_packet_unref(packet);
             return true;
         }
+        yk_audio_identify(connection->input.format->streams[packet->stream_index], packet);
         yk_select_note(&connection->selection, stream_of(connection, packet));
         if (connection->selection.is_settled) {
             feed_packet(reader, packet);
@@ -212,7 +219,8 @@ static bool read_packets(struct reader *reader)
     if (!connection->selection.is_settled) {
         release_held(reader);
     }
-    return connection->queued_frames > 0 && yk_upstream_is_finished(&connection->input);
+    return connection->verdict == YK_CAUSE_NONE && connection->queued_frames > 0 &&
+           yk_upstream_is_finished(&connection->input);
 }
 
 static bool is_scrambled(const struct connection *connection)
@@ -220,7 +228,7 @@ static bool is_scrambled(const struct connection *connection)
     const AVStream *video = connection->selection.tracks[YK_TRACK_VIDEO];
 
     video = video != NULL ? video : yk_select_announced(&connection->selection, YK_TRACK_VIDEO);
-    return video != NULL && connection->input.is_scrambled[(unsigned)video->id % YK_UPSTREAM_PIDS];
+    return yk_tap_is_scrambled(&connection->input.tap, video, connection->input.is_hls);
 }
 
 /* What the packets say about a connection that has stalled or ended. */
@@ -271,9 +279,7 @@ static bool play(struct reader *reader, struct yk_failure *failure)
         return false;
     }
     connection->selection.format = connection->input.format;
-    if (connection->input.is_hls) {
-        yk_select_variant(&connection->selection);
-    }
+    yk_feed_connect(&reader->feed, &connection->selection);
     if (read_packets(reader)) {
         return true;
     }
@@ -284,6 +290,9 @@ static bool play(struct reader *reader, struct yk_failure *failure)
         return yk_fail(failure, YK_FAULT_PROGRAM_MISSING,
                        "%s: the stream has no program %d; correct or remove driver.program",
                        YK_URL_REDACTED(settings->source), settings->program);
+    }
+    if (find_cause(connection) == YK_CAUSE_NONE && yk_link_fail(&reader->feed.link)) {
+        return true;
     }
     yk_upstream_explain(&connection->input, find_cause(connection), failure);
     return false;
@@ -312,7 +321,8 @@ static void *read_forever(void *context)
 
         yk_feed_disconnect(&reader->feed);
         yk_upstream_close(&reader->connection.input);
-        if (yk_clues.has_new_map && reader->connection.input.delivery == YK_DELIVERY_FILE) {
+        if ((yk_clues.has_new_map || fault == YK_FAULT_ENCRYPTED) &&
+            reader->connection.input.delivery == YK_DELIVERY_FILE) {
             start = FFMAX(start, reader->feed.ends_at); /* or looping would hide the fault */
         }
         pause = start + retry_period(reader, fault) - av_gettime_relative();

@@ -1,6 +1,7 @@
 #include "encoder/network/network_select.h"
 
 #include <assert.h>
+#include <libavutil/time.h>
 #include <stdlib.h>
 
 #include "encoder/decoder.h"
@@ -108,34 +109,41 @@ static void keep_only(AVFormatContext *format, const AVProgram *variant)
     }
 }
 
-void yk_select_variant(struct yk_selection *selection)
+/* The HLS demuxer gives each track the number of its playlist. The other tracks of a playlist cost
+ * nothing, and may yet turn out to be audio. */
+static void keep_playlists(const struct yk_selection *selection)
 {
-    AVFormatContext *format = selection->format;
-    const AVProgram *best = NULL;
-    long long highest = -1;
-
-    selection->program = 0;
-    selection->has_variants = true;
-    for (unsigned i = 0; i < format->nb_programs; i++) {
-        long long rate = strtoll(tag(format->programs[i]->metadata, "variant_bitrate"), NULL, 10);
-
-        keep_only(format, format->programs[i]);
-        if (rate > highest && yk_select_announced(selection, YK_TRACK_VIDEO) != NULL) {
-            highest = rate;
-            best = format->programs[i];
-        }
-    }
-    if (best == NULL) {
-        return;
-    }
-    keep_only(format, best);
     const AVStream *video = yk_select_announced(selection, YK_TRACK_VIDEO);
     const AVStream *audio = yk_select_announced(selection, YK_TRACK_AUDIO);
 
-    for (unsigned i = 0; i < format->nb_streams; i++) {
-        if (format->streams[i] != video && format->streams[i] != audio) {
-            format->streams[i]->discard = AVDISCARD_ALL;
+    for (unsigned i = 0; i < selection->format->nb_streams; i++) {
+        AVStream *stream = selection->format->streams[i];
+
+        if (stream->id != video->id && (audio == NULL || stream->id != audio->id)) {
+            stream->discard = AVDISCARD_ALL;
         }
+    }
+}
+
+void yk_select_variant(struct yk_selection *selection, struct yk_ladder *ladder)
+{
+    AVFormatContext *format = selection->format;
+    const AVProgram *variants[YK_LADDER_MAX];
+
+    selection->program = 0;
+    selection->has_variants = true;
+    ladder->count = 0;
+    for (unsigned i = 0; i < format->nb_programs && ladder->count < YK_LADDER_MAX; i++) {
+        keep_only(format, format->programs[i]);
+        if (yk_select_announced(selection, YK_TRACK_VIDEO) != NULL) {
+            variants[ladder->count] = format->programs[i];
+            ladder->rates[ladder->count++] =
+                strtoll(tag(format->programs[i]->metadata, "variant_bitrate"), NULL, 10);
+        }
+    }
+    if (ladder->count > 0) {
+        keep_only(format, variants[yk_ladder_choose(ladder, av_gettime_relative())]);
+        keep_playlists(selection);
     }
 }
 

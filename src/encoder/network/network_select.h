@@ -4,6 +4,7 @@
 
 #include <libavformat/avformat.h>
 
+#include "encoder/network/network_ladder.h"
 #include "encoder/sender.h"
 
 #define YK_STREAMS_MAX 1000 /* as in libavformat */
@@ -18,8 +19,9 @@ struct yk_selection {
     bool has_delivered[YK_STREAMS_MAX];
 };
 
-/* Stops the download of all but the HLS variant with the highest bit rate, and one audio track. */
-void yk_select_variant(struct yk_selection *selection);
+/* Gives the ladder the HLS variants with video. Stops the download of all but the one that it
+ * chooses, and one audio track. */
+void yk_select_variant(struct yk_selection *selection, struct yk_ladder *ladder);
 /* Takes note of a packet. Once settled, this may change the tracks. */
 void yk_select_note(struct yk_selection *selection, const AVStream *stream);
 /* Chooses among the tracks that have delivered. */

@@ -12,6 +12,7 @@
 #include "media/url.h"
 
 #define CONNECT_US 3500000
+#define TRICKLE_US 1500000
 #define MEASURE_PERIOD_US 50000
 #define GROWTH_MAX (128 << 20)    /* bytes that the process may grow by without getting a packet */
 #define TIME_MAX (INT64_MAX / 64) /* keeps sums of timestamps from overflowing */
@@ -81,22 +82,6 @@ static bool is_growing(struct yk_upstream *input, int64_t now)
     return pages - input->resident_pages > GROWTH_MAX / sysconf(_SC_PAGESIZE);
 }
 
-/* The demuxer ignores the scrambling bits, so they are sampled from its input buffer. */
-static void sample_scrambling(struct yk_upstream *input)
-{
-    enum { SIZE = 188, TWO = 2 * SIZE, SYNC = 0x47, HAS_PAYLOAD = 0x10, SCRAMBLED = 0x80 };
-    const AVIOContext *io = input->format->pb;
-
-    for (const uint8_t *at = io->buffer; io->buf_end - at > TWO;) {
-        bool is_packet = at[0] == SYNC && at[SIZE] == SYNC && at[TWO] == SYNC;
-
-        if (is_packet && (at[3] & HAS_PAYLOAD) != 0) {
-            input->is_scrambled[(at[1] << 8 | at[2]) % YK_UPSTREAM_PIDS] = (at[3] & SCRAMBLED) != 0;
-        }
-        at += is_packet ? SIZE : 1;
-    }
-}
-
 static int should_abort(void *context)
 {
     struct yk_upstream *input = context;
@@ -105,9 +90,7 @@ static int should_abort(void *context)
     if (input->aborted != YK_CAUSE_NONE) {
         return true;
     }
-    if (input->is_ts) {
-        sample_scrambling(input);
-    }
+    yk_tap_sample(&input->tap);
     if (!yk_clues.is_connecting) {
         input->connect_by = INT64_MAX;
     } else if (input->connect_by == INT64_MAX) {
@@ -115,6 +98,8 @@ static int should_abort(void *context)
     }
     if (!input->is_connected && yk_upstream_is_listener(input->url)) {
         input->aborted = yk_clues.cause; /* to report a rejected caller */
+    } else if (yk_tap_has_drm(&input->tap)) {
+        input->aborted = YK_CAUSE_DRM;
     } else if (yk_clues.has_new_map) {
         input->aborted = YK_CAUSE_NEW_MAP;
     } else if (now > input->connect_by) {
@@ -125,6 +110,17 @@ static int should_abort(void *context)
         input->aborted = YK_CAUSE_OVERSIZED;
     }
     return input->aborted != YK_CAUSE_NONE;
+}
+
+/* If opening fails, libavformat closes the main input without notice, so it is not watched yet. */
+static void tap_url(struct yk_upstream *input, AVIOContext *io, const char *url)
+{
+    if (io != input->format->pb) {
+        yk_tap_add(&input->tap, io);
+    }
+    if (input->format->pb != NULL && has_scheme(url, "http")) {
+        yk_tap_peek(&input->tap, input->format->pb);
+    }
 }
 
 /* The HLS demuxer does not pass tls_verify on to playlists, segments and keys. */
@@ -150,7 +146,18 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
             yk_clues.cause = YK_CAUSE_EMPTY; /* probing will only report an unknown format */
         }
     }
+    if (result >= 0) {
+        tap_url(input, *io, url);
+    }
     return result;
+}
+
+static int close_url(AVFormatContext *format, AVIOContext *io)
+{
+    struct yk_upstream *input = format->opaque;
+
+    yk_tap_remove(&input->tap, io);
+    return input->close_url(format, io);
 }
 
 /* ---- opening */
@@ -234,6 +241,8 @@ static bool try_open(struct yk_upstream *input, const char *url, bool is_fallbac
     if (input->format != NULL) {
         input->open_url = input->format->io_open;
         input->format->io_open = open_url;
+        input->close_url = input->format->io_close2;
+        input->format->io_close2 = close_url;
         input->format->opaque = input;
         input->format->interrupt_callback = (AVIOInterruptCB){should_abort, input};
         input->error = open_format(input, is_fallback);
@@ -270,7 +279,7 @@ bool yk_upstream_open(struct yk_upstream *input, const char *url)
     }
     input->is_connected = true;
     input->is_hls = is_format(input, "hls");
-    input->is_ts = is_format(input, "mpegts");
+    yk_tap_add(&input->tap, input->format->pb);
     input->is_untimed = is_format(input, UNTIMED_FORMATS);
     input->lacks_dts = is_format(input, "rtsp,matroska");
     input->delivery = find_delivery(input);
@@ -283,7 +292,7 @@ bool yk_upstream_open(struct yk_upstream *input, const char *url)
 
 void yk_upstream_close(struct yk_upstream *input)
 {
-    input->is_ts = false;
+    yk_tap_clear(&input->tap);
     avformat_close_input(&input->format);
 }
 
@@ -298,11 +307,13 @@ static int64_t microseconds(int64_t time, AVRational unit)
 
 bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
 {
+    int64_t start = av_gettime_relative();
     AVRational unit;
 
     do {
         input->error = should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
     } while (input->error == AVERROR(EAGAIN));
+    input->wait += av_gettime_relative() - FFMAX(start, yk_clues.requested_at);
     if (yk_clues.has_new_map) {
         input->aborted = YK_CAUSE_NEW_MAP;
     }
@@ -330,6 +341,13 @@ bool yk_upstream_is_finished(const struct yk_upstream *input)
 {
     return input->delivery == YK_DELIVERY_FILE && input->error == AVERROR_EOF &&
            input->aborted == YK_CAUSE_NONE;
+}
+
+bool yk_upstream_is_trickling(const struct yk_upstream *input)
+{
+    return input->aborted == YK_CAUSE_STALLED &&
+           (input->is_hls || input->delivery == YK_DELIVERY_FILE) &&
+           input->tap.data_at > input->deadline - TRICKLE_US;
 }
 
 /* ---- failures */
@@ -380,7 +398,7 @@ void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
                          struct yk_failure *failure)
 {
     int error = input->open_error < 0 ? input->open_error : input->error;
-    enum yk_cause cause = yk_clues.cause;
+    enum yk_cause cause = yk_tap_has_drm(&input->tap) ? YK_CAUSE_DRM : yk_clues.cause;
 
     if (cause == YK_CAUSE_NONE) {
         cause = input->aborted != YK_CAUSE_NONE ? input->aborted : cause_of_error(input, error);
@@ -388,6 +406,8 @@ void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
     if (cause == YK_CAUSE_STALLED || cause == YK_CAUSE_CLOSED) {
         if (finding != YK_CAUSE_NONE) {
             cause = finding;
+        } else if (yk_upstream_is_trickling(input)) {
+            cause = YK_CAUSE_TRICKLE;
         } else if (yk_upstream_is_listener(input->url)) {
             cause = YK_CAUSE_NO_CALLER;
         }

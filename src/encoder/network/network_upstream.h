@@ -5,9 +5,9 @@
 #include <libavformat/avformat.h>
 
 #include "encoder/network/network_cause.h"
+#include "encoder/network/network_tap.h"
 
 #define YK_UPSTREAM_START_US 12000000 /* some servers send nothing until their next keyframe */
-#define YK_UPSTREAM_PIDS 8192
 
 enum yk_delivery {
     YK_DELIVERY_REAL_TIME, /* RTSP, SRT and MJPEG: each frame arrives when it is due */
@@ -22,16 +22,18 @@ struct yk_upstream {
     enum yk_delivery delivery;
     bool is_hls;
     bool lacks_dts, is_untimed;
-    int64_t deadline;                    /* when waiting is aborted; the caller extends it */
-    int64_t read_at;                     /* when the last packet was read */
-    bool is_scrambled[YK_UPSTREAM_PIDS]; /* by PID, for plain MPEG-TS */
+    int64_t deadline; /* when waiting is aborted; the caller extends it */
+    int64_t read_at;  /* when the last packet was read */
+    int64_t wait;     /* for data, in total; excludes waiting for a new segment */
+    struct yk_tap tap;
     /* private */
     enum yk_cause aborted;
     int error, open_error, open_count;
-    bool is_connected, is_ts;
+    bool is_connected;
     int64_t connect_by, measured_at, frame_count;
     long resident_pages; /* shortly after the last packet */
     int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);
+    int (*close_url)(AVFormatContext *, AVIOContext *);
 };
 
 /* True for an SRT URL that waits for a caller. */
@@ -43,6 +45,8 @@ void yk_upstream_close(struct yk_upstream *input);
 bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet);
 /* True when a stream of known length was read to its end. */
 bool yk_upstream_is_finished(const struct yk_upstream *input);
+/* True if it has stalled although data of a file or segment was still arriving. */
+bool yk_upstream_is_trickling(const struct yk_upstream *input);
 /* Says why opening or reading failed. Unless it is YK_CAUSE_NONE, `finding` replaces a plain stall
  * or end of the stream. */
 void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,

@@ -1,0 +1,256 @@
+"""Nothing is lost silently: audio that needs probing, and encrypted, damaged or slow input."""
+
+import itertools
+import random
+import time
+
+import case
+import transport
+from encoding import need_encoder
+from file_source import FileSource
+from lab import DEADLINE_S, wait_for
+from media_http import HLS, playlist, start
+from relay import AUDIO_PID, VIDEO_PID, Relay, steps
+from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, ffmpeg
+
+CENC = f"-encryption_scheme cenc-aes-ctr -encryption_key {'12' * 16} -encryption_kid {'34' * 16} -movflags faststart"
+FAIRPLAY = '#EXT-X-KEY:METHOD=SAMPLE-AES,URI="skd://key",KEYFORMAT="com.apple.streamingkeydelivery"'
+HEALTHY = ["sending", "ok", "ok"]
+LARGER = VIDEO.replace("160x90", "640x360")  # in a few blocks of HEVC, noise often decodes without an error
+LONG_WAIT_S = 2 * DEADLINE_S
+
+
+def codes(report):
+    """The state, the fault and the warning."""
+    return [report[0], report[1], report[3]]
+
+
+def wait_codes(relay, wanted, words=""):
+    wait_for(f"{wanted}: {words}", lambda: any(codes(last) == wanted and words in " ".join(last) for last in relay.reports[-1:]), LONG_WAIT_S, relay.explain)
+
+
+def expect_always_healthy(relay):
+    case.equal([report for report in relay.reports if report[0] == "sending" and codes(report) != HEALTHY], [], f"{relay.url}: problems")
+
+
+def read(clip):
+    return transport.schedule(clip.read_bytes(), RATE)
+
+
+def save(path, stream):
+    """Writes a transport stream, and a playlist of it."""
+    path.write_bytes(b"".join(packet for _, packet in stream))
+    path.with_suffix(".m3u8").write_text(playlist([path.name]))
+    return path
+
+
+def damaged(clip, name, is_hit):
+    """Replaces the second half of the frames whose number passes `is_hit` with noise."""
+    noise, stream = random.Random(1), []
+    for number, (_, frame) in enumerate(itertools.groupby((item for item in read(clip) if transport.pid(item[1]) == VIDEO_PID), key=lambda item: item[0])):
+        packets = list(frame)
+        for i, (at, packet) in enumerate(packets):
+            head = 5 + packet[4] if packet[3] & 0x20 else 4
+            is_noise = is_hit(number) and i >= max(len(packets) // 2, 1)
+            stream.append((at, packet[:head] + noise.randbytes(188 - head) if is_noise else packet))
+    return save(clip.with_name(name), [item for item in read(clip) if transport.pid(item[1]) != VIDEO_PID][:3] + stream)
+
+
+def encrypted_webm(path):
+    """A track's name makes room for ContentEncodings, which say AES and give a key ID."""
+    encodings = bytes.fromhex("6d80 95 6240 92 5033 81 01 5035 8b 47e1 81 05 47e2 84 01020304")
+    title = b"x" * (len(encodings) - 3)
+    data = ffmpeg(f"{VIDEO} -t 1 -c:v libvpx -deadline realtime -metadata:s:v title={title.decode()}", path).read_bytes()
+    path.write_bytes(data.replace(b"\x53\x6e\x95" + title, encodings))
+    case.true(path.read_bytes() != data, "the name was replaced")
+    return path
+
+
+def trickle(request, data, seconds):
+    began = time.monotonic()
+    request.send_response(200)
+    request.send_header("Content-Length", len(data))
+    request.end_headers()
+    for at in range(0, len(data), 1000):
+        time.sleep(max(0, began + seconds * at / len(data) - time.monotonic()))
+        request.wfile.write(data[at:at + 1000])
+
+
+# ---- audio
+
+def test_audio_that_needs_probing_plays(lab):
+    host, web = start(lab)
+    one_frame_each = "-pes_payload_size 0"
+    inputs = {"eac3": ("eac3", 0x87, "eac3"), "private": ("ac3", 0x06, "ac3"), "latm": (f"aac -mpegts_flags latm {one_frame_each}", 0x11, "aac"),
+              "mp2": (f"mp2 {one_frame_each}", 0x06, "mp2"), "dts": ("dca -strict -2 -b:a 320k", 0x82, "aac"), "late": (f"eac3 {one_frame_each}", 0x87, "eac3")}
+    for name, (codec, kind, sent) in inputs.items():
+        stream = transport.relabelled(read(ffmpeg(f"{VIDEO} {AUDIO} -t 6 {H264} -c:a {codec}", lab.dir / f"{name}.ts")), {VIDEO_PID: 0x1b, AUDIO_PID: kind})
+        save(lab.dir / f"{name}.ts", transport.without(stream, AUDIO_PID, 0, 2) if name == "late" else stream)
+        relays = [Relay(host, f"{web.url}/{name}.{suffix}") for suffix in ("m3u8", "ts")]
+        for relay in relays:
+            case.equal(relay.tracks(3 * RATE if name == "late" else 1), ["h264 160", f"{sent} 48000"], f"{relay.url}: tracks")
+            relay.expect_audio()
+            expect_always_healthy(relay)
+        for relay in relays:
+            relay.process.kill()
+
+
+def test_audio_that_needs_probing_plays_over_srt(lab):
+    host, _ = start(lab)
+    clip = ffmpeg(f"{VIDEO} {AUDIO} -t 3 {H264} -c:a dca -strict -2 -b:a 320k", lab.dir / "dts.ts")
+    relay = Relay(host, "srt://127.0.0.1:9000")
+    host.spawn("sender", ["ffmpeg", "-v", "error", "-re", "-stream_loop", "-1", "-i", clip, "-c", "copy", "-f", "mpegts", "srt://127.0.0.1:9000?mode=listener"])
+    case.equal(relay.tracks(RATE), ["h264 160", "aac 48000"], "tracks")
+
+
+def test_audio_that_cannot_be_played_is_reported(lab):
+    host, web = start(lab)
+    stream = read(ffmpeg(f"{VIDEO} {AUDIO} -t 4 {H264} {AAC} -pes_payload_size 0", lab.dir / "clip.ts"))
+    noise = transport.edited(stream, AUDIO_PID, transport.garble)
+    save(lab.dir / "scrambled.ts", transport.edited(noise, AUDIO_PID, transport.scramble))
+    save(lab.dir / "mpegh.ts", transport.relabelled(noise, {VIDEO_PID: 0x1b, AUDIO_PID: 0x2d}))
+    save(lab.dir / "absent.ts", transport.without(stream, AUDIO_PID))
+    absent = Relay(host, f"{web.url}/absent.m3u8")
+    relays = {Relay(host, f"{web.url}/{name}.{suffix}"): words for name, words in {"scrambled": "scrambled", "mpegh": "cannot decode"}.items() for suffix in ("m3u8", "ts")}
+    for relay, words in relays.items():
+        wait_codes(relay, ["sending", "ok", "audio-input-failed"], words)
+    absent.wait_frames(2 * RATE)
+    expect_always_healthy(absent)
+
+
+# ---- encryption
+
+def test_encrypted_files_are_named_and_skipped(lab):
+    need_encoder()
+    folder = lab.dir / "folder"
+    folder.mkdir()
+    for path in (ffmpeg(f"{VIDEO} {AUDIO} -t 2 {H264} {AAC} {CENC}", folder / "film.mp4"), encrypted_webm(folder / "film.webm")):
+        with FileSource(path) as source:
+            source.wait_status("waiting encrypted", path.name, "DRM")
+            case.equal(source.times, [], "frames")
+    ffmpeg(f"{VIDEO} -t 2 {H264}", folder / "open.mp4")
+    with FileSource(folder) as source:
+        source.wait_status("sending ok", "file-skipped", "film.mp4: the file is encrypted", "film.webm")
+
+
+def test_encrypted_streams_are_named(lab):
+    host, web = start(lab)
+    clip = ffmpeg(f"{VIDEO} {AUDIO} -t 2 {H264} {AAC}", lab.dir / "clip.ts")
+    ffmpeg(f"{VIDEO} -t 2 {H264} {CENC}", lab.dir / "film.mp4")
+    encrypted_webm(lab.dir / "film.webm")
+    (lab.dir / "key").write_bytes(bytes(range(16)))
+    keys = {"fairplay": FAIRPLAY, "widevine": '#EXT-X-KEY:METHOD=SAMPLE-AES-CTR,URI="key",KEYFORMAT="urn:uuid:edef8ba9-79d6-4ace-a3c8-27dcd51d21ed"',
+            "vendor": '#EXT-X-KEY:METHOD=AES-128,URI="key",KEYFORMAT="com.example.drm"', "wrong": '#EXT-X-KEY:METHOD=SAMPLE-AES,URI="key"'}
+    for name, key in keys.items():
+        (lab.dir / f"{name}.m3u8").write_text(playlist([key, "clip.ts"]))
+    (lab.dir / "master.m3u8").write_text("#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=100000\nfairplay.m3u8\n")
+    (lab.dir / "long.m3u8").write_text(playlist([FAIRPLAY] + ["clip.ts"] * 5000))
+    (lab.dir / "none.m3u8").write_text(playlist(["#EXT-X-KEY:METHOD=NONE", "clip.ts"]))
+    save(lab.dir / "scrambled.ts", transport.edited(transport.edited(read(clip), VIDEO_PID, transport.garble), VIDEO_PID, transport.scramble))
+    for name, size in [("film.mp4", "auto"), ("film.mp4", "128x72"), ("film.webm", "auto"), *((f"{name}.m3u8", "auto") for name in [*keys, "master", "long", "scrambled"])]:
+        relay = Relay(host, f"{web.url}/{name}", size=size)
+        relay.wait_fault("scrambled" if name == "scrambled.m3u8" else "encrypted")
+        relay.process.kill()
+        case.equal(relay.video, [], f"{name}: frames")
+    Relay(host, f"{web.url}/none.m3u8").expect_copy_of(clip)
+
+
+# ---- damage
+
+def test_a_garbled_file_is_reported_until_it_is_replaced(lab):
+    need_encoder()
+    clip = ffmpeg(f"{VIDEO} -t 3 {H264}", lab.dir / "clip.ts")
+    mpeg2 = ffmpeg(f"{VIDEO} -t 3 -c:v mpeg2video -q 2", lab.dir / "mpeg2.ts")
+    hevc = ffmpeg(f"{LARGER} -t 1 {HEVC}", lab.dir / "hevc.ts")
+    one = damaged(clip, "one.ts", lambda number: number == RATE)
+    middle = save(lab.dir / "middle.ts", transport.joined_at(read(clip), 0.3))
+    with FileSource(one) as flawed, FileSource(middle) as cut, FileSource(damaged(clip, "all.ts", lambda number: number % RATE)) as source:
+        source.wait_status("sending picture-damaged", "all.ts")
+        clip.rename(lab.dir / "all.ts")
+        for other in (mpeg2, hevc):
+            with FileSource(damaged(other, "other.ts", lambda _: True)) as garbled:
+                garbled.wait_status("sending picture-damaged")
+        source.wait_healthy()
+        for harmless in (flawed, cut):
+            harmless.recording(9)
+            case.true(all(status[1] != "picture-damaged" for status in harmless.statuses), f"no false alarm: {harmless.statuses}")
+
+
+def test_a_garbled_stream_is_reported(lab):
+    host, web = start(lab)
+    clip = ffmpeg(f"{VIDEO} -t 4 {H264}", lab.dir / "clip.ts")
+    damaged(clip, "keyframes.ts", lambda number: number % RATE == 0)
+    damaged(clip, "others.ts", lambda number: number % RATE)
+    damaged(clip, "one.ts", lambda number: number == 0)
+    damaged(ffmpeg(f"{LARGER} -t 1 {HEVC}", lab.dir / "hevc.ts"), "hevc.ts", lambda _: True)
+    harmless = [Relay(host, f"{web.url}/one.ts", size=size) for size in ("auto", "128x72")]
+    for relay in [Relay(host, f"{web.url}/{name}.ts", size=size) for name, size in (("keyframes", "auto"), ("keyframes", "128x72"), ("others", "128x72"), ("hevc", "auto"))]:
+        wait_codes(relay, ["sending", "picture-damaged", "ok"])
+        relay.process.kill()
+    for relay in harmless:
+        relay.wait_frames(7 * RATE)
+        expect_always_healthy(relay)
+
+
+# ---- slow links
+
+def test_slow_input_is_reported_until_it_recovers(lab):
+    def segment(request):
+        trickle(request, (lab.dir / request.path[1:]).read_bytes(), slowdown[0])
+
+    def live(request):
+        def packets():
+            for _, frame in itertools.groupby(read(clip), key=lambda item: item[0]):
+                time.sleep(slowdown[0] / RATE)
+                yield b"".join(packet for _, packet in frame)
+        request.stream(packets())
+
+    slowdown = [1.6]
+    host, web = start(lab, {"/live": live,
+                            **{f"/list{i}.ts": segment for i in range(120)}})
+    clip = ffmpeg(f"-stream_loop 59 -i {ffmpeg(f'{VIDEO} -t 2 {H264}', lab.dir / 'short.mp4')} -c copy", lab.dir / "clip.ts")
+    ffmpeg(f"-i {clip} -c copy {HLS}", lab.dir / "list.m3u8")
+    relays = [Relay(host, f"{web.url}/{name}") for name in ("live", "list.m3u8")]
+    for relay in relays:
+        wait_codes(relay, ["sending", "ok", "input-too-slow"], "too slowly")
+    slowdown[0] = 0.7
+    for relay in relays:
+        wait_codes(relay, HEALTHY)
+
+
+def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
+    def segment(request):
+        trickle(request, (lab.dir / request.path.split("/")[-1]).read_bytes(), slowdown[0])
+
+    def window(name):
+        def serve(request):
+            first = int((time.monotonic() - began) / 2)
+            lines = playlist([f"{name}{i}.ts" for i in range(first, first + 6)], first, is_live=True)
+            request.stream([lines.replace("INF:1", "INF:2").replace("DURATION:1", "DURATION:2").encode()])
+        return serve
+
+    def widths(relay):
+        return relay.tracks(len(relay.video))
+
+    slowdown = [3]
+    host, web = start(lab, {"/live-low.m3u8": window("low"), "/live-high.m3u8": window("high"), **{f"/high{i}.ts": segment for i in range(100)}})
+    for name, size in {"low": "64x36", "high": "160x90"}.items():
+        short = ffmpeg(f"{VIDEO} -t 2 {H264} -s {size}", lab.dir / f"{name}.mp4")
+        ffmpeg(f"-stream_loop 99 -i {short} -c copy {HLS} -hls_time 2", lab.dir / f"{name}.m3u8")
+    for name, prefix in {"live": "live-", "demand": ""}.items():
+        (lab.dir / f"{name}.m3u8").write_text("#EXTM3U\n" + "".join(
+            f"#EXT-X-STREAM-INF:BANDWIDTH={rate}\n{prefix}{variant}.m3u8\n" for variant, rate in {"low": 150000, "high": 400000}.items()))
+    began = time.monotonic()
+    relays = [Relay(host, f"{web.url}/{name}.m3u8") for name in ("live", "demand")]
+    for relay in relays:
+        wait_codes(relay, ["sending", "ok", "reduced-quality"], "lower variant")
+    slowdown[0] = 0
+    for width, wanted in ((64, "reduced-quality"), (160, "ok")):
+        for relay in relays:
+            wait_codes(relay, ["sending", "ok", wanted])
+            wait_for(f"a width of {width}", lambda relay=relay, width=width: widths(relay) == [f"h264 {width}"], LONG_WAIT_S, relay.explain)
+    for relay in relays:
+        relay.expect_continuous()
+        case.within(max(steps([frame.at for frame in relay.video[-20 * RATE:]])), 0.5, f"{relay.url}: longest pause around the return")
+        case.equal([warning for warning, _ in itertools.groupby(report[3] for report in relay.reports) if warning == "reduced-quality"], ["reduced-quality"], "changes")
+    case.true(web.paths.count("/low1.ts") <= 2, f"the on-demand stream does not start again: {web.paths}")
