@@ -6,8 +6,8 @@ import case
 from defaults import DRIVER
 from encoding import need_encoder
 from fallback import Venue
-from lab import wait_for
-from screen import BLUE, PORT, RED, Screen, Source, make_picture
+from lab import DEADLINE_S, wait_for
+from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
 from servers import SrtSender
 from settings import ID, LETTERS, send
 
@@ -68,10 +68,12 @@ def test_a_fallback_waits_for_a_rare_keyframe_and_comes_without_a_message(lab):
 
 def test_video_without_keyframes_ends_in_the_fallback(lab):
     send(lab, BLUE, "blue")
-    camera = Source(lab, RED, make_picture(lab.dir / "red.ts", "red"))
-    camera.process.kill()
-    camera.argv[-3:-3] = ["-bsf:v", "noise=drop=key"]
-    camera.start()
+    # The only keyframe has passed before the screen joins, and the next one is due in four minutes.
+    camera = Source(lab, RED, make_picture(lab.dir / "red.ts", "red", "-an", "-r", "10", "-g", "2400", seconds=240))
+    with join(lab.host("tap"), RED) as tap:
+        tap.settimeout(DEADLINE_S)
+        for _ in range(10):
+            tap.recv(2048)
     case.encoder(lab, "red", camera.host, media={"group": RED, "port": PORT})
     venue = Venue(lab)
     paired = time.monotonic()
