@@ -70,8 +70,8 @@ SETUP_LIBS = -lcsv
 
 ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
-PLAYER_SOURCES := $(addprefix src/screen/,check.c loader.c output.c picture.c reader.c view.c window.c)
-$(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = mpv xcb-dpms
+PLAYER_SOURCES := $(addprefix src/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
+$(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
 sources = $(filter-out $(PLAYER_SOURCES),$(sort $(shell find src/$(1) -name '*.c')))
 objects = $(patsubst src/%.c,$(BUILD)/%.o,$(call sources,$(1)))
 ARCHIVES := $(foreach folder,$(ARCHIVED),$(BUILD)/lib$(folder).a)
@@ -198,7 +198,7 @@ ifeq ($(STAY),1)
 else
 	$(Q)tools/deps demo
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)! pkg-config --exists mpv xcb-dpms alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
+	$(Q)! pkg-config --exists mpv xcb-dpms xcb-randr alsa xcb-xfixes xcb-shm libavdevice libavfilter || ! test -e /usr/include/libyuv.h || $(MAKE) -s $(SUBMAKE_FLAGS) $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) tools/demo
 endif
 
@@ -313,7 +313,7 @@ $(BUILD)/yoke-snoop: $(BUILD)/programs/snoop.o $(BUILD)/programs/commit.o $(BUIL
 # it uses; what it shows is yk_module alone.
 define module
 $(BUILD)/yoke-$(1).so: $(call objects,$(2)) $(BUILD)/libdrivers.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$^ $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
+	$(Q)$(CC) $(ALL_CFLAGS) $(MODULE_LDFLAGS) -Wl,-Map,$$@.map -o $$@ $$(filter %.o,$$^) $$(filter %.a,$$^) $$(PKG_LIBS) $$(shell pkg-config --libs $(3))
 endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
@@ -323,7 +323,7 @@ $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libc
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
 $(eval $(call module,webhook,webhook,libcurl))
-$(eval $(call module,player,screen,mpv libseccomp xcb xcb-dpms))
+$(eval $(call module,player,screen,alsa mpv libseccomp xcb xcb-dpms xcb-randr))
 $(BUILD)/yoke-player.so: $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o)
 
 $(BUILD)/tests/modules/%.so: tests/modules/%.c VERSION

@@ -11,6 +11,8 @@ TMPFILES_CONF = $(if $(filter $(addsuffix /tmpfiles.d,/etc /lib /usr/lib /usr/lo
 ZSHDIR ?= $(PREFIX)/share/zsh/site-functions
 DOCDIR ?= $(PREFIX)/share/doc/yoke
 MANDIR ?= $(PREFIX)/share/man
+# Xorg reads it only with PREFIX=/usr.
+XORGDIR ?= $(PREFIX)/share/X11/xorg.conf.d
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
@@ -37,6 +39,7 @@ install-screen: programs $(BUILD)/yoke-player.so
 	$(Q)sed 's,/usr/bin/yoke,$(BINDIR)/yoke,' systemd/yoke-screen@.service >'$(DESTDIR)$(UNITDIR)/yoke-screen@.service'
 	$(Q)chmod 644 '$(DESTDIR)$(UNITDIR)/yoke-screen@.service'
 	$(Q)install -m 644 systemd/yoke-x.service '$(DESTDIR)$(UNITDIR)'
+	$(Q)install -D -m 644 systemd/xorg-vc4.conf '$(DESTDIR)$(XORGDIR)/20-yoke-vc4.conf'
 	$(Q)install -D -m 644 systemd/sysusers-screen.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-screen.conf'
 	$(Q)install -D -m 644 $(SCREEN_MANUAL) '$(DESTDIR)$(MANDIR)/man8/yoke-screen.8'
 

@@ -9,6 +9,7 @@ static const char *const names[YK_PLAYBACK_STATE_END] = {
     [YK_PLAYBACK_OFF] = "off",       [YK_PLAYBACK_NO_DEVICE] = "no-device",
     [YK_PLAYBACK_DENIED] = "denied", [YK_PLAYBACK_BUSY] = "busy",
     [YK_PLAYBACK_FAILED] = "failed", [YK_PLAYBACK_BAD_TRACK] = "bad-track",
+    [YK_PLAYBACK_HUNG] = "hung",
 };
 
 static const enum yk_fault codes[YK_PLAYBACK_FEATURE_END][YK_PLAYBACK_STATE_END] = {
@@ -20,6 +21,7 @@ static const enum yk_fault codes[YK_PLAYBACK_FEATURE_END][YK_PLAYBACK_STATE_END]
     [YK_PLAYBACK_DECODING][YK_PLAYBACK_NO_DEVICE] = YK_FAULT_HWDEC_NO_DEVICE,
     [YK_PLAYBACK_DECODING][YK_PLAYBACK_DENIED] = YK_FAULT_HWDEC_DENIED,
     [YK_PLAYBACK_DECODING][YK_PLAYBACK_FAILED] = YK_FAULT_HWDEC_FAILED,
+    [YK_PLAYBACK_DECODING][YK_PLAYBACK_HUNG] = YK_FAULT_HWDEC_HUNG,
 };
 
 const char *yk_playback_name(enum yk_playback_state state)

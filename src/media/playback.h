@@ -12,12 +12,13 @@ enum yk_playback_feature { YK_PLAYBACK_SOUND, YK_PLAYBACK_DECODING, YK_PLAYBACK_
 enum yk_playback_state {
     YK_PLAYBACK_UNKNOWN, /* nothing has played yet, or the player does not report it */
     YK_PLAYBACK_ON,
-    YK_PLAYBACK_OFF, /* disabled by an option, or the stream has no sound */
+    YK_PLAYBACK_OFF, /* disabled by an option, or not needed, or impossible on this host */
     YK_PLAYBACK_NO_DEVICE,
     YK_PLAYBACK_DENIED,
     YK_PLAYBACK_BUSY,
     YK_PLAYBACK_FAILED,
     YK_PLAYBACK_BAD_TRACK, /* the stream has audio that cannot be played */
+    YK_PLAYBACK_HUNG,      /* the hardware decoder stopped, and is no longer used */
     YK_PLAYBACK_STATE_END
 };
 

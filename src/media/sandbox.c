@@ -59,9 +59,9 @@ static const struct file_rule player_files[] = {
     {"/etc/{drirc,egl,glvnd,vulkan,libva.conf,vdpau_wrapper.cfg}", READ},
     {"/proc/cpuinfo", READ},
     /* NVIDIA's driver */
-    {"/dev/nvidia{[0-9]*,ctl,-modeset,-uvm}", WRITE},
+    {"/dev/nvidia{[0-9]*,ctl,-modeset,-uvm,-uvm-tools}", WRITE},
     {"/etc/nvidia", READ},
-    {"/proc/{driver/nvidia,devices,modules}", READ},
+    {"/proc/{driver/nvidia,driver/nvidia-uvm,devices,modules,sys/vm/mmap_min_addr}", READ},
     {"/sys/module/nvidia*", READ},
     /* V4L2. FFmpeg finds stateful decoders by listing /dev, and stateless ones with libudev. On a
      * Raspberry Pi it allocates their buffers from a DMA heap. */
@@ -111,6 +111,17 @@ static void allow_files(int ruleset, const struct file_rule *rules)
     }
 }
 
+/* From version 570, NVIDIA's driver fails unless it can name its threads in /proc/self/task/TID/comm.
+ * The descriptor stays open: a rule belongs to an inode, and procfs replaces those that are unused. */
+static void allow_thread_names(int ruleset)
+{
+    static const char threads[] = "/proc/self/task";
+
+    if (access("/dev/nvidiactl", F_OK) == 0 && open(threads, O_PATH | O_CLOEXEC) >= 0) {
+        allow_file(ruleset, threads, WRITE);
+    }
+}
+
 static void allow_role_files(int ruleset, enum yk_sandbox_role role)
 {
     allow_files(ruleset, common_files);
@@ -119,6 +130,7 @@ static void allow_role_files(int ruleset, enum yk_sandbox_role role)
     }
     if (role == YK_SANDBOX_PLAYER) {
         allow_files(ruleset, player_files);
+        allow_thread_names(ruleset);
     }
     if (role == YK_SANDBOX_NETWORK) {
         allow_files(ruleset, network_files);

@@ -1,4 +1,4 @@
-/* screen_settings.h - the members of "driver" that say what a screen shows without a picture. */
+/* screen_settings.h - the members of "driver" that only apply to yoke's player. */
 #pragma once
 
 #include <jansson.h>
@@ -8,8 +8,9 @@
 
 struct yk_screen_settings {
     bool has_words;
-    const char *logo;     /* points into the JSON object; NULL: none */
-    unsigned blank_after; /* minutes; 0: never */
+    const char *logo;         /* points into the JSON object; NULL: none */
+    unsigned blank_after;     /* minutes; 0: never */
+    const char *audio_output; /* media/audio_output.h; points into the JSON object; NULL: unset */
 };
 
 /* Uses the default for a value of the wrong type or range: the agent reports those, and the screen

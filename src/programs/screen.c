@@ -14,6 +14,7 @@
 #include "base/module.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "media/audio_output.h"
 #include "media/screen_settings.h"
 #include "screen/parent.h"
 #include "screen/player.h"
@@ -43,8 +44,9 @@ static int run_parent(const struct yk_id *node)
 
 struct config {
     struct yk_id node;
-    char logo[PATH_MAX];  /* "": none */
-    unsigned blank_after; /* minutes; 0: never */
+    char logo[PATH_MAX];                    /* "": none */
+    unsigned blank_after;                   /* minutes; 0: never */
+    char audio_output[YK_AUDIO_OUTPUT_MAX]; /* "": unset */
 };
 
 static void read_config_of_screen(struct config *config, const json_t *driver)
@@ -53,6 +55,8 @@ static void read_config_of_screen(struct config *config, const json_t *driver)
 
     snprintf(config->logo, sizeof config->logo, "%s", settings.logo != NULL ? settings.logo : "");
     config->blank_after = settings.blank_after;
+    snprintf(config->audio_output, sizeof config->audio_output, "%s",
+             settings.audio_output != NULL ? settings.audio_output : "");
 }
 
 static bool read_config(struct config *config, const char *path, struct yk_refusal *why)
@@ -92,6 +96,9 @@ static int run_player(const struct yk_options *options, const struct config *con
                                           : NULL,
         .blank_after = options->blank_after != 0 ? options->blank_after
                                                  : (yk_time)config->blank_after * 60 * YK_SECOND,
+        .audio_output = options->audio != NULL            ? options->audio
+                        : config->audio_output[0] != '\0' ? config->audio_output
+                                                          : NULL,
         .mpv = options->mpv,
         .mpv_count = options->mpv_count,
     };
@@ -118,12 +125,20 @@ static int run(const struct yk_options *options)
     struct yk_refusal why = {.text = ""};
     static struct config config;
 
+    if (options->audio != NULL &&
+        !yk_audio_output_check(options->audio, "--audio", YK_EXIT_USAGE, &why)) {
+        yk_print_error("%s", why.text);
+        return (int)why.exit;
+    }
     if (options->check && geteuid() == 0) {
         yk_refuse(
             &why, YK_EXIT_UNSAFE,
             "--check: must run as the player's user, not as root; run: runuser -u yoke-screen -- "
             "env DISPLAY=:0 yoke screen --check");
     } else if (options->check) {
+        if (options->config != NULL && !read_config(&config, options->config, &why)) {
+            yk_print_error("warning: %s", why.text);
+        }
         return run_player(options, &config);
     } else if (options->config == NULL) {
         yk_refuse(&why, YK_EXIT_USAGE,

@@ -26,23 +26,26 @@ static const mpv_event *next_event(struct yk_picture *picture, double timeout_s)
     return event;
 }
 
-/* Plays it until its first picture or sound, or until it has failed. */
-static void play(struct yk_picture *picture, const char *url)
+/* Plays it until its first picture or sound, or until it has failed. False after a timeout. */
+static bool play(struct yk_picture *picture, const char *url)
 {
     const char *command[] = {"loadfile", url, NULL};
     const mpv_event *event;
     bool has_begun = false; /* before that, the one played before ends */
 
-    mpv_command(picture->mpv, command);
+    mpv_command_async(picture->mpv, 0, command);
     do {
         event = next_event(picture, TIMEOUT_S);
+        if (event->event_id == MPV_EVENT_NONE) {
+            return false;
+        }
         has_begun |= event->event_id == MPV_EVENT_START_FILE;
-    } while (event->event_id != MPV_EVENT_NONE &&
-             (!has_begun || (event->event_id != MPV_EVENT_PLAYBACK_RESTART &&
-                             event->event_id != MPV_EVENT_END_FILE)));
+    } while (!has_begun || (event->event_id != MPV_EVENT_PLAYBACK_RESTART &&
+                            event->event_id != MPV_EVENT_END_FILE));
     while (event->event_id != MPV_EVENT_NONE) { /* mpv delivers log messages after other events */
         event = next_event(picture, 0);
     }
+    return true;
 }
 
 /* Copies a property; "" when it has no value now. */
@@ -58,13 +61,9 @@ static const char *read_property(mpv_handle *mpv, const char *name, char out[64]
 /* Tries the same devices as a stream would. */
 static void play_silence(struct yk_picture *picture)
 {
-    const char *device;
-
     play(picture, SILENCE);
-    device = yk_fallback_sound_device(&picture->fallback, picture->sound_failure);
-    if (device != NULL) {
-        picture->sound_error[0] = '\0';
-        mpv_set_property_string(picture->mpv, "audio-device", device);
+    if (picture->sound.needs_retry && picture->sound.failure == YK_PLAYBACK_UNKNOWN) {
+        yk_sound_start(&picture->sound); /* with the fallback */
         play(picture, SILENCE);
     }
 }
@@ -83,32 +82,78 @@ static void print_sound(struct yk_picture *picture)
         printf("sound: %s, device \"%s\"\n", driver, device);
         return;
     }
-    if (!yk_playback_describe(problem, YK_PLAYBACK_SOUND, picture->sound_failure)) {
+    if (!yk_playback_describe(problem, YK_PLAYBACK_SOUND, picture->sound.failure)) {
         yk_playback_describe(problem, YK_PLAYBACK_SOUND, YK_PLAYBACK_FAILED);
     }
     printf("sound: none: \"%s\" cannot be opened; %s", device, problem);
-    if (picture->sound_error[0] != '\0') {
-        printf(" [mpv: %s]", picture->sound_error);
+    if (picture->sound.error[0] != '\0') {
+        printf(" [mpv: %s]", picture->sound.error);
     }
     printf("\n");
 }
 
-static void print_decoder(struct yk_picture *picture)
+/* Names a TV that this screen does not use for audio. */
+static void print_tv(const struct yk_picture *picture)
 {
-    char hardware[64], width[64], problem[YK_PLAYBACK_TEXT_MAX];
+    struct yk_hdmi hdmi;
+    const struct yk_hdmi_tv *tv;
 
-    mpv_set_property_string(picture->mpv, "demuxer-lavf-format", "h264");
-    play(picture, SAMPLE);
-    read_property(picture->mpv, "hwdec-current", hardware);
-    if (read_property(picture->mpv, "video-params/w", width)[0] == '\0') {
-        printf("decoder: none for H.264; install a build of FFmpeg's libavcodec that has one\n");
-    } else if (hardware[0] != '\0' && strcmp(hardware, "no") != 0) {
-        printf("decoder: %s\n", hardware);
-    } else if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, picture->software_cause)) {
+    yk_hdmi_survey(&hdmi, "");
+    tv = yk_hdmi_choose(&hdmi, picture->sound.displays).tv;
+    if (tv != NULL && !picture->sound.follows_tv) {
+        printf("tv: audio device \"%s\"; a screen with \"audio_output\": \"hdmi\" uses it; check "
+               "that with --audio hdmi\n",
+               tv->device);
+    } else if (tv == NULL && picture->sound.follows_tv) {
+        printf("tv: none with audio; the default device is used until one is connected\n");
+    }
+}
+
+static bool has_picture(mpv_handle *mpv)
+{
+    char width[64];
+
+    return read_property(mpv, "video-params/w", width)[0] != '\0';
+}
+
+static void print_software(const struct yk_picture *picture, enum yk_playback_state cause)
+{
+    char problem[YK_PLAYBACK_TEXT_MAX];
+
+    if (yk_playback_describe(problem, YK_PLAYBACK_DECODING, cause)) {
         printf("decoder: software; %s\n", problem);
+    } else if (picture->decoders.has_device) {
+        printf("decoder: software; this host has no hardware decoder for H.264\n");
     } else {
         printf("decoder: software; hardware decoding is disabled with --mpv hwdec=no\n");
     }
+}
+
+/* Returns false when mpv hangs. */
+static bool print_decoder(struct yk_picture *picture)
+{
+    enum yk_playback_state cause = picture->decoders.software_cause;
+    char hardware[64];
+
+    mpv_set_property_string(picture->mpv, "demuxer-lavf-format", "h264");
+    if (!play(picture, SAMPLE) && picture->decoders.has_device) {
+        print_software(picture, YK_PLAYBACK_HUNG);
+        return false;
+    }
+    if (!has_picture(picture->mpv) && picture->decoders.has_device) {
+        cause = YK_PLAYBACK_HUNG;
+        mpv_set_property_string(picture->mpv, "hwdec", "no");
+        play(picture, SAMPLE);
+    }
+    read_property(picture->mpv, "hwdec-current", hardware);
+    if (!has_picture(picture->mpv)) {
+        printf("decoder: none for H.264; install a build of FFmpeg's libavcodec that has one\n");
+    } else if (hardware[0] != '\0' && strcmp(hardware, "no") != 0) {
+        printf("decoder: %s\n", hardware);
+    } else {
+        print_software(picture, cause);
+    }
+    return true;
 }
 
 /* Its size is known when there was a picture. */
@@ -123,9 +168,27 @@ static void print_output(mpv_handle *mpv)
            has_server ? "X server " : "DRM/KMS", has_server ? display : "");
 }
 
-void yk_screen_check(struct yk_picture *picture)
+/* A desktop's settings belong to its user, so the player can neither read nor change them. */
+static void print_desktop(enum yk_desktop desktop)
+{
+    if (desktop == YK_DESKTOP_GNOME) {
+        printf("desktop: GNOME blanks the screen and suspends the host, also during video; unless "
+               "you have done so, run as the desktop's user:\n"
+               "  gsettings set org.gnome.desktop.session idle-delay 0\n"
+               "  gsettings set org.gnome.settings-daemon.plugins.power sleep-inactive-ac-type "
+               "nothing\n");
+    } else if (desktop == YK_DESKTOP_OTHER) {
+        printf("desktop: it may blank the screen or suspend the host, also during video; disable "
+               "blanking, the screen lock and automatic suspend in its settings\n");
+    }
+}
+
+void yk_screen_check(struct yk_picture *picture, enum yk_desktop desktop)
 {
     print_sound(picture);
-    print_decoder(picture);
-    print_output(picture->mpv);
+    print_tv(picture);
+    if (print_decoder(picture)) {
+        print_output(picture->mpv);
+    }
+    print_desktop(desktop);
 }

@@ -29,10 +29,11 @@ static unsigned useful_threads(void)
 
 struct yk_fallback yk_fallback_plan(const char *const *options, size_t count)
 {
+    bool has_device = is_given(options, count, "audio-device=") || is_given(options, count, "ao=");
+
     return (struct yk_fallback){
-        .may_change_device = !is_given(options, count, "audio-device=") &&
-                             !is_given(options, count, "ao=") &&
-                             access("/etc/asound.conf", F_OK) != 0,
+        .has_device_option = has_device,
+        .may_change_device = !has_device && access("/etc/asound.conf", F_OK) != 0,
         .must_detect_interlacing = !is_given(options, count, "deinterlace="),
         .threads = is_given(options, count, "vd-lavc-threads=") ? 0 : useful_threads(),
     };

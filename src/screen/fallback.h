@@ -6,6 +6,7 @@
 #include "media/playback.h"
 
 struct yk_fallback {
+    bool has_device_option; /* it overrides the node's audio output too */
     bool may_change_device;
     bool must_detect_interlacing; /* mpv has no deinterlace=auto before 0.38 */
     unsigned threads;             /* to decode with when one is too slow; 0: keep the number */

@@ -53,6 +53,13 @@ void yk_feed_tick(struct yk_feed *feed, yk_time now)
     wake_and_unlock(feed);
 }
 
+void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames)
+{
+    pthread_mutex_lock(&feed->lock);
+    feed->receiver.timing.held_frames = frames;
+    pthread_mutex_unlock(&feed->lock);
+}
+
 void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery)
 {
     pthread_mutex_lock(&feed->lock);

@@ -24,6 +24,8 @@ void yk_feed_cut(struct yk_feed *feed);
 void yk_feed_receive(struct yk_feed *feed, int socket);
 /* Call this several times a second. Another stream may begin. */
 void yk_feed_tick(struct yk_feed *feed, yk_time now);
+/* The number of frames that the decoder holds back. Repeat this: a new sender resets it. */
+void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames);
 void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery);
 struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,

@@ -9,6 +9,7 @@
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -19,6 +20,7 @@
 #include "base/clock.h"
 #include "base/escape.h"
 #include "media/protocol.h"
+#include "screen/decoder_guard.h"
 #include "screen/player.h"
 
 #define AGENT_USER "yoke"
@@ -27,6 +29,7 @@
 /* Until the first message; a driver may need seconds to find the screen. */
 #define STARTING_HEARTBEATS 60
 #define START_PERIOD_S 1 /* the shortest time between two starts */
+#define END_WAIT_MS 1000 /* for a player that was killed */
 #define BACKLOG 4
 #define LINES_A_MINUTE 20 /* in the log */
 
@@ -114,6 +117,9 @@ static void report_to_agent(struct parent *parent, struct yk_screen_facts *facts
     }
     log_playback(parent, YK_PLAYBACK_SOUND, facts->sound);
     log_playback(parent, YK_PLAYBACK_DECODING, facts->decoding);
+    if (yk_playback_parse(facts->decoding) == YK_PLAYBACK_HUNG) {
+        setenv(YK_DECODER_HUNG_VARIABLE, "1", 0);
+    }
     if (parent->agent >= 0) { /* an agent that does not read gets the next message */
         (void)yk_screen_send(parent->agent,
                              (struct yk_slice){message, yk_screen_facts_write(facts, message)}, -1);
@@ -184,6 +190,25 @@ static void start_player(struct parent *parent)
     repeat_message(parent);
 }
 
+/* A thread that hangs in a driver may never end. Returns false then; a later call collects it. */
+static bool kill_player(pid_t pid, int *status)
+{
+    kill(pid, SIGKILL); /* has no effect when it has ended already */
+    for (int ms = 0; ms < END_WAIT_MS;) {
+        pid_t ended = waitpid(-1, status, WNOHANG);
+
+        if (ended == pid || ended < 0) {
+            return true;
+        }
+        if (ended == 0) {
+            usleep(1000);
+            ms++;
+        }
+    }
+    *status = 0;
+    return false;
+}
+
 /* Waits for its end and reports to the agent that there is no picture. Returns the exit status; -1
  * after a signal. */
 static int end_player(struct parent *parent, bool hangs)
@@ -191,8 +216,7 @@ static int end_player(struct parent *parent, bool hangs)
     struct yk_screen_facts facts = {.generation = parent->generation};
     int status = 0;
 
-    kill(parent->pid, SIGKILL); /* has no effect when it has ended already */
-    waitpid(parent->pid, &status, 0);
+    hangs |= !kill_player(parent->pid, &status);
     close_if_open(&parent->player);
     if (hangs) {
         snprintf(facts.trouble, sizeof facts.trouble, "player: not responding; restarting");
@@ -443,8 +467,7 @@ int yk_parent_run(const struct yk_id *node, const char **arguments)
         status = turn(&parent);
     }
     if (parent.player >= 0) {
-        kill(parent.pid, SIGKILL);
-        waitpid(parent.pid, NULL, 0);
+        kill_player(parent.pid, &(int){0});
     }
     unlink(address.sun_path);
     return status;

@@ -9,59 +9,17 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "screen/hardware.h"
+#include "base/clock.h"
 #include "screen/loader.h"
+#include "screen/question.h"
 #include "screen/reader.h"
 #include "screen/window.h"
 
 #define SOFTWARE "software"
-#define DEVICES "/dev"
+#define COPY_FRAMES 2                  /* that mpv holds back with each copying decoder */
 #define ANSWER_TIMEOUT (5 * YK_SECOND) /* opening a sound card may take a second */
 #define DELAY_SEEN_MAX 3.0             /* seconds */
 #define DELAY_SMOOTHING 8              /* values */
-
-/* Properties that are read several times a second. The last answer shows that mpv's core works. */
-enum question {
-    ASK_CODEC,
-    ASK_WIDTH,
-    ASK_HEIGHT,
-    ASK_INTERLACED,
-    ASK_AUDIO_TRACK,
-    ASK_SAMPLE_RATE,
-    ASK_AUDIO_POSITION,
-    ASK_OUTPUT,
-    ASK_DECODER,
-    ASK_SOUND,
-    ASK_ASPECT,
-    ASK_DROPPED,
-    ASK_DECODED_RATE,
-    ASK_DISPLAY_RATE,
-    ASK_POSITION,
-    ASK_ARRIVED,
-    ASK_END
-};
-
-static const struct {
-    const char *name;
-    mpv_format format;
-} questions[ASK_END] = {
-    [ASK_CODEC] = {"video-format", MPV_FORMAT_STRING},
-    [ASK_WIDTH] = {"video-params/w", MPV_FORMAT_DOUBLE},
-    [ASK_HEIGHT] = {"video-params/h", MPV_FORMAT_DOUBLE},
-    [ASK_INTERLACED] = {"video-frame-info/interlaced", MPV_FORMAT_STRING},
-    [ASK_AUDIO_TRACK] = {"current-tracks/audio/id", MPV_FORMAT_STRING},
-    [ASK_SAMPLE_RATE] = {"audio-params/samplerate", MPV_FORMAT_DOUBLE},
-    [ASK_AUDIO_POSITION] = {"audio-pts", MPV_FORMAT_DOUBLE},
-    [ASK_OUTPUT] = {"current-vo", MPV_FORMAT_STRING},
-    [ASK_DECODER] = {"hwdec-current", MPV_FORMAT_STRING},
-    [ASK_SOUND] = {"current-ao", MPV_FORMAT_STRING},
-    [ASK_ASPECT] = {"osd-dimensions/aspect", MPV_FORMAT_DOUBLE},
-    [ASK_DROPPED] = {"frame-drop-count", MPV_FORMAT_DOUBLE},
-    [ASK_DECODED_RATE] = {"estimated-vf-fps", MPV_FORMAT_DOUBLE},
-    [ASK_DISPLAY_RATE] = {"display-fps", MPV_FORMAT_DOUBLE},
-    [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
-    [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
-};
 
 /* ---- the window */
 
@@ -72,15 +30,26 @@ static void wake_loop(void *picture)
     (void)!write(((struct yk_picture *)picture)->wake, &one, sizeof one);
 }
 
-bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
-                     const char *const *options, size_t count, struct yk_refusal *why)
+static void prepare_decoders(struct yk_picture *picture)
 {
-    struct yk_decoder_support decoders = yk_hardware_decoders(DEVICES);
+    if (yk_window_is_disabled(picture->mpv, "hwdec")) {
+        picture->decoders = (struct yk_decoder_support){.software_cause = YK_PLAYBACK_OFF};
+    } else if (getenv(YK_DECODER_HUNG_VARIABLE) != NULL) {
+        picture->guard.mode = YK_DECODER_AVOIDED;
+    } else {
+        yk_hardware_start_cuda();
+    }
+}
 
-    *picture = (struct yk_picture){.feed = feed, .logo = logo};
+bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
+                     const char *const *options, size_t count, const char *audio_output,
+                     struct yk_refusal *why)
+{
+    *picture =
+        (struct yk_picture){.feed = feed, .logo = logo, .decoders = yk_hardware_decoders("")};
     picture->fallback = yk_fallback_plan(options, count);
     picture->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    picture->mpv = yk_window_open(options, count, decoders.has_v4l2, why);
+    picture->mpv = yk_window_open(options, count, picture->decoders.has_v4l2, why);
     if (picture->mpv == NULL) {
         return false;
     }
@@ -88,16 +57,17 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
         !yk_view_init(&picture->view, picture->mpv)) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "player: out of memory");
     }
-    picture->software_cause =
-        yk_window_is_disabled(picture->mpv, "hwdec") ? YK_PLAYBACK_OFF : decoders.software_cause;
+    prepare_decoders(picture);
+    yk_sound_init(&picture->sound, picture->mpv, &picture->fallback, audio_output);
     picture->is_audio_disabled = yk_window_is_disabled(picture->mpv, "options/aid");
     picture->fallback.must_detect_interlacing &= yk_window_is_disabled(picture->mpv, "deinterlace");
     picture->preferences = yk_window_extract_preferences(picture->mpv);
     picture->is_muted = yk_window_is_enabled(picture->mpv, "mute");
     yk_overlay_init(&picture->overlay, picture->mpv);
     mpv_get_property(picture->mpv, "volume", MPV_FORMAT_DOUBLE, &picture->full_volume);
-    mpv_observe_property(picture->mpv, ASK_POSITION, "time-pos", MPV_FORMAT_DOUBLE);
-    mpv_observe_property(picture->mpv, ASK_AUDIO_POSITION, "audio-pts", MPV_FORMAT_DOUBLE);
+    yk_question_observe(picture->mpv, ASK_POSITION);
+    yk_question_observe(picture->mpv, ASK_AUDIO_POSITION);
+    yk_question_observe(picture->mpv, OBSERVE_DISPLAYS);
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -131,6 +101,23 @@ void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, 
     }
 }
 
+/* mpv 0.40 names the method only with the first frame. */
+static bool may_be_in_hardware(const struct yk_picture *picture)
+{
+    return picture->stream != 0 && picture->decoders.has_device &&
+           (!picture->is_seen || strcmp(picture->facts.decoder, SOFTWARE) != 0);
+}
+
+void yk_picture_see_stall(struct yk_picture *picture, yk_time now)
+{
+    yk_decoder_guard_see_stall(&picture->guard, may_be_in_hardware(picture), now);
+}
+
+bool yk_picture_suspects_decoder(const struct yk_picture *picture)
+{
+    return may_be_in_hardware(picture);
+}
+
 void yk_picture_expect(struct yk_picture *picture, yk_time now)
 {
     forget(picture, picture->feed->stream, now);
@@ -139,16 +126,19 @@ void yk_picture_expect(struct yk_picture *picture, yk_time now)
 void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selection *selection,
                      bool has_whole_frames, struct yk_pace pace)
 {
+    struct yk_entry_options entry = yk_view_start(&picture->view, selection);
     char url[64];
 
     assert(picture->is_expecting);
+    if (yk_decoder_guard_load(&picture->guard, yk_now())) {
+        entry.decoders = "no";
+    }
     snprintf(url, sizeof url, YK_READER_URL "%" PRIu64, picture->stream);
     pace.is_muted |= picture->is_muted;
     picture->pace = pace;
     picture->is_expecting = false;
     picture->replaced = picture->stream - 1;
-    picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace,
-                                       yk_view_start(&picture->view, selection));
+    picture->loads += yk_loader_stream(picture->mpv, url, has_whole_frames, pace, entry);
 }
 
 void yk_picture_stop(struct yk_picture *picture, yk_time now)
@@ -220,13 +210,21 @@ static void see(struct yk_picture *picture, yk_time now)
     }
 }
 
+static void see_motion(struct yk_picture *picture, yk_time now)
+{
+    picture->moved_at = now;
+    if (picture->stream != 0 && picture->progress.is_playing) {
+        yk_decoder_guard_see_motion(&picture->guard, may_be_in_hardware(picture), picture->seen_at);
+    }
+}
+
 static bool starts_with(const char *text, const char *start)
 {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
 /* The decoder logs each broken picture; the player logs what does not work at all. A sound device
- * that fails is no trouble: mpv plays on without it, and retries with the next stream. */
+ * that fails is no trouble: mpv plays on without it. */
 void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_message *message)
 {
     struct yk_screen_facts *facts = &picture->facts;
@@ -241,24 +239,9 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
         strstr(message->text, "--force-seekable") != NULL) {
         return;
     }
-    if (starts_with(message->prefix, "ao") && picture->sound_error[0] == '\0') {
-        yk_screen_fact_set(picture->sound_error, sizeof picture->sound_error, message->text);
-    } else if (starts_with(message->text, "Could not open/initialize audio device")) {
-        picture->sound_failure = yk_hardware_sound_failure(DEVICES, picture->sound_error);
-    } else if (strcmp(message->prefix, "cplayer") == 0) {
+    if (!yk_sound_handle_error(&picture->sound, message) &&
+        strcmp(message->prefix, "cplayer") == 0) {
         yk_screen_fact_set(facts->trouble, sizeof facts->trouble, message->text);
-    }
-}
-
-/* mpv has dropped the sound track by now, so the stream restarts at its next key frame. */
-static void retry_sound(struct yk_picture *picture)
-{
-    const char *device = yk_fallback_sound_device(&picture->fallback, picture->sound_failure);
-
-    if (device != NULL) {
-        picture->sound_failure = YK_PLAYBACK_UNKNOWN;
-        yk_loader_set(picture->mpv, "audio-device", device);
-        yk_feed_cut(picture->feed);
     }
 }
 
@@ -271,24 +254,21 @@ static void update_decoder(struct yk_picture *picture, const char *method)
 {
     struct yk_screen_facts *facts = &picture->facts;
     bool is_software = strcmp(method, "no") == 0;
+    enum yk_playback_state cause =
+        yk_decoder_guard_cause(&picture->guard, picture->decoders.software_cause);
 
     if (plays_stream(picture) && method[0] != '\0') {
+        yk_feed_set_held_frames(picture->feed, strstr(method, "-copy") != NULL ? COPY_FRAMES : 0);
         yk_screen_fact_set(facts->decoder, sizeof facts->decoder, is_software ? SOFTWARE : method);
-        yk_screen_fact_set(
-            facts->decoding, sizeof facts->decoding,
-            yk_playback_name(is_software ? picture->software_cause : YK_PLAYBACK_ON));
+        yk_screen_fact_set(facts->decoding, sizeof facts->decoding,
+                           yk_playback_name(is_software ? cause : YK_PLAYBACK_ON));
     }
 }
 
 static void update_sound(struct yk_picture *picture, const char *driver)
 {
-    enum yk_playback_state state = YK_PLAYBACK_OFF;
+    enum yk_playback_state state = yk_sound_update(&picture->sound, driver);
 
-    if (driver[0] != '\0' && strcmp(driver, "null") != 0) {
-        state = YK_PLAYBACK_ON;
-    } else if (picture->sound_failure != YK_PLAYBACK_UNKNOWN) {
-        state = picture->sound_failure;
-    }
     if (plays_stream(picture)) {
         yk_screen_fact_set(picture->facts.sound, sizeof picture->facts.sound,
                            yk_playback_name(state));
@@ -302,7 +282,7 @@ static void see_delay(struct yk_picture *picture, double seconds)
     picture->delay += (seconds - picture->delay) / (picture->delay == 0 ? 1 : DELAY_SMOOTHING);
 }
 
-static void handle_text(struct yk_picture *picture, enum question question, const char *text)
+static void handle_text(struct yk_picture *picture, enum yk_question question, const char *text)
 {
     struct yk_screen_facts *facts = &picture->facts;
 
@@ -322,7 +302,7 @@ static void handle_text(struct yk_picture *picture, enum question question, cons
     }
 }
 
-static void see_position(struct yk_picture *picture, enum question question, double position)
+static void see_position(struct yk_picture *picture, enum yk_question question, double position)
 {
     enum yk_slot slot = question == ASK_POSITION ? YK_SLOT_VIDEO : YK_SLOT_AUDIO;
 
@@ -339,7 +319,7 @@ static void see_dropped(struct yk_picture *picture, uint64_t count)
     }
 }
 
-static void handle_number(struct yk_picture *picture, enum question question, double number,
+static void handle_number(struct yk_picture *picture, enum yk_question question, double number,
                           yk_time now)
 {
     struct yk_progress *progress = &picture->progress;
@@ -367,10 +347,10 @@ static void handle_number(struct yk_picture *picture, enum question question, do
         progress->display_rate = number;
     } else if (question == ASK_POSITION) {
         /* Without a video decoder, the position is that of the audio. */
-        progress->is_playing = picture->is_seen && progress->has_frame;
-        if (progress->is_playing && number != progress->video) {
-            picture->moved_at = now;
+        if (picture->is_seen && progress->has_frame && number != progress->video) {
+            see_motion(picture, now);
         }
+        progress->is_playing = picture->is_seen && progress->has_frame;
         progress->video = number;
     } else if (question == ASK_ARRIVED) {
         see_delay(picture, number - progress->video);
@@ -384,9 +364,9 @@ static void handle_number(struct yk_picture *picture, enum question question, do
 static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk_time now)
 {
     const mpv_event_property *answer = event->data;
-    enum question question = (enum question)event->reply_userdata;
+    enum yk_question question = (enum yk_question)event->reply_userdata;
 
-    if (questions[question].format == MPV_FORMAT_STRING) {
+    if (yk_question_is_text(question)) {
         handle_text(picture, question, event->error >= 0 ? *(char **)answer->data : "");
     } else {
         handle_number(picture, question, event->error >= 0 ? *(double *)answer->data : 0, now);
@@ -396,12 +376,6 @@ static void handle_answer(struct yk_picture *picture, const mpv_event *event, yk
         (question == ASK_AUDIO_POSITION || (question == ASK_POSITION && picture->pace.is_paused))) {
         see_position(picture, question, *(double *)answer->data);
     }
-}
-
-static void ask(struct yk_picture *picture, enum question question)
-{
-    mpv_get_property_async(picture->mpv, question, questions[question].name,
-                           questions[question].format);
 }
 
 static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_time now)
@@ -425,25 +399,27 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         break;
     case MPV_EVENT_START_FILE:
         picture->begun = ((const mpv_event_start_file *)event->data)->playlist_entry_id;
-        picture->sound_failure = YK_PLAYBACK_UNKNOWN;
-        picture->sound_error[0] = '\0';
+        yk_sound_start(&picture->sound);
         break;
     case MPV_EVENT_PLAYBACK_RESTART: /* of sound alone, too; a picture has a width */
         picture->plays = is_current(picture);
-        ask(picture, ASK_DECODER); /* before the width, to be reported with the first picture */
-        ask(picture, ASK_SOUND);
-        ask(picture, ASK_INTERLACED);
-        ask(picture, ASK_WIDTH);
-        ask(picture, ASK_POSITION);
+        yk_question_ask(picture->mpv,
+                        ASK_DECODER); /* before the width, to be reported with the first picture */
+        yk_question_ask(picture->mpv, ASK_SOUND);
+        yk_question_ask(picture->mpv, ASK_INTERLACED);
+        yk_question_ask(picture->mpv, ASK_WIDTH);
+        yk_question_ask(picture->mpv, ASK_POSITION);
         break;
     case MPV_EVENT_PROPERTY_CHANGE:
         if (property->format == MPV_FORMAT_DOUBLE && !picture->pace.is_paused) {
-            see_position(picture, (enum question)event->reply_userdata, *(double *)property->data);
+            see_position(picture, (enum yk_question)event->reply_userdata,
+                         *(double *)property->data);
+        } else if (property->format == MPV_FORMAT_STRING) {
+            yk_sound_set_displays(&picture->sound, *(char **)property->data);
         }
         break;
     case MPV_EVENT_LOG_MESSAGE:
         yk_picture_handle_log(picture, event->data);
-        retry_sound(picture);
         break;
     case MPV_EVENT_GET_PROPERTY_REPLY:
         handle_answer(picture, event, now);
@@ -472,12 +448,13 @@ void yk_picture_turn(struct yk_picture *picture, yk_time now)
 bool yk_picture_tick(struct yk_picture *picture, yk_time now)
 {
     yk_overlay_tick(&picture->overlay, now);
+    yk_sound_tick(&picture->sound, plays_stream(picture) && !picture->has_dropped_audio, now);
     if (picture->asked_at != 0) {
         return now - picture->asked_at < ANSWER_TIMEOUT;
     }
     picture->asked_at = now;
-    for (enum question question = ASK_CODEC; question < ASK_END; question++) {
-        ask(picture, question);
+    for (enum yk_question question = ASK_CODEC; question < ASK_END; question++) {
+        yk_question_ask(picture->mpv, question);
     }
     return true;
 }

@@ -4,10 +4,13 @@
 #pragma once
 
 #include "base/refusal.h"
+#include "screen/decoder_guard.h"
 #include "screen/fallback.h"
 #include "screen/feed.h"
+#include "screen/hardware.h"
 #include "screen/overlay.h"
 #include "screen/servo.h"
+#include "screen/sound.h"
 #include "screen/view.h"
 
 struct mpv_event_log_message;
@@ -50,19 +53,19 @@ struct yk_picture {
     bool is_audio_disabled, is_muted;
     double full_volume;
     struct yk_fallback fallback;
-    enum yk_playback_state software_cause; /* to report when mpv decodes in software */
-    /* Why the sound device did not open for the current entry; YK_PLAYBACK_UNKNOWN: no failure. */
-    enum yk_playback_state sound_failure;
-    char sound_error[100]; /* the first error of mpv's audio output for that entry */
+    struct yk_decoder_support decoders;
+    struct yk_decoder_guard guard;
+    struct yk_sound sound;
 
     /* Only those that mpv knows are set. */
     struct yk_screen_facts facts;
 };
 
 /* Opens the window and waits for it. `options` are mpv's, "NAME=VALUE"; they override ours. The
- * caller keeps `logo`. */
+ * caller keeps `logo`. `audio_output` is as in media/audio_output.h, or NULL. */
 bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
-                     const char *const *options, size_t count, struct yk_refusal *why);
+                     const char *const *options, size_t count, const char *audio_output,
+                     struct yk_refusal *why);
 /* Turns to the feed's newest stream. The last picture stays until that has one. */
 void yk_picture_expect(struct yk_picture *picture, yk_time now);
 /* Loads the expected stream, once its start shows how it has to be read. */
@@ -70,6 +73,10 @@ void yk_picture_play(struct yk_picture *picture, const struct yk_screen_selectio
                      bool has_whole_frames, struct yk_pace pace);
 /* Call this at the end of a stream, with the seconds that were left to play. */
 void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, yk_time now);
+/* Call this when the watchdog finds that the video has stopped. */
+void yk_picture_see_stall(struct yk_picture *picture, yk_time now);
+/* True if a hardware decoder may be the reason why mpv hangs. */
+bool yk_picture_suspects_decoder(const struct yk_picture *picture);
 /* Plays the rest of this stream without its audio. May be called repeatedly. */
 void yk_picture_drop_audio(struct yk_picture *picture);
 /* May be called repeatedly. */

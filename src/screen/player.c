@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "base/clock.h"
@@ -16,8 +15,11 @@
 #include "screen/check.h"
 #include "screen/damage.h"
 #include "screen/devices.h"
+#include "screen/hotplug.h"
+#include "screen/logo.h"
 #include "screen/output.h"
 #include "screen/picture.h"
+#include "screen/restart.h"
 #include "screen/stale.h"
 #include "screen/window.h"
 
@@ -41,6 +43,7 @@ struct player {
     struct yk_servo servo;
     struct yk_damage damage;
     struct yk_output output;
+    struct yk_hotplug hotplug;
     enum yk_frame_state frame;
     bool is_blank;
 };
@@ -69,6 +72,7 @@ static void play(struct player *player, const struct yk_screen_request *request,
     player->watchdog = (struct yk_watchdog){0};
     player->servo = (struct yk_servo){.is_tile = yk_tile_is_set(request->selection.tile)};
     player->damage = (struct yk_damage){0};
+    yk_decoder_guard_switch(&player->picture.guard);
     yk_feed_start(&player->feed, preferences);
     if (stream < 0) {
         yk_picture_stop(&player->picture, player->ordered_at);
@@ -226,6 +230,9 @@ static void recover(struct player *player, const struct yk_supply *supply, yk_ti
         /* Drawing may be slow now: the cover costs time, and an output in standby is throttled. */
         yk_watchdog_forget_slowness(&player->watchdog);
     }
+    if (recovery.is_stalled) {
+        yk_picture_see_stall(&player->picture, at);
+    }
     yk_feed_recover(&player->feed, recovery);
     if (supply->has_audio_ended || recovery.reject_audio) {
         yk_picture_drop_audio(&player->picture);
@@ -352,6 +359,7 @@ static bool turn(struct player *player, yk_time until)
 static int go_on(struct player *player)
 {
     struct yk_screen_facts facts;
+    struct yk_refusal why;
     yk_time due = yk_now();
 
     while (turn(player, due)) {
@@ -370,66 +378,13 @@ static int go_on(struct player *player)
         save_output(player, &facts, at);
         hide_stale_frame(player, &facts, at);
         if (!yk_picture_tick(&player->picture, at)) {
-            return EXIT_FAILURE;
+            return yk_restart_after_hang(player->control, &player->picture);
+        }
+        if (yk_restart_is_needed(&player->hotplug, &player->picture, &why)) {
+            return yk_restart_complain(player->control, &why);
         }
     }
     return YK_EXIT_OK;
-}
-
-/* A plain dark image, if none is given. */
-static int make_plain_logo(void)
-{
-    static const char colour[] = {0x1b, 0x2a, 0x41};
-    int file = memfd_create("logo", MFD_CLOEXEC);
-
-    if (file >= 0) {
-        dprintf(file, "P6\n16 9\n255\n");
-        for (int i = 0; i < 16 * 9; i++) {
-            (void)!write(file, colour, sizeof colour);
-        }
-    }
-    return file;
-}
-
-/* Reports the fault to the parent, which logs it, and to the agent. Returns the exit status. */
-static int complain(int control, const struct yk_refusal *why)
-{
-    struct yk_screen_facts facts = {0};
-    uint8_t message[YK_SCREEN_MESSAGE_MAX];
-
-    yk_screen_fact_set(facts.trouble, sizeof facts.trouble, why->text);
-    (void)yk_screen_send(control,
-                         (struct yk_slice){message, yk_screen_facts_write(&facts, message)}, -1);
-    return (int)why->exit;
-}
-
-/* mpv would try to play anything. */
-static bool is_image(int file)
-{
-    uint8_t start[3] = {0};
-
-    return pread(file, start, sizeof start, 0) == sizeof start &&
-           (memcmp(start, "\x89PN", sizeof start) == 0 ||
-            memcmp(start, "\xff\xd8\xff", sizeof start) == 0);
-}
-
-/* A logo that cannot be shown is reported, and a plain image shown. */
-static int open_logo(int control, const char *path)
-{
-    int logo = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-    struct yk_refusal why;
-
-    if (logo >= 0 && is_image(logo)) {
-        return logo;
-    }
-    if (path != NULL) {
-        yk_refuse(&why, YK_EXIT_USAGE, "logo %.100s: %s", path,
-                  logo >= 0
-                      ? "not a PNG or JPEG image; convert it"
-                      : "not readable by this user; copy it to /usr/local/share with mode 644");
-        complain(control, &why);
-    }
-    return make_plain_logo();
 }
 
 static bool restrict_files(struct yk_refusal *why)
@@ -451,17 +406,18 @@ static int run(int control, const struct yk_player_options *options)
     player.control = control;
     player.stream = -1;
     yk_feed_init(&player.feed);
-    logo = open_logo(control, options->logo);
+    logo = yk_logo_open(control, options->logo);
     files_are_shut = restrict_files(&files);
     yk_output_open(&player.output, options->blank_after, yk_now());
+    yk_hotplug_open(&player.hotplug);
     if (!yk_sandbox_memory(&why) ||
         !yk_picture_open(&player.picture, &player.feed, logo, options->mpv, options->mpv_count,
-                         &why) ||
+                         options->audio_output, &why) ||
         !yk_sandbox_calls(YK_SANDBOX_PLAYER, &why)) {
-        return complain(control, &why);
+        return yk_restart_complain(control, &why);
     }
     if (!files_are_shut) {
-        complain(control, &files);
+        yk_restart_complain(control, &files);
     }
     /* After a restart, the first order is the output, which applies to the logo too. */
     if (!obey(&player)) {
@@ -478,18 +434,19 @@ static int check(const struct yk_player_options *options, struct yk_refusal *why
 {
     static struct player player;
     int null = open("/dev/null", O_WRONLY | O_CLOEXEC), errors = dup(STDERR_FILENO);
+    enum yk_desktop desktop = yk_desktop_find();
     struct yk_refusal files;
     bool is_open;
 
     yk_feed_init(&player.feed);
     restrict_files(&files);
     dup2(null, STDERR_FILENO); /* libraries write about outputs that are not there */
-    is_open =
-        yk_sandbox_memory(why) &&
-        yk_picture_open(&player.picture, &player.feed, -1, options->mpv, options->mpv_count, why) &&
-        yk_sandbox_calls(YK_SANDBOX_PLAYER, why);
+    is_open = yk_sandbox_memory(why) &&
+              yk_picture_open(&player.picture, &player.feed, -1, options->mpv, options->mpv_count,
+                              options->audio_output, why) &&
+              yk_sandbox_calls(YK_SANDBOX_PLAYER, why);
     if (is_open) {
-        yk_screen_check(&player.picture);
+        yk_screen_check(&player.picture, desktop);
     }
     fflush(stdout);
     dup2(errors, STDERR_FILENO);

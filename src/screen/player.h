@@ -9,9 +9,10 @@
     (250 * YK_MS) /* it sends a message at least this often, "{}" when nothing changed */
 
 struct yk_player_options {
-    const char *logo;       /* path of an image for a screen without a source; NULL: a plain one */
-    yk_time blank_after;    /* without a picture, until the output is switched off; 0: never */
-    const char *const *mpv; /* its options, "NAME=VALUE" */
+    const char *logo;    /* path of an image for a screen without a source; NULL: a plain one */
+    yk_time blank_after; /* without a picture, until the output is switched off; 0: never */
+    const char *audio_output; /* as in media/audio_output.h; NULL: the default device */
+    const char *const *mpv;   /* its options, "NAME=VALUE" */
     size_t mpv_count;
 };
 

@@ -7,6 +7,7 @@
 #define STEP_MAX_S 0.3 /* of a longer step, the rest was a stall of this host */
 #define STUCK_S 4.0    /* doubles with each failure: intra refresh can take long */
 #define STUCK_FRAMES 8
+#define STALLED_S 1.0
 #define FAILURES_MAX 3
 #define AUDIO_IDLE_S 0.9
 #define AUDIO_START_S 0.5
@@ -59,7 +60,8 @@ static bool check_audio(struct yk_watched_stream *stream, const struct yk_supply
     double start = (progress->has_samples ? AUDIO_START_DECODED_S : AUDIO_START_S) +
                    fabs(supply->audio_lag) + PIPELINE_FRAMES * supply->frame_interval;
 
-    stream->has_audio_moved |= has_moved;
+    /* A track that is selected again, after its device has failed, needs time to start. */
+    stream->has_audio_moved = progress->uses_audio && (stream->has_audio_moved || has_moved);
     stream->audio_idle = is_due && !has_moved ? stream->audio_idle + step : 0;
     return stream->audio_idle > AUDIO_IDLE_S + (stream->has_audio_moved ? 0 : start);
 }
@@ -166,6 +168,8 @@ struct yk_recovery yk_watchdog_check(struct yk_watchdog *watchdog, const struct 
             check_live_delay(watchdog, step, now);
         }
         recovery.restart = stream->is_stuck || is_late;
+        recovery.is_stalled = stream->is_stuck || (is_late && stream->video_idle > STALLED_S &&
+                                                   stream->audio_idle == 0);
         stream->progress = *progress;
     }
     watchdog->flow = supply->flow;

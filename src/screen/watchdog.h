@@ -21,6 +21,7 @@ struct yk_progress {
 struct yk_recovery {
     bool restart; /* at the next keyframe, unless the next advice withdraws it */
     bool reject_audio;
+    bool is_stalled; /* the restart is for video that has stopped, and is not just slow */
 };
 
 /* Zero this for each order. */

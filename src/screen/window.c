@@ -14,6 +14,7 @@
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
 #define DESCRIPTORS_MAX 256
+#define OWN_DISPLAY ":7" /* of yoke-x.service */
 
 static const char *const our_options[] = {
     /* Nothing that a desktop player has: files, keys, programs. */
@@ -127,8 +128,8 @@ static bool wait_for_window(mpv_handle *mpv, struct yk_refusal *why)
                          getenv("DISPLAY"));
     }
     return yk_refuse(why, YK_EXIT_UNANSWERED,
-                     "DISPLAY is not set and no DRM output is available to this user; set "
-                     "DISPLAY=:0 in /etc/default/yoke-screen and restart the service");
+                     "DISPLAY is not set and no DRM output is available to this user; connect a "
+                     "TV, or set DISPLAY=:0 in /etc/default/yoke-screen and restart the service");
 }
 
 /* `output` is for the option "vo"; NULL: as in our options. */
@@ -195,6 +196,15 @@ static xcb_connection_t *connect_to_server(void)
     return NULL;
 }
 
+static void refuse_server(const char *display, struct yk_refusal *why)
+{
+    yk_refuse(why, YK_EXIT_UNANSWERED, "X server \"%.40s\": not running, or access denied; %s",
+              display,
+              strcmp(display, OWN_DISPLAY) == 0
+                  ? "enable yoke-x.service, or see why it fails: journalctl -u yoke-x"
+                  : "in a terminal on that desktop, run: xhost +si:localuser:yoke-screen");
+}
+
 /* An X server resets when its last client leaves, and mpv reconnects for each output that it tries.
  * Our own connection prevents those resets, which are slow and can make a working output fail. */
 static mpv_handle *open_on_server(const char *const *options, size_t count, bool has_v4l2,
@@ -206,10 +216,7 @@ static mpv_handle *open_on_server(const char *const *options, size_t count, bool
     if (server != NULL) {
         xcb_disconnect(server);
     } else if (mpv == NULL && why->exit == YK_EXIT_UNANSWERED) {
-        yk_refuse(why, YK_EXIT_UNANSWERED,
-                  "X server \"%.40s\": not running, or access denied; in a "
-                  "terminal on that desktop, run: xhost +si:localuser:yoke-screen",
-                  getenv("DISPLAY"));
+        refuse_server(getenv("DISPLAY"), why);
     }
     return mpv;
 }

@@ -8,6 +8,7 @@
 #include "base/module.h"
 #include "base/redact.h"
 #include "config/folder.h"
+#include "media/audio_output.h"
 #include "setup/appliance.h"
 #include "setup/ask.h"
 #include "setup/cell.h"
@@ -73,6 +74,17 @@ static bool refuse_no_display(const char *missing, struct yk_refusal *why)
         missing);
 }
 
+/* Whoever wrote /etc/asound.conf has chosen the default device. */
+static bool choose_audio_output(struct yk_draft *draft, const char *given, struct yk_refusal *why)
+{
+    const char *output = given != NULL                          ? given
+                         : yk_file_is_there("/etc/asound.conf") ? "default"
+                                                                : YK_AUDIO_OUTPUT_TV;
+
+    return yk_audio_output_check(output, "--audio", YK_EXIT_USAGE, why) &&
+           yk_answer_store(draft->driver, "audio_output", output, why);
+}
+
 static bool make_screen(struct yk_draft *draft, const struct yk_options *options,
                         struct yk_refusal *why)
 {
@@ -81,7 +93,8 @@ static bool make_screen(struct yk_draft *draft, const struct yk_options *options
            choose_display(draft, options->display, why) &&
            (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
             refuse_no_display("no X server and no graphics card", why)) &&
-           yk_answer_store(draft->driver, "player", "screen", why);
+           yk_answer_store(draft->driver, "player", "screen", why) &&
+           choose_audio_output(draft, options->audio, why);
 }
 
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
@@ -162,7 +175,8 @@ static const struct recipe {
     const char *options; /* which it takes of those in find_option_outside */
     bool (*make)(struct yk_draft *draft, const struct yk_options *options, struct yk_refusal *why);
 } recipes[] = {
-    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display --power --input", make_screen},
+    [YK_ADD_SCREEN] = {"consumer", "hdmi", "igmp", "--display --audio --power --input",
+                       make_screen},
     [YK_ADD_SOURCE] =
         {"producer", "hdmi", "igmp",
          "--from --stream --display --size --frame-rate --seconds --audio --program --language "

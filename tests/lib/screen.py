@@ -291,10 +291,10 @@ class Screen:
         self.connect()
         self.wait_fact("its window stands", lambda facts: facts["output"])
 
-    def check(self, *options, display=None):
+    def check(self, *options, display=None, arguments=()):
         """Runs --check as the player's user. `options`: of mpv."""
         words = [word for option in options for word in ("--mpv", option)]
-        return self.host.call(["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", self.program, "--check", *words],
+        return self.host.call(["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", self.program, "--check", *words, *arguments],
                               {"DISPLAY": display or self.display, "HOME": "/nonexistent", **self.env})
 
     def connect(self):

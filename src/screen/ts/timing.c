@@ -2,9 +2,23 @@
 
 #include <bitstream/mpeg/ts.h>
 
+#include "base/clamp.h"
+
 #define VIDEO_MARGIN_S 0.025 /* for decoding */
 #define AUDIO_MARGIN_S 0.035 /* for decoding and the sound card */
+#define HELD_MARGIN_S 0.015  /* for decoding in hardware */
 #define PARSER_MAX_S 0.5     /* slides are shown as soon as they can be */
+
+static double held_time(const struct yk_timing *timing, const struct yk_pid *pid)
+{
+    return timing->held_frames * yk_pid_interval(pid);
+}
+
+/* From the arrival of a frame's data until the decoder returns it. */
+static double decoding_time(const struct yk_timing *timing, const struct yk_pid *pid)
+{
+    return yk_clamp(held_time(timing, pid) + HELD_MARGIN_S, VIDEO_MARGIN_S, PARSER_MAX_S);
+}
 
 static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool has_jumped,
                          yk_time at)
@@ -25,12 +39,12 @@ static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool h
         yk_clock_frame(&timing->clock, pid->timestamp, at);
     }
     if (is_whole) {
-        yk_clock_limit(&timing->clock, pid->timestamp - VIDEO_MARGIN_S, at);
+        yk_clock_limit(&timing->clock, pid->timestamp - decoding_time(timing, pid), at);
     } else if (ts_get_unitstart(packet)) {
         parsing = (YK_PARSER_FRAMES - timing->has_marker) * yk_pid_interval(pid);
-        timing->video_ready = pid->timestamp - parsing;
+        timing->video_ready = pid->timestamp - parsing - held_time(timing, pid);
         parsing = parsing < PARSER_MAX_S ? parsing : PARSER_MAX_S;
-        yk_clock_limit(&timing->clock, pid->timestamp - parsing - VIDEO_MARGIN_S, at);
+        yk_clock_limit(&timing->clock, pid->timestamp - parsing - decoding_time(timing, pid), at);
     }
 }
 
@@ -58,7 +72,9 @@ void yk_timing_mark(struct yk_timing *timing, struct yk_marker marker)
     timing->has_marker = true;
     timing->marker = marker;
     if (marker.has_whole_frames) {
-        timing->video_ready = yk_pids_find(timing->selector->pids, timing->video)->timestamp;
+        const struct yk_pid *pid = yk_pids_find(timing->selector->pids, timing->video);
+
+        timing->video_ready = pid->timestamp - held_time(timing, pid);
     }
 }
 

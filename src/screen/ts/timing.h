@@ -20,7 +20,8 @@ struct yk_timing {
     uint16_t video;  /* the PID that the clock follows */
     bool has_marker; /* the sender is yoke's encoder */
     struct yk_marker marker;
-    double video_ready; /* the newest timestamp that the player has all data for */
+    unsigned held_frames; /* that the decoder returns only when later ones arrive */
+    double video_ready;   /* the newest timestamp that the player has all data for */
 };
 
 /* Handles an unscrambled packet of any PID, after pids.h. */

@@ -29,7 +29,9 @@ START_TEST(every_problem_has_a_whole_remedy_and_is_recognized_in_an_announcement
 {
     for (enum yk_playback_state state = YK_PLAYBACK_NO_DEVICE; state < YK_PLAYBACK_STATE_END;
          state++) {
-        expect_problem(YK_PLAYBACK_SOUND, state);
+        if (state != YK_PLAYBACK_HUNG) {
+            expect_problem(YK_PLAYBACK_SOUND, state);
+        }
         if (state != YK_PLAYBACK_BUSY && state != YK_PLAYBACK_BAD_TRACK) {
             expect_problem(YK_PLAYBACK_DECODING, state);
         }

@@ -1,0 +1,76 @@
+#include "screen/desktop.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <xcb/xcb.h>
+
+#define GNOME_NAME "GNOME Shell"
+
+xcb_connection_t *yk_desktop_connect(uint32_t *root)
+{
+    int number = 0;
+    xcb_connection_t *server = xcb_connect(NULL, &number);
+    xcb_screen_iterator_t screens;
+
+    if (xcb_connection_has_error(server) != 0) { /* also if there is no screen of that number */
+        xcb_disconnect(server);
+        return NULL;
+    }
+    screens = xcb_setup_roots_iterator(xcb_get_setup(server));
+    for (; number > 0; number--) {
+        xcb_screen_next(&screens);
+    }
+    *root = screens.data->root;
+    return server;
+}
+
+bool yk_desktop_is_running(xcb_connection_t *server, uint32_t root)
+{
+    xcb_get_window_attributes_reply_t *window =
+        xcb_get_window_attributes_reply(server, xcb_get_window_attributes(server, root), NULL);
+    bool is_managed =
+        window != NULL && (window->all_event_masks & XCB_EVENT_MASK_SUBSTRUCTURE_REDIRECT) != 0;
+
+    free(window);
+    return is_managed;
+}
+
+/* Leaves `out` unchanged unless the property has at least `size` bytes. */
+static void read_property(xcb_connection_t *server, xcb_window_t window, const char *name,
+                          void *out, uint32_t size)
+{
+    xcb_intern_atom_reply_t *atom = xcb_intern_atom_reply(
+        server, xcb_intern_atom(server, true, (uint16_t)strlen(name), name), NULL);
+    xcb_get_property_reply_t *value = NULL;
+
+    if (atom != NULL && atom->atom != XCB_ATOM_NONE) {
+        value = xcb_get_property_reply(
+            server, xcb_get_property(server, false, window, atom->atom, XCB_ATOM_ANY, 0, size),
+            NULL);
+    }
+    if (value != NULL && xcb_get_property_value_length(value) >= (int)size) {
+        memcpy(out, xcb_get_property_value(value), size);
+    }
+    free(value);
+    free(atom);
+}
+
+enum yk_desktop yk_desktop_find(void)
+{
+    xcb_window_t root, manager = XCB_WINDOW_NONE;
+    xcb_connection_t *server = yk_desktop_connect(&root);
+    char name[sizeof GNOME_NAME] = "";
+    bool is_running;
+
+    if (server == NULL) {
+        return YK_DESKTOP_NONE;
+    }
+    read_property(server, root, "_NET_SUPPORTING_WM_CHECK", &manager, sizeof manager);
+    read_property(server, manager, "_NET_WM_NAME", name, sizeof name - 1);
+    is_running = yk_desktop_is_running(server, root);
+    xcb_disconnect(server);
+    if (strcmp(name, GNOME_NAME) == 0) {
+        return YK_DESKTOP_GNOME;
+    }
+    return is_running ? YK_DESKTOP_OTHER : YK_DESKTOP_NONE;
+}
