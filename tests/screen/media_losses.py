@@ -11,7 +11,7 @@ from file_source import FileSource
 from lab import DEADLINE_S, wait_for
 from media_http import HLS, playlist, start
 from relay import AUDIO_PID, VIDEO_PID, Relay, steps
-from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, ffmpeg
+from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, ffmpeg, rtp_video, start_rtsp
 
 CENC = f"-encryption_scheme cenc-aes-ctr -encryption_key {'12' * 16} -encryption_kid {'34' * 16} -movflags faststart"
 FAIRPLAY = '#EXT-X-KEY:METHOD=SAMPLE-AES,URI="skd://key",KEYFORMAT="com.apple.streamingkeydelivery"'
@@ -103,6 +103,18 @@ def test_audio_that_needs_probing_plays_over_srt(lab):
     case.equal(relay.tracks(RATE), ["h264 160", "aac 48000"], "tracks")
 
 
+def test_broadcast_audio_plays_over_rtsp(lab):
+    host, _ = start(lab)
+    clip = ffmpeg(f"{VIDEO} -t 20 {H264}", lab.dir / "clip.ts")
+    payloads = {"ac3": ("ac3parse ! rtpac3pay", "ac3"), "mp2": ("mpegaudioparse ! rtpmpapay", "mp2"),
+                "aac": ("aacparse ! rtpmp4apay", "aac")}  # as LATM
+    mounts = {f"/{name}": f"{rtp_video(clip)} filesrc location={ffmpeg(f'{AUDIO} -t 20', lab.dir / f'tone.{name}')} ! {pipeline} name=pay1"
+              for name, (pipeline, _) in payloads.items()}
+    start_rtsp(host, mounts)
+    for relay, sent in {Relay(host, f"rtsp://127.0.0.1:8554/{name}"): sent for name, (_, sent) in payloads.items()}.items():
+        case.equal(relay.tracks(RATE), ["h264 160", f"{sent} 48000"], f"{relay.url}: tracks")
+
+
 def test_audio_that_cannot_be_played_is_reported(lab):
     host, web = start(lab)
     stream = read(ffmpeg(f"{VIDEO} {AUDIO} -t 4 {H264} {AAC} -pes_payload_size 0", lab.dir / "clip.ts"))
@@ -128,6 +140,10 @@ def test_encrypted_files_are_named_and_skipped(lab):
         with FileSource(path) as source:
             source.wait_status("waiting encrypted", path.name, "DRM")
             case.equal(source.times, [], "frames")
+    stream = read(ffmpeg(f"{VIDEO} {AUDIO} -t 12 {H264} {AAC}", lab.dir / "recording.ts"))
+    rest = transport.edited(transport.edited(transport.joined_at(stream, 3), VIDEO_PID, transport.garble), VIDEO_PID, transport.scramble)
+    with FileSource(save(lab.dir / "recording.ts", [item for item in stream if item[0] < 3] + rest)) as source:
+        source.wait_status("waiting scrambled")
     ffmpeg(f"{VIDEO} -t 2 {H264}", folder / "open.mp4")
     with FileSource(folder) as source:
         source.wait_status("sending ok", "file-skipped", "film.mp4: the file is encrypted", "film.webm")
@@ -206,12 +222,17 @@ def test_slow_input_is_reported_until_it_recovers(lab):
         request.stream(packets())
 
     slowdown = [1.6]
-    host, web = start(lab, {"/live": live,
+    host, web = start(lab, {"/live": live, "/late.ts": lambda request: trickle(request, clip.read_bytes()[:200000], 60),
                             **{f"/list{i}.ts": segment for i in range(120)}})
     clip = ffmpeg(f"-stream_loop 59 -i {ffmpeg(f'{VIDEO} -t 2 {H264}', lab.dir / 'short.mp4')} -c copy", lab.dir / "clip.ts")
     ffmpeg(f"-i {clip} -c copy {HLS}", lab.dir / "list.m3u8")
     relays = [Relay(host, f"{web.url}/{name}") for name in ("live", "list.m3u8")]
-    for relay in relays:
+    (lab.dir / "crawl.m3u8").write_text(playlist(["short.ts", "late.ts"]))
+    ffmpeg(f"-i {clip} -t 1 -c copy", lab.dir / "short.ts")
+    crawl, srt = Relay(host, f"{web.url}/crawl.m3u8"), Relay(host, "srt://127.0.0.1:9000")
+    host.spawn("sender", ["ffmpeg", "-v", "error", "-readrate", "0.6", "-i", clip, "-c", "copy", "-f", "mpegts", "srt://127.0.0.1:9000?mode=listener"])
+    crawl.wait_fault("server-stalled", "too slowly")
+    for relay in [*relays, srt]:
         wait_codes(relay, ["sending", "ok", "input-too-slow"], "too slowly")
     slowdown[0] = 0.7
     for relay in relays:
@@ -233,16 +254,20 @@ def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
         return relay.tracks(len(relay.video))
 
     slowdown = [3]
-    host, web = start(lab, {"/live-low.m3u8": window("low"), "/live-high.m3u8": window("high"), **{f"/high{i}.ts": segment for i in range(100)}})
+    host, web = start(lab, {"/live-low.m3u8": window("low"), "/live-high.m3u8": window("high"),
+                            **{f"/{name}": segment for i in range(100) for name in (f"high{i}.ts", f"fmp4-high{i}.m4s")}})
     for name, size in {"low": "64x36", "high": "160x90"}.items():
         short = ffmpeg(f"{VIDEO} -t 2 {H264} -s {size}", lab.dir / f"{name}.mp4")
-        ffmpeg(f"-stream_loop 99 -i {short} -c copy {HLS} -hls_time 2", lab.dir / f"{name}.m3u8")
-    for name, prefix in {"live": "live-", "demand": ""}.items():
+        looped = f"-stream_loop 99 -i {short} -c copy {HLS} -hls_time 2"
+        ffmpeg(looped, lab.dir / f"{name}.m3u8")
+        ffmpeg(f"{looped} -hls_segment_type fmp4 -hls_fmp4_init_filename init-{name}.mp4", lab.dir / f"fmp4-{name}.m3u8")
+    for name, prefix in {"live": "live-", "demand": "", "fmp4": "fmp4-"}.items():
         (lab.dir / f"{name}.m3u8").write_text("#EXTM3U\n" + "".join(
             f"#EXT-X-STREAM-INF:BANDWIDTH={rate}\n{prefix}{variant}.m3u8\n" for variant, rate in {"low": 150000, "high": 400000}.items()))
     began = time.monotonic()
     relays = [Relay(host, f"{web.url}/{name}.m3u8") for name in ("live", "demand")]
-    for relay in relays:
+    fmp4 = Relay(host, f"{web.url}/fmp4.m3u8")  # with FFmpeg 5, it returns only at its end
+    for relay in [*relays, fmp4]:
         wait_codes(relay, ["sending", "ok", "reduced-quality"], "lower variant")
     slowdown[0] = 0
     for width, wanted in ((64, "reduced-quality"), (160, "ok")):
@@ -253,4 +278,6 @@ def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
         relay.expect_continuous()
         case.within(max(steps([frame.at for frame in relay.video[-20 * RATE:]])), 0.5, f"{relay.url}: longest pause around the return")
         case.equal([warning for warning, _ in itertools.groupby(report[3] for report in relay.reports) if warning == "reduced-quality"], ["reduced-quality"], "changes")
+    fmp4.wait_frames(len(fmp4.video) + RATE)
+    fmp4.expect_continuous()
     case.true(web.paths.count("/low1.ts") <= 2, f"the on-demand stream does not start again: {web.paths}")

@@ -92,6 +92,23 @@ static bool is_tiled(const AVFormatContext *input)
     return false;
 }
 
+/* A recording may begin with a clear part, after which its video would simply end. */
+static bool is_scrambled_midway(const struct yk_container *container)
+{
+    enum { SYNC = 0x47, PID_MASK = 0x1fff, SCRAMBLED = 0x80, PACKETS_MIN = 8 };
+    const AVStream *video = yk_main_track(container->input, AVMEDIA_TYPE_VIDEO);
+    uint8_t bytes[BUFFER_SIZE];
+    ssize_t size = pread(container->fd, bytes, sizeof bytes, container->info.st_size / 2);
+    int balance = 0; /* scrambled packets minus clear ones */
+
+    for (ssize_t at = 0; video != NULL && at + 3 < size; at++) {
+        if (bytes[at] == SYNC && (AV_RB16(bytes + at + 1) & PID_MASK) == video->id) {
+            balance += (bytes[at + 3] & SCRAMBLED) != 0 ? 1 : -1;
+        }
+    }
+    return balance >= PACKETS_MIN;
+}
+
 static bool has_asf_drm(const struct yk_container *container)
 {
     const AVDictionary *tags = container->input->metadata;
@@ -181,7 +198,10 @@ int yk_container_open(struct yk_container *container, int fd, const char *name)
     if (has_asf_drm(container)) {
         return YK_ERROR_ENCRYPTED;
     }
-    return is_tiled(container->input) ? YK_ERROR_TILED : find_stream_info(container->input);
+    result = is_tiled(container->input) ? YK_ERROR_TILED : find_stream_info(container->input);
+    return result >= 0 && yk_container_is(container, "mpegts") && is_scrambled_midway(container)
+               ? YK_ERROR_SCRAMBLED
+               : result;
 }
 
 void yk_container_close(struct yk_container *container)

@@ -10,6 +10,7 @@
 /* In addition to libav's errors. */
 #define YK_ERROR_INCOMPLETE FFERRTAG('Y', 'I', 'N', 'C')
 #define YK_ERROR_CHANGED FFERRTAG('Y', 'C', 'H', 'G')
+#define YK_ERROR_SCRAMBLED FFERRTAG('Y', 'S', 'C', 'R')
 #define YK_ERROR_TILED FFERRTAG('Y', 'T', 'I', 'L')
 
 /* Must not be moved while it is open. */

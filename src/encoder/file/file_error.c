@@ -33,6 +33,7 @@ static const struct {
      "the file is still being written; wait for the copy to finish"},
     {YK_ERROR_ENCRYPTED, YK_FAULT_ENCRYPTED,
      "the file is encrypted (DRM); ask its supplier for an unencrypted copy"},
+    {YK_ERROR_SCRAMBLED, YK_FAULT_SCRAMBLED, "the recording is scrambled; use an unencrypted one"},
     {YK_ERROR_TILED, YK_FAULT_FILE_UNREADABLE,
      "tiled HEIF and AVIF images are not supported; convert it to JPEG"},
 };

@@ -4,6 +4,7 @@
 #include <libavformat/avformat.h>
 #include <unistd.h>
 
+#include "encoder/file/container.h"
 #include "encoder/file/file_error.h"
 
 #define HEAD_SIZE 65536
@@ -98,8 +99,7 @@ bool yk_signature_explain(int fd, const char *path, struct yk_failure *failure)
     }
     if (is_scrambled(head, size, 188) || is_scrambled(head, size, 192) ||
         is_scrambled(head, size, 204)) {
-        yk_fail_at(failure, YK_FAULT_SCRAMBLED, path,
-                   "the recording is scrambled; use an unencrypted one");
+        yk_fail_file(failure, path, YK_ERROR_SCRAMBLED);
         return true;
     }
     cause = unsupported_format(head, size, path);
