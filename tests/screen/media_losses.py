@@ -83,16 +83,15 @@ def test_audio_that_needs_probing_plays(lab):
     one_frame_each = "-pes_payload_size 0"
     inputs = {"eac3": ("eac3", 0x87, "eac3"), "private": ("ac3", 0x06, "ac3"), "latm": (f"aac -mpegts_flags latm {one_frame_each}", 0x11, "aac"),
               "mp2": (f"mp2 {one_frame_each}", 0x06, "mp2"), "dts": ("dca -strict -2 -b:a 320k", 0x82, "aac"), "late": (f"eac3 {one_frame_each}", 0x87, "eac3")}
-    for name, (codec, kind, sent) in inputs.items():
+    for name, (codec, kind, _) in inputs.items():
         stream = transport.relabelled(read(ffmpeg(f"{VIDEO} {AUDIO} -t 6 {H264} -c:a {codec}", lab.dir / f"{name}.ts")), {VIDEO_PID: 0x1b, AUDIO_PID: kind})
         save(lab.dir / f"{name}.ts", transport.without(stream, AUDIO_PID, 0, 2) if name == "late" else stream)
-        relays = [Relay(host, f"{web.url}/{name}.{suffix}") for suffix in ("m3u8", "ts")]
-        for relay in relays:
-            case.equal(relay.tracks(3 * RATE if name == "late" else 1), ["h264 160", f"{sent} 48000"], f"{relay.url}: tracks")
+    for relay, name in {Relay(host, f"{web.url}/{name}.{suffix}"): name for name in inputs for suffix in ("m3u8", "ts")}.items():
+        case.equal(relay.tracks(3 * RATE if name == "late" else 1), ["h264 160", f"{inputs[name][2]} 48000"], f"{relay.url}: tracks")
+        if name != "late":  # which has a gap in each loop
             relay.expect_audio()
-            expect_always_healthy(relay)
-        for relay in relays:
-            relay.process.kill()
+        expect_always_healthy(relay)
+        relay.process.kill()
 
 
 def test_audio_that_needs_probing_plays_over_srt(lab):
@@ -169,6 +168,9 @@ def test_encrypted_streams_are_named(lab):
         relay.process.kill()
         case.equal(relay.video, [], f"{name}: frames")
     Relay(host, f"{web.url}/none.m3u8").expect_copy_of(clip)
+    (lab.dir / "key").write_bytes(b"\x12" * 16)
+    (lab.dir / "right.m3u8").write_text(playlist([keys["wrong"], "film.mp4"]))
+    Relay(host, f"{web.url}/right.m3u8").expect_copy_of(clip)
 
 
 # ---- damage
