@@ -107,7 +107,7 @@ struct yk_options {
 
     /* add; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
-    const char *size, *frame_rate, *seconds, *audio, *program, *language, *ttl;
+    const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
     const char *csv, *room, *sockets;
     bool no_service, video_wall, preview, encrypt;
 

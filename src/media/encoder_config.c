@@ -117,6 +117,21 @@ static bool read_language(struct yk_encoder_settings *settings, const struct inp
                      input->place, YK_SHOWN(input->value));
 }
 
+static bool read_certificate(struct yk_encoder_settings *settings, const struct input *input)
+{
+    if (strncmp(settings->source, "rtsp:", 5) == 0 || strncmp(settings->source, "rtmp:", 5) == 0 ||
+        strncmp(settings->source, "srt:", 4) == 0) {
+        return yk_refuse(input->why, YK_EXIT_CONFIG,
+                         "%s: \"%s\" does not use TLS; use rtsps://, rtmps:// or https://",
+                         input->place, YK_URL_REDACTED(settings->source));
+    }
+    return yk_fingerprint_parse(settings->certificate, input->text) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG,
+                     "%s: invalid value %s; use the certificate's SHA-256 fingerprint (64 hex "
+                     "digits), or give yoke add a readable PEM or DER file",
+                     input->place, YK_SHOWN(input->value));
+}
+
 static const struct member {
     const char *name;
     bool (*read)(struct yk_encoder_settings *settings, const struct input *input);
@@ -127,10 +142,12 @@ static const struct member {
     {"frame_rate", read_frame_rate, ALL_TYPES, ""},
     {"kbits_per_s", read_bit_rate, ALL_TYPES, ""},
     {"max_pixels", read_max_pixels, TYPE(FILE) | TYPE(NETWORK), "a file or a network stream"},
-    {"seconds", read_seconds, TYPE(FILE), "a folder (file:/PATH)"},
+    {"seconds", read_seconds, TYPE(FILE) | TYPE(NETWORK),
+     "a folder (file:/PATH) or a snapshot URL"},
     {"audio", read_audio, TYPE(CAPTURE) | TYPE(DESKTOP), "a capture device or the desktop"},
     {"program", read_program, TYPE(NETWORK), "a network stream"},
     {"language", read_language, TYPE(NETWORK), "a network stream"},
+    {"certificate", read_certificate, TYPE(NETWORK), "a network stream"},
     {.name = NULL},
 };
 
@@ -142,13 +159,17 @@ static bool refuse_unknown(const char *place, const char *shown, struct yk_refus
 bool yk_encoder_config_source(struct yk_encoder_settings *settings, const char *source,
                               const char *place, struct yk_refusal *why)
 {
+    const char *unsupported = yk_source_kind_unsupported(source);
     char quoted[YK_REDACTED_MAX + 2];
 
     *settings = (struct yk_encoder_settings){.kind = yk_source_kind_of(source)};
-    if (strncasecmp(source, "rtsps:", strlen("rtsps:")) == 0) {
+    if (unsupported != NULL) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "%s: %s; use " YK_SOURCE_FORMS, place, unsupported);
+    }
+    if (strncasecmp(source, "rtmp://:", 8) == 0 || strncasecmp(source, "rtmp://0.0.0.0", 14) == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: rtsps:// is not supported, because FFmpeg cannot verify its "
-                         "certificate; use rtsp://",
+                         "%s: yoke does not listen for RTMP; name the server to play from, or let "
+                         "the sender push to srt://:PORT",
                          place);
     }
     if (settings->kind == NULL) {
@@ -207,10 +228,11 @@ bool yk_encoder_config_read(struct yk_encoder_settings *settings, const json_t *
 
         yk_json_path(place, "driver", member->name);
         if (value != NULL && source == NULL) {
-            return yk_refuse(
-                why, YK_EXIT_CONFIG, "%s: requires driver.source, which is missing; %s", place,
-                member->types == TYPE(NETWORK) ? "for an external stream, move it to \"media\""
-                                               : "add a source or remove this member");
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             "%s: requires driver.source, which is missing; %s", place,
+                             member->read == read_program || member->read == read_language
+                                 ? "for an external stream, move it to \"media\""
+                                 : "add a source or remove this member");
         }
         if (value != NULL && !yk_encoder_config_member(settings, member->name, value, place, why)) {
             return false;

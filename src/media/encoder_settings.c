@@ -37,7 +37,8 @@ void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings)
         settings->frame_rate = YK_FRAME_RATE_DEFAULT;
     }
     if (settings->seconds == 0) {
-        settings->seconds = 10;
+        settings->seconds =
+            settings->kind != NULL && settings->kind->type == YK_SOURCE_NETWORK ? 1 : 10;
     }
 }
 
@@ -114,6 +115,9 @@ static bool read_option(struct yk_encoder_settings *settings, const char *text)
     }
     if (skip_prefix(&text, "ttl=")) {
         return read_positive(&settings->ttl, text) && settings->ttl <= UINT8_MAX;
+    }
+    if (skip_prefix(&text, "certificate=")) {
+        return yk_fingerprint_parse(settings->certificate, text);
     }
     if (skip_prefix(&text, "audio=")) {
         return read_text(settings->audio, sizeof settings->audio, text);

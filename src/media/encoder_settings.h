@@ -3,18 +3,20 @@
  *   yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS SIZE FRAME-RATE KBITS-PER-S [NAME=VALUE]...
  *
  * SIZE, FRAME-RATE and KBITS-PER-S may be "auto". NAME is max_pixels, seconds, audio, program,
- * language or ttl.
+ * language, certificate or ttl.
  * If SOURCE is "-", the first packet on standard input holds it, which keeps a password out of ps. */
 #pragma once
 
 #include <netinet/in.h>
 
+#include "media/fingerprint.h"
 #include "media/source_kind.h"
 #include "media/url.h"
 
-#define YK_ENCODER_USAGE                                                               \
-    "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE " \
-    "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] [ttl=N]\n"
+#define YK_ENCODER_USAGE                                                                 \
+    "usage: yoke-encoder SOURCE GROUP PORT INTERFACE-ADDRESS WIDTHxHEIGHT FRAME-RATE "   \
+    "KBITS-PER-S [max_pixels=N] [seconds=N] [audio=DEVICE] [program=N] [language=CODE] " \
+    "[certificate=SHA256] [ttl=N]\n"
 #define YK_ENCODER_AUTO "auto"
 #define YK_ENCODER_SOURCE_ON_INPUT "-"
 
@@ -37,10 +39,11 @@ struct yk_encoder_settings {
     int kbits_per_s;
     bool has_size, has_frame_rate, has_kbits_per_s; /* the user gave them */
     int max_pixels;   /* of a frame that has the content's size; 0: see video_format.c */
-    int seconds;      /* per image of a folder */
+    int seconds;      /* per image of a folder, or between snapshots */
     char audio[128];  /* ALSA capture device; "": no audio */
     int program;      /* MPEG-TS program number; 0: the first one with video */
     char language[4]; /* of the preferred audio track, ISO 639; "": the main track */
+    char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
 };
 
 /* The exact rate that a number stands for, such as 30000/1001 for 29.97; 0 if it is not allowed. */

@@ -21,5 +21,7 @@ struct yk_source_kind {
 
 /* NULL when the name is unknown, or its path is not absolute. */
 const struct yk_source_kind *yk_source_kind_of(const char *name);
+/* For the URL of a known protocol that is not supported, a clause that says so; otherwise NULL. */
+const char *yk_source_kind_unsupported(const char *name);
 /* Returns the path inside a name of this kind; NULL when the kind has none. */
 const char *yk_source_kind_path(const struct yk_source_kind *kind, const char *name);

@@ -59,7 +59,7 @@ const char *yk_stream_url_parse(struct yk_stream_url *url, const char *text)
     text += strspn(text, " \t");
     *url = (struct yk_stream_url){.is_rtp = skip(&text, "rtp://")};
     if (!skip(&text, "udp://") && strstr(text, "://") != NULL) {
-        return "not a multicast stream (rtsp, srt and http URLs go in --from)";
+        return "not a multicast stream (rtsp, rtmp, srt and http URLs go in --from)";
     }
     if (text[strcspn(text, "@?")] == '@') {
         problem = set_sender(url, text, strcspn(text, ":@")); /* VLC allows SENDER:PORT@ */

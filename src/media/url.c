@@ -138,3 +138,53 @@ bool yk_url_normalize(char out[YK_URL_MAX], const char *url)
     out[size] = '\0';
     return true;
 }
+
+/* The length of the base URL's start that a relative entry keeps. Skips its leading "../". */
+static int kept_length(const char *base, const struct parts *parts, const char **entry)
+{
+    const char *end = parts->rest + strcspn(parts->rest, "?#");
+
+    if (**entry == '/') {
+        return (int)(((*entry)[1] == '/' ? parts->login - 2 : parts->rest) - base);
+    }
+    for (bool goes_up = **entry != '?'; goes_up;) {
+        const char *slash = memrchr(parts->rest, '/', (size_t)(end - parts->rest));
+
+        end = slash != NULL ? slash : parts->rest;
+        *entry += strncmp(*entry, "./", 2) == 0 ? 2 : 0;
+        goes_up = strncmp(*entry, "../", 3) == 0;
+        *entry += goes_up ? 3 : 0;
+    }
+    return (int)(end - base);
+}
+
+static bool is_same_text(const char *a, const char *a_end, const char *b, const char *b_end)
+{
+    return a_end - a == b_end - b && strncasecmp(a, b, (size_t)(a_end - a)) == 0;
+}
+
+bool yk_url_resolve(char out[YK_URL_MAX], const char *base, const char *entry)
+{
+    char joined[2 * YK_URL_MAX];
+    struct parts from, to;
+
+    if (entry[0] == '\0' || !split(&from, base)) {
+        return false;
+    }
+    if (entry[strspn(entry, LETTERS DIGITS "+")] != ':') {
+        const char *slash = entry[0] == '/' || entry[0] == '?' ? "" : "/";
+        int kept = kept_length(base, &from, &entry);
+
+        snprintf(joined, sizeof joined, "%.*s%s%s", kept, base, slash, entry);
+    } else if (split(&to, entry) && to.host == to.login &&
+               is_same_text(base, from.login, entry, to.login) &&
+               is_same_text(from.host, from.rest, to.host, to.rest)) {
+        snprintf(joined, sizeof joined, "%.*s%s", (int)(from.rest - base), base, to.rest);
+    } else {
+        snprintf(joined, sizeof joined, "%s", entry);
+    }
+    /* An "@" in the entry must not turn the base's login into that of another host. */
+    return yk_url_normalize(out, joined) && split(&to, out) &&
+           (from.host == from.login || strncmp(joined, base, (size_t)(from.host - base)) != 0 ||
+            is_same_text(from.host, from.rest, to.host, to.rest));
+}

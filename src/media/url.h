@@ -16,3 +16,8 @@ const char *yk_url_redact(char out[YK_URL_REDACTED_MAX], const char *url);
  * typed with @ / ? # in it. False when it has no valid host and port, contains a control character
  * or is too long. */
 bool yk_url_normalize(char out[YK_URL_MAX], const char *url);
+
+/* Writes the normalized URL of an entry in the playlist at the normalized URL `base`. An entry
+ * without a login gets that of `base` if scheme, host and port are the same. False when the result
+ * is not valid. */
+bool yk_url_resolve(char out[YK_URL_MAX], const char *base, const char *entry);

@@ -180,7 +180,7 @@ static const struct recipe {
     [YK_ADD_SOURCE] =
         {"producer", "hdmi", "igmp",
          "--from --stream --display --size --frame-rate --seconds --audio --program --language "
-         "--ttl",
+         "--certificate --ttl",
          make_source},
     [YK_ADD_USB_PORT] = {"consumer", "usb", "usbip", "", make_usb_port},
     [YK_ADD_USB_DEVICE] = {"producer", "usb", "usbip", "--device --socket --encrypt",
@@ -207,6 +207,7 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
                                     {"--host", options->host},
                                     {"--power", options->power},
                                     {"--input", options->input},
+                                    {"--certificate", options->certificate},
                                     {"--ttl", options->ttl},
                                     {"--preview", options->preview ? "" : NULL},
                                     {"--video-wall", options->video_wall ? "" : NULL}};

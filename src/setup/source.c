@@ -219,6 +219,9 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
     bool records = prompts && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
     bool follows = kind != NULL && yk_encoder_follows_content(settings);
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE];
+    bool has_file =
+        options->certificate != NULL && yk_fingerprint_of_file(fingerprint, options->certificate);
     const struct setting all[] = {
         {"--seconds", "seconds", options->seconds, has_images ? "Seconds per image" : NULL, "10",
          false},
@@ -229,6 +232,7 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
          follows ? "original" : "30", false},
         {"--program", "program", options->program, .selects_in_stream = true},
         {"--language", "language", options->language, .selects_in_stream = true},
+        {"--certificate", "certificate", .value = has_file ? fingerprint : options->certificate},
     };
     bool is_valid = true;
 

@@ -1,6 +1,6 @@
 """GStreamer's RTSP server on port 8554. Needs Debian's Python, which has the bindings.
 
-    rtsp_server.py [--login USER:PASSWORD] [--transport tcp|udp] PATH=PIPELINE ...
+    rtsp_server.py [--login USER:PASSWORD] [--transport tcp|udp] [--certificate FILE.pem] PATH=PIPELINE ...
 """
 
 import argparse
@@ -8,7 +8,7 @@ import argparse
 import gi
 
 gi.require_versions({"Gst": "1.0", "GstRtsp": "1.0", "GstRtspServer": "1.0"})
-from gi.repository import GLib, Gst, GstRtsp, GstRtspServer  # noqa: E402
+from gi.repository import Gio, GLib, Gst, GstRtsp, GstRtspServer  # noqa: E402
 
 
 def digest_auth(login):
@@ -24,6 +24,7 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--login")
     parser.add_argument("--transport")
+    parser.add_argument("--certificate", help="needs --login; its key is in FILE.key")
     parser.add_argument("mounts", nargs="+")
     options = parser.parse_args()
     Gst.init(None)
@@ -31,6 +32,9 @@ def main():
     server.get_thread_pool().set_max_threads(-1)
     if options.login:
         server.set_auth(digest_auth(options.login))
+    if options.certificate:
+        key = options.certificate.removesuffix(".pem") + ".key"
+        server.get_auth().set_tls_certificate(Gio.TlsCertificate.new_from_files(options.certificate, key))
     for mount in options.mounts:
         path, pipeline = mount.split("=", 1)
         factory = GstRtspServer.RTSPMediaFactory()

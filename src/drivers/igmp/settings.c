@@ -98,6 +98,9 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
     if (encoder->program != 0) {
         json_array_append_new(command, json_sprintf("program=%d", encoder->program));
     }
+    if (encoder->certificate[0] != 0) {
+        json_array_append_new(command, json_sprintf("certificate=%s", encoder->certificate));
+    }
     if (encoder->language[0] != 0) {
         json_array_append_new(command, json_sprintf("language=%s", encoder->language));
     }
@@ -164,7 +167,7 @@ bool yk_igmp_settings_parse(struct yk_igmp_settings *settings, const json_t *con
     static const char *const known[] = {
         "type",        "interface",    "command", "player",  "words",      "logo",
         "blank_after", "audio_output", "source",  "size",    "frame_rate", "kbits_per_s",
-        "max_pixels",  "seconds",      "audio",   "program", "language"};
+        "max_pixels",  "seconds",      "audio",   "program", "language",   "certificate"};
     const json_t *command = json_object_get(config, "command");
 
     memset(settings, 0, sizeof *settings);

@@ -1,10 +1,11 @@
-/* The sources rtsp://, srt://, http:// and https:// (ADR 41). A second thread reads the network, so
- * that waiting for a server never delays a frame that is due. */
+/* The RTSP, RTMP, SRT and HTTP sources (ADR 41). A second thread reads the network, so that
+ * waiting for a server never delays a frame that is due. */
 #include <libavutil/time.h>
 
 #include "encoder/network/network_cause.h"
 #include "encoder/network/network_picture.h"
 #include "encoder/network/network_reader.h"
+#include "encoder/network/network_tls.h"
 #include "encoder/network/remux.h"
 
 #define LATE_MAX_US 3000000 /* beyond this, packets are skipped up to a keyframe that is on time */
@@ -22,6 +23,7 @@ static bool prepare(struct yk_source *source, struct yk_failure *failure)
     int result;
 
     yk_clues_collect();
+    yk_tls_init(source->settings->certificate);
     yk_source_confine(YK_SANDBOX_NETWORK, (const char *const[]){NULL});
     source->state = yk_queue_new();
     result = source->state == NULL ? AVERROR(ENOMEM) : avformat_network_init();

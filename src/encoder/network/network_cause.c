@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "encoder/decoder.h"
+#include "encoder/network/network_tls.h"
 #include "media/url.h"
 
 struct yk_clues yk_clues;
@@ -28,6 +29,9 @@ static const struct clue libav_clues[] = {
     {"is not a common multimedia extension", YK_CAUSE_FORBIDDEN_URL},
     {"Format not on whitelist", YK_CAUSE_FORMAT},
     {"Empty playlist", YK_CAUSE_EMPTY},
+    {"No credentials set", YK_CAUSE_RTMP_LOGIN},
+    {"Incorrect username", YK_CAUSE_RTMP_LOGIN},
+    {"Authentication failed", YK_CAUSE_RTMP_LOGIN},
     {NULL, YK_CAUSE_NONE},
 };
 
@@ -77,12 +81,54 @@ static void watch_maps(const char *format, va_list arguments)
     }
 }
 
+/* FFmpeg answers the last Digest challenge, or else a Basic one. */
+static void read_challenge(const char *header)
+{
+    const char *method, *algorithm;
+
+    if (!av_stristart(header, "WWW-Authenticate:", &method)) {
+        return;
+    }
+    method += strspn(method, " \t");
+    algorithm = av_stristr(method, "algorithm=");
+    algorithm = algorithm != NULL ? algorithm + strlen("algorithm=") : "MD5";
+    algorithm += *algorithm == '"';
+    if (av_stristart(method, "Digest ", NULL)) {
+        yk_clues.challenge = av_strstart(algorithm, "MD5", NULL)        ? YK_CAUSE_NONE
+                             : av_stristart(algorithm, "SHA-256", NULL) ? YK_CAUSE_DIGEST_SHA256
+                             : av_stristart(algorithm, "SHA-512", NULL) ? YK_CAUSE_DIGEST_SHA512
+                                                                        : YK_CAUSE_DIGEST_OTHER;
+        yk_clues.has_challenge = true;
+    } else if (!yk_clues.has_challenge) {
+        yk_clues.has_challenge = av_stristart(method, "Basic ", NULL) != 0;
+        yk_clues.challenge = yk_clues.has_challenge ? YK_CAUSE_NONE : YK_CAUSE_LOGIN_METHOD;
+    }
+}
+
+/* The RTSP demuxer reports a closed connection as invalid data, and ignores an HTTP response. */
+static void watch_headers(const char *format, va_list arguments)
+{
+    if (strcmp(format, "header='%s'\n") == 0) {
+        read_challenge(va_arg(arguments, const char *));
+    } else if (strcmp(format, "Sending:\n%s--\n") == 0) {
+        yk_clues.reply = YK_REPLY_NONE;
+    } else if (strcmp(format, "line='%s'\n") == 0) {
+        const char *line = va_arg(arguments, const char *);
+
+        if (yk_clues.reply == YK_REPLY_NONE) {
+            yk_clues.reply = av_strstart(line, "HTTP/", NULL) ? YK_REPLY_HTTP : YK_REPLY_OTHER;
+        }
+        read_challenge(line);
+    }
+}
+
 /* Matches format strings, which a server cannot influence. */
 static void read_libav_log(void *context, int level, const char *format, va_list arguments)
 {
     (void)context;
     watch_maps(format, arguments);
     if (level > AV_LOG_VERBOSE) {
+        watch_headers(format, arguments);
         return;
     }
     if (av_strstart(format, "Starting connection attempt", NULL)) {
@@ -98,6 +144,10 @@ static void read_libav_log(void *context, int level, const char *format, va_list
     } else if (av_strstart(format, "Nonmatching transport", NULL) ||
                av_strstart(format, "Not detecting m3u8/hls", NULL)) {
         yk_clues.needs_fallback = true;
+    } else if (av_strstart(format, "Server error: %s", NULL)) {
+        if (level <= AV_LOG_ERROR && yk_clues.cause == YK_CAUSE_NONE) {
+            yk_clues.cause = YK_CAUSE_RTMP_REJECTED;
+        }
     } else if (av_strstart(format, "Picture size %u", NULL)) {
         yk_clues.has_oversized_frames = va_arg(arguments, unsigned) > 0;
     } else {
@@ -118,7 +168,19 @@ void yk_clues_collect(void)
     srt_setloghandler(NULL, read_srt_log);
 }
 
+void yk_clues_reset(void)
+{
+    yk_clues.cause = yk_clues.challenge = YK_CAUSE_NONE;
+    yk_clues.is_connecting = yk_clues.needs_fallback = yk_clues.has_challenge = false;
+    yk_clues.reply = YK_REPLY_NONE;
+    yk_clues.has_new_map = false;
+    memset(yk_clues.maps, 0, sizeof yk_clues.maps);
+}
+
 /* ---- messages */
+
+#define USE_STREAM "; use the stream's HLS, RTSP, RTMP or SRT address"
+#define USE_MD5 ", which is not supported; set its digest algorithm to MD5 only"
 
 static const struct {
     enum yk_fault fault;
@@ -142,6 +204,8 @@ static const struct {
     [YK_CAUSE_CLOSED] =
         {YK_FAULT_SERVER_UNREACHABLE,
          "the server closed the connection; check its log and its connection limit"},
+    [YK_CAUSE_GONE] = {YK_FAULT_SERVER_UNREACHABLE,
+                       "the server no longer provides the stream; check the camera or sender"},
     [YK_CAUSE_STALLED] =
         {YK_FAULT_SERVER_STALLED,
          "the server stalled and sends no video; check the server and the network"},
@@ -150,13 +214,33 @@ static const struct {
          "no video received yet; if this persists, check the server and its keyframe interval"},
     [YK_CAUSE_UNTRUSTED] =
         {YK_FAULT_SERVER_ERROR,
-         "the TLS certificate is untrusted or expired; check this host's date, renew "
-         "the certificate, or install its CA with update-ca-certificates"},
+         "the TLS certificate is untrusted or expired; check this host's date and the CA"},
     [YK_CAUSE_WRONG_NAME] =
         {YK_FAULT_SERVER_ERROR,
-         "the TLS certificate does not match the host name; use a name that the certificate lists"},
+         "the TLS certificate does not match the host name; use a name that it lists"},
+    [YK_CAUSE_OTHER_CERTIFICATE] =
+        {YK_FAULT_SERVER_ERROR,
+         "the TLS certificate is not the trusted one; find out why it has changed"},
     [YK_CAUSE_TLS] = {YK_FAULT_SERVER_ERROR,
-                      "the TLS connection failed; check that this port serves HTTPS"},
+                      "the TLS connection failed; check that this port uses TLS"},
+    [YK_CAUSE_TLS_LIBRARY] = {YK_FAULT_INPUT_FAILED,
+                              "cannot check the TLS certificate; install FFmpeg libraries that use "
+                              "GnuTLS, such as Debian's"},
+    [YK_CAUSE_DIGEST_SHA256] = {YK_FAULT_LOGIN_REFUSED,
+                                "the server asks for a SHA-256 digest" USE_MD5},
+    [YK_CAUSE_DIGEST_SHA512] = {YK_FAULT_LOGIN_REFUSED,
+                                "the server asks for a SHA-512 digest" USE_MD5},
+    [YK_CAUSE_DIGEST_OTHER] = {YK_FAULT_LOGIN_REFUSED,
+                               "the server asks for an unknown kind of digest" USE_MD5},
+    [YK_CAUSE_LOGIN_METHOD] = {YK_FAULT_LOGIN_REFUSED,
+                               "the server asks for a login method that is not supported, such as "
+                               "Bearer or NTLM; enable Basic or MD5 Digest authentication"},
+    [YK_CAUSE_RTMP_LOGIN] =
+        {YK_FAULT_LOGIN_REFUSED,
+         "wrong or missing user name or password; correct the login in the URL"},
+    [YK_CAUSE_RTMP_REJECTED] = {YK_FAULT_SERVER_ERROR,
+                                "the server refused to play the stream; check the application and "
+                                "the stream key in the URL"},
     [YK_CAUSE_PASSPHRASE] = {YK_FAULT_LOGIN_REFUSED,
                              "wrong SRT passphrase; use the same passphrase on both ends"},
     [YK_CAUSE_PASSPHRASE_LENGTH] =
@@ -172,15 +256,48 @@ static const struct {
                                 "allowed; correct its playlist or redirect"},
     [YK_CAUSE_FORMAT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
                          "the response is not a supported stream; check that the URL names the "
-                         "stream itself, not a web page"},
+                         "stream itself"},
+    [YK_CAUSE_NOT_RTSP] = {YK_FAULT_SERVER_ERROR,
+                           "this port answers in HTTP, not RTSP; use the RTSP port, usually 554"},
+    [YK_CAUSE_WEB_PAGE] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                           "this is a web page, such as a player or a login form" USE_STREAM},
+    [YK_CAUSE_DATA] =
+        {YK_FAULT_UNSUPPORTED_PAYLOAD,
+         "the response is JSON or XML data, not video; check the path and the login in the URL"},
+    [YK_CAUSE_PDF] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                      "PDF is not supported; export the page as PNG or JPEG"},
+    [YK_CAUSE_DASH] = {YK_FAULT_UNSUPPORTED_PAYLOAD, "MPEG-DASH is not supported" USE_STREAM},
+    [YK_CAUSE_SMOOTH_STREAMING] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                                   "Smooth Streaming is not supported" USE_STREAM},
+    [YK_CAUSE_WEBRTC] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                         "WebRTC (WHEP, WHIP) is not supported" USE_STREAM},
+    [YK_CAUSE_SDP] = {YK_FAULT_UNSUPPORTED_PAYLOAD, "SDP files are not supported" USE_STREAM},
+    [YK_CAUSE_IMAGE_FORMAT] =
+        {YK_FAULT_UNSUPPORTED_PAYLOAD,
+         "GIF, TIFF and SVG images are not supported from a URL; use JPEG, PNG, WebP or BMP"},
+    [YK_CAUSE_CHANNEL_LIST] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
+                               "this playlist is a list of several channels; open it in a text "
+                               "editor and use the address of one channel"},
+    [YK_CAUSE_EMPTY_LIST] = {YK_FAULT_EMPTY_STREAM,
+                             "this playlist is empty; check the server's channels"},
+    [YK_CAUSE_NESTED_LIST] =
+        {YK_FAULT_SERVER_ERROR,
+         "this playlist leads only to more playlists; use the address of the stream itself"},
+    [YK_CAUSE_MULTICAST_ENTRY] =
+        {YK_FAULT_UNSUPPORTED_PAYLOAD,
+         "this playlist names a UDP or RTP stream; add that address with yoke add source --stream"},
+    [YK_CAUSE_FORBIDDEN_ENTRY] = {YK_FAULT_SERVER_ERROR,
+                                  "this playlist names a local file or a protocol that is not "
+                                  "allowed; its entry must be a valid HTTP, RTSP or RTMP URL"},
     [YK_CAUSE_NEEDS_RANGES] = {YK_FAULT_SERVER_ERROR,
                                "this MP4 file needs range requests, which the server lacks; enable "
                                "them, or remux it with -movflags faststart"},
     [YK_CAUSE_BAD_SEGMENT] = {YK_FAULT_UNSUPPORTED_PAYLOAD,
                               "the playlist's segments are damaged or cannot be decrypted; check "
                               "the server (DRM is not supported)"},
-    [YK_CAUSE_OVERSIZED] = {YK_FAULT_SERVER_ERROR,
-                            "a playlist or frame exceeds the memory limit; check the server"},
+    [YK_CAUSE_OVERSIZED] =
+        {YK_FAULT_SERVER_ERROR,
+         "a playlist, image or frame exceeds the memory limit; check the server"},
     [YK_CAUSE_EMPTY] = {YK_FAULT_EMPTY_STREAM, "the stream is empty; check the server's input"},
     [YK_CAUSE_NO_VIDEO] = {YK_FAULT_NO_VIDEO,
                            "the stream has no video; check the URL and the program"},
@@ -228,6 +345,11 @@ static const struct {
 bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause cause)
 {
     assert(causes[cause].text != NULL);
+    if (cause == YK_CAUSE_UNTRUSTED || cause == YK_CAUSE_WRONG_NAME ||
+        cause == YK_CAUSE_OTHER_CERTIFICATE) {
+        return yk_fail(failure, causes[cause].fault, "%s: %s, or trust it with --certificate %s",
+                       YK_URL_REDACTED(url), causes[cause].text, yk_tls_last_fingerprint());
+    }
     return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),
                    causes[cause].text);
 }
@@ -246,6 +368,14 @@ bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int statu
 {
     const char *cause = "request failed", *remedy = "check the URL and the server's log";
 
+    if (status == 401 && yk_clues.challenge != YK_CAUSE_NONE) {
+        return yk_cause_fail(failure, url, yk_clues.challenge);
+    }
+    if (yk_clues.has_played && !is_segment &&
+        (status == 404 || status == 410 || status == 454 || status / 100 == 5)) {
+        return yk_fail(failure, causes[YK_CAUSE_GONE].fault, "%s: status %d: %s",
+                       YK_URL_REDACTED(url), status, causes[YK_CAUSE_GONE].text);
+    }
     if (status == 401) {
         cause = "wrong or missing user name or password";
         remedy = "correct the login in the URL";

@@ -271,7 +271,7 @@ static bool play(struct reader *reader, struct yk_failure *failure)
 
     *connection = (struct connection){
         .selection = {.program = settings->program, .language = settings->language}};
-    if (!yk_upstream_open(&connection->input, settings->source)) {
+    if (!yk_upstream_open(&connection->input, settings)) {
         if (av_gettime_relative() > reader->feed.ends_at) {
             reader->feed.history_count = 0; /* a restarted server may repeat itself */
         }

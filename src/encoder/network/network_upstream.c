@@ -1,6 +1,6 @@
 #include "encoder/network/network_upstream.h"
 
-#include <ctype.h>
+#include <assert.h>
 #include <libavutil/avstring.h>
 #include <libavutil/parseutils.h>
 #include <libavutil/time.h>
@@ -8,6 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "encoder/network/network_document.h"
+#include "encoder/network/network_options.h"
+#include "encoder/network/network_tls.h"
 #include "media/sandbox.h"
 #include "media/url.h"
 
@@ -17,23 +20,9 @@
 #define GROWTH_MAX (128 << 20)    /* bytes that the process may grow by without getting a packet */
 #define TIME_MAX (INT64_MAX / 64) /* keeps sums of timestamps from overflowing */
 #define UNTIMED_FRAME_US 40000
+#define PLAYLISTS_MAX 3 /* that lead to each other */
 
-/* None of these opens a URL except through open_url(). DASH and SDP files would. */
-#define FORMATS                                                                                   \
-    "hls,mpegts,mov,matroska,flv,live_flv,mpeg,asf,avi,ogg,mpjpeg,mjpeg,jpeg_pipe,h264,hevc,aac," \
-    "ac3,eac3,mp3,webvtt"
 #define UNTIMED_FORMATS "mpjpeg,mjpeg,jpeg_pipe,h264,hevc"
-/* While libavformat guesses the codec of one track, it holds back all others. */
-#define SHORT_PROBE "max_probe_packets=4"
-
-static const char rtsp_options[] =
-    "protocol_whitelist=tcp,udp,rtp rtsp_flags=prefer_tcp buffer_size=4194304 " SHORT_PROBE;
-static const char srt_options[] =
-    "protocol_whitelist=srt format_whitelist=" FORMATS " " SHORT_PROBE;
-static const char http_options[] =
-    "protocol_whitelist=http,https,httpproxy,tcp,tls,crypto,data "
-    "format_whitelist=" FORMATS " extension_picky=0 http_multiple=0 seg_format_options=" SHORT_PROBE
-    " " SHORT_PROBE;
 
 static bool has_scheme(const char *url, const char *scheme)
 {
@@ -102,6 +91,8 @@ static int should_abort(void *context)
         input->aborted = YK_CAUSE_DRM;
     } else if (yk_clues.has_new_map) {
         input->aborted = YK_CAUSE_NEW_MAP;
+    } else if (yk_clues.reply == YK_REPLY_HTTP) {
+        input->aborted = YK_CAUSE_NOT_RTSP;
     } else if (now > input->connect_by) {
         input->aborted = YK_CAUSE_NO_ANSWER;
     } else if (now > input->deadline) {
@@ -132,7 +123,7 @@ static int open_url(AVFormatContext *format, AVIOContext **io, const char *url, 
     int result;
 
     options = options != NULL ? options : &own;
-    result = av_dict_set(options, "tls_verify", "1", 0);
+    result = yk_tls_set_options(options);
     if (result >= 0) {
         result = input->open_url(format, io, url, flags, options);
     }
@@ -162,82 +153,23 @@ static int close_url(AVFormatContext *format, AVIOContext *io)
 
 /* ---- opening */
 
-static void percent_decode(char *text)
+static void reset(struct yk_upstream *input, const char *url)
 {
-    for (char *at = text; (at = strchr(at, '%')) != NULL; at++) {
-        if (isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
-            *at = (char)strtol((char[]){at[1], at[2], '\0'}, NULL, 16);
-            memmove(at + 1, at + 3, strlen(at + 3) + 1);
-        }
-    }
-}
-
-/* Moves the passphrase and stream ID from the URL to the options. FFmpeg would turn "+" into a
- * space, and only some versions decode "%26". */
-static int set_srt_options(struct yk_upstream *input, char url[YK_URL_MAX], AVDictionary **options)
-{
-    char query[YK_URL_MAX], *next = NULL;
-    size_t start = strcspn(url, "?");
-    int result = yk_upstream_is_listener(url) ? av_dict_set(options, "mode", "listener", 0) : 0;
-
-    start += url[start] == '?';
-    av_strlcpy(query, url + start, sizeof query);
-    url[start] = '\0';
-    for (char *pair = strtok_r(query, "&", &next); pair != NULL && result >= 0;
-         pair = strtok_r(NULL, "&", &next)) {
-        const char *value;
-
-        if (av_strstart(pair, "streamid=", &value)) {
-            percent_decode(pair);
-            result = av_dict_set(options, "streamid", value, 0);
-        } else if (av_strstart(pair, "passphrase=", &value)) {
-            percent_decode(pair);
-            if (*value != '\0' && (strlen(value) < 10 || strlen(value) > 79)) {
-                input->aborted = YK_CAUSE_PASSPHRASE_LENGTH;
-                return AVERROR(EINVAL);
-            }
-            result = av_dict_set(options, "passphrase", value, 0);
-        } else {
-            av_strlcatf(url, YK_URL_MAX, "%s&", pair);
-        }
-    }
-    return result;
-}
-
-static int open_format(struct yk_upstream *input, bool is_fallback)
-{
-    bool is_rtsp = has_scheme(input->url, "rtsp"), is_srt = has_scheme(input->url, "srt:");
-    const char *defaults = is_srt ? srt_options : http_options;
-    const AVInputFormat *forced = is_fallback && !is_rtsp ? av_find_input_format("hls") : NULL;
-    AVDictionary *options = NULL;
-    char url[YK_URL_MAX];
-    int result = av_dict_parse_string(&options, is_rtsp ? rtsp_options : defaults, "=", " ", 0);
-
-    av_strlcpy(url, input->url, sizeof url);
-    if (result >= 0 && is_srt) {
-        result = set_srt_options(input, url, &options);
-    } else if (result >= 0 && is_rtsp && is_fallback) {
-        result = av_dict_set(&options, "rtsp_transport", "udp", 0);
-    }
-    if (result >= 0) {
-        result = avformat_open_input(&input->format, url, forced, &options);
-    }
-    av_dict_free(&options);
-    return result;
-}
-
-static bool try_open(struct yk_upstream *input, const char *url, bool is_fallback)
-{
-    *input = (struct yk_upstream){.url = url,
-                                  .format = avformat_alloc_context(),
-                                  .deadline = av_gettime_relative() + YK_UPSTREAM_START_US,
+    assert(url != input->url);
+    *input = (struct yk_upstream){.deadline = av_gettime_relative() + YK_UPSTREAM_START_US,
                                   .connect_by = INT64_MAX,
                                   .error = AVERROR(ENOMEM)};
-    yk_clues.cause = YK_CAUSE_NONE;
-    yk_clues.is_connecting = false;
-    yk_clues.needs_fallback = false;
-    yk_clues.has_new_map = false;
-    memset(yk_clues.maps, 0, sizeof yk_clues.maps);
+    av_strlcpy(input->url, url, sizeof input->url);
+    yk_clues_reset();
+    if (!yk_tls_expect(url)) {
+        input->aborted = YK_CAUSE_TLS_LIBRARY;
+    }
+}
+
+static bool try_open(struct yk_upstream *input, const char *url, const char *demuxer)
+{
+    reset(input, url);
+    input->format = input->aborted == YK_CAUSE_NONE ? avformat_alloc_context() : NULL;
     if (input->format != NULL) {
         input->open_url = input->format->io_open;
         input->format->io_open = open_url;
@@ -245,21 +177,95 @@ static bool try_open(struct yk_upstream *input, const char *url, bool is_fallbac
         input->format->io_close2 = close_url;
         input->format->opaque = input;
         input->format->interrupt_callback = (AVIOInterruptCB){should_abort, input};
-        input->error = open_format(input, is_fallback);
+        input->error = yk_upstream_open_format(input, demuxer);
     }
     return input->error >= 0;
 }
 
+static bool open_stream(struct yk_upstream *input, const char *url)
+{
+    return try_open(input, url, NULL) ||
+           (yk_clues.needs_fallback && !has_scheme(url, "rtsps:") &&
+            try_open(input, url, has_scheme(url, "rtsp:") ? "rtsp" : "hls"));
+}
+
 static bool is_format(const struct yk_upstream *input, const char *names)
 {
-    return av_match_list(input->format->iformat->name, names, ',') > 0;
+    return input->snapshots == NULL && av_match_list(input->format->iformat->name, names, ',') > 0;
+}
+
+/* True if libavformat has failed or guessed, or has found JPEG data, which may be a single image. */
+static bool may_be_document(const struct yk_upstream *input)
+{
+    if (!has_scheme(input->url, "http")) {
+        return false;
+    }
+    if (input->error >= 0) {
+        return is_format(input, "mjpeg,jpeg_pipe") ||
+               (!is_format(input, "hls") && input->format->probe_score <= AVPROBE_SCORE_RETRY);
+    }
+    return input->open_count <= 1 && input->aborted == YK_CAUSE_NONE &&
+           (yk_clues.cause == YK_CAUSE_FORMAT ||
+            (yk_clues.cause == YK_CAUSE_NONE && input->is_connected));
+}
+
+/* Fetches the URL once more to see what it is. True if it is a playlist, whose entry then replaces
+ * `url`. Otherwise input->error is the result. */
+static bool open_document(struct yk_upstream *input, char url[YK_URL_MAX],
+                          const struct yk_encoder_settings *settings)
+{
+    bool was_opened = input->error >= 0, is_playlist = false;
+    struct yk_download download;
+
+    yk_upstream_close(input);
+    reset(input, url);
+    input->error = yk_download(&download, url, &(AVIOInterruptCB){should_abort, input});
+    input->is_connected = download.location[0] != '\0';
+    if (input->error < 0 || download.kind == YK_DOCUMENT_UNKNOWN) {
+        if (was_opened && input->is_connected) {
+            (void)try_open(input, url, NULL);
+        } else if (input->error >= 0) {
+            input->aborted = download.content->size == 0 ? YK_CAUSE_EMPTY : YK_CAUSE_FORMAT;
+        }
+    } else if (yk_document_demuxer(&download) != NULL) {
+        (void)try_open(input, url, yk_document_demuxer(&download));
+    } else if (yk_download_image_codec(&download) != AV_CODEC_ID_NONE && download.is_complete) {
+        input->format = avformat_alloc_context();
+        input->snapshots = input->format == NULL
+                               ? NULL
+                               : yk_snapshots_open(input->format, input->url, &download, settings);
+        input->error = input->snapshots == NULL ? AVERROR(ENOMEM) : 0;
+    } else {
+        input->aborted = yk_document_follow(url, &download);
+        is_playlist = input->aborted == YK_CAUSE_NONE;
+    }
+    av_packet_free(&download.content);
+    return is_playlist;
+}
+
+static bool open_address(struct yk_upstream *input, const struct yk_encoder_settings *settings)
+{
+    char url[YK_URL_MAX];
+
+    av_strlcpy(url, settings->source, sizeof url);
+    for (int i = 0; i <= PLAYLISTS_MAX; i++) {
+        (void)open_stream(input, url);
+        if (!may_be_document(input) || !open_document(input, url, settings)) {
+            return input->error >= 0 && input->aborted == YK_CAUSE_NONE;
+        }
+    }
+    input->aborted = YK_CAUSE_NESTED_LIST;
+    return false;
 }
 
 static enum yk_delivery find_delivery(const struct yk_upstream *input)
 {
     int64_t size;
 
-    if (!has_scheme(input->url, "http")) {
+    if (has_scheme(input->url, "rtmp")) {
+        return YK_DELIVERY_STREAM;
+    }
+    if (!has_scheme(input->url, "http") || input->snapshots != NULL) {
         return YK_DELIVERY_REAL_TIME;
     }
     if (input->is_hls) {
@@ -272,9 +278,9 @@ static enum yk_delivery find_delivery(const struct yk_upstream *input)
     return input->is_untimed ? YK_DELIVERY_REAL_TIME : YK_DELIVERY_STREAM;
 }
 
-bool yk_upstream_open(struct yk_upstream *input, const char *url)
+bool yk_upstream_open(struct yk_upstream *input, const struct yk_encoder_settings *settings)
 {
-    if (!try_open(input, url, false) && !(yk_clues.needs_fallback && try_open(input, url, true))) {
+    if (!open_address(input, settings)) {
         return false;
     }
     input->is_connected = true;
@@ -293,6 +299,7 @@ bool yk_upstream_open(struct yk_upstream *input, const char *url)
 void yk_upstream_close(struct yk_upstream *input)
 {
     yk_tap_clear(&input->tap);
+    yk_snapshots_close(&input->snapshots);
     avformat_close_input(&input->format);
 }
 
@@ -305,13 +312,21 @@ static int64_t microseconds(int64_t time, AVRational unit)
                : av_clip64(av_rescale_q(time, unit, AV_TIME_BASE_Q), -TIME_MAX, TIME_MAX);
 }
 
+static int read_frame(struct yk_upstream *input, AVPacket *packet)
+{
+    if (input->snapshots != NULL) {
+        return yk_snapshots_read(input->snapshots, packet);
+    }
+    return should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
+}
+
 bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
 {
     int64_t start = av_gettime_relative();
     AVRational unit;
 
     do {
-        input->error = should_abort(input) ? AVERROR_EXIT : av_read_frame(input->format, packet);
+        input->error = read_frame(input, packet);
     } while (input->error == AVERROR(EAGAIN));
     input->wait += av_gettime_relative() - FFMAX(start, yk_clues.requested_at);
     if (yk_clues.has_new_map) {
@@ -322,6 +337,7 @@ bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
         return false;
     }
     yk_clues.cause = YK_CAUSE_NONE;
+    yk_clues.has_played = true;
     input->open_error = 0;
     input->read_at = av_gettime_relative();
     unit = input->format->streams[packet->stream_index]->time_base;
@@ -339,8 +355,8 @@ bool yk_upstream_read(struct yk_upstream *input, AVPacket *packet)
 
 bool yk_upstream_is_finished(const struct yk_upstream *input)
 {
-    return input->delivery == YK_DELIVERY_FILE && input->error == AVERROR_EOF &&
-           input->aborted == YK_CAUSE_NONE;
+    return (input->delivery == YK_DELIVERY_FILE || input->snapshots != NULL) &&
+           input->error == AVERROR_EOF && input->aborted == YK_CAUSE_NONE;
 }
 
 bool yk_upstream_is_trickling(const struct yk_upstream *input)
@@ -367,8 +383,13 @@ static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
     if (!input->is_connected && error == AVERROR(EIO) && has_scheme(input->url, "srt:")) {
         return YK_CAUSE_NO_ANSWER;
     }
-    if (!input->is_connected && error == AVERROR(EIO) && has_scheme(input->url, "https:")) {
+    if (!input->is_connected && error == AVERROR(EIO) &&
+        av_strnstr(input->url, "ps://", sizeof "rtsps://") != NULL) {
         return YK_CAUSE_TLS;
+    }
+    if (error == AVERROR_INVALIDDATA && has_scheme(input->url, "rtsp") &&
+        yk_clues.reply == YK_REPLY_NONE) {
+        return YK_CAUSE_CLOSED;
     }
     switch (error) {
     case AVERROR(ECONNREFUSED):
@@ -384,6 +405,9 @@ static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
     case AVERROR(EPIPE):
     case AVERROR(ECONNRESET):
         return YK_CAUSE_CLOSED;
+    case AVERROR_HTTP_UNAUTHORIZED: /* not logged if FFmpeg knows none of the login methods */
+        yk_clues.status = 401;
+        return YK_CAUSE_STATUS;
     case AVERROR_INVALIDDATA:
         if (needs_ranges(input)) {
             return YK_CAUSE_NEEDS_RANGES;
@@ -392,6 +416,14 @@ static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
     default:
         return YK_CAUSE_NONE;
     }
+}
+
+/* A server that is stopping or starting may cut any answer short. */
+static bool is_gone(const struct yk_upstream *input, enum yk_cause cause)
+{
+    return yk_clues.has_played && input->read_at == 0 &&
+           (cause == YK_CAUSE_FORMAT || cause == YK_CAUSE_TLS || cause == YK_CAUSE_EMPTY ||
+            cause == YK_CAUSE_RTMP_REJECTED);
 }
 
 void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
@@ -411,6 +443,11 @@ void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
         } else if (yk_upstream_is_listener(input->url)) {
             cause = YK_CAUSE_NO_CALLER;
         }
+    }
+    if (is_gone(input, cause)) {
+        cause = YK_CAUSE_GONE;
+    } else if (!yk_clues.has_played && yk_document_is_webrtc(input->url, cause)) {
+        cause = YK_CAUSE_WEBRTC;
     }
     if (cause == YK_CAUSE_NONE) {
         yk_cause_fail_error(failure, input->url, error);

@@ -1,5 +1,6 @@
 #include "encoder/network/remux.h"
 
+#include "encoder/network/network_snapshot.h"
 #include "encoder/network/remux_format.h"
 
 #define AUDIO_WAIT_US 1500000 /* MPEG-TS muxers send video up to a second before its audio */
@@ -18,6 +19,9 @@ static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
 {
     int result = 0;
 
+    if (packet != NULL && (packet->flags & YK_PACKET_REPEATED) != 0 && remux->undecoded == 0) {
+        return yk_output_repeat(remux->source->output, packet->pts);
+    }
     (void)yk_decoder_send(remux->video.decoder, packet);
     remux->undecoded = FFMIN(remux->undecoded + 1, UNDECODED_MAX);
     while (yk_decoder_receive(remux->video.decoder, remux->frame) >= 0) {

@@ -36,7 +36,7 @@ const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.of
 function reportDark(dark) {
   const [{ source, verdict }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
-  const state = { "source-offline": "is offline", "no-signal": "has no signal" }[verdict.code] ?? "has a fault";
+  const state = verdict.label === "Source offline" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
   return sources === 1
     ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad")
     : say(`${sources} sources not working`, linesText(dark), "bad");

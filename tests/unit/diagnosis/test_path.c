@@ -385,6 +385,12 @@ START_TEST(every_notice_is_brief)
     checks.verdict.fault = YK_FAULT_NO_STREAM;
     yk_path_notice(text, &checks, "Lobby player");
     ck_assert_str_eq(text, "Lobby player: No signal\n\nthe screen is not receiving the stream");
+    for (int i = 0; i < 2; i++) {
+        checks.verdict.fault = i == 0 ? YK_FAULT_SERVER_STALLED : YK_FAULT_SERVER_UNREACHABLE;
+        yk_path_notice(text, &checks, "Front door");
+        ck_assert_str_eq(text, "Front door is offline");
+        ck_assert_str_eq(yk_fault_info(checks.verdict.fault)->label, "Source offline");
+    }
     for (enum yk_fault fault = YK_FAULT_NONE; fault < YK_FAULT_END; fault++) {
         checks.verdict.fault = fault;
         yk_path_notice(text, &checks, "");

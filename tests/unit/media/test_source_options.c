@@ -48,7 +48,7 @@ START_TEST(invalid_sources_are_refused_without_their_password)
                                           "rtps://u:XX@cam",
                                           "rtsp:/u:XX@cam",
                                           "u:XX@cam",
-                                          "rtsps://u:XX@cam",
+                                          "webrtc://u:XX@cam",
                                           "http://cam:bad/?token=XX@XX/\n"};
     struct yk_encoder_settings settings;
     struct yk_refusal why;
@@ -76,7 +76,7 @@ START_TEST(the_encoder_reads_its_url_from_standard_input)
     ck_assert_str_eq(settings.source, "rtsp://u:p@cam");
     ck_assert(!settings.has_size && settings.has_frame_rate && !settings.has_kbits_per_s);
     ck_assert(settings.width == 1280 && settings.height == 720 && settings.frame_rate == 25);
-    ck_assert(settings.program == 3 && settings.seconds == 10);
+    ck_assert(settings.program == 3 && settings.seconds == 1);
     ck_assert_str_eq(settings.language, "deu");
 }
 END_TEST

@@ -1,0 +1,82 @@
+#include "encoder/network/network_tls.h"
+
+#include <dlfcn.h>
+#include <gnutls/gnutls.h>
+#include <libavformat/avformat.h>
+#include <libavutil/avstring.h>
+#include <string.h>
+
+#include "encoder/network/network_cause.h"
+
+static int (*library_handshake)(gnutls_session_t session);
+static const char *trusted = "";
+static bool is_intercepting;
+static _Thread_local char expected_host[256]; /* "": FFmpeg verifies the server */
+static _Thread_local char presented[YK_TLS_FINGERPRINT_SIZE];
+
+static enum yk_cause check_server(gnutls_session_t session)
+{
+    unsigned count = 0, status = 0;
+    const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);
+
+    if (chain == NULL || count == 0) {
+        return YK_CAUSE_TLS;
+    }
+    yk_fingerprint_of(presented, chain[0].data, chain[0].size);
+    if (trusted[0] != '\0') {
+        return strcmp(presented, trusted) == 0 ? YK_CAUSE_NONE : YK_CAUSE_OTHER_CERTIFICATE;
+    }
+    if (expected_host[0] == '\0') {
+        return YK_CAUSE_NONE; /* FFmpeg verifies it next; only FFmpeg knows a redirect's host */
+    }
+    if (gnutls_certificate_verify_peers3(session, expected_host, &status) < 0 ||
+        (status & ~(unsigned)(GNUTLS_CERT_INVALID | GNUTLS_CERT_UNEXPECTED_OWNER)) != 0) {
+        return YK_CAUSE_UNTRUSTED;
+    }
+    return status != 0 ? YK_CAUSE_WRONG_NAME : YK_CAUSE_NONE;
+}
+
+__attribute__((visibility("default"))) int gnutls_handshake(gnutls_session_t session)
+{
+    int result = library_handshake != NULL ? library_handshake(session) : GNUTLS_E_INTERNAL_ERROR;
+    enum yk_cause cause = result == GNUTLS_E_SUCCESS ? check_server(session) : YK_CAUSE_NONE;
+
+    if (cause != YK_CAUSE_NONE) {
+        yk_clues.cause = cause;
+        return GNUTLS_E_CERTIFICATE_ERROR;
+    }
+    return result;
+}
+
+void yk_tls_init(const char *fingerprint)
+{
+    void *library = dlsym(RTLD_NEXT, "gnutls_handshake");
+
+    memcpy(&library_handshake, &library, sizeof library_handshake);
+    trusted = fingerprint;
+    is_intercepting = library != NULL && dlsym(RTLD_DEFAULT, "gnutls_handshake") != library &&
+                      strstr(avformat_configuration(), "--enable-gnutls") != NULL;
+}
+
+/* FFmpeg would verify rtmps://, but not when it reconnects to log in. */
+bool yk_tls_expect(const char *url)
+{
+    bool is_ours = av_strstart(url, "rtsps:", NULL) || av_strstart(url, "rtmps:", NULL);
+
+    av_url_split(NULL, 0, NULL, 0, expected_host, sizeof expected_host, NULL, NULL, 0,
+                 is_ours ? url : "");
+    if (is_ours && expected_host[0] == '\0') {
+        return false;
+    }
+    return is_intercepting || (!is_ours && trusted[0] == '\0');
+}
+
+int yk_tls_set_options(AVDictionary **options)
+{
+    return av_dict_set(options, "tls_verify", is_intercepting && trusted[0] != '\0' ? "0" : "1", 0);
+}
+
+const char *yk_tls_last_fingerprint(void)
+{
+    return presented;
+}
