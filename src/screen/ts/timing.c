@@ -2,8 +2,6 @@
 
 #include <bitstream/mpeg/ts.h>
 
-#include "base/clamp.h"
-
 #define VIDEO_MARGIN_S 0.025 /* for decoding */
 #define AUDIO_MARGIN_S 0.035 /* for decoding and the sound card */
 #define HELD_MARGIN_S 0.015  /* for decoding in hardware */
@@ -17,7 +15,9 @@ static double held_time(const struct yk_timing *timing, const struct yk_pid *pid
 /* From the arrival of a frame's data until the decoder returns it. */
 static double decoding_time(const struct yk_timing *timing, const struct yk_pid *pid)
 {
-    return yk_clamp(held_time(timing, pid) + HELD_MARGIN_S, VIDEO_MARGIN_S, PARSER_MAX_S);
+    double time = held_time(timing, pid) + HELD_MARGIN_S;
+
+    return time < VIDEO_MARGIN_S ? VIDEO_MARGIN_S : time < PARSER_MAX_S ? time : PARSER_MAX_S;
 }
 
 static void handle_video(struct yk_timing *timing, const uint8_t *packet, bool has_jumped,
