@@ -7,6 +7,7 @@
 #include "cli/control/set.h"
 #include "cli/explain.h"
 #include "cli/local.h"
+#include "cli/message_text.h"
 #include "cli/screens.h"
 #include "cli/set_print.h"
 #include "cli/set_words.h"
@@ -215,6 +216,11 @@ static int send_all(struct run *run)
     int64_t unix_ms = yk_wall_now() / (int64_t)YK_MS;
     yk_time now = yk_now(), next;
 
+    if (run->words.message.message.text[0] != '\0') {
+        struct yk_message message = yk_message_here(&run->words.message, unix_ms);
+
+        yk_settings_set_message(&run->words.values, &message);
+    }
     for (size_t i = 0; i < run->count; i++) {
         struct yk_set_request *request = &run->requests[i];
         struct yk_id node = request->node;
@@ -334,6 +340,11 @@ const struct yk_verb yk_verb_set = {
              "  power=on|off|auto     switch the TV; auto follows pair and unpair\n"
              "  volume=0..100         default: 100\n"
              "  mute=on|off\n"
+             "  captions=on|off       show the stream's captions or subtitles\n"
+             "  message=TEXT          up to 160 bytes, shown over the picture; with:\n"
+             "    style=banner|full   default: banner\n"
+             "    for=DURATION        such as 90s, 10m or 1h30m; default: 10m\n"
+             "    until=HH:MM         instead of for\n"
              "  rotate=0|90|180|270   degrees clockwise\n"
              "  bezel=WIDTH,HEIGHT    gap between a wall's pictures, per mille, 0 to 250\n"
              "  fallback=SOURCE       shown after 5 s without a picture\n"
@@ -343,7 +354,8 @@ const struct yk_verb yk_verb_set = {
              "supports and reports the others. If any argument is invalid, nothing is sent.\n"
              "A user who cannot read the site key goes through this host's control server.\n"
              "\n"
-             "  yoke set 'bar-*' power=on volume=40 fallback=signage\n",
+             "  yoke set 'bar-*' power=on volume=40 fallback=signage\n"
+             "  yoke set 'bar-*' message=\"Last orders\" until=23:00\n",
     .exit_statuses = "  0   every screen saved the settings\n"
                      "  1   a screen does not support a setting, or has a newer value\n"
                      "  64  invalid command line\n"

@@ -3,13 +3,15 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/clock.h"
+#include "cli/message_text.h"
 #include "cli/names.h"
 #include "command/print.h"
 #include "diagnosis/label.h"
 #include "diagnosis/remedy.h"
 #include "monitor/line.h"
 
-#define VALUES_MAX 512 /* bytes of all settings as text */
+#define VALUES_MAX 1024 /* bytes of all settings as text */
 
 static const struct {
     const char *word;  /* in JSON */
@@ -46,6 +48,16 @@ static void open_line(struct yk_json_writer *line, uint8_t bytes[YK_LINE_MAX], c
                  peer != NULL ? yk_peer_text(peer).name : yk_slice_of(""));
 }
 
+/* In the form of the control server's API. */
+static void add_message(struct yk_json_writer *line, const struct yk_message *message)
+{
+    yk_json_open(line, '{');
+    yk_line_text(line, "text", true, yk_slice_of(message->text));
+    yk_line_name(line, "style", yk_message_style_name(message->style));
+    yk_line_unsigned(line, "end", (uint64_t)message->end);
+    yk_json_close(line, '}');
+}
+
 static void add_values(struct yk_json_writer *line, const struct yk_settings *settings,
                        yk_setting_set keys)
 {
@@ -54,7 +66,11 @@ static void add_values(struct yk_json_writer *line, const struct yk_settings *se
     for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
         if (yk_setting_in(keys, key)) {
             yk_json_key(line, yk_setting_name(key));
-            yk_setting_write(line, settings, key);
+            if (key == YK_SETTING_MESSAGE && yk_setting_in(settings->has_value, key)) {
+                add_message(line, &settings->message);
+            } else {
+                yk_setting_write(line, settings, key);
+            }
         }
     }
     yk_json_close(line, '}');
@@ -73,11 +89,15 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
 {
     char label[YK_LABEL_MAX], values[VALUES_MAX], can[VALUES_MAX];
     struct yk_settings announced = yk_peer_settings(peer);
-    yk_setting_set keys = peer->settings.has_value & YK_SETTINGS_TYPED;
+    yk_setting_set keys;
     bool is_live = peer->presence == YK_PRESENCE_LIVE;
     uint8_t bytes[YK_LINE_MAX];
     struct yk_json_writer line;
 
+    if (!is_live) { /* a live screen removes a message itself, whatever our clock says */
+        yk_settings_expire(&announced, yk_wall_now() / (int64_t)YK_MS);
+    }
+    keys = announced.has_value & YK_SETTINGS_TYPED;
     if (is_json) {
         open_line(&line, bytes, "settings", &peer->entry.id, peer);
         yk_line_bool(&line, "live", is_live);
@@ -87,7 +107,7 @@ void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *p
         yk_line_close(&line, stdout);
         return;
     }
-    yk_settings_format(&announced, keys, values, sizeof values);
+    yk_settings_describe(&announced, keys, values, sizeof values);
     yk_print(stdout, "%s%s: %s (%s%s)", yk_label(label, peers, &peer->entry.id),
              is_live ? "" : " (offline)", keys != 0 ? values : "defaults",
              peer->traits.can != 0 ? "supports " : why_no_settings(peer),
@@ -120,7 +140,7 @@ static void print_result(const struct yk_peers *peers, const struct yk_set_reque
     }
     yk_print(stdout, "%-13s %s%s%s%s%s%s%s", outcomes[request->outcome].label,
              yk_label(label, peers, &request->node), sent != 0 ? " " : "",
-             yk_settings_format(&request->settings, sent, values, sizeof values),
+             yk_settings_describe(&request->settings, sent, values, sizeof values),
              request->unsupported != 0 ? " (cannot set " : "",
              key_list(missing, request->unsupported), request->unsupported != 0 ? ")" : "",
              request->fault != YK_FAULT_NONE ? " (not applied)"
@@ -187,8 +207,9 @@ static void explain_outcome(struct yk_context *context, const struct yk_set_requ
     } else if (request->outcome == YK_SET_SUPERSEDED) {
         struct yk_settings announced = yk_peer_settings(peer);
 
-        yk_print_error("%s has a newer setting, %s; run the command again to replace it", label,
-                       yk_settings_format(&announced, request->superseded, values, sizeof values));
+        yk_print_error(
+            "%s has a newer setting, %s; run the command again to replace it", label,
+            yk_settings_describe(&announced, request->superseded, values, sizeof values));
     } else if (request->outcome == YK_SET_NOT_SAVED) {
         yk_print_error("%s cannot save its settings; on its host, %s", label,
                        yk_peer_remedy(peer, YK_FAULT_SETTINGS_NOT_SAVED).text);

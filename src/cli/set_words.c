@@ -64,6 +64,46 @@ static bool read_simple(struct yk_settings *values, enum yk_setting key, const c
                      yk_setting_values(key));
 }
 
+static bool read_message(struct yk_set_words *read, const char *text, struct yk_refusal *why)
+{
+    char problem[YK_MESSAGE_PROBLEM_MAX];
+
+    return yk_message_order_text(&read->message, text, problem) ||
+           yk_refuse(why, YK_EXIT_USAGE, "message: %s", problem);
+}
+
+static bool read_message_option(struct yk_set_words *read, enum yk_message_option option,
+                                const char *word, struct yk_refusal *why)
+{
+    char value[WORD_MAX];
+    const char *typed = strchr(word, '=') + 1;
+
+    if (read->message_options[option] != NULL) {
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: %s is given twice; remove one", word,
+                         yk_message_option_name(option));
+    }
+    read->message_options[option] = word;
+    return yk_message_order_option(&read->message, option,
+                                   lower_case(value, typed, strlen(typed))) ||
+           yk_refuse(why, YK_EXIT_USAGE, "%s: invalid value; use %s", word,
+                     yk_message_option_values(option));
+}
+
+static bool check_message_options(const struct yk_set_words *read, struct yk_refusal *why)
+{
+    const char *const *words = read->message_options;
+
+    for (enum yk_message_option option = 0; option < YK_MESSAGE_OPTION_END; option++) {
+        if (words[option] != NULL && read->message.message.text[0] == '\0') {
+            return yk_refuse(why, YK_EXIT_USAGE, "%s: applies to a message; add message=TEXT",
+                             words[option]);
+        }
+    }
+    return words[YK_MESSAGE_FOR] == NULL || words[YK_MESSAGE_UNTIL] == NULL ||
+           yk_refuse(why, YK_EXIT_USAGE, "%s %s: a message has one end; remove one",
+                     words[YK_MESSAGE_FOR], words[YK_MESSAGE_UNTIL]);
+}
+
 static bool read_assignment(struct yk_set_words *read, const char *word, struct yk_refusal *why)
 {
     const char *value = strchr(word, '=') + 1;
@@ -71,6 +111,9 @@ static bool read_assignment(struct yk_set_words *read, const char *word, struct 
     const char *name = lower_case(buffer, word, (size_t)(value - 1 - word));
     enum yk_setting key = yk_setting_find(yk_slice_of(name));
 
+    if (yk_message_option_find(name) != YK_MESSAGE_OPTION_END) {
+        return read_message_option(read, yk_message_option_find(name), word, why);
+    }
     if (key == YK_SETTING_TILE) {
         return yk_refuse(
             why, YK_EXIT_USAGE,
@@ -91,6 +134,9 @@ static bool read_assignment(struct yk_set_words *read, const char *word, struct 
     if (key == YK_SETTING_FALLBACK) {
         read->fallback = value;
         return yk_names_check(value, why);
+    }
+    if (key == YK_SETTING_MESSAGE) {
+        return read_message(read, value, why);
     }
     return key == YK_SETTING_NAME ? read_name(&read->values, value, why)
                                   : read_simple(&read->values, key, value, why);
@@ -139,5 +185,5 @@ bool yk_set_words_read(struct yk_set_words *read, const char *const *words, size
             return false;
         }
     }
-    return true;
+    return check_message_options(read, why);
 }

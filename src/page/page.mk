@@ -1,10 +1,10 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js faults.js server.js frame.js answer.js clock.js problems.js switching.js identify.js)
+CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js message.js faults.js server.js frame.js answer.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := common/base.css common/frame.css
 
 # Screens
-CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js tv_controls.js next_run.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js message_dialog.js tv_controls.js next_run.js tab.js)
 CONTROL_STYLES += control/screens/tab.css control/screens/wall.css control/screens/tv_controls.css control/screens/next_run.css
 
 # Previews

@@ -95,3 +95,19 @@ def test_answers_with_settings_follow_the_openapi_document(lab: Lab) -> None:
     boss.call("GET", "/log")
     problems = boss.call("PUT", "/devices", {"devices": [{"id": "tv", "role": "source"}]}, 400)["problems"]
     equal([problem["member"] for problem in problems], ["role"], "problems")
+
+
+def test_a_message_stays_text_on_every_surface(lab: Lab) -> None:
+    site = Site(lab, screens=1, desks=1)
+    control, tv, line = site.control, site.screens[0], site.line()
+    converse(line, ('SET 1 message "Last orders"', 'OK SET 1 message "Last orders"'), ("SET 1 captions on", "OK SET 1 captions on"))
+    site.call("PUT", f"/accounts/{ANNA}", {"role": "staff"})
+    text, escaped = "%s \u202e<b>", 'message="%s \\u202e<b>" (full screen until '
+    shown = [exits(run(*words), 0, str(words)).out for run, words in (
+        (lambda *words: as_anna(control, *words), ("set", "tv-1", f"message={text}", "style=full", "for=1h")),
+        (lambda *words: as_anna(control, *words), ("set", "tv-1")), (tv.yoke, ("set", "tv-1")), (control.yoke, ("log",)))]
+    true(all(escaped in out for out in shown), shown)
+    equal(exits(tv.yoke("set", "tv-1", "--json"), 0, "show").json()[0]["settings"], control.devices()["tv-1"]["settings"], "both forms")
+    true(text not in tv.process.log() and "\\u202e<b>" in tv.process.log(), "the agent's log")
+    converse(line, ('SET 1 message ""', 'OK SET 1 message ""'))
+    equal(saved(tv), {"captions": True}, "the screen's settings")

@@ -319,7 +319,7 @@ class Screen:
         self.socket.close()
 
     def send(self, order, *descriptors, **members):
-        message = json.dumps({"order": order, **members}, sort_keys=True, separators=(",", ":")).encode()
+        message = json.dumps({"order": order, **members}, sort_keys=True, ensure_ascii=False, separators=(",", ":")).encode()
         socket.send_fds(self.socket, [message], descriptors)
 
     def leave(self):

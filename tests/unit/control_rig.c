@@ -73,8 +73,11 @@ static struct yk_input save_settings(struct bar_node *node, struct yk_slice text
 
     YK_EACH_SETTING (key, node->is_disk_full ? 0 : YK_SETTINGS_ALL) {
         const json_t *entry = json_object_get(entries, yk_setting_name(key));
+        const json_t *value = json_array_get(entry, 1);
 
-        if (yk_setting_from_value(&node->settings, key, json_array_get(entry, 1))) {
+        if (json_is_string(value)
+                ? yk_setting_parse(&node->settings, key, yk_slice_of(json_string_value(value)))
+                : yk_setting_from_value(&node->settings, key, value)) {
             node->settings.stamps[key] = (uint64_t)json_integer_value(json_array_get(entry, 0));
         }
     }

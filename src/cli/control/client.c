@@ -9,6 +9,7 @@
 
 #include "base/escape.h"
 #include "base/file.h"
+#include "cli/message_text.h"
 #include "command/place.h"
 #include "command/print.h"
 
@@ -197,6 +198,29 @@ json_t *yk_client_words(const struct yk_options *options, size_t first)
     return words;
 }
 
+/* A message that was sent has an end; one in a preset has a duration or a time of day. */
+static void append_message(char out[YK_REFUSAL_MAX], const json_t *value)
+{
+    const char *style = yk_client_text(value, "style", "");
+    struct yk_message message = {.end = json_integer_value(json_object_get(value, "end")),
+                                 .style = yk_message_style_find(yk_slice_of(style))};
+    json_int_t seconds = json_integer_value(json_object_get(value, "for"));
+    char text[YK_MESSAGE_DESCRIPTION_MAX];
+
+    snprintf(message.text, sizeof message.text, "%s", yk_client_text(value, "text", ""));
+    if (message.end != 0) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "%s", yk_message_describe(text, &message));
+        return;
+    }
+    yk_append(out, YK_REFUSAL_MAX, " ", "message=\"%s\" style=%s", message.text, style);
+    if (seconds == 0) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "until=%s", yk_client_text(value, "until", ""));
+    } else {
+        yk_append(out, YK_REFUSAL_MAX, " ", "for=%" JSON_INTEGER_FORMAT "%s",
+                  seconds % 60 == 0 ? seconds / 60 : seconds, seconds % 60 == 0 ? "m" : "s");
+    }
+}
+
 void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
 {
     const char *key;
@@ -206,7 +230,9 @@ void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
         const char *text = json_is_boolean(value) ? (json_is_true(value) ? "on" : "off")
                                                   : yk_client_text(settings, key, "(default)");
 
-        if (json_is_integer(value)) {
+        if (json_is_object(value)) {
+            append_message(out, value);
+        } else if (json_is_integer(value)) {
             yk_append(out, YK_REFUSAL_MAX, " ", "%s=%" JSON_INTEGER_FORMAT, key,
                       json_integer_value(value));
         } else {

@@ -185,6 +185,16 @@ static int set_name(const struct yk_set_words *words, json_int_t timeout_ms, jso
 
 /* ---- the other settings */
 
+/* The server works out the end, in the site's time zone. */
+static json_t *message_of(const struct yk_message_order *order)
+{
+    return json_pack(
+        "{s:s, s:s, s:o}", "text", order->message.text, "style",
+        yk_message_style_name(order->message.style), order->has_until ? "until" : "for",
+        order->has_until ? json_sprintf("%02d:%02d", order->until / 60, order->until % 60)
+                         : json_integer(yk_message_order_seconds(order)));
+}
+
 static int set_others(const struct yk_set_words *words, json_int_t timeout_ms, json_t *results)
 {
     const char *renamed = yk_client_text(json_array_get(results, 0), "screen", NULL);
@@ -203,6 +213,9 @@ static int set_others(const struct yk_set_words *words, json_int_t timeout_ms, j
             json_decref(set);
             set = NULL; /* not UTF-8, which the call reports */
         }
+    }
+    if (words->message.message.text[0] != '\0') {
+        json_object_set_new(set, yk_setting_name(YK_SETTING_MESSAGE), message_of(&words->message));
     }
     answer = call("POST", "/switch",
                   json_pack("{s:o, s:o, s:b, s:I}", "screens",

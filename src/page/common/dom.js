@@ -171,6 +171,7 @@ const GLYPHS = {
   unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
   power: "M10 3v7M6 5.5a6.2 6.2 0 1 0 8 0",
   muted: "M2 8v4h3l4 3.5v-11L5 8zM13 7.5l5 5M18 7.5l-5 5",
+  message: "M3 4h14v9H9l-4 3.5V13H3z",
   wall: "M2 4h16v12H2zM10 4v12M2 10h16",
   menu: "M3 5h14M3 10h14M3 15h14",
 };

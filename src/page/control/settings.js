@@ -1,8 +1,9 @@
 // settings.js - a screen's settings and the state of its TV, as values and as text.
 
 /**
- * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback" | "bezel"} SettingKey
- * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string, bezel?: string}} Settings null resets a key
+ * @typedef {"power" | "volume" | "mute" | "rotate" | "fallback" | "bezel" | "captions" | "message"} SettingKey
+ * @typedef {{power?: string, volume?: number, mute?: boolean, rotate?: number, fallback?: string, bezel?: string,
+ *   captions?: boolean, message?: Message}} Settings null resets a key
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, tile: Tile | null,
  *   warnings: {code: string, label: string, detail: string}[]}} ScreenView
@@ -10,7 +11,7 @@
  */
 
 /** @type {Required<Settings>} */
-const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null, bezel: null };
+const SETTING_DEFAULTS = { power: null, volume: 100, mute: false, rotate: 0, fallback: null, bezel: null, captions: false, message: null };
 const SETTING_KEYS = /** @type {SettingKey[]} */ (Object.keys(SETTING_DEFAULTS));
 // These last as long as the receiver, so they give way to a tile's other notes.
 const MODEL_WARNINGS = ["power-unsupported", "rotate-unsupported"];
@@ -47,7 +48,7 @@ const bezelText = (bezel) => bezelPercents(bezel).map((percent) => percent + "%"
  * @param {Settings} set
  */
 function settingsText(set) {
-  const { power, volume, mute, rotate, fallback, bezel } = set;
+  const { power, volume, mute, rotate, fallback, bezel, captions, message } = set;
   const texts = {
     power: "power " + (power === "auto" ? "automatic" : power ?? "manual"),
     volume: `volume ${volume ?? SETTING_DEFAULTS.volume}`,
@@ -55,6 +56,8 @@ function settingsText(set) {
     rotate: rotate ? `rotated ${rotate}\u00b0` : "not rotated",
     fallback: fallback ? "fallback " + sourceName(fallback) : "no fallback",
     bezel: bezel ? "bezel " + bezelText(bezel) : "no bezel",
+    captions: captions ? "captions on" : "captions off",
+    message: messageText(message),
   };
   return SETTING_KEYS.filter((key) => key in set).map((key) => texts[key]).join(", ");
 }
@@ -101,7 +104,8 @@ function tvStateOf(screen) {
  */
 function settingSentences(screen) {
   const pending = settingsText(screen.asked_settings);
-  return [tvStateOf(screen)?.text, screen.settings.mute && "Muted.", ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
+  return [tvStateOf(screen)?.text, screen.settings.mute && "Muted.", screen.settings.captions && "Captions are on.",
+    screen.settings.message && `Has the ${messageText(screen.settings.message)}.`, ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
     pending && `Not confirmed yet: ${pending}.`].filter(Boolean);
 }
 

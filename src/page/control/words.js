@@ -128,6 +128,9 @@ function noteOf(screen) {
   if (wallGapText(screen)) {
     return { glyph: "failed", text: "Wall incomplete" };
   }
+  if (screen.settings.message) {
+    return { glyph: "message", text: nameText(screen.settings.message.text) };
+  }
   if (screen.lock) {
     return { glyph: "locked", text: lockText(screen.lock) };
   }

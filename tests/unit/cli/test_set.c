@@ -1,4 +1,5 @@
 /* The arguments of `yoke set`, and when its request for one node ends. */
+#include "cli/message_text.h"
 #include "cli/set_request.h"
 #include "cli/set_words.h"
 #include "lib/suite.h"
@@ -49,6 +50,11 @@ START_TEST(errors_have_the_argument_and_the_remedy)
         {"tv", "name=Front", "door", "door: expected KEY=VALUE"},
         {"tv", "name= ", NULL, "no visible characters"},
         {"tv", "name=a\tb", NULL, "without control characters"},
+        {"tv", "message=a\nb", NULL, "message: the text has a line break"},
+        {"tv", "message=a", "for=10", "for=10: invalid value; use a duration"},
+        {"tv", "message=a", "style=big", "style=big: invalid value; use banner or full"},
+        {"tv", "message=", "until=23:00", "until=23:00: applies to a message; add message=TEXT"},
+        {"tv", "for=1m", "FOR=2m", "FOR=2m: for is given twice"},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
@@ -56,6 +62,35 @@ START_TEST(errors_have_the_argument_and_the_remedy)
 
         ck_assert_msg(strstr(text, cases[i][3]) != NULL, "%s", text);
     }
+}
+END_TEST
+
+/* The seconds from `now_s` to the end of a message until this time of day. */
+static int64_t seconds_until(const char *time, int64_t now_s)
+{
+    const char *const words[] = {"tv", "message= a=b ", "STYLE=Full", time, "for=1m"};
+    struct yk_set_words read;
+    struct yk_refusal why;
+
+    ck_assert(!yk_set_words_read(&read, words, 5, &why));
+    ck_assert_ptr_nonnull(strstr(why.text, "a message has one end"));
+    ck_assert(yk_set_words_read(&read, words, 4, &why));
+    ck_assert_str_eq(read.message.message.text, "a=b");
+    ck_assert_int_eq(read.message.message.style, YK_MESSAGE_FULL);
+    return yk_message_here(&read.message, now_s * 1000).end - now_s;
+}
+
+START_TEST(a_message_ends_when_the_local_clock_next_shows_its_time)
+{
+    const int64_t spring = 1806195600, autumn = 1824944400; /* when the clocks change in 2027 */
+
+    setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
+    ck_assert_int_eq(seconds_until("until=1:30", spring - 3590), 1790);
+    ck_assert_int_eq(seconds_until("until=02:30", spring - 3600), 3600); /* skipped */
+    ck_assert_int_eq(seconds_until("until=01:00", spring - 3600), 23 * 3600);
+    ck_assert_int_eq(seconds_until("until=02:30", autumn - 3600), 1800);
+    ck_assert_int_eq(seconds_until("until=02:30", autumn - 600), 2400);
+    ck_assert_int_eq(seconds_until("until=24:00", autumn - 3600), 23 * 3600);
 }
 END_TEST
 
@@ -162,6 +197,7 @@ int main(void)
     const TTest *const tests[] = {
         common_spellings_are_accepted,
         errors_have_the_argument_and_the_remedy,
+        a_message_ends_when_the_local_clock_next_shows_its_time,
         only_the_announcement_of_every_key_confirms,
         a_saved_request_waits_for_the_device_until_its_timeout,
         a_newer_different_value_supersedes,

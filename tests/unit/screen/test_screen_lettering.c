@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -125,11 +126,68 @@ START_TEST(the_longest_texts_fit_into_the_buffer)
 }
 END_TEST
 
+/* Returns the text of a message, and the corners of its band. */
+static const char *message_of(const char *text, double aspect, uint16_t rotate, bool is_full,
+                              unsigned box[4])
+{
+    yk_lettering_write_message(out, text, aspect, rotate, is_full);
+    ck_assert_int_eq(
+        sscanf(strchr(out, '}'), "}m %u %u l %*u %*u l %u %u", &box[0], &box[1], &box[2], &box[3]),
+        4);
+    return strchr(strstr(out, "\\fs"), '}') + 1;
+}
+
+START_TEST(a_banner_lies_along_the_edge_that_the_viewer_sees_at_the_top)
+{
+    static const unsigned wanted[4][4] = {
+        {0, 0, 1281, 97}, {1184, 0, 1281, 721}, {0, 624, 1281, 721}, {0, 0, 97, 721}};
+    unsigned box[4];
+
+    for (uint16_t turn = 0; turn < 4; turn++) {
+        ck_assert_str_eq(message_of("Last orders", WIDE, turn * 90, false, box), "Last orders");
+        ck_assert_mem_eq(box, wanted[turn], sizeof box);
+        message_of("Last orders", WIDE, turn * 90, true, box);
+        ck_assert_mem_eq(box, ((unsigned[]){0, 0, 1281, 721}), sizeof box);
+    }
+}
+END_TEST
+
+START_TEST(the_widest_message_fits_a_banner_on_any_screen)
+{
+    static const double aspects[] = {WIDE, 1 / WIDE, 4.0 / 3, 32.0 / 9, 9.0 / 32};
+    char text[161] = "";
+    unsigned box[4];
+
+    memset(text, 'W', sizeof text - 1);
+    for (size_t i = 0; i < sizeof aspects / sizeof *aspects; i++) {
+        unsigned letters = 0;
+
+        for (const char *at = message_of(text, aspects[i], 0, false, box); *at != '\0'; at++) {
+            letters += *at == 'W';
+        }
+        ck_assert_uint_eq(letters, 160);
+        ck_assert_uint_le(box[3], 720 / 4);
+    }
+}
+END_TEST
+
+START_TEST(a_message_cannot_form_a_tag)
+{
+    unsigned box[4];
+
+    ck_assert_str_eq(message_of("{\\b1}\\N${a}", WIDE, 0, false, box),
+                     "\\{\\\u2060b1}\\\u2060N$\\{a}");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
                                   a_message_shrinks_to_stay_on_one_line,
                                   a_long_text_is_broken_between_words,
+                                  a_banner_lies_along_the_edge_that_the_viewer_sees_at_the_top,
+                                  the_widest_message_fits_a_banner_on_any_screen,
+                                  a_message_cannot_form_a_tag,
                                   a_turned_text_fits_the_screen_as_its_viewer_sees_it,
                                   the_widest_and_longest_name_is_readable,
                                   chinese_may_be_broken_anywhere,

@@ -225,7 +225,8 @@ static void scan_settings(struct search *search, const json_t *set)
 
     YK_EACH_SETTING (key, keys) {
         snprintf(text, sizeof text, "%s %s", yk_setting_name(key),
-                 yk_setting_format(&values, key, value));
+                 key == YK_SETTING_MESSAGE ? values.message.text
+                                           : yk_setting_format(&values, key, value));
         scan(search, text);
     }
 }

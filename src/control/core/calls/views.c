@@ -148,25 +148,36 @@ static json_t *view_warnings(const struct yk_peer *peer)
     return warnings;
 }
 
+/* All keys, but not that of a message that has ended. */
+static yk_setting_set without_ended(const struct yk_control *control,
+                                    const struct yk_settings *settings)
+{
+    return yk_message_is_up(&settings->message, yk_control_wall_ms(control))
+               ? YK_SETTINGS_ALL
+               : YK_SETTINGS_ALL ^ (settings->has_value & YK_SETTING_BIT(YK_SETTING_MESSAGE));
+}
+
 static json_t *view_traits(const struct yk_rights *rights, const struct yk_device *device)
 {
     const struct yk_setting_state *state = &device->setting_state;
     bool is_live = yk_device_is_live(rights->control, device);
+    yk_setting_set asked = state->asked & without_ended(rights->control, &state->newest);
+    yk_setting_set saved =
+        state->confirmed.has_value & without_ended(rights->control, &state->confirmed);
     json_t *view = json_pack(
         "{s:o, s:o, s:o, s:b, s:o, s:o}", "device", yk_text_value(device->traits.device), "can",
         yk_keys_value(device->traits.can), device->role == YK_ROLE_CONSUMER ? "decodes" : "formats",
         yk_formats_value(device->formats), "replaceable",
         yk_is_replaceable(rights->control, device), "spares", yk_spares_for(rights, device),
-        "asked_settings", yk_settings_value(&state->newest, state->asked & YK_SETTINGS_TYPED));
+        "asked_settings", yk_settings_value(&state->newest, asked & YK_SETTINGS_TYPED));
 
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_update_new(
             view,
-            json_pack(
-                "{s:o, s:o, s:o}", "settings",
-                yk_settings_value(&state->confirmed, state->confirmed.has_value & YK_LINE_SETTINGS),
-                "display", yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
-                "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
+            json_pack("{s:o, s:o, s:o}", "settings",
+                      yk_settings_value(&state->confirmed, saved & YK_LINE_SETTINGS), "display",
+                      yk_text_value(is_live ? yk_display_name(device->traits.display) : ""),
+                      "showing", yk_text_value(is_live ? device->traits.showing.text : "")));
     }
     return view;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/refusal.h"
+#include "control/core/model/message_values.h"
 #include "core/wire/setting_words.h"
 
 static bool is_number(enum yk_setting key)
@@ -22,6 +23,9 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
     if (!yk_setting_in(settings->has_value, key)) {
         return json_null();
     }
+    if (key == YK_SETTING_MESSAGE) {
+        return yk_message_value(&settings->message);
+    }
     if (is_number(key)) {
         return json_integer(key == YK_SETTING_VOLUME ? settings->volume : settings->rotate);
     }
@@ -29,11 +33,27 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
     return is_switch(key) ? json_boolean(yk_text_is(text, "on")) : yk_text_value(text);
 }
 
+static bool message_from_value(struct yk_settings *settings, const json_t *value)
+{
+    struct yk_message_order order;
+    char why[YK_REFUSAL_MAX];
+
+    if (value == NULL || !yk_message_order_read(&order, value, why) ||
+        (order.message.text[0] != 0 && order.message.end == 0)) {
+        return false;
+    }
+    yk_settings_set_message(settings, &order.message);
+    return true;
+}
+
 bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value)
 {
     const char *text = json_is_null(value) ? "" : json_string_value(value);
     char digits[24];
 
+    if (key == YK_SETTING_MESSAGE) {
+        return message_from_value(settings, value);
+    }
     if (json_is_boolean(value) && is_switch(key)) {
         text = json_is_true(value) ? "on" : "off";
     } else if (json_is_integer(value) && is_number(key)) {

@@ -19,7 +19,7 @@
 /* Returns a new value; null stands for the default. */
 json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key);
 /* Takes such a value, or its text as on the command line. False, and nothing is changed, when it
- * is not valid for the key. */
+ * is not valid for the key. A message needs its end; see message_values.h for orders. */
 bool yk_setting_from_value(struct yk_settings *settings, enum yk_setting key, const json_t *value);
 /* Compares the values, but not the stamps. */
 bool yk_setting_is_same(const struct yk_settings *a, const struct yk_settings *b,

@@ -4,6 +4,7 @@
 
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/later_runs.h"
+#include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switch.h"
 #include "control/core/switching/switch_results.h"
 
@@ -76,6 +77,7 @@ enum fate {
     LACKING,
     DEFERRED,
     LATER,
+    ENDED,
     DONE,
     CHANGED,
     OFFLINE,
@@ -111,9 +113,10 @@ static enum fate fate_of(const json_t *result)
     if (yk_text_is(yk_text_of(result, "outcome"), yk_result_name(YK_RESULT_SKIPPED))) {
         const char *reason = yk_text_of(result, "reason");
 
-        return yk_text_is(reason, YK_LATER_RUN)  ? LATER
-               : yk_text_is(reason, YK_DEFERRED) ? DEFERRED
-                                                 : LACKING;
+        return yk_text_is(reason, YK_LATER_RUN)       ? LATER
+               : yk_text_is(reason, YK_MESSAGE_ENDED) ? ENDED
+               : yk_text_is(reason, YK_DEFERRED)      ? DEFERRED
+                                                      : LACKING;
     }
     if (failed == NULL && yk_flag_of(result, "unconfirmed")) {
         return UNCONFIRMED;
@@ -163,6 +166,7 @@ static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_
 {
     static const char *const words[FATES] = {[DEFERRED] = "delayed or skipped on request",
                                              [LATER] = "left to a later run",
+                                             [ENDED] = "too late for the message",
                                              [CHANGED] = "changed since",
                                              [OFFLINE] = "offline",
                                              [NO_SOURCE] = "with a failed source",
@@ -173,7 +177,8 @@ static enum yk_run_result summarize(const json_t *results, char text[YK_REFUSAL_
                                              [REFUSED] = "refused",
                                              [UNCONFIRMED] = "not confirmed by the device"};
     struct tally tally = count_fates(results);
-    size_t left = tally.screens[LACKING] + tally.screens[DEFERRED] + tally.screens[LATER];
+    size_t left = tally.screens[LACKING] + tally.screens[DEFERRED] + tally.screens[LATER] +
+                  tally.screens[ENDED];
     const char *separator = "; ";
     char names[YK_SETTING_NAMES_MAX];
 

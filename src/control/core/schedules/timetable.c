@@ -124,9 +124,12 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
             (struct yk_target){screen, YK_TARGET_SOURCE, line->wall, checksum_picture(line)};
         return;
     }
+
+    struct yk_settings values = line->set->values;
+
+    values.message.end = 0; /* it depends on when the plan was made */
     YK_EACH_SETTING (key, line->set->keys) {
-        json_int_t value =
-            yk_checksum(0, yk_slice_of(yk_setting_format(&line->set->values, key, text)));
+        json_int_t value = yk_checksum(0, yk_slice_of(yk_setting_format(&values, key, text)));
 
         targets->list[targets->count++] = (struct yk_target){screen, key, 0, value};
     }

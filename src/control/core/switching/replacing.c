@@ -124,10 +124,11 @@ static void add_screen_lines(struct yk_call *call, const struct yk_device *gone,
 {
     const struct yk_position *goal = yk_route_goal(call->control, gone);
     struct yk_settings values = yk_settings_goal(&gone->setting_state);
-    yk_setting_set keys =
-        (values.has_value | yk_settings_goal(&successor->setting_state).has_value) &
-        YK_LINE_SETTINGS;
+    yk_setting_set keys;
 
+    yk_settings_expire(&values, yk_control_wall_ms(call->control));
+    keys = (values.has_value | yk_settings_goal(&successor->setting_state).has_value) &
+           YK_LINE_SETTINGS;
     add_line(call->lines, successor, goal->is_unset ? NULL : yk_text_value(goal->source.text),
              goal->tile, keys != 0 ? yk_settings_value(&values, keys) : NULL);
 }

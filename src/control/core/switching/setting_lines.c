@@ -3,9 +3,11 @@
 #include "base/members.h"
 #include "control/core/access/names.h"
 #include "control/core/model/device_status.h"
+#include "control/core/model/message_values.h"
 #include "core/wire/model_refusal.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
+#define MESSAGE YK_SETTING_BIT(YK_SETTING_MESSAGE)
 #define RECORDED                                                          \
     (YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \
      YK_SETTING_BIT(YK_SETTING_VOLUME))
@@ -27,6 +29,13 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
                                   ? " belongs beside \"source\", not in \"set\""
                                   : " is not a setting",
                               yk_setting_names(names, YK_LINE_SETTINGS));
+    }
+    if (key == YK_SETTING_MESSAGE) {
+        struct yk_message_order order;
+        char why[YK_REFUSAL_MAX];
+
+        return yk_message_order_read(&order, value, why) ||
+               yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s", place, why);
     }
     if (key == YK_SETTING_FALLBACK && json_is_string(value) &&
         json_string_length(value) <= YK_NAME_BYTES_MAX) {
@@ -55,15 +64,33 @@ bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
            yk_call_refuse(call, YK_ERROR_SYNTAX, "%s\"set\" needs at least one setting", place);
 }
 
+/* False when the checked `set` has no message, or resets it. */
+static bool read_order(struct yk_message_order *order, const json_t *set)
+{
+    const json_t *value = json_object_get(set, yk_setting_name(YK_SETTING_MESSAGE));
+    char why[YK_REFUSAL_MAX];
+
+    return value != NULL && yk_message_order_read(order, value, why) && order->message.text[0] != 0;
+}
+
 yk_setting_set yk_read_settings(const struct yk_rights *rights, const json_t *set,
-                                struct yk_settings *values, json_t **problem)
+                                json_int_t as_of_ms, struct yk_settings *values, json_t **problem)
 {
     yk_setting_set keys = yk_settings_from_value(values, set);
     const char *word = yk_text_of(set, yk_setting_name(YK_SETTING_FALLBACK));
     const struct yk_device *source = word != NULL && word[0] != 0
                                          ? yk_name_device(rights, word, YK_ROLE_PRODUCER, problem)
                                          : NULL;
+    struct yk_message_order order;
 
+    if (read_order(&order, set)) {
+        struct yk_message message =
+            yk_message_order_run(&order, rights->control->zone,
+                                 as_of_ms != 0 ? as_of_ms : yk_control_wall_ms(rights->control));
+
+        yk_settings_set_message(values, &message);
+        keys |= MESSAGE;
+    }
     if (source != NULL) {
         values->fallback = source->entry.id;
         values->has_value |= FALLBACK;
@@ -141,6 +168,22 @@ static void admit_fallback(struct yk_switch_line *line, const struct yk_rights *
     }
 }
 
+void yk_settings_decide_ended(struct yk_switch_line *line)
+{
+    yk_switch_decide(line, YK_RESULT_SKIPPED, YK_MESSAGE_ENDED,
+                     json_string("the message's end time has passed"));
+}
+
+static void admit_message(struct yk_switch_line *line, const struct yk_control *control)
+{
+    const struct yk_settings *values = &line->set->values;
+
+    if ((line->set->keys & values->has_value & MESSAGE) != 0 &&
+        !yk_message_is_up(&values->message, yk_control_wall_ms(control))) {
+        yk_settings_decide_ended(yk_switch_split(line, MESSAGE));
+    }
+}
+
 static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
 {
     const struct yk_device *screen = yk_device_find(rights->control, line->screen.text);
@@ -173,6 +216,9 @@ static void admit(struct yk_switch_line *line, const struct yk_rights *rights)
     if (line->result == YK_RESULT_OPEN && (line->set->keys & FALLBACK) != 0) {
         admit_fallback(line, rights, screen);
     }
+    if (line->result == YK_RESULT_OPEN) {
+        admit_message(line, rights->control);
+    }
 }
 
 void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights)
@@ -183,7 +229,8 @@ void yk_admit_settings(struct yk_switch *request, const struct yk_rights *rights
         if (line->set != NULL && line->result == YK_RESULT_OPEN) {
             admit(line, rights);
         }
-        is_all_skipped = is_all_skipped && line->result == YK_RESULT_SKIPPED;
+        is_all_skipped = is_all_skipped && line->result == YK_RESULT_SKIPPED &&
+                         !yk_text_is(line->reason, YK_MESSAGE_ENDED);
     }
     /* A preset that no screen can follow has failed. */
     for (struct yk_switch_line *line = request->lines; is_all_skipped && line != NULL;
@@ -216,13 +263,24 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
 {
     struct yk_settings values = {0};
     json_t *problem = NULL, *kept;
-    yk_setting_set keys = yk_read_settings(&call->rights, set, &values, &problem);
+    yk_setting_set keys = yk_read_settings(&call->rights, set, 0, &values, &problem);
+    struct yk_message_order order;
 
     if (problem != NULL) {
         yk_call_refuse_with(call, YK_ERROR_UNKNOWN, problem);
         return NULL;
     }
     kept = yk_settings_value(&values, keys);
+    if (read_order(&order, set)) {
+        if (order.message.end != 0) {
+            yk_call_refuse(call, YK_ERROR_SYNTAX,
+                           "message.end: a preset can run again; use \"for\" or \"until\"");
+            json_decref(kept);
+            return NULL;
+        }
+        json_object_set_new(kept, yk_setting_name(YK_SETTING_MESSAGE),
+                            yk_message_order_value(&order));
+    }
     YK_EACH_SETTING (key, keys & (yk_setting_set)~YK_STAFF_SETTINGS) {
         const char *name = yk_setting_name(key);
 

@@ -8,11 +8,14 @@
 #include "control/core/switching/setting_watch.h"
 #include "core/site/resend.h"
 #include "core/wire/model_refusal.h"
+#include "core/wire/times.h"
 
 #define SENDING_MIN YK_SECOND /* for an offline node: until the agents have heard the event */
 /* For a node that announces itself but does not confirm, such as one with a full disk. */
 #define RETRY_MIN YK_SECOND
 #define RETRY_MAX (64 * YK_SECOND)
+#define WATCH_MAX_MS 3600000
+#define MESSAGE YK_SETTING_BIT(YK_SETTING_MESSAGE)
 
 /* ---- the lines that wait */
 
@@ -140,11 +143,36 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
     } while (yk_settings_written(&values) != 0);
 }
 
+/* An offline screen cannot announce that its message has ended, so the views have their own timer. */
+static void watch_message(struct yk_control *control, struct yk_device *device)
+{
+    struct yk_setting_state *state = &device->setting_state;
+    const struct yk_message *const messages[] = {&state->confirmed.message, &state->newest.message};
+    json_int_t unix_ms = yk_control_wall_ms(control);
+
+    if (state->message_due != 0 && control->now >= state->message_due) {
+        yk_device_changed(control, device);
+    }
+    state->message_due = 0;
+    for (size_t i = 0; i < sizeof messages / sizeof *messages; i++) {
+        if (yk_message_is_up(messages[i], unix_ms)) {
+            json_int_t left_ms = messages[i]->end * 1000 - unix_ms;
+            yk_time due =
+                control->now + (yk_time)(left_ms < WATCH_MAX_MS ? left_ms : WATCH_MAX_MS) * YK_MS;
+
+            state->message_due =
+                state->message_due != 0 ? yk_earlier(state->message_due, due) : due;
+            yk_control_is_due(control, due);
+        }
+    }
+}
+
 void yk_settings_advance(struct yk_control *control, struct yk_device *device)
 {
     struct yk_setting_state *state = &device->setting_state;
     bool is_open = review_lines(control, state);
 
+    watch_message(control, device);
     if (state->asked != 0 && yk_control_is_due(control, state->asked_until)) {
         YK_EACH_SETTING (key, state->asked) {
             release(state, key);
@@ -221,6 +249,7 @@ void yk_settings_submit(struct yk_switch_line *line)
         return;
     }
     set->earlier = yk_settings_goal(state);
+    yk_settings_expire(&set->earlier, yk_control_wall_ms(control));
     if (!yk_setting_in(state->asked, YK_SETTING_POWER)) {
         yk_device_read_back(control, screen, &set->earlier);
     }
@@ -243,13 +272,40 @@ void yk_settings_submit(struct yk_switch_line *line)
 
 /* ---- receiving */
 
+/* True when `later` has the reset with which a screen ends the message of `earlier`. */
+static bool ends_message(const struct yk_settings *later, const struct yk_settings *earlier)
+{
+    return (earlier->has_value & ~later->has_value & MESSAGE) != 0 &&
+           later->stamps[YK_SETTING_MESSAGE] == earlier->stamps[YK_SETTING_MESSAGE];
+}
+
+/* Ends the wait for a message that the screen has not confirmed before its end. */
+static void give_up_message(struct yk_setting_state *state)
+{
+    struct yk_switch_line *line = release(state, YK_SETTING_MESSAGE), *part;
+
+    if (line != NULL) {
+        part = yk_switch_split(line, MESSAGE);
+        yk_settings_decide_ended(part);
+        if (part != line) {
+            conclude(line);
+        }
+    }
+}
+
 /* Takes the values that win over all that we know, and returns their keys. */
 static yk_setting_set learn(struct yk_control *control, struct yk_device *device,
                             const struct yk_settings *values)
 {
     struct yk_setting_state *state = &device->setting_state;
-    yk_setting_set keys = yk_settings_merge(&state->newest, values);
+    yk_setting_set keys;
 
+    /* The end is nobody's change, so the message keeps its origin. */
+    if (ends_message(values, &state->newest)) {
+        yk_setting_copy(&state->newest, values, YK_SETTING_MESSAGE);
+        give_up_message(state);
+    }
+    keys = yk_settings_merge(&state->newest, values);
     settle(control, device, keys, false);
     YK_EACH_SETTING (key, keys) {
         state->origins[key] = (struct yk_setting_origin){yk_control_next_request(control), 0};
@@ -336,6 +392,8 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
     struct yk_settings announced = yk_peer_settings(peer);
     yk_setting_set asked = state->asked, newer = yk_settings_newer(&announced, &state->confirmed);
     yk_setting_set lost = yk_settings_newer(&state->confirmed, &announced);
+    bool has_ended =
+        ends_message(&announced, &state->newest) || ends_message(&announced, &state->confirmed);
     yk_setting_set unheard = learn(control, device, &announced);
     yk_setting_set current = (yk_setting_set)~yk_settings_newer(&state->newest, &announced);
     yk_setting_set ours = state->asked & current, unsupported = (yk_setting_set)~peer->traits.can;
@@ -350,6 +408,10 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
     yk_settings_review_watched(control, device, peer);
     refuse(device, state->asked & unsupported &
                        (yk_setting_set)~yk_refusals_reset_by(peer->faults, &state->newest));
+    if ((ours & announced.has_value & MESSAGE) != 0 &&
+        !yk_message_is_up(&announced.message, yk_control_wall_ms(control))) {
+        give_up_message(state); /* a screen that has just started does not know the time yet */
+    }
     settle(control, device, state->asked & ours, true);
     if (state->asked != 0) {
         retry(control, state, (newer & asked) != 0);
@@ -363,5 +425,5 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
     }
     yk_settings_advance(control, device);
     return newer & current & (yk_setting_set) ~(ours | (restored & ~unheard)) &
-           keys_set_past_control(state);
+           keys_set_past_control(state) & (yk_setting_set) ~(has_ended ? MESSAGE : 0);
 }

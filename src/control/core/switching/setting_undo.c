@@ -48,6 +48,8 @@ static struct yk_switch_line *add_way_back(struct yk_switch *undo, const struct 
         !yk_setting_from_value(&from, key, value) || !yk_setting_from_value(&to, key, was)) {
         return NULL;
     }
+    yk_settings_expire(&from, yk_control_wall_ms(undo->control));
+    yk_settings_expire(&to, yk_control_wall_ms(undo->control));
     /* Unset power leaves a display as it is, which would be off. */
     if (from.power == YK_POWER_OFF && to.power == YK_POWER_UNSET) {
         to.power = YK_POWER_ON;
@@ -97,12 +99,14 @@ static bool is_changed_since(const struct yk_switch_line *line, enum yk_setting 
     const struct yk_switch *undo = line->of;
     const struct yk_setting_state *state =
         &yk_device_find(undo->control, line->screen.text)->setting_state;
+    struct yk_settings newest = state->newest;
 
+    yk_settings_expire(&newest, yk_control_wall_ms(undo->control));
     if (state->origins[key].request > undo->undoes) {
         return state->origins[key].panel != undo->panel;
     }
-    return !yk_setting_is_same(&state->newest, &line->set->earlier, key) &&
-           !yk_setting_is_same(&state->newest, &line->set->values, key);
+    return !yk_setting_is_same(&newest, &line->set->earlier, key) &&
+           !yk_setting_is_same(&newest, &line->set->values, key);
 }
 
 void yk_undo_spare_settings(struct yk_switch *undo)

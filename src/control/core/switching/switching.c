@@ -245,8 +245,8 @@ static bool add_settings_line(struct making *making, const json_t *given)
     const char *word = yk_text_of(given, "screen");
     struct yk_settings values = {0};
     json_t *problem = NULL, *ids = NULL;
-    yk_setting_set keys =
-        yk_read_settings(rights, json_object_get(given, "set"), &values, &problem);
+    yk_setting_set keys = yk_read_settings(rights, json_object_get(given, "set"),
+                                           making->request->as_of_ms, &values, &problem);
     bool good = true;
 
     if (problem != NULL && making->is_stored) { /* a deleted fallback gets a line of its own */

@@ -3,12 +3,12 @@
 /** @typedef {{source?: string | null, previous?: boolean, current?: boolean, tiles?: Map<string, Tile>, set?: Settings}} Target as linesWith() takes it */
 
 /**
- * Fields for power, volume and mute. Other settings of the line are kept.
+ * Fields for power, volume, mute, captions and a message. Other settings of the line are kept.
  * @param {Settings} old
  * @returns {{root: HTMLElement, value: () => Settings}}
  */
 function settingFields(old) {
-  /** @type {(key: "power" | "mute", options: [string | boolean, string][]) => HTMLSelectElement} */
+  /** @type {(key: "power" | "mute" | "captions", options: [string | boolean, string][]) => HTMLSelectElement} */
   const choice = (key, options) => {
     const isOther = key in old && !options.some(([value]) => value === old[key]);
     const all = isOther ? [...options, [old[key], capitalised(settingsText({ [key]: old[key] }))]] : options;
@@ -18,12 +18,24 @@ function settingFields(old) {
     power: choice("power", [["on", "On"], ["off", "Off"]]),
     volume: inputOf({ type: "number", min: 0, max: 100, placeholder: "No change", value: "volume" in old ? old.volume ?? SETTING_DEFAULTS.volume : "" }),
     mute: choice("mute", [[true, "Muted"], [false, "Not muted"]]),
+    captions: choice("captions", [[true, "On"], [false, "Off"]]),
   };
+  const messageChoice = selectOf([["", "No change"], ["show", "Show"], ["remove", "Remove"]], old.message ? "show" : "message" in old ? "remove" : "");
+  const message = messageFields(old.message);
+  const updateMessage = () => {
+    message.text.required = messageChoice.value === "show";
+    setHidden(message.root, !message.text.required);
+  };
+  const enteredMessage = () => messageChoice.value === "" ? [] : [["message", message.text.required ? message.value() : null]];
+  messageChoice.addEventListener("change", updateMessage);
+  updateMessage();
   const entered = () => Object.entries(fields).filter(([, field]) => field.value !== "")
     .map(([key, field]) => [key, key === "volume" ? field.valueAsNumber : JSON.parse(field.value)]);
   return {
-    root: nest(make("div", "field-row"), labelled("Power", fields.power), labelled("Volume (0 to 100)", fields.volume), labelled("Sound", fields.mute)),
-    value: () => Object.fromEntries([...Object.entries(old).filter(([key]) => !(key in fields)), ...entered()]),
+    root: nest(make("div", "field-rows"),
+      nest(make("div", "field-row"), labelled("Power", fields.power), labelled("Volume (0 to 100)", fields.volume), labelled("Sound", fields.mute)),
+      nest(make("div", "field-row"), labelled("Captions", fields.captions), labelled("Message", messageChoice)), message.root),
+    value: () => Object.fromEntries([...Object.entries(old).filter(([key]) => !(key in fields) && key !== "message"), ...entered(), ...enteredMessage()]),
   };
 }
 

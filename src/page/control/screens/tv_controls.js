@@ -1,4 +1,4 @@
-// tv_controls.js - On, Off, Mute and the volume slider, which act on the selected screens.
+// tv_controls.js - On, Off, Mute, Message and the volume slider, which act on the selected screens.
 
 const VOLUME_INTERVAL_MS = 150; // between the requests of a drag
 const VOLUME_TIMEOUT_MS = 1000; // one silent screen delays the next position by no more than this
@@ -34,6 +34,15 @@ const areTargetsMuted = () => targetsWith("mute").length > 0 && targetsWith("mut
 function pressSetting(set) {
   keepSelectionBriefly();
   sendSettings(idsOf(tvTargets()), set);
+}
+
+// Without a screen that can show one, the server's answer gives the reason.
+function pressMessage() {
+  if (targetsWith("message").length > 0) {
+    askForMessage(tvTargets());
+  } else {
+    pressSetting({ message: null });
+  }
 }
 
 async function sendVolumes() {
@@ -88,9 +97,10 @@ function renderTvControls() {
   for (const [name, element] of Object.entries(tvControls.buttons)) {
     setUsable(element, maySwitch() && targets.length > 0);
     // A pale button still responds, with the reason.
-    element.classList.toggle("pale", targets.length > 0 && targetsWith(name === "mute" ? "mute" : "power").length === 0);
+    element.classList.toggle("pale", targets.length > 0 && targetsWith(name === "mute" || name === "message" ? name : "power").length === 0);
   }
   setText(tvControls.buttons.mute, areTargetsMuted() ? "Unmute" : "Mute");
+  tvControls.buttons.message.classList.toggle("has-message", targets.some((screen) => settingOf(screen, "message")));
   renderSlider(targets);
 }
 
@@ -103,6 +113,7 @@ function buildTvControls() {
   tvControls.buttons = {
     on: nest(regionButton("button", () => pressSetting({ power: "on" })), glyph("power"), "On"),
     off: nest(regionButton("button", () => pressSetting({ power: "off" })), glyph("power"), "Off"),
+    message: nest(regionButton("button message-button", pressMessage), glyph("message"), make("span", "", "Message")),
     mute: regionButton("button", () => pressSetting({ mute: !areTargetsMuted() })),
   };
   slider.addEventListener("input", moveSlider);
