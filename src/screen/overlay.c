@@ -94,6 +94,11 @@ bool yk_overlay_has_message(const struct yk_overlay *overlay)
     return overlay->message.text[0] != '\0';
 }
 
+bool yk_overlay_has_full_message(const struct yk_overlay *overlay)
+{
+    return yk_overlay_has_message(overlay) && overlay->message.is_large;
+}
+
 void yk_overlay_set_aspect(struct yk_overlay *overlay, double aspect)
 {
     if (overlay->aspect != aspect) {

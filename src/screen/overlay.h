@@ -37,6 +37,7 @@ void yk_overlay_tick(struct yk_overlay *overlay, yk_time now);
 /* True while a large text identifies the screen. */
 bool yk_overlay_identifies(const struct yk_overlay *overlay);
 bool yk_overlay_has_message(const struct yk_overlay *overlay);
+bool yk_overlay_has_full_message(const struct yk_overlay *overlay);
 
 /* These redraw only if the value has changed. */
 void yk_overlay_set_aspect(struct yk_overlay *overlay, double aspect);

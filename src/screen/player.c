@@ -226,8 +226,8 @@ static void recover(struct player *player, const struct yk_supply *supply, yk_ti
     struct yk_recovery recovery =
         yk_watchdog_check(&player->watchdog, supply, &player->picture.progress, at);
 
-    if (player->is_blank) {
-        /* Drawing may be slow now: the cover costs time, and an output in standby is throttled. */
+    if (player->is_blank || yk_overlay_has_full_message(&player->picture.overlay)) {
+        /* Drawing may be slow now: a cover costs time, and an output in standby is throttled. */
         yk_watchdog_forget_slowness(&player->watchdog);
     }
     if (recovery.is_stalled) {

@@ -108,6 +108,5 @@ def test_a_message_stays_text_on_every_surface(lab: Lab) -> None:
         (lambda *words: as_anna(control, *words), ("set", "tv-1")), (tv.yoke, ("set", "tv-1")), (control.yoke, ("log",)))]
     true(all(escaped in out for out in shown), shown)
     equal(exits(tv.yoke("set", "tv-1", "--json"), 0, "show").json()[0]["settings"], control.devices()["tv-1"]["settings"], "both forms")
-    true(text not in tv.process.log() and "\\u202e<b>" in tv.process.log(), "the agent's log")
     converse(line, ('SET 1 message ""', 'OK SET 1 message ""'))
     equal(saved(tv), {"captions": True}, "the screen's settings")

@@ -136,3 +136,14 @@ def test_a_removed_node_leaves_no_settings_to_the_next_with_its_id(lab):
     wait_for("control has the new name", lambda: control.devices()["tv"]["name"] == "Garden")
     equal((server.nodes()["tv"]["name"], [request.path for request in new.requests if request.method != "GET"]), ("Garden", []),
           "the new node's name, and commands to its device")
+
+
+def test_an_offline_screen_gets_a_message_as_text(lab):
+    source, screen = case.encoder(lab), case.decoder(lab)
+    case.wait_both(source, screen)
+    screen.stop()
+    exits(source.yoke("set", "dec", "message=%s \u202e<b>", "--timeout", "1"), 69, "set while the screen is offline")
+    screen.start().process.wait_log('message: banner "%s \\u202e<b>"')
+    true("\u202e" not in screen.process.log(), "the log is escaped")
+    exits(source.yoke("set", "dec", "message="), 0, "remove it")
+    screen.process.wait_log("message: none")

@@ -116,6 +116,7 @@ function buildTvControls() {
     message: nest(regionButton("button message-button", pressMessage), glyph("message"), make("span", "", "Message")),
     mute: regionButton("button", () => pressSetting({ mute: !areTargetsMuted() })),
   };
+  tvControls.buttons.message.setAttribute("aria-label", "Message"); // a phone shows only the glyph
   slider.addEventListener("input", moveSlider);
   slider.addEventListener("pointerdown", () => { tvControls.isHeld = true; });
   ["pointerup", "pointercancel", "blur"].forEach((name) => addEventListener(name, release));
