@@ -85,7 +85,7 @@ def test_answers_with_settings_follow_the_openapi_document(lab: Lab) -> None:
     boss = api.Client(control.host, api.token(control))
     stream = boss.call("GET", "/events")
     lines = [{"screen": "*", "source": "sat", "set": {"power": "auto", "mute": False, "rotate": 90, "fallback": "news"}},
-             {"screen": "seat", "set": {"volume": None}}]
+             {"screen": "seat", "set": {"volume": None, "captions": True, "message": {"text": "Open", "until": "23:00"}}}]
     boss.call("PUT", "/salvos/open", {"lines": lines})
     results = boss.call("POST", "/salvos/open/run", {"timeout_ms": 60000})["results"]
     equal([line["outcome"] for line in results if line["screen"] == "tv"], ["saved", "saved", "skipped"], "outcomes")

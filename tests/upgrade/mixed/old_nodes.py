@@ -11,7 +11,7 @@ from lab import command, wait_for
 
 def released_yoke(lab, version="0.1.0"):
     built = history.build(history.COMMITS[version])
-    for package in (*built.glob("yoke_*.deb"), *built.glob("yoke-relay_*.deb")):
+    for package in (*built.glob("yoke_*.deb"), *built.glob("yoke-relay_*.deb"), *built.glob("yoke-control_*.deb")):
         command(["dpkg-deb", "-x", package, lab.dir / "release"])
     programs = next((lab.dir / "release").rglob("yoke-agent")).parent
     command(["cp", "--remove-destination", lab.dir / "release/usr/bin/yoke", programs / "released"])
