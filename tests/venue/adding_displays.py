@@ -45,6 +45,8 @@ def test_a_password_is_verified_stored_apart_and_removed_with_the_screen(lab: La
     case.exits(box.add(*PJLINK, "--input", "32", given=f"{PASSWORD}\r\n"), 0, "add")
     case.equal(json.loads((box.etc / "hall.json").read_text())["display"],
                {"type": "pjlink", "host": "127.0.0.1", "input": "32", "password_file": "/etc/yoke/hall.pjlink"}, "the member")
+    case.equal(json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"],
+               "default" if (box.etc.parent / "asound.conf").exists() else "hdmi", "the audio output of a new screen")
     case.equal((box.etc / "hall.pjlink").stat().st_mode & 0o027, 0, "access of others to the password")
     case.equal(projector.commands, [], "commands of yoke add")
 
@@ -55,6 +57,13 @@ def test_a_password_is_verified_stored_apart_and_removed_with_the_screen(lab: La
     running.end()
     case.exits(box.yoke("remove", "hall"), 0, "remove")
     case.equal(box.files(), ["site.json", "site.psk"], "what is left")
+
+
+def test_a_new_screen_may_name_its_audio_output(lab: Lab) -> None:
+    box = ScreenHost(lab)
+    case.refused(box.add("--audio", "the tv"), 64, "--audio", "aplay -L")
+    case.exits(box.add("--audio", "plughw:CARD=Device"), 0, "add")
+    case.equal(json.loads((box.etc / "hall.json").read_text())["driver"]["audio_output"], "plughw:CARD=Device", "the member")
 
 
 def test_a_terminal_is_asked_again_and_shows_no_password(lab: Lab) -> None:

@@ -2,7 +2,7 @@
 
 #include "lib/suite.h"
 #include "media/screen_settings.h"
-#include "preload/sound_cards.c"
+#include "preload/sound_cards.c" /* NOLINT(bugprone-suspicious-include): replaces ioctl */
 #include "screen/decoder_guard.h"
 #include "screen/hardware.h"
 #include "screen/hdmi.h"
@@ -34,7 +34,7 @@ static void plug(const char *connector, const char *model, bool has_audio)
     uint8_t edid[256] = {[128] = 2, [131] = has_audio ? 0xf1 : 0xb1};
     char name[64];
 
-    memcpy(edid + 8, model != NULL ? model : "none", 4);
+    snprintf((char *)edid + 8, 5, "%s", model != NULL ? model : "");
     snprintf(name, sizeof name, "sys/class/drm/card1-%s/edid", connector);
     put(name, edid, model != NULL ? sizeof edid : 0);
     snprintf(name, sizeof name, "sys/class/drm/card1-%s/status", connector);
