@@ -8,7 +8,7 @@ import case
 import transport
 from encoding import need_encoder
 from file_source import FileSource
-from lab import DEADLINE_S, wait_for
+from lab import DEADLINE_S, command, wait_for
 from media_http import HLS, playlist, start
 from relay import AUDIO_PID, VIDEO_PID, Relay, steps
 from servers import AAC, AUDIO, H264, HEVC, RATE, VIDEO, ffmpeg, rtp_video, start_rtsp
@@ -268,7 +268,9 @@ def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
             f"#EXT-X-STREAM-INF:BANDWIDTH={rate}\n{prefix}{variant}.m3u8\n" for variant, rate in {"low": 150000, "high": 400000}.items()))
     began = time.monotonic()
     relays = [Relay(host, f"{web.url}/{name}.m3u8") for name in ("live", "demand")]
-    fmp4 = Relay(host, f"{web.url}/fmp4.m3u8")  # with FFmpeg 5, it returns only at its end
+    fmp4 = Relay(host, f"{web.url}/fmp4.m3u8")
+    if not command(["ffmpeg", "-version"]).startswith("ffmpeg version 5"):  # there, it returns only at its end
+        relays.append(fmp4)
     for relay in [*relays, fmp4]:
         wait_codes(relay, ["sending", "ok", "reduced-quality"], "lower variant")
     slowdown[0] = 0
@@ -280,6 +282,6 @@ def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
         relay.expect_continuous()
         case.within(max(steps([frame.at for frame in relay.video[-20 * RATE:]])), 0.5, f"{relay.url}: longest pause around the return")
         case.equal([warning for warning, _ in itertools.groupby(report[3] for report in relay.reports) if warning == "reduced-quality"], ["reduced-quality"], "changes")
-    fmp4.wait_frames(len(fmp4.video) + RATE)
+    case.true(widths(fmp4) == ["h264 64"] or fmp4 in relays, "fMP4 plays the lower variant")
     fmp4.expect_continuous()
     case.true(web.paths.count("/low1.ts") <= 2, f"the on-demand stream does not start again: {web.paths}")
