@@ -80,6 +80,7 @@ bool yk_loader_stream(mpv_handle *mpv, const char *url, bool has_whole_frames, s
         {"hwdec", entry.decoders},
         {"audio-delay", entry.audio_delay},
         {"sid", entry.subtitles},
+        {"sub-create-cc-track", entry.has_608_track ? "yes" : NULL},
     };
 
     snprintf(speed, sizeof speed, "%f", pace.speed);

@@ -10,6 +10,7 @@ struct mpv_handle;
 /* Values of mpv's options for one stream; NULL: as configured. */
 struct yk_entry_options {
     const char *filters, *decoders, *audio_delay, *subtitles;
+    bool has_608_track; /* adds a subtitle track for the CEA-608 captions in the video */
 };
 
 /* Both return true when a command was sent. Its reply has the user data 0. */

@@ -147,6 +147,7 @@ void yk_picture_stop(struct yk_picture *picture, yk_time now)
     char url[64];
 
     forget(picture, 0, now);
+    picture->view.captions = (struct yk_captions){0};
     lseek(picture->logo, 0, SEEK_SET);
     snprintf(url, sizeof url, "fd://%d", picture->logo);
     picture->replaced = picture->feed->stream;

@@ -82,6 +82,7 @@ static void play(struct player *player, const struct yk_screen_request *request,
 static void set_output(struct player *player, const struct yk_screen_output *output)
 {
     yk_picture_set_output(&player->picture, output);
+    player->picture.view.has_captions = output->has_captions;
     player->is_blank = output->is_blank;
     if (player->picture.overlay.cover != YK_COVER_IDLE) {
         yk_overlay_set_cover(&player->picture.overlay,
@@ -312,6 +313,7 @@ static bool follow_stream(struct player *player, yk_time at)
 {
     struct yk_picture *picture = &player->picture;
     struct yk_supply supply = yk_feed_supply(&player->feed, at);
+    struct yk_caption_wish wish = yk_view_caption_wish(&picture->view, &player->selection);
 
     if (picture->stream != player->feed.stream && may_load(player, at)) {
         yk_picture_add_threads_if_late(picture, player->watchdog.stream.backlog, at);
@@ -325,11 +327,16 @@ static bool follow_stream(struct player *player, yk_time at)
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
         picture->view.has_own_shape = supply.has_own_shape;
+        picture->view.captions = yk_feed_captions(&player->feed, &wish);
         yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);
     if (picture->reports.has_progress) {
         recover(player, &supply, at);
+    }
+    yk_feed_follow_captions(&player->feed, &wish, &picture->view.captions);
+    if (picture->is_seen) {
+        yk_view_tend_captions(&picture->view, picture->facts.width, picture->facts.height, at);
     }
     /* A keyframe costs all screens some quality, and nobody sees this one. */
     return yk_damage_check(&player->damage, supply.wants_key_frame && !player->is_blank, at) ||

@@ -6,10 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "media/language.h"
 #include "screen/window.h"
 
 #define ASPECT_STEP 0.001 /* a smaller change of the window is not worth new filters */
-#define FILTERS_ROOM (sizeof "," + YK_GEOMETRY_FILTERS_MAX)
+#define CAPTION_FILTER "sub"
+#define CAPTION_DECODER_LIFE (3600 * YK_SECOND)
+#define FILTERS_ROOM (sizeof "," CAPTION_FILTER "," + YK_GEOMETRY_FILTERS_MAX)
 
 static bool copy_filters(struct yk_view *view, const char *own)
 {
@@ -19,6 +22,21 @@ static bool copy_filters(struct yk_view *view, const char *own)
         memcpy(view->filters, own, view->own_filters_size + 1);
     }
     return view->filters != NULL;
+}
+
+static void read_subtitle_options(struct yk_view *view)
+{
+    char *languages = mpv_get_property_string(view->mpv, "slang");
+    int64_t id;
+
+    view->selects_subtitles =
+        mpv_get_property(view->mpv, "options/sid", MPV_FORMAT_INT64, &id) >= 0;
+    if (languages != NULL) {
+        view->selects_subtitles |= languages[0] != '\0';
+        languages[strcspn(languages, ",-")] = '\0';
+        (void)yk_language_parse(view->subtitle_language, languages);
+        mpv_free(languages);
+    }
 }
 
 bool yk_view_init(struct yk_view *view, mpv_handle *mpv)
@@ -34,6 +52,7 @@ bool yk_view_init(struct yk_view *view, mpv_handle *mpv)
     mpv_get_property(mpv, "audio-delay", MPV_FORMAT_DOUBLE, &view->own_audio_delay);
     yk_geometry_decoders(view->tile_decoders, sizeof view->tile_decoders,
                          decoders != NULL ? decoders : "no");
+    read_subtitle_options(view);
     is_ready = copy_filters(view, filters != NULL ? filters : "");
     mpv_free(filters);
     mpv_free(decoders);
@@ -49,13 +68,19 @@ static uint16_t total_rotation(const struct yk_view *view)
 static void write_filters(struct yk_view *view)
 {
     char ours[YK_GEOMETRY_FILTERS_MAX];
+    size_t capacity = view->own_filters_size + FILTERS_ROOM;
 
     view->geometry.aspect = view->aspect;
     view->geometry.rotate = total_rotation(view);
     view->geometry.transpose = view->draws_in_software ? view->rotate : 0;
     yk_geometry_filters(ours, &view->geometry);
-    snprintf(view->filters + view->own_filters_size, FILTERS_ROOM, "%s%s",
-             view->own_filters_size > 0 && ours[0] != '\0' ? "," : "", ours);
+    view->filters[view->own_filters_size] = '\0';
+    if (view->captions.is_in_picture) {
+        yk_append(view->filters, capacity, ",", CAPTION_FILTER);
+    }
+    if (ours[0] != '\0') {
+        yk_append(view->filters, capacity, ",", "%s", ours);
+    }
 }
 
 /* A negative delay would hold this screen's video back, behind the rest of the wall. */
@@ -73,13 +98,57 @@ struct yk_entry_options yk_view_start(struct yk_view *view,
                                           .bezel = selection->bezel,
                                           .keeps_shape = is_tile && view->has_own_shape};
     view->is_stretched = false;
+    view->caption_size = YK_CAPTION_FONT_SIZE;
+    view->captions_since = 0;
+    snprintf(view->caption_id, sizeof view->caption_id, "%u", view->captions.id);
     write_filters(view);
     return (struct yk_entry_options){
         .filters = view->filters,
-        .decoders = is_tile ? view->tile_decoders : NULL,
+        .decoders = view->captions.needs_software_decoding    ? "no"
+                    : is_tile || view->captions.is_in_picture ? view->tile_decoders
+                                                              : NULL,
         .audio_delay = overrides_audio_delay(view) ? YK_AUDIO_DELAY : NULL,
-        .subtitles = is_tile ? "no" : NULL, /* every tile would show them whole */
+        /* Every tile would show the user's own choice whole. */
+        .subtitles = view->captions.id != 0                ? view->caption_id
+                     : view->selects_subtitles && !is_tile ? NULL
+                                                           : "no",
+        .has_608_track = yk_captions_are_608(&view->captions),
     };
+}
+
+struct yk_caption_wish yk_view_caption_wish(const struct yk_view *view,
+                                            const struct yk_screen_selection *selection)
+{
+    struct yk_caption_wish wish = {.is_on = view->has_captions,
+                                   .is_transformed =
+                                       yk_tile_is_set(selection->tile) || total_rotation(view) != 0,
+                                   .uses_v4l2 = strstr(view->tile_decoders, "v4l2m2m") != NULL};
+
+    memcpy(wish.language, view->subtitle_language, sizeof wish.language);
+    return wish;
+}
+
+void yk_view_tend_captions(struct yk_view *view, uint64_t width, uint64_t height, yk_time now)
+{
+    unsigned size = yk_captions_font_size(width, height);
+    char text[16];
+
+    if (!yk_captions_are_608(&view->captions)) {
+        return;
+    }
+    if (width > 0 && height > 0 && size != view->caption_size) {
+        view->caption_size = size;
+        snprintf(text, sizeof text, "%u", size);
+        yk_loader_set(view->mpv, "file-local-options/sub-font-size", text);
+    }
+    /* mpv 0.40 keeps every caption until the track is deselected. */
+    if (view->captions_since == 0) {
+        view->captions_since = now;
+    } else if (now - view->captions_since >= CAPTION_DECODER_LIFE) {
+        view->captions_since = now;
+        yk_loader_set(view->mpv, "sid", "no");
+        yk_loader_set(view->mpv, "sid", view->caption_id);
+    }
 }
 
 void yk_view_set_rotation(struct yk_view *view, uint16_t rotate)

@@ -1,28 +1,36 @@
-/* view.h - applies a screen's tile and rotation to libmpv. The tile is a filter of one entry, so it
- * changes with the first frame of a stream (ADR 56). Only yk_view_init waits for mpv. */
+/* view.h - applies a screen's tile, rotation and captions to libmpv. The tile is a filter of one
+ * entry, so it changes with the first frame of a stream (ADR 56). Only yk_view_init waits for mpv. */
 #pragma once
 
 #include "media/protocol.h"
+#include "screen/captions.h"
 #include "screen/geometry.h"
 #include "screen/loader.h"
 
 struct yk_view {
     struct mpv_handle *mpv;
-    double aspect;      /* width of the window, in its heights; the caller updates it */
-    uint16_t rotate;    /* the setting */
-    bool has_own_shape; /* the next entry; the caller sets it */
+    double aspect;               /* width of the window, in its heights; the caller updates it */
+    uint16_t rotate;             /* the setting */
+    bool has_own_shape;          /* the next entry; the caller sets it */
+    bool has_captions;           /* the setting */
+    struct yk_captions captions; /* of the next or last loaded entry; the caller sets it */
 
     /* From the user's options for mpv: */
     bool draws_in_software;
     int64_t own_rotation;
     double own_audio_delay;
-    char tile_decoders[128];
+    char tile_decoders[128]; /* they copy each frame to memory, for filters */
+    bool selects_subtitles;
+    char subtitle_language[4];
     char *filters; /* the user's, followed by ours */
     size_t own_filters_size;
 
     /* Of the last loaded entry: */
     struct yk_geometry geometry;
     bool is_stretched;
+    char caption_id[16];
+    unsigned caption_size;
+    yk_time captions_since; /* 0: not shown yet */
 };
 
 /* Returns false when there is no memory. */
@@ -31,6 +39,10 @@ bool yk_view_init(struct yk_view *view, struct mpv_handle *mpv);
  * function here. */
 struct yk_entry_options yk_view_start(struct yk_view *view,
                                       const struct yk_screen_selection *selection);
+struct yk_caption_wish yk_view_caption_wish(const struct yk_view *view,
+                                            const struct yk_screen_selection *selection);
+/* Call this repeatedly with the size of the video, while the last loaded entry is shown. */
+void yk_view_tend_captions(struct yk_view *view, uint64_t width, uint64_t height, yk_time now);
 /* Applies to later entries, and to the current one by the next yk_view_update. */
 void yk_view_set_rotation(struct yk_view *view, uint16_t rotate);
 /* Call this repeatedly, but only while the last loaded entry is shown. */

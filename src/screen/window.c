@@ -36,6 +36,14 @@ static const char *const our_options[] = {
     "stop-screensaver=always",
     "osd-back-color=#d0101820",        /* texts can be read over any picture */
     "osd-border-style=background-box", /* since mpv 0.39 the colour alone draws no box */
+    /* CEA-608: 32 columns on a box, sized by the picture. Only mpv 0.40 has the last option. */
+    "sub-font=monospace",
+    "sub-font-size=46", /* YK_CAPTION_FONT_SIZE */
+    "sub-back-color=#e0000000",
+    "sub-border-style=background-box",
+    "sub-scale-with-window=no",
+    "sub-use-margins=no",
+    "sub-lavc-o=data_field=first",
     /* The window is there before the first stream, and keeps the last picture after each. */
     "idle=yes",
     "force-window=yes",

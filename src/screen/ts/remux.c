@@ -6,6 +6,8 @@
 #include <bitstream/mpeg/ts.h>
 
 #define MAP_PID 0x20
+#define ATSC_CAPTIONS "GA94\3" /* starts them in MPEG-2 user data, and in an SEI message */
+#define DVB_SUBTITLES "\x20\0" /* data identifier and stream ID, before the segments */
 #define LEAD_IN 8       /* null packets; libavformat needs several packets to find their size */
 #define PRIMER_FRAME 32 /* bytes */
 #define PRIMER_PAYLOAD (4 * PRIMER_FRAME)
@@ -207,6 +209,8 @@ static void handle_video(struct yk_remux *remux, const uint8_t *packet, yk_time 
     enum yk_entry entry = stage(remux, packet) ? remux->scan.entry : YK_ENTRY_NONE;
     bool is_overdue;
 
+    remux->has_608 |= ts_get_unitstart(packet) &&
+                      memmem(packet, YK_TS_SIZE, ATSC_CAPTIONS, sizeof ATSC_CAPTIONS - 1) != NULL;
     if (remux->waiting_since == 0 || !needs_start(remux)) {
         remux->waiting_since = now;
     }
@@ -239,6 +243,22 @@ static void handle_audio(struct yk_remux *remux, const uint8_t *packet, bool has
     if (remux->has_audio_started && !remux->has_audio_ended) {
         put(remux, packet, YK_REMUX_FIRST_PID + YK_SLOT_AUDIO);
     }
+}
+
+/* Without a parser, nothing removes the two bytes before DVB subtitles, and the decoder rejects
+ * them. So they become a part of the PES header. */
+static void handle_subtitles(struct yk_remux *remux, const uint8_t *packet, enum yk_slot slot)
+{
+    const size_t prefix = sizeof DVB_SUBTITLES - 1;
+    uint8_t copy[YK_TS_SIZE];
+    struct yk_slice payload = yk_ts_payload(packet), content = yk_ts_content(packet);
+
+    memcpy(copy, packet, sizeof copy);
+    if (remux->has_whole_frames && payload.size - content.size >= PES_HEADER_SIZE_NOPTS &&
+        content.size >= prefix && memcmp(content.data, DVB_SUBTITLES, prefix) == 0) {
+        copy[payload.data - packet + PES_HEADER_SIZE_NOPTS - 1] += prefix;
+    }
+    put(remux, copy, (uint16_t)(YK_REMUX_FIRST_PID + slot));
 }
 
 /* libavformat passes a frame on when the next one starts. So this starts one, with too few bytes to
@@ -291,6 +311,6 @@ void yk_remux_handle(struct yk_remux *remux, const uint8_t *packet, bool has_jum
     } else if (remux->is_open && slot == YK_SLOT_AUDIO) {
         handle_audio(remux, packet, has_jumped);
     } else if (remux->is_open) {
-        put(remux, packet, (uint16_t)(YK_REMUX_FIRST_PID + slot));
+        handle_subtitles(remux, packet, slot);
     }
 }

@@ -23,6 +23,7 @@ struct yk_remux {
     bool has_audio_ended;  /* the player must stop waiting for the audio track */
     bool is_marked_whole;  /* by the last marker */
     bool has_whole_frames; /* the same for the current stream: its demuxer needs no parser */
+    bool has_608;          /* the video has carried ATSC captions */
     int video_counter;     /* of the last packet of an unfinished frame; -1: none */
     uint64_t frames;       /* written */
     yk_time waiting_since; /* for a keyframe; 0: no video yet */
