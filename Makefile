@@ -57,7 +57,7 @@ $(BUILD)/snooper/capture_%.o: TIME_BITS =
 PKG_CFLAGS = $(shell pkg-config --cflags-only-I $(PKGS) $(FOLDER_PKGS))
 $(BUILD)/control/%.o: FOLDER_PKGS = avahi-client libcrypt sqlite3
 $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
-$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls
+$(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
 $(BUILD)/relay/%.o: FOLDER_PKGS = libmosquitto libssl
@@ -318,7 +318,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libcrypto zlib libseccomp srt gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
@@ -354,6 +354,8 @@ $(foreach file,$(PURE_ENCODER),$(eval $(BUILD)/tests/test_$(notdir $(file)): $(B
 $(PURE_ENCODER:%=$(BUILD)/encoder/%.o): FOLDER_PKGS =
 $(BUILD)/tests/test_video_format: $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o
 $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
+$(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
+$(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
 	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 

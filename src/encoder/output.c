@@ -7,8 +7,10 @@
 #include <stdlib.h>
 
 #include "encoder/audio.h"
+#include "encoder/closed_captions.h"
 #include "encoder/compat.h"
 #include "encoder/convert.h"
+#include "encoder/dvb_subtitles.h"
 #include "encoder/frame_rate.h"
 
 #define KEYFRAME_PERIOD_S 5 /* unless one is requested */
@@ -221,11 +223,13 @@ static bool admit(struct yk_output *output, int64_t pts)
 
 static int send_last(struct yk_output *output, int64_t pts)
 {
-    bool is_keyframe = yk_status_wants_keyframe() || pts >= output->next_keyframe_at;
+    bool is_keyframe =
+        yk_status_wants_keyframe() || yk_dvb_wants_keyframe() || pts >= output->next_keyframe_at;
     int result;
 
     output->last->pts = pts;
     output->last->pict_type = is_keyframe ? AV_PICTURE_TYPE_I : AV_PICTURE_TYPE_NONE;
+    yk_closed_captions_attach(output->last);
     result = avcodec_send_frame(output->encoder, output->last);
     while (result >= 0 && (result = avcodec_receive_packet(output->encoder, output->packet)) >= 0) {
         if ((output->packet->flags & AV_PKT_FLAG_KEY) != 0) {

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "encoder/compat.h"
+#include "encoder/dvb_subtitles.h"
 #include "media/pacer.h"
 #include "media/packer.h"
 
@@ -84,14 +85,13 @@ struct yk_sender *yk_sender_open(const struct sockaddr_in *group, struct in_addr
     return sender;
 }
 
-static void close_muxer(struct yk_sender *sender)
+static void free_muxer(AVFormatContext *muxer)
 {
-    if (sender->muxer != NULL && sender->muxer->pb != NULL) {
-        av_freep(&sender->muxer->pb->buffer);
-        avio_context_free(&sender->muxer->pb);
+    if (muxer != NULL && muxer->pb != NULL) {
+        av_freep(&muxer->pb->buffer);
+        avio_context_free(&muxer->pb);
     }
-    avformat_free_context(sender->muxer);
-    sender->muxer = NULL;
+    avformat_free_context(muxer);
 }
 
 void yk_sender_close(struct yk_sender *sender)
@@ -99,7 +99,7 @@ void yk_sender_close(struct yk_sender *sender)
     if (sender == NULL) {
         return;
     }
-    close_muxer(sender);
+    free_muxer(sender->muxer);
     if (sender->socket >= 0) {
         close(sender->socket);
     }
@@ -195,19 +195,13 @@ static int add_track(struct yk_sender *sender, const AVCodecParameters *paramete
     return stream == NULL ? AVERROR(ENOMEM) : avcodec_parameters_copy(stream->codecpar, parameters);
 }
 
-int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
-                    const AVCodecParameters *audio, struct yk_marker marker)
+/* `video` and `audio` may belong to the old muxer. */
+static int replace_muxer(struct yk_sender *sender, const AVCodecParameters *video,
+                         const AVCodecParameters *audio)
 {
-    enum AVCodecID codecs[] = {video->codec_id, audio == NULL ? AV_CODEC_ID_NONE : audio->codec_id};
-    int result;
+    AVFormatContext *old = sender->muxer;
+    int result = open_muxer(sender);
 
-    if (memcmp(codecs, sender->codecs, sizeof codecs) != 0) {
-        memcpy(sender->codecs, codecs, sizeof codecs);
-        sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
-    }
-    sender->marker = marker;
-    close_muxer(sender);
-    result = open_muxer(sender);
     if (result >= 0) {
         result = add_track(sender, video);
     }
@@ -215,9 +209,41 @@ int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
         result = add_track(sender, audio);
     }
     if (result >= 0) {
+        result = yk_dvb_add_streams(sender->muxer);
+    }
+    if (result >= 0) {
         result = avformat_write_header(sender->muxer, NULL);
     }
+    free_muxer(old);
     return FFMIN(result, 0);
+}
+
+int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
+                    const AVCodecParameters *audio, struct yk_marker marker)
+{
+    enum AVCodecID codecs[] = {video->codec_id, audio == NULL ? AV_CODEC_ID_NONE : audio->codec_id};
+
+    if (memcmp(codecs, sender->codecs, sizeof codecs) != 0) {
+        memcpy(sender->codecs, codecs, sizeof codecs);
+        sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
+    }
+    sender->marker = marker;
+    return replace_muxer(sender, video, audio);
+}
+
+static int write_subtitles(struct yk_sender *sender, const AVPacket *frame)
+{
+    int result = 0;
+
+    while (result >= 0 && !yk_dvb_write(sender->muxer, sender->origin, frame)) {
+        AVStream *const *streams = sender->muxer->streams;
+        bool has_audio = sender->codecs[YK_TRACK_AUDIO] != AV_CODEC_ID_NONE;
+
+        sender->tables_version = (sender->tables_version + 1) % TS_VERSION_COUNT;
+        result = replace_muxer(sender, streams[YK_TRACK_VIDEO]->codecpar,
+                               has_audio ? streams[YK_TRACK_AUDIO]->codecpar : NULL);
+    }
+    return result;
 }
 
 static void set_timestamps(struct yk_sender *sender, enum yk_track track, AVPacket *packet)
@@ -255,6 +281,10 @@ int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *pac
 
     assert(sender->muxer != NULL && track < sender->muxer->nb_streams);
     sender->sent = sender->error = 0;
+    if (track == YK_TRACK_VIDEO && (result = write_subtitles(sender, packet)) < 0) {
+        av_packet_unref(packet);
+        return result;
+    }
     if (track == YK_TRACK_VIDEO && (packet->flags & AV_PKT_FLAG_KEY) != 0) {
         introduce_keyframe(sender);
     }

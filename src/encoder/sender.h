@@ -29,6 +29,7 @@ int64_t yk_sender_now(const struct yk_sender *sender);
 int yk_sender_start(struct yk_sender *sender, const AVCodecParameters *video,
                     const AVCodecParameters *audio, struct yk_marker marker);
 /* Sends a packet, paced and with repair data, and unreferences it. pts and dts are on the clock of yk_sender_now; a
- * dts that does not increase is corrected. Sent video is reported to the agent. Exits the process
+ * dts that does not increase is corrected. Video is preceded by the subtitles that are due (dvb_subtitles.h),
+ * and is reported to the agent. Exits the process
  * if the host keeps rejecting all datagrams. */
 int yk_sender_write(struct yk_sender *sender, enum yk_track track, AVPacket *packet);

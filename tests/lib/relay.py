@@ -44,7 +44,7 @@ class Relay:
     def __init__(self, host, url, *options, size="auto", env=None):
         number = len(host.lab.processes) + 1
         group = f"239.10.1.{number}"
-        self.url, self.path = url, host.lab.dir / f"relay-{number}.ts"
+        self.url, self.group, self.path = url, group, host.lab.dir / f"relay-{number}.ts"
         self.data, self.video, self.audio, self.reports = bytearray(), [], [], []
         tap = join(host, group)
         tap.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMP, 1)

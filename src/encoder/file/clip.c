@@ -25,6 +25,7 @@ struct yk_clip {
     int fd;
     const struct yk_encoder_settings *settings;
     struct track video, audio;
+    struct yk_clip_subtitles subtitles;
     struct yk_rate_meter meter;
     struct yk_video_format format;
     struct yk_filter deinterlacer, converter;
@@ -82,6 +83,7 @@ static int read_repeating(struct yk_clip *clip, AVFrame *frame)
     }
     if (result >= 0) {
         frame->pts += clip->offset;
+        yk_clip_subtitles_see(&clip->subtitles, frame);
         yk_rate_meter_add(&clip->meter, frame->pts);
     }
     return result;
@@ -175,6 +177,9 @@ static int load(struct yk_clip *clip)
         return AVERROR(ENOMEM);
     }
     result = yk_reader_open(&clip->video.reader, clip->fd, clip->path, AVMEDIA_TYPE_VIDEO);
+    if (result >= 0) {
+        yk_clip_subtitles_open(&clip->subtitles, &clip->video.reader, clip->fd, clip->path);
+    }
     if (result < 0 || (result = read_first_frames(clip)) < 0) {
         return result;
     }
@@ -225,6 +230,7 @@ void yk_clip_close(struct yk_clip *clip)
     }
     yk_reader_close(&clip->video.reader);
     yk_reader_close(&clip->audio.reader);
+    yk_clip_subtitles_close(&clip->subtitles);
     yk_filter_reset(&clip->deinterlacer);
     yk_filter_reset(&clip->converter);
     av_frame_free(&clip->video.next);
@@ -254,6 +260,11 @@ bool yk_clip_has_audio(const struct yk_clip *clip)
 const struct yk_video_format *yk_clip_format(const struct yk_clip *clip)
 {
     return &clip->format;
+}
+
+struct yk_clip_subtitles *yk_clip_subtitles(struct yk_clip *clip)
+{
+    return &clip->subtitles;
 }
 
 static bool has_failed(const struct track *track)

@@ -4,6 +4,7 @@
 #include <libavutil/frame.h>
 
 #include "encoder/damage.h"
+#include "encoder/file/clip_subtitles.h"
 #include "encoder/status.h"
 #include "encoder/video_format.h"
 
@@ -19,6 +20,7 @@ const char *yk_clip_path(const struct yk_clip *clip);
 /* True for a single frame without audio. */
 bool yk_clip_is_still(const struct yk_clip *clip);
 bool yk_clip_has_audio(const struct yk_clip *clip);
+struct yk_clip_subtitles *yk_clip_subtitles(struct yk_clip *clip);
 /* The format of the frame that was converted last. */
 const struct yk_video_format *yk_clip_format(const struct yk_clip *clip);
 /* The end of the longer track; INT64_MAX until both have been read. */

@@ -123,11 +123,16 @@ static int switch_if_due(struct player *player, int64_t time)
     return needs_audio(player) && !player->format.has_audio ? start_output(player) : 0;
 }
 
+/* The quarter period absorbs rounded timestamps. */
+static int64_t clip_time(const struct player *player, int64_t time)
+{
+    return time - player->video_start + player->phase + player->period / 4;
+}
+
 /* If even decoding alone cannot keep up, the clip plays more slowly. */
 static void decode_until(struct player *player, int64_t time)
 {
-    /* The quarter period absorbs rounded timestamps. */
-    int64_t wanted = time - player->video_start + player->phase + player->period / 4;
+    int64_t wanted = clip_time(player, time);
     int64_t behind =
         wanted - yk_clip_advance(player->clip, wanted, LATE_MAX_US + 2 * player->period);
 
@@ -186,6 +191,9 @@ static int play_tick(struct player *player)
     if (is_new && (result = follow_clip(player, time)) < 0) {
         return result;
     }
+    yk_clip_subtitles_play(yk_clip_subtitles(player->clip), player->video_start,
+                           clip_time(player, time), player->frame);
+    is_new = player->frame->buf[0] != NULL;
     player->frame->pts = time;
     yk_sleep_until(time);
     return is_new ? yk_output_video(output, player->frame) : yk_output_repeat(output, time);
@@ -203,6 +211,10 @@ static void report_warning(const struct player *player)
                    "driver.size or driver.frame_rate");
     } else if (warning.fault == YK_FAULT_NONE) {
         (void)yk_clip_audio_failed(player->clip, &warning);
+    }
+    if (warning.fault == YK_FAULT_NONE) {
+        (void)yk_clip_subtitles_failed(yk_clip_subtitles(player->clip), yk_clip_path(player->clip),
+                                       &warning);
     }
     yk_status_warn(warning.fault == YK_FAULT_NONE ? NULL : &warning);
 }

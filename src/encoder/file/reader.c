@@ -12,13 +12,26 @@ static bool is_cover_art(const AVStream *stream)
     return (stream->disposition & AV_DISPOSITION_ATTACHED_PIC) != 0;
 }
 
+/* If probing sees too few frames, as in a slide show, libavformat uses the start of the subtitles. */
+static int64_t video_start_of(const struct yk_reader *reader)
+{
+    AVStream *video = reader->container.input->streams[reader->video->index];
+    const AVIndexEntry *first =
+        yk_container_is(&reader->container, "matroska") ? avformat_index_get_entry(video, 0) : NULL;
+
+    if (video->start_time == AV_NOPTS_VALUE) {
+        return 0;
+    }
+    return yk_microseconds(first != NULL ? FFMIN(first->timestamp, video->start_time)
+                                         : video->start_time,
+                           video->time_base);
+}
+
 /* Other tracks and programs may start at unrelated times. */
 static int64_t start_of(const struct yk_reader *reader)
 {
-    const AVStream *video = reader->video, *audio = reader->audio;
-    int64_t start = video->start_time == AV_NOPTS_VALUE
-                        ? 0
-                        : yk_microseconds(video->start_time, video->time_base);
+    const AVStream *audio = reader->audio;
+    int64_t start = video_start_of(reader);
     int64_t lead = audio == NULL || audio->start_time == AV_NOPTS_VALUE
                        ? 0
                        : start - yk_microseconds(audio->start_time, audio->time_base);
@@ -39,12 +52,15 @@ int yk_reader_open(struct yk_reader *reader, int fd, const char *name, enum AVMe
     }
     reader->video = yk_main_track(reader->container.input, AVMEDIA_TYPE_VIDEO);
     reader->audio = yk_main_track(reader->container.input, AVMEDIA_TYPE_AUDIO);
-    reader->stream = type == AVMEDIA_TYPE_VIDEO ? reader->video : reader->audio;
+    reader->stream = type == AVMEDIA_TYPE_AUDIO ? reader->audio : reader->video;
     if (reader->video == NULL || reader->stream == NULL) {
         return AVERROR_STREAM_NOT_FOUND;
     }
     reader->start = reader->splice.end = start_of(reader);
     reader->splice.video_dts = INT64_MIN;
+    if (type == AVMEDIA_TYPE_SUBTITLE) {
+        return 0;
+    }
     return yk_decoder_open(&reader->decoder, reader->stream,
                            reader->container.is_image ? YK_DECODE_IMAGE : YK_DECODE_FILE);
 }
@@ -84,15 +100,42 @@ static bool splice(struct yk_reader *reader, const AVStream *stream, AVPacket *p
     return true;
 }
 
+static bool needs_splicing(const struct yk_reader *reader, const AVStream *stream,
+                           const AVPacket *packet)
+{
+    return (reader->container.input->iformat->flags & AVFMT_TS_DISCONT) != 0 &&
+           packet->dts != AV_NOPTS_VALUE && (stream == reader->video || stream == reader->audio);
+}
+
+const AVPacket *yk_reader_read_packet(struct yk_reader *reader)
+{
+    AVPacket *packet = reader->packet;
+    const AVStream *stream;
+    int64_t pts;
+
+    av_packet_unref(packet);
+    if (yk_container_read(&reader->container, packet) < 0) {
+        return NULL;
+    }
+    stream = reader->container.input->streams[packet->stream_index];
+    pts = packet->pts != AV_NOPTS_VALUE ? packet->pts : packet->dts;
+    if (needs_splicing(reader, stream, packet)) {
+        (void)splice(reader, stream, packet);
+    }
+    if (pts != AV_NOPTS_VALUE) {
+        packet->pts =
+            yk_microseconds(pts, stream->time_base) + reader->splice.shift - reader->start;
+    }
+    packet->duration = yk_microseconds(packet->duration, stream->time_base);
+    return packet;
+}
+
 static void decode_packet(struct yk_reader *reader, AVPacket *packet)
 {
-    const AVFormatContext *input = reader->container.input;
-    const AVStream *stream = input->streams[packet->stream_index];
-    bool may_jump = (input->iformat->flags & AVFMT_TS_DISCONT) != 0 &&
-                    packet->dts != AV_NOPTS_VALUE &&
-                    (stream == reader->video || stream == reader->audio);
+    const AVStream *stream = reader->container.input->streams[packet->stream_index];
 
-    if ((may_jump && !splice(reader, stream, packet)) || stream != reader->stream) {
+    if ((needs_splicing(reader, stream, packet) && !splice(reader, stream, packet)) ||
+        stream != reader->stream) {
         return;
     }
     if (reader->container.is_image) {

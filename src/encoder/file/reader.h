@@ -26,10 +26,14 @@ struct yk_reader {
     } splice;
 };
 
-/* See yk_container_open. AVERROR_STREAM_NOT_FOUND if there is no track of that type. */
+/* See yk_container_open. AVERROR_STREAM_NOT_FOUND if there is no track of that type. A reader for
+ * AVMEDIA_TYPE_SUBTITLE decodes nothing; use yk_reader_read_packet. */
 int yk_reader_open(struct yk_reader *reader, int fd, const char *name, enum AVMediaType type);
 /* Accepts a reader that is zeroed or closed. */
 void yk_reader_close(struct yk_reader *reader);
 /* Reads the next frame, skipping damaged packets. Returns 0, AVERROR_EOF, another error that ends
  * the track, or AVERROR(EAGAIN) after many packets without a frame. */
 int yk_reader_read(struct yk_reader *reader, AVFrame *frame);
+/* The next packet of any track, valid until the next call. Its pts and duration are in this file's
+ * times. NULL at the end, or after an error. */
+const AVPacket *yk_reader_read_packet(struct yk_reader *reader);

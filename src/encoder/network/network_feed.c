@@ -101,6 +101,7 @@ void yk_feed_disconnect(struct yk_feed *feed)
 {
     yk_bitstream_close(&feed->bitstream);
     yk_decoder_close(&feed->audio_probe);
+    yk_network_subtitles_disconnect(&feed->subtitles);
     set_track(&feed->video, NULL);
     set_track(&feed->audio, NULL);
 }
@@ -322,6 +323,8 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
     } else {
         yk_timeline_video(&feed->timeline, &times, 0);
     }
+    yk_network_subtitles_follow(&feed->subtitles, &feed->timeline, input, feed->video.stream,
+                                times.pts);
     feed->frame_at = input->read_at;
     yk_link_note(&feed->link, pts, times.dts - previous_dts,
                  input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - times.dts

@@ -6,6 +6,7 @@
 #include "encoder/network/network_jitter.h"
 #include "encoder/network/network_link.h"
 #include "encoder/network/network_queue.h"
+#include "encoder/network/network_subtitles.h"
 #include "encoder/network/network_timeline.h"
 #include "encoder/network/network_upstream.h"
 #include "encoder/network/remux_video.h"
@@ -44,6 +45,8 @@ struct yk_feed {
     int64_t frame_at;                  /* when the last frame was read */
     uint64_t history[YK_FEED_HISTORY]; /* fingerprints of the last keyframes */
     size_t history_count;
+
+    struct yk_network_subtitles subtitles;
 
     struct yk_feed_track audio;
     struct yk_decoder *audio_probe;

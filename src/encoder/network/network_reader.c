@@ -108,6 +108,8 @@ static void feed_packet(struct reader *reader, AVPacket *packet)
         feed_frame(reader, stream, packet);
     } else if (stream == connection->selection.tracks[YK_TRACK_AUDIO]) {
         yk_feed_audio(&reader->feed, stream, packet);
+    } else {
+        yk_network_subtitles_add(&reader->feed.subtitles, &reader->feed.timeline, stream, packet);
     }
 }
 

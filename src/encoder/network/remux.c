@@ -1,5 +1,7 @@
 #include "encoder/network/remux.h"
 
+#include "encoder/closed_captions.h"
+#include "encoder/dvb_subtitles.h"
 #include "encoder/network/network_snapshot.h"
 #include "encoder/network/remux_format.h"
 
@@ -26,6 +28,8 @@ static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
     remux->undecoded = FFMIN(remux->undecoded + 1, UNDECODED_MAX);
     while (yk_decoder_receive(remux->video.decoder, remux->frame) >= 0) {
         remux->undecoded = 0;
+        yk_closed_captions_add_frame(remux->frame);
+        yk_dvb_set_picture(yk_dvb_picture_of(remux->frame));
         result = yk_output_video(remux->source->output, remux->frame);
         av_frame_unref(remux->frame);
     }
@@ -137,6 +141,8 @@ static int change_video(struct yk_remux *remux, const AVBufferRef *reference)
     if (is_encoding) {
         (void)transcode_video(remux, NULL);
     }
+    yk_closed_captions_erase();
+    yk_dvb_set_picture((struct yk_dvb_picture){0});
     remux->audio_serial =
         (format->audio != NULL ? yk_track_format_of(format->audio)->serial : remux->audio_serial);
     result = open_track(&remux->video, reference, must_transcode(remux->source->settings));
