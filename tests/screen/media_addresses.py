@@ -161,7 +161,7 @@ def test_rtmp_is_played_from_nginx_and_its_key_stays_secret(lab):
     relay.expect_audio()
     play(secure)
     publisher.kill()
-    wait_for("the end", lambda: relay.reports[-1][0] == "waiting", explain=relay.explain)
+    relay.wait_fault("server-stalled", "publishing")
     count, publisher = len(relay.video), publish()
     relay.wait_frames(count + 10)
     server.kill()

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "encoder/decoder.h"
-#include "encoder/network/network_tls.h"
 #include "media/url.h"
 
 struct yk_clues yk_clues;
@@ -238,6 +237,9 @@ static const struct {
     [YK_CAUSE_RTMP_LOGIN] =
         {YK_FAULT_LOGIN_REFUSED,
          "wrong or missing user name or password; correct the login in the URL"},
+    [YK_CAUSE_RTMP_SILENT] = {YK_FAULT_SERVER_STALLED,
+                              "the server sends nothing for this stream; check the stream key, and "
+                              "that the sender is publishing"},
     [YK_CAUSE_RTMP_REJECTED] = {YK_FAULT_SERVER_ERROR,
                                 "the server refused to play the stream; check the application and "
                                 "the stream key in the URL"},
@@ -348,7 +350,7 @@ bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause ca
     if (cause == YK_CAUSE_UNTRUSTED || cause == YK_CAUSE_WRONG_NAME ||
         cause == YK_CAUSE_OTHER_CERTIFICATE) {
         return yk_fail(failure, causes[cause].fault, "%s: %s, or trust it with --certificate %s",
-                       YK_URL_REDACTED(url), causes[cause].text, yk_tls_last_fingerprint());
+                       YK_URL_REDACTED(url), causes[cause].text, yk_clues.certificate);
     }
     return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),
                    causes[cause].text);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "encoder/status.h"
+#include "media/fingerprint.h"
 
 enum yk_cause {
     YK_CAUSE_NONE,
@@ -31,6 +32,7 @@ enum yk_cause {
     YK_CAUSE_LOGIN_METHOD,
     YK_CAUSE_RTMP_LOGIN,
     YK_CAUSE_RTMP_REJECTED,
+    YK_CAUSE_RTMP_SILENT,
     YK_CAUSE_PASSPHRASE,
     YK_CAUSE_PASSPHRASE_LENGTH,
     YK_CAUSE_ENCRYPTION,
@@ -81,7 +83,8 @@ struct yk_clues {
     _Atomic bool has_oversized_frames; /* a decoder has rejected them */
     _Atomic enum yk_cause challenge;   /* why the server's login method cannot be used */
     _Atomic bool has_challenge;        /* it offers Basic or Digest */
-    /* For the reading thread only: */
+    /* For the thread that connects only: */
+    char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the last one that a server presented */
     enum { YK_REPLY_NONE, YK_REPLY_HTTP, YK_REPLY_OTHER } reply; /* to the last RTSP request */
     bool has_played;      /* any connection has delivered a packet */
     int64_t requested_at; /* when an HLS segment was last requested */

@@ -41,7 +41,7 @@ static int set_srt_options(struct yk_upstream *input, char url[YK_URL_MAX], AVDi
 {
     char query[YK_URL_MAX], *next = NULL;
     size_t start = strcspn(url, "?");
-    int result = yk_upstream_is_listener(url) ? av_dict_set(options, "mode", "listener", 0) : 0;
+    int result = input->is_listener ? av_dict_set(options, "mode", "listener", 0) : 0;
 
     start += url[start] == '?';
     av_strlcpy(query, url + start, sizeof query);

@@ -12,7 +12,6 @@ static int (*library_handshake)(gnutls_session_t session);
 static const char *trusted = "";
 static bool is_intercepting;
 static _Thread_local char expected_host[256]; /* "": FFmpeg verifies the server */
-static _Thread_local char presented[YK_TLS_FINGERPRINT_SIZE];
 
 static enum yk_cause check_server(gnutls_session_t session)
 {
@@ -22,9 +21,10 @@ static enum yk_cause check_server(gnutls_session_t session)
     if (chain == NULL || count == 0) {
         return YK_CAUSE_TLS;
     }
-    yk_fingerprint_of(presented, chain[0].data, chain[0].size);
+    yk_fingerprint_of(yk_clues.certificate, chain[0].data, chain[0].size);
     if (trusted[0] != '\0') {
-        return strcmp(presented, trusted) == 0 ? YK_CAUSE_NONE : YK_CAUSE_OTHER_CERTIFICATE;
+        return strcmp(yk_clues.certificate, trusted) == 0 ? YK_CAUSE_NONE
+                                                          : YK_CAUSE_OTHER_CERTIFICATE;
     }
     if (expected_host[0] == '\0') {
         return YK_CAUSE_NONE; /* FFmpeg verifies it next; only FFmpeg knows a redirect's host */
@@ -74,9 +74,4 @@ bool yk_tls_expect(const char *url)
 int yk_tls_set_options(AVDictionary **options)
 {
     return av_dict_set(options, "tls_verify", is_intercepting && trusted[0] != '\0' ? "0" : "1", 0);
-}
-
-const char *yk_tls_last_fingerprint(void)
-{
-    return presented;
 }

@@ -8,8 +8,6 @@
 #include <libavutil/dict.h>
 #include <stdbool.h>
 
-#include "media/fingerprint.h"
-
 /* `fingerprint` names the only certificate to accept; "": those of the host's authorities. Keeps
  * it. Call this before entering the sandbox. */
 void yk_tls_init(const char *fingerprint);
@@ -17,5 +15,3 @@ void yk_tls_init(const char *fingerprint);
 bool yk_tls_expect(const char *url);
 /* Adds the options that every HTTP and RTMP request needs. Returns 0 or a libav error. */
 int yk_tls_set_options(AVDictionary **options);
-/* The fingerprint of the last certificate that a server presented to this thread. */
-const char *yk_tls_last_fingerprint(void);

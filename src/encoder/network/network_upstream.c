@@ -85,7 +85,7 @@ static int should_abort(void *context)
     } else if (input->connect_by == INT64_MAX) {
         input->connect_by = now + CONNECT_US;
     }
-    if (!input->is_connected && yk_upstream_is_listener(input->url)) {
+    if (!input->is_connected && input->is_listener) {
         input->aborted = yk_clues.cause; /* to report a rejected caller */
     } else if (yk_tap_has_drm(&input->tap)) {
         input->aborted = YK_CAUSE_DRM;
@@ -158,6 +158,7 @@ static void reset(struct yk_upstream *input, const char *url)
     assert(url != input->url);
     *input = (struct yk_upstream){.deadline = av_gettime_relative() + YK_UPSTREAM_START_US,
                                   .connect_by = INT64_MAX,
+                                  .is_listener = yk_upstream_is_listener(url),
                                   .error = AVERROR(ENOMEM)};
     av_strlcpy(input->url, url, sizeof input->url);
     yk_clues_reset();
@@ -377,7 +378,7 @@ static bool needs_ranges(const struct yk_upstream *input)
 
 static enum yk_cause cause_of_error(const struct yk_upstream *input, int error)
 {
-    if (!input->is_connected && yk_upstream_is_listener(input->url)) {
+    if (!input->is_connected && input->is_listener) {
         return error == AVERROR(EINVAL) ? YK_CAUSE_NONE : YK_CAUSE_PORT_IN_USE;
     }
     if (!input->is_connected && error == AVERROR(EIO) && has_scheme(input->url, "srt:")) {
@@ -440,8 +441,10 @@ void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
             cause = finding;
         } else if (yk_upstream_is_trickling(input)) {
             cause = YK_CAUSE_TRICKLE;
-        } else if (yk_upstream_is_listener(input->url)) {
+        } else if (input->is_listener) {
             cause = YK_CAUSE_NO_CALLER;
+        } else if (cause == YK_CAUSE_STALLED && has_scheme(input->url, "rtmp")) {
+            cause = YK_CAUSE_RTMP_SILENT;
         }
     }
     if (is_gone(input, cause)) {

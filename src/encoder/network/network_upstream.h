@@ -31,7 +31,7 @@ struct yk_upstream {
     struct yk_snapshots *snapshots; /* NULL unless the URL is that of an image */
     enum yk_cause aborted;
     int error, open_error, open_count;
-    bool is_connected;
+    bool is_connected, is_listener;
     int64_t connect_by, measured_at, frame_count;
     long resident_pages; /* shortly after the last packet */
     int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);
