@@ -31,7 +31,7 @@ UNITS = {
 NODES = {
     "source": ("producer", {"source": "test", "size": "160x90", "frame_rate": 10, "kbits_per_s": 200}),
     "card": ("producer", {"source": "capture:/dev/video0"}),
-    "screen": ("consumer", {"player": "screen"}),
+    "screen": ("consumer", {"player": "screen", "audio_output": "hdmi"}),
 }
 
 

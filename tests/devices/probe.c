@@ -88,6 +88,7 @@ static void try_driver_calls(void)
 {
     int segment = shmget(KEY, PAGE, IPC_CREAT | 0666), semaphore = semget(KEY, 1, IPC_CREAT | 0666);
     struct sembuf up = {.sem_op = 1};
+    char name[64];
 
     report("keyed-segment",
            shmdt(shmat(segment, NULL, 0)) == 0 && shmctl(segment, IPC_RMID, NULL) == 0);
@@ -95,6 +96,8 @@ static void try_driver_calls(void)
     report("media-request",
            may_request(MEDIA_REQUEST_IOC_QUEUE) && may_request(MEDIA_REQUEST_IOC_REINIT));
     report("nvidia-uvm", may_request(0x30000001) && may_request(75));
+    snprintf(name, sizeof name, "/proc/self/task/%d/comm", (int)getpid());
+    report("thread-name", open(name, O_WRONLY) >= 0);
 }
 
 static void try_network_calls(void)
