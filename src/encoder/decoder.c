@@ -301,7 +301,7 @@ int64_t yk_decoder_end(const struct yk_decoder *decoder)
     return decoder->end;
 }
 
-struct yk_tally yk_decoder_take_tally(struct yk_decoder *decoder)
+struct yk_tally yk_decoder_pop_tally(struct yk_decoder *decoder)
 {
     struct yk_tally tally = decoder->tally;
 

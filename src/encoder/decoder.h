@@ -49,7 +49,7 @@ int yk_decoder_receive(struct yk_decoder *decoder, AVFrame *frame);
 /* The time at which the last received frame ends, on the same clock. */
 int64_t yk_decoder_end(const struct yk_decoder *decoder);
 /* Counts the frames and errors since the previous call, from the first keyframe on. */
-struct yk_tally yk_decoder_take_tally(struct yk_decoder *decoder);
+struct yk_tally yk_decoder_pop_tally(struct yk_decoder *decoder);
 
 /* Decodes one keyframe of H.264 or HEVC. The tally has no keyframe if that proves nothing. */
 struct yk_tally yk_check_keyframe(const AVStream *stream, const AVPacket *keyframe);

@@ -303,12 +303,11 @@ bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning
     return true;
 }
 
-struct yk_tally yk_clip_take_tally(struct yk_clip *clip)
+struct yk_tally yk_clip_pop_tally(struct yk_clip *clip)
 {
     struct yk_decoder *decoder = clip->video.reader.decoder;
 
-    return decoder != NULL ? yk_decoder_take_tally(decoder)
-                           : (struct yk_tally){.good_keyframes = 1};
+    return decoder != NULL ? yk_decoder_pop_tally(decoder) : (struct yk_tally){.good_keyframes = 1};
 }
 
 /* ---- playing */

@@ -30,7 +30,7 @@ bool yk_clip_failed(const struct yk_clip *clip, struct yk_failure *failure);
 /* True and `warning` if it has an audio track that cannot be decoded. */
 bool yk_clip_audio_failed(const struct yk_clip *clip, struct yk_failure *warning);
 /* Counts the frames and errors since the previous call. */
-struct yk_tally yk_clip_take_tally(struct yk_clip *clip);
+struct yk_tally yk_clip_pop_tally(struct yk_clip *clip);
 
 /* Decodes video up to `time`, for at most `budget_us`. Returns the time that it reached. */
 int64_t yk_clip_advance(struct yk_clip *clip, int64_t time, int64_t budget_us);

@@ -222,7 +222,7 @@ static void report_warning(const struct player *player)
 /* The fault names the file with the latest error, also while the next one begins. */
 static void report_damage(struct player *player)
 {
-    struct yk_tally tally = yk_clip_take_tally(player->clip);
+    struct yk_tally tally = yk_clip_pop_tally(player->clip);
     struct yk_failure fault;
 
     yk_damage_update(&player->damage, tally, av_gettime_relative());

@@ -93,8 +93,8 @@ static bool set_track(struct yk_feed_track *track, const AVStream *stream)
 void yk_feed_connect(struct yk_feed *feed, struct yk_selection *selection)
 {
     feed->selection = selection;
-    feed->link.input = feed->input;
-    yk_link_start(&feed->link, selection);
+    feed->bandwidth.input = feed->input;
+    yk_bandwidth_start(&feed->bandwidth, selection);
 }
 
 void yk_feed_disconnect(struct yk_feed *feed)
@@ -326,9 +326,9 @@ static bool enqueue_video(struct yk_feed *feed, AVPacket *packet, bool is_b_fram
     yk_network_subtitles_follow(&feed->subtitles, &feed->timeline, input, feed->video.stream,
                                 times.pts);
     feed->frame_at = input->read_at;
-    yk_link_note(&feed->link, pts, times.dts - previous_dts,
-                 input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - times.dts
-                                                          : feed->delay);
+    yk_bandwidth_note(&feed->bandwidth, pts, times.dts - previous_dts,
+                      input->delivery == YK_DELIVERY_REAL_TIME ? input->read_at - times.dts
+                                                               : feed->delay);
     return enqueue(feed, YK_TRACK_VIDEO, packet, &times);
 }
 
@@ -351,14 +351,14 @@ enum yk_fed yk_feed_video(struct yk_feed *feed, const AVStream *stream, AVPacket
         if ((packet->flags & AV_PKT_FLAG_KEY) == 0) {
             return YK_FED_DROPPED;
         }
-        if (is_repeated(feed, packet) || yk_link_has_played(&feed->link, packet)) {
+        if (is_repeated(feed, packet) || yk_bandwidth_has_played(&feed->bandwidth, packet)) {
             return YK_FED_REPEATED;
         }
         if (fails_to_decrypt(feed, packet)) {
             return YK_FED_ENCRYPTED;
         }
         start_video(feed, packet, &facts);
-    } else if (yk_link_wants_switch(&feed->link, packet)) {
+    } else if (yk_bandwidth_wants_switch(&feed->bandwidth, packet)) {
         return YK_FED_SWITCH;
     }
     return !is_leading(feed, packet->pts) && enqueue_video(feed, packet, facts.is_b_frame)

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "encoder/decoder.h"
+#include "encoder/network/network_bandwidth.h"
 #include "encoder/network/network_jitter.h"
-#include "encoder/network/network_link.h"
 #include "encoder/network/network_queue.h"
 #include "encoder/network/network_subtitles.h"
 #include "encoder/network/network_timeline.h"
@@ -32,7 +32,7 @@ struct yk_feed {
     struct yk_queue *queue;
     const struct yk_upstream *input;
     const struct yk_selection *selection;
-    struct yk_link link;
+    struct yk_bandwidth bandwidth;
     struct yk_timeline timeline;
     struct yk_jitter jitter; /* paces real-time input */
     int64_t delay;           /* from a packet's dts to the time at which it is due */

@@ -63,7 +63,7 @@ void yk_picture_watch(struct yk_picture_watch *watch, const char *url, const AVP
     bool was_damaged = watch->damage.is_damaged;
 
     yk_damage_update(&watch->damage,
-                     decoder != NULL ? yk_decoder_take_tally(decoder) : sample(watch, packet, now),
+                     decoder != NULL ? yk_decoder_pop_tally(decoder) : sample(watch, packet, now),
                      now);
     if (watch->damage.is_damaged != was_damaged) {
         yk_cause_report(YK_CONCERN_PICTURE, url, was_damaged ? YK_CAUSE_NONE : YK_CAUSE_DAMAGED);

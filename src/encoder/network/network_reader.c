@@ -293,7 +293,7 @@ static bool play(struct reader *reader, struct yk_failure *failure)
                        "%s: the stream has no program %d; correct or remove driver.program",
                        YK_URL_REDACTED(settings->source), settings->program);
     }
-    if (find_cause(connection) == YK_CAUSE_NONE && yk_link_fail(&reader->feed.link)) {
+    if (find_cause(connection) == YK_CAUSE_NONE && yk_bandwidth_fail(&reader->feed.bandwidth)) {
         return true;
     }
     yk_upstream_explain(&connection->input, find_cause(connection), failure);

@@ -1,6 +1,6 @@
-/* network_link.h - reacts to a slow connection: it warns, and changes the HLS variant. A change takes
- * a new connection, which resumes after the last frame of the old one. Lasts across connections.
- * Times are microseconds. */
+/* network_bandwidth.h - reacts to a slow connection: it warns, and changes the HLS variant. A change
+ * takes a new connection, which resumes after the last frame of the old one. Lasts across
+ * connections. Times are microseconds. */
 #pragma once
 
 #include "encoder/network/network_ladder.h"
@@ -9,7 +9,7 @@
 #include "encoder/network/network_upstream.h"
 
 /* Initialize it with the input alone. */
-struct yk_link {
+struct yk_bandwidth {
     const struct yk_upstream *input;
     bool is_switching; /* until the next connection has resumed */
     /* private */
@@ -23,12 +23,12 @@ struct yk_link {
 };
 
 /* Call this once a connection is open. Chooses the variant. */
-void yk_link_start(struct yk_link *link, struct yk_selection *selection);
+void yk_bandwidth_start(struct yk_bandwidth *self, struct yk_selection *selection);
 /* Call this before a frame is queued. True if the connection must be replaced instead. */
-bool yk_link_wants_switch(struct yk_link *link, const AVPacket *frame);
+bool yk_bandwidth_wants_switch(struct yk_bandwidth *self, const AVPacket *frame);
 /* True for a keyframe that has been played in the previous variant. */
-bool yk_link_has_played(const struct yk_link *link, const AVPacket *keyframe);
+bool yk_bandwidth_has_played(const struct yk_bandwidth *self, const AVPacket *keyframe);
 /* Call this after a frame was queued. `pts` is from the input; `lag` is as in network_pace.h. */
-void yk_link_note(struct yk_link *link, int64_t pts, int64_t duration, int64_t lag);
+void yk_bandwidth_note(struct yk_bandwidth *self, int64_t pts, int64_t duration, int64_t lag);
 /* Call this when a connection has failed. True if the next one uses a lower variant. */
-bool yk_link_fail(struct yk_link *link);
+bool yk_bandwidth_fail(struct yk_bandwidth *self);
