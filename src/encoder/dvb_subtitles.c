@@ -197,9 +197,11 @@ static bool handle_cue(struct output output, struct yk_cue *cue, int64_t now)
 
     cue->time = FFMAX(cue->time, now - LATE_MAX_US);
     if (cue->track == BEGIN) {
+        struct yk_dvb_tracks before = state.declared;
+
         clear_pages(output, cue->time);
-        has_changed = memcmp(&state.declared, cue->data, sizeof state.declared) != 0;
         memcpy(&state.declared, cue->data, sizeof state.declared);
+        has_changed = !yk_dvb_tracks_are_same(&before, &state.declared);
     } else if (cue->track < state.declared.count) {
         free(state.tracks[cue->track].last);
         state.tracks[cue->track].last = cue;

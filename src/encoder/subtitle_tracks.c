@@ -7,6 +7,11 @@
 #define TELETEXT_HARD_OF_HEARING 5
 #define TX3G_ALL_FORCED 0x80 /* in the first byte of the display flags */
 
+bool yk_dvb_tracks_are_same(const struct yk_dvb_tracks *a, const struct yk_dvb_tracks *b)
+{
+    return a->count == b->count && memcmp(a->tracks, b->tracks, sizeof a->tracks) == 0;
+}
+
 static bool contains(const AVProgram *program, const AVStream *stream)
 {
     for (unsigned i = 0; i < program->nb_stream_indexes; i++) {

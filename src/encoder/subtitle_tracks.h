@@ -7,7 +7,7 @@
 #define YK_DVB_TRACKS_MAX 6    /* as many as a screen considers */
 #define YK_DVB_LANGUAGES_MAX 5 /* of one track */
 
-/* What the PMT says about them. Unused bytes are zero, so that memcmp can compare two. */
+/* What the PMT says about them. Unused bytes are zero. */
 struct yk_dvb_tracks {
     int count;
     struct yk_dvb_track {
@@ -24,6 +24,7 @@ struct yk_subtitle_tracks {
     const AVStream *unsupported;    /* a track of another codec; NULL: none */
 };
 
+bool yk_dvb_tracks_are_same(const struct yk_dvb_tracks *a, const struct yk_dvb_tracks *b);
 /* True for a subtitle track in the program of `video`. Teletext counts if it has subtitle pages. */
 bool yk_is_subtitle_track(const AVFormatContext *input, const AVStream *video,
                           const AVStream *stream);

@@ -73,7 +73,7 @@ def sent_pages(data):
 
 
 def blu_ray(path, size, box, start, end, is_forced=False, rows=None):
-    """Writes a PGS file with one white rectangle (left, top, right, bottom), or with `rows` of 0 and 1 in it. `end` may be None."""
+    """Writes a PGS file with one white rectangle (left, top, right, bottom), or with `rows` of 0 and 1 in it."""
     width, height = box[2] - box[0], box[3] - box[1]
     pixels = b"".join(b"".join(b"\1" if bit else b"\2" for bit in row) + b"\0\0" for row in rows or [[1] * width] * height)
 
@@ -83,5 +83,10 @@ def blu_ray(path, size, box, start, end, is_forced=False, rows=None):
                       (0x15, b"\0\0\0\xc0" + (len(pixels) + 4).to_bytes(3, "big") + struct.pack(">HH", width, height) + pixels)] * shown, (0x80, b"")]
         return b"".join(b"PG" + struct.pack(">IIBH", round(seconds * 90000), 0, kind, len(body)) + body for kind, body in segments)
 
-    path.write_bytes(display(start, 0, True) + (display(end, 1, False) if end else b""))
+    path.write_bytes(display(start, 0, True) + display(end, 1, False))
     return path
+
+
+def dvd(path, size, box, start, end=50, rows=None):
+    """The same as DVD subtitles in Matroska. Convert these to DVB: FFmpeg 7.1 cannot read its own DVB subtitles of 256 colours."""
+    return ffmpeg(f"-copyts -fix_sub_duration -i {blu_ray(path.with_suffix('.sup'), size, box, start, end, rows=rows)} -c:s dvdsub", path)

@@ -7,7 +7,7 @@ import sys
 
 import case
 import file_source
-from captioned import ERASE, RATE, blu_ray, captioned, pop_on, sent_pages, sent_pairs
+from captioned import ERASE, RATE, blu_ray, captioned, dvd, pop_on, sent_pages, sent_pairs
 from defaults import DRIVER
 from encoding import need_encoder
 from encoding import source as driver
@@ -26,8 +26,7 @@ LOW, HIGH = (40, 140, 200, 160), (120, 30, 280, 50)  # places of subtitles on a 
 SQUARE = (180, 180)
 ON_SQUARE, PILLARED = (20, 140, 100, 160), (90, 140, 170, 160)  # the same place, before and after padding to 16:9
 HELLO = pop_on({15: "HELLO WORLD, HELLO"})
-# ffmpeg ends each bitmap after 49 days, unless its input has -fix_sub_duration or that packet is dropped.
-ENDING, LASTING_DVB = "-fix_sub_duration", "-c:s dvbsub -bsf:s noise=amount=0:drop=n"
+LASTING_DVB = "-c:s dvbsub -bsf:s noise=amount=0:drop=n"  # without the packet that ends it
 SENT_ONCE = [("none", 1), ("text", 1), ("none", 2), ("text", 1)]
 
 
@@ -83,10 +82,11 @@ def test_forced_text_is_drawn_in_time(lab):
 def test_forced_bitmaps_keep_their_place_between_bars(lab):
     blue = colour("blue", size=SQUARE, rate=10)
     plain, marked = (blu_ray(lab.dir / f"{flag}.sup", SQUARE, ON_SQUARE, 1, 2, flag) for flag in (False, True))
+    simple = dvd(lab.dir / "track.mkv", SQUARE, ON_SQUARE, 1, 2)
     paths = [film(lab.dir / "pgs.mkv", blue, [plain], "-c:s copy -disposition:s forced"),
              film(lab.dir / "marked.mkv", blue, [marked], "-c:s copy"),
-             film(lab.dir / "dvb.mkv", f"{blue} {ENDING}", [plain], "-c:s dvbsub -disposition:s forced"),
-             film(lab.dir / "dvd.mkv", f"{blue} {ENDING}", [plain], "-c:s dvdsub -disposition:s forced")]
+             film(lab.dir / "dvb.mkv", blue, [simple], "-c:s dvbsub -disposition:s forced"),
+             film(lab.dir / "dvd.mkv", blue, [simple], "-c:s copy -disposition:s forced")]
     with contextlib.ExitStack() as stack:
         for path, source in [(path, stack.enter_context(FileSource(path))) for path in paths]:
             expect_runs(text_runs(source, 5.5), SENT_ONCE, path.name)
@@ -149,8 +149,8 @@ def expect_pages(data, times, what):
 
 def test_dvb_subtitles_keep_their_time_across_loops(lab):
     need_encoder()
-    track = blu_ray(lab.dir / "s.sup", (WIDTH, HEIGHT), LOW, 1, 2)
-    ending = film(lab.dir / "ending.mkv", f"{colour('blue')} {ENDING}", [track], "-c:s dvbsub")
+    track = dvd(lab.dir / "track.mkv", (WIDTH, HEIGHT), LOW, 1, 2)
+    ending = film(lab.dir / "ending.mkv", colour("blue"), [track], "-c:s dvbsub")
     lasting = film(lab.dir / "lasting.mkv", colour("blue"), [track], LASTING_DVB)
     stream = ffmpeg(f"-i {ending} -map 0 -c copy -output_ts_offset 5000", lab.dir / "stream.ts")
     joined = lab.dir / "joined.ts"
@@ -199,7 +199,7 @@ def hello(lab, name, **how):
 def two_languages(lab, name="blue"):
     """Both subtitles are shown all the time, and sent again in each loop."""
     need_everything()
-    tracks = [blu_ray(lab.dir / f"{box[0]}.sup", (WIDTH, HEIGHT), box, 0.2, None) for box in (LOW, HIGH)]
+    tracks = [dvd(lab.dir / f"{box[0]}.mkv", (WIDTH, HEIGHT), box, 0.2) for box in (LOW, HIGH)]
     return film(lab.dir / "two.ts", colour(name, 2), tracks, f"{LASTING_DVB} -metadata:s:s:0 language=eng -metadata:s:s:1 language=ger")
 
 
@@ -261,8 +261,8 @@ def test_copied_dvb_subtitles_follow_the_language(lab):
 def test_scaled_dvb_subtitles_keep_their_place_in_a_folder(lab):
     folder = lab.dir / "folder"
     folder.mkdir()
-    film(folder / "1.mkv", colour("red", 3, SQUARE), [blu_ray(lab.dir / "square.sup", SQUARE, ON_SQUARE, 0, None)], LASTING_DVB)
-    film(folder / "2.mkv", colour("blue", 3, (640, 360)), [blu_ray(lab.dir / "wide.sup", (640, 360), [2 * edge for edge in HIGH], 0, None)], LASTING_DVB)
+    film(folder / "1.mkv", colour("red", 3, SQUARE), [dvd(lab.dir / "square.mkv", SQUARE, ON_SQUARE, 0)], LASTING_DVB)
+    film(folder / "2.mkv", colour("blue", 3, (640, 360)), [dvd(lab.dir / "wide.mkv", (640, 360), [2 * edge for edge in HIGH], 0)], LASTING_DVB)
     encode(lab, folder, RED)
     screen = Screen(lab, has_agent=True)
     decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)

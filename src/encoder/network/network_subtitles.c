@@ -1,7 +1,6 @@
 #include "encoder/network/network_subtitles.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "encoder/dvb_subtitles.h"
 #include "encoder/status.h"
@@ -66,7 +65,7 @@ void yk_network_subtitles_follow(struct yk_network_subtitles *subtitles,
     struct yk_subtitle_tracks tracks = yk_subtitle_tracks_find(input->format, video, NULL);
     int64_t offset = timeline->video.offset, earliest = pts - LATE_MAX_US;
     bool is_new = !subtitles->is_started || llabs(offset - subtitles->offset) > JUMP_MIN_US ||
-                  memcmp(&tracks.dvb, &subtitles->tracks, sizeof tracks.dvb) != 0;
+                  !yk_dvb_tracks_are_same(&tracks.dvb, &subtitles->tracks);
     struct yk_cue *cue;
 
     subtitles->offset = offset;
