@@ -7,7 +7,7 @@ import sys
 
 import case
 import file_source
-from captioned import ERASE, RATE, blu_ray, captioned, dvd, pop_on, sent_pages, sent_pairs
+from captioned import ERASE, RATE, blu_ray, captioned, dvd, pop_on, sent_pages, sent_pairs, with_parity
 from defaults import DRIVER
 from encoding import need_encoder
 from encoding import source as driver
@@ -128,12 +128,14 @@ def test_each_caption_command_is_encoded_once(lab):
     pairs, video = pop_on({14: "THE QUICK BROWN FOX", 15: "JUMPS OVER THE LAZY DOG"}), colour("blue", 1.5, (64, 48))
     h264 = captioned(lab.dir / "h264.mp4", video, pairs)
     woven = captioned(lab.dir / "woven.ts", video, pairs, options="-c:v mpeg2video -bf 2 -vf setfield=tff -flags +ilme+ildct")
+    (lab.dir / "words.scc").write_text(f"Scenarist_SCC V1.0\n\n00:00:00:00\t{' '.join(with_parity(pair).hex() for pair in pairs)}\n\n")
+    track = ffmpeg(f"{video} -i {lab.dir}/words.scc {X264} -map 0 -map 1 -c:s copy", lab.dir / "track.mov")
     twice = [*pairs, b"\x14\x2e", ERASE, *pairs]
     host = lab.host("enc")
     relay = Relay(host, f"{WebServer(host).url}/woven.ts", size="64x48")
     with contextlib.ExitStack() as stack:
         sources = {what: stack.enter_context(FileSource(path, size="64x48", rate=rate)) for what, path, rate in (
-            ("dropped frames", h264, 5), ("repeated frames", h264, 60), ("fields", woven, 60),
+            ("dropped frames", h264, 5), ("repeated frames", h264, 60), ("fields", woven, 60), ("a track of its own", track, RATE),
             ("HEVC", captioned(lab.dir / "hevc.mkv", video, pairs, "hevc"), RATE))}
         for what, source in sources.items():
             case.equal(sent_pairs(source.recording(3.5))[:len(twice)], twice, what)
