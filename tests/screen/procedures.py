@@ -1,4 +1,4 @@
-"""Runs the manual's key rotation, backup and recovery as written, on two machines with systemd."""
+"""Runs the manual's key rotation, mail alerts, backup and recovery as written, on two machines with systemd."""
 
 import json
 
@@ -6,9 +6,11 @@ import machine
 import manual
 from case import equal, true
 from lab import BUILD, wait_for
+from mail_server import PASSWORD, USER, MailServer
 
 ROTATION = "docs/operate/key-rotation.md"
 BACKUP = "docs/operate/backup-and-recovery.md"
+ALERTS = "docs/control/alerts.md"
 SCREEN = '{"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}'
 INSTALL = "apt install ./yoke_*.deb ./yoke-control_*.deb"
 
@@ -52,6 +54,21 @@ def rotate_key(server, screen):
     check_switching(server, screen)
 
 
+def send_mail(server):
+    """The unit's sandbox lets the server read the password, resolve the name and verify the certificate."""
+    smtp = MailServer(server.host)
+    config = json.loads(manual.blocks(ALERTS, "Mail", "json")[0])
+    mail = config["alerts"]["mail"]
+    mail.update(host="localhost", user=USER, ca_file="/etc/yoke-control/ca.crt")
+    run(*manual.blocks(ALERTS, "Mail"), server)
+    server.run("echo 127.0.0.1 localhost >>/etc/hosts")
+    server.run(f"cat >{mail['password_file']}", pasted=f"{PASSWORD}\n")
+    server.run(f"cat >{mail['ca_file']}", pasted=smtp.certificate.read_text())
+    server.run("cat >/etc/yoke/control.json", pasted=json.dumps(config))
+    server.run("systemctl restart yoke-control && yoke alert --test")
+    equal([(envelope["to"], envelope["tls"]) for envelope, _ in smtp.mails()], [(mail["to"], True)], "the test mail")
+
+
 def restore(old, new):
     run(*manual.blocks(BACKUP, "Back up a host"), old)
     copy("/root/yoke-backup.tar.gz", old, new)
@@ -73,6 +90,7 @@ def test_key_rotation_backup_and_recovery(lab):
     screen.run("cat >/etc/yoke/screen-1.json && yoke agent --config /etc/yoke/screen-1.json --commission && "
                "systemctl enable --now yoke-agent@screen-1", pasted=SCREEN)
     rotate_key(server, screen)
+    send_mail(server)
     restore(screen, spare)
     run(manual.blocks(BACKUP, "Recover without a backup")[0], spare)
     wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
