@@ -32,19 +32,19 @@ static int rank(const struct yk_track *track, const char *wanted, const char *sp
     return best;
 }
 
-struct yk_captions yk_captions_choose(const struct yk_caption_wish *wish,
+struct yk_captions yk_captions_choose(const struct yk_caption_goal *goal,
                                       const struct yk_track tracks[YK_SLOT_END], bool has_608)
 {
-    struct yk_captions captions = {.is_in_picture = wish->is_transformed};
+    struct yk_captions captions = {.is_in_picture = goal->is_transformed};
     unsigned count = 0;
     int best = 0;
 
-    if (!wish->is_on) {
+    if (!goal->is_on) {
         return (struct yk_captions){0};
     }
     for (enum yk_slot slot = YK_SLOT_SUBTITLES; slot < YK_SLOT_END && tracks[slot].pid != 0;
          slot++) {
-        int score = rank(&tracks[slot], wish->language, tracks[YK_SLOT_AUDIO].language);
+        int score = rank(&tracks[slot], goal->language, tracks[YK_SLOT_AUDIO].language);
 
         count++;
         if (score > best) {
@@ -55,7 +55,7 @@ struct yk_captions yk_captions_choose(const struct yk_caption_wish *wish,
     }
     if (best == 0) {
         captions.id = count + 1; /* mpv adds this track after those of the stream */
-        captions.needs_software_decoding = wish->uses_v4l2 && has_608;
+        captions.needs_software_decoding = goal->uses_v4l2 && has_608;
     }
     return captions;
 }

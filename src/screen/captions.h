@@ -5,7 +5,7 @@
 
 #define YK_CAPTION_FONT_SIZE 46 /* in mpv's unit, for a picture that is at least as wide as 4:3 */
 
-struct yk_caption_wish {
+struct yk_caption_goal {
     bool is_on;
     bool is_transformed; /* the picture is rotated or cropped, which mpv does not do to captions */
     bool uses_v4l2;      /* such a decoder discards CEA-608 */
@@ -21,7 +21,7 @@ struct yk_captions {
 };
 
 /* Prefers DVB subtitles. CEA-608 is not declared anywhere, so it is chosen even unless `has_608`. */
-struct yk_captions yk_captions_choose(const struct yk_caption_wish *wish,
+struct yk_captions yk_captions_choose(const struct yk_caption_goal *goal,
                                       const struct yk_track tracks[YK_SLOT_END], bool has_608);
 bool yk_captions_are_608(const struct yk_captions *captions);
 /* True if a stream that was loaded for one can continue with the other. */

@@ -70,33 +70,33 @@ void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery)
     pthread_mutex_unlock(&feed->lock);
 }
 
-static struct yk_captions choose_captions(struct yk_feed *feed, struct yk_caption_wish wish,
+static struct yk_captions choose_captions(struct yk_feed *feed, struct yk_caption_goal goal,
                                           const struct yk_track *tracks)
 {
-    if (wish.language[0] == '\0') {
-        memcpy(wish.language, feed->receiver.selector.preferences.selection.language,
-               sizeof wish.language);
+    if (goal.language[0] == '\0') {
+        memcpy(goal.language, feed->receiver.selector.preferences.selection.language,
+               sizeof goal.language);
     }
-    return yk_captions_choose(&wish, tracks, feed->receiver.remux.has_608);
+    return yk_captions_choose(&goal, tracks, feed->receiver.remux.has_608);
 }
 
-struct yk_captions yk_feed_captions(struct yk_feed *feed, const struct yk_caption_wish *wish)
+struct yk_captions yk_feed_captions(struct yk_feed *feed, const struct yk_caption_goal *goal)
 {
     struct yk_captions captions;
 
     pthread_mutex_lock(&feed->lock);
-    captions = choose_captions(feed, *wish, feed->receiver.remux.tracks);
+    captions = choose_captions(feed, *goal, feed->receiver.remux.tracks);
     pthread_mutex_unlock(&feed->lock);
     return captions;
 }
 
-void yk_feed_follow_captions(struct yk_feed *feed, const struct yk_caption_wish *wish,
+void yk_feed_follow_captions(struct yk_feed *feed, const struct yk_caption_goal *goal,
                              const struct yk_captions *loaded)
 {
     struct yk_captions wanted;
 
     pthread_mutex_lock(&feed->lock);
-    wanted = choose_captions(feed, *wish, feed->receiver.selector.tracks);
+    wanted = choose_captions(feed, *goal, feed->receiver.selector.tracks);
     feed->receiver.remux.wants_restart |= !yk_captions_are_same(&wanted, loaded);
     pthread_mutex_unlock(&feed->lock);
 }

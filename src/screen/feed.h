@@ -29,10 +29,10 @@ void yk_feed_tick(struct yk_feed *feed, yk_time now);
 void yk_feed_set_held_frames(struct yk_feed *feed, unsigned frames);
 void yk_feed_recover(struct yk_feed *feed, struct yk_recovery recovery);
 /* The captions to load the current stream with. */
-struct yk_captions yk_feed_captions(struct yk_feed *feed, const struct yk_caption_wish *wish);
+struct yk_captions yk_feed_captions(struct yk_feed *feed, const struct yk_caption_goal *goal);
 /* Starts another stream at the next keyframe if it would get other captions than `loaded`. Call this
  * after yk_feed_recover, which cancels it. */
-void yk_feed_follow_captions(struct yk_feed *feed, const struct yk_caption_wish *wish,
+void yk_feed_follow_captions(struct yk_feed *feed, const struct yk_caption_goal *goal,
                              const struct yk_captions *loaded);
 struct yk_supply yk_feed_supply(struct yk_feed *feed, yk_time now);
 void yk_feed_report(struct yk_feed *feed, struct yk_screen_facts *facts, yk_time since,

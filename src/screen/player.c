@@ -313,7 +313,7 @@ static bool follow_stream(struct player *player, yk_time at)
 {
     struct yk_picture *picture = &player->picture;
     struct yk_supply supply = yk_feed_supply(&player->feed, at);
-    struct yk_caption_wish wish = yk_view_caption_wish(&picture->view, &player->selection);
+    struct yk_caption_goal goal = yk_view_caption_goal(&picture->view, &player->selection);
 
     if (picture->stream != player->feed.stream && may_load(player, at)) {
         yk_picture_add_threads_if_late(picture, player->watchdog.stream.backlog, at);
@@ -327,14 +327,14 @@ static bool follow_stream(struct player *player, yk_time at)
     if (picture->is_expecting) {
         yk_servo_start(&player->servo, supply.is_immediate);
         picture->view.has_own_shape = supply.has_own_shape;
-        picture->view.captions = yk_feed_captions(&player->feed, &wish);
+        picture->view.captions = yk_feed_captions(&player->feed, &goal);
         yk_picture_play(picture, &player->selection, supply.has_whole_frames, player->servo.pace);
     }
     keep_time(player, &supply, at);
     if (picture->reports.has_progress) {
         recover(player, &supply, at);
     }
-    yk_feed_follow_captions(&player->feed, &wish, &picture->view.captions);
+    yk_feed_follow_captions(&player->feed, &goal, &picture->view.captions);
     if (picture->is_seen) {
         yk_view_tend_captions(&picture->view, picture->facts.width, picture->facts.height, at);
     }

@@ -116,16 +116,16 @@ struct yk_entry_options yk_view_start(struct yk_view *view,
     };
 }
 
-struct yk_caption_wish yk_view_caption_wish(const struct yk_view *view,
+struct yk_caption_goal yk_view_caption_goal(const struct yk_view *view,
                                             const struct yk_screen_selection *selection)
 {
-    struct yk_caption_wish wish = {.is_on = view->has_captions,
+    struct yk_caption_goal goal = {.is_on = view->has_captions,
                                    .is_transformed =
                                        yk_tile_is_set(selection->tile) || total_rotation(view) != 0,
                                    .uses_v4l2 = strstr(view->tile_decoders, "v4l2m2m") != NULL};
 
-    memcpy(wish.language, view->subtitle_language, sizeof wish.language);
-    return wish;
+    memcpy(goal.language, view->subtitle_language, sizeof goal.language);
+    return goal;
 }
 
 void yk_view_tend_captions(struct yk_view *view, uint64_t width, uint64_t height, yk_time now)

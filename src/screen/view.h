@@ -39,7 +39,7 @@ bool yk_view_init(struct yk_view *view, struct mpv_handle *mpv);
  * function here. */
 struct yk_entry_options yk_view_start(struct yk_view *view,
                                       const struct yk_screen_selection *selection);
-struct yk_caption_wish yk_view_caption_wish(const struct yk_view *view,
+struct yk_caption_goal yk_view_caption_goal(const struct yk_view *view,
                                             const struct yk_screen_selection *selection);
 /* Call this repeatedly with the size of the video, while the last loaded entry is shown. */
 void yk_view_tend_captions(struct yk_view *view, uint64_t width, uint64_t height, yk_time now);

@@ -24,10 +24,10 @@ static const struct yk_track plain[YK_SLOT_END],
 
 static unsigned id_for(const char language[4])
 {
-    struct yk_caption_wish wish = {.is_on = true};
+    struct yk_caption_goal goal = {.is_on = true};
 
-    memcpy(wish.language, language, sizeof wish.language);
-    return yk_captions_choose(&wish, broadcast, true).id;
+    memcpy(goal.language, language, sizeof goal.language);
+    return yk_captions_choose(&goal, broadcast, true).id;
 }
 
 START_TEST(the_wanted_language_comes_first_and_then_the_spoken_one)
@@ -41,10 +41,10 @@ END_TEST
 
 START_TEST(without_dvb_subtitles_cea_608_is_the_last_track)
 {
-    const struct yk_caption_wish wish = {.is_on = true};
-    struct yk_captions first = yk_captions_choose(&wish, plain, false);
-    struct yk_captions second = yk_captions_choose(&wish, with_teletext, true);
-    struct yk_captions dvb = yk_captions_choose(&wish, broadcast, true);
+    const struct yk_caption_goal goal = {.is_on = true};
+    struct yk_captions first = yk_captions_choose(&goal, plain, false);
+    struct yk_captions second = yk_captions_choose(&goal, with_teletext, true);
+    struct yk_captions dvb = yk_captions_choose(&goal, broadcast, true);
 
     ck_assert_uint_eq(first.id, 1);
     ck_assert_uint_eq(second.id, 2);
@@ -55,8 +55,8 @@ END_TEST
 
 START_TEST(while_captions_are_off_nothing_restarts_the_stream)
 {
-    const struct yk_caption_wish wish = {.is_transformed = true, .uses_v4l2 = true};
-    struct yk_captions none = {0}, chosen = yk_captions_choose(&wish, broadcast, true);
+    const struct yk_caption_goal goal = {.is_transformed = true, .uses_v4l2 = true};
+    struct yk_captions none = {0}, chosen = yk_captions_choose(&goal, broadcast, true);
 
     ck_assert(yk_captions_are_same(&none, &chosen) && !yk_captions_are_608(&chosen));
 }
@@ -64,13 +64,13 @@ END_TEST
 
 START_TEST(v4l2_gives_way_only_to_cea_608_that_really_arrives)
 {
-    const struct yk_caption_wish wish = {.is_on = true, .uses_v4l2 = true};
-    struct yk_captions before = yk_captions_choose(&wish, plain, false);
-    struct yk_captions after = yk_captions_choose(&wish, plain, true);
+    const struct yk_caption_goal goal = {.is_on = true, .uses_v4l2 = true};
+    struct yk_captions before = yk_captions_choose(&goal, plain, false);
+    struct yk_captions after = yk_captions_choose(&goal, plain, true);
 
     ck_assert(!before.needs_software_decoding && after.needs_software_decoding);
     ck_assert(!yk_captions_are_same(&before, &after));
-    ck_assert(!yk_captions_choose(&wish, broadcast, true).needs_software_decoding);
+    ck_assert(!yk_captions_choose(&goal, broadcast, true).needs_software_decoding);
 }
 END_TEST
 
