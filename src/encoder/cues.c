@@ -25,7 +25,7 @@ void yk_cues_add(struct yk_cues *cues, int track, int64_t time, int64_t duration
     cues->bytes += size + CUE_OVERHEAD;
 }
 
-struct yk_cue *yk_cues_take(struct yk_cues *cues, int64_t time)
+struct yk_cue *yk_cues_next(struct yk_cues *cues, int64_t time)
 {
     struct yk_cue *cue = cues->first;
 
@@ -40,6 +40,6 @@ struct yk_cue *yk_cues_take(struct yk_cues *cues, int64_t time)
 void yk_cues_clear(struct yk_cues *cues)
 {
     while (cues->first != NULL) {
-        free(yk_cues_take(cues, INT64_MAX));
+        free(yk_cues_next(cues, INT64_MAX));
     }
 }

@@ -22,5 +22,5 @@ struct yk_cues {
 void yk_cues_add(struct yk_cues *cues, int track, int64_t time, int64_t duration, const void *data,
                  size_t size);
 /* Removes the first cue unless it is later than `time`. The caller frees it. NULL: none is due. */
-struct yk_cue *yk_cues_take(struct yk_cues *cues, int64_t time);
+struct yk_cue *yk_cues_next(struct yk_cues *cues, int64_t time);
 void yk_cues_clear(struct yk_cues *cues);

@@ -54,12 +54,12 @@ void yk_dvb_begin(int64_t time, const struct yk_dvb_tracks *tracks)
     yk_dvb_add(BEGIN, time, (const uint8_t *)tracks, sizeof *tracks);
 }
 
-static struct yk_cue *take(int64_t time)
+static struct yk_cue *next_cue(int64_t time)
 {
     struct yk_cue *cue;
 
     pthread_mutex_lock(&lock);
-    cue = yk_cues_take(&waiting, time);
+    cue = yk_cues_next(&waiting, time);
     pthread_mutex_unlock(&lock);
     return cue;
 }
@@ -224,7 +224,7 @@ bool yk_dvb_write(AVFormatContext *muxer, int64_t origin, const AVPacket *frame)
     if (has_changed) {
         clear_pages(output, frame->dts);
     }
-    while (!has_changed && (cue = take(frame->pts)) != NULL) {
+    while (!has_changed && (cue = next_cue(frame->pts)) != NULL) {
         has_changed = handle_cue(output, cue, frame->dts);
     }
     if (has_changed) {

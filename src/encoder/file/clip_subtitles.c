@@ -112,7 +112,7 @@ void yk_clip_subtitles_play(struct yk_clip_subtitles *subtitles, int64_t start, 
     }
     yk_dvb_set_picture(subtitles->picture);
     read_ahead(subtitles, time + READ_AHEAD_US);
-    while ((cue = yk_cues_take(&subtitles->waiting, time)) != NULL) {
+    while ((cue = yk_cues_next(&subtitles->waiting, time)) != NULL) {
         int position = yk_subtitle_tracks_position(&subtitles->tracks, cue->track);
 
         if (position >= 0) {

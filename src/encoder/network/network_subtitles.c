@@ -73,7 +73,7 @@ void yk_network_subtitles_follow(struct yk_network_subtitles *subtitles,
     if (is_new) {
         begin(subtitles, &tracks, input->format, pts);
     }
-    while ((cue = yk_cues_take(&subtitles->waiting, pts - offset)) != NULL) {
+    while ((cue = yk_cues_next(&subtitles->waiting, pts - offset)) != NULL) {
         int position = yk_subtitle_tracks_position(&tracks, cue->track);
         int64_t time = cue->time + offset;
 
