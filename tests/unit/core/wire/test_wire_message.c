@@ -32,6 +32,7 @@ START_TEST(the_reset_at_its_end_wins_over_the_message_but_not_over_the_next)
     ck_assert_int_eq(ended.has_value, MESSAGE);
     yk_settings_expire(&ended, 100000);
     ck_assert_int_eq(ended.has_value, 0);
+    ck_assert(!yk_message_is_up(&ended.message, -1));
     ck_assert_int_eq(yk_settings_newer(&ended, &shown), MESSAGE);
     shown.stamps[YK_SETTING_MESSAGE]++;
     ck_assert_int_eq(yk_settings_newer(&shown, &ended), MESSAGE);
