@@ -61,7 +61,7 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
     struct yk_settings rest = *settings;
 
     do {
-        frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_take(node, &rest, detail)};
+        frame.as.evt.detail = (struct yk_slice){detail, yk_set_event_next(node, &rest, detail)};
         yk_transmitter_send(transmitter, &frame);
     } while (yk_settings_written(&rest) != 0);
 }

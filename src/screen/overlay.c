@@ -52,7 +52,8 @@ void yk_overlay_init(struct yk_overlay *overlay, struct mpv_handle *mpv)
                                    .message.until = YK_TIME_NEVER};
 }
 
-static void take(struct yk_overlay_text *text, const struct yk_screen_request *request, yk_time now)
+static void set_text(struct yk_overlay_text *text, const struct yk_screen_request *request,
+                     yk_time now)
 {
     memcpy(text->text, request->text, sizeof text->text);
     text->is_large = request->large;
@@ -61,14 +62,14 @@ static void take(struct yk_overlay_text *text, const struct yk_screen_request *r
 
 void yk_overlay_write(struct yk_overlay *overlay, const struct yk_screen_request *text, yk_time now)
 {
-    take(&overlay->words, text, now);
+    set_text(&overlay->words, text, now);
     draw(overlay);
 }
 
 void yk_overlay_show_message(struct yk_overlay *overlay, const struct yk_screen_request *message,
                              yk_time now)
 {
-    take(&overlay->message, message, now);
+    set_text(&overlay->message, message, now);
     draw(overlay);
 }
 

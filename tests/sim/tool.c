@@ -192,7 +192,7 @@ static void send_set_event(struct world *world, struct tool *tool, struct yk_set
     frame.ts_ms = clock_wall(&host->clock, world->now) / (int64_t)YK_MS;
     frame.as.evt.event = YK_EVENT_SET;
     frame.as.evt.detail =
-        (struct yk_slice){detail, yk_set_event_take(&tool->intent.consumer, rest, detail)};
+        (struct yk_slice){detail, yk_set_event_next(&tool->intent.consumer, rest, detail)};
     sent = sent_make(&host->keys, tool->number, ++world->sent_count,
                      (struct yk_slice){bytes, yk_frame_encode(&frame, &host->keys.auth, bytes)});
     check_that(world, sent != NULL, "encodes", NULL, "a set event does not fit a frame");

@@ -13,8 +13,8 @@ static yk_time end_of(const struct yk_message *message, int64_t unix_ms, yk_time
     return now + yk_time_of_ms((uint64_t)(left_ms < longest_ms ? left_ms : longest_ms));
 }
 
-void yk_message_timer_hear(struct yk_message_timer *timer, const struct yk_settings *offered,
-                           int64_t ts_ms, yk_time now)
+void yk_message_timer_on_set(struct yk_message_timer *timer, const struct yk_settings *offered,
+                             int64_t ts_ms, yk_time now)
 {
     int64_t stamp = (int64_t)offered->stamps[YK_SETTING_MESSAGE];
 

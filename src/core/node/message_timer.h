@@ -20,8 +20,8 @@ struct yk_message_timer {
 };
 
 /* Notes a `set` event with a new message, which its sender sent at `ts_ms`. */
-void yk_message_timer_hear(struct yk_message_timer *timer, const struct yk_settings *offered,
-                           int64_t ts_ms, yk_time now);
+void yk_message_timer_on_set(struct yk_message_timer *timer, const struct yk_settings *offered,
+                             int64_t ts_ms, yk_time now);
 /* Follows the saved message. True, once, when it has ended. */
 bool yk_message_timer_update(struct yk_message_timer *timer, const struct yk_settings *saved,
                              const struct yk_site *site, yk_time now);

@@ -97,7 +97,7 @@ void yk_node_on_set_event(struct yk_node *node, const struct yk_frame *frame)
         return;
     }
     if (yk_setting_compare(&settings, &node->own_settings.wanted, YK_SETTING_MESSAGE) > 0) {
-        yk_message_timer_hear(&node->message_timer, &settings, frame->ts_ms, node->outbox.now);
+        yk_message_timer_on_set(&node->message_timer, &settings, frame->ts_ms, node->outbox.now);
     }
     if (yk_own_settings_offer(&node->own_settings, &settings,
                               node->extras.traits.can |
@@ -121,7 +121,7 @@ void yk_node_resend_settings(struct yk_node *node)
         frame.as.evt.event = YK_EVENT_SET;
         /* What does not fit is resent after the node's next announcement. */
         frame.as.evt.detail =
-            (struct yk_slice){detail, yk_set_event_take(&screen, &settings, detail)};
+            (struct yk_slice){detail, yk_set_event_next(&screen, &settings, detail)};
         if (yk_outbox_send(&node->outbox, &frame)) {
             yk_outbox_note(&node->outbox, YK_NOTE_SETTINGS_RESENT, &screen,
                            (struct yk_slice){NULL, 0});

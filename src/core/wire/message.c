@@ -53,7 +53,7 @@ bool yk_message_set_text(struct yk_message *message, struct yk_slice text)
 }
 
 /* Removes a field and its colon from `rest`. Without a colon, nothing remains. */
-static struct yk_slice take_field(struct yk_slice *rest)
+static struct yk_slice next_field(struct yk_slice *rest)
 {
     struct yk_slice field = {rest->data, 0};
 
@@ -84,8 +84,8 @@ static bool parse_end(struct yk_slice digits, int64_t *end)
 
 bool yk_message_parse(struct yk_slice value, struct yk_message *message)
 {
-    message->style = yk_message_style_find(take_field(&value));
-    return message->style != YK_MESSAGE_STYLE_END && parse_end(take_field(&value), &message->end) &&
+    message->style = yk_message_style_find(next_field(&value));
+    return message->style != YK_MESSAGE_STYLE_END && parse_end(next_field(&value), &message->end) &&
            yk_message_set_text(message, value);
 }
 

@@ -382,7 +382,7 @@ size_t yk_set_event_write(const struct yk_id *screen, const struct yk_settings *
     return writer.size;
 }
 
-size_t yk_set_event_take(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out)
+size_t yk_set_event_next(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out)
 {
     static const struct yk_settings none;
     const yk_setting_set message = YK_SETTING_BIT(YK_SETTING_MESSAGE);

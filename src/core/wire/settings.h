@@ -120,7 +120,7 @@ size_t yk_set_event_write(const struct yk_id *screen, const struct yk_settings *
                           uint8_t *out);
 /* The same with as many keys as always fit a frame, which it removes from `rest`. A message that
  * comes with a name remains for a second event. */
-size_t yk_set_event_take(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out);
+size_t yk_set_event_next(const struct yk_id *screen, struct yk_settings *rest, uint8_t *out);
 /* False when the detail names no node or has no valid setting. */
 YK_MUST_USE bool yk_set_event_read(struct yk_slice detail, struct yk_id *screen,
                                    struct yk_settings *settings);

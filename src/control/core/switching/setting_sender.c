@@ -138,7 +138,7 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
     yk_peers_note_set(&control->observer.site.peers, &device->entry.id, &values);
     do {
         frame.as.evt.detail =
-            (struct yk_slice){detail, yk_set_event_take(&device->entry.id, &values, detail)};
+            (struct yk_slice){detail, yk_set_event_next(&device->entry.id, &values, detail)};
         yk_control_send(control, &frame);
     } while (yk_settings_written(&values) != 0);
 }

@@ -68,7 +68,7 @@ static unsigned count_events(struct yk_settings rest)
         size_t size;
 
         frame.as.evt.detail =
-            (struct yk_slice){detail, yk_set_event_take(&frame.origin, &rest, detail)};
+            (struct yk_slice){detail, yk_set_event_next(&frame.origin, &rest, detail)};
         size = yk_frame_encode(&frame, &open, bytes);
         ck_assert(size > 0 && size + 64 <= YK_FRAME_MAX); /* with a signature */
         ck_assert(yk_set_event_read(frame.as.evt.detail, &id, &part));
