@@ -39,8 +39,8 @@ def test_old_programs_neither_take_nor_destroy_them(lab):
 
 
 def test_the_new_server_reports_them_as_unsupported(lab):
-    old, new = start_with(released_yoke(lab, "0.2.0"), case.decoder(lab, "old", start=False)), case.decoder(lab, "new")
-    control = Control(new.host).start()
+    old = start_with(released_yoke(lab, "0.2.0"), case.decoder(lab, "old", start=False))
+    control = Control(old.host).start()
     control.wait_heard("old")
     answer = control.call("POST", "/switch", {"screens": ["old"], "set": {"captions": True, "message": "a", "volume": 7}, "timeout_ms": 60000})
     equal({tuple(line["set"]): line.get("reason") or line["outcome"] for line in answer["results"]},

@@ -14,7 +14,7 @@ function askForMessage(screens) {
   });
   fields.text.required = true;
   openDialog("Message", [make("p", "quiet", screensText(ids) + (current ? ": " + messageText(current) : "")), fields.root,
-    toolbar(current ? action("Remove message", { message: null }) : "", action(hasCaptions ? "Hide captions" : "Show captions", { captions: !hasCaptions }))],
+    nest(make("div", "toolbar"), current ? action("Remove message", { message: null }) : "", action(hasCaptions ? "Hide captions" : "Show captions", { captions: !hasCaptions }))],
   "Show", async () => {
     const set = { message: fields.value() };
     const check = await api("POST", "/switch", { screens: ids, set, partial: true, dry: true });
