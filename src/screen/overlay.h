@@ -22,8 +22,8 @@ struct yk_overlay {
     double aspect;   /* width of the screen, in its heights */
     uint16_t rotate; /* of the text, in degrees clockwise */
     enum yk_cover cover;
-    bool is_stale; /* the video is hidden, but texts are shown as without a cover */
-    struct yk_overlay_text words;   /* the agent's own: a name or a fault */
+    bool is_stale;                /* the video is hidden, but texts are shown as without a cover */
+    struct yk_overlay_text words; /* the agent's own: a name or a fault */
     struct yk_overlay_text message; /* lies over them, unless they identify the screen */
 };
 
