@@ -285,3 +285,15 @@ def test_a_slow_link_gets_a_lower_variant_and_returns(lab):
     case.true(widths(fmp4) == ["h264 64"] or fmp4 in relays, "fMP4 plays the lower variant")
     fmp4.expect_continuous()
     case.true(web.paths.count("/low1.ts") <= 2, f"the on-demand stream does not start again: {web.paths}")
+
+
+def test_a_change_of_variant_after_the_last_keyframe_starts_again(lab):
+    host, web = start(lab, {"/late.ts": lambda request: trickle(request, high.read_bytes() * 100, 6000)})
+    high = ffmpeg(f"{VIDEO} -t 1 {H264}", lab.dir / "high.ts")
+    ffmpeg(f"{VIDEO} -t 1 {H264} -s 64x36", lab.dir / "low.ts")
+    (lab.dir / "high.m3u8").write_text(playlist(["high.ts", "late.ts"]))
+    (lab.dir / "low.m3u8").write_text(playlist(["low.ts"]))
+    (lab.dir / "master.m3u8").write_text("#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=150000\nlow.m3u8\n#EXT-X-STREAM-INF:BANDWIDTH=400000\nhigh.m3u8\n")
+    relay = Relay(host, f"{web.url}/master.m3u8")
+    wait_codes(relay, ["sending", "ok", "reduced-quality"])
+    relay.wait_frames(3 * RATE)

@@ -106,6 +106,10 @@ void yk_bandwidth_note(struct yk_bandwidth *self, int64_t pts, int64_t duration,
 
 bool yk_bandwidth_fail(struct yk_bandwidth *self)
 {
+    if (self->is_switching && yk_upstream_is_finished(self->input)) {
+        self->is_switching = false;
+        return true;
+    }
     if (!yk_upstream_is_trickling(self->input)) {
         yk_pace_restart(&self->pace);
         return false;

@@ -30,5 +30,6 @@ bool yk_bandwidth_wants_switch(struct yk_bandwidth *self, const AVPacket *frame)
 bool yk_bandwidth_has_played(const struct yk_bandwidth *self, const AVPacket *keyframe);
 /* Call this after a frame was queued. `pts` is from the input; `lag` is as in network_pace.h. */
 void yk_bandwidth_note(struct yk_bandwidth *self, int64_t pts, int64_t duration, int64_t lag);
-/* Call this when a connection has failed. True if the next one uses a lower variant. */
+/* Call this when a connection has failed. True if that needs no fault: the next one uses a lower
+ * variant, or this one found no keyframe between the old one's last frame and the stream's end. */
 bool yk_bandwidth_fail(struct yk_bandwidth *self);

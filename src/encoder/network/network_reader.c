@@ -270,6 +270,7 @@ static bool play(struct reader *reader, struct yk_failure *failure)
 {
     struct connection *connection = &reader->connection;
     const struct yk_encoder_settings *settings = reader->settings;
+    enum yk_cause cause;
 
     *connection = (struct connection){
         .selection = {.program = settings->program, .language = settings->language}};
@@ -293,10 +294,12 @@ static bool play(struct reader *reader, struct yk_failure *failure)
                        "%s: the stream has no program %d; correct or remove driver.program",
                        YK_URL_REDACTED(settings->source), settings->program);
     }
-    if (find_cause(connection) == YK_CAUSE_NONE && yk_bandwidth_fail(&reader->feed.bandwidth)) {
+    cause = find_cause(connection);
+    if ((cause == YK_CAUSE_NONE || yk_upstream_is_finished(&connection->input)) &&
+        yk_bandwidth_fail(&reader->feed.bandwidth)) {
         return true;
     }
-    yk_upstream_explain(&connection->input, find_cause(connection), failure);
+    yk_upstream_explain(&connection->input, cause, failure);
     return false;
 }
 
