@@ -20,7 +20,7 @@ struct yk_snapshots {
     pthread_t thread;
     _Atomic bool is_closing;
     _Atomic int error;
-    pthread_mutex_t lock; /* for the image and its flags */
+    pthread_mutex_t lock; /* for the image */
     AVPacket *image;
 };
 
@@ -132,7 +132,6 @@ int yk_snapshots_read(struct yk_snapshots *snapshots, AVPacket *packet)
     }
     pthread_mutex_lock(&snapshots->lock);
     result = av_packet_ref(packet, snapshots->image);
-    snapshots->image->flags |= YK_PACKET_REPEATED;
     pthread_mutex_unlock(&snapshots->lock);
     packet->flags |= AV_PKT_FLAG_KEY;
     packet->pts = packet->dts = snapshots->frame_due;

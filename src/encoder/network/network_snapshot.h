@@ -7,9 +7,6 @@
 #include "encoder/network/network_download.h"
 #include "media/encoder_settings.h"
 
-/* A packet flag: the image is that of the previous packet. */
-#define YK_PACKET_REPEATED (1 << 20)
-
 struct yk_snapshots;
 
 /* Starts with the image in `first`, and adds its track to `format`. Keeps `url`. NULL when out of
@@ -18,6 +15,7 @@ struct yk_snapshots *yk_snapshots_open(AVFormatContext *format, const char *url,
                                        const struct yk_download *first,
                                        const struct yk_encoder_settings *settings);
 void yk_snapshots_close(struct yk_snapshots **snapshots);
-/* Waits until the next frame is due. Returns 0, AVERROR(ETIMEDOUT) if the server has stalled, or
- * AVERROR_EOF if it has answered with anything but an image of the same format. */
+/* Waits until the next frame is due. Packets share one buffer until the image changes. Returns 0,
+ * AVERROR(ETIMEDOUT) if the server has stalled, or AVERROR_EOF if it has answered with anything but
+ * an image of the same format. */
 int yk_snapshots_read(struct yk_snapshots *snapshots, AVPacket *packet);

@@ -2,7 +2,6 @@
 
 #include "encoder/closed_captions.h"
 #include "encoder/dvb_subtitles.h"
-#include "encoder/network/network_snapshot.h"
 #include "encoder/network/remux_format.h"
 
 #define AUDIO_WAIT_US 1500000 /* MPEG-TS muxers send video up to a second before its audio */
@@ -16,12 +15,18 @@ static bool must_transcode(const struct yk_encoder_settings *settings)
 
 /* ---- transcoding */
 
+/* A snapshot that has not changed need not be decoded again. */
+static bool is_shown(const struct yk_remux *remux, const AVPacket *packet)
+{
+    return packet != NULL && remux->shown != NULL && packet->data == remux->shown->data;
+}
+
 /* NULL drains the decoder. */
 static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
 {
     int result = 0;
 
-    if (packet != NULL && (packet->flags & YK_PACKET_REPEATED) != 0 && remux->undecoded == 0) {
+    if (is_shown(remux, packet)) {
         return yk_output_repeat(remux->source->output, packet->pts);
     }
     (void)yk_decoder_send(remux->video.decoder, packet);
@@ -33,6 +38,8 @@ static int transcode_video(struct yk_remux *remux, const AVPacket *packet)
         result = yk_output_video(remux->source->output, remux->frame);
         av_frame_unref(remux->frame);
     }
+    (void)av_buffer_replace(
+        &remux->shown, packet != NULL && remux->undecoded == 0 && result >= 0 ? packet->buf : NULL);
     return remux->undecoded == UNDECODED_MAX ? AVERROR_INVALIDDATA : result;
 }
 
@@ -78,6 +85,7 @@ void yk_remux_stop(struct yk_remux *remux)
     close_track(&remux->audio);
     yk_audio_close(&remux->aac);
     av_frame_free(&remux->frame);
+    av_buffer_unref(&remux->shown);
     yk_output_stop(remux->source->output);
 }
 

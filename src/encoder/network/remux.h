@@ -18,7 +18,8 @@ struct yk_remux {
     struct yk_audio *aac;  /* for transcoded audio beside copied video */
     uint64_t audio_serial; /* packets of older audio formats are dropped */
     AVFrame *frame;
-    int undecoded; /* video packets since the last frame */
+    AVBufferRef *shown; /* of the video packet that was last encoded; NULL: none */
+    int undecoded;      /* video packets since the last frame */
 };
 
 /* Returns 0 or a libav error: AVERROR_INVALIDDATA or AVERROR_DECODER_NOT_FOUND when the video cannot
