@@ -48,6 +48,21 @@ __attribute__((visibility("default"))) int gnutls_handshake(gnutls_session_t ses
     return result;
 }
 
+/* False if libavformat has a copy of GnuTLS inside it, whose handshake cannot be replaced. */
+static bool libavformat_uses(const void *handshake)
+{
+    const char *configuration = avformat_configuration();
+    Dl_info info;
+    void *libavformat =
+        dladdr(configuration, &info) != 0 ? dlopen(info.dli_fname, RTLD_LAZY | RTLD_NOLOAD) : NULL;
+    bool is_linked = libavformat != NULL && dlsym(libavformat, "gnutls_handshake") == handshake;
+
+    if (libavformat != NULL) {
+        dlclose(libavformat);
+    }
+    return is_linked && strstr(configuration, "--enable-gnutls") != NULL;
+}
+
 void yk_tls_init(const char *fingerprint)
 {
     void *library = dlsym(RTLD_NEXT, "gnutls_handshake");
@@ -55,7 +70,7 @@ void yk_tls_init(const char *fingerprint)
     memcpy(&library_handshake, &library, sizeof library_handshake);
     trusted = fingerprint;
     is_intercepting = library != NULL && dlsym(RTLD_DEFAULT, "gnutls_handshake") != library &&
-                      strstr(avformat_configuration(), "--enable-gnutls") != NULL;
+                      libavformat_uses(library);
 }
 
 /* FFmpeg would verify rtmps://, but not when it reconnects to log in. */
