@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "encoder/convert.h"
 #include "encoder/cues.h"
 #include "encoder/dvb_segments.h"
 
@@ -66,19 +67,11 @@ static struct yk_cue *next_cue(int64_t time)
 
 /* ---- the layout */
 
-static double aspect_of(int width, int height, AVRational pixel)
-{
-    return (pixel.num > 0 && pixel.den > 0 ? av_q2d(pixel) : 1) * width / FFMAX(height, 1);
-}
-
 struct yk_dvb_picture yk_dvb_picture_of(const AVFrame *frame)
 {
-    const AVFrameSideData *side = av_frame_get_side_data(frame, AV_FRAME_DATA_DISPLAYMATRIX);
-    const int32_t *matrix = side != NULL ? (const int32_t *)side->data : NULL;
-    double aspect = aspect_of(frame->width, frame->height, frame->sample_aspect_ratio);
-    bool is_turned = matrix != NULL && llabs(matrix[1]) > llabs(matrix[0]);
+    struct yk_content content = yk_content_of(frame, 0, false);
 
-    return (struct yk_dvb_picture){frame->height, is_turned ? 1 / aspect : aspect};
+    return (struct yk_dvb_picture){frame->height, content.width / content.height};
 }
 
 void yk_dvb_set_picture(struct yk_dvb_picture picture)
@@ -95,7 +88,7 @@ static int with_bars(double ratio)
 
 static struct layout layout_of(const AVCodecParameters *video)
 {
-    double aspect = aspect_of(video->width, video->height, video->sample_aspect_ratio);
+    double aspect = (double)video->width / FFMAX(video->height, 1); /* if encoded: square pixels */
 
     if (state.picture.aspect <= 0 || aspect <= 0) {
         return (struct layout){video->height, {YK_DVB_UNIT, YK_DVB_UNIT}};
