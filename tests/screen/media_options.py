@@ -91,8 +91,10 @@ def test_a_password_is_shown_nowhere(lab):
     true(secret not in process_list(), "the password is in ps")
     running.end()
     text = (box.etc / "cam.json").read_text()
+    document = json.loads(text)
+    command_driver = {"type": "igmp", "command": document["driver"]["source"]}
     for content, message in ((text, "world-readable"), (f'{{"a": "srt://:{secret}\\q"}}', "line 1"),
-                             (text.replace('"source"', '"command"'), "not a command")):
+                             (json.dumps({**document, "driver": command_driver}), "not a command")):
         box.write("cam.json", content.encode())
         outputs.append(box.yoke("agent", "--check", "--config", "/etc/yoke/cam.json"))
         true(message in outputs[-1].err, repr(outputs[-1]))
