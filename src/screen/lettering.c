@@ -265,7 +265,7 @@ static unsigned fit_message(char *out, const char *text, const struct area *area
             return lines * size + size / 2;
         }
     }
-    for (size = largest; size > SMALLEST; size -= size / 16 + 1) {
+    for (size = largest > SMALLEST ? largest : SMALLEST; size >= SMALLEST; size -= size / 16 + 1) {
         if ((lines = fits(out, text, area, size, height, true)) > 0) {
             return lines * size + size / 2;
         }

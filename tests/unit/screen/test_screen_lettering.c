@@ -171,6 +171,14 @@ START_TEST(the_widest_message_fits_a_banner_on_any_screen)
 }
 END_TEST
 
+START_TEST(a_narrow_strip_shows_its_banner)
+{
+    unsigned box[4];
+
+    ck_assert_str_eq(message_of("Open", 1.0 / 8, 0, false, box), "Open");
+}
+END_TEST
+
 START_TEST(a_message_cannot_form_a_tag)
 {
     unsigned box[4];
@@ -187,6 +195,7 @@ int main(void)
                                   a_long_text_is_broken_between_words,
                                   a_banner_lies_along_the_edge_that_the_viewer_sees_at_the_top,
                                   the_widest_message_fits_a_banner_on_any_screen,
+                                  a_narrow_strip_shows_its_banner,
                                   a_message_cannot_form_a_tag,
                                   a_turned_text_fits_the_screen_as_its_viewer_sees_it,
                                   the_widest_and_longest_name_is_readable,
