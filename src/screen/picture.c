@@ -102,7 +102,7 @@ void yk_picture_add_threads_if_late(struct yk_picture *picture, double backlog, 
 }
 
 /* mpv 0.40 names the method only with the first frame. */
-static bool may_be_in_hardware(const struct yk_picture *picture)
+bool yk_picture_suspects_decoder(const struct yk_picture *picture)
 {
     return picture->stream != 0 && picture->decoders.has_device &&
            (!picture->is_seen || strcmp(picture->facts.decoder, SOFTWARE) != 0);
@@ -110,12 +110,7 @@ static bool may_be_in_hardware(const struct yk_picture *picture)
 
 void yk_picture_see_stall(struct yk_picture *picture, yk_time now)
 {
-    yk_decoder_guard_see_stall(&picture->guard, may_be_in_hardware(picture), now);
-}
-
-bool yk_picture_suspects_decoder(const struct yk_picture *picture)
-{
-    return may_be_in_hardware(picture);
+    yk_decoder_guard_see_stall(&picture->guard, yk_picture_suspects_decoder(picture), now);
 }
 
 void yk_picture_expect(struct yk_picture *picture, yk_time now)
@@ -215,7 +210,8 @@ static void see_motion(struct yk_picture *picture, yk_time now)
 {
     picture->moved_at = now;
     if (picture->stream != 0 && picture->progress.is_playing) {
-        yk_decoder_guard_see_motion(&picture->guard, may_be_in_hardware(picture), picture->seen_at);
+        yk_decoder_guard_see_motion(&picture->guard, yk_picture_suspects_decoder(picture),
+                                    picture->seen_at);
     }
 }
 
@@ -256,7 +252,9 @@ static void update_decoder(struct yk_picture *picture, const char *method)
     struct yk_screen_facts *facts = &picture->facts;
     bool is_software = strcmp(method, "no") == 0;
     enum yk_playback_state cause =
-        yk_decoder_guard_cause(&picture->guard, picture->decoders.software_cause);
+        yk_decoder_guard_cause(&picture->guard, picture->view.captions.needs_software_decoding
+                                                    ? YK_PLAYBACK_OFF
+                                                    : picture->decoders.software_cause);
 
     if (plays_stream(picture) && method[0] != '\0') {
         yk_feed_set_held_frames(picture->feed, strstr(method, "-copy") != NULL ? COPY_FRAMES : 0);

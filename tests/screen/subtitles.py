@@ -12,6 +12,7 @@ from defaults import DRIVER
 from encoding import need_encoder
 from encoding import source as driver
 from file_source import X264, FileSource, expect_runs, ffmpeg, image, runs
+from hosts import screen_with_decoder
 from lab import ROOT, command, wait_for
 from relay import Relay
 from screen import BLUE, HEIGHT, PORT, RED, WIDTH, Screen, Source, need_everything
@@ -246,6 +247,18 @@ def test_cea_608_is_shown_from_each_codec_and_after_encoding(lab):
         screen.eye.wait(name)
         wait_hello(screen)
     case.equal({facts["trouble"] for facts in screen.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
+
+
+def test_a_v4l2_decoder_gives_way_to_cea_608_without_a_warning(lab):
+    Source(lab, RED, hello(lab, "red"))
+    screen = screen_with_decoder(lab)
+    Screen.start(screen)
+    screen.play(RED)
+    screen.wait_fact("hardware decoding", lambda facts: facts["decoder"] == "v4l2m2m-copy")
+    set_captions(screen)
+    screen.wait_fact("software decoding", lambda facts: facts["decoder"] == "software")
+    wait_hello(screen)
+    case.equal(screen.fact()["decoding"], "off", "the state of hardware decoding")
 
 
 def test_copied_dvb_subtitles_follow_the_language(lab):
