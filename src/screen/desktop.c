@@ -35,24 +35,26 @@ bool yk_desktop_is_running(xcb_connection_t *server, uint32_t root)
     return is_managed;
 }
 
-/* Leaves `out` unchanged unless the property has at least `size` bytes. */
-static void read_property(xcb_connection_t *server, xcb_window_t window, const char *name,
-                          void *out, uint32_t size)
+bool yk_desktop_read_property(xcb_connection_t *server, uint32_t window, const char *name,
+                              void *out, uint32_t size)
 {
     xcb_intern_atom_reply_t *atom = xcb_intern_atom_reply(
         server, xcb_intern_atom(server, true, (uint16_t)strlen(name), name), NULL);
     xcb_get_property_reply_t *value = NULL;
+    bool is_found;
 
     if (atom != NULL && atom->atom != XCB_ATOM_NONE) {
         value = xcb_get_property_reply(
             server, xcb_get_property(server, false, window, atom->atom, XCB_ATOM_ANY, 0, size),
             NULL);
     }
-    if (value != NULL && xcb_get_property_value_length(value) >= (int)size) {
+    is_found = value != NULL && xcb_get_property_value_length(value) >= (int)size;
+    if (is_found) {
         memcpy(out, xcb_get_property_value(value), size);
     }
     free(value);
     free(atom);
+    return is_found;
 }
 
 enum yk_desktop yk_desktop_find(void)
@@ -65,8 +67,8 @@ enum yk_desktop yk_desktop_find(void)
     if (server == NULL) {
         return YK_DESKTOP_NONE;
     }
-    read_property(server, root, "_NET_SUPPORTING_WM_CHECK", &manager, sizeof manager);
-    read_property(server, manager, "_NET_WM_NAME", name, sizeof name - 1);
+    yk_desktop_read_property(server, root, "_NET_SUPPORTING_WM_CHECK", &manager, sizeof manager);
+    yk_desktop_read_property(server, manager, "_NET_WM_NAME", name, sizeof name - 1);
     is_running = yk_desktop_is_running(server, root);
     xcb_disconnect(server);
     if (strcmp(name, GNOME_NAME) == 0) {

@@ -12,5 +12,8 @@ enum yk_desktop { YK_DESKTOP_NONE, YK_DESKTOP_GNOME, YK_DESKTOP_OTHER };
 struct xcb_connection_t *yk_desktop_connect(uint32_t *root);
 /* True if the server has a window manager. */
 bool yk_desktop_is_running(struct xcb_connection_t *server, uint32_t root);
+/* False, and `out` is unchanged, unless the property has at least `size` bytes. */
+bool yk_desktop_read_property(struct xcb_connection_t *server, uint32_t window, const char *name,
+                              void *out, uint32_t size);
 /* Makes a connection of its own, so call this before yk_sandbox_calls. */
 enum yk_desktop yk_desktop_find(void);

@@ -5,10 +5,13 @@
 #include <xcb/randr.h>
 
 #include "screen/desktop.h"
+#include "screen/displays.h"
 
 #define OUTPUTS_MAX 64
 #define PIXELS_PER_CM 38 /* 96 dpi, as Xorg assumes */
 #define HASH_FACTOR 65599
+/* A property of the root window, so that it outlasts the player and is shared by all screens. */
+#define SETTLED "_YOKE_SETTLED_OUTPUTS"
 
 /* The state of the server, as far as it is needed to add an output. */
 struct layout {
@@ -114,46 +117,65 @@ static void switch_on(struct layout *layout, int index)
              xcb_randr_get_screen_resources_current_outputs(layout->resources) + index, mode->id);
 }
 
-static bool has_display(const xcb_randr_get_output_info_reply_t *output)
-{
-    return output != NULL && output->connection == XCB_RANDR_CONNECTION_CONNECTED &&
-           output->num_modes > 0;
-}
-
-/* A built-in panel is never connected late, so somebody has switched it off. */
-static bool is_waiting(const xcb_randr_get_output_info_reply_t *output)
+static bool is_built_in(const xcb_randr_get_output_info_reply_t *output)
 {
     static const char *const panels[] = {"eDP", "LVDS", "DSI"};
 
-    if (!has_display(output) || output->crtc != XCB_NONE) {
-        return false;
-    }
     for (size_t i = 0; i < sizeof panels / sizeof *panels; i++) {
         if (output->name_len >= strlen(panels[i]) &&
             memcmp(xcb_randr_get_output_info_name(output), panels[i], strlen(panels[i])) == 0) {
-            return false;
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
-/* An output stays on when its TV disappears, as many do in standby. It is released only if no
- * display shows anything while another waits: the cable was moved. */
+static struct yk_displays read_displays(const struct layout *layout)
+{
+    struct yk_displays displays = {0};
+
+    displays.is_first = !yk_desktop_read_property(layout->server, layout->root, SETTLED,
+                                                  &displays.settled, sizeof displays.settled);
+    for (int i = 0; i < layout->output_count; i++) {
+        const xcb_randr_get_output_info_reply_t *output = layout->outputs[i];
+
+        if (output != NULL) {
+            bool is_connected =
+                output->connection == XCB_RANDR_CONNECTION_CONNECTED && output->num_modes > 0;
+
+            displays.connected |= (uint64_t)is_connected << i;
+            displays.on |= (uint64_t)(output->crtc != XCB_NONE) << i;
+            displays.built_in |= (uint64_t)is_built_in(output) << i;
+        }
+    }
+    return displays;
+}
+
+static void save_settled(const struct layout *layout, uint64_t settled)
+{
+    xcb_intern_atom_reply_t *atom = xcb_intern_atom_reply(
+        layout->server, xcb_intern_atom(layout->server, false, sizeof SETTLED - 1, SETTLED), NULL);
+
+    if (atom != NULL) {
+        xcb_change_property(layout->server, XCB_PROP_MODE_REPLACE, layout->root, atom->atom,
+                            XCB_ATOM_CARDINAL, 8, sizeof settled, &settled);
+    }
+    free(atom);
+}
+
 static void arrange(struct layout *layout)
 {
-    int lit = 0, waiting = 0;
+    struct yk_displays displays = read_displays(layout);
+    struct yk_display_plan plan = yk_displays_plan(&displays);
 
+    save_settled(layout, plan.settled);
     for (int i = 0; i < layout->output_count; i++) {
-        lit += has_display(layout->outputs[i]) && layout->outputs[i]->crtc != XCB_NONE;
-        waiting += is_waiting(layout->outputs[i]);
-    }
-    for (int i = 0; i < layout->output_count && lit == 0 && waiting > 0; i++) {
-        if (layout->outputs[i] != NULL && layout->outputs[i]->crtc != XCB_NONE) {
+        if ((plan.switch_off >> i & 1) != 0) {
             set_crtc(layout, layout->outputs[i]->crtc, NULL, XCB_NONE);
         }
     }
     for (int i = 0; i < layout->output_count; i++) {
-        if (is_waiting(layout->outputs[i])) {
+        if ((plan.switch_on >> i & 1) != 0) {
             switch_on(layout, i);
         }
     }

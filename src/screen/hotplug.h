@@ -13,7 +13,7 @@ struct yk_hotplug {
     uint64_t layout; /* a hash of the areas that the outputs showed at the start */
 };
 
-/* Connects, and switches on the connected displays. Call this before the window is opened. */
+/* Connects, and switches on the displays that came late. Call this before the window is opened. */
 void yk_hotplug_open(struct yk_hotplug *hotplug);
 /* Call this several times a second; it waits for the server only after a change. Returns true when
  * the outputs show other areas than at the start, so that the window no longer fits. */

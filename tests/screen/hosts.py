@@ -256,6 +256,12 @@ class XorgScreen(IdleScreen):
     def xrandr(self, *words):
         return command(["xrandr", "--display", self.display, *words])
 
+    def open_display(self):
+        x11 = ctypes.CDLL("libX11.so.6")
+        x11.XOpenDisplay.restype = ctypes.c_void_p
+        server = ctypes.c_void_p(x11.XOpenDisplay(self.display.encode()))
+        return x11, server, x11.XDefaultRootWindow(server)
+
     def areas(self):
         return dict(re.findall(r"^(DUMMY\d+) \w+ (?:primary )?(\d+x\d+\+\d+\+\d+)", self.xrandr(), re.MULTILINE))
 
@@ -273,7 +279,16 @@ def test_a_tv_that_xorg_has_not_switched_on_gets_a_picture(lab):
     screen.xrandr("--output", "DUMMY0", "--mode", "640x480")
     screen.wait_fact("a new window", lambda facts: facts["starts"] == 2 and facts["output"])
     screen.xrandr("--output", "DUMMY0", "--off")
-    screen.wait_fact("a new window", lambda facts: facts["starts"] > 2 and facts["output"])
+    screen.wait_fact("a new window", lambda facts: facts["starts"] == 3 and facts["output"])
+    case.equal(screen.areas(), {}, "outputs after somebody has switched one off")
+
+    # The dummy driver has no hot-plug, so the player has to forget that the output was on.
+    x11, server, root = screen.open_display()
+    x11.XDeleteProperty(server, root, x11.XInternAtom(server, b"_YOKE_SETTLED_OUTPUTS", 0))
+    x11.XCloseDisplay(server)
+    screen.xrandr("--newmode", "late", "25.2", "640", "656", "752", "800", "480", "490", "492", "525")
+    screen.xrandr("--addmode", "DUMMY0", "late")
+    screen.wait_fact("a new window", lambda facts: facts["starts"] > 3 and facts["output"])
     case.equal(screen.areas(), preferred, "outputs after a TV has appeared")
     expect(screen.process.log(), "the displays have changed")
 
@@ -282,10 +297,7 @@ def test_a_desktop_keeps_its_outputs_and_check_names_its_settings(lab):
     screen = XorgScreen(lab)
     screen.options += ["--mpv", "vo=x11"]
     case.true("desktop:" not in check(screen, "vo=x11"), "advice without a desktop")
-    x11 = ctypes.CDLL("libX11.so.6")
-    x11.XOpenDisplay.restype = ctypes.c_void_p
-    server = ctypes.c_void_p(x11.XOpenDisplay(screen.display.encode()))
-    root = x11.XDefaultRootWindow(server)
+    x11, server, root = screen.open_display()
     x11.XSelectInput(server, root, ctypes.c_long(1 << 20))  # SubstructureRedirectMask: a window manager
     x11.XSync(server, 0)
     expect(check(screen, "vo=null"), "desktop: it may blank")

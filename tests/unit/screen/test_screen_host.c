@@ -4,6 +4,7 @@
 #include "media/screen_settings.h"
 #include "preload/sound_cards.c" /* NOLINT(bugprone-suspicious-include): replaces ioctl */
 #include "screen/decoder_guard.h"
+#include "screen/displays.h"
 #include "screen/hardware.h"
 #include "screen/hdmi.h"
 #include "unit/files.h"
@@ -211,6 +212,44 @@ START_TEST(an_invalid_audio_output_is_refused_and_not_used)
 }
 END_TEST
 
+static struct yk_displays displays;
+
+/* Carries out the plan for these connected outputs, and returns those that are on. */
+static uint64_t connect_displays(uint64_t connected)
+{
+    struct yk_display_plan plan;
+
+    displays.connected = connected;
+    plan = yk_displays_plan(&displays);
+    displays.on = (displays.on & ~plan.switch_off) | plan.switch_on;
+    displays.settled = plan.settled;
+    displays.is_first = false;
+    return displays.on;
+}
+
+START_TEST(late_displays_are_switched_on_and_a_moved_cable_is_followed)
+{
+    displays = (struct yk_displays){.is_first = true, .built_in = 8};
+    ck_assert_uint_eq(connect_displays(8 | 1), 1);
+    ck_assert_uint_eq(connect_displays(8 | 1 | 2), 1 | 2);
+    ck_assert_uint_eq(connect_displays(8), 1 | 2);
+    ck_assert_uint_eq(connect_displays(8 | 4), 4);
+    ck_assert_uint_eq(connect_displays(8 | 1), 1);
+}
+END_TEST
+
+START_TEST(an_output_that_somebody_switched_off_stays_off)
+{
+    displays = (struct yk_displays){.is_first = true, .on = 1};
+    ck_assert_uint_eq(connect_displays(1 | 2), 1);
+    ck_assert_uint_eq(connect_displays(2), 1); /* the TV is in standby */
+    ck_assert_uint_eq(connect_displays(1), 1);
+    ck_assert_uint_eq(connect_displays(1 | 2), 1);
+    displays.on = 0;
+    ck_assert_uint_eq(connect_displays(1 | 2), 0);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_pc_uses_the_hdmi_device_that_has_a_tv,
@@ -222,6 +261,8 @@ int main(void)
                                   a_decoder_that_has_worked_is_allowed_rare_stalls,
                                   a_bad_or_slow_or_different_stream_proves_nothing,
                                   an_invalid_audio_output_is_refused_and_not_used,
+                                  late_displays_are_switched_on_and_a_moved_cable_is_followed,
+                                  an_output_that_somebody_switched_off_stays_off,
                                   NULL};
 
     return suite_main("screen_host", tests);
