@@ -67,7 +67,6 @@ bool yk_picture_open(struct yk_picture *picture, struct yk_feed *feed, int logo,
     mpv_get_property(picture->mpv, "volume", MPV_FORMAT_DOUBLE, &picture->full_volume);
     yk_question_observe(picture->mpv, ASK_POSITION);
     yk_question_observe(picture->mpv, ASK_AUDIO_POSITION);
-    yk_question_observe(picture->mpv, OBSERVE_DISPLAYS);
     mpv_request_log_messages(picture->mpv, "warn");
     mpv_set_wakeup_callback(picture->mpv, wake_loop, picture);
     return true;
@@ -293,6 +292,8 @@ static void handle_text(struct yk_picture *picture, enum yk_question question, c
         update_decoder(picture, text);
     } else if (question == ASK_SOUND) {
         update_sound(picture, text);
+    } else if (question == ASK_DISPLAYS && text[0] != '\0') {
+        yk_sound_set_displays(&picture->sound, text);
     } else if (question == ASK_AUDIO_TRACK) {
         picture->progress.uses_audio = text[0] != '\0';
     } else if (question == ASK_INTERLACED && strcmp(text, "yes") == 0 && plays_stream(picture) &&
@@ -413,8 +414,6 @@ static void handle_event(struct yk_picture *picture, const mpv_event *event, yk_
         if (property->format == MPV_FORMAT_DOUBLE && !picture->pace.is_paused) {
             see_position(picture, (enum yk_question)event->reply_userdata,
                          *(double *)property->data);
-        } else if (property->format == MPV_FORMAT_STRING) {
-            yk_sound_set_displays(&picture->sound, *(char **)property->data);
         }
         break;
     case MPV_EVENT_LOG_MESSAGE:

@@ -22,7 +22,7 @@ static const struct {
     [ASK_DISPLAY_RATE] = {"display-fps", MPV_FORMAT_DOUBLE},
     [ASK_POSITION] = {"time-pos", MPV_FORMAT_DOUBLE},
     [ASK_ARRIVED] = {"demuxer-cache-time", MPV_FORMAT_DOUBLE},
-    [OBSERVE_DISPLAYS] = {"display-names", MPV_FORMAT_STRING},
+    [ASK_DISPLAYS] = {"display-names", MPV_FORMAT_STRING},
 };
 
 void yk_question_ask(mpv_handle *mpv, enum yk_question question)

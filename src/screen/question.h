@@ -25,7 +25,7 @@ enum yk_question {
     ASK_POSITION,
     ASK_ARRIVED,
     ASK_END,
-    OBSERVE_DISPLAYS
+    ASK_DISPLAYS /* never observe it: mpv 0.35 then reads it in an endless loop */
 };
 
 /* The answer is an event whose reply_userdata is `question`. */

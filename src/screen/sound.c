@@ -9,6 +9,7 @@
 #include "media/protocol.h"
 #include "screen/hardware.h"
 #include "screen/loader.h"
+#include "screen/question.h"
 
 #define ROOT ""
 #define FOLDER "/dev/snd"
@@ -159,8 +160,11 @@ void yk_sound_tick(struct yk_sound *sound, bool is_wanted, yk_time now)
     }
     sound->due = now + PERIOD;
     notice_new_cards(sound);
-    if (sound->follows_tv && find_new_tv(sound, device)) {
-        yk_loader_set(sound->mpv, "audio-device", device);
+    if (sound->follows_tv) {
+        yk_question_ask(sound->mpv, ASK_DISPLAYS); /* for the next period */
+        if (find_new_tv(sound, device)) {
+            yk_loader_set(sound->mpv, "audio-device", device);
+        }
     }
     /* Selecting the track opens the device while the video plays on. A stream has only one. */
     if (sound->needs_retry && is_wanted) {

@@ -3,9 +3,11 @@
 import ctypes
 import errno
 import os
+import pathlib
 import re
 import shutil
 import subprocess
+import time
 
 import case
 from defaults import IdleScreen, add_device, check, expect, pair_with_red, send_red, show_red, wait_stream
@@ -48,6 +50,24 @@ def send_long_red(lab, what="0", *options):
 
 def starts(screen):
     return screen.fact()["starts"]
+
+
+def test_an_idle_player_sleeps(lab):
+    """Two threads that wake each other in a loop do so many thousand times a second."""
+    need_everything()
+    screen = Screen(lab, driver=HDMI)
+    screen.wait_fact("a window", lambda facts: facts["output"])
+
+    def count_sleeps():
+        return sum(int(re.search(r"^voluntary_ctxt_switches:\s+(\d+)", path.read_text(), re.MULTILINE)[1])
+                   for path in pathlib.Path(f"/proc/{screen.player()}/task").glob("*/status"))
+
+    def is_quiet():
+        before = count_sleeps()
+        time.sleep(1)
+        return count_sleeps() - before < 1000
+
+    wait_for("a quiet second", is_quiet, 20)
 
 
 # ---- sound
