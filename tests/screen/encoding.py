@@ -51,7 +51,7 @@ def test_a_film_is_shown_by_the_screen_that_is_paired(lab):
     screen.eye.wait_moving()
     time.sleep(5)  # the film begins again twice
     case.equal(screen.eye.seen_since(start), ["red"], "colours")
-    decoder.wait_status("the encoder's frame rate", lambda now: (now["self"].get("stream") or {}).get("frame_rate") == 30)
+    decoder.wait_status("the film's frame rate", lambda now: (now["self"].get("stream") or {}).get("frame_rate") == 25)
     status = pathlib.Path(f"/proc/{child_of(encoder)}/status").read_text()
     case.true("Seccomp:\t2" in status, f"the encoder has a filter of calls: {status}")
 
