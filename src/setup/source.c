@@ -15,6 +15,7 @@
 #include "media/stream_url.h"
 #include "setup/ask.h"
 
+#define BLANKS " \t\r\n"
 #define DIGITS "0123456789"
 #define NEW_SOURCE_PIXELS (1920 * 1080)
 #define NUMBER_DIGITS_MAX 9
@@ -139,10 +140,29 @@ static bool check_input(const char *from, struct yk_refusal *why)
            check_path(settings.kind, yk_source_kind_path(settings.kind, from), why);
 }
 
+/* Drops the blanks that are often copied with a URL. Returns any other input as it is. */
+static const char *trim_url(char out[YK_URL_MAX + 1], const char *from)
+{
+    const char *start = from + strspn(from, BLANKS);
+    const struct yk_source_kind *kind = yk_source_kind_of(start);
+    size_t size = strlen(start);
+
+    if (kind == NULL || kind->type != YK_SOURCE_NETWORK || strlen(from) >= YK_URL_MAX) {
+        return from;
+    }
+    while (strchr(BLANKS, start[size - 1]) != NULL) {
+        size--;
+    }
+    memcpy(out, start, size);
+    out[size] = '\0';
+    return out;
+}
+
 static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settings,
                       const char *from, struct yk_refusal *why)
 {
     char secret[YK_URL_MAX + 1]; /* so that a URL that is too long is refused, not cut */
+    char trimmed[YK_URL_MAX + 1];
 
     if (from != NULL && strcmp(from, "-") == 0) {
         if (!yk_secret_read(secret, sizeof secret, "URL (hidden): ", why)) {
@@ -151,6 +171,7 @@ static bool set_input(struct yk_draft *draft, struct yk_encoder_settings *settin
         secret[strcspn(secret, "\r\n")] = '\0';
         from = secret;
     }
+    from = from != NULL ? trim_url(trimmed, from) : NULL;
     if (!yk_ask_checked(&from, "Input (" YK_SOURCE_FORMS ")", "test",
                         "--stream, or --from with " YK_SOURCE_FORMS, check_input, why) ||
         !yk_encoder_config_source(settings, from, "--from", why)) {

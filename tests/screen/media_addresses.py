@@ -87,7 +87,7 @@ def test_rtsps_plays_with_a_known_authority_or_a_trusted_certificate(lab):
         return case.encoder(lab, name, host, media=MEDIA, driver={"type": "igmp", "interface": "eth0", "source": url, **driver})
 
     status = str(add("new").wait_status("the cause", lambda s: "untrusted" in str(s["self"])))
-    case.true(f"--certificate {fingerprint(certificate)}" in status and "s3cret" not in status, status)
+    case.true(f"driver.certificate to {fingerprint(certificate)}" in status and "s3cret" not in status, status)
     add("trusting", certificate=fingerprint(certificate)).wait_state("active")
     trust(host, certificate)
     Relay(host, url.replace("127.0.0.1", "localhost")).expect_copy_of(clip)
@@ -117,6 +117,8 @@ def test_yoke_add_takes_the_new_addresses_and_a_certificate(lab):
         driver = written(box, name)["driver"]
         case.equal((driver["source"], driver.get("certificate")), (url, fingerprint(certificate) if options else None), "driver")
         case.true("s3cret" not in added.out + added.err and (box.etc / f"{name}.json").stat().st_mode & 0o007 == 0, "the secret is hidden")
+    case.exits(box.yoke(*ADD, "pasted", "--from", " http://camera/a b.jpg \r"), 0, "add")
+    case.equal(written(box, "pasted")["driver"]["source"], "http://camera/a b.jpg", "a URL with blanks around it")
     for url, value, message in (("rtsp://camera", certificate, "does not use TLS"), ("rtsps://camera", certificate.with_suffix(".key"), "PEM or DER")):
         case.refused(box.yoke(*ADD, "bad", "--from", url, "--certificate", str(value)), 64, message)
 
@@ -160,6 +162,7 @@ def test_rtmp_is_played_from_nginx_and_its_key_stays_secret(lab):
     relay.expect_copy_of(clip)
     relay.expect_audio()
     play(secure)
+    expect_faults(host, {"rtmp://127.0.0.1/other/s3cret-key": ("server-unreachable", "port and path")})
     publisher.kill()
     relay.wait_fault("server-stalled", "publishing")
     count, publisher = len(relay.video), publish()
@@ -237,6 +240,7 @@ def test_a_playlist_with_one_channel_plays_and_keeps_the_login_on_its_host(lab):
     faults = {"other.m3u": (f"{other.url}/clip.ts", "login-refused"), "file.m3u": (f"file://{clip}", "server-error", "local file"),
               "srt.m3u": ("srt://:9000?mode=listener", "server-error", "not allowed"), "loop.m3u": ("loop.m3u", "server-error", "more playlists"),
               "udp.m3u": ("udp://@239.1.1.1:5004", "unsupported-payload", "--stream"), "empty.m3u": ("", "empty-stream", "playlist"),
+              "dead.m3u": ("gone.ts", "server-error", "playlist entry: not found"),
               "all.m3u": ("clip.ts\n" * 50000, "unsupported-payload", "several channels")}
     for name, text in {**lists, **{name: f"#EXTM3U\n{fault[0]}\n" for name, fault in faults.items()}}.items():
         (lab.dir / name).write_text(text)

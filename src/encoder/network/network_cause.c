@@ -203,6 +203,9 @@ static const struct {
     [YK_CAUSE_CLOSED] =
         {YK_FAULT_SERVER_UNREACHABLE,
          "the server closed the connection; check its log and its connection limit"},
+    [YK_CAUSE_CLOSED_AT_START] = {YK_FAULT_SERVER_UNREACHABLE,
+                                  "the server closed the connection; check the URL's protocol, "
+                                  "port and path, and the server's connection limit"},
     [YK_CAUSE_GONE] = {YK_FAULT_SERVER_UNREACHABLE,
                        "the server no longer provides the stream; check the camera or sender"},
     [YK_CAUSE_STALLED] =
@@ -349,7 +352,7 @@ bool yk_cause_fail(struct yk_failure *failure, const char *url, enum yk_cause ca
     assert(causes[cause].text != NULL);
     if (cause == YK_CAUSE_UNTRUSTED || cause == YK_CAUSE_WRONG_NAME ||
         cause == YK_CAUSE_OTHER_CERTIFICATE) {
-        return yk_fail(failure, causes[cause].fault, "%s: %s, or trust it with --certificate %s",
+        return yk_fail(failure, causes[cause].fault, "%s: %s, or set driver.certificate to %s",
                        YK_URL_REDACTED(url), causes[cause].text, yk_clues.certificate);
     }
     return yk_fail(failure, causes[cause].fault, "%s: %s", YK_URL_REDACTED(url),

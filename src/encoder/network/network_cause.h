@@ -17,7 +17,8 @@ enum yk_cause {
     YK_CAUSE_PORT_IN_USE,
     YK_CAUSE_NO_CALLER,
     YK_CAUSE_CLOSED,
-    YK_CAUSE_GONE, /* the server has delivered this stream before */
+    YK_CAUSE_CLOSED_AT_START, /* before the stream has ever played */
+    YK_CAUSE_GONE,            /* the server has delivered this stream before */
     YK_CAUSE_STALLED,
     YK_CAUSE_NOT_STARTED,
     YK_CAUSE_STATUS, /* an HTTP or RTSP error response */

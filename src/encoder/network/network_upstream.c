@@ -252,6 +252,7 @@ static bool open_address(struct yk_upstream *input, const struct yk_encoder_sett
     for (int i = 0; i <= PLAYLISTS_MAX; i++) {
         (void)open_stream(input, url);
         if (!may_be_document(input) || !open_document(input, url, settings)) {
+            input->is_entry = i > 0;
             return input->error >= 0 && input->aborted == YK_CAUSE_NONE;
         }
     }
@@ -451,11 +452,14 @@ void yk_upstream_explain(const struct yk_upstream *input, enum yk_cause finding,
         cause = YK_CAUSE_GONE;
     } else if (!yk_clues.has_played && yk_document_is_webrtc(input->url, cause)) {
         cause = YK_CAUSE_WEBRTC;
+    } else if (!yk_clues.has_played && cause == YK_CAUSE_CLOSED) {
+        cause = YK_CAUSE_CLOSED_AT_START;
     }
     if (cause == YK_CAUSE_NONE) {
         yk_cause_fail_error(failure, input->url, error);
     } else if (cause == YK_CAUSE_STATUS) {
-        yk_cause_fail_status(failure, input->url, yk_clues.status, input->open_count > 1);
+        yk_cause_fail_status(failure, input->url, yk_clues.status,
+                             input->open_count > 1 || (input->is_entry && !yk_clues.has_played));
     } else {
         yk_cause_fail(failure, input->url, cause);
     }

@@ -32,6 +32,7 @@ struct yk_upstream {
     enum yk_cause aborted;
     int error, open_error, open_count;
     bool is_connected, is_listener;
+    bool is_entry; /* `url` comes from a playlist */
     int64_t connect_by, measured_at, frame_count;
     long resident_pages; /* shortly after the last packet */
     int (*open_url)(AVFormatContext *, AVIOContext **, const char *, int, AVDictionary **);
