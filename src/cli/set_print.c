@@ -161,7 +161,10 @@ static void explain_waiting(struct yk_context *context, const struct yk_set_requ
                        label);
         yk_context_explain_silence(context);
     } else if (yk_peers_find(peers, &request->node) != NULL) {
-        yk_print_error("%s is offline; it gets the settings if it returns within 24 hours", label);
+        yk_print_error("%s is offline; it gets the settings if it returns within 24 hours%s", label,
+                       yk_setting_in(request->settings.has_value, YK_SETTING_MESSAGE)
+                           ? ", but a message only until its end"
+                           : "");
     } else if (yk_names_nearest(peers, request->node.text, YK_ROLE_CONSUMER, &id, name)) {
         yk_print_error("%s: no node with this ID or name is known; did you mean %s?", label,
                        yk_label(similar, peers, &id));

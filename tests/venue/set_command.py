@@ -55,7 +55,7 @@ def test_an_offline_screen_gets_its_settings_when_it_returns(lab):
     screen.stop()
     done = exits(desk.yoke("set", "bar-1", "bar-2", "volume=7", "--json"), 69, "set")
     equal([line["outcome"] for line in done.json()], ["waiting", "waiting"], "outcomes")
-    true("bar-1 is offline" in done.err, done.err)
+    true("bar-1 is offline" in done.err and "message" not in done.err, done.err)
     wait_settings(screen.start(), {"volume": 7})
     wait_settings(case.decoder(lab, "bar-2"), {"volume": 7})
 
@@ -142,7 +142,8 @@ def test_an_offline_screen_gets_a_message_as_text(lab):
     source, screen = case.encoder(lab), case.decoder(lab)
     case.wait_both(source, screen)
     screen.stop()
-    exits(source.yoke("set", "dec", "message=%s \u202e<b>", "--timeout", "1"), 69, "set while the screen is offline")
+    done = exits(source.yoke("set", "dec", "message=%s \u202e<b>", "--timeout", "1"), 69, "set while the screen is offline")
+    true("a message only until its end" in done.err, done.err)
     screen.start().process.wait_log('message: banner "%s \\u202e<b>"')
     true("\u202e" not in screen.process.log(), "the log is escaped")
     exits(source.yoke("set", "dec", "message="), 0, "remove it")

@@ -21,6 +21,11 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
     char names[YK_SETTING_NAMES_MAX];
     struct yk_settings scratch = {0};
 
+    if (yk_message_option_find(name) != YK_MESSAGE_OPTION_END) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "%s%s is not a setting; put it in \"message\", beside \"text\"",
+                              place, name);
+    }
     if (key == YK_SETTING_END || !yk_setting_in(YK_LINE_SETTINGS, key)) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s%s; valid settings: %s", place,
                               strlen(name) <= YK_ID_MAX ? name : "...",

@@ -83,7 +83,11 @@ static bool decide_offline(struct yk_control *control, struct yk_switch_line *li
         return false;
     }
     yk_switch_decide(line, YK_RESULT_WAITING, NULL,
-                     json_string("offline; will be set if it reconnects within 24 h"));
+                     json_sprintf("offline; will be set if it reconnects within 24 h%s",
+                                  yk_setting_in(line->set->keys & line->set->values.has_value,
+                                                YK_SETTING_MESSAGE)
+                                      ? ", but a message only until its end"
+                                      : ""));
     return true;
 }
 

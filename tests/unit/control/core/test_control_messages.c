@@ -56,6 +56,7 @@ START_TEST(a_bad_message_is_refused_with_its_member)
         {"{'text':'a','end':1.5}", "message.end: invalid value"},
         {"{'text':'a','colour':'red'}", "message.colour: unknown member"},
         {"{'text':'a','for':'5m','until':'23:00'}", "more than one end"},
+        {"'a','for':60", "for is not a setting; put it in \"message\""},
     };
 
     trace_open();
@@ -146,6 +147,8 @@ START_TEST(an_offline_screen_shows_it_only_if_it_returns_in_time)
     bar_pass(20 * YK_SECOND);
     NONE_REPORTED();
     OUTCOME(SET("anna", "'message':{'text':'b','for':5}"), "waiting");
+    bar_pass(YK_SECOND);
+    MENTIONS(NEWEST_LINE("text"), "a message only until its end");
     bar_pass(40 * YK_SECOND);
     NONE_REPORTED();
     bar_power("tv-1", true);
