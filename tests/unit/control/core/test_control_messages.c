@@ -45,6 +45,20 @@ START_TEST(staff_show_a_message_that_ends_without_a_log_entry)
 }
 END_TEST
 
+START_TEST(messages_and_captions_obey_roles_rooms_and_locks)
+{
+    trace_open();
+    CALL("root PUT /accounts/vera {'role':'viewer'}", "ok");
+    CALL(SET("vera", "'message':'a'"), "403 forbidden");
+    CALL(SET("vera", "'captions':true"), "403 forbidden");
+    CALL("anna POST /switch {'screens':['patio'],'set':{'message':'a'}}", "404 unknown");
+    CALL("marc PUT /locks {'screens':['tv-1']}", "ok");
+    OUTCOME(SET("anna", "'message':'a'"), "locked");
+    OUTCOME(SET("anna", "'captions':true"), "locked");
+    ck_assert_uint_eq(bar.set_events, 0);
+}
+END_TEST
+
 START_TEST(a_bad_message_is_refused_with_its_member)
 {
     static const char *const cases[][2] = {
@@ -163,6 +177,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         staff_show_a_message_that_ends_without_a_log_entry,
+        messages_and_captions_obey_roles_rooms_and_locks,
         a_bad_message_is_refused_with_its_member,
         each_run_of_a_preset_has_its_own_end,
         a_time_of_day_is_the_next_one_in_the_zone_of_the_site,
