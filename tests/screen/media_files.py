@@ -2,7 +2,9 @@
 
 import itertools
 import os
+import signal
 import struct
+import time
 import zlib
 
 import case
@@ -79,6 +81,12 @@ def test_broken_audio_does_not_stop_the_video(lab):
         with FileSource(path) as source:
             source.wait_status("sending", "audio-input-failed", path.name)
             expect_runs(source.colours(3.5), [("red", 1), ("blue", 1), ("red", 1)], path.name)
+    folder = lab.dir / "folder"
+    folder.mkdir()
+    unknown.rename(folder / unknown.name)
+    (folder / "broken.mp4").write_text("not a video")
+    with FileSource(folder) as source:  # the skipped file does not hide it
+        source.wait_status("sending", "audio-input-failed", unknown.name)
 
 
 def expect_valid_stream(source):
@@ -239,6 +247,27 @@ def test_a_video_that_is_too_slow_to_decode_is_reported(lab):
         source.wait_status("sending", "source-too-slow", "fast.mp4")
         path.write_bytes(image("blue"))
         source.wait_healthy()
+
+
+def test_an_overload_in_a_folder_names_only_its_cause(lab):
+    def starve():
+        source.process.send_signal(signal.SIGSTOP)
+        time.sleep(0.7)
+        source.process.send_signal(signal.SIGCONT)
+        time.sleep(0.05)
+        return source.statuses[-1][1] == "source-too-slow"
+
+    folder = lab.dir / "folder"
+    folder.mkdir()
+    part = ffmpeg(f"-f lavfi -i color=red:s=1280x720:r=90000 -frames:v 50 {X264}", lab.dir / "part.mp4")
+    fast = ffmpeg(f"-stream_loop 4000 -i {part} -c copy", folder / "fast.mp4")
+    (folder / "tiny.png").write_bytes(image("blue"))
+    with FileSource(folder) as source:
+        source.wait_status("sending", "source-too-slow", "fast.mp4")
+        fast.unlink()
+        source.wait_healthy()
+        source.wait("an overload of the host", starve)
+        case.equal([status for status in source.statuses if "tiny.png" in status[2]], [], "reports that blame the image")
 
 
 def test_the_folder_of_key_and_state_stays_unreadable(lab):

@@ -24,10 +24,10 @@ struct player {
     int64_t origin, tick, period; /* frame number `tick` is sent next */
     /* When the clip began. Audio follows the previous clip exactly, video at the nearest tick. */
     int64_t audio_start, video_start;
-    int64_t phase;       /* of the clip's frames against the ticks */
-    bool is_aligned;     /* `phase` is up to date */
-    int64_t playable_at; /* when the playlist last had something to play */
-    struct yk_load load;
+    int64_t phase;                  /* of the clip's frames against the ticks */
+    bool is_aligned;                /* `phase` is up to date */
+    int64_t playable_at;            /* when the playlist last had something to play */
+    struct yk_load load, clip_load; /* the latter since the file changed */
     struct yk_damage damage;
 };
 
@@ -68,10 +68,15 @@ static void next_tick(struct player *player)
 {
     int64_t late = av_gettime_relative() - tick_time(player) - LATE_MAX_US;
     int64_t dropped = FFMAX(late / player->period, 0);
+    int counted = (int)FFMIN(dropped, YK_FRAME_RATE_MAX);
 
     player->tick += 1 + dropped;
-    yk_load_count(&player->load, (int)FFMIN(dropped, YK_FRAME_RATE_MAX),
-                  player->format.video.frame_rate);
+    yk_load_count(&player->load, counted, player->format.video.frame_rate);
+    yk_load_count(&player->clip_load, counted, player->format.video.frame_rate);
+    /* A file that has just played a second in time ends the overload of those before it. */
+    if (player->clip_load.sent == 0 && player->clip_load.slow_seconds == 0) {
+        player->load = player->clip_load;
+    }
 }
 
 /* ---- clips */
@@ -116,6 +121,9 @@ static int switch_if_due(struct player *player, int64_t time)
     if (!is_update(player->clip, next)) {
         player->video_start = time;
         player->audio_start = llabs(end - time) <= player->period ? end : time;
+    }
+    if (strcmp(yk_clip_path(player->clip), yk_clip_path(next)) != 0) {
+        player->clip_load = (struct yk_load){.is_too_slow = false};
     }
     yk_clip_close(player->clip);
     player->clip = next;
@@ -201,16 +209,29 @@ static int play_tick(struct player *player)
 
 /* ---- the loop */
 
-static void report_warning(const struct player *player)
+/* Only a video that was too slow by itself is named. An image is decoded once, before it plays. */
+static void describe_overload(const struct player *player, struct yk_failure *overload)
 {
-    struct yk_failure warning = player->state.skipped;
-
-    if (player->load.is_too_slow) {
-        yk_fail_at(&warning, YK_FAULT_SOURCE_TOO_SLOW, yk_clip_path(player->clip),
+    if (player->clip_load.is_too_slow && !yk_clip_is_still(player->clip)) {
+        yk_fail_at(overload, YK_FAULT_SOURCE_TOO_SLOW, yk_clip_path(player->clip),
                    "this host is too slow to play it in real time; scale it down, or lower "
                    "driver.size or driver.frame_rate");
-    } else if (warning.fault == YK_FAULT_NONE) {
-        (void)yk_clip_audio_failed(player->clip, &warning);
+    } else {
+        yk_fail(overload, YK_FAULT_SOURCE_TOO_SLOW,
+                "this host is too slow to encode every frame; stop other programs, or lower "
+                "driver.size or driver.frame_rate");
+    }
+}
+
+/* A skipped file stays in the folder, so it must not hide the missing audio of another. */
+static void report_warning(const struct player *player)
+{
+    struct yk_failure warning;
+
+    if (player->load.is_too_slow) {
+        describe_overload(player, &warning);
+    } else if (!yk_clip_audio_failed(player->clip, &warning)) {
+        warning = player->state.skipped;
     }
     if (warning.fault == YK_FAULT_NONE) {
         (void)yk_clip_subtitles_failed(yk_clip_subtitles(player->clip), yk_clip_path(player->clip),
