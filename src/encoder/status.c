@@ -44,7 +44,9 @@ static void report(void)
         bool is_warning = yk_fault_info(agent.concerns[i].code)->impact == YK_IMPACT_NONE;
         struct yk_encoder_problem *reported = is_warning ? &status.warning : &status.fault;
 
-        if (reported->code == YK_FAULT_NONE) {
+        /* The other concerns describe a stream, so they wait while there is none. */
+        if (reported->code == YK_FAULT_NONE &&
+            (i == YK_CONCERN_GENERAL || agent.failure.code == YK_FAULT_NONE)) {
             *reported = agent.concerns[i];
         }
     }

@@ -297,3 +297,8 @@ def test_a_change_of_variant_after_the_last_keyframe_starts_again(lab):
     relay = Relay(host, f"{web.url}/master.m3u8")
     wait_codes(relay, ["sending", "ok", "reduced-quality"])
     relay.wait_frames(3 * RATE)
+    master = (lab.dir / "master.m3u8").rename(lab.dir / "away.m3u8")
+    offline = wait_for("a fault", lambda: (last := relay.reports[-1])[0] == "waiting" and last, explain=relay.explain)
+    case.equal(offline[3], "ok", "the warning while the stream is offline")
+    master.rename(lab.dir / "master.m3u8")
+    wait_codes(relay, ["sending", "ok", "reduced-quality"])

@@ -35,10 +35,6 @@ static void end_period(struct yk_pace *pace, int64_t now)
         pace->reference = pace->lowest;
         note_setback(pace, now);
     }
-    if (pace->is_slow && has_recovered(pace, now)) {
-        pace->is_slow = false;
-        pace->setback_count = 0;
-    }
 }
 
 void yk_pace_note(struct yk_pace *pace, int64_t lag, int64_t now)
@@ -49,6 +45,10 @@ void yk_pace_note(struct yk_pace *pace, int64_t lag, int64_t now)
     }
     if (pace->is_measuring) {
         end_period(pace, now);
+    }
+    if (pace->is_slow && has_recovered(pace, now)) {
+        pace->is_slow = false;
+        pace->setback_count = 0;
     }
     pace->is_measuring = true;
     pace->period_ends_at = now + PERIOD_US;

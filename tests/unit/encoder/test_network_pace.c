@@ -45,6 +45,19 @@ START_TEST(a_slow_stream_is_noticed_and_recovers)
 }
 END_TEST
 
+START_TEST(the_warning_returns_only_after_a_short_outage)
+{
+    begin();
+    ck_assert(play(14, FRAME / 2));
+    pause_for(2);
+    yk_pace_restart(&pace);
+    ck_assert(play(1, FRAME / 2));
+    pause_for(60);
+    yk_pace_restart(&pace);
+    ck_assert(!play(1, 0));
+}
+END_TEST
+
 START_TEST(regular_pauses_keep_the_warning_on)
 {
     begin();
@@ -88,9 +101,12 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {
-        a_slow_stream_is_noticed_and_recovers, regular_pauses_keep_the_warning_on,
-        drift_rare_pauses_and_outages_do_not_count, bursts_do_not_count, NULL};
+    const TTest *const tests[] = {a_slow_stream_is_noticed_and_recovers,
+                                  the_warning_returns_only_after_a_short_outage,
+                                  regular_pauses_keep_the_warning_on,
+                                  drift_rare_pauses_and_outages_do_not_count,
+                                  bursts_do_not_count,
+                                  NULL};
 
     return suite_main("network_pace", tests);
 }
