@@ -19,7 +19,7 @@ struct yk_damage {
     unsigned frames, bad_frames; /* in this second */
     uint8_t bad_seconds;         /* one bit for each of the last eight; bit 0 is the latest */
     unsigned bad_keyframes;      /* in a row */
-    int64_t bad_keyframes_since;
+    int64_t bad_keyframes_since, last_bad_keyframe_at, bad_keyframes_expire_at;
 };
 
 void yk_damage_update(struct yk_damage *damage, struct yk_tally tally, int64_t now);

@@ -63,6 +63,36 @@ START_TEST(damaged_keyframes_count_until_one_is_intact)
 }
 END_TEST
 
+/* One damaged keyframe, then intact frames. Returns for how many seconds the picture was damaged. */
+static int play_after_bad_keyframe(int seconds)
+{
+    int damaged = 0;
+
+    for (int i = 0; i < seconds; i++, now += SECOND) {
+        yk_damage_update(&damage, (struct yk_tally){RATE, i == 0, 0, i == 0}, now);
+        damaged += damage.is_damaged;
+    }
+    return damaged;
+}
+
+START_TEST(damaged_keyframes_expire_when_no_other_follows)
+{
+    begin();
+    ck_assert(play(3, true, 0));
+    ck_assert_int_eq(play_after_bad_keyframe(3600), 60);
+    ck_assert_int_eq(play_after_bad_keyframe(3600), 600);
+}
+END_TEST
+
+START_TEST(rare_keyframes_that_are_all_damaged_count_throughout)
+{
+    begin();
+    for (int i = 0; i < 6; i++) {
+        ck_assert_int_eq(play_after_bad_keyframe(300), i < 2 ? 0 : 300);
+    }
+}
+END_TEST
+
 START_TEST(a_burst_in_video_of_only_keyframes_does_not_count)
 {
     begin();
@@ -78,7 +108,10 @@ int main(void)
     const TTest *const tests[] = {single_frames_and_short_bursts_do_not_count,
                                   frequent_errors_count_until_they_have_stopped,
                                   damaged_keyframes_count_until_one_is_intact,
-                                  a_burst_in_video_of_only_keyframes_does_not_count, NULL};
+                                  damaged_keyframes_expire_when_no_other_follows,
+                                  rare_keyframes_that_are_all_damaged_count_throughout,
+                                  a_burst_in_video_of_only_keyframes_does_not_count,
+                                  NULL};
 
     return suite_main("damage", tests);
 }
