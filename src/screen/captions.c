@@ -5,7 +5,6 @@
 #include "media/language.h"
 
 /* The subtitling descriptor: ETSI EN 300 468, 6.2.41. */
-#define TAG_SUBTITLING 0x59
 #define HEADER_SIZE 2
 #define ENTRY_SIZE 8
 #define TYPE_HARD_OF_HEARING 0x20 /* the upper four bits */
@@ -16,7 +15,7 @@ static int rank(const struct yk_track *track, const char *wanted, const char *sp
     const uint8_t *entries = track->setup + HEADER_SIZE;
     int best = 1;
 
-    if (track->setup[0] != TAG_SUBTITLING) {
+    if (track->setup[0] != YK_TAG_SUBTITLING) {
         return 0;
     }
     for (size_t at = 0; at + ENTRY_SIZE <= track->setup[1]; at += ENTRY_SIZE) {

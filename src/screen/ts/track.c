@@ -11,7 +11,6 @@ enum tag {
     TAG_REGISTRATION = 0x05,
     TAG_LANGUAGE = 0x0a,
     TAG_TELETEXT = 0x56,
-    TAG_SUBTITLING = 0x59,
     TAG_AC3 = 0x6a,
     TAG_EAC3 = 0x7a,
     TAG_DTS = 0x7b,
@@ -33,7 +32,7 @@ static enum yk_codec codec_of(const uint8_t *descriptor)
     case TAG_DTS:
         return YK_CODEC_DTS;
     case TAG_TELETEXT:
-    case TAG_SUBTITLING:
+    case YK_TAG_SUBTITLING:
         return YK_CODEC_SUBTITLES;
     default:
         return YK_CODEC_NONE;
@@ -71,7 +70,7 @@ static void read_descriptor(struct yk_track *track, const uint8_t *descriptor)
     for (size_t i = 0; tag == TAG_LANGUAGE && i < 3 && i < size; i++) {
         track->language[i] = (char)(body[i] | 0x20); /* lower case */
     }
-    if (tag == TAG_TELETEXT || tag == TAG_SUBTITLING ||
+    if (tag == TAG_TELETEXT || tag == YK_TAG_SUBTITLING ||
         (tag == TAG_EXTENSION && size > 0 && body[0] == EXTENSION_OPUS)) {
         desc_set_tag(track->setup, tag);
         desc_set_length(track->setup, (uint8_t)(size < room ? size : room));

@@ -3,7 +3,8 @@
 
 #include "screen/ts/codec.h"
 
-#define YK_TRACK_SETUP_MAX 42 /* bytes; five subtitle languages or eight teletext pages */
+#define YK_TRACK_SETUP_MAX 42  /* bytes; five subtitle languages or eight teletext pages */
+#define YK_TAG_SUBTITLING 0x59 /* the descriptor of DVB subtitles */
 
 struct yk_track {
     uint16_t pid; /* 0: no track */
