@@ -33,6 +33,11 @@ static bool is_image(int file)
             memcmp(start, "\xff\xd8\xff", sizeof start) == 0);
 }
 
+bool yk_logo_is_plain(int logo)
+{
+    return !is_image(logo);
+}
+
 int yk_logo_open(int control, const char *path)
 {
     int logo = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : -1;

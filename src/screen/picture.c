@@ -147,6 +147,7 @@ void yk_picture_stop(struct yk_picture *picture, yk_time now)
     picture->replaced = picture->feed->stream;
     picture->loads +=
         yk_loader_image(picture->mpv, url, yk_view_start(&picture->view, &whole).filters);
+    picture->view.fills_window = picture->is_logo_plain;
 }
 
 static bool is_current(const struct yk_picture *picture)

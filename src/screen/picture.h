@@ -27,8 +27,9 @@ struct yk_picture_reports {
 struct yk_picture {
     struct mpv_handle *mpv;
     struct yk_feed *feed;
-    int wake; /* an eventfd, readable when mpv has events */
-    int logo; /* an open image file, shown when there is no stream */
+    int wake;           /* an eventfd, readable when mpv has events */
+    int logo;           /* an open image file, shown when there is no stream */
+    bool is_logo_plain; /* so it may be stretched; the caller sets this */
 
     uint64_t stream;   /* the feed's stream that is loaded or expected; 0: the logo */
     bool is_expecting; /* it is not loaded yet */

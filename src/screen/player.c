@@ -407,13 +407,14 @@ static int run(int control, const struct yk_player_options *options)
 {
     static struct player player; /* too large for a stack */
     struct yk_refusal why, files;
-    bool files_are_shut;
+    bool files_are_shut, is_logo_plain;
     int logo;
 
     player.control = control;
     player.stream = -1;
     yk_feed_init(&player.feed);
     logo = yk_logo_open(control, options->logo);
+    is_logo_plain = yk_logo_is_plain(logo);
     files_are_shut = restrict_files(&files);
     yk_output_open(&player.output, options->blank_after, yk_now());
     yk_hotplug_open(&player.hotplug);
@@ -423,6 +424,7 @@ static int run(int control, const struct yk_player_options *options)
         !yk_sandbox_calls(YK_SANDBOX_PLAYER, &why)) {
         return yk_restart_complain(control, &why);
     }
+    player.picture.is_logo_plain = is_logo_plain;
     if (!files_are_shut) {
         yk_restart_complain(control, &files);
     }

@@ -97,6 +97,7 @@ struct yk_entry_options yk_view_start(struct yk_view *view,
     view->geometry = (struct yk_geometry){.tile = selection->tile,
                                           .bezel = selection->bezel,
                                           .keeps_shape = is_tile && view->has_own_shape};
+    view->fills_window = is_tile;
     view->is_stretched = false;
     view->caption_size = YK_CAPTION_FONT_SIZE;
     view->captions_since = 0;
@@ -175,7 +176,7 @@ void yk_view_update(struct yk_view *view)
     }
     /* mpv rounds the tile's aspect ratio to its pixels, which leaves thin black bars. As an option
      * of the load command, this would stretch the previous stream's last frame. */
-    if (is_tile && !view->is_stretched) {
+    if (view->fills_window && !view->is_stretched) {
         view->is_stretched = true;
         yk_loader_set(view->mpv, "file-local-options/keepaspect", "no");
     }

@@ -27,6 +27,7 @@ struct yk_view {
 
     /* Of the last loaded entry: */
     struct yk_geometry geometry;
+    bool fills_window; /* the picture is to be stretched; set this after yk_view_start */
     bool is_stretched;
     char caption_id[16];
     unsigned caption_size;

@@ -199,6 +199,23 @@ def test_text_turns_too(lab: Lab) -> None:
     wait_for("text turned anticlockwise", lambda: is_wide() is False and not ink_is_on_the_left())
 
 
+def test_the_plain_background_fills_a_turned_screen(lab: Lab) -> None:
+    def fills() -> bool:
+        return max(screen.eye.picture()[:3]) > 40
+
+    send(lab, RED, "red")
+    screen = Screen(lab, has_agent=True)
+    decoder = show_red(lab, screen)
+    change(decoder, "rotate=270")
+    wait_for("bars beside the video", lambda: not fills())
+    case.exits(decoder.yoke("unpair", ID, "--wait", "idle"), 0, "unpair")
+    screen.eye.wait("plain")
+    wait_for("the background in the corner", fills)
+    case.pair(decoder, ID, "red")
+    screen.eye.wait("red")
+    wait_for("bars beside the video again", lambda: not fills())
+
+
 def test_turning_a_paused_stream_is_no_trouble(lab: Lab) -> None:
     send(lab, RED, "red")
     screen = Screen(lab)
