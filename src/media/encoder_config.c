@@ -49,7 +49,8 @@ static bool read_size(struct yk_encoder_settings *settings, const struct input *
     char extra;
 
     settings->has_size =
-        sscanf(input->text, "%5dx%5d%c", &settings->width, &settings->height, &extra) == 2 &&
+        (sscanf(input->text, "%5dx%5d%c", &settings->width, &settings->height, &extra) == 2 ||
+         sscanf(input->text, "%5d\u00d7%5d%c", &settings->width, &settings->height, &extra) == 2) &&
         is_valid_size(settings->width, settings->height);
     return settings->has_size ||
            yk_refuse(input->why, YK_EXIT_CONFIG,

@@ -110,3 +110,5 @@ def test_a_message_stays_text_on_every_surface(lab: Lab) -> None:
     equal(exits(tv.yoke("set", "tv-1", "--json"), 0, "show").json()[0]["settings"], control.devices()["tv-1"]["settings"], "both forms")
     converse(line, ('SET 1 message ""', 'OK SET 1 message ""'))
     equal(saved(tv), {"captions": True}, "the screen's settings")
+    true("message=(none)" in exits(control.yoke("log"), 0, "log").out, "the removal in the log")
+    true('use "yoke set ' in exits(control.yoke("switch", "tv-1", "message=hi"), 64, "switch with a setting").err, "the remedy")

@@ -227,8 +227,9 @@ void yk_client_append_settings(char out[YK_REFUSAL_MAX], json_t *settings)
     json_t *value;
 
     json_object_foreach (settings, key, value) {
+        const char *reset = strcmp(key, "message") == 0 ? "(none)" : "(default)";
         const char *text = json_is_boolean(value) ? (json_is_true(value) ? "on" : "off")
-                                                  : yk_client_text(settings, key, "(default)");
+                                                  : yk_client_text(settings, key, reset);
 
         if (json_is_object(value)) {
             append_message(out, value);

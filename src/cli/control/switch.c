@@ -1,4 +1,6 @@
 /* switch, undo and salvo: the verbs that have control switch screens. */
+#include <string.h>
+
 #include "cli/control/client.h"
 #include "cli/control/results.h"
 #include "command/print.h"
@@ -55,6 +57,14 @@ static int run_switch(const struct yk_options *options)
         return switch_wall(options);
     }
     if ((options->to != NULL) + options->off + options->previous != 1) {
+        for (size_t i = 1; i < options->word_count; i++) {
+            if (strchr(options->words[i], '=') != NULL) {
+                yk_print_error("%s: yoke switch changes only the source; for a setting, use "
+                               "\"yoke set SCREEN KEY=VALUE\"",
+                               options->words[i]);
+                return YK_EXIT_USAGE;
+            }
+        }
         return yk_client_usage("--to SOURCE, --off, --previous");
     }
     return run_switching(options, "/switch",

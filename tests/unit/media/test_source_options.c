@@ -8,6 +8,18 @@
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
 
+START_TEST(a_size_may_have_a_multiplication_sign)
+{
+    struct yk_encoder_settings settings = {.kind = NULL};
+    struct yk_refusal why;
+    json_t *size = json_string("1920\u00d71080");
+
+    ck_assert(yk_encoder_config_member(&settings, "size", size, "--size", &why));
+    ck_assert(settings.has_size && settings.width == 1920 && settings.height == 1080);
+    json_decref(size);
+}
+END_TEST
+
 START_TEST(urls_are_normalized_and_shown_without_secrets)
 {
     static const char *const cases[][3] = {
@@ -161,6 +173,7 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
+        a_size_may_have_a_multiplication_sign,
         urls_are_normalized_and_shown_without_secrets,
         invalid_sources_are_refused_without_their_password,
         the_encoder_reads_its_url_from_standard_input,

@@ -13,7 +13,7 @@ function askForMessage(screens) {
     sendSettings(ids, set);
   });
   fields.text.required = true;
-  openDialog("Message", [make("p", "quiet", screensText(ids) + (current ? ": " + messageText(current) : "")), fields.root,
+  openDialog("Message and captions", [make("p", "quiet", screensText(ids) + (current ? ": " + messageText(current) : "")), fields.root,
     nest(make("div", "toolbar"), current ? action("Remove message", { message: null }) : "", action(hasCaptions ? "Hide captions" : "Show captions", { captions: !hasCaptions }))],
   "Show", async () => {
     const set = { message: fields.value() };

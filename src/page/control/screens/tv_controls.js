@@ -116,7 +116,8 @@ function buildTvControls() {
     message: nest(regionButton("button message-button", pressMessage), glyph("message"), make("span", "", "Message")),
     mute: regionButton("button", () => pressSetting({ mute: !areTargetsMuted() })),
   };
-  tvControls.buttons.message.setAttribute("aria-label", "Message"); // a phone shows only the glyph
+  // A phone shows only the glyph.
+  ["aria-label", "title"].forEach((name) => tvControls.buttons.message.setAttribute(name, "Message and captions"));
   slider.addEventListener("input", moveSlider);
   slider.addEventListener("pointerdown", () => { tvControls.isHeld = true; });
   ["pointerup", "pointercancel", "blur"].forEach((name) => addEventListener(name, release));
