@@ -138,6 +138,20 @@ def check_texts(screen, name):
         case.true(box[2] - box[0] > 2 * (plain[2] - plain[0]) and box[3] - box[1] < 1.5 * (plain[3] - plain[1]), f"{text}: {box}, not {plain}")
 
 
+def test_an_emoji_is_not_the_box_of_a_missing_character(lab):
+    def drawn(text):
+        screen.send("message", text="")
+        wait_edges(screen.eye)
+        screen.send("message", text=text, large=1)
+        wait_edges(screen.eye, *EVERY_EDGE, shot=f"emoji-{ord(text):x}")
+        return wait_for("letters", lambda: box_of(screen.eye, lambda pixel: min(pixel) > 150))
+
+    if not pathlib.Path("/usr/share/fonts/truetype/ancient-scripts/Symbola_hint.ttf").exists():
+        raise case.Skip("fonts-symbola is not installed; run tools/deps screen-test")
+    screen = Screen(lab)
+    case.true(drawn("\N{BEER MUG}") != drawn("\U0010fffd"), "the two differ")
+
+
 def test_any_text_stays_text_and_fits(lab):
     check_texts(Large(lab), "landscape")
 
