@@ -193,6 +193,10 @@ function openDialog(title, parts, action, submit, className = "primary") {
     }
   });
   document.body.appendChild(nest(dialog, form)).showModal();
+  // Chromium focuses the box itself when it scrolls, and then typing goes nowhere.
+  if (document.activeElement.matches(".form-parts")) {
+    document.activeElement.querySelector("input, select, textarea")?.focus();
+  }
 }
 
 function confirmDelete(table, name, consequence) {
