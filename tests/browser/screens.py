@@ -80,7 +80,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         equal(anna.run(PLACES), places, "the places, with a selection, trouble and a question")
         anna.run("held.pop()()")  # four seconds have passed
         anna.does("Close", "Close: confirm", answer="Close: done All screens: No source")
-        equal([row.get("salvo") for row in venue.control.call("GET", "/log?limit=2")["rows"]], ["Close", "Open"], "it ran once")
+        equal([row.get("salvo") for row in venue.control.call("GET", "/log?limit=2&problems=false")["rows"]], ["Close", "Open"], "it ran once")
         anna.does(tv(7), answer="Bar TV 7 No source.")
         anna.does(satellite(2), answer="Switched, but Satellite 2 is offline.")
 
