@@ -27,8 +27,39 @@ static uint16_t append(struct yk_peer *peer, size_t *used, struct yk_slice text)
     return (uint16_t)size;
 }
 
+static size_t message_offset(const struct yk_peer *peer)
+{
+    return (size_t)peer->media_size + peer->name_size + peer->alias_size + peer->err_size +
+           peer->evidence_size;
+}
+
+static struct yk_message load_message(const struct yk_peer *peer)
+{
+    struct yk_message message = {.end = peer->settings.message_end,
+                                 .style = peer->settings.message_style};
+
+    memcpy(message.text, peer->text + message_offset(peer), peer->message_size);
+    return message;
+}
+
+/* Without room, the setting counts as not announced. */
+static void store_message(struct yk_peer *peer, struct yk_message message)
+{
+    size_t used = message_offset(peer);
+
+    if (strlen(message.text) > sizeof peer->text - used) {
+        message = (struct yk_message){0};
+        peer->settings.stamps[YK_SETTING_MESSAGE] = 0;
+        peer->settings.has_value &= (yk_setting_set)~YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    }
+    peer->settings.message_end = message.end;
+    peer->settings.message_style = message.style;
+    peer->message_size = append(peer, &used, yk_slice_of(message.text));
+}
+
 void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text)
 {
+    struct yk_message message = load_message(peer);
     size_t used = 0;
 
     peer->media_size = append(peer, &used, text.media);
@@ -38,6 +69,7 @@ void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text)
         text.alias.size <= sizeof peer->text - used ? append(peer, &used, text.alias) : 0;
     peer->err_size = append(peer, &used, text.err);
     peer->evidence_size = append(peer, &used, text.evidence);
+    store_message(peer, message);
 }
 
 struct yk_place yk_peer_place(const struct yk_peer *peer)
@@ -77,7 +109,7 @@ struct yk_settings yk_peer_settings(const struct yk_peer *peer)
                                    .captions = kept->captions,
                                    .has_value = kept->has_value,
                                    .fallback = kept->fallback,
-                                   .message = kept->message};
+                                   .message = load_message(peer)};
 
     memcpy(settings.stamps, kept->stamps, sizeof settings.stamps);
     if (yk_setting_in(kept->has_value, YK_SETTING_NAME)) {
@@ -106,7 +138,7 @@ void yk_peer_set_settings(struct yk_peer *peer, const struct yk_settings *settin
                                                .mute = settings->mute,
                                                .captions = settings->captions,
                                                .has_value = settings->has_value,
-                                               .fallback = settings->fallback,
-                                               .message = settings->message};
+                                               .fallback = settings->fallback};
     memcpy(peer->settings.stamps, settings->stamps, sizeof settings->stamps);
+    store_message(peer, settings->message);
 }

@@ -22,7 +22,7 @@ enum yk_presence {
     YK_PRESENCE_GONE      /* sent a bye */
 };
 
-/* A struct yk_settings without the text of the name, which the peer has already. */
+/* A struct yk_settings without the texts of name and message, which are in the peer's `text`. */
 struct yk_peer_settings {
     uint64_t stamps[YK_SETTING_END];
     struct yk_version_tag tile_version;
@@ -34,7 +34,8 @@ struct yk_peer_settings {
     bool mute, captions;
     yk_setting_set has_value;
     struct yk_id fallback;
-    struct yk_message message;
+    enum yk_message_style message_style;
+    int64_t message_end;
 };
 
 /* Every announcement has at least this many bytes beside its texts and media. */
@@ -68,7 +69,7 @@ struct yk_peer {
     struct yk_stream_address stream;  /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
     /* parts of `text`, in this order */
-    uint16_t media_size, name_size, alias_size, err_size, evidence_size;
+    uint16_t media_size, name_size, alias_size, err_size, evidence_size, message_size;
     uint8_t text[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];
 };
 
@@ -77,7 +78,8 @@ struct yk_peer_text {
     struct yk_slice name, alias, err, evidence, media;
 };
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer);
-/* Copies the texts. Those of one frame always fit; those of an agent's status may be truncated. */
+/* Copies the texts. Those of one frame always fit; those of an agent's status may be truncated. A
+ * message from an earlier frame is forgotten if they leave no room for it. */
 void yk_peer_set_text(struct yk_peer *peer, struct yk_peer_text text);
 struct yk_place yk_peer_place(const struct yk_peer *peer);
 /* True when the peer is offline, and was last known to be unable to save its state. */

@@ -245,8 +245,8 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
         peer->showing_since = now;
     }
     peer->traits = ann->traits;
-    store_settings(peer, ann);
     change->has_new_media = store_text(peer, ann);
+    store_settings(peer, ann); /* its message takes the room that the texts leave */
     if (change->has_new_media) {
         reindex(peers, peer, YK_BY_MEDIA, media_bucket(&peer->stream, yk_peer_text(peer).media));
     }

@@ -81,13 +81,33 @@ START_TEST(an_alias_is_kept_whole_or_not_at_all)
                                 .name = yk_slice_of("Pub"),
                                 .alias = yk_slice_of("Bar"),
                                 .err = yk_slice_of("failed")};
-    struct yk_peer peer;
+    struct yk_peer peer = {0};
 
     yk_peer_set_text(&peer, text);
     ck_assert(yk_slice_equal(yk_peer_text(&peer).alias, text.alias) && peer.err_size == 0);
     text.media.size++;
     yk_peer_set_text(&peer, text);
     ck_assert(peer.alias_size == 0 && yk_slice_equal(yk_peer_text(&peer).err, yk_slice_of("fa")));
+}
+END_TEST
+
+START_TEST(a_message_outlasts_new_texts_while_they_leave_room)
+{
+    static const uint8_t filler[YK_FRAME_MAX];
+    struct yk_settings settings = {.stamps[YK_SETTING_MESSAGE] = 7}, kept;
+    struct yk_peer peer = {0};
+    struct yk_peer_text text = {.media = {filler, sizeof peer.text - strlen("Last orders")}};
+
+    ck_assert(yk_setting_parse(&settings, YK_SETTING_MESSAGE, yk_slice_of("full:9:Last orders")));
+    yk_peer_set_settings(&peer, &settings);
+    yk_peer_set_text(&peer, text);
+    kept = yk_peer_settings(&peer);
+    ck_assert_int_eq(yk_setting_compare(&kept, &settings, YK_SETTING_MESSAGE), 0);
+    text.media.size++;
+    yk_peer_set_text(&peer, text);
+    kept = yk_peer_settings(&peer);
+    ck_assert(yk_settings_written(&kept) == 0 && kept.has_value == 0 && kept.message.end == 0);
+    ck_assert_uint_eq(yk_peer_text(&peer).media.size, text.media.size);
 }
 END_TEST
 
@@ -122,6 +142,7 @@ int main(void)
         texts_of_all_sizes_are_kept_whole,
         no_announcement_has_more_text_than_a_record_holds,
         an_alias_is_kept_whole_or_not_at_all,
+        a_message_outlasts_new_texts_while_they_leave_room,
         a_report_of_two_senders_does_not_add_a_node,
         a_second_deadline_in_one_pause_does_not_end_the_grace_period,
         NULL,
