@@ -171,15 +171,17 @@ static bool try_open(struct yk_upstream *input, const char *url, const char *dem
 {
     reset(input, url);
     input->format = input->aborted == YK_CAUSE_NONE ? avformat_alloc_context() : NULL;
-    if (input->format != NULL) {
-        input->open_url = input->format->io_open;
-        input->format->io_open = open_url;
-        input->close_url = input->format->io_close2;
-        input->format->io_close2 = close_url;
-        input->format->opaque = input;
-        input->format->interrupt_callback = (AVIOInterruptCB){should_abort, input};
-        input->error = yk_upstream_open_format(input, demuxer);
+    if (input->format == NULL) {
+        input->error = AVERROR(ENOMEM);
+        return false;
     }
+    input->open_url = input->format->io_open;
+    input->format->io_open = open_url;
+    input->close_url = input->format->io_close2;
+    input->format->io_close2 = close_url;
+    input->format->opaque = input;
+    input->format->interrupt_callback = (AVIOInterruptCB){should_abort, input};
+    input->error = yk_upstream_open_format(input, demuxer);
     return input->error >= 0;
 }
 

@@ -151,7 +151,7 @@ void yk_settings_send_asked(struct yk_control *control, const struct yk_device *
 static void watch_message(struct yk_control *control, struct yk_device *device)
 {
     struct yk_setting_state *state = &device->setting_state;
-    const struct yk_message *const messages[] = {&state->confirmed.message, &state->newest.message};
+    const struct yk_message messages[] = {state->confirmed.message, state->newest.message};
     json_int_t unix_ms = yk_control_wall_ms(control);
 
     if (state->message_due != 0 && control->now >= state->message_due) {
@@ -159,8 +159,8 @@ static void watch_message(struct yk_control *control, struct yk_device *device)
     }
     state->message_due = 0;
     for (size_t i = 0; i < sizeof messages / sizeof *messages; i++) {
-        if (yk_message_is_up(messages[i], unix_ms)) {
-            json_int_t left_ms = messages[i]->end * 1000 - unix_ms;
+        if (yk_message_is_up(&messages[i], unix_ms)) {
+            json_int_t left_ms = messages[i].end * 1000 - unix_ms;
             yk_time due =
                 control->now + (yk_time)(left_ms < WATCH_MAX_MS ? left_ms : WATCH_MAX_MS) * YK_MS;
 
