@@ -1,7 +1,10 @@
 # The pages as they are served: one script and one style sheet out of several files, in this order.
 
-CONTROL_SCRIPTS := common/dom.js common/labels.js $(addprefix control/,model.js words.js settings.js message.js faults.js server.js frame.js answer.js clock.js problems.js switching.js identify.js)
-CONTROL_STYLES := common/base.css common/frame.css
+COMMON_SCRIPTS := $(addprefix common/,dom.js icons.js labels.js theme.js press_guard.js)
+COMMON_STYLES := $(addprefix common/,base.css controls.css frame.css)
+
+CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js settings.js tones.js message.js faults.js server.js frame.js navigation.js components.js toast.js clock.js problems.js switching.js identify.js)
+CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
 CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js message_dialog.js tv_controls.js next_run.js tab.js)
@@ -41,8 +44,8 @@ $(BUILD)/control/page.o: $(CONTROL_PAGE)
 # `yoke snoop --http` serves Monitoring alone.
 SNOOPER_PAGE := $(addprefix $(BUILD)/page/snooper/,index.html page.css page.js icon.svg)
 
-$(BUILD)/page/snooper/page.js: $(addprefix src/page/,common/dom.js common/labels.js $(MONITOR_SCRIPTS) monitor/snooper.js)
-$(BUILD)/page/snooper/page.css: $(addprefix src/page/,common/base.css common/frame.css monitor/monitor.css)
+$(BUILD)/page/snooper/page.js: $(addprefix src/page/,$(COMMON_SCRIPTS) $(MONITOR_SCRIPTS) monitor/snooper.js)
+$(BUILD)/page/snooper/page.css: $(addprefix src/page/,$(COMMON_STYLES) monitor/monitor.css)
 $(BUILD)/page/snooper/index.html: src/page/monitor/index.html
 $(BUILD)/page/snooper/icon.svg: src/page/common/icon.svg
 $(BUILD)/snooper/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/snooper/"'

@@ -4,16 +4,16 @@ import re
 
 from lab import ROOT
 
-# Text that leaves a box which clips it or is drawn around it. Lists may scroll; the answer box may not.
+# Text that leaves a box which clips it or is drawn around it. Lists may scroll, and a toast opens its details.
 CUT_OFF = """const found = new Set(), walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range();
 for (let node; (node = walker.nextNode());) {
   const parent = node.parentElement;
-  if (!node.data.trim() || !parent.checkVisibility() || parent.closest(".unseen")) continue;
+  if (!node.data.trim() || !parent.checkVisibility() || parent.closest(".unseen, .toast small")) continue;
   range.selectNodeContents(node);
   const text = range.getBoundingClientRect(), leading = parseFloat(getComputedStyle(parent).fontSize) / 5;
   for (let e = parent; e; e = e.parentElement) {
     const style = getComputedStyle(e), box = e.getBoundingClientRect();
-    if (/auto|scroll/.test(style.overflow) && !e.matches(".answer")) break;
+    if (/auto|scroll/.test(style.overflow)) break;
     if ((style.overflow !== "visible" || /strict|paint/.test(style.contain) || e.matches("button, summary, th, td, body")) &&
         (Math.max(box.left - text.left, text.right - box.right) > 0.1 || Math.max(box.top - text.top, text.bottom - box.bottom) > leading)) {
       found.add(node.data);

@@ -14,15 +14,16 @@ import re
 import urllib.parse
 
 import agent
+import layout_audit
 import text_audit
 from browser import KEYS, Browser, BrowserError
 from case import equal
 from control import Control
 from crowd import Crowd
-from lab import BUILD, shared_dir
+from lab import BUILD
 
 AXE = BUILD / "browser/node_modules/axe-core/axe.min.js"
-SIZES = ((1920, 1080), (1280, 800), (390, 844))
+SIZES = ((1440, 900), (1180, 820), (390, 800))
 
 # The middle of the first such element that is shown, usable and not covered.
 FIND = """const [what] = arguments, isSelector = /^[#.[]/.test(what);
@@ -31,12 +32,16 @@ for (const e of document.querySelectorAll(isSelector ? what : "button, a, summar
   if (!e.checkVisibility() || e.closest("[aria-disabled=true]") || !(isSelector || names.includes(what))) continue;
   e.scrollIntoView({block: "nearest", inline: "nearest"});
   const box = e.getBoundingClientRect(), x = box.x + box.width / 2, y = box.y + box.height / 2;
-  if (e.contains(document.elementFromPoint(x, y))) return {x, y};
+  const hit = document.elementFromPoint(x, y);
+  if (e.contains(hit)) return {x, y, delay: pressGuardDelay(hit, x, y)};
 }"""
-# The beginnings of the texts that end in an ellipsis and are whole in a label.
-LABELLED = """return [...document.querySelectorAll("body *")].filter((e) => e.scrollWidth > e.clientWidth &&
-  getComputedStyle(e).textOverflow === "ellipsis" && ["aria-label", "title"].some((name) =>
-    e.closest(`[${name}]`)?.getAttribute(name).includes(e.textContent))).map((e) => e.textContent.slice(0, 30))"""
+# The same place, once the page has drawn what it knows and the press guard has ended there.
+FIND_READY = f"""const find = () => (function () {{{FIND}}})(arguments[0]), before = find();
+const pause = (ms) => new Promise((done) => setTimeout(done, ms)), drawn = () => new Promise(requestAnimationFrame);
+return before && pause(Math.max(25, Math.min(Math.ceil(before.delay) + 1, 399))).then(() => window.wantRender?.()).then(drawn).then(drawn).then(() => {{
+  const {{x, y, delay}} = find() ?? {{}};
+  return delay === 0 && x === before.x && y === before.y && {{x, y}};
+}})"""
 
 
 def id_of(*names):
@@ -124,13 +129,8 @@ class Person(Browser):
         self.settle()
 
     def find(self, what):
-        """Its place, when it stands still: changes follow their answer, and are drawn in batches."""
-        def stands_still():
-            before = self.run(FIND, what)
-            self.run("return new Promise((done) => setTimeout(() => done(window.wantRender?.()), 25))")
-            self.settle()
-            return before == self.run(FIND, what) and before
-        return self.wait(f"{what}, usable", stands_still)
+        """Its place, when it stands still and takes presses: changes follow their answer, and are drawn in batches."""
+        return self.wait(f"{what}, usable", lambda: self.run(FIND_READY, what))
 
     def press(self, what, to=None, shift=False, nth=1):
         """With the mouse; `to`: it is dragged there; `nth`: 2 is the second half of a double click."""
@@ -168,7 +168,7 @@ class Person(Browser):
         self.wait(f"{wanted!r} in {selector}", lambda: any(re.search(pattern, " ".join(text.split())) for text in self.run(script, selector)))
 
     def wait_answer(self, wanted):
-        self.wait_text(".answer", wanted)
+        self.wait_text(".toast", wanted)
 
     def does(self, *presses, answer):
         for what in presses:
@@ -181,17 +181,9 @@ class Person(Browser):
                  "ms === arguments[0] ? -held.push(() => act(...more)) : real(act, ms, ...more)", ms)
 
     def audit(self, what="the page", axe=True, long_names=()):
-        """The design's check of contrast, targets, cut text and scrolling finds nothing, nor do text_audit and axe-core."""
+        """Neither layout_audit, text_audit nor axe-core finds anything."""
         self.settle()
-        found = text_audit.findings(self, long_names)
-        check = shared_dir() and shared_dir() / "control/check.js"
-        if check and check.exists():
-            result, labelled = self.run(f"return [{check.read_text()}, JSON.stringify((() => {{{LABELLED}}})())]")
-            found |= json.loads(result)
-            found["cut"] = [text for text in found["cut"] if text not in json.loads(labelled)]
-        elif not hasattr(self, "lacks_check"):
-            self.lacks_check = True
-            print("without ../shared/control/check.js, which is not there")
+        found = text_audit.findings(self, long_names) | layout_audit.findings(self)
         if axe:
             if not self.run("return 'axe' in window"):
                 self.devtools("Runtime.evaluate", expression=AXE.read_text())

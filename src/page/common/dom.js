@@ -152,30 +152,3 @@ function buttonTowards(region, from, [along, across, sign]) {
     .map(({ element, box }) => ({ element, distance: gap(box, along) + 50 * Math.max(0, gap(box, across)) }))
     .sort((a, b) => a.distance - b.distance)[0]?.element;
 }
-
-// Paths in a square of 20.
-const GLYPHS = {
-  asked: "M3 10h13M11 5l5 5-5 5",
-  nosource: "M5 5a7 7 0 0 0 10 10A7 7 0 0 0 5 5l10 10",
-  nostream: "M3 5h14v10H3zM4 14l12-8",
-  broken: "M2 11h3l2.5-6 4 10 2.5-6h4",
-  failed: "M10 4v7M10 15.5v.2",
-  unreached: "M5 5l10 10M15 5L5 15",
-  locked: "M5 9h10v8H5zM7 9V6a3 3 0 0 1 6 0v3",
-  done: "M4 10.5l4 4 8-9",
-  up: "M5 12.5l5-5 5 5",
-  down: "M5 7.5l5 5 5-5",
-  right: "M7.5 5l5 5-5 5",
-  waiting: "M10 3a7 7 0 1 0 .01 0M10 6.5V10l2.5 2",
-  idle: "M7.5 6v8M12.5 6v8",
-  unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
-  power: "M10 3v7M6 5.5a6.2 6.2 0 1 0 8 0",
-  muted: "M2 8v4h3l4 3.5v-11L5 8zM13 7.5l5 5M18 7.5l-5 5",
-  message: "M3 4h14v9H9l-4 3.5V13H3z",
-  wall: "M2 4h16v12H2zM10 4v12M2 10h16",
-  menu: "M3 5h14M3 10h14M3 15h14",
-};
-
-function glyph(name) {
-  return nest(draw("svg", { viewBox: "0 0 20 20", class: "glyph", "aria-hidden": "true" }), draw("path", { d: GLYPHS[name] || "" }));
-}

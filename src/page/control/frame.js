@@ -1,6 +1,5 @@
 // frame.js - what is around all tabs: head and bars; and when the page is drawn.
 
-const PAGES_IN_HEAD = matchMedia("(min-width: 1001px)");
 const SLOW_START_MS = 1000;
 const BATCH = { leastMs: 40, mostMs: 500, timesCost: 25 };
 const PASSED_LOCKS_MAX = 3;
@@ -14,14 +13,13 @@ const frame = {
   batchesUntil: 0,
   hasDeadLink: false,
   wantsSignIn: false,
-  said: null, // see answer.js
-  answerTimer: 0,
+  said: null, // see toast.js
+  hint: "",
   passedLocks: [], // rows of the log
   read: new Set(), // bars that were closed: their text, or their request
 };
 
-// A tab has id, title, build(root), called before it is first shown, and render(). Optional: may(me),
-// show(), hide(), key(event), and fillsHead(), which sends the list of pages into the menu.
+/** @param {Tab} tab */
 function addTab(tab) {
   frame.tabs.push(tab);
 }
@@ -92,7 +90,8 @@ function closePopups(except) {
   }
 }
 
-// ---- bars: {text, isGrave, actions: {label: function}}
+// ---- bars: {text, isGrave, isUrgent, actions: {label: function}}. Grave and urgent ones lie over the top bar,
+// and the others are listed under the problem button.
 
 function statusBars() {
   if (model.status === "lost") {
@@ -101,11 +100,11 @@ function statusBars() {
     return [{ isGrave: true, text: `Connection lost at ${since}. Screens keep playing.${then} Reconnecting automatically.` }];
   }
   if (!model.me && performance.now() > SLOW_START_MS) {
-    return [{ text: "Connecting to the server." }];
+    return [{ text: "Connecting to the server.", isUrgent: true }];
   }
   if (model.status === "live" && frame.hasDeadLink) {
     const Close = () => { frame.hasDeadLink = false; };
-    return [{ text: `That sign-in link is no longer valid. You are still signed in as ${nameText(model.me.account)}.`, actions: { Close } }];
+    return [{ text: `That sign-in link is no longer valid. You are still signed in as ${nameText(model.me.account)}.`, isUrgent: true, actions: { Close } }];
   }
   const actions = { "Sign in": () => { frame.wantsSignIn = true; } };
   return model.status === "signed-out" ? [{ isGrave: true, text: "Signed out. Showing the last known state.", actions }] : [];
@@ -119,7 +118,7 @@ function scheduleBars() {
   }
   const names = fewText(troubled.map(({ name }) => nameText(name)));
   const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
-  const Show = () => { location.hash = "salvos/schedules"; };
+  const Show = () => { location.hash = "schedules"; };
   return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
 }
 
@@ -128,7 +127,9 @@ function noteBar(note) {
     return [];
   }
   if (note.what !== "lock-ended") {
-    return { text: sentence(note.text) };
+    // Without a network or with a wrong clock, every device appears offline.
+    const isUrgent = ["network", "clock"].includes(note.what) && !frame.read.has(note.what);
+    return { text: sentence(note.text), isUrgent, actions: isUrgent ? { Close: () => frame.read.add(note.what) } : {} };
   }
   const text = plain(note.text);
   const ids = model.notes.filter((other) => other.text === note.text).map((other) => other.id);
@@ -141,6 +142,7 @@ function passedLockBar(row) {
   const putBack = () => { Close(); undo(row.request); };
   return frame.read.has(row.request) ? [] : {
     text: `${screensText(row.lines.map((line) => line.screen))}: lock bypassed at ${timeText(row.time, true)} (${senderText(row.sender)}).`,
+    isUrgent: true,
     actions: maySwitch() ? { Revert: putBack, Close } : { Close },
   };
 }
@@ -151,68 +153,82 @@ onChange((what, row) => {
   }
 });
 
-function renderBars(bars) {
-  const create = ({ text, isGrave, actions = {} }) => nest(make("p", isGrave ? "alert grave" : "alert"),
+function renderBars(list, bars) {
+  const create = ({ text, isGrave, actions = {} }) => nest(make("p", isGrave ? "alert covers grave" : "alert covers"),
     make("span", "", text), ...Object.entries(actions).map(([label, act]) => button(label, act)));
-  setRows(byId("bars"), bars, (bar) => bar.text, create, () => {});
+  setRows(list, bars, (bar) => bar.text, create, () => {});
 }
 
 // ---- head and tabs
 
+function buildTab(tab) {
+  tab.root = byId("tabs").appendChild(Object.assign(make("section", "tab"), { id: "tab-" + tab.id }));
+  tab.head = {
+    tools: byId("head-tools").appendChild(Object.assign(make("div", "tab-tools"), { id: "tools-" + tab.id })),
+    subtitle: byId("subtitles").appendChild(make("div")),
+  };
+  tab.build(tab.root, tab.head);
+}
+
+function setTabHidden(tab, isHidden) {
+  [tab.root, tab.head.tools, tab.head.subtitle].forEach((part) => setHidden(part, isHidden));
+}
+
 function showTab(tab) {
   if (frame.shown) {
-    frame.shown.root.hidden = true;
+    setTabHidden(frame.shown, true);
     frame.shown.hide?.();
   }
   frame.shown = tab;
-  unsay();
-  if (tab && !tab.root) {
-    tab.root = byId("tabs").appendChild(make("section", "tab"));
-    tab.root.id = "tab-" + tab.id;
-    tab.build(tab.root);
+  if (frame.said?.severity !== "bad") {
+    unsay();
   }
+  if (tab && !tab.root) {
+    buildTab(tab);
+  }
+  document.body.classList.toggle("has-panel", Boolean(tab?.root.querySelector(".detail")));
   if (tab) {
-    tab.root.hidden = false;
+    setTabHidden(tab, false);
     tab.show?.();
+  } else {
+    document.body.classList.remove("has-sidebar");
+    setHidden(byId("sidebar"), true);
   }
 }
 
-function renderHead(tabs) {
-  const { account, role, rooms, panel } = model.me;
-  const site = plain(rooms?.length === 1 ? rooms[0] : model.site.name || "yoke");
-  const isRoomy = PAGES_IN_HEAD.matches && !frame.shown.fillsHead?.();
-  setText(document.querySelector("title"), `${frame.shown.title} - ${site}`);
-  setCutText(byId("site"), site);
-  setCutText(byId("person-name"), isRoomy ? plain(account) : "Menu");
-  setAttribute(byId("person-name"), "class", isRoomy ? "cut" : "unseen");
-  setText(byId("person-facts"), `Signed in as ${nameText(account)} (${role})${panel ? " on " + nameText(panel) : ""}`);
-  setParent(byId("pages"), ...(isRoomy ? [byId("head"), byId("person")] : [byId("menu")]));
-  setRows(byId("pages"), tabs, (tab) => tab.id, (tab) => Object.assign(make("a", "", tab.title), { href: "#" + tab.id }),
-    (link, tab) => setAttribute(link, "aria-current", tab === frame.shown ? "page" : null));
+function renderTab(tab) {
+  frame.hint = "";
+  tab.render();
+  setCutText(byId("hint"), frame.hint);
+  renderToast(tab.toastArea?.() ?? byId("toast-area"));
 }
 
 function renderFrame() {
   frame.isDue = false;
+  followRedirect();
   const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
-  const tabs = model.me && !signsIn ? frame.tabs.filter((tab) => !tab.may || tab.may(model.me)) : [];
+  const tabs = model.me && !signsIn ? allowedTabs() : [];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;
+  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...scheduleBars(), ...frame.passedLocks.flatMap(passedLockBar)];
+  const isOnTop = (bar) => bar.isGrave || bar.isUrgent;
   setAttribute(document.body, "data-status", model.status);
   setHidden(byId("head"), !wanted);
   setHidden(byId("tabs"), !wanted);
+  setHidden(byId("foot"), !wanted || Boolean(wanted.toastArea));
   if (byId("sign-in").hidden === signsIn) {
     byId("sign-in").hidden = !signsIn;
     byId("sign-in").querySelector("input").focus();
   }
-  renderBars(signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...scheduleBars(), ...frame.passedLocks.flatMap(passedLockBar)]);
+  renderBars(byId("bars"), bars.filter(isOnTop));
   if (wanted !== frame.shown) {
     showTab(wanted);
   }
   if (wanted) {
-    renderHead(tabs);
+    renderNavigation(tabs);
     renderSourceNotesButton();
     const start = performance.now();
-    wanted.render();
-    renderProblems();
+    renderTab(wanted);
+    renderProblems(bars.filter((bar) => !isOnTop(bar)));
     frame.costMs = (frame.costMs + performance.now() - start) / 2;
   }
 }

@@ -56,7 +56,7 @@ function listenToForm(form) {
 
 function startPage() {
   byId("too-old").remove();
-  byId("person-name").before(glyph("menu"));
+  buildThemeChoice();
   byId("sign-out").addEventListener("click", pressSignOut);
   listenToForm(byId("sign-in").firstElementChild);
   addEventListener("hashchange", followLink);

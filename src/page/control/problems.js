@@ -1,11 +1,12 @@
 // problems.js - the problem count in the header of every tab, and the list that it opens.
 
-/** @typedef {{id: string, title: string, text: string, screens: string[]}} Problem */
+/** @typedef {{id: string, title: string, text: string, screens: string[], device?: string}} Problem `device` is the one to check */
 
 const PROBLEMS_MAX = 100;
 
-const problemPopup = nest(make("details", "popup"), nest(make("summary", "button danger"), glyph("failed"), nest(make("span"), make("span"), make("small"))), make("div", "card"));
-const problemSlot = byId("head-tools").appendChild(nest(make("div", "troubles"), problemPopup));
+const problemPopup = byId("problem-area").appendChild(nest(Object.assign(make("details", "popup"), { id: "problems", hidden: true }),
+  nest(make("summary", "button"), glyph("alert"), nest(make("span"), make("span"), make("small"))),
+  nest(make("div", "card"), Object.assign(make("div"), { id: "notices" }), make("div"))));
 problemPopup.addEventListener("toggle", wantRender);
 
 /** @typedef {{key: string, id: string, own?: FaultyDevice, affected: FaultyDevice[], isOutage: boolean}} ProblemGroup */
@@ -37,15 +38,16 @@ function describeOutage({ key, id, own, affected }) {
  */
 function describeProblem(group) {
   const { key, id, own, affected } = group;
+  const device = own && id;
   if (group.isOutage || isCutOff(own)) {
     return describeOutage(group);
   }
   if (own && model.screens.has(id)) {
-    return { id: key, title: screenName(id), text: faultText(own), screens: [id] };
+    return { id: key, title: screenName(id), text: faultText(own), screens: [id], device };
   }
   const screens = idsOf(affected);
   const text = own ? deviceFaultText(own) : faultText(affected[0]);
-  return { id: key, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens };
+  return { id: key, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens, device };
 }
 
 /**
@@ -64,26 +66,54 @@ function goToScreens(ids) {
   }
 }
 
-function renderProblems() {
-  const [summary, list] = problemPopup.children;
-  const affected = screenList().filter(hasProblem);
-  const groups = groupProblems([...sourceList().filter(faultOf), ...affected]);
-  const walls = wallProblems();
-  const create = () => {
-    const row = nest(make("button"), make("b"), make("span"));
-    return onPressOf(row, () => goToScreens(row.screens));
-  };
-  /** @type {(row: HTMLElement & {screens: string[]}, problem: Problem) => void} */
-  const update = (row, { title, text, screens }) => {
-    row.screens = screens;
-    setText(row.firstChild, title);
-    setText(row.lastChild, text);
-  };
-  // Without a network every device appears offline. A bar names the real cause.
-  setHidden(problemPopup, groups.length + walls.length === 0 || model.notes.some((note) => note.what === "network"));
-  problemPopup.open &&= !problemPopup.hidden;
-  setText(summary.lastChild.firstChild, count(groups.length + walls.length, "problem"));
-  setText(summary.lastChild.lastChild, affected.length > 0 ? "on " + count(affected.length, "screen") : "");
-  setRows(list, problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
-    (/** @type {Problem} */ problem) => problem.id, create, update);
+/** @typedef {HTMLElement & {screens: string[]}} ProblemRow */
+
+function makeProblemRow() {
+  const row = make("div", "problem");
+  const link = nest(make("a", "button icon"), glyph("right"));
+  return nest(row, onPressOf(nest(make("button"), glyph("warning"), make("b"), make("span", "quiet")), () => goToScreens(row.screens)), link);
 }
+
+/** @param {string[]} ids */
+const areAnyDark = (ids) => ids.some((id) => model.screens.has(id) && lacksPicture(model.screens.get(id)));
+
+/** @type {(row: ProblemRow, problem: Problem) => void} */
+function updateProblemRow(row, { title, text, screens, device }) {
+  const [words, link] = row.children;
+  const isRed = areAnyDark(screens) || (model.sources.has(device) && toneOf(model.sources.get(device)) === "red");
+  row.screens = screens;
+  setAttribute(row, "data-tone", isRed ? "red" : "amber");
+  setAttribute(words.firstChild.firstChild, "d", GLYPHS[isRed ? "nopicture" : "warning"]);
+  setText(words.children[1], title);
+  setText(words.children[2], text);
+  setHidden(link, !device || !allowedTabs().some((tab) => tab.id === "devices"));
+  setAttribute(link, "href", "#devices/" + encodeURIComponent(device ?? ""));
+  setAttribute(link, "aria-label", `Open ${title} in Devices`);
+}
+
+/** @param {object[]} notices bars that are not urgent */
+function renderProblems(notices) {
+  const [summary, { children: [noticeList, list] }] = problemPopup.children;
+  // Without a network every device appears offline. A bar names the real cause.
+  const isBlind = model.notes.some((note) => note.what === "network");
+  const affected = isBlind ? [] : screenList().filter(hasProblem);
+  // A source that none of this account's screens needs is marked on its button only.
+  const sources = isBlind ? [] : sourceList().filter((/** @type {FaultyDevice} */ source) => faultOf(source) &&
+    (hasAllRooms() || affected.some((screen) => screen.verdict.node === source.id)));
+  const groups = groupProblems([...sources, ...affected]);
+  const walls = isBlind ? [] : wallProblems();
+  const total = groups.length + walls.length;
+  const noticesText = count(notices.length, "notice");
+  setHidden(problemPopup, total + notices.length === 0);
+  problemPopup.open &&= !problemPopup.hidden;
+  setAttribute(problemPopup, "data-tone", affected.some(lacksPicture) ? "red" : "amber");
+  setText(summary.lastChild.firstChild, total > 0 ? count(total, "problem") : noticesText);
+  setText(summary.lastChild.lastChild, total > 0 && notices.length > 0 ? noticesText : "");
+  renderBars(noticeList, notices);
+  setRows(list, problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
+    (/** @type {Problem} */ problem) => problem.id, makeProblemRow, updateProblemRow);
+}
+
+// Until the Screens tab is replaced.
+const problemSlot = make("div");
+const PAGES_IN_HEAD = { matches: false };

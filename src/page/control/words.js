@@ -3,8 +3,8 @@
 const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
 
-// Hue, saturation, lightness. White text is readable on each, neighbours differ, and none is red.
-const SOURCE_COLOURS = [[216, 62, 40], [36, 68, 32], [152, 62, 28], [270, 45, 45], [190, 80, 28], [56, 70, 25], [312, 48, 38], [100, 55, 29]];
+// Hue, saturation, lightness. White text is readable on each, and neighbours differ. Red, amber and grey are for states.
+const SOURCE_COLOURS = [[145, 60, 32], [208, 78, 42], [182, 80, 28], [266, 70, 57], [315, 58, 47], [85, 68, 29], [234, 68, 58], [196, 85, 26]];
 
 function colourOf(sourceId) {
   if (!ordered().colours.has(sourceId)) {
@@ -12,8 +12,8 @@ function colourOf(sourceId) {
   }
   const index = ordered().colours.get(sourceId) - 1;
   const [hue, saturation, lightness] = SOURCE_COLOURS[index % SOURCE_COLOURS.length];
-  const [greyer, darker] = [[1, 1], [1, 0.62], [0.3, 1.05]][Math.floor(index / SOURCE_COLOURS.length) % 3];
-  return `hsl(${hue}, ${Math.round(saturation * greyer)}%, ${Math.round(lightness * darker)}%)`;
+  const [turn, darker] = [[0, 1], [0, 0.66], [14, 0.84]][Math.floor(index / SOURCE_COLOURS.length) % 3];
+  return `hsl(${hue + turn}, ${saturation}%, ${Math.round(lightness * darker)}%)`;
 }
 
 // ---- times

@@ -1,0 +1,102 @@
+// navigation.js - addresses, the sidebar, the menu and the title in the top bar.
+
+const NARROW = matchMedia("(max-width: 1199px)");
+
+/** The tabs in their order. Those from "devices" on are listed under "Manage". @type {Record<string, string>} */
+const TAB_ICONS = { screens: "screen", grid: "grid", salvos: "presets", schedules: "calendar", devices: "devices", log: "log", monitoring: "monitoring", setup: "settings" };
+const TAB_ORDER = Object.keys(TAB_ICONS);
+
+/**
+ * @typedef {object} Tab
+ * @property {string} id a key of TAB_ICONS, and the tab's address
+ * @property {string} title
+ * @property {(root: HTMLElement, head: {tools: HTMLElement, subtitle: HTMLElement}) => void} build called before it is first shown
+ * @property {() => void} render
+ * @property {(me: any) => boolean} [may]
+ * @property {() => void} [show]
+ * @property {() => void} [hide]
+ * @property {(event: KeyboardEvent) => void} [key]
+ * @property {boolean} [hidesTitle] the top bar has the site's name instead
+ * @property {() => HTMLElement} [toastArea] replaces the foot of the page
+ */
+
+/** @type {Map<string, string>} */
+const redirects = new Map();
+
+/**
+ * Keeps an old address working. Both are without "#".
+ * @param {string} from
+ * @param {string} to
+ */
+function redirect(from, to) {
+  redirects.set("#" + from, "#" + to);
+}
+
+function followRedirect() {
+  if (redirects.has(location.hash)) {
+    history.replaceState(null, "", redirects.get(location.hash));
+  }
+}
+
+/** The decoded text after "#tab/". */
+function addressPart() {
+  const part = location.hash.split("/").slice(1).join("/");
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part; // typed with a stray "%"
+  }
+}
+
+/** @returns {Tab[]} */
+function allowedTabs() {
+  /** @type {Tab[]} */
+  const tabs = frame.tabs;
+  return tabs.filter((tab) => model.me.role === "staff" ? tab.id === "screens" : !tab.may || tab.may(model.me))
+    .sort((a, b) => TAB_ORDER.indexOf(a.id) - TAB_ORDER.indexOf(b.id));
+}
+
+/** @param {Tab[]} tabs */
+function renderPageLinks(tabs) {
+  const firstManaged = tabs.find((tab) => TAB_ORDER.indexOf(tab.id) >= TAB_ORDER.indexOf("devices"));
+  setHidden(byId("pages"), tabs.length === 1);
+  setRows(byId("pages"), tabs.flatMap((tab) => tab === firstManaged ? [null, tab] : [tab]), (/** @type {Tab} */ tab) => tab?.id,
+    (/** @type {Tab} */ tab) => tab ? nest(Object.assign(make("a"), { href: "#" + tab.id }), glyph(TAB_ICONS[tab.id]), tab.title) : make("small", "", "Manage"),
+    (/** @type {HTMLElement} */ link, /** @type {Tab} */ tab) => setAttribute(link, "aria-current", tab === frame.shown ? "page" : null));
+}
+
+/** @param {boolean} hasSidebar */
+function renderMenu(hasSidebar) {
+  const { account, role, panel } = model.me;
+  const summary = byId("person").firstElementChild;
+  setParent(byId("person"), byId(hasSidebar ? "sidebar" : "head"), null);
+  setParent(byId("pages"), ...(hasSidebar ? [byId("sidebar"), byId("person")] : [byId("menu")]));
+  setAttribute(summary, "class", hasSidebar ? "button plain" : "button icon");
+  setParts(summary, hasSidebar + account, () => [glyph(hasSidebar ? "person" : "menu"),
+    hasSidebar ? Object.assign(make("span", "cut", plain(account)), { title: plain(account) }) : make("span", "unseen", "Menu")]);
+  setText(byId("person-facts"), `Signed in as ${nameText(account)} (${role})${panel ? " on " + nameText(panel) : ""}`);
+}
+
+/** @param {Tab[]} tabs */
+function renderNavigation(tabs) {
+  const { rooms } = model.me;
+  const { title, hidesTitle = false } = frame.shown;
+  const site = plain(rooms?.length === 1 ? rooms[0] : model.site.name || "yoke");
+  const hasSidebar = !NARROW.matches && tabs.length > 1;
+  document.body.classList.toggle("has-sidebar", hasSidebar);
+  setHidden(byId("sidebar"), !hasSidebar);
+  setText(document.querySelector("title"), `${title} - ${site}`);
+  setCutText(byId("brand").lastElementChild, site);
+  setCutText(byId("site"), hidesTitle && !hasSidebar ? site : title);
+  setAttribute(byId("site"), "class", !hidesTitle ? "cut" : hasSidebar ? "unseen" : "cut site-name");
+  byId("titles").classList.toggle("has-site-name", hidesTitle);
+  renderMenu(hasSidebar);
+  renderPageLinks(tabs);
+}
+
+function buildThemeChoice() {
+  const select = selectOf([["system", "System"], ["light", "Light"], ["dark", "Dark"]], themeChoice);
+  select.id = "theme";
+  select.addEventListener("change", () => chooseTheme(select.value));
+  byId("menu-tools").before(settingRow("Appearance", select));
+}

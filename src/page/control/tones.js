@@ -1,0 +1,29 @@
+// tones.js - which colour a device has, on every tab: red for no picture, amber for degraded, grey for off.
+
+/** @typedef {"red" | "amber" | "off" | null} Tone */
+
+/** @param {ScreenView} screen */
+const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
+
+/**
+ * With the look "broken", packets are being lost but a picture remains.
+ * @param {ScreenView} screen
+ */
+const lacksPicture = (screen) => hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken";
+
+/**
+ * @param {ScreenView} device a screen or a source
+ * @returns {Tone}
+ */
+function toneOf(device) {
+  if (!model.screens.has(device.id)) {
+    return !faultOf(device) ? null : device.look === "broken" ? "amber" : "red";
+  }
+  if (lacksPicture(device)) {
+    return "red";
+  }
+  if (hasProblem(device)) {
+    return "amber";
+  }
+  return isOff(device) ? "off" : isOnFallback(device) ? "amber" : null;
+}
