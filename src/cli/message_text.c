@@ -8,38 +8,19 @@
 
 #define HALF_A_DAY_S (12 * 3600)
 
-/* The Unix time at which the local clock next shows this minute of the day. It counts minutes,
- * because mktime may choose either pass of a repeated hour. */
-static int64_t next_time(unsigned minute, int64_t unix_ms)
+static int64_t host_offset(const void *zone, int64_t unix_s)
 {
-    time_t at = (time_t)(unix_ms / 60000 * 60);
-    struct tm local = {0};
-    unsigned before, after;
+    time_t at = (time_t)unix_s;
+    struct tm local;
 
-    tzset();
-    localtime_r(&at, &local);
-    after = (unsigned)(local.tm_hour * 60 + local.tm_min);
-    for (bool is_reached = false; !is_reached;) {
-        unsigned step, distance;
-
-        before = after;
-        at += 60;
-        if (localtime_r(&at, &local) == NULL) {
-            break;
-        }
-        after = (unsigned)(local.tm_hour * 60 + local.tm_min);
-        step = (after + 1440 - before) % 1440;
-        distance = (minute + 1440 - before) % 1440;
-        /* A step forward may skip the minute; a step back skips nothing. */
-        is_reached = after == minute || (step < 720 && distance > 0 && distance < step);
-    }
-    return at;
+    (void)zone;
+    return localtime_r(&at, &local) != NULL ? local.tm_gmtoff : 0;
 }
 
 struct yk_message yk_message_here(const struct yk_message_order *order, int64_t unix_ms)
 {
-    return yk_message_from_order(order, unix_ms,
-                                 order->has_until ? next_time(order->until, unix_ms) : 0);
+    tzset();
+    return yk_message_from_order(order, unix_ms, host_offset, NULL);
 }
 
 const char *yk_message_describe(char out[YK_MESSAGE_DESCRIPTION_MAX],

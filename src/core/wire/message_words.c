@@ -148,13 +148,40 @@ uint32_t yk_message_order_seconds(const struct yk_message_order *order)
     return order->seconds != 0 ? order->seconds : YK_MESSAGE_SECONDS_DEFAULT;
 }
 
+/* The first time after `unix_s` at which a clock with this offset shows the minute of the day. */
+static int64_t next_minute(unsigned minute, int64_t unix_s, int64_t offset_s)
+{
+    const int64_t day_s = 24 * 3600;
+    int64_t ahead_s = ((int64_t)minute * 60 - offset_s - unix_s - 1) % day_s;
+
+    return unix_s + 1 + (ahead_s + day_s) % day_s;
+}
+
+/* Assumes that the clocks change at most once a day. */
+static int64_t next_local_minute(unsigned minute, int64_t unix_s, yk_utc_offset *offset,
+                                 const void *zone)
+{
+    int64_t old_s = offset(zone, unix_s), due = next_minute(minute, unix_s, old_s);
+    int64_t new_s = offset(zone, due), before = unix_s, change = due;
+
+    if (new_s == old_s) {
+        return due;
+    }
+    while (change - before > 1) {
+        int64_t middle = before + (change - before) / 2;
+
+        *(offset(zone, middle) == old_s ? &before : &change) = middle;
+    }
+    return due + old_s < change + new_s ? change : next_minute(minute, before, new_s);
+}
+
 struct yk_message yk_message_from_order(const struct yk_message_order *order, int64_t unix_ms,
-                                        int64_t until_s)
+                                        yk_utc_offset *offset, const void *zone)
 {
     struct yk_message message = order->message;
 
     assert(message.text[0] != '\0');
-    message.end =
-        order->has_until ? until_s : (unix_ms + 999) / 1000 + yk_message_order_seconds(order);
+    message.end = order->has_until ? next_local_minute(order->until, unix_ms / 1000, offset, zone)
+                                   : (unix_ms + 999) / 1000 + yk_message_order_seconds(order);
     return message;
 }

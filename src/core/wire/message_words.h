@@ -37,7 +37,10 @@ YK_MUST_USE bool yk_message_order_text(struct yk_message_order *order, const cha
                                        char problem[YK_MESSAGE_PROBLEM_MAX]);
 /* The order's duration in seconds, if it has no `until`. */
 uint32_t yk_message_order_seconds(const struct yk_message_order *order);
-/* The message of an order that is given at `unix_ms`. `until_s` is the Unix time at which the local
- * clock next shows `until`; it counts only with `has_until`. */
+
+/* The seconds by which the clock of `zone` is ahead of UTC at a time. */
+typedef int64_t yk_utc_offset(const void *zone, int64_t unix_s);
+/* The message of an order that is given at `unix_ms`. With `until`, it ends when the local clock
+ * next shows that time, or skips it. */
 struct yk_message yk_message_from_order(const struct yk_message_order *order, int64_t unix_ms,
-                                        int64_t until_s);
+                                        yk_utc_offset *offset, const void *zone);

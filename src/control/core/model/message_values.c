@@ -4,7 +4,6 @@
 
 #include "base/members.h"
 
-#define DAY_MINUTES (24 * 60)
 #define REFUSE(why, ...) (yk_append(why, YK_REFUSAL_MAX, "", __VA_ARGS__), false)
 
 json_t *yk_message_value(const struct yk_message *message)
@@ -87,15 +86,9 @@ json_t *yk_message_order_value(const struct yk_message_order *order)
                          : json_integer(yk_message_order_seconds(order)));
 }
 
-/* The Unix time at which the local clock next shows this minute of the day. */
-static int64_t next_time(const struct yk_zone *zone, int minute, int64_t unix_ms)
+static int64_t zone_offset(const void *zone, int64_t unix_s)
 {
-    yk_local_time now = yk_zone_local(zone, unix_ms);
-    yk_local_time wait = (minute - now % DAY_MINUTES + DAY_MINUTES - 1) % DAY_MINUTES + 1;
-    int64_t first_ms = yk_zone_instant(zone, now + wait);
-
-    /* In a repeated hour, the clock has shown it once already. */
-    return first_ms > unix_ms ? first_ms / 1000 : (unix_ms / 60000 + wait) * 60;
+    return (yk_zone_local(zone, unix_s * 1000) - unix_s / 60) * 60;
 }
 
 struct yk_message yk_message_order_run(const struct yk_message_order *order,
@@ -104,5 +97,5 @@ struct yk_message yk_message_order_run(const struct yk_message_order *order,
     if (order->message.text[0] == '\0' || order->message.end != 0) {
         return order->message;
     }
-    return yk_message_from_order(order, unix_ms, next_time(zone, order->until, unix_ms));
+    return yk_message_from_order(order, unix_ms, zone_offset, zone);
 }

@@ -147,11 +147,41 @@ START_TEST(an_order_lasts_at_least_its_duration)
 {
     struct yk_message_order order = {.message.text = "a"};
 
-    ck_assert_int_eq(yk_message_from_order(&order, 1000, 7).end, 601);
+    ck_assert_int_eq(yk_message_from_order(&order, 1000, NULL, NULL).end, 601);
     order.seconds = 5;
-    ck_assert_int_eq(yk_message_from_order(&order, 1001, 99).end, 7);
-    order.has_until = true;
-    ck_assert_int_eq(yk_message_from_order(&order, 1001, 99).end, 99);
+    ck_assert_int_eq(yk_message_from_order(&order, 1001, NULL, NULL).end, 7);
+}
+END_TEST
+
+#define CHANGE_S (10 * 86400 + 3600) /* 01:00 UTC */
+
+/* `zone` has the hours before and after the change. */
+static int64_t changing_offset(const void *zone, int64_t unix_s)
+{
+    return ((const int *)zone)[unix_s >= CHANGE_S] * (int64_t)3600;
+}
+
+static int64_t minutes_until(const int zone[2], int64_t from_change, uint16_t until)
+{
+    struct yk_message_order order = {.message.text = "a", .has_until = true, .until = until};
+    int64_t now_s = CHANGE_S + from_change * 60;
+
+    return (yk_message_from_order(&order, now_s * 1000, changing_offset, zone).end - now_s) / 60;
+}
+
+START_TEST(until_follows_a_change_of_the_clocks)
+{
+    const int spring[] = {1, 2}, autumn[] = {2, 1}, west[] = {-5, -5};
+
+    ck_assert_int_eq(minutes_until(west, 0, 20 * 60 + 1), 1);
+    ck_assert_int_eq(minutes_until(west, 0, 20 * 60), 24 * 60);
+    ck_assert_int_eq(minutes_until(spring, -60, 150), 60); /* skipped */
+    ck_assert_int_eq(minutes_until(spring, -60, 180), 60);
+    ck_assert_int_eq(minutes_until(spring, -60, 210), 90);
+    ck_assert_int_eq(minutes_until(autumn, -60, 150), 30);
+    ck_assert_int_eq(minutes_until(autumn, -10, 150), 40); /* its second pass */
+    ck_assert_int_eq(minutes_until(autumn, -10, 180), 70);
+    ck_assert_int_eq(minutes_until(autumn, 50, 150), 24 * 60 - 20);
 }
 END_TEST
 
@@ -164,6 +194,7 @@ int main(void)
         the_fullest_settings_fit_two_events_and_without_a_name_one,
         options_are_read_as_people_type_them,
         a_bad_text_is_refused_with_its_cause,
+        until_follows_a_change_of_the_clocks,
         an_order_lasts_at_least_its_duration,
         NULL,
     };
