@@ -9,7 +9,10 @@
 #include <xcb/xcb.h>
 
 #include "media/language.h"
+#include "screen/captions.h"
 
+#define QUOTED(number) #number
+#define TEXT_OF(number) QUOTED(number)
 #define TIMEOUT_S 10.0
 #define CONNECT_ATTEMPTS 3
 #define CONNECT_PAUSE_US 100000
@@ -38,7 +41,7 @@ static const char *const our_options[] = {
     "osd-border-style=background-box", /* since mpv 0.39 the colour alone draws no box */
     /* CEA-608: 32 columns on a box, sized by the picture. Only mpv 0.40 has the last option. */
     "sub-font=monospace",
-    "sub-font-size=46", /* YK_CAPTION_FONT_SIZE */
+    ("sub-font-size=" TEXT_OF(YK_CAPTION_FONT_SIZE)),
     "sub-back-color=#e0000000",
     "sub-border-style=background-box",
     "sub-scale-with-window=no",
