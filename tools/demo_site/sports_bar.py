@@ -36,6 +36,7 @@ SOURCES = (
     Source("racing", "Racing", "Afternoon card", None),
 )
 WALL = ("wall-1", "wall-2", "wall-3", "wall-4")
+PLAYERS = (*WALL, "bar-3")  # a simulated screen has no video to lose, and so no fallback
 ROOMS = {  # in the order of their tiles: with four columns, the wall's form a square
     "Bar": {"wall-1": "Wall 1", "wall-2": "Wall 2", "bar-1": "TV 1", "bar-2": "TV 2",
             "wall-3": "Wall 3", "wall-4": "Wall 4", "bar-3": "TV 3", "bar-4": "TV 4"},
@@ -67,12 +68,13 @@ def wall_of(source: str) -> list[Json]:
 PRESETS: dict[str, Json] = {
     "Open": {"lines": [*each("wall", "news", "tennis", "harbour", "menu"), *each("bar", "news", "music", "music", "menu"),
                        *each("lounge", *["music"] * 4), *each("terrace", "menu", "music", "music", "harbour")]},
-    "Match day": {"lines": [*wall_of("football"), *each("bar", "tennis", "news", "racing", "menu"),
+    "Match day": {"lines": [*wall_of("football"), *each("bar", "tennis", "news", "racing", "racing"),
                             *each("lounge", "harbour", "music", "football", "tennis"),
-                            *each("terrace", "menu", "news", "music", "harbour")]},
+                            *each("terrace", "menu", "football", "harbour", "news")]},
     "Sunset": {"lines": [*wall_of("harbour"), *each("terrace", "menu", "music", "music", "harbour")]},
     "Close": {"lines": [{"screen": "*", "source": None, "set": {"power": "off"}}], "ask": True},
 }
+TONIGHT: dict[str, Json] = {"bar-3": {"fallback": "menu"}, "wall-*": {"volume": 60}, "lounge-2": {"volume": 35}, "terrace-2": {"volume": 25}}
 SCHEDULES = {"Opening": ("Open", "11:00"), "Closing": ("Close", "01:00")}
 
 
@@ -94,17 +96,17 @@ def start_source(host: Host, source: Source, number: int) -> Agent:
 
 
 def start_screens(lab: Lab) -> list[video_wall.Display]:
-    """Returns the displays of those that play video."""
+    """Returns the displays of the wall, if it plays video."""
     if missing := video_wall.missing():
-        say(f"Starting {len(SCREENS)} simulated screens; real players on the wall require {missing} STAY=1")
+        say(f"Starting {len(SCREENS)} simulated screens; real players, which the fallback of TV 3 needs, require {missing} STAY=1")
     else:
-        say(f"Starting {len(SCREENS)} screens: {len(WALL)} players on virtual displays, the others simulated")
-    displays = {} if missing else {screen: video_wall.Display(lab, screen) for screen in WALL}
+        say(f"Starting {len(SCREENS)} screens: {len(PLAYERS)} players on virtual displays, the others simulated")
+    displays = {} if missing else {screen: video_wall.Display(lab, screen) for screen in PLAYERS}
     simulated = lab.host("screens")
     for screen, name in SCREENS.items():
         host, driver = (displays[screen].host, {"type": "igmp", "player": "screen"}) if screen in displays else (simulated, None)
         Agent(host, screen, "consumer", name=name, driver=driver, more=QUIET).start(wait=False)
-    return list(displays.values())
+    return [displays[screen] for screen in WALL if screen in displays]
 
 
 def configure(control: Control) -> None:
@@ -138,11 +140,14 @@ class Site:
         say("Creating rooms, presets and schedules, and running the preset Match day")
         configure(self.control)
         self.control.call("POST", "/salvos/Match%20day/run", {"timeout_ms": 60000})
+        self.control.call("POST", "/switch", {"lines": [{"screen": screen, "set": values} for screen, values in TONIGHT.items()]})
         for source, agent in agents.items():
             agent.wait_state("active")
             if not source.channel:
                 say(f"Stopping the source {source.name}, to show a fault")
                 agent.stop()
+        if self.displays:
+            wait_for("TV 3 shows its fallback", lambda: self.control.devices()["bar-3"]["showing"])
         self.services: list[Process] = [process for process in lab.processes if process.running()]
         wait_for("the wall plays", self.wall_state)
 
