@@ -56,10 +56,6 @@ static void add_orientation(char *chain, struct orientation orientation)
     }
 }
 
-struct size {
-    int width, height;
-};
-
 static int nearest_even(double length, int limit)
 {
     return 2 * (int)lround(av_clipd(length, 2, limit) / 2);
@@ -84,12 +80,20 @@ struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is
 }
 
 /* The largest size within the limits that has the frame's display aspect ratio. */
-static struct size fit(const AVFrame *frame, int width, int height)
+static struct yk_size fit(const AVFrame *frame, int width, int height)
 {
     double aspect = pixel_aspect_of(frame) * frame->width / frame->height;
 
-    return (struct size){nearest_even(height * aspect, width),
-                         nearest_even(width / aspect, height)};
+    return (struct yk_size){nearest_even(height * aspect, width),
+                            nearest_even(width / aspect, height)};
+}
+
+struct yk_size yk_convert_content_size(const AVFrame *frame, int width, int height)
+{
+    bool transposes = orientation_of(frame).transposes;
+    struct yk_size size = transposes ? fit(frame, height, width) : fit(frame, width, height);
+
+    return transposes ? (struct yk_size){size.height, size.width} : size;
 }
 
 /* ---- colour */
@@ -180,7 +184,7 @@ static void add_blending_onto_black(char *chain, const AVFrame *frame, const str
 }
 
 /* Scales early, so that the costly filters work on the output size. */
-static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct size size,
+static void add_scaling_and_colour(char *chain, const AVFrame *frame, struct yk_size size,
                                    const struct matrix *target)
 {
     const AVPixFmtDescriptor *format = av_pix_fmt_desc_get(frame->format);

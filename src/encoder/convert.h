@@ -7,11 +7,17 @@
 #include "encoder/filter.h"
 #include "encoder/video_format.h"
 
+struct yk_size {
+    int width, height;
+};
+
 /* Replaces `frame` with an upright, opaque, letterboxed frame of that size with square pixels, in
  * limited-range BT.709 yuv420p. `matrix` is AVCOL_SPC_BT709, or AVCOL_SPC_BT470BG for opaque frames
  * that are RGB or have that matrix. */
 int yk_convert(struct yk_filter *filter, AVFrame *frame, int width, int height,
                enum AVColorSpace matrix);
+/* The size of the picture between the bars of yk_convert. */
+struct yk_size yk_convert_content_size(const AVFrame *frame, int width, int height);
 /* Describes the content of which `frame` is a part. */
 struct yk_content yk_content_of(const AVFrame *frame, double frame_rate, bool is_interlaced);
 bool yk_is_hdr(const AVFrame *frame);

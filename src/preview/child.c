@@ -25,9 +25,9 @@
 #define REPORTS_MAX (RUN_MAX / YK_PREVIEW_PROGRESS_INTERVAL)
 #define REMEDY "check the source's encoder; screens may fail to play it too"
 
-_Static_assert(offsetof(struct yk_preview_child, message.pixels) ==
+_Static_assert(offsetof(struct yk_preview_child, message.image) ==
                    offsetof(struct yk_preview_child, message) + sizeof(struct yk_preview_report),
-               "the pixels follow the report");
+               "the image follows the report");
 
 /* ---- in the child */
 
@@ -134,7 +134,7 @@ static size_t expected_size(const struct yk_preview_child *child)
     bool has_pixels =
         child->size >= sizeof *report && report->is_final && report->result == YK_PREVIEW_OK;
 
-    return sizeof *report + (has_pixels ? YK_PREVIEW_PIXELS_SIZE : 0);
+    return sizeof *report + (has_pixels ? sizeof(struct yk_preview_image) : 0);
 }
 
 /* A short join sees little but its keyframe, which would overstate the rate. */

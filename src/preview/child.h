@@ -14,7 +14,7 @@ struct yk_preview_child {
     size_t size; /* bytes in `message` */
     struct {
         struct yk_preview_report report;
-        uint8_t pixels[YK_PREVIEW_PIXELS_SIZE];
+        struct yk_preview_image image;
     } message;
 };
 

@@ -56,11 +56,14 @@ AVCodecContext *yk_preview_open_decoder(enum AVCodecID codec)
     return decoder;
 }
 
-void yk_preview_scale(uint8_t pixels[YK_PREVIEW_PIXELS_SIZE], AVFrame *frame)
+void yk_preview_scale(struct yk_preview_image *image, AVFrame *frame)
 {
     struct yk_filter filter = {.graph = NULL};
+    struct yk_size content = yk_convert_content_size(frame, YK_PREVIEW_WIDTH, YK_PREVIEW_HEIGHT);
     int result;
 
+    image->width = (uint16_t)content.width;
+    image->height = (uint16_t)content.height;
     frame->pts = 0;
     result = yk_convert(&filter, frame, YK_PREVIEW_WIDTH, YK_PREVIEW_HEIGHT, AVCOL_SPC_BT709);
     if (result >= 0) {
@@ -72,7 +75,7 @@ void yk_preview_scale(uint8_t pixels[YK_PREVIEW_PIXELS_SIZE], AVFrame *frame)
                            av_err2str(result));
     }
     assert(frame->width == YK_PREVIEW_WIDTH && frame->height == YK_PREVIEW_HEIGHT);
-    av_image_copy_plane(pixels, 3 * YK_PREVIEW_WIDTH, frame->data[0], frame->linesize[0],
+    av_image_copy_plane(image->pixels, 3 * YK_PREVIEW_WIDTH, frame->data[0], frame->linesize[0],
                         3 * YK_PREVIEW_WIDTH, YK_PREVIEW_HEIGHT);
     yk_filter_reset(&filter);
 }

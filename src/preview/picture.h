@@ -15,4 +15,4 @@ __attribute__((returns_nonnull)) void *yk_preview_need(void *memory);
 void yk_preview_check_size(int64_t width, int64_t height);
 AVCodecContext *yk_preview_open_decoder(enum AVCodecID codec);
 /* Writes the frame as a viewer would see it, with black bars where its shape differs. */
-void yk_preview_scale(uint8_t pixels[YK_PREVIEW_PIXELS_SIZE], AVFrame *frame);
+void yk_preview_scale(struct yk_preview_image *image, AVFrame *frame);

@@ -173,7 +173,7 @@ static void check_bitmap_size(const uint8_t *image)
 
 void yk_preview_pull(const struct yk_preview_request *request, int socket)
 {
-    static uint8_t pixels[YK_PREVIEW_PIXELS_SIZE];
+    static struct yk_preview_image image;
     struct transfer transfer = {
         .socket = socket,
         .image = yk_preview_need(calloc(1, IMAGE_MAX + AV_INPUT_BUFFER_PADDING_SIZE))};
@@ -192,6 +192,6 @@ void yk_preview_pull(const struct yk_preview_request *request, int socket)
                            "%s: not a valid BMP image; check the appliance's address and firmware",
                            url);
     }
-    yk_preview_scale(pixels, frame);
-    yk_preview_deliver(pixels);
+    yk_preview_scale(&image, frame);
+    yk_preview_deliver(&image);
 }

@@ -41,10 +41,10 @@ static void write_outcome(enum yk_preview_result result)
     write_all(&report, sizeof report);
 }
 
-void yk_preview_deliver(const uint8_t pixels[YK_PREVIEW_PIXELS_SIZE])
+void yk_preview_deliver(const struct yk_preview_image *image)
 {
     write_outcome(YK_PREVIEW_OK);
-    write_all(pixels, YK_PREVIEW_PIXELS_SIZE);
+    write_all(image, sizeof *image);
     _exit(YK_EXIT_OK);
 }
 

@@ -52,7 +52,7 @@ static void finish(struct service *service, struct yk_preview_job *job,
                    struct yk_preview_answer *answer)
 {
     if (answer->result == YK_PREVIEW_OK) {
-        answer->jpeg = yk_preview_compress(service->jpeg, job->child->message.pixels);
+        answer->jpeg = yk_preview_compress(service->jpeg, &job->child->message.image);
         if (answer->jpeg.size == 0) {
             *answer = (struct yk_preview_answer){.result = YK_PREVIEW_FAILED,
                                                  .reason = "out of memory; check the host's load"};

@@ -22,8 +22,8 @@ struct watch {
     uint64_t bytes;
     struct yk_receiver receiver;
     struct yk_preview_video video;
-    bool has_damaged_picture; /* in `pixels` */
-    uint8_t pixels[YK_PREVIEW_PIXELS_SIZE];
+    bool has_damaged_picture; /* in `image` */
+    struct yk_preview_image image;
 };
 
 int yk_preview_join(const struct yk_preview_request *request)
@@ -91,9 +91,9 @@ static void handle_picture(struct watch *watch, AVFrame *frame)
 {
     bool is_damaged = frame->decode_error_flags != 0 && frame->pict_type == AV_PICTURE_TYPE_I;
 
-    yk_preview_scale(watch->pixels, frame);
+    yk_preview_scale(&watch->image, frame);
     if (watch->has_damaged_picture || !(is_damaged || watch->receiver.is_damaged)) {
-        yk_preview_deliver(watch->pixels);
+        yk_preview_deliver(&watch->image);
     }
     watch->has_damaged_picture = true;
     watch->receiver.remux.wants_restart = true;
@@ -125,7 +125,7 @@ static void check_time(const struct watch *watch, bool is_behind, yk_time now)
         return;
     }
     if (watch->has_damaged_picture) {
-        yk_preview_deliver(watch->pixels);
+        yk_preview_deliver(&watch->image);
     }
     if (is_silent) {
         yk_preview_give_up(YK_PREVIEW_NO_SIGNAL,

@@ -27,6 +27,7 @@ class Picture:
     """A JPEG, decoded by FFmpeg."""
 
     def __init__(self, jpeg):
+        self.jpeg = jpeg
         self.pixels = subprocess.run(["ffmpeg", "-loglevel", "error", "-f", "mjpeg", "-i", "-", "-sws_flags", "accurate_rnd+full_chroma_int",
                                       "-pix_fmt", "rgb24", "-f", "rawvideo", "-"], input=jpeg, stdout=subprocess.PIPE, check=True).stdout
         case.equal(len(self.pixels), WIDTH * HEIGHT * 3, "bytes of the decoded preview")

@@ -87,7 +87,9 @@ def test_foreign_formats_keep_shape_and_colours(lab):
         "MPEG-4, portrait": (f"{halves('360x640', 'bt709')} -c:v mpeg4 -q:v 2", 102),
     }
     for what, (arguments, width) in formats.items():
-        expect_halves(rig.client.picture(rig.ask(encode(arguments)), what), what, width)
+        picture = rig.client.picture(rig.ask(encode(arguments)), what)
+        expect_halves(picture, what, width)
+        case.true(f"content={width}x180".encode() in picture.jpeg[:64], f"{what}: the comment in {picture.jpeg[:64]!r}")
     rig.service.wait_idle()
 
 

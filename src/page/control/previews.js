@@ -145,6 +145,20 @@ function refreshFrames() {
 // ---- requests
 
 /**
+ * The part of a preview between its black bars, whose size is in a comment at the JPEG's start.
+ * @param {Blob} jpeg
+ */
+async function contentOf(jpeg) {
+  const [width, height] = /content=(\d+)x(\d+)/.exec(await jpeg.slice(0, 64).text())?.slice(1).map(Number) ?? [];
+  const whole = await createImageBitmap(jpeg);
+  if (!(width && height && width <= whole.width && height <= whole.height && width * height < whole.width * whole.height)) {
+    return whole;
+  }
+  const evenHalf = (/** @type {number} */ bars) => 2 * Math.floor(bars / 4);
+  return createImageBitmap(whole, evenHalf(whole.width - width), evenHalf(whole.height - height), width, height).finally(() => whole.close());
+}
+
+/**
  * Null if the server has no picture; undefined if it did not say.
  * @param {string} id
  * @returns {Promise<{picture: ImageBitmap, takenAt: number} | null | undefined>}
@@ -159,7 +173,7 @@ async function fetchPreview(id) {
     if (!response.ok) {
       return response.status === 404 ? null : undefined;
     }
-    return { picture: await createImageBitmap(body), takenAt: askedAt - 1000 * Number(response.headers.get("Age")) };
+    return { picture: await contentOf(body), takenAt: askedAt - 1000 * Number(response.headers.get("Age")) };
   } catch {
     return undefined;
   } finally {
