@@ -19,6 +19,10 @@
 #define ROTATION_INTERVAL (24 * YK_HOUR)
 #define BUSY_MS 2000
 #define STEP_PAGES 256 /* saves can run between two steps */
+#define NO_SPACE "not enough free disk space"
+#define IS_INTACT                                                                \
+    "SELECT quick_check = 'ok' AND NOT EXISTS (SELECT 1 FROM records WHERE NOT " \
+    "json_valid(value)) FROM pragma_quick_check, stamp"
 
 static const char *name_of(char out[NAME_MAX_BYTES], const char *database, const char *kind,
                            unsigned number)
@@ -35,28 +39,37 @@ static int wait_for_lock(void *unused, int attempts)
     return attempts < BUSY_MS;
 }
 
-/* Returns the number that a query gives; -1 if the file is missing or unreadable. */
-static int64_t query(const char *path, const char *sql)
+/* Returns the number that a query gives; -1 on an error. */
+static int64_t ask(sqlite3 *db, const char *sql)
 {
     sqlite3_stmt *statement = NULL;
-    sqlite3 *db = NULL;
     int64_t number = -1;
 
-    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
-        sqlite3_busy_handler(db, wait_for_lock, NULL) == SQLITE_OK &&
-        sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
+    if (sqlite3_prepare_v2(db, sql, -1, &statement, NULL) == SQLITE_OK &&
         sqlite3_step(statement) == SQLITE_ROW) {
         number = sqlite3_column_int64(statement, 0);
     }
     sqlite3_finalize(statement);
+    return number;
+}
+
+/* The same for a file, which may be missing or unreadable. */
+static int64_t query(const char *path, const char *sql)
+{
+    sqlite3 *db = NULL;
+    int64_t number = -1;
+
+    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
+        sqlite3_busy_handler(db, wait_for_lock, NULL) == SQLITE_OK) {
+        number = ask(db, sql);
+    }
     sqlite3_close(db);
     return number;
 }
 
 static bool is_intact(const char *path)
 {
-    return query(path, "SELECT quick_check = 'ok' AND NOT EXISTS (SELECT 1 FROM records WHERE NOT "
-                       "json_valid(value)) FROM pragma_quick_check, stamp") == 1;
+    return query(path, IS_INTACT) == 1;
 }
 
 /* Every edit, lock and switch adds an entry with a higher number. */
@@ -82,8 +95,10 @@ static int copy_pages(sqlite3 *to, sqlite3 *from)
     return code == SQLITE_DONE ? SQLITE_OK : code;
 }
 
-/* Returns the problem, or NULL. */
-static const char *copy_database(const char *database, const char *copy)
+enum copy_name { KEEP_NAME, REMOVE_NAME };
+
+/* Returns the problem, or NULL. Without a journal, SQLite needs the name only to open the copy. */
+static const char *copy_database(const char *database, const char *copy, enum copy_name name)
 {
     sqlite3 *from = NULL;
     sqlite3 *to = NULL;
@@ -93,6 +108,9 @@ static const char *copy_database(const char *database, const char *copy)
         sqlite3_busy_handler(from, wait_for_lock, NULL);
         code = sqlite3_open_v2(copy, &to, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL);
     }
+    if (name == REMOVE_NAME) {
+        unlink(copy);
+    }
     if (code == SQLITE_OK) { /* synced later, when the database is no longer locked */
         code = sqlite3_exec(to, "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF", NULL, NULL,
                             NULL);
@@ -100,12 +118,14 @@ static const char *copy_database(const char *database, const char *copy)
     if (code == SQLITE_OK) {
         code = copy_pages(to, from);
     }
-    sqlite3_close(to);
     sqlite3_close(from);
-    if (code != SQLITE_OK) {
-        return sqlite3_errstr(code);
-    }
-    return is_intact(copy) ? NULL : "the database is damaged";
+
+    const char *problem = code != SQLITE_OK         ? sqlite3_errstr(code)
+                          : ask(to, IS_INTACT) != 1 ? "the database is damaged"
+                                                    : NULL;
+
+    sqlite3_close(to);
+    return problem;
 }
 
 /* Takes over the descriptor, which may be -1. Returns the problem, or NULL. */
@@ -216,8 +236,7 @@ void yk_backups_update(struct yk_backups *backups, uint64_t now, int64_t wall_s,
     }
     unlink(copy); /* left by a failure or a crash */
 
-    const char *problem =
-        has_space(database) ? copy_database(database, copy) : "not enough free disk space";
+    const char *problem = has_space(database) ? copy_database(database, copy, KEEP_NAME) : NO_SPACE;
 
     if (problem == NULL) {
         set_time(copy, wall_s);
@@ -230,6 +249,33 @@ void yk_backups_update(struct yk_backups *backups, uint64_t now, int64_t wall_s,
                   newest, problem);
         discard(copy, wall_s);
     }
+}
+
+int yk_backup_open_copy(const char *database, struct yk_refusal *why)
+{
+    char copy[NAME_MAX_BYTES];
+
+    snprintf(copy, sizeof copy, "%s.download-XXXXXX", database);
+
+    int fd = mkostemp(copy, O_CLOEXEC);
+    const char *problem = fd < 0 ? strerror(errno) : NULL;
+
+    if (fd >= 0 && !has_space(database)) {
+        unlink(copy);
+        problem = NO_SPACE;
+    } else if (fd >= 0) {
+        problem = copy_database(database, copy, REMOVE_NAME);
+    }
+    if (problem == NULL) {
+        return fd;
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+              "cannot make a backup of %s: %s; check the server's disk, and try again", database,
+              problem);
+    return -1;
 }
 
 /* ---- recovery */

@@ -22,6 +22,10 @@ struct yk_backups {
 void yk_backups_update(struct yk_backups *backups, uint64_t now, int64_t wall_s,
                        struct yk_refusal *why);
 
+/* Returns the descriptor of a verified copy that has no name, so that it disappears when it is
+ * closed; -1 and `why` on an error. */
+int yk_backup_open_copy(const char *database, struct yk_refusal *why);
+
 /* Writes how to recover from a damaged database, naming the newest intact backup. */
 void yk_backups_advise(const char *database, char advice[YK_REFUSAL_MAX]);
 

@@ -220,7 +220,7 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             yk_work_begin(&service->work, &service->loop, service, do_job, on_job_done);
             break;
         case YK_CONTROL_POST:
-            yk_alerting_post(&service->alerting, effect->channel, effect->json);
+            yk_alerting_post(&service->alerting, service->core, effect->channel, effect->json);
             break;
         case YK_CONTROL_NOTE:
             yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
@@ -353,8 +353,11 @@ static bool open_handles(struct service *service, const struct yk_control_config
                          "cannot create event loop: %s; check the open file limit",
                          uv_strerror(error));
     }
-    service->surfaces = (struct yk_surfaces){
-        .loop = loop, .owner = service, .step = step, .previews = &service->previews};
+    service->surfaces = (struct yk_surfaces){.loop = loop,
+                                             .owner = service,
+                                             .step = step,
+                                             .previews = &service->previews,
+                                             .database = config->database};
     service->previews = (struct yk_preview_client){
         .config = &config->previews, .surfaces = &service->surfaces, .group = &service->group};
     return yk_local_open(&service->surfaces, &service->monitoring,
@@ -419,10 +422,10 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
                                          .host = host,
                                          .site = json_object_get(config->document, "site"),
                                          .tracked = YK_TRACKED_DEFAULT,
+                                         .read_destination = yk_alert_destination_read,
                                          .alert_after = config->alerts.after,
                                          .alert_waits_for_screen = config->alerts.waits_for_screen};
 
-    memcpy(options.has_channel, config->alerts.has_channel, sizeof options.has_channel);
     yk_zone_file_open(&service.zone_file, yk_text_of(options.site, "time_zone"));
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
@@ -431,6 +434,10 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
         !yk_group_open(&service.group, &config->shared.network, NULL, why) ||
         !open_handles(&service, config, why)) {
         return false;
+    }
+    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+        options.has_channel[channel] = config->alerts.has_channel[channel];
+        options.channel_views[channel] = yk_alert_config_view(&config->alerts, channel);
     }
     service.held = json_array();
     yk_host_for_origin(host, sizeof host);

@@ -127,6 +127,11 @@ static bool read_connection(struct yk_mail_account *account, const json_t *mail,
     return true;
 }
 
+static bool is_one_line(const char *text, size_t size)
+{
+    return size > 0 && strcspn(text, "\r\n") == size;
+}
+
 /* The service reads a copy of its configuration, so that file's directory is of no use. The value
  * is not repeated, as it may be the password itself. */
 static bool read_path(const json_t *mail, const char *member, const char **out,
@@ -142,6 +147,25 @@ static bool read_path(const json_t *mail, const char *member, const char **out,
                      member);
 }
 
+/* A user may lack the password, because a change of the server clears it. */
+static bool read_page_login(struct yk_mail_config *config, const json_t *mail,
+                            struct yk_refusal *why)
+{
+    const json_t *password = json_object_get(mail, "password");
+
+    config->password = json_string_value(password);
+    if (password != NULL &&
+        (config->password == NULL || json_string_length(password) >= YK_MAIL_PASSWORD_SIZE ||
+         !is_one_line(config->password, json_string_length(password)))) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         PLACE ".password: must be one line of 1 to %d bytes; enter it again",
+                         YK_MAIL_PASSWORD_SIZE - 1);
+    }
+    return yk_member_string(mail, PLACE, "user", YK_MAIL_ADDRESS_MAX, &config->account.user, why) &&
+           (password == NULL || config->account.user != NULL ||
+            yk_member_missing(PLACE, "user", "it, or omit the password", why));
+}
+
 static bool read_login(struct yk_mail_config *config, const json_t *mail, struct yk_refusal *why)
 {
     const char **user = &config->account.user;
@@ -155,7 +179,15 @@ static bool read_login(struct yk_mail_config *config, const json_t *mail, struct
                      PLACE ": user and password_file must be set together; add the missing one");
 }
 
-bool yk_mail_config_read(struct yk_mail_config *config, const json_t *mail, struct yk_refusal *why)
+static bool read_account(struct yk_mail_account *account, const json_t *mail,
+                         struct yk_refusal *why)
+{
+    return read_host(account, json_object_get(mail, "host"), why) &&
+           read_connection(account, mail, why) && read_addresses(account, mail, why);
+}
+
+bool yk_mail_config_read(struct yk_mail_config *config, const json_t *mail,
+                         enum yk_mail_origin origin, struct yk_refusal *why)
 {
     static const char *const known[] = {"host", "port", "tls",     "user",     "password_file",
                                         "from", "to",   "ca_file", "timeout_s"};
@@ -165,16 +197,32 @@ bool yk_mail_config_read(struct yk_mail_config *config, const json_t *mail, stru
                          PLACE ": expected an object; write {\"host\": \"...\", \"from\": \"...\", "
                                "\"to\": [\"...\"]}");
     }
+    if (origin == YK_MAIL_FROM_PAGE) { /* the API has checked the names of its members */
+        return read_account(&config->account, mail, why) && read_page_login(config, mail, why);
+    }
     if (json_object_get(mail, "password") != NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          PLACE ".password: not supported; " PASSWORD_REMEDY ", and set " PLACE
                                ".password_file");
     }
     return yk_members_check(mail, PLACE, known, sizeof known / sizeof *known, why) &&
-           read_host(&config->account, json_object_get(mail, "host"), why) &&
-           read_connection(&config->account, mail, why) &&
-           read_addresses(&config->account, mail, why) && read_login(config, mail, why) &&
+           read_account(&config->account, mail, why) && read_login(config, mail, why) &&
            read_path(mail, "ca_file", &config->account.ca_file, why);
+}
+
+json_t *yk_mail_config_view(const struct yk_mail_config *config)
+{
+    const struct yk_mail_account *account = &config->account;
+    json_t *to = json_array();
+
+    for (size_t i = 0; i < account->to_count; i++) {
+        json_array_append_new(to, json_string(account->to[i]));
+    }
+    return json_pack("{s:s, s:i, s:s, s:s?, s:b, s:s, s:o}", "host", account->host, "port",
+                     (int)account->port, "tls", account->is_tls_implicit ? "implicit" : "starttls",
+                     "user", account->user, "has_password",
+                     config->password != NULL || config->password_file != NULL, "from",
+                     account->from, "to", to);
 }
 
 static bool read_password(const char *path, char out[YK_MAIL_PASSWORD_SIZE], struct yk_refusal *why)
@@ -199,7 +247,7 @@ static bool read_password(const char *path, char out[YK_MAIL_PASSWORD_SIZE], str
         size -= strlen(BYTE_ORDER_MARK);
         memmove(out, out + strlen(BYTE_ORDER_MARK), size + 1);
     }
-    return (size > 0 && strcspn(out, "\r\n") == size) ||
+    return is_one_line(out, size) ||
            yk_refuse(why, YK_EXIT_CONFIG,
                      PLACE ".password_file: %.300s: is empty or is not one line of text; store "
                            "only the password there",
@@ -211,11 +259,14 @@ bool yk_mail_password_read(const struct yk_mail_config *config, char out[YK_MAIL
 {
     bool good = true;
 
-    out[0] = 0;
+    snprintf(out, YK_MAIL_PASSWORD_SIZE, "%s", config->password != NULL ? config->password : "");
     if (config->password_file != NULL) {
         yk_owner_begin();
         good = read_password(config->password_file, out, why);
         yk_owner_end();
+    } else if (config->account.user != NULL && config->password == NULL) {
+        good = yk_refuse(why, YK_EXIT_CONFIG,
+                         "the mail password is missing; enter it in Settings > Alerts");
     }
     return good;
 }

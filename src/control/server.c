@@ -7,6 +7,7 @@
 #include "base/module.h"
 #include "base/turns.h"
 #include "command/place.h"
+#include "control/backup_answer.h"
 #include "control/body.h"
 #include "control/core/model/values.h"
 #include "control/preview_answer.h"
@@ -222,6 +223,8 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
         send_monitoring(exchange, NULL);
     } else if (yk_text_is(yk_text_of(answer, "type"), "preview")) {
         yk_preview_answer(exchange, answer);
+    } else if (yk_text_is(yk_text_of(answer, "type"), "backup")) {
+        yk_backup_answer(exchange, yk_exchange_refuse);
     } else if (effect->status == 200 && json_object_get(exchange->query, "all") != NULL) {
         send_monitoring(exchange, answer);
     } else {
@@ -393,6 +396,7 @@ static void end_request(void *server, struct yk_http_request *request)
 
     (void)server;
     LIST_REMOVE(exchange, link);
+    yk_backup_answer_abandon(exchange);
     json_decref(exchange->query);
     json_decref(exchange->digest);
     json_decref(exchange->reader.message);

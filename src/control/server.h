@@ -29,7 +29,8 @@ struct yk_exchange {
     json_t *query;
     struct yk_feed *feed; /* of a stream; NULL: it has ended, or is none */
     struct yk_feed_reader reader;
-    json_t *digest; /* of a stream's session or token */
+    json_t *digest;               /* of a stream's session or token */
+    struct yk_download *download; /* the backup that is being made for it; NULL: none */
 };
 
 /* The first member of a surface's own struct. The surface fills the members up to `check`. */

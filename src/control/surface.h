@@ -8,13 +8,14 @@
 #include "base/endpoint.h"
 #include "control/core/control.h"
 
-/* The loop fills the first five members. */
+/* The loop fills the first six members. */
 struct yk_surfaces {
     uv_loop_t *loop;
     void *owner;
     void (*step)(void *owner, struct yk_control_input *input); /* sets `now` */
     struct yk_control *core;                                   /* to be asked, never stepped */
     struct yk_preview_client *previews;
+    const char *database; /* its path, for backups */
 
     struct yk_surface *first;
     uv_timer_t retry;

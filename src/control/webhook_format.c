@@ -39,6 +39,35 @@ bool yk_webhook_format_read(struct yk_webhook_format *format, const json_t *name
                      strchr(text, '/') != NULL ? "a URL" : YK_SHOWN(name));
 }
 
+/* Writes the host without login and port. Returns the path and what follows it. */
+static const char *split_url(char host[YK_HOSTNAME_MAX + 1], const char *url)
+{
+    const char *start = url + strcspn(url, ":") + strlen("://");
+    const char *rest = start + strcspn(start, "/?#");
+    const char *login_end = memrchr(start, '@', (size_t)(rest - start));
+    size_t size = 0;
+
+    start = login_end != NULL ? login_end + 1 : start;
+    if (start[0] == '[') {
+        size = 1 + strspn(start + 1, "0123456789abcdefABCDEF:.");
+        size += start[size] == ']';
+    } else {
+        size = strspn(start, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    }
+    snprintf(host, YK_HOSTNAME_MAX + 1, "%.*s", (int)size, start);
+    return rest;
+}
+
+json_t *yk_webhook_view(struct yk_webhook_format format, const char *url)
+{
+    char host[YK_HOSTNAME_MAX + 1];
+
+    split_url(host, url);
+    return json_pack("{s:s, s:s, s:b}", "host", host, "format",
+                     names[format.service != YK_WEBHOOK_UNSET ? format.service : YK_WEBHOOK_JSON],
+                     "text_only", format.is_text_only);
+}
+
 /* ---- requests */
 
 static bool is_discord_markup(const char *line, const char *at)
@@ -170,13 +199,9 @@ static enum yk_webhook_service service_of(const char *url)
         {"*.api.powerplatform.com", "*", YK_WEBHOOK_TEAMS},
         {"ntfy.*", "!(*[?&]@(tpl|template)=*)", YK_WEBHOOK_NTFY},
     };
-    const char *start = url + strcspn(url, ":") + strlen("://");
-    const char *rest = start + strcspn(start, "/?#");
-    const char *login_end = memrchr(start, '@', (size_t)(rest - start));
     char host[YK_HOSTNAME_MAX + 1];
+    const char *rest = split_url(host, url);
 
-    start = login_end != NULL ? login_end + 1 : start;
-    snprintf(host, sizeof host, "%.*s", (int)strcspn(start, ":/?#"), start);
     for (size_t i = 0; i < COUNT(known); i++) {
         if (fnmatch(known[i].host, host, FNM_EXTMATCH | FNM_CASEFOLD) == 0 &&
             fnmatch(known[i].rest, rest, FNM_EXTMATCH) == 0) {

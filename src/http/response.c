@@ -1,7 +1,12 @@
 /* What is sent: texts, refusals and streams. */
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include "http/internal.h"
 
 #define BLOCK 2048 /* bytes of a stream that an HTTP/1.0 client is sent at a time */
+
+#define FILE_BLOCK (64 * 1024)
 
 /* The pages load everything from this server, so all other sources are forbidden. */
 static const char *const headers[][2] = {
@@ -89,6 +94,54 @@ void response_answer(struct yk_http_request *request, unsigned status, const cha
                      const char *text, const char *const header[2])
 {
     response_answer_bytes(request, status, type, text, text != NULL ? strlen(text) : 0, header);
+}
+
+struct file_answer {
+    struct connection *connection;
+    int fd;
+};
+
+static ssize_t read_file(void *owner, uint64_t position, char *out, size_t capacity)
+{
+    const struct file_answer *file = owner;
+    ssize_t size = pread(file->fd, out, capacity, (off_t)position);
+
+    if (size <= 0 || file->connection->is_cut) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
+    connection_enter(file->connection, ANSWERED); /* restarts the time limit */
+    return size;
+}
+
+static void close_file(void *owner)
+{
+    close(((struct file_answer *)owner)->fd);
+    free(owner);
+}
+
+void response_answer_file(struct yk_http_request *request, const char *type, int fd,
+                          const char *const header[2])
+{
+    struct connection *connection = (struct connection *)request;
+    struct file_answer *file = malloc(sizeof *file);
+    struct MHD_Response *response = NULL;
+    struct stat facts;
+
+    if (file != NULL && fstat(fd, &facts) == 0) {
+        *file = (struct file_answer){connection, fd};
+        response = MHD_create_response_from_callback((uint64_t)facts.st_size, FILE_BLOCK, read_file,
+                                                     file, close_file);
+    }
+    if (response == NULL) {
+        close(fd);
+        free(file);
+        response_refuse(connection, MHD_HTTP_SERVICE_UNAVAILABLE, "out of memory");
+        return;
+    }
+    MHD_add_response_header(response, header[0], header[1]);
+    connection->status = MHD_HTTP_OK;
+    connection->response = response_finish(response, type);
+    connection_enter(connection, ANSWERED);
 }
 
 void response_refuse(struct connection *connection, unsigned status, const char *text)

@@ -1,5 +1,6 @@
 #include "webhook/smtp.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -30,6 +31,7 @@ struct session {
     const struct yk_mail_account *account;
     char server[SERVER_SIZE];
     const char *unsent; /* the rest of the mail */
+    bool is_restricted; /* only the code of a reply is kept */
 
     enum stage stage;
     size_t recipients;      /* that were named so far */
@@ -71,10 +73,14 @@ static void on_reply(struct session *session, const char *line, size_t size)
         session->refused_stage = session->stage;
         session->refused_recipient = session->recipients - 1;
         session->refused_count += session->stage == RECIPIENT;
-        yk_reason_add(&session->reply, line, code);
+        yk_reason_add(&session->reply, line,
+                      isdigit((unsigned char)line[1]) && isdigit((unsigned char)line[2]) ? code
+                                                                                         : 1);
     }
-    yk_reason_add(&session->reply, " ", 1);
-    yk_reason_add(&session->reply, line + code + 1, size - code - 1);
+    if (!session->is_restricted) {
+        yk_reason_add(&session->reply, " ", 1);
+        yk_reason_add(&session->reply, line + code + 1, size - code - 1);
+    }
     session->is_in_reply = line[code] == '-';
 }
 
@@ -232,9 +238,11 @@ static struct curl_slist *list_recipients(const struct yk_mail_account *account)
 }
 
 void yk_smtp_send(const struct yk_mail_account *account, const char *password, const char *text,
-                  atomic_bool *is_cancelled, struct yk_send_result *result)
+                  const struct yk_send_terms *terms, struct yk_send_result *result)
 {
-    struct session session = {.account = account, .unsent = text};
+    struct session session = {
+        .account = account, .unsent = text, .is_restricted = terms->is_restricted};
+    struct yk_transfer transfer = {.terms = terms};
     bool is_ipv6 = strchr(account->host, ':') != NULL;
     char url[sizeof "smtps://" + SERVER_SIZE];
 
@@ -243,13 +251,13 @@ void yk_smtp_send(const struct yk_mail_account *account, const char *password, c
     snprintf(url, sizeof url, "%s://%s", account->is_tls_implicit ? "smtps" : "smtp",
              session.server);
 
-    CURL *curl = yk_transfer_new(url, "smtp,smtps", account->timeout_s, is_cancelled);
+    CURL *curl = yk_transfer_new(&transfer, url, "smtp,smtps", account->timeout_s);
     struct curl_slist *recipients = list_recipients(account);
     CURLcode code = CURLE_OUT_OF_MEMORY;
     struct yk_socket_guard guard;
 
     if (curl != NULL && recipients != NULL &&
-        yk_socket_guard_start(&guard, curl, account->timeout_s, is_cancelled)) {
+        yk_socket_guard_start(&guard, curl, account->timeout_s, terms->is_cancelled)) {
         configure(curl, &session, password, recipients);
         code = curl_easy_perform(curl);
         yk_socket_guard_end(&guard);
@@ -257,6 +265,8 @@ void yk_smtp_send(const struct yk_mail_account *account, const char *password, c
     }
     curl_easy_cleanup(curl);
     curl_slist_free_all(recipients);
-    explain(&session, password, code, result);
+    if (!yk_transfer_explain_refusal(&transfer, "the mail server", result)) {
+        explain(&session, password, code, result);
+    }
     explicit_bzero(&session, sizeof session);
 }

@@ -5,4 +5,4 @@
 
 /* See `mail` in struct yk_webhook_table. */
 void yk_smtp_send(const struct yk_mail_account *account, const char *password, const char *text,
-                  atomic_bool *is_cancelled, struct yk_send_result *result);
+                  const struct yk_send_terms *terms, struct yk_send_result *result);

@@ -2,9 +2,21 @@
 #pragma once
 
 #include <curl/curl.h>
-#include <stdatomic.h>
 
-/* Returns a new handle that gives up after `timeout_s`, or once `is_cancelled` is set; NULL: out of
- * memory. */
-CURL *yk_transfer_new(const char *url, const char *protocols, unsigned timeout_s,
-                      atomic_bool *is_cancelled);
+#include "webhook/webhook.h"
+
+/* Zeroed, except `terms`. */
+struct yk_transfer {
+    const struct yk_send_terms *terms;
+    enum yk_address_class refused; /* of the last address that was not allowed */
+    bool has_allowed;              /* another address was */
+};
+
+/* Returns a new handle that gives up after `timeout_s`, and keeps to the terms; NULL: out of memory.
+ * `transfer` must outlive it. */
+CURL *yk_transfer_new(struct yk_transfer *transfer, const char *url, const char *protocols,
+                      unsigned timeout_s);
+/* If the terms allowed none of the addresses, writes that as the result and returns true. `subject`
+ * is like "the webhook". */
+bool yk_transfer_explain_refusal(const struct yk_transfer *transfer, const char *subject,
+                                 struct yk_send_result *result);

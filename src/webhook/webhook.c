@@ -47,10 +47,11 @@ static void explain(struct yk_send_result *result, CURLcode code, const struct y
     }
 }
 
-static void post(const struct yk_webhook_request *request, atomic_bool *is_cancelled,
+static void post(const struct yk_webhook_request *request, const struct yk_send_terms *terms,
                  struct yk_send_result *result)
 {
-    CURL *curl = yk_transfer_new(request->url, "http,https", YK_WEBHOOK_TIMEOUT_S, is_cancelled);
+    struct yk_transfer transfer = {.terms = terms};
+    CURL *curl = yk_transfer_new(&transfer, request->url, "http,https", YK_WEBHOOK_TIMEOUT_S);
     struct curl_slist *headers = curl_slist_append(NULL, request->headers[0]);
     CURLcode code = CURLE_OUT_OF_MEMORY;
     struct yk_reason reason = {0};
@@ -66,13 +67,17 @@ static void post(const struct yk_webhook_request *request, atomic_bool *is_cance
         code = curl_easy_perform(curl);
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &result->status);
     }
-    if (code != CURLE_OK) { /* a response that broke off may end inside a secret */
+    if (terms->is_restricted) {
+        reason = (struct yk_reason){0};
+    } else if (code != CURLE_OK) { /* a response that broke off may end inside a secret */
         reason.is_cut = true;
         yk_reason_add(&reason, "", 0);
     }
     yk_reason_extract(&reason);
     yk_reason_hide_url(&reason, request->url);
-    explain(result, code, &reason);
+    if (!yk_transfer_explain_refusal(&transfer, "the webhook", result)) {
+        explain(result, code, &reason);
+    }
     curl_easy_cleanup(curl);
     curl_slist_free_all(headers);
 }

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/address_class.h"
 #include "base/hostname.h"
 
 #define YK_WEBHOOK_MODULE "webhook"
@@ -40,12 +41,20 @@ struct yk_send_result {
     bool is_partial;   /* in spite of the problem, some recipients have it */
 };
 
+struct yk_send_terms {
+    atomic_bool *is_cancelled;
+    /* For a destination from the web UI: it connects only to ordinary addresses, uses no proxy, and
+     * its result repeats nothing of the response but a status code. */
+    bool is_restricted;
+    struct yk_appliances appliances;
+};
+
 /* Each function blocks until its time limit at most, and for a second after `is_cancelled` is set.
  * `result` must be zeroed. */
 struct yk_webhook_table {
-    void (*post)(const struct yk_webhook_request *request, atomic_bool *is_cancelled,
+    void (*post)(const struct yk_webhook_request *request, const struct yk_send_terms *terms,
                  struct yk_send_result *result);
     /* `text` has headers and body, with CRLF. */
     void (*mail)(const struct yk_mail_account *account, const char *password, const char *text,
-                 atomic_bool *is_cancelled, struct yk_send_result *result);
+                 const struct yk_send_terms *terms, struct yk_send_result *result);
 };

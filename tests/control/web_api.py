@@ -40,6 +40,12 @@ def go_well_and_badly(control, boss):
             *((anna, *call.split(), None, 200) for call in ("GET /upcoming", "GET /schedules", "GET /schedules/open", "DELETE /schedules/open")),
             (boss, "GET", "/alerts", None, 200),
             (boss, "POST", "/alerts/test", {}, 200),
+            (boss, "POST", "/alerts/test", {"channel": "mail"}, 404),
+            (boss, "PUT", "/alerts/webhook", {"url": "https://chat.example/hook", "format": "slack"}, 200),
+            (boss, "PUT", "/alerts/mail", {"host": "mail.example", "from": "a@bar.example", "to": ["b@bar.example"]}, 200),
+            (boss, "GET", "/alerts", None, 200),
+            *((boss, "DELETE", f"/alerts/{channel}", None, status) for channel in ("webhook", "mail") for status in (200, 404)),
+            (boss, "PUT", "/accounts/owner", {"role": "admin", "password": "the owner's own"}, 200),
             (boss, "PUT", "/silences/sat", {"minutes": 5, "reason": "new dish"}, 200),
             (boss, "PUT", "/silences/nothing", {}, 404),
             (boss, "GET", "/alerts", None, 200),
@@ -72,6 +78,8 @@ def go_well_and_badly(control, boss):
             *((boss, *call.split(), None, 404) for call in ("PUT /screens/nothing", "PUT /sources/nothing", "PATCH /state", "GET /")),
             (anna, "DELETE", "/session", None, 200)):
         client.call(method, path, body, status)
+    password = {"password": "the owner's own"}
+    true(Client(control.host).sign_in(name="owner", **password).call("POST", "/backup", password).startswith(b"SQLite"), "a backup")
     true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 
 

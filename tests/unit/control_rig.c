@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "control/alert_config.h"
 #include "control/core/model/setting_values.h"
 #include "control_disk.h"
 
@@ -324,6 +325,7 @@ void bar_control(bool on)
         .author_secret = {seed},
         .problem_secret = {(uint8_t)seed, (uint8_t)(seed >> 8)},
         .wall = {control_wall_ns(), bar.now},
+        .read_destination = yk_alert_destination_read,
         .alert_after = bar.alert_after,
         .alert_waits_for_screen = bar.waits_for_screen,
         .has_channel = {[YK_CHANNEL_WEBHOOK] = bar.alert_after != 0 && !bar.lacks_webhook,

@@ -104,7 +104,7 @@ def test_without_a_webhook_nothing_is_loaded_and_a_bad_one_is_not_repeated(lab: 
             (json.dumps({"webhook": f"{url} x"}), "contains a space"),
             (json.dumps({"webhook": url + "x" * 2048}), "longer than 2048"),
             (json.dumps({"url": url}), "alerts.url"),
-            (json.dumps({"after_s": 60}), "webhook"),
+            (json.dumps({}), "webhook"),
             (json.dumps({"webhook": url, "after_s": 0}), "alerts.after_s"),
             (f'{{"webhook" "{url}"}}', "line 1"),
             (f'{{"webhook": "{url}}}', "line 1")):

@@ -6,7 +6,9 @@
 #include "control/core/access/names.h"
 #include "control/core/access/sessions.h"
 #include "control/core/alerts/alerts.h"
+#include "control/core/alerts/destinations.h"
 #include "control/core/alerts/silences.h"
+#include "control/core/calls/backup_call.h"
 #include "control/core/calls/deferral_calls.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/handlers.h"
@@ -65,7 +67,14 @@ static const struct yk_api_row rows[] = {
     {"POST", "/schedules/#/skip", YK_RANK_STAFF, STORE, yk_post_skip, NULL, RUN},
     {"POST", "/schedules/#/restore", YK_RANK_STAFF, STORE, yk_post_restore, NULL, RUN},
     {"GET", "/alerts", YK_RANK_ADMIN, MEMORY, yk_get_alerts, NULL, ""},
-    {"POST", "/alerts/test", YK_RANK_ADMIN, MEMORY, yk_post_alert_test, NULL, ""},
+    {"POST", "/alerts/test", YK_RANK_ADMIN, MEMORY, yk_post_alert_test, NULL, "channel:s"},
+    {"PUT", "/alerts/webhook", YK_RANK_ADMIN, STORE, yk_put_webhook, NULL,
+     "url:x format:x text_only:bn"},
+    {"DELETE", "/alerts/webhook", YK_RANK_ADMIN, STORE, yk_delete_webhook, NULL, ""},
+    {"PUT", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_put_mail, NULL,
+     "host:x port:in tls:sn user:sn password:x from:s to:l"},
+    {"DELETE", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_delete_mail, NULL, ""},
+    {"POST", "/backup", YK_RANK_ADMIN, STORE, yk_post_backup, NULL, "password:x"},
     {"PUT", "/silences/#", YK_RANK_ADMIN, STORE, yk_put_silence, NULL, "minutes:i reason:sn"},
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},

@@ -4,6 +4,7 @@
 
 #include "control/core/access/passwords.h"
 #include "control/core/alerts/alerts.h"
+#include "control/core/alerts/destinations.h"
 #include "control/core/api.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/previews.h"
@@ -68,7 +69,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->scheduler = yk_scheduler_new();
     control->zone = yk_scheduler_zone(control);
     control->alerts = yk_alerts_new(options);
-    memcpy(control->has_channel, options->has_channel, sizeof control->has_channel);
+    yk_destinations_init(control, options);
     return control;
 }
 
@@ -105,6 +106,7 @@ void yk_control_free(struct yk_control *control)
     json_decref(control->outcomes);
     json_decref(control->linked);
     yk_alerts_free(control->alerts);
+    yk_destinations_free(control);
     yk_events_free(control->events);
     yk_stated_networks_free(control);
     yk_scheduler_free(control->scheduler);

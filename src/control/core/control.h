@@ -18,7 +18,10 @@
 #define YK_PREVIEWS_MAX 256 /* sources whose previews are viewed at one time */
 #define YK_SECRET_TEXT 33   /* 128 bits in hex digits */
 
+#define YK_ALERT_AFTER_DEFAULT_S 60
+
 struct yk_control;
+struct yk_refusal;
 
 /* A way in which alerts are delivered. */
 enum yk_channel { YK_CHANNEL_WEBHOOK, YK_CHANNEL_MAIL, YK_CHANNELS };
@@ -32,16 +35,20 @@ struct yk_post_result {
 };
 
 struct yk_control_options {
-    const struct yk_auth *auth; /* borrowed until the end */
-    const char *host;           /* its name in the origin of our frames; characters of an id */
-    json_t *site;               /* object with name and time_zone, shown in the state; copied */
-    uint32_t tracked;           /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
-    uint64_t seed;              /* secret, for the tables */
-    uint64_t origin_seed;       /* another one at each start */
-    uint64_t author_secret[2];  /* random at each start; see author.h */
-    struct yk_wall wall;        /* now */
-    yk_time alert_after;        /* how long a problem lasts before its alert; 0: no alerts */
-    bool has_channel[YK_CHANNELS];
+    const struct yk_auth *auth;    /* borrowed until the end */
+    const char *host;              /* its name in the origin of our frames; characters of an id */
+    json_t *site;                  /* object with name and time_zone, shown in the state; copied */
+    uint32_t tracked;              /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
+    uint64_t seed;                 /* secret, for the tables */
+    uint64_t origin_seed;          /* another one at each start */
+    uint64_t author_secret[2];     /* random at each start; see author.h */
+    struct yk_wall wall;           /* now */
+    yk_time alert_after;           /* how long a problem lasts before its alert; 0: the default */
+    bool has_channel[YK_CHANNELS]; /* the configuration sets its destination */
+    json_t *channel_views[YK_CHANNELS]; /* what admins see of those; taken over */
+    /* Checks a destination from the API, without I/O. Returns a new view, or NULL and `why`. */
+    json_t *(*read_destination)(enum yk_channel channel, const json_t *record,
+                                struct yk_refusal *why);
     bool alert_waits_for_screen; /* an offline source counts only while a screen needs it */
 
     uint8_t problem_secret[YK_PROBLEM_SECRET_SIZE]; /* random at each start */
@@ -190,5 +197,10 @@ json_t *yk_control_outcomes(const struct yk_control *control);
 const char *yk_control_account_of(const struct yk_control *control, const struct yk_caller *caller);
 struct yk_preview_source yk_control_preview_source(const struct yk_control *control,
                                                    const char *id);
+/* The stored destination of a channel, with its secrets; borrowed. NULL: there is none, or the
+ * configuration sets one. */
+json_t *yk_control_destination(const struct yk_control *control, enum yk_channel channel);
+/* Returns a new list with the addresses of all known appliances, also of offline ones. */
+json_t *yk_control_appliances(const struct yk_control *control);
 /* Returns the new list of notes in an account's state. */
 json_t *yk_control_notes(struct yk_control *control, const char *account);

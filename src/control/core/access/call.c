@@ -160,6 +160,7 @@ static bool has_type(const json_t *value, char type)
            : type == 'b' ? json_is_boolean(value)
            : type == 'o' ? json_is_object(value)
            : type == 'n' ? json_is_null(value)
+           : type == 'x' ? true
                          : is_list;
 }
 

@@ -88,7 +88,8 @@ bool yk_call_refuse_database(struct yk_call *call);
 bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank);
 /* Refuses unless `object` has only the members of `form`, which is like "screens:l source:sn".
  * Types: s a string, i an integer, b a boolean, n null, l a list of strings, a a list of
- * anything, t a tile (yk_check_tile checks its numbers), o an object. */
+ * anything, t a tile (yk_check_tile checks its numbers), o an object, x a possible
+ * secret (the handler checks it, because errors here repeat the value). */
 bool yk_call_check(struct yk_call *call, json_t *object, const char *form);
 /* The same for an item of a list in the body; errors name its place, like "lines[2].source". */
 bool yk_call_check_item(struct yk_call *call, const char *list, size_t index, json_t *item,

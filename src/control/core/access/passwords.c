@@ -177,6 +177,34 @@ bool yk_password_check_old(struct yk_call *call)
                                  : result == CHECK_RIGHT;
 }
 
+static bool refuse_confirmation(struct yk_call *call, json_t *text)
+{
+    return yk_call_refuse_with(call, YK_ERROR_FORBIDDEN,
+                               json_pack("{s:o, s:s}", "text", text, "field", "password"));
+}
+
+bool yk_password_confirm(struct yk_call *call)
+{
+    const char *account = call->rights.account;
+
+    if (yk_text_of(yk_record(call->control, "accounts", account), "password") == NULL) {
+        return refuse_confirmation(
+            call, json_sprintf("this requires a password, and %s has none; another admin can set "
+                               "one in Settings > Accounts, or run \"yoke account NAME "
+                               "--password\" on the server",
+                               account));
+    }
+    if (json_string_length(json_object_get(call->body, "password")) == 0) {
+        return refuse_confirmation(call, json_string("enter your password to continue"));
+    }
+
+    enum check result = check(call, "password", account);
+
+    return result == CHECK_WRONG
+               ? refuse_confirmation(call, json_string("the password is incorrect; try again"))
+               : result == CHECK_RIGHT;
+}
+
 /* Each new password is a row of the log, which a viewer must not be able to flood. */
 bool yk_password_make(struct yk_call *call)
 {

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "control/core/alerts/alert_text.h"
+#include "control/core/alerts/destinations.h"
 #include "control/core/calls/views.h"
 
 #define PAUSE_MIN (5 * YK_SECOND)
@@ -12,10 +13,8 @@
 #define REJECTED_ATTEMPTS_MAX 3
 #define TEST_LIMIT_S 25 /* the tools wait 30 s for an answer */
 
-static const struct {
-    const char *name, *table;
-} channels[YK_CHANNELS] = {
-    [YK_CHANNEL_WEBHOOK] = {"webhook", "alert_queue"}, [YK_CHANNEL_MAIL] = {"mail", "mail_queue"}};
+static const char *const tables[YK_CHANNELS] = {
+    [YK_CHANNEL_WEBHOOK] = "alert_queue", [YK_CHANNEL_MAIL] = "mail_queue"};
 
 /* ---- messages */
 
@@ -52,7 +51,7 @@ static json_t *message_of(struct yk_control *control, enum yk_channel channel, c
 
 static json_t *waiting(const struct yk_control *control, enum yk_channel channel)
 {
-    return yk_records(control, channels[channel].table);
+    return yk_records(control, tables[channel]);
 }
 
 static const char *oldest_key(const struct yk_control *control, enum yk_channel channel)
@@ -64,13 +63,13 @@ static void make_room(struct yk_control *control, struct yk_alert_lane *lane,
                       enum yk_channel channel)
 {
     while (json_object_size(waiting(control, channel)) >= YK_ALERT_QUEUE_MAX) {
-        yk_record_drop(control, channels[channel].table, oldest_key(control, channel));
+        yk_record_drop(control, tables[channel], oldest_key(control, channel));
         lane->dropped++;
         if (!lane->has_overflowed) {
             lane->has_overflowed = true;
             yk_control_emit(control, YK_CONTROL_NOTE,
                             json_sprintf("alerts.%s: %d messages are waiting; dropping the oldest",
-                                         channels[channel].name, YK_ALERT_QUEUE_MAX));
+                                         yk_channel_name(channel), YK_ALERT_QUEUE_MAX));
         }
     }
 }
@@ -85,7 +84,7 @@ void yk_alert_queue_add(struct yk_control *control, struct yk_alert_queue *queue
             make_room(control, &queue->lanes[channel], channel);
             json_object_set_new(waiting(control, channel), key,
                                 message_of(control, channel, event, text, alert));
-            yk_record_save(control, channels[channel].table, key);
+            yk_record_save(control, tables[channel], key);
         }
     }
     json_decref(alert);
@@ -103,7 +102,7 @@ size_t yk_alert_queue_size(const struct yk_control *control)
 
 /* ---- tests */
 
-void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue)
+void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue, enum yk_channel only)
 {
     if (queue->test_ticket != 0) {
         yk_call_refuse(call, YK_ERROR_WAIT, "a test alert is being sent; wait for its result");
@@ -111,10 +110,13 @@ void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue)
     }
     queue->test_ticket = call->ticket;
     queue->test_until = call->control->now + TEST_LIMIT_S * YK_SECOND;
+    queue->tester = json_incref(call->who);
     call->ticket = 0;
     for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+        bool is_wanted = only == YK_CHANNELS || only == channel;
+
         queue->lanes[channel].test =
-            call->control->has_channel[channel] ? YK_TEST_PENDING : YK_TEST_NONE;
+            is_wanted && call->control->has_channel[channel] ? YK_TEST_PENDING : YK_TEST_NONE;
     }
 }
 
@@ -136,10 +138,13 @@ static void limit_test(struct yk_control *control, struct yk_alert_queue *queue,
 
     if (control->is_stopping) {
         end_test(lane, "the control server is shutting down; try again later", NULL);
+    } else if (!control->has_channel[channel]) {
+        end_test(lane, "the destination was removed during the test", NULL);
     } else if (lane->test == YK_TEST_PENDING && yk_control_is_due(control, queue->test_until)) {
         snprintf(problem, sizeof problem,
-                 "alerts.%s: no result within %d s; check that server and the firewall",
-                 channels[channel].name, TEST_LIMIT_S);
+                 "%s%s: no result within %d s; check that server and the firewall",
+                 yk_control_destination(control, channel) == NULL ? "alerts." : "",
+                 yk_channel_name(channel), TEST_LIMIT_S);
         end_test(lane, problem, NULL);
     }
 }
@@ -154,6 +159,25 @@ static bool is_test_complete(const struct yk_alert_queue *queue)
     return is_complete;
 }
 
+/* The reasons can name servers and addresses, which the log must not. */
+static void log_test(struct yk_control *control, struct yk_alert_queue *queue)
+{
+    json_t *row = yk_row_new(control, queue->tester, "alerts");
+    char results[YK_REFUSAL_MAX] = "";
+
+    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+        if (queue->lanes[channel].test != YK_TEST_NONE) {
+            yk_append(results, sizeof results, ", ", "%s %s", yk_channel_name(channel),
+                      queue->lanes[channel].test == YK_TEST_PASSED ? "accepted" : "failed");
+        }
+    }
+    json_object_set_new(row, "summary", json_sprintf("sent a test alert: %s", results));
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+    yk_control_is_due(control, control->save_at);
+}
+
 static void answer_test(struct yk_control *control, struct yk_alert_queue *queue)
 {
     struct yk_call call = {.control = control, .ticket = queue->test_ticket};
@@ -165,7 +189,7 @@ static void answer_test(struct yk_control *control, struct yk_alert_queue *queue
 
         if (lane->test != YK_TEST_NONE) {
             json_array_append_new(results,
-                                  json_pack("{s:s, s:b, s:o}", "channel", channels[channel].name,
+                                  json_pack("{s:s, s:b, s:o}", "channel", yk_channel_name(channel),
                                             "delivered", lane->test == YK_TEST_PASSED, "text",
                                             yk_text_value(lane->test_text)));
         }
@@ -173,6 +197,11 @@ static void answer_test(struct yk_control *control, struct yk_alert_queue *queue
             yk_append(problems, sizeof problems, "; also, ", "%s", lane->test_text);
         }
     }
+    if (!control->is_stopping) {
+        log_test(control, queue);
+    }
+    json_decref(queue->tester);
+    queue->tester = NULL;
     queue->test_ticket = 0;
     yk_call_answer(&call, "alert-test",
                    json_pack("{s:b, s:o, s:o}", "delivered", problems[0] == 0, "text",
@@ -205,7 +234,7 @@ static void post_next(struct yk_control *control, struct yk_alert_lane *lane,
 static void drop_all(struct yk_control *control, enum yk_channel channel)
 {
     for (const char *key; (key = oldest_key(control, channel)) != NULL;) {
-        yk_record_drop(control, channels[channel].table, key);
+        yk_record_drop(control, tables[channel], key);
         yk_control_is_due(control, control->save_at);
     }
 }
@@ -243,9 +272,17 @@ static void retry_or_drop(struct yk_control *control, struct yk_alert_lane *lane
     if (++lane->attempts >=
             (result->is_permanent ? REJECTED_ATTEMPTS_MAX : YK_ALERT_ATTEMPTS_MAX) &&
         json_object_get(waiting(control, result->channel), lane->key) != NULL) {
-        yk_record_drop(control, channels[result->channel].table, lane->key);
+        yk_record_drop(control, tables[result->channel], lane->key);
         lane->dropped++;
     }
+}
+
+static void forget_failures(const struct yk_control *control, struct yk_alert_lane *lane)
+{
+    lane->dropped = 0;
+    lane->has_overflowed = false;
+    lane->pause = 0;
+    lane->retry_at = control->now;
 }
 
 static void update_note(struct yk_control *control, struct yk_alert_queue *queue,
@@ -273,6 +310,19 @@ static void update_note(struct yk_control *control, struct yk_alert_queue *queue
     yk_control_note(control, YK_NOTE_ALERTS, note);
 }
 
+void yk_alert_queue_redirect(struct yk_control *control, struct yk_alert_queue *queue,
+                             enum yk_channel channel)
+{
+    struct yk_alert_lane *lane = &queue->lanes[channel];
+
+    lane->is_outdated = lane->posting != YK_POSTING_NOTHING;
+    lane->attempts = 0;
+    forget_failures(control, lane);
+    if (lane->problem[0] != 0) {
+        update_note(control, queue, &(struct yk_post_result){.channel = channel, .problem = ""});
+    }
+}
+
 void yk_alert_queue_posted(struct yk_control *control, struct yk_alert_queue *queue,
                            const struct yk_post_result *result)
 {
@@ -282,16 +332,20 @@ void yk_alert_queue_posted(struct yk_control *control, struct yk_alert_queue *qu
 
     assert(lane->posting != YK_POSTING_NOTHING);
     lane->posting = YK_POSTING_NOTHING;
+    if (lane->is_outdated) { /* a test, or a message that has failed, is posted again */
+        lane->is_outdated = false;
+        if (is_sent && !is_test) {
+            yk_record_drop(control, tables[result->channel], lane->key);
+        }
+        return;
+    }
     if (is_sent) {
-        lane->dropped = 0;
-        lane->has_overflowed = false;
-        lane->pause = 0;
-        lane->retry_at = control->now;
+        forget_failures(control, lane);
     }
     if (is_test) {
         end_test(lane, result->problem, result->receipt);
     } else if (is_sent) {
-        yk_record_drop(control, channels[result->channel].table, lane->key);
+        yk_record_drop(control, tables[result->channel], lane->key);
     } else {
         retry_or_drop(control, lane, result);
     }

@@ -21,6 +21,7 @@ struct yk_alert_lane {
     bool has_overflowed;          /* since the last delivery */
     char problem[YK_REFUSAL_MAX]; /* its part of the note; "": none */
     bool is_partial;              /* that problem concerns only some recipients */
+    bool is_outdated;             /* the destination has changed since the post began */
 
     enum { YK_TEST_NONE, YK_TEST_PENDING, YK_TEST_PASSED, YK_TEST_FAILED } test;
     char test_text[YK_REFUSAL_MAX]; /* the receipt, or why it failed */
@@ -31,6 +32,7 @@ struct yk_alert_queue {
     struct yk_alert_lane lanes[YK_CHANNELS];
     uint64_t test_ticket; /* of the call that waits for a test; 0: none */
     yk_time test_until;
+    json_t *tester; /* `who` of that call */
 };
 
 /* Queues a message for each channel. It takes over `alert`, the member of that name. */
@@ -38,8 +40,13 @@ void yk_alert_queue_add(struct yk_control *control, struct yk_alert_queue *queue
                         const char *text, json_t *alert);
 /* The waiting messages of all channels. */
 size_t yk_alert_queue_size(const struct yk_control *control);
-/* Posts a test message ahead of each queue. The call is answered with the results. */
-void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue);
+/* Posts a test message ahead of the queue of one channel, or of each for YK_CHANNELS. The call is
+ * answered with the results, and logged. */
+void yk_alert_queue_test(struct yk_call *call, struct yk_alert_queue *queue, enum yk_channel only);
+/* Forgets the failures of a channel whose destination has changed. Waiting messages go to the new
+ * one. */
+void yk_alert_queue_redirect(struct yk_control *control, struct yk_alert_queue *queue,
+                             enum yk_channel channel);
 /* Posts what is due. To be called in each step. */
 void yk_alert_queue_advance(struct yk_control *control, struct yk_alert_queue *queue);
 /* Handles the end of a post; see YK_CONTROL_POSTED. */

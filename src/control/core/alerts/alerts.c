@@ -4,6 +4,7 @@
 
 #include "control/core/alerts/alert_queue.h"
 #include "control/core/alerts/alert_text.h"
+#include "control/core/alerts/destinations.h"
 #include "control/core/alerts/problem_log.h"
 #include "control/core/alerts/silences.h"
 #include "control/core/alerts/survey.h"
@@ -12,12 +13,11 @@
 #define BUSY_INTERVAL YK_SECOND /* between surveys, while something changes or a timer runs */
 #define IDLE_INTERVAL (30 * YK_SECOND)
 #define RECOVERY_MAX (30 * YK_SECOND) /* a problem must be gone this long, or `after` if shorter */
-#define NOT_CONFIGURED                                                                         \
-    "alerts are off; set alerts.webhook or alerts.mail in /etc/yoke/control.json and restart " \
-    "yoke-control"
+#define NOT_CONFIGURED                                                                    \
+    "alerts are off; add a webhook or mail in the web UI under Settings > Alerts, or in " \
+    "/etc/yoke/control.json"
 
 struct yk_alerts {
-    yk_time after;
     bool waits_for_screen;
     uint64_t revision; /* of the core at the last survey */
     bool is_timing;    /* something will be due without a further change */
@@ -131,9 +131,9 @@ static void restore_alerts(struct yk_control *control)
 struct yk_alerts *yk_alerts_new(const struct yk_control_options *options)
 {
     struct yk_alerts *alerts = yk_allocate(sizeof *alerts);
-    yk_time after = options->alert_after;
+    yk_time after =
+        options->alert_after != 0 ? options->alert_after : YK_ALERT_AFTER_DEFAULT_S * YK_SECOND;
 
-    alerts->after = after;
     alerts->waits_for_screen = options->alert_waits_for_screen;
     alerts->is_timing = true;
     alerts->entries = yk_problem_log_reports(after);
@@ -153,6 +153,7 @@ void yk_alerts_free(struct yk_alerts *alerts)
     yk_reports_free(&alerts->entries);
     yk_reports_free(&alerts->open);
     yk_tracker_free(&alerts->tracker);
+    json_decref(alerts->queue.tester);
     free(alerts);
 }
 
@@ -163,6 +164,28 @@ static void drop_all(struct yk_control *control, const char *table)
 
     while (json_object_size(records) > 0) {
         yk_record_drop(control, table, json_object_iter_key(json_object_iter(records)));
+    }
+}
+
+static bool is_on(const struct yk_control *control)
+{
+    return control->has_channel[YK_CHANNEL_WEBHOOK] || control->has_channel[YK_CHANNEL_MAIL];
+}
+
+static void follow_destinations(struct yk_control *control)
+{
+    struct yk_alerts *alerts = control->alerts;
+    bool was_on = is_on(control);
+
+    for (enum yk_channel channel = 0; channel < YK_CHANNELS; channel++) {
+        if (yk_destination_review(control, channel)) {
+            yk_alert_queue_redirect(control, &alerts->queue, channel);
+            alerts->is_timing = true;
+        }
+    }
+    if (was_on && !is_on(control)) {
+        yk_reports_abandon(&alerts->open);
+        drop_all(control, YK_ALERTS);
     }
 }
 
@@ -178,7 +201,7 @@ static void survey(struct yk_control *control)
     yk_tracker_end(tracker, control->now);
     alerts->is_timing = yk_reports_review(control, &alerts->entries, tracker);
     yk_problem_log_save_clock(control);
-    if (alerts->after != 0) {
+    if (is_on(control)) {
         yk_silences_apply(control, tracker);
         alerts->is_timing |= yk_reports_review(control, &alerts->open, tracker);
     }
@@ -189,12 +212,15 @@ void yk_alerts_advance(struct yk_control *control)
 {
     struct yk_alerts *alerts = control->alerts;
     bool must_restore = control->is_loaded && !alerts->is_restored;
+
+    follow_destinations(control);
+
     bool is_busy = alerts->is_timing || alerts->revision != control->revision;
 
     if (control->is_stopping || control->open_at == YK_TIME_NEVER) {
         return;
     }
-    if (must_restore && alerts->after == 0) {
+    if (must_restore && !is_on(control)) {
         drop_all(control, YK_ALERTS);
     }
     if (!yk_control_is_due(control, control->heard_at)) {
@@ -225,7 +251,6 @@ void yk_alerts_posted(struct yk_control *control, const struct yk_post_result *r
 void yk_get_alerts(struct yk_call *call)
 {
     struct yk_control *control = call->control;
-    bool is_on = control->alerts->after != 0;
     json_t *list = json_array();
     json_t *alert = NULL;
     const char *key = NULL;
@@ -233,19 +258,28 @@ void yk_get_alerts(struct yk_call *call)
     json_object_foreach (yk_records(control, YK_ALERTS), key, alert) {
         json_array_append_new(list, view_alert(alert));
     }
-    yk_call_answer(call, "alerts",
-                   json_pack("{s:b, s:o, s:o, s:I, s:s?}", "configured", is_on, "alerts", list,
-                             "silences", yk_silences_view(control), "queued",
-                             (json_int_t)yk_alert_queue_size(control), "problem",
-                             is_on ? yk_text_of(control->notes, YK_NOTE_ALERTS) : NOT_CONFIGURED));
+    yk_call_answer(
+        call, "alerts",
+        json_pack("{s:b, s:o, s:o, s:o, s:I, s:s?}", "configured", is_on(control), "destinations",
+                  yk_destinations_view(control), "alerts", list, "silences",
+                  yk_silences_view(control), "queued", (json_int_t)yk_alert_queue_size(control),
+                  "problem",
+                  is_on(control) ? yk_text_of(control->notes, YK_NOTE_ALERTS) : NOT_CONFIGURED));
 }
 
 void yk_post_alert_test(struct yk_call *call)
 {
-    if (call->control->alerts->after == 0) {
+    const char *name = yk_text_of(call->body, "channel");
+    enum yk_channel only = yk_channel_find(name);
+
+    if (name != NULL && (only == YK_CHANNELS || !call->control->has_channel[only])) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "channel: \"%s\" is not set up; use \"webhook\" or \"mail\" after adding it",
+                       name);
+    } else if (!is_on(call->control)) {
         yk_call_answer(call, "alert-test",
                        json_pack("{s:b, s:s}", "delivered", false, "text", NOT_CONFIGURED));
     } else {
-        yk_alert_queue_test(call, &call->control->alerts->queue);
+        yk_alert_queue_test(call, &call->control->alerts->queue, only);
     }
 }

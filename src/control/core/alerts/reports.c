@@ -28,6 +28,16 @@ void yk_reports_free(struct yk_reports *reports)
     }
 }
 
+void yk_reports_abandon(struct yk_reports *reports)
+{
+    for (struct yk_problem_report *report = reports->list; report != NULL; report = report->next) {
+        for (size_t i = 0; i < report->count; i++) {
+            report->members[i]->is_reported[reports->outlet] = false;
+        }
+    }
+    yk_reports_free(reports);
+}
+
 json_t *yk_reports_keys(const struct yk_reports *reports)
 {
     json_t *keys = json_object();

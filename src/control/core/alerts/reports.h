@@ -30,6 +30,8 @@ struct yk_reports {
 };
 
 void yk_reports_free(struct yk_reports *reports);
+/* Ends all reports without a call of `closed`. Their problems can be reported again. */
+void yk_reports_abandon(struct yk_reports *reports);
 /* Returns a new object that has the YK_KEY_OF of each open report. */
 json_t *yk_reports_keys(const struct yk_reports *reports);
 /* Adds a saved report, given the keys of its members. NULL: all of them are in other reports. */

@@ -26,6 +26,7 @@ const struct yk_record_type yk_record_types[] = {
     {"problems", .is_saved = true},
     {"problem_clock", .is_saved = true},
     {"silences", .is_saved = true, .expires = true},
+    {"alert_destinations", .is_saved = true},
     {"alert_queue", .is_saved = true},
     {"mail_queue", .is_saved = true},
     {"hosts", .is_saved = true, .is_part_of_device = true},

@@ -83,6 +83,7 @@ struct yk_control {
     const struct yk_zone *zone; /* the scheduler's */
     bool is_caught_up;          /* no run of a schedule is overdue */
     struct yk_alerts *alerts;
+    struct yk_destinations *destinations;
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;
 

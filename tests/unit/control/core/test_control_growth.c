@@ -137,7 +137,7 @@ static unsigned measure(unsigned count, uint64_t work[PHASES])
         .tracked = 2 * MANY,
         .seed = UINT64_C(0x9e3779b97f4a7c15), /* 0 makes all IDs collide */
         .wall = {EPOCH_NS, 0},
-        .alert_after = 60 * YK_SECOND};
+        .has_channel = {[YK_CHANNEL_WEBHOOK] = true}};
 
     site =
         (struct site){.control = yk_control_new(&options), .count = count, .codes = json_object()};

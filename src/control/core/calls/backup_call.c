@@ -1,0 +1,19 @@
+#include "control/core/calls/backup_call.h"
+
+#include "control/core/access/passwords.h"
+
+static void permit(struct yk_call *call, json_t *result)
+{
+    (void)result;
+    yk_call_answer(call, "backup", NULL);
+}
+
+/* The entry is saved first, and with it all that was waiting, so the backup is up to date. */
+void yk_post_backup(struct yk_call *call)
+{
+    if (yk_password_confirm(call)) {
+        call->row = yk_row_new(call->control, call->who, "backup");
+        json_object_set_new(call->row, "summary", json_string("requested a backup download"));
+        call->then = permit;
+    }
+}
