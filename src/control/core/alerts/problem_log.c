@@ -83,6 +83,37 @@ static const char *detail_of(const struct yk_problem_report *report)
     return first->fault == YK_FAULT_OFFLINE ? "offline" : yk_fault_info(first->fault)->detail;
 }
 
+/* Marks a screen that is not dark, because it shows its fallback. Returns `screen`. */
+static json_t *mark_fallback(const struct yk_control *control, json_t *screen)
+{
+    const struct yk_device *device = yk_device_find(control, yk_text_of(screen, "id"));
+
+    if (device != NULL && yk_device_is_live(control, device) && device->traits.showing.size > 0) {
+        json_object_set(screen, "fallback", json_true());
+    }
+    return screen;
+}
+
+/* Adds what an alert does not say: each fault's label, and whether a picture remained. */
+static void add_impact(const struct yk_control *control, const struct yk_problem_report *report,
+                       json_t *problem)
+{
+    json_t *nodes = json_object_get(problem, "nodes"), *item = NULL;
+    bool is_degraded = true;
+    size_t i = 0;
+
+    json_array_foreach (nodes, i, item) {
+        const struct yk_fault_info *info = yk_fault_info(report->members[i]->found.fault);
+
+        json_object_set_new(item, "label", json_string(info->label));
+        is_degraded &= info->impact == YK_IMPACT_DEGRADED || info->impact == YK_IMPACT_NONE;
+    }
+    json_array_foreach (json_object_get(problem, "screens"), i, item) {
+        mark_fallback(control, item);
+    }
+    json_object_set(problem, "degraded", json_boolean(is_degraded));
+}
+
 static void open_entry(struct yk_control *control, struct yk_problem_report *report)
 {
     json_t *problem = yk_alert_describe(control, report);
@@ -91,6 +122,7 @@ static void open_entry(struct yk_control *control, struct yk_problem_report *rep
     json_t *row = yk_row_new(control, members, "problem");
 
     json_object_del(problem, "summary");
+    add_impact(control, report, problem);
     json_object_update_new(problem,
                            json_pack("{s:s, s:n, s:n, s:n, s:[]}", "detail", detail_of(report),
                                      "ended", "duration", "down", "remaining"));
@@ -119,7 +151,9 @@ static bool add_screens(const struct yk_control *control, const struct yk_proble
                             item) {
             if (json_object_get(listed, json_string_value(item)) == NULL) {
                 json_object_set(listed, json_string_value(item), json_true());
-                json_array_append_new(screens, yk_alert_node(control, json_string_value(item)));
+                json_array_append_new(
+                    screens,
+                    mark_fallback(control, yk_alert_node(control, json_string_value(item))));
             }
         }
     }

@@ -85,6 +85,36 @@ START_TEST(an_outage_is_one_entry_with_every_screen_that_it_affected)
 }
 END_TEST
 
+START_TEST(an_entry_says_whether_a_picture_remained)
+{
+    const json_t *problem;
+
+    open_without_webhook();
+    bar_power("tv-2", false);
+    bar_node("tv-2")->traits.showing = yk_id_from("news");
+    bar_power("tv-2", true);
+    bar_stop("sat");
+    pass(30 * YK_SECOND);
+    ENTRIES("root", "offline sat / tv-1 tv-2 tv-10 open");
+    problem = json_object_get(newest_entry, "problem");
+    ck_assert_str_eq(trace_members(json_object_get(problem, "nodes"), "label"), "Offline");
+    ck_assert_str_eq(trace_members(json_object_get(problem, "screens"), "fallback"), "- true -");
+    ck_assert(json_is_false(json_object_get(problem, "degraded")));
+}
+END_TEST
+
+START_TEST(only_operators_and_admins_get_the_address_of_a_host)
+{
+    open_without_webhook();
+    CALL("root PUT /accounts/anna {'role':'operator'}", "ok");
+    ck_assert_ptr_nonnull(
+        yk_text_of(json_array_get(trace_get("anna GET /state", "screens"), 0), "host"));
+    CALL("root PUT /accounts/anna {'role':'staff'}", "ok");
+    ck_assert_ptr_null(
+        json_object_get(json_array_get(trace_get("anna GET /state", "screens"), 0), "host"));
+}
+END_TEST
+
 START_TEST(an_entry_continues_across_a_kill_and_ends_if_the_problem_did_meanwhile)
 {
     open_without_webhook();
@@ -476,6 +506,8 @@ int main(void)
 {
     const TTest *const tests[] = {
         an_outage_is_one_entry_with_every_screen_that_it_affected,
+        an_entry_says_whether_a_picture_remained,
+        only_operators_and_admins_get_the_address_of_a_host,
         an_entry_continues_across_a_kill_and_ends_if_the_problem_did_meanwhile,
         a_clock_step_does_not_change_a_duration,
         the_part_of_a_host_that_stays_offline_gets_an_entry_of_its_own,
