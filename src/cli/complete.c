@@ -130,18 +130,28 @@ static void print_own_nodes(void)
     globfree(&found);
 }
 
+static void print_words(const json_t *list, const char *member)
+{
+    const json_t *item;
+    struct yk_id id;
+    size_t i;
+
+    json_array_foreach (list, i, item) {
+        if (yk_id_parse(&id, yk_slice_of(yk_client_text(item, member, "")))) {
+            puts(id.text);
+        }
+    }
+}
+
 /* Prints what control has in one of its lists, as far as it needs no quotes. */
 static void print_controlled(const char *path, const char *list)
 {
     struct yk_refusal why;
-    json_t *answer = yk_client_ask("GET", path, NULL, &why), *item;
-    struct yk_id id;
-    size_t i;
+    json_t *answer = yk_client_ask("GET", path, NULL, &why);
 
-    json_array_foreach (json_object_get(answer, list), i, item) {
-        if (yk_id_parse(&id, yk_slice_of(yk_client_text(item, "id", "")))) {
-            puts(id.text);
-        }
+    print_words(json_object_get(answer, list), "id");
+    if (strcmp(list, "screens") == 0) {
+        print_words(json_object_get(answer, "walls"), "name");
     }
     json_decref(answer);
 }

@@ -336,6 +336,8 @@ static const struct yk_option rows[] = {
     {YK_TAKES_SWITCH, "--off", NULL, "disconnect the screens from their sources", FLAG(off)},
     {YK_TAKES_SWITCH, "--previous", NULL, "switch each screen back to its previous source",
      FLAG(previous)},
+    {YK_TAKES_SWITCH, "--split", NULL, "split a video wall: each screen shows the whole picture",
+     FLAG(split)},
     {YK_TAKES_SWITCH | YK_TAKES_SALVO, "--dry", NULL, "show what would happen without switching",
      FLAG(dry_run)},
     {YK_TAKES_SALVO, "--list", NULL, "list the presets and their contents", FLAG(list)},

@@ -113,7 +113,7 @@ struct yk_options {
 
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *search, *since, *rooms;
-    bool off, previous, list, records, with_settings, remove, end, follow;
+    bool off, previous, split, list, records, with_settings, remove, end, follow;
     bool link, make_certificate, password, token;
     const char *preset, *on, *at, *night_until, *except;
     bool next, skip, restores_run;

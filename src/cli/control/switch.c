@@ -51,8 +51,22 @@ static int switch_wall(const struct yk_options *options)
     return run_switching(options, "/switch", body);
 }
 
+/* Without `partial`, so that a locked screen does not leave half a wall. */
+static int split_wall(const struct yk_options *options)
+{
+    if (options->off || options->previous || options->wall_rows != 0) {
+        return yk_client_usage("WALL --split, WALL --split --to SOURCE");
+    }
+    return run_switching(options, "/switch",
+                         json_pack("{s:o, s:s*, s:b, s:b}", "screens", yk_client_words(options, 0),
+                                   "source", options->to, "split", true, "dry", options->dry_run));
+}
+
 static int run_switch(const struct yk_options *options)
 {
+    if (options->split) {
+        return split_wall(options);
+    }
     if (options->wall_rows != 0) {
         return switch_wall(options);
     }
@@ -176,9 +190,12 @@ const struct yk_verb yk_verb_switch = {
     .about = "Switches screens through the local control server, using the account with your\n"
              "user name. Locks apply, and the switch is logged and can be undone.\n"
              "\n"
-             "SCREEN is an ID, a display name, a quoted pattern such as 'bar-*', or room:NAME.\n"
-             "One result is printed per screen. Locked or offline screens do not block the\n"
-             "others.\n"
+             "SCREEN is an ID, a display name, a quoted pattern such as 'bar-*', room:NAME, or\n"
+             "the name of a video wall. One result is printed per screen. Locked or offline\n"
+             "screens do not block the others.\n"
+             "\n"
+             "A named wall shows its new source as one picture, until --split gives each of\n"
+             "its screens the whole picture. A locked screen blocks its wall.\n"
              "\n"
              "With --wall, the screens show one picture together, and the last word is the\n"
              "source unless --to is given. List the screens row by row from the top left. If\n"

@@ -16,8 +16,10 @@
 #include "control/core/calls/schedule_calls.h"
 #include "control/core/calls/site_settings.h"
 #include "control/core/calls/views.h"
+#include "control/core/calls/wall_calls.h"
 #include "control/core/model/record_types.h"
 #include "control/core/switching/switching.h"
+#include "control/core/switching/wall_states.h"
 
 #define HOW "partial:b dry:b timeout_ms:i"
 #define RUN "due_local:s screens:l"
@@ -46,7 +48,7 @@ static const struct yk_api_row rows[] = {
     {"GET", "/log", YK_RANK_VIEWER, STORE, yk_get_log, NULL,
      "screen:s account:s since:s before:s limit:s q:s failed:s problems:s source:s"},
     {"POST", "/switch", YK_RANK_STAFF, MEMORY, yk_post_switch, NULL,
-     "lines:a screens:l source:sn wall:s previous:b set:o " HOW},
+     "lines:a screens:l source:sn wall:s split:b previous:b set:o " HOW},
     {"POST", "/undo", YK_RANK_STAFF, MEMORY, yk_post_undo, NULL,
      "request:i partial:b timeout_ms:i"},
     {"POST", "/identify", YK_RANK_OPERATOR, MEMORY, yk_post_identify, NULL, "screens:l"},
@@ -81,6 +83,10 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/rooms/#", YK_RANK_ADMIN, STORE, yk_put_room, "rooms",
      "screens:l sources:l place:in name:s create:b"},
     {"DELETE", "/rooms/#", YK_RANK_ADMIN, STORE, yk_delete_room, "rooms", ""},
+    {"GET", "/walls/#", YK_RANK_VIEWER, MEMORY, yk_get_record, YK_WALLS, ""},
+    {"PUT", "/walls/#", YK_RANK_OPERATOR, STORE, yk_put_wall, YK_WALLS,
+     "layout:s screens:l name:s create:b"},
+    {"DELETE", "/walls/#", YK_RANK_OPERATOR, STORE, yk_delete_wall, YK_WALLS, ""},
     {"PUT", "/screens/#", YK_RANK_OPERATOR, STORE, yk_put_screen, "devices",
      SETTINGS " follows:sn"},
     {"PUT", "/sources/#", YK_RANK_STAFF, STORE, yk_put_source, "devices",
@@ -237,6 +243,7 @@ void yk_api_handle(struct yk_call *call)
 {
     if (yk_api_admit(call) && yk_call_check(call, call->body, call->api->form) &&
         find_record(call)) {
+        yk_walls_review(call->control);
         call->api->handle(call);
     }
 }

@@ -15,6 +15,7 @@
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/answers.h"
 #include "control/core/switching/route.h"
+#include "control/core/switching/wall_states.h"
 #include "core/wire/times.h"
 
 /* The numbers of an origin cannot go back with the clock, and those from the future are dropped
@@ -257,6 +258,9 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_saving_advance(control);
     yk_scheduler_collect(control);
     yk_alerts_post(control);
+    if (input->kind != YK_CONTROL_DATAGRAM) { /* not for each of 400 acknowledgments */
+        yk_walls_review(control);
+    }
     if (input->kind == YK_CONTROL_TICK) { /* never in the way of a call or an acknowledgment */
         yk_events_sweep(control);
     }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/access/names.h"
+#include "control/core/model/wall_record.h"
 
 static struct yk_rights rights_of(const struct yk_matrix *matrix)
 {
@@ -165,8 +166,12 @@ const char *yk_matrix_id(const struct yk_matrix *matrix, enum yk_role role, unsi
 unsigned yk_matrix_number(const struct yk_matrix *matrix, const char *word, json_t **problem)
 {
     struct yk_rights rights = rights_of(matrix);
-    const struct yk_device *screen = yk_name_device(&rights, word, YK_ROLE_CONSUMER, problem);
+    json_t *members = yk_wall_screens(matrix->control, yk_name_wall(&rights, word));
+    const char *first = json_string_value(json_array_get(members, 0)); /* stands for its wall */
+    const struct yk_device *screen =
+        yk_name_device(&rights, first != NULL ? first : word, YK_ROLE_CONSUMER, problem);
 
+    json_decref(members);
     return number_of(&rights, screen, YK_ROLE_CONSUMER);
 }
 

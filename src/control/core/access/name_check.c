@@ -5,6 +5,7 @@
 #include "control/core/access/visibility.h"
 #include "control/core/model/edit_summary.h"
 #include "control/core/model/name_index.h"
+#include "control/core/model/wall_record.h"
 
 #define RECORDS_MAX 256 /* rooms, salvos or accounts */
 
@@ -83,6 +84,16 @@ static bool check_holders(struct yk_call *call, const struct yk_device *device, 
     return true;
 }
 
+static bool check_walls(struct yk_call *call, const struct yk_device *device, const char *name)
+{
+    const json_t *wall = json_array_get(yk_index_records(call->control, YK_WALLS, name), 0);
+
+    return device->role != YK_ROLE_CONSUMER || wall == NULL ||
+           yk_call_refuse(call, YK_ERROR_TWICE,
+                          "the name %s is already in use by the video wall %s; choose another",
+                          name, json_string_value(wall));
+}
+
 json_t *yk_check_device_name(struct yk_call *call, const struct yk_device *device, const char *text)
 {
     char name[YK_NAME_BYTES_MAX + 1];
@@ -98,7 +109,8 @@ json_t *yk_check_device_name(struct yk_call *call, const struct yk_device *devic
         return NULL;
     }
     return yk_text_is(name, yk_device_name(device)) ||
-                   (check_holders(call, device, name, yk_index_device_ids(call->control, name)) &&
+                   (check_walls(call, device, name) &&
+                    check_holders(call, device, name, yk_index_device_ids(call->control, name)) &&
                     check_holders(call, device, name, yk_index_device_names(call->control, name)))
                ? json_string(name)
                : NULL;

@@ -8,6 +8,7 @@
 #include "control/core/model/edit_summary.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/name_index.h"
+#include "control/core/model/wall_record.h"
 
 #define PATTERNS_MAX 64 /* in one call or salvo */
 #define PATTERN_BYTES_MAX 64
@@ -127,12 +128,45 @@ static json_t *find_devices(const struct yk_rights *rights, const char *word, en
     return found;
 }
 
+/* A screen comes first, so that no wall changes what a word selects. */
+const json_t *yk_name_wall(const struct yk_rights *rights, const char *word)
+{
+    bool has_prefix = strncmp(word, YK_WALL_PREFIX, strlen(YK_WALL_PREFIX)) == 0;
+    const char *table = YK_UNNAMED_WALLS, *key = word;
+    json_t *screens;
+    bool is_screen;
+
+    if (yk_view_type(rights, table, key) == NULL) {
+        table = YK_WALLS;
+        key = yk_name_key(rights->control, table, word + (has_prefix ? strlen(YK_WALL_PREFIX) : 0));
+    }
+    if (yk_view_type(rights, table, key) == NULL || yk_room_in(word) != NULL ||
+        yk_is_pattern(word)) {
+        return NULL;
+    }
+    screens = find_devices(rights, word, YK_ROLE_CONSUMER);
+    is_screen = json_array_size(screens) > 0;
+    json_decref(screens);
+    return is_screen ? NULL : yk_record(rights->control, table, key);
+}
+
 static json_t *describe_unknown(const struct yk_rights *rights, const char *word, enum yk_role role)
 {
-    const char **known = yk_allocate((2 * rights->control->devices.count + 1) * sizeof *known);
-    const char *near;
+    json_t *walls = role == YK_ROLE_CONSUMER ? yk_records(rights->control, YK_WALLS) : NULL, *wall;
+    const char **known, *near;
     size_t count = 0;
 
+    if (walls != NULL && yk_name_wall(rights, word) != NULL) {
+        return json_pack("{s:o, s:[]}", "text",
+                         json_sprintf("%s is a video wall; name one of its screens", word), "near");
+    }
+    known = yk_allocate((2 * rights->control->devices.count + json_object_size(walls) + 1) *
+                        sizeof *known);
+    json_object_foreach (walls, near, wall) {
+        if (yk_sees_wall(rights, wall)) {
+            known[count++] = near;
+        }
+    }
     for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
         if (is_candidate(rights, *at, role)) {
             known[count++] = yk_device_id(*at);
@@ -251,9 +285,10 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
                         json_t **problem)
 {
     const char *room = yk_room_in(word);
+    const json_t *wall = yk_name_wall(rights, word);
     json_t *ids;
 
-    if (yk_names_one(rights, word)) {
+    if (wall == NULL && yk_names_one(rights, word)) {
         const struct yk_device *screen = yk_name_device(rights, word, YK_ROLE_CONSUMER, problem);
 
         return screen != NULL ? json_pack("[s]", yk_device_id(screen)) : NULL;
@@ -261,7 +296,8 @@ json_t *yk_name_screens(const struct yk_rights *rights, const char *word, enum y
     if (room != NULL && (room = yk_name_record(rights, "rooms", room, problem)) == NULL) {
         return NULL;
     }
-    ids = match_screens(rights, word, room, kind);
+    ids = wall != NULL ? yk_wall_screens(rights->control, wall)
+                       : match_screens(rights, word, room, kind);
     if (json_array_size(ids) > 0) {
         return ids;
     }

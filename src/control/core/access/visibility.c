@@ -1,6 +1,7 @@
 #include "control/core/access/visibility.h"
 
 #include "control/core/model/record_types.h"
+#include "control/core/model/wall_record.h"
 #include "diagnosis/label.h"
 
 static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibility,
@@ -17,6 +18,8 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
         return yk_sees_salvo(rights, record);
     case YK_VISIBLE_WITH_PRESET:
         return yk_sees_schedule(rights, record);
+    case YK_VISIBLE_WITH_SCREENS:
+        return yk_sees_wall(rights, record);
     case YK_VISIBLE_TO_OWNER:
         return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
                yk_text_is(key, rights->account);

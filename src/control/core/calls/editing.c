@@ -7,6 +7,7 @@
 #include "control/core/switching/preset_notes.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/switching.h"
+#include "control/core/switching/wall_presets.h"
 #include "control/core/switching/walls.h"
 
 /* ---- salvos */
@@ -38,10 +39,10 @@ static bool set_lines(struct yk_call *call, json_t *salvo, const json_t *given)
     json_t *line;
     size_t i;
 
-    if (!yk_check_lines(call, given)) {
+    if (!yk_check_lines(call, given) ||
+        json_object_set_new(salvo, "lines", yk_expand_walls(call, given)) != 0) {
         return false;
     }
-    json_object_set_new(salvo, "lines", json_deep_copy(given));
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
         const char *word = yk_text_of(line, "source");
         const json_t *set = json_object_get(line, "set");

@@ -9,6 +9,7 @@
 #include "control/core/calls/log_search.h"
 #include "control/core/calls/site_settings.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/switch.h"
 
@@ -29,6 +30,16 @@ static json_t *list_of(const struct yk_rights *rights, const char *table, const 
     return list;
 }
 
+static json_t *list_walls(const struct yk_rights *rights)
+{
+    json_t *walls = list_of(rights, YK_WALLS, "wall");
+    json_t *unnamed = list_of(rights, YK_UNNAMED_WALLS, "wall");
+
+    json_array_extend(walls, unnamed);
+    json_decref(unnamed);
+    return walls;
+}
+
 static json_t *make_state(struct yk_call *call)
 {
     const struct yk_rights *rights = &call->rights;
@@ -39,13 +50,13 @@ static json_t *make_state(struct yk_call *call)
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
     yk_clock_annotate(call->control, site);
     return json_pack(
-        "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site, "rooms",
-        list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
+        "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site,
+        "rooms", list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
         "sources", list_of(rights, "devices", "source"), "salvos",
         list_of(rights, "salvos", "salvo"), "schedules", list_of(rights, "schedules", "schedule"),
         "upcoming", yk_view(rights, YK_UPCOMING, YK_UPCOMING_RECORD), "locks",
         list_of(rights, "locks", "lock"), "surfaces", list_of(rights, "surfaces", "surface"),
-        "notes", yk_view_notes(rights));
+        "notes", yk_view_notes(rights), "walls", list_walls(rights));
 }
 
 static bool check_all_rooms(struct yk_call *call)
@@ -246,6 +257,7 @@ static bool choose_screens(struct yk_call *call)
         return false;
     }
     if (word != NULL && yk_names_one(&call->rights, word) &&
+        yk_name_wall(&call->rights, word) == NULL &&
         yk_call_device(call, word, YK_ROLE_CONSUMER) == NULL) {
         return false;
     }

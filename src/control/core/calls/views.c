@@ -11,6 +11,7 @@
 #include "control/core/model/record_types.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/tiles.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
@@ -315,6 +316,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         return with_key(type, key, yk_schedule_view(rights, key));
     case YK_VIEW_AS_UPCOMING:
         return with_key(type, key, yk_upcoming_view(rights));
+    case YK_VIEW_AS_WALL:
+        return with_key(type, key, json_incref(yk_record(rights->control, YK_WALL_STATES, key)));
     case YK_VIEW_AS_STORED:
         break;
     }

@@ -7,11 +7,12 @@
 enum yk_visibility {
     YK_VISIBLE_NEVER,
     YK_VISIBLE_ALWAYS,
-    YK_VISIBLE_WITH_DEVICE, /* those that see the device whose id is the key */
-    YK_VISIBLE_WITH_ROOM,   /* those that have the room whose name is the key */
-    YK_VISIBLE_WITH_LINES,  /* see yk_sees_salvo */
-    YK_VISIBLE_WITH_PRESET, /* see yk_sees_schedule */
-    YK_VISIBLE_TO_OWNER     /* the account whose name is the key, and admins of all rooms */
+    YK_VISIBLE_WITH_DEVICE,  /* those that see the device whose id is the key */
+    YK_VISIBLE_WITH_ROOM,    /* those that have the room whose name is the key */
+    YK_VISIBLE_WITH_LINES,   /* see yk_sees_salvo */
+    YK_VISIBLE_WITH_PRESET,  /* see yk_sees_schedule */
+    YK_VISIBLE_WITH_SCREENS, /* see yk_sees_wall */
+    YK_VISIBLE_TO_OWNER      /* the account whose name is the key, and admins of all rooms */
 };
 
 /* What the API shows of a record. */
@@ -22,6 +23,7 @@ enum yk_record_view {
     YK_VIEW_AS_SITE,
     YK_VIEW_AS_SCHEDULE,
     YK_VIEW_AS_UPCOMING,
+    YK_VIEW_AS_WALL,
     YK_VIEW_AS_ACCOUNT /* without its secrets */
 };
 

@@ -1,6 +1,7 @@
 /* The unsaved table "spares" is a cache: {all: {revision, at, ids, fitting: {CLASS: ids}}}. */
 #include "control/core/model/spares.h"
 
+#include "control/core/model/wall_record.h"
 #include "core/wire/adopted.h"
 #include "diagnosis/decoding.h"
 
@@ -11,11 +12,11 @@ bool yk_is_replaceable(const struct yk_control *control, const struct yk_device 
     return device->is_unplugged || !yk_device_is_live(control, device);
 }
 
-/* Returns a new object whose keys are the devices that a preset names, and the sources that
- * screens show, are switching to or fall back to. */
+/* Returns a new object whose keys are the devices that a preset or a wall names, and the sources
+ * that screens show, are switching to or fall back to. */
 static json_t *find_used(const struct yk_control *control)
 {
-    json_t *used = json_object(), *preset, *line;
+    json_t *used = json_object(), *preset, *line, *wall, *id;
     const char *name;
     size_t i;
 
@@ -25,6 +26,11 @@ static json_t *find_used(const struct yk_control *control)
             json_object_set(used, yk_text_of(line, "source"), json_true());
             json_object_set(used, yk_text_of(json_object_get(line, "set"), "fallback"),
                             json_true());
+        }
+    }
+    json_object_foreach (yk_records(control, YK_WALLS), name, wall) {
+        json_array_foreach (json_object_get(wall, "screens"), i, id) {
+            json_object_set(used, json_string_value(id), json_true());
         }
     }
     for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;

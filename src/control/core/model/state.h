@@ -16,7 +16,7 @@
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
  *             settings
- * See schedule.h, hosts.h and the headers in alerts/ for their tables.
+ * See schedule.h, hosts.h, wall_record.h and the headers in alerts/ for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
@@ -68,6 +68,7 @@ struct yk_control {
     bool is_ordered;
     json_t *linked;           /* {ID: [ID]}: see yk_devices_linked */
     uint64_t revision;        /* see yk_control_revision */
+    uint64_t walls_revision;  /* at the last yk_walls_review */
     bool has_stale_faults;    /* see yk_devices_review */
     yk_time faults_review_at; /* the earliest next one */
     yk_time number_at;        /* when new devices get their numbers */

@@ -1,6 +1,7 @@
 #include "control/core/switching/replacing.h"
 
 #include "control/core/model/spares.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/switching/name_sync.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/switching.h"
@@ -69,6 +70,25 @@ static void hand_over_presets(struct yk_call *call, const struct yk_device *gone
     }
 }
 
+/* A successor that is in a wall itself leaves a gap there. */
+static void hand_over_walls(struct yk_call *call, const char *gone, const char *successor)
+{
+    const char *name;
+    json_t *wall, *id;
+    size_t i;
+
+    json_object_foreach (yk_records(call->control, YK_WALLS), name, wall) {
+        json_array_foreach (json_object_get(wall, "screens"), i, id) {
+            bool is_gone = yk_text_is(json_string_value(id), gone);
+
+            if (is_gone || yk_text_is(json_string_value(id), successor)) {
+                json_array_set_new(json_object_get(yk_call_edit(call, YK_WALLS, name), "screens"),
+                                   i, is_gone ? json_string(successor) : json_null());
+            }
+        }
+    }
+}
+
 static void hand_over_links(struct yk_call *call, const struct yk_device *gone,
                             const char *successor)
 {
@@ -103,6 +123,7 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
         yk_call_put(call, "locks", yk_device_id(successor), json_deep_copy(lock));
     }
     hand_over_presets(call, gone, yk_device_id(successor));
+    hand_over_walls(call, id, yk_device_id(successor));
 }
 
 /* ---- routes and settings */

@@ -3,12 +3,12 @@
 #include <stdlib.h>
 
 #include "control/core/model/networks.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/switching/switch_results.h"
 #include "core/wire/times.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
 #include "diagnosis/setting_fault.h"
-#include "diagnosis/wall.h"
 
 #define SWITCHES_MAX 256           /* beyond these, the oldest one's row is no longer updated */
 #define REPORT_DELAY (100 * YK_MS) /* so that sixty screens make one change of a row */
@@ -272,6 +272,7 @@ static struct yk_objection pairing_objection(const struct yk_switch_line *line,
                                              const struct yk_device *screen)
 {
     struct yk_objection objection;
+    const char *misfit;
 
     if (yk_is_foreign_route(rights->control, screen, &line->wanted, &screen->position.source)) {
         return refusal(
@@ -280,16 +281,9 @@ static struct yk_objection pairing_objection(const struct yk_switch_line *line,
                 "not changed, because its earlier channel was not set by yoke; choose a source"));
     }
     objection = yk_source_objection(rights, screen, &line->wanted.source);
-    if (objection.text == NULL && yk_tile_is_set(line->wanted.tile) && screen->has_traits &&
-        !yk_setting_in(screen->traits.can, YK_SETTING_TILE)) {
-        const struct yk_peer *peer =
-            yk_peers_find(&rights->control->observer.site.peers, &line->screen);
-
-        return refusal(
-            yk_error_name(YK_ERROR_WALL),
-            json_string(peer != NULL
-                            ? yk_wall_remedy(peer)
-                            : "is offline, and did not support video walls when it was last seen"));
+    misfit = yk_tile_is_set(line->wanted.tile) ? yk_wall_misfit(rights->control, screen) : NULL;
+    if (objection.text == NULL && misfit != NULL) {
+        return refusal(yk_error_name(YK_ERROR_WALL), json_string(misfit));
     }
     return objection;
 }

@@ -49,7 +49,8 @@ struct yk_switch_line {
     bool is_release;        /* it unpairs a port because another line takes its USB source */
     bool goes_back;         /* to the previous source */
     bool is_before_unknown; /* see yk_is_foreign_route */
-    unsigned wall; /* equal for the lines of one video wall; 0: none. See yk_admit_walls. */
+    unsigned wall;       /* equal for the lines of one video wall; 0: none. See yk_admit_walls. */
+    unsigned named_wall; /* equal for the lines of one word that names a wall; 0: none */
     struct yk_line_settings *set; /* NULL: the line is for a pairing */
 
     enum yk_result result;

@@ -2,6 +2,7 @@
 #include "control/core/switching/switching.h"
 
 #include "control/core/access/names.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/moves.h"
 #include "control/core/switching/route.h"
@@ -22,6 +23,8 @@ struct making {
     bool is_lenient;    /* what is unknown gets a line, and stops nothing */
     bool is_named;      /* the words that are read now name one screen each */
     const json_t *only; /* as in struct yk_run */
+    const json_t *wall; /* that the current word names; NULL: none */
+    unsigned words;     /* read so far */
     size_t matches;
 };
 
@@ -152,14 +155,24 @@ static bool is_included(const struct making *making, const struct yk_device *scr
     return making->only == NULL || yk_flag_of(making->only, yk_device_id(screen));
 }
 
+/* With "tile": null, the screens of a named wall show the whole picture. */
+static struct yk_tile tile_for(const struct making *making, const struct yk_device *screen,
+                               const json_t *given)
+{
+    const json_t *tile = json_object_get(given, "tile");
+
+    return tile == NULL && yk_text_of(given, "source") != NULL
+               ? yk_wall_tile_of(making->wall, yk_device_id(screen))
+               : yk_tile_from(tile);
+}
+
 static bool add_screen(struct making *making, const struct yk_device *screen,
                        const struct yk_device *source, const json_t *given)
 {
     bool goes_back = yk_flag_of(given, "previous");
     const struct yk_position *goal = yk_route_goal(making->call->control, screen);
     struct yk_id wanted = goes_back ? goal->before : yk_id_from(yk_device_id(source));
-    struct yk_tile tile =
-        goes_back ? goal->before_tile : yk_tile_from(json_object_get(given, "tile"));
+    struct yk_tile tile = goes_back ? goal->before_tile : tile_for(making, screen, given);
     struct yk_switch_line *line = yk_switch_find(making->request, screen);
 
     if (!count_match(making)) {
@@ -180,6 +193,7 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     }
     line = yk_switch_add(making->request, screen, wanted);
     line->is_named = making->is_named;
+    line->named_wall = making->wall != NULL ? making->words : 0;
     line->goes_back = goes_back;
     line->wanted.tile = tile;
     line->wanted.is_unset = goes_back && goal->is_before_unset;
@@ -199,6 +213,8 @@ static bool add_line(struct making *making, const json_t *given)
                             : NULL;
     bool good = true;
 
+    making->wall = yk_name_wall(rights, word);
+    making->words++;
     if (problem == NULL) {
         ids = yk_name_screens(rights, word, source != NULL ? source->kind : YK_KIND_HDMI, &problem);
     }
@@ -414,12 +430,15 @@ struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const jso
 /* Returns new lines for a body with `screens`, or refuses the call and returns NULL. */
 static json_t *lines_of_screens(struct yk_call *call)
 {
-    json_t *lines =
-        json_object_get(call->body, "wall") != NULL ? yk_wall_lines(call) : json_array();
-    json_t *item;
+    json_t *lines, *item;
     size_t i;
 
-    if (json_object_get(call->body, "wall") == NULL) {
+    if (yk_flag_of(call->body, "split")) {
+        lines = yk_split_lines(call);
+    } else if (json_object_get(call->body, "wall") != NULL) {
+        lines = yk_wall_lines(call);
+    } else {
+        lines = json_array();
         json_array_foreach (json_object_get(call->body, "screens"), i, item) {
             json_array_append_new(lines, json_pack("{s:O, s:O*}", "screen", item, "source",
                                                    json_object_get(call->body, "source")));

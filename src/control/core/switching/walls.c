@@ -4,9 +4,8 @@
 
 #include "base/members.h"
 #include "control/core/access/names.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/switching/route.h"
-
-#define CELLS_MAX (YK_WALL_SIDE_MAX * YK_WALL_SIDE_MAX)
 
 /* ---- the form of a call */
 
@@ -24,22 +23,26 @@ bool yk_check_tile(struct yk_call *call, size_t index, const json_t *line)
                               "counted from 1, for a wall from 1x2 to %dx%d",
                               index + 1, screen, YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
     }
-    return (yk_text_of(line, "source") != NULL && yk_names_one(&call->rights, screen)) ||
+    return (yk_text_of(line, "source") != NULL && yk_names_one(&call->rights, screen) &&
+            yk_name_wall(&call->rights, screen) == NULL) ||
            yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "line %zu (%s): a tile requires a source and one screen, not a pattern "
-                          "or a room",
+                          "line %zu (%s): a tile requires a source and one screen, not a pattern, "
+                          "a room or a wall",
                           index + 1, screen);
 }
 
-static bool check_layout(struct yk_call *call, unsigned *rows, unsigned *columns)
+bool yk_check_layout(struct yk_call *call, const char *member, unsigned *rows, unsigned *columns)
 {
-    const json_t *wall = json_object_get(call->body, "wall");
+    const json_t *layout = json_object_get(call->body, member);
 
-    if (!yk_wall_parse(yk_slice_of(json_string_value(wall)), rows, columns)) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "wall: invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d",
-                              YK_SHOWN(wall), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
-    }
+    return yk_wall_parse(yk_slice_of(json_string_value(layout)), rows, columns) ||
+           yk_call_refuse(call, YK_ERROR_SYNTAX,
+                          "%s: invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d", member,
+                          YK_SHOWN(layout), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
+}
+
+static bool check_source(struct yk_call *call)
+{
     return yk_text_of(call->body, "source") != NULL ||
            yk_call_refuse(call, YK_ERROR_SYNTAX, "a video wall requires a source");
 }
@@ -66,7 +69,7 @@ json_t *yk_wall_lines(struct yk_call *call)
     json_t *screens, *lines = NULL, *value;
     const char *id;
 
-    if (!check_layout(call, &rows, &columns) ||
+    if (!yk_check_layout(call, "wall", &rows, &columns) || !check_source(call) ||
         (screens = yk_call_screens(call, json_object_get(call->body, "screens"), YK_KIND_HDMI)) ==
             NULL) {
         return NULL;
@@ -86,12 +89,49 @@ json_t *yk_wall_lines(struct yk_call *call)
     return lines;
 }
 
+/* Without a source in the body, each screen with a tile keeps its own. */
+json_t *yk_split_lines(struct yk_call *call)
+{
+    json_t *source = json_object_get(call->body, "source"), *screens, *lines, *value;
+    const char *id;
+
+    if (json_object_get(call->body, "wall") != NULL || yk_flag_of(call->body, "previous")) {
+        yk_call_refuse(call, YK_ERROR_SYNTAX,
+                       "split: cannot be combined with \"wall\" or \"previous\"");
+        return NULL;
+    }
+    screens = yk_call_screens(call, json_object_get(call->body, "screens"), YK_KIND_HDMI);
+    lines = json_array();
+    json_object_foreach (screens, id, value) {
+        const struct yk_position *goal =
+            yk_route_goal(call->control, yk_device_find(call->control, id));
+
+        if (source != NULL || yk_tile_is_set(goal->tile)) {
+            json_array_append_new(
+                lines,
+                json_pack("{s:s, s:o}", "screen", id, "source",
+                          source != NULL ? json_incref(source) : yk_text_value(goal->source.text)));
+        }
+    }
+    if (json_array_size(lines) == 0) {
+        if (screens != NULL) {
+            yk_call_refuse(call, YK_ERROR_WALL,
+                           "nothing to split: none of these screens shows part of a video wall");
+        }
+        json_decref(lines);
+        lines = NULL;
+    }
+    json_decref(screens);
+    return lines;
+}
+
 /* ---- groups: the lines with one source and layout */
 
 struct member {
     const char *screen, *source;
     struct yk_tile tile;
     struct yk_switch_line *line; /* NULL in a preset that is being saved */
+    unsigned named_wall;         /* as in its line */
     bool is_grouped;
     size_t wall; /* in its group: the second line with some tile belongs to the second wall */
 };
@@ -105,13 +145,8 @@ struct group {
     struct member **members;
     size_t count;
     size_t walls;
-    size_t cells[CELLS_MAX]; /* how many screens have each tile, in reading order */
+    size_t cells[YK_WALL_CELLS_MAX]; /* how many screens have each tile, in reading order */
 };
-
-static size_t cell_of(struct yk_tile tile)
-{
-    return (size_t)(tile.row - 1) * tile.columns + tile.column - 1;
-}
 
 static bool is_alike(const struct member *member, const char *source, struct yk_tile tile)
 {
@@ -125,9 +160,10 @@ static bool next_group(struct members all, struct group *group)
     *group = (struct group){.members = group->members};
     for (struct member *at = all.list; at < all.list + all.count; at++) {
         if (!at->is_grouped &&
-            (group->count == 0 || is_alike(group->members[0], at->source, at->tile))) {
+            (group->count == 0 || (is_alike(group->members[0], at->source, at->tile) &&
+                                   at->named_wall == group->members[0]->named_wall))) {
             at->is_grouped = true;
-            at->wall = group->cells[cell_of(at->tile)]++;
+            at->wall = group->cells[yk_wall_cell(at->tile)]++;
             group->walls = at->wall < group->walls ? group->walls : at->wall + 1;
             group->members[group->count++] = at;
         }
@@ -229,7 +265,7 @@ static bool completes_walls(struct yk_switch *request, const struct group *group
 
         if (is_alike(group->members[0], goal->source.text, goal->tile) &&
             yk_switch_find(request, *at) == NULL) {
-            whole.cells[cell_of(goal->tile)]++;
+            whole.cells[yk_wall_cell(goal->tile)]++;
         }
     }
     return !yk_tile_is_set(find_gap(&whole));
@@ -303,6 +339,15 @@ static void admit_group(struct yk_switch *request, const struct group *group,
     json_decref(gap);
 }
 
+/* One dead screen must not keep a named wall on its channel. */
+static enum yk_wall_rule rule_for(const struct yk_switch_line *line, enum yk_wall_rule rule)
+{
+    if (line->named_wall == 0) {
+        return rule;
+    }
+    return line->goes_back ? YK_WALL_STORED : YK_WALL_RESTORED;
+}
+
 void yk_admit_walls(struct yk_switch *request, enum yk_wall_rule rule)
 {
     struct members all = {0};
@@ -322,6 +367,7 @@ void yk_admit_walls(struct yk_switch *request, enum yk_wall_rule rule)
                 (struct member){.screen = unknown != NULL ? unknown : line->screen.text,
                                 .source = line->wanted.source.text,
                                 .tile = line->wanted.tile,
+                                .named_wall = line->named_wall,
                                 .line = line};
         }
     }
@@ -329,7 +375,7 @@ void yk_admit_walls(struct yk_switch *request, enum yk_wall_rule rule)
         for (size_t i = 0; i < group.count; i++) {
             group.members[i]->line->wall = (unsigned)(walls + group.members[i]->wall + 1);
         }
-        admit_group(request, &group, rule);
+        admit_group(request, &group, rule_for(group.members[0]->line, rule));
     }
     free(all.list);
     free(group.members);
