@@ -15,6 +15,7 @@ const model = {
   rooms: new Map(),
   salvos: new Map(),
   schedules: new Map(),
+  walls: new Map(),
   upcoming: { runs: [] },
   former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
@@ -39,7 +40,7 @@ function serverNow() {
 }
 
 function handleState(state) {
-  for (const table of ["screens", "sources", "rooms", "salvos", "schedules"]) {
+  for (const table of ["screens", "sources", "rooms", "salvos", "schedules", "walls"]) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
   const { me, site, notes, surfaces, upcoming } = state;

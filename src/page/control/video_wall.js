@@ -1,17 +1,14 @@
-// video_wall.js - tiles of video walls as text and as small pictures, and whether a wall is complete.
+// video_wall.js - tiles of video walls as text and as small pictures, and the walls that the server reports.
 
 /**
  * @typedef {[rows: number, columns: number, row: number, column: number]} Tile row and column count from 1
- * @typedef {{members: ScreenView[], missing: Tile[]}} VideoWall `missing` are the tiles that no screen shows
+ * @typedef {{id: string, name: string | null, rows: number, columns: number, screens: (string | null)[], room: string | null,
+ *   state: "joined" | "incomplete" | "split", shows: string | null, missing: number[], affected: string[], overlaps: boolean}} VideoWall
  */
 
 const WALL_SIDE_MAX = 16;
 const ROW_NAMES = [[""], ["top", "bottom"], ["top", "middle", "bottom"]];
 const COLUMN_NAMES = [[""], ["left", "right"], ["left", "centre", "right"]];
-
-/** @type {Map<string, VideoWall> | null} by screen */
-let videoWalls = null;
-onChange(() => { videoWalls = null; });
 
 /** @type {(a?: Tile | null, b?: Tile | null) => boolean} */
 const isSameTile = (a, b) => String(a ?? "") === String(b ?? "");
@@ -37,8 +34,11 @@ function tileText([rows, columns, row, column]) {
   return names.includes(undefined) ? `row ${row}, column ${column}` : names.join(" ").trim().replace("middle centre", "centre");
 }
 
-/** @param {{tile?: Tile | null}} line */
-const wallSuffix = ({ tile }) => tile ? ` as a ${layoutText(tile)} video wall` : "";
+/**
+ * A named wall needs none: its name stands for its screens.
+ * @param {{screen?: string, tile?: Tile | null}} line
+ */
+const wallSuffix = ({ screen, tile }) => tile && !isSameTile(tile, namedTileOf(screen)) ? ` as a ${layoutText(tile)} video wall` : "";
 
 /**
  * Draws a layout, and fills the tile if there is one.
@@ -52,75 +52,166 @@ function wallIcon([rows, columns, row, column]) {
     draw("path", { d: tilesOf([rows, columns]).map(cell).join("") }), row ? draw("path", { d: cell([rows, columns, row, column]), class: "own" }) : "");
 }
 
+// ---- the walls of the site
+
+/** @type {{blocks: readonly VideoWall[], byScreen: Map<string, VideoWall>} | null} */
+let wallIndex = null;
+onChange((/** @type {string} */ what) => { wallIndex = what === "wall" || what === "state" ? null : wallIndex; });
+
+/** @type {() => VideoWall[]} */
+const wallList = () => [...model.walls.values()].sort((a, b) => natural(a.id, b.id));
+
+/** @type {(wall: VideoWall) => string[]} */
+const wallIds = (wall) => wall.screens.filter((id) => model.screens.has(id));
+
+/** @type {(wall: VideoWall) => ScreenView[]} */
+const wallScreens = (wall) => wallIds(wall).map((id) => model.screens.get(id));
+
+function indexWalls() {
+  const blocks = Object.freeze(wallList().filter((wall) => !wall.overlaps && wall.screens.some(Boolean)));
+  return { blocks, byScreen: new Map(blocks.flatMap((wall) => wall.screens.filter(Boolean).map((id) => [id, wall]))) };
+}
+
+/** The walls that have cells of their own on the Screens tab. They share no screen. */
+const wallBlocks = () => (wallIndex ??= indexWalls()).blocks;
+
+/** @type {(screenId: string) => VideoWall | undefined} also while it is split */
+const wallOf = (screenId) => (wallIndex ??= indexWalls()).byScreen.get(screenId);
+
+/** @type {(wall: VideoWall) => boolean} */
+const isOneTile = (wall) => wall.state !== "split";
+
+/** @type {(wall: VideoWall) => string} */
+const wallName = (wall) => wall.name === null ? "Video wall" : nameText(wall.name);
+
+/** @type {(wall: VideoWall) => string} */
+const wallShapeText = (wall) => `${wall.rows} \u00d7 ${wall.columns} screens`;
+
+/** @type {(wall: VideoWall) => string} for the API; a screen may have taken the bare name */
+const wallWord = (wall) => wall.name === null ? wall.id : "wall:" + wall.name;
+
+/** @type {(wall: VideoWall, cell: number) => Tile} */
+const wallTileAt = ({ rows, columns }, cell) => [rows, columns, Math.floor(cell / columns) + 1, cell % columns + 1];
+
+/** @type {(wall: VideoWall, ids: Set<string>) => boolean} */
+const isWallAmong = (wall, ids) => wall.screens.every((id) => id === null || ids.has(id));
+
+/**
+ * The screen's place in a named wall, whatever it shows now.
+ * @param {string} screenId
+ * @returns {Tile | undefined}
+ */
+function namedTileOf(screenId) {
+  const wall = wallOf(screenId);
+  return wall?.name ? wallTileAt(wall, wall.screens.indexOf(screenId)) : undefined;
+}
+
+/**
+ * "Main wall, top left", or "".
+ * @param {string} screenId
+ */
+function wallPlaceText(screenId) {
+  const wall = wallOf(screenId);
+  return wall ? `${wallName(wall)}, ${tileText(wallTileAt(wall, wall.screens.indexOf(screenId)))}` : "";
+}
+
+/**
+ * The named wall that these lines of a preset make.
+ * @param {Line[]} lines
+ */
+function wallOfLines(lines) {
+  const wall = wallOf(lines[0]?.screen);
+  return lines.length === wall?.screens.length && lines.every(({ screen, tile }) => tile && wallOf(screen) === wall && isSameTile(tile, namedTileOf(screen)))
+    ? wall : undefined;
+}
+
+/**
+ * Puts the names of walls in the place of their screens.
+ * @param {string[]} ids
+ * @returns {{names: string[], rest: string[]}}
+ */
+function wallNamesText(ids) {
+  const chosen = new Set(ids);
+  const walls = [...new Set(ids.map(wallOf))].filter((wall) => wall?.name && isWallAmong(wall, chosen));
+  return { names: walls.map(wallName), rest: ids.filter((id) => !walls.includes(wallOf(id))) };
+}
+
+/**
+ * Replaces the lines that switch all screens of a wall alike with one line for the wall, so that it stays a wall.
+ * @param {Line[]} lines of a switch
+ * @returns {Line[]}
+ */
+function keepWalls(lines) {
+  /** @type {(line: Line) => VideoWall | undefined} */
+  const joinedWallOf = ({ screen, tile }) => !tile && wallOf(screen) && isOneTile(wallOf(screen)) ? wallOf(screen) : undefined;
+  /** @type {(line: Line) => string} */
+  const targetOf = (line) => JSON.stringify({ ...line, screen: undefined });
+  /** @type {[VideoWall | undefined, Line[]][]} */
+  const groups = [...groupBy(lines, joinedWallOf)];
+  return groups.flatMap(([wall, own]) => wall && isWallAmong(wall, new Set(own.map((line) => line.screen))) && new Set(own.map(targetOf)).size === 1
+    ? [{ ...own[0], screen: wallWord(wall) }] : own);
+}
+
 // ---- the state of a wall
 
+/** @type {(screen: ScreenView) => boolean} */
+const isWorking = (screen) => !faultOf(screen) && !isOff(screen);
+
 /**
- * Several walls can show one source, so a tile is missing when fewer screens have it than have another.
- * @param {ScreenView[]} members
- * @returns {VideoWall}
+ * The screen whose picture and state stand for the wall.
+ * @param {VideoWall} wall
+ * @returns {ScreenView | undefined}
  */
-function videoWallOf(members) {
-  const holders = groupBy(members, (/** @type {ScreenView} */ screen) => String(screen.tile));
-  const most = Math.max(...[...holders.values()].map((screens) => screens.length));
-  return { members, missing: tilesOf(members[0].tile).filter((tile) => (holders.get(String(tile))?.length ?? 0) < most) };
+function wallLead(wall) {
+  const showing = wall.screens.map((id, cell) => !wall.missing.includes(cell) && model.screens.get(id)).filter(Boolean);
+  return showing.find(isWorking) ?? showing.find((screen) => screen.look !== "unreached") ?? showing[0] ?? wallScreens(wall)[0];
 }
 
-/** Nothing records a wall: it is the screens with one source and layout, in one room if they are complete there. */
-function findVideoWalls() {
-  const alike = groupBy(screenList().filter((screen) => screen.tile), (/** @type {ScreenView} */ screen) => screen.shows + " " + layoutText(screen.tile));
-  const walls = [...alike.values()].flatMap((screens) => {
-    const byRoom = [...groupBy(screens, (/** @type {{room: string}} */ screen) => screen.room).values()].map(videoWallOf);
-    const rest = byRoom.flatMap(({ members, missing }) => missing.length > 0 ? members : []);
-    return [...byRoom.filter(({ missing }) => missing.length === 0), ...(rest.length > 0 ? [videoWallOf(rest)] : [])];
+/**
+ * The cells that lack their part of the picture, unless their state is that of the whole wall.
+ * @param {VideoWall} wall
+ * @returns {number[]}
+ */
+function wallGaps(wall) {
+  const lead = wallLead(wall);
+  /** @type {(screen: ScreenView) => string} */
+  const stateOf = (screen) => `${faultOf(screen)} ${isOff(screen)}`;
+  return !isOneTile(wall) ? [] : [...wall.screens.keys()].filter((cell) => {
+    const screen = model.screens.get(wall.screens[cell]);
+    return !screen || wall.missing.includes(cell) || (!isWorking(screen) && stateOf(screen) !== stateOf(lead));
   });
-  return new Map(walls.flatMap((found) => found.members.map(({ id }) => [id, found])));
-}
-
-/** @type {(screen: ScreenView) => VideoWall | undefined} */
-const videoWallWith = (screen) => screen.tile ? (videoWalls ??= findVideoWalls()).get(screen.id) : undefined;
-
-/**
- * The screens of a wall confirm one after the other.
- * @param {ScreenView & {asked?: object, switchedAt?: number}} screen
- */
-function isSettling(screen) {
-  return screen.look !== "unreached" &&
-    (Boolean(screen.asked) || model.sent.has(screen.id) || performance.now() - screen.switchedAt < PICTURE_WITHIN_MS);
 }
 
 /**
- * What the rest of a working screen's wall lacks, or "".
- * @param {ScreenView} screen
+ * @param {VideoWall} wall
+ * @param {number} cell
  */
-function wallGapText(screen) {
-  const found = videoWallWith(screen);
-  if (!found || faultOf(screen) || isOff(screen)) {
-    return "";
+function wallCellText(wall, cell) {
+  const screen = model.screens.get(wall.screens[cell]);
+  if (!screen) {
+    return "No screen for " + tileText(wallTileAt(wall, cell));
   }
-  const missing = found.missing.length > 0 && !found.members.some(isSettling) ? found.missing : [];
-  /** @type {(member: ScreenView & {verdict?: {label: string}}) => string} */
-  const troubleOf = (member) => `${screenName(member.id)}: ${faultOf(member) ? member.verdict.label : tvStateOf(member).label}`;
-  return fewText([...missing.map((tile) => "no screen shows " + tileText(tile)),
-    ...found.members.filter((member) => faultOf(member) || isOff(member)).map(troubleOf)]);
+  if (!wall.missing.includes(cell)) {
+    return `${shortName(screen)}: ${hasProblem(screen) ? screen.verdict?.label ?? "No picture" : "Off"}`;
+  }
+  const { source } = screen.asked ?? { source: screen.shows };
+  return `${shortName(screen)} ${source === null ? "has no source" : source === wall.shows ? "has left the wall" : "shows " + sourceName(source)}`;
 }
 
-/** @param {ScreenView} screen */
-function wallSentence(screen) {
-  const gaps = wallGapText(screen);
-  return screen.tile && `${layoutText(screen.tile)} video wall, ${tileText(screen.tile)}.` + (gaps && ` The wall is incomplete (${gaps}).`);
-}
+/** @type {(wall: VideoWall) => string} such as "Wall 2 shows Tennis", or "" */
+const wallTrouble = (wall) => fewText(wallGaps(wall).map((cell) => wallCellText(wall, cell)));
 
 /**
- * The walls that lack a tile. A screen with a fault is a problem of its own.
+ * Each incomplete wall is one problem. A screen with a fault is a problem of its own.
  * @returns {Problem[]}
  */
 function wallProblems() {
-  const walls = [...new Set(screenList().map(videoWallWith))].filter((found) => found?.missing.length > 0 && found.members.some(wallGapText));
-  return walls.filter(({ members }) => !members.some(isSettling)).map(({ members, missing }) => ({
-    id: "wall of " + members[0].id,
-    title: "Video wall incomplete",
-    text: `${screensText(idsOf(members))}: no screen shows ${fewText(missing.map(tileText))}. Select all its screens and set it up again, or select a source.`,
-    screens: idsOf(members),
+  return wallList().filter((wall) => wall.affected.length > 0).map((wall) => ({
+    id: "wall " + wall.id,
+    title: wallName(wall) + " incomplete",
+    text: `${fewText(wall.missing.map((cell) => wallCellText(wall, cell)))}. ` + (wall.screens.includes(null)
+      ? "An operator can edit or split the wall." : "Select the wall and a source, or split it."),
+    screens: wallIds(wall),
   }));
 }
 
@@ -129,3 +220,10 @@ function wallProblems() {
  * @param {{blocked_by?: string, text: string}} line
  */
 const wallRefusalText = (line) => line.blocked_by ? "the video wall needs " + screenName(line.blocked_by) : plain(line.text);
+
+// Until the Screens tab is replaced.
+/** @type {(screen: ScreenView) => string} */
+const wallGapText = (screen) => screen.tile && wallOf(screen.id) && isWorking(screen) ? wallTrouble(wallOf(screen.id)) : "";
+/** @type {(screen: ScreenView) => string} */
+const wallSentence = (screen) => screen.tile && `${layoutText(screen.tile)} video wall, ${tileText(screen.tile)}.`;
+const wallDialog = { render: () => {} };

@@ -20,7 +20,8 @@ const noLayoutText = (screens) => screens < 2 ? "select at least two screens for
   : `${screens} screens do not make a rectangle of at most ${WALL_SIDE_MAX} by ${WALL_SIDE_MAX}`;
 
 /**
- * Uses the first of these assignments that makes a wall of exactly these screens, or else their order.
+ * Uses the first of these assignments whose wall has as many tiles as there are screens, or else their order.
+ * Screens that it does not place fill its gaps.
  * @param {string[]} ids
  * @param {((id: string) => Tile | null | undefined)[]} known
  * @returns {Arrangement}
@@ -30,8 +31,9 @@ function arrangementOf(ids, known) {
     const layout = ids.map(tileOf).find(Boolean)?.slice(0, 2);
     const holders = new Map(ids.map((id) => [String(tileOf(id)), id]));
     const placed = layout ? tilesOf(layout).map((tile) => holders.get(String(tile))) : [];
-    if (layout && placed.length === ids.length && placed.every(Boolean)) {
-      return { layout, ids: placed };
+    const others = ids.filter((id) => !placed.includes(id));
+    if (layout && placed.length === ids.length) {
+      return { layout, ids: placed.map((id) => id ?? others.shift()) };
     }
   }
   return { layout: layoutsFor(ids.length)[0], ids: [...ids] };
@@ -44,7 +46,7 @@ function arrangementOf(ids, known) {
  */
 function knownTiles(lines) {
   const inLines = (/** @type {Line[]} */ some) => (/** @type {string} */ id) => some.find((line) => line.screen === id && line.tile)?.tile;
-  return [inLines(lines), (id) => model.screens.get(id)?.tile ?? model.screens.get(id)?.before_tile,
+  return [inLines(lines), namedTileOf, (id) => model.screens.get(id)?.tile ?? model.screens.get(id)?.before_tile,
     ...salvoList().map((/** @type {{lines: Line[]}} */ salvo) => inLines(salvo.lines))];
 }
 
@@ -55,6 +57,7 @@ function knownTiles(lines) {
  */
 function wallArranger(lines, obstacleOf) {
   const [layouts, picture, hint] = [make("div", "wall-layouts"), make("div", "wall-picture"), make("p", "quiet")];
+  hint.setAttribute("role", "status");
   /** @type {Arrangement} */
   let chosen = { layout: undefined, ids: [] };
   let lifted = -1; // the place that was pressed first
@@ -88,7 +91,7 @@ function wallArranger(lines, obstacleOf) {
     setRows(picture, chosen.layout ? [...chosen.ids.keys()] : [], String,
       (/** @type {number} */ place) => nest(button("", () => pressPlace(place)), make("span", "cut wraps")), updatePlace);
     setText(hint, !chosen.layout ? sentence(noLayoutText(chosen.ids.length))
-      : lifted >= 0 ? "Now select the other screen." : "Front view. Select two to swap them.");
+      : lifted >= 0 ? "Now select the other screen." : "As seen from the front. Select two screens to swap them.");
   }
 
   for (const [part, label] of /** @type {[HTMLElement, string][]} */ ([[layouts, "Layout"], [picture, "Position of each screen"]])) {

@@ -1,4 +1,4 @@
-// bezel.js - the bezel compensation of video wall screens, in Setup. The API has it per mille, the page in percent.
+// bezel.js - the bezel compensation of video wall screens. The API has it per mille, the page in percent.
 
 const BEZEL_MAX_PERCENT = 25;
 
@@ -6,7 +6,7 @@ const BEZEL_MAX_PERCENT = 25;
 function askForBezel(screen) {
   const [across, down] = bezelPercents(settingOf(screen, "bezel"))
     .map((value) => inputOf({ type: "number", min: 0, max: BEZEL_MAX_PERCENT, step: 0.1, required: true, value }));
-  const picker = screenPicker(idsOf(videoWallWith(screen)?.members ?? [screen]));
+  const picker = screenPicker(wallOf(screen.id) ? wallIds(wallOf(screen.id)) : [screen.id]);
   openDialog("Bezel", [
     make("p", "", "Measure the gap between the pictures of two neighbouring screens, and divide it by the width or height of one picture. " +
       "A gap of 12 mm beside a picture that is 1000 mm wide is 1.2%."),

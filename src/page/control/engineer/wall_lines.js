@@ -30,11 +30,21 @@ function wallSummary(lines) {
     return make("span", screen ? "" : "missing", screen ? shortName(screen) : "Missing");
   }));
   setStyle(picture, "--columns", lines[0].tile[1]);
-  return nest(make("div"), `${layoutText(lines[0].tile)} video wall`, picture);
+  return nest(make("div"), wallOfLines(lines) ? wallName(wallOfLines(lines)) : `${layoutText(lines[0].tile)} video wall`, picture);
+}
+
+/**
+ * The named wall that has exactly these screens.
+ * @param {string[]} ids
+ */
+function namedWallWith(ids) {
+  const wall = wallOf(ids[0]);
+  return wall?.name && wall.screens.length === ids.length && ids.every((id) => wallOf(id) === wall) ? wall : undefined;
 }
 
 /**
  * The checkbox "Video wall" with the arrangement. `tiles` and `problem` are null while it is not checked.
+ * Picking the screens of a named wall checks it.
  * @param {Line[]} lines of the row that is edited
  * @param {() => string[]} picked
  * @returns {{root: HTMLElement, update: () => void, tiles: () => Map<string, Tile> | null, problem: (target: Target) => string | null}}
@@ -43,10 +53,14 @@ function wallFields(lines, picked) {
   const box = checkbox(lines.some((line) => line.tile));
   const arranger = wallArranger(lines, wallMisfitText);
   const root = nest(make("div"), labelled("Video wall", box), arranger.root);
+  let named = namedWallWith(picked());
   setHidden(root, !box.checked && !offersVideoWall());
   return {
     root,
     update() {
+      const wall = namedWallWith(picked());
+      box.checked = wall?.id === named?.id ? box.checked : Boolean(wall);
+      named = wall;
       setHidden(arranger.root, !box.checked);
       arranger.setScreens(box.checked ? picked() : []);
     },

@@ -1,74 +1,180 @@
-// wall_dialog.js - "Video wall" on the Screens tab: arranges the selected screens, and switches them to a source.
+// wall_dialog.js - making, editing, joining and splitting video walls.
 
-const wallDialog = { render: () => {} };
+/** @typedef {{id: string, label: string, run: () => unknown}} WallAction */
 
-/** Sites that cannot have a wall do not see the button. */
-const offersVideoWall = () => hasRole("staff") && screenList().filter((screen) => screen.can.includes("tile")).length > 1;
-
-/**
- * Why a screen cannot join a wall now, or null.
- * @param {string} id
- */
-function wallObstacleText(id) {
-  const screen = model.screens.get(id);
-  return wallMisfitText(id) ?? (lockedOut(screen) ? "locked by " + lockText(screen.lock)
-    : screen.look === "unreached" || screen.faults.includes("device-offline") ? "offline" : null);
-}
+/** Sites that cannot have a wall are not offered one. */
+const offersVideoWall = () => screenList().filter((screen) => screen.can.includes("tile")).length > 1;
 
 /**
- * @param {HTMLElement} list
+ * What this account can do with the selected screens.
  * @param {string[]} ids
- * @param {(source: string) => void} choose
+ * @returns {WallAction[]}
  */
-function renderWallSources(list, ids, choose) {
-  const screens = ids.map((id) => model.screens.get(id)).filter(Boolean);
-  // On a phone a source lies where "Video wall" was, and the second half of a double tap must not choose it.
-  const create = (/** @type {{id: string}} */ { id }) => nest(button("", (/** @type {MouseEvent} */ { detail }) => detail > 1 || choose(id)), make("span", "swatch"),
-    nest(make("span", "source-words"), make("b", "cut wraps"), make("span", "remark")));
-  setRows(list, sourceList().filter(isPicture), (/** @type {{id: string}} */ source) => source.id, create,
-    (/** @type {HTMLElement} */ element, /** @type {{id: string, look: string}} */ source) => {
-      const [swatch, words] = element.children;
-      const fits = screens.every((screen) => canShow(screen, source));
-      element.dataset.source = source.id;
-      element.classList.toggle("troubled", fits && source.look !== "ok");
-      paintSource(swatch, source.id, source.look !== "ok" && "failed");
-      if (pictures.isOn) {
-        showPreview(frameIn(swatch), source.id);
-      }
-      setCutText(words.firstChild, sourceName(source.id));
-      setRemark(words.lastChild, fits ? sourceNote(source) : { text: "Not available" });
-      setUsable(element, fits && maySwitch() && !ids.some(wallObstacleText));
-    });
+function wallActions(ids) {
+  const chosen = new Set(ids);
+  const walls = [...new Set(ids.map(wallOf))].filter((wall) => wall && isWallAmong(wall, chosen));
+  const only = walls.length === 1 && wallIds(walls[0]).length === ids.length ? walls[0] : undefined;
+  const joined = walls.filter((wall) => wall.shows !== null);
+  const mayMake = !only && !walls.some(isOneTile) && layoutsFor(ids.length).length > 0 && !ids.some(wallMisfitText);
+  return [
+    mayOperate() && mayMake && { id: "make-wall", label: "Make wall", run: () => openWallDialog(ids) },
+    mayOperate() && joined.length > 0 && { id: "split-wall", label: "Split wall", run: () => splitWall(...joined) },
+    maySwitch() && only && !isOneTile(only) && { id: "join-wall", label: "Join wall", run: () => joinWall(only) },
+    mayOperate() && only && { id: "edit-wall", label: only.name === null ? "Name wall" : "Edit wall", run: () => editWall(only) },
+  ].filter(Boolean);
 }
 
-function openWallDialog() {
-  const ids = idsOf(screenList().filter((screen) => isPicture(screen) && selection.screens.has(screen.id)));
-  if (layoutsFor(ids.length).length === 0) {
-    say("Video wall", sentence(noLayoutText(ids.length)), "waiting");
+// ---- switching
+
+/**
+ * Without `partial`, so that a locked screen cannot leave half a wall.
+ * @param {...VideoWall} walls
+ */
+function splitWall(...walls) {
+  const names = fewText(walls.map(wallName));
+  return sendSwitch("/switch", { screens: walls.map(wallWord), split: true }, say("Splitting " + names, "", "busy"), "Wall split");
+}
+
+/**
+ * @param {Line[]} lines
+ * @returns {Promise<object>}
+ */
+const sendWall = (lines) => sendSwitch("/switch", { lines, partial: true }, say("Joining the wall", "", "busy"), "Wall joined");
+
+/**
+ * The sources that all of these screens can show.
+ * @param {string[]} ids
+ * @param {string | null} chosen
+ * @returns {HTMLSelectElement}
+ */
+function wallSourceField(ids, chosen) {
+  const screens = ids.map((id) => model.screens.get(id)).filter(Boolean);
+  /** @type {string[]} */
+  const usable = idsOf(sourceList().filter((/** @type {ScreenView} */ source) => screens.every((screen) => canShow(screen, source))));
+  const value = [chosen, ...screens.map((screen) => screen.shows)].find((id) => usable.includes(id)) ?? "";
+  const select = selectOf([["", "Select a source"], ...usable.map((id) => [id, sourceName(id)])], value);
+  select.required = true;
+  return select;
+}
+
+/**
+ * Asks for the source unless the wall's screens agree on one.
+ * @param {VideoWall} wall
+ */
+function joinWall(wall) {
+  const [source, ...others] = new Set(wallScreens(wall).map((screen) => screen.shows));
+  if (source && others.length === 0) {
+    sendWall([{ screen: wallWord(wall), source }]);
     return;
   }
-  const arranger = wallArranger([], wallObstacleText);
-  const [warning, sources] = [make("p", "form-warning"), make("div", "wall-sources")];
-  const choose = (/** @type {string} */ source) => {
-    dialog.close();
-    clearSelection();
-    switchLines([...arranger.tiles()].map(([screen, tile]) => ({ screen, source, tile })));
-  };
-  sources.classList.toggle("has-previews", pictures.isOn);
-  warning.setAttribute("role", "status");
+  const field = wallSourceField(wallIds(wall), wall.shows);
+  openDialog("Join " + wallName(wall), [labelled("Source", field)], "Join wall", () => sendWall([{ screen: wallWord(wall), source: field.value }]));
+}
+
+// ---- dialogs
+
+/**
+ * Why a screen cannot be part of this wall, or null.
+ * @param {string} id
+ * @param {VideoWall | undefined} own
+ */
+function wallObstacleText(id, own) {
+  const other = wallOf(id);
+  return wallMisfitText(id) ?? (other?.name && other.id !== own?.id ? "already part of " + wallName(other) : null);
+}
+
+/**
+ * "Bar wall", or "Bar wall 2" if that is taken.
+ * @param {string[]} ids
+ */
+function suggestWallName(ids) {
+  const room = model.screens.get(ids[0])?.room;
+  const stem = room && room.length < NAME_LENGTH_MAX / 2 && !/[*?[:]/.test(room) ? room + " wall" : "Main wall";
+  const taken = new Set([...wallList(), ...screenList()].map(({ name }) => name?.toLowerCase()));
+  return Array.from({ length: taken.size + 1 }, (_, index) => index ? `${stem} ${index + 1}` : stem).find((name) => !taken.has(name.toLowerCase()));
+}
+
+/**
+ * The members of PUT /walls/NAME for an arrangement.
+ * @param {Map<string, Tile>} tiles
+ */
+function wallBodyOf(tiles) {
+  const [[rows, columns]] = tiles.values();
+  return { layout: `${rows}x${columns}`, screens: [...tiles.keys()] };
+}
+
+/**
+ * Saves a new wall and switches it. Screens of a named wall can only make a wall without a name.
+ * @param {string[]} ids
+ */
+function openWallDialog(ids) {
+  const owner = ids.map(wallOf).find((wall) => wall?.name);
+  const name = newNameInput("Main wall", suggestWallName(ids));
+  const arranger = wallArranger([], wallMisfitText);
+  const source = wallSourceField(ids, null);
+  const naming = owner ? make("p", "", `This wall uses screens of ${wallName(owner)}, so it is not saved and has no name.`) : labelled("Name", name);
   arranger.setScreens(ids);
-  openDialog("Video wall", [arranger.root, warning, make("h3", "", "Select a source"), sources]);
-  const dialog = sources.closest("dialog");
-  dialog.classList.add("wall-dialog");
-  wallDialog.render = () => {
-    const blocked = ids.filter(wallObstacleText).map((/** @type {string} */ screen) => ({ screen }));
-    if (dialog.open && selection.screens.size === 0) { // the selection has timed out, or the page has reconnected
-      dialog.close();
-    } else if (dialog.open) {
-      arranger.render();
-      setText(warning, blocked.length > 0 ? linesText(blocked, (/** @type {Line} */ line) => wallObstacleText(line.screen)) + "\nA video wall needs all of its screens." : "");
-      renderWallSources(sources, ids, choose);
+  openDialog("Make wall", [naming, arranger.root, labelled("Source", source)], "Make wall", async () => {
+    if (!arranger.tiles()) {
+      return pageError(noLayoutText(ids.length));
     }
+    if (owner) {
+      return sendWall([...arranger.tiles()].map(([screen, tile]) => ({ screen, source: source.value, tile })));
+    }
+    const wall = await api("PUT", pathOf("walls", name.value.trim()), { create: true, ...wallBodyOf(arranger.tiles()) });
+    if (!wall.error) {
+      sendWall([{ screen: wallWord(wall), source: source.value }]);
+    }
+    return wall;
+  });
+  arranger.root.closest("dialog").classList.add("wall-dialog");
+}
+
+/**
+ * A wall that shows a source is switched again if its arrangement has changed.
+ * @param {VideoWall} wall
+ * @param {string} name
+ * @param {Map<string, Tile> | null} tiles null: they stay
+ */
+async function saveWall(wall, name, tiles) {
+  const body = tiles ? wallBodyOf(tiles) : {};
+  const saved = await saveEdit(`Saved ${nameText(name)}.`, () => wall.name === null
+    ? api("PUT", pathOf("walls", name), { create: true, ...body }) : api("PUT", pathOf("walls", wall.name), { name, ...body }));
+  const source = model.walls.get(wall.id)?.shows ?? wall.shows;
+  if (!saved.error && source !== null && String([saved.rows, saved.screens]) !== String([wall.rows, wall.screens])) {
+    const former = wallScreens(wall).filter((screen) => screen.tile && !saved.screens.includes(screen.id));
+    sendWall([{ screen: wallWord(saved), source }, ...former.map(({ id, shows }) => ({ screen: id, source: shows }))]);
+  }
+  return saved;
+}
+
+/**
+ * Renames, rearranges or deletes a wall, or gives it its first name.
+ * @param {VideoWall} wall
+ */
+function editWall(wall) {
+  const ids = wallIds(wall);
+  const name = newNameInput("Main wall", wall.name ?? suggestWallName(ids));
+  const picker = screenPicker(ids);
+  const arranger = wallArranger(wall.screens.map((screen, cell) => ({ screen, tile: wallTileAt(wall, cell) })), (id) => wallObstacleText(id, wall));
+  const screens = settingGroup("Screens", picker.root);
+  // A wall that has lost a screen can be renamed without first getting another.
+  const keepsGap = () => wall.name !== null && ids.length < wall.screens.length && String(picker.picked().sort()) === String([...ids].sort());
+  const update = () => {
+    arranger.setScreens(picker.picked());
+    setHidden(arranger.root, keepsGap());
   };
-  wallDialog.render();
+  screens.open = ids.length < wall.screens.length;
+  picker.root.addEventListener("change", update);
+  update();
+  openDialog(wall.name === null ? "Name wall" : "Edit wall", [labelled("Name", name), arranger.root, screens], "Save",
+    () => keepsGap() || arranger.tiles() ? saveWall(wall, name.value.trim(), keepsGap() ? null : arranger.tiles()) : pageError(noLayoutText(picker.picked().length)));
+  const dialog = name.closest("dialog");
+  dialog.classList.add("wall-dialog");
+  if (wall.name !== null) {
+    dialog.querySelector("form > .toolbar").prepend(button("Delete", () => {
+      dialog.close();
+      confirmDelete("walls", wall.name, "Panels and scripts can no longer switch it by name. No screens are switched, and presets keep their video wall.");
+    }, "danger"));
+  }
 }
