@@ -56,7 +56,8 @@ static const struct yk_api_row rows[] = {
     {"DELETE", "/locks/#", YK_RANK_OPERATOR, STORE, yk_delete_lock, NULL, "reason:s"},
     {"GET", "/salvos/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "salvos", ""},
     {"PUT", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_put_salvo, "salvos",
-     "lines:a record:l screens:l source:s wall:s settings:b ask:b name:s place:in create:b"},
+     "lines:a record:l screens:l source:s wall:s settings:b ask:b by_room:b name:s place:in "
+     "create:b"},
     {"DELETE", "/salvos/#", YK_RANK_OPERATOR, STORE, yk_delete_salvo, "salvos", ""},
     {"POST", "/salvos/#/run", YK_RANK_STAFF, MEMORY, yk_run_salvo, "salvos", HOW},
     {"GET", "/schedules", YK_RANK_VIEWER, MEMORY, yk_get_schedules, NULL, ""},

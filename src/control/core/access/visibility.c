@@ -1,5 +1,6 @@
 #include "control/core/access/visibility.h"
 
+#include "control/core/model/preset_part.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/wall_record.h"
 #include "diagnosis/label.h"
@@ -15,9 +16,9 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
     case YK_VISIBLE_WITH_ROOM:
         return yk_has_room(rights, key);
     case YK_VISIBLE_WITH_LINES:
-        return yk_sees_salvo(rights, record);
+        return yk_sees_preset(rights, record);
     case YK_VISIBLE_WITH_PRESET:
-        return yk_sees_schedule(rights, record);
+        return yk_sees_schedule(rights, record) || yk_sees_schedule_in_part(rights, record);
     case YK_VISIBLE_WITH_SCREENS:
         return yk_sees_wall(rights, record);
     case YK_VISIBLE_TO_OWNER:

@@ -72,7 +72,7 @@ static bool set_wall(struct yk_call *call, json_t *salvo)
 {
     json_t *lines =
         yk_call_check(call, call->body,
-                      "screens:l source:s wall:s ask:b name:s place:in create:b") &&
+                      "screens:l source:s wall:s ask:b by_room:b name:s place:in create:b") &&
                 (json_object_get(call->body, "wall") != NULL ||
                  yk_call_refuse(call, YK_ERROR_SYNTAX,
                                 "screens and source: only valid with \"wall\"; use \"lines\""))
@@ -127,6 +127,17 @@ static bool check_keeper(struct yk_call *call, const json_t *salvo)
                           call->name, call->rights.account);
 }
 
+static bool set_by_room(struct yk_call *call, json_t *salvo)
+{
+    json_t *given = json_object_get(call->body, "by_room");
+
+    if (given == NULL || json_is_true(given) == yk_flag_of(salvo, "by_room")) {
+        return true;
+    }
+    json_object_set(salvo, "by_room", given);
+    return yk_call_check_rank(call, YK_RANK_ADMIN);
+}
+
 /* Renaming needs a preset that exists; anything else may create one. */
 static bool check_name(struct yk_call *call)
 {
@@ -170,7 +181,8 @@ void yk_put_salvo(struct yk_call *call)
     good = check_keeper(call, salvo);
     if (words != NULL) {
         good = good &&
-               yk_call_check(call, call->body, "record:l settings:b ask:b name:s place:in") &&
+               yk_call_check(call, call->body,
+                             "record:l settings:b ask:b by_room:b name:s place:in") &&
                record_lines(call, salvo, words);
     } else if (good && json_object_get(call->body, "settings") != NULL) {
         good = yk_call_refuse(call, YK_ERROR_SYNTAX,
@@ -182,7 +194,8 @@ void yk_put_salvo(struct yk_call *call)
     } else if (lines != NULL || json_object_size(salvo) == 0) {
         good = good && set_lines(call, salvo, lines);
     }
-    if (good && check_keeper(call, salvo) && check_name(call) && yk_rename(call)) {
+    if (good && check_keeper(call, salvo) && set_by_room(call, salvo) && check_name(call) &&
+        yk_rename(call)) {
         json_object_set(
             salvo, "ask",
             json_boolean(yk_flag_of(json_object_get(call->body, "ask") != NULL ? call->body : salvo,

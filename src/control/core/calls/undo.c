@@ -3,6 +3,7 @@
 
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/preset_part.h"
 #include "control/core/switching/moves.h"
 #include "control/core/switching/route.h"
 #include "control/core/switching/setting_lines.h"
@@ -66,6 +67,7 @@ static void undo_last(struct yk_call *call)
         undo->undoes = strtoll(last, NULL, 10);
         undo->is_undoable = false;
         record = yk_record(call->control, "undo", last);
+        undo->is_part = yk_flag_of(record, "is_part");
         undo->followers = json_incref(json_object_get(record, "followers"));
         json_object_foreach (json_object_get(record, "lines"), id, way) {
             struct yk_position before = yk_position_read(json_array_get(way, 1));
@@ -116,6 +118,8 @@ static void undo_logged(struct yk_call *call, json_t *result)
                        "no such request in the log; check the request number");
     } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
         undo->undoes = yk_integer_of(row, "request");
+        undo->is_part = yk_preset_is_in_part(
+            &call->rights, yk_record(call->control, "salvos", yk_text_of(row, "salvo")));
         json_array_foreach (json_object_get(row, "lines"), i, line) {
             struct yk_position before = logged_position(line, "before", "before_tile");
             const struct yk_position after = logged_position(line, "source", "tile");

@@ -1,6 +1,7 @@
 #include "control/core/calls/views.h"
 
 #include "base/natural.h"
+#include "control/core/calls/preset_view.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/problem_rows.h"
 #include "control/core/model/device_place.h"
@@ -312,6 +313,8 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         return with_key(type, key, view_account(record));
     case YK_VIEW_AS_SITE:
         return with_key(type, key, yk_site_settings(rights->control));
+    case YK_VIEW_AS_PRESET:
+        return with_key(type, key, yk_preset_view(rights, record));
     case YK_VIEW_AS_SCHEDULE:
         return with_key(type, key, yk_schedule_view(rights, key));
     case YK_VIEW_AS_UPCOMING:
@@ -380,17 +383,44 @@ static json_t *hide_holder(json_t *line)
     return line;
 }
 
+/* Likewise for the screen of another room that has stopped a video wall. */
+static json_t *hide_obstacle(json_t *line)
+{
+    line = json_copy(line);
+    json_object_del(line, "blocked_by");
+    json_object_set_new(line, "text", json_string("the video wall could not be switched"));
+    return line;
+}
+
+static json_t *hide_fallback(json_t *line)
+{
+    line = json_deep_copy(line);
+    json_object_set(json_object_get(line, "set"), "fallback", json_null());
+    json_object_set_new(line, "text", json_string("the fallback is not available in this room"));
+    return line;
+}
+
+static bool is_hidden(const struct yk_rights *rights, const char *id)
+{
+    return id != NULL && !yk_sees_device(rights, yk_device_find(rights->control, id));
+}
+
 /* A try to show another room's source does not tell this room of it. */
 static json_t *view_line(const struct yk_rights *rights, json_t *line)
 {
     const struct yk_device *source = yk_device_find(rights->control, yk_text_of(line, "source"));
-    const char *holder = yk_text_of(line, "holder");
+    bool is_forbidden = yk_text_is(yk_text_of(line, "outcome"), "forbidden");
 
-    if (holder != NULL && !yk_sees_device(rights, yk_device_find(rights->control, holder))) {
+    if (is_hidden(rights, yk_text_of(line, "holder"))) {
         return hide_holder(line);
     }
-    if (source == NULL || !yk_text_is(yk_text_of(line, "outcome"), "forbidden") ||
-        yk_sees_device(rights, source)) {
+    if (is_hidden(rights, yk_text_of(line, "blocked_by"))) {
+        return hide_obstacle(line);
+    }
+    if (is_forbidden && is_hidden(rights, yk_text_of(json_object_get(line, "set"), "fallback"))) {
+        return hide_fallback(line);
+    }
+    if (source == NULL || !is_forbidden || yk_sees_device(rights, source)) {
         return json_incref(line);
     }
     line = json_copy(line);

@@ -8,7 +8,7 @@ const struct yk_record_type yk_record_types[] = {
      .is_device = true},
     {"walls", "wall", NULL, YK_VISIBLE_WITH_SCREENS, YK_VIEW_AS_WALL, .is_saved = true},
     {"unnamed_walls", "wall", NULL, YK_VISIBLE_WITH_SCREENS, .is_saved = false},
-    {"salvos", "salvo", "name", YK_VISIBLE_WITH_LINES, .is_saved = true},
+    {"salvos", "salvo", "name", YK_VISIBLE_WITH_LINES, YK_VIEW_AS_PRESET, .is_saved = true},
     {"schedules", "schedule", "name", YK_VISIBLE_WITH_PRESET, YK_VIEW_AS_SCHEDULE,
      .is_saved = true},
     {"upcoming", "upcoming", NULL, YK_VISIBLE_ALWAYS, YK_VIEW_AS_UPCOMING, .is_saved = false},

@@ -9,7 +9,7 @@ enum yk_visibility {
     YK_VISIBLE_ALWAYS,
     YK_VISIBLE_WITH_DEVICE,  /* those that see the device whose id is the key */
     YK_VISIBLE_WITH_ROOM,    /* those that have the room whose name is the key */
-    YK_VISIBLE_WITH_LINES,   /* see yk_sees_salvo */
+    YK_VISIBLE_WITH_LINES,   /* see yk_sees_preset */
     YK_VISIBLE_WITH_PRESET,  /* see yk_sees_schedule */
     YK_VISIBLE_WITH_SCREENS, /* see yk_sees_wall */
     YK_VISIBLE_TO_OWNER      /* the account whose name is the key, and admins of all rooms */
@@ -21,6 +21,7 @@ enum yk_record_view {
     YK_VIEW_AS_DEVICE,
     YK_VIEW_AS_LOCK,
     YK_VIEW_AS_SITE,
+    YK_VIEW_AS_PRESET,
     YK_VIEW_AS_SCHEDULE,
     YK_VIEW_AS_UPCOMING,
     YK_VIEW_AS_WALL,

@@ -104,6 +104,9 @@ static bool is_within(const struct yk_rights *rights, const json_t *salvo, bool 
     const json_t *line;
     size_t i;
 
+    if (yk_flag_of(salvo, "by_room")) {
+        return false;
+    }
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
         const char *screen = yk_text_of(line, "screen");
 

@@ -25,6 +25,7 @@ bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *devi
 /* True when the source, NULL for none, is offered to this screen. */
 bool yk_is_offered(const struct yk_rights *rights, const struct yk_device *screen,
                    const struct yk_device *source);
+/* This and yk_sees_schedule are about the whole record; see also preset_part.h. */
 bool yk_sees_salvo(const struct yk_rights *rights, const json_t *salvo);
 /* True when the account may change the salvo too. */
 bool yk_keeps_salvo(const struct yk_rights *rights, const json_t *salvo);

@@ -7,7 +7,7 @@
  *   replaced  ID: device; see yk_stays_replaced
  *   sites     settings: name
  *   rooms     NAME: screens, sources, place
- *   salvos    NAME: lines, ask, place
+ *   salvos    NAME: lines, ask, place, by_room (see preset_part.h)
  *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest)
  *   sessions  DIGEST: account, panel, lasts, used_ms, by_link
  *   locks     SCREEN: by, reason
@@ -15,7 +15,7 @@
  * Those that switches make count at once, and are saved soon after:
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
- *             settings
+ *             settings, is_part (as in struct yk_switch)
  * See schedule.h, hosts.h, wall_record.h and the headers in alerts/ for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why

@@ -1,5 +1,6 @@
 #include "control/core/schedules/schedule.h"
 
+#include "control/core/model/preset_part.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/preset_run.h"
 
@@ -158,7 +159,7 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
         return json_sprintf("preset %s was deleted; choose another preset, or remove the schedule",
                             schedule->salvo);
     }
-    if (rights.rank < YK_RANK_OPERATOR || !yk_sees_salvo(&rights, salvo)) {
+    if (rights.rank < YK_RANK_OPERATOR || !yk_sees_preset(&rights, salvo)) {
         return json_sprintf("its owner %s %s; save the schedule again to take it over",
                             schedule->owner,
                             rights.rank == YK_RANK_NONE ? "no longer has an account"

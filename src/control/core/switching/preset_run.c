@@ -1,17 +1,22 @@
 #include "control/core/switching/preset_run.h"
 
+#include "control/core/model/preset_part.h"
 #include "control/core/switching/switching.h"
 
-static const json_t *lines_of(const struct yk_control *control, const char *preset)
+/* Returns a new reference. */
+static json_t *lines_of(struct yk_control *control, const char *preset, const json_t *who)
 {
-    return json_object_get(yk_record(control, "salvos", preset), "lines");
+    struct yk_rights rights = yk_rights_of(control, yk_text_of(who, "account"));
+
+    return yk_preset_lines(&rights, yk_record(control, "salvos", preset));
 }
 
 json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run,
                       json_int_t *request)
 {
     struct yk_switch *started = NULL;
-    const struct yk_run lines = {.lines = lines_of(control, run->preset),
+    json_t *own = lines_of(control, run->preset, run->who);
+    const struct yk_run lines = {.lines = own,
                                  .preset = run->preset,
                                  .row = run->row,
                                  .is_partial = true,
@@ -28,10 +33,15 @@ json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *ru
         started->report_at = control->now;
         *request = started->request;
     }
+    json_decref(own);
     return problem;
 }
 
 struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who)
 {
-    return yk_plan_own(control, who, lines_of(control, preset));
+    json_t *lines = lines_of(control, preset, who);
+    struct yk_switch *plan = yk_plan_own(control, who, lines);
+
+    json_decref(lines);
+    return plan;
 }

@@ -4,6 +4,7 @@
 #include "control/core/access/names.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/message_values.h"
+#include "control/core/model/preset_walk.h"
 #include "core/wire/model_refusal.h"
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
@@ -124,17 +125,10 @@ yk_setting_set yk_add_settings(struct yk_switch *request, const struct yk_device
 
 /* ---- admitting */
 
-/* What a preset gives to a pattern or a room is meant for those of its screens that support it.
- * But a receiver lacks power or rotation only because its device has refused them. */
 static yk_setting_set optional_keys(const struct yk_switch_line *line,
                                     const struct yk_device *screen)
 {
-    yk_setting_set required = line->set->named;
-
-    if (screen->traits.device[0] != 0) {
-        required |= YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_ROTATE);
-    }
-    return line->of->is_preset ? (yk_setting_set)~required : 0;
+    return line->of->is_preset ? yk_preset_optional_keys(screen, line->set->named) : 0;
 }
 
 void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk_device *screen)

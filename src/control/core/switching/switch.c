@@ -375,6 +375,9 @@ void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, 
     }
     record = record != NULL ? record : begin_undo(control, key, line->of->panel);
     yk_record_save(control, "undo", key);
+    if (line->of->is_part) {
+        json_object_set(record, "is_part", json_true());
+    }
     if (way_back != NULL) {
         json_object_set_new(yk_object_in(record, member), line->screen.text, way_back);
     } else if (json_object_del(json_object_get(record, member), line->screen.text) == 0 &&

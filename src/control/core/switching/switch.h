@@ -74,6 +74,7 @@ struct yk_switch {
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
     bool is_preset, passes_locks;
+    bool is_part;      /* of a preset: its answer leaves out the followers in other rooms */
     bool is_revised;   /* see yk_switch_revised */
     bool is_continued; /* a later step of the same slider has taken over its row */
     json_t *spared;    /* {SCREEN: true} of those that it must not change; may be NULL */

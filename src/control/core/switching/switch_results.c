@@ -198,9 +198,15 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
 json_t *yk_switch_answer_results(const struct yk_switch *request)
 {
     json_t *results = json_array(), *powered = find_powered(request);
+    struct yk_rights rights = yk_rights_of(request->control, request->account);
 
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         const struct yk_device *screen = yk_device_find(request->control, line->screen.text);
+
+        if (request->is_part && !yk_sees_device(&rights, screen)) {
+            continue;
+        }
+
         json_t *result = result_of(line);
 
         if (!request->is_dry && is_acknowledged(line)) {

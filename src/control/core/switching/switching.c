@@ -2,6 +2,7 @@
 #include "control/core/switching/switching.h"
 
 #include "control/core/access/names.h"
+#include "control/core/model/preset_part.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/moves.h"
@@ -364,6 +365,8 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     }
     making.request = request;
     request->is_preset = run->preset != NULL;
+    request->is_part =
+        yk_preset_is_in_part(&call->rights, yk_record(call->control, "salvos", run->preset));
     request->passes_locks = run->passes_locks;
     request->spared = json_deep_copy(run->spared);
     request->left_out = run->only != NULL ? json_object() : NULL;
@@ -472,12 +475,15 @@ void yk_post_switch(struct yk_call *call)
 void yk_run_salvo(struct yk_call *call)
 {
     if (yk_check_record(call)) {
+        json_t *lines =
+            yk_preset_lines(&call->rights, yk_record(call->control, "salvos", call->name));
         /* A dry run answers for every line. */
-        const struct yk_run run = {
-            .lines = json_object_get(yk_record(call->control, "salvos", call->name), "lines"),
-            .preset = call->name,
-            .is_partial = yk_flag_of(call->body, "partial") || yk_flag_of(call->body, "dry")};
+        const struct yk_run run = {.lines = lines,
+                                   .preset = call->name,
+                                   .is_partial = yk_flag_of(call->body, "partial") ||
+                                                 yk_flag_of(call->body, "dry")};
 
         run_lines(call, &run);
+        json_decref(lines);
     }
 }

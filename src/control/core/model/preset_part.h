@@ -1,0 +1,17 @@
+/* preset_part.h - an account's own part of a preset that has "by_room" (ADR 77).
+ *
+ * The part has one line for each of the account's screens, and depends on nothing that the preset
+ * gives to other screens. Views, runs and schedules get it in the place of the stored lines. */
+#pragma once
+
+#include "control/core/model/rights.h"
+
+/* True when the account gets its part of the preset instead of the whole. */
+bool yk_preset_is_in_part(const struct yk_rights *rights, const json_t *preset);
+/* Returns a new reference to the lines that the account sees and runs. */
+json_t *yk_preset_lines(const struct yk_rights *rights, const json_t *preset);
+/* True when the account sees the preset, whole or in part. */
+bool yk_sees_preset(const struct yk_rights *rights, const json_t *preset);
+/* True when a schedule of the whole site runs a preset of which the account has a part. It then
+ * sees the times, but not the results. */
+bool yk_sees_schedule_in_part(const struct yk_rights *rights, const json_t *schedule);

@@ -1,0 +1,109 @@
+#include "control/core/switching/preset_match.h"
+
+#include "control/core/model/device_status.h"
+#include "control/core/model/hosts.h"
+#include "control/core/model/message_values.h"
+#include "control/core/model/preset_walk.h"
+#include "control/core/switching/goal.h"
+
+struct match {
+    const struct yk_control *control;
+    bool has_compared;
+};
+
+/* An offline screen counts as it will be when it is back, or one dead TV would hide the mark. */
+static bool has_route(const struct yk_control *control, const struct yk_device *screen,
+                      const json_t *line)
+{
+    const struct yk_position *position =
+        yk_device_is_live(control, screen) ? &screen->position : yk_route_goal(control, screen);
+    const struct yk_position wanted = {.source = yk_id_from(yk_text_of(line, "source")),
+                                       .tile = yk_tile_from(json_object_get(line, "tile"))};
+
+    return !yk_flag_of(line, "previous") && yk_position_is_same(position, &wanted) &&
+           !yk_is_foreign_route(control, screen, position, &position->source);
+}
+
+/* Makes an unset value equal to the same value when it is set. */
+static void fill_defaults(struct yk_settings *values)
+{
+    if (!yk_setting_in(values->has_value, YK_SETTING_VOLUME)) {
+        values->volume = YK_VOLUME_MAX;
+    }
+    if (values->power == YK_POWER_UNSET) {
+        values->power = YK_POWER_ON;
+    }
+    values->has_value = YK_SETTINGS_ALL;
+}
+
+static bool has_message(const struct yk_control *control, const struct yk_message *shown,
+                        const json_t *value)
+{
+    struct yk_message_order order;
+    char why[YK_REFUSAL_MAX];
+
+    if (!yk_message_order_read(&order, value, why)) {
+        return false;
+    }
+    return yk_message_is_up(shown, yk_control_wall_ms(control))
+               ? yk_text_is(shown->text, order.message.text) && shown->style == order.message.style
+               : order.message.text[0] == 0;
+}
+
+static bool has_setting(const struct yk_control *control, const struct yk_settings *shown,
+                        enum yk_setting key, const json_t *value)
+{
+    struct yk_settings wanted = {0};
+
+    if (key == YK_SETTING_MESSAGE) {
+        return has_message(control, &shown->message, value);
+    }
+
+    bool is_valid = yk_setting_from_value(&wanted, key, value);
+
+    fill_defaults(&wanted);
+    return is_valid && yk_setting_is_same(shown, &wanted, key);
+}
+
+/* Unsupported settings do not count, but the TV of a receiver that refuses power stays on. */
+static bool has_settings(struct match *match, const struct yk_preset_target *target)
+{
+    const struct yk_device *screen = target->screen;
+    struct yk_settings shown = yk_device_is_live(match->control, screen)
+                                   ? screen->setting_state.confirmed
+                                   : yk_settings_goal(&screen->setting_state);
+    yk_setting_set keys = target->keys & screen->traits.can;
+
+    yk_device_read_back(match->control, screen, &shown);
+    fill_defaults(&shown);
+    if (screen->traits.device[0] != 0 && !yk_setting_in(screen->traits.can, YK_SETTING_POWER)) {
+        shown.power = YK_POWER_ON;
+        keys |= target->keys & YK_SETTING_BIT(YK_SETTING_POWER);
+    }
+    YK_EACH_SETTING (key, keys) {
+        if (!has_setting(match->control, &shown, key, target->values[key])) {
+            return false;
+        }
+        match->has_compared = true;
+    }
+    return true;
+}
+
+static bool matches(const struct yk_preset_target *target, void *context)
+{
+    struct match *match = context;
+
+    if (yk_is_removed(match->control, yk_device_id(target->screen))) {
+        return true;
+    }
+    match->has_compared |= target->route != NULL;
+    return (target->route == NULL || has_route(match->control, target->screen, target->route)) &&
+           (target->keys == 0 || has_settings(match, target));
+}
+
+bool yk_preset_is_active(const struct yk_rights *rights, const json_t *lines)
+{
+    struct match match = {.control = rights->control};
+
+    return yk_preset_walk(rights, lines, matches, &match) && match.has_compared;
+}
