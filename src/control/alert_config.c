@@ -148,6 +148,7 @@ static const struct {
     const char *file, *page;
 } wordings[] = {
     {"alerts.webhook: the URL", "the URL"},
+    {"set alerts.webhook to", "enter"},
     {"alerts.webhook", "the URL"},
     {"alerts.format", "the format"},
     {"give the port in alerts.mail.port", "enter the port separately"},

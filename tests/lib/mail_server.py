@@ -1,4 +1,4 @@
-"""Debian's aiosmtpd on a host's loopback interface. It runs in Debian's Python, as a process of the lab."""
+"""Debian's aiosmtpd, by default on a host's loopback interface. It runs in Debian's Python, as a process of the lab."""
 
 import asyncio
 import email
@@ -16,9 +16,9 @@ PORTS = {"starttls": 587, "implicit": 465, "plain": 25}
 
 
 class MailServer:
-    """Listens on all PORTS, with a certificate for localhost."""
+    """Listens on all PORTS, with a certificate for `name`."""
 
-    def __init__(self, host):
+    def __init__(self, host, address="127.0.0.1", name="localhost"):
         import case
         import servers
 
@@ -26,12 +26,12 @@ class MailServer:
             raise case.Skip("python3-aiosmtpd is not installed; run tools/deps venue-test")
         self.folder = host.lab.dir / f"mail-{host.name}"
         self.folder.mkdir()
-        self.certificate = servers.make_certificate(self.folder / "server.crt", "localhost")
+        self.certificate = servers.make_certificate(self.folder / "server.crt", name)
         self.password_file = host.lab.agent_dir / "mail.password"
         self.password_file.write_text(f"{PASSWORD}\r\n", encoding="utf-8-sig")  # as Notepad saves it
         self.password_file.chmod(0o600)
         self.behave()
-        self.process = host.spawn(self.folder.name, [servers.PYTHON, "-Bu", __file__, self.folder])
+        self.process = host.spawn(self.folder.name, [servers.PYTHON, "-Bu", __file__, self.folder, address])
         self.process.wait_log("listening")
 
     def settings(self, **more):
@@ -87,7 +87,7 @@ class Handler:
         return await self.reply("QUIT") or "221 Bye"
 
 
-async def serve(folder):
+async def serve(folder, address):
     from aiosmtpd.smtp import SMTP, AuthResult
 
     handler = Handler(folder)
@@ -105,10 +105,10 @@ async def serve(folder):
             lambda kind=kind: SMTP(handler, hostname="localhost", tls_context=context if kind == "starttls" else None,
                                    authenticator=authenticate, auth_require_tls=False,
                                    auth_exclude_mechanism=handler.replies().get("without")),
-            "127.0.0.1", port, ssl=context if kind == "implicit" else None)
+            address, port, ssl=context if kind == "implicit" else None)
     print("listening")
     await asyncio.Event().wait()
 
 
 if __name__ == "__main__":
-    asyncio.run(serve(pathlib.Path(sys.argv[1])))
+    asyncio.run(serve(pathlib.Path(sys.argv[1]), sys.argv[2]))

@@ -1,4 +1,4 @@
-"""A webhook on a host's loopback interface, which collects the control server's alerts."""
+"""A webhook, by default on a host's loopback interface, which collects the control server's alerts."""
 
 import http.server
 import json
@@ -17,14 +17,14 @@ DIRECT = {"no_proxy": "*"}
 class Webhook(http.server.ThreadingHTTPServer):
     """Responds with `status` and `reason`; while `status` is None, not at all."""
 
-    def __init__(self, host: Host, certificate: pathlib.Path | None = None, port: int = 0) -> None:
+    def __init__(self, host: Host, certificate: pathlib.Path | None = None, port: int = 0, address: str = "127.0.0.1") -> None:
         with host.entered():
-            super().__init__(("127.0.0.1", port), Request)
+            super().__init__((address, port), Request)
         if certificate:
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(certificate, certificate.with_suffix(".key"))
             self.socket = context.wrap_socket(self.socket, server_side=True)
-        self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server_port}/hooks/{SECRET}"
+        self.url = f"{'https' if certificate else 'http'}://{address}:{self.server_port}/hooks/{SECRET}"
         self.status: int | None = 200
         self.reason = b""
         self.requests: list[tuple[str, Any, bytes]] = []  # path, headers and body

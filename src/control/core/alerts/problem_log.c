@@ -221,8 +221,7 @@ static void close_entry(struct yk_control *control, struct yk_problem_report *re
 struct yk_reports yk_problem_log_reports(yk_time alert_after)
 {
     return (struct yk_reports){.outlet = YK_OUTLET_LOG,
-                               .after =
-                                   alert_after != 0 && alert_after < AFTER ? alert_after : AFTER,
+                               .after = alert_after < AFTER ? alert_after : AFTER,
                                .recovery = RECOVERY,
                                .burst = BURST,
                                .opened = open_entry,

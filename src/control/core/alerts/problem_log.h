@@ -9,7 +9,7 @@
 
 #include "control/core/alerts/reports.h"
 
-/* `alert_after` may be 0, for the default. */
+/* A problem is logged no later than its alert, which is raised after `alert_after`. */
 struct yk_reports yk_problem_log_reports(yk_time alert_after);
 /* Continues the entries that were open when the server last ran. */
 void yk_problem_log_restore(struct yk_control *control, struct yk_reports *reports,
