@@ -10,6 +10,7 @@ _yoke() {
     fi
     compopt -o nosort 2>/dev/null # bash before 4.4 sorts them
     for row in "${rows[@]%%$'\t'*}"; do
+        row=${row// /\\ }
         [[ $row == "$word"* ]] && COMPREPLY+=("$row")
     done
 }

@@ -130,15 +130,17 @@ static void print_own_nodes(void)
     globfree(&found);
 }
 
-static void print_words(const json_t *list, const char *member)
+/* The scripts quote spaces, and nothing else. */
+static void print_walls(const json_t *walls)
 {
-    const json_t *item;
-    struct yk_id id;
-    size_t i;
+    static const char plain[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 ._-";
 
-    json_array_foreach (list, i, item) {
-        if (yk_id_parse(&id, yk_slice_of(yk_client_text(item, member, "")))) {
-            puts(id.text);
+    for (size_t i = 0; i < json_array_size(walls); i++) {
+        const char *name = yk_client_text(json_array_get(walls, i), "name", "");
+
+        if (name[0] != 0 && name[0] != '-' && name[strspn(name, plain)] == 0) {
+            puts(name);
         }
     }
 }
@@ -147,11 +149,17 @@ static void print_words(const json_t *list, const char *member)
 static void print_controlled(const char *path, const char *list)
 {
     struct yk_refusal why;
-    json_t *answer = yk_client_ask("GET", path, NULL, &why);
+    json_t *answer = yk_client_ask("GET", path, NULL, &why), *item;
+    struct yk_id id;
+    size_t i;
 
-    print_words(json_object_get(answer, list), "id");
+    json_array_foreach (json_object_get(answer, list), i, item) {
+        if (yk_id_parse(&id, yk_slice_of(yk_client_text(item, "id", "")))) {
+            puts(id.text);
+        }
+    }
     if (strcmp(list, "screens") == 0) {
-        print_words(json_object_get(answer, "walls"), "name");
+        print_walls(json_object_get(answer, "walls"));
     }
     json_decref(answer);
 }

@@ -1,4 +1,4 @@
-/* wall.h - describes a screen's video wall from what the screens announce. Nothing records a wall:
+/* wall.h - describes a screen's video wall from what the screens announce. Nodes record no wall:
  * it is the screens that show tiles of the same layout from the same source. */
 #pragma once
 

@@ -54,3 +54,15 @@ def test_the_shell_makes_a_wall_and_a_panel_ends_it(lab: Lab) -> None:
     control.wait_heard("wall-4", heard=False)
     says(["switch", *WALL, "news", "--wall", "2x2"], 1, "wall-4: offline")
     equal({crowd.nodes[screen]["pairing"]["producer"] for screen in WALL}, {"sat"}, "the sources after the refusals")
+
+    site.call("DELETE", "/locks/wall-3")
+    site.call("PUT", "/walls/Main%20wall", {"layout": "2x2", "screens": WALL})
+    says(["switch", "main wall", "--to", "news"], 69, "saved: wall-3 to news (row 2, column 1 of a 2x2 wall)")  # wall-4 is offline
+    says(["complete", "--", "switch", ""], 0, "\nMain wall\n")
+    converse(line, ('LOCK "Main wall" 5', 'OK LOCK "Main wall" 5'), ('UNLOCK "Main wall"', 'OK UNLOCK "Main wall"'))
+    site.call("PUT", "/walls/Main%20wall", {"layout": "1x2", "screens": ["wall-2", "wall-1"]})
+    converse(line, ('ROUTE "Main wall" 1', 'OK ROUTE "Main wall" 1'), ('STATUS "Main wall"', "STATUS 2 1"))
+    equal([wall["state"] for wall in site.call("GET", "/state")["walls"] if wall["name"]], ["joined"], "the named wall")
+    says(["switch", "Main wall", "--split", "--off"], 64, "WALL --split")
+    says(["switch", "Main wall", "--split", "--to", "sat"], 0, "saved: wall-2 to sat\n")
+    says(["log"], 0, "created wall Main wall")

@@ -60,6 +60,9 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/locks", {"screens": ["tv"]}, 200),
             (anna, "DELETE", "/locks/tv", None, 409),
             (boss, "PUT", "/rooms/Den", {"screens": ["seat"]}, 200),
+            *((boss, "PUT", "/walls/Main", {"layout": "1x2", "screens": ["tv", other]}, status)
+              for other, status in (("seat", 409), ("nothing", 404), ("patio", 200))),
+            *((boss, method, "/walls/Main", None, 200) for method in ("GET", "DELETE")),
             (boss, "PUT", "/screens/tv", {"name": "<b>\u202e\"TV\""}, 200),
             (boss, "PUT", "/screens/tv", {"name": "TV\n\nevent: missed"}, 400),
             (boss, "PUT", "/screens/tv", {"replaces": "seat"}, 409),
