@@ -115,7 +115,7 @@ const struct yk_verb yk_verb_alert = {
     .takes = YK_TAKES_ALERT | YK_TAKES_JSON,
     .summary = "list, silence or test alerts",
     .about = "Lists the problems that the control server has reported to its webhook and that\n"
-             "have not ended. Set the webhook as alerts.webhook in /etc/yoke/control.json.\n"
+             "have not ended. Set up alerts in the web UI, or in /etc/yoke/control.json.\n"
              "A silenced problem raises no alert until the silence ends. Requires an admin\n"
              "account.\n",
     .exit_statuses = "  0   success\n"
