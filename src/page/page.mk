@@ -7,12 +7,13 @@ CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js sett
 CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
-CONTROL_SCRIPTS += $(addprefix control/screens/,selection.js keys.js fit.js wall.js rows.js desk.js message_dialog.js tv_controls.js next_run.js tab.js)
-CONTROL_STYLES += control/screens/tab.css control/screens/wall.css control/screens/tv_controls.css control/screens/next_run.css
+CONTROL_SCRIPTS += $(addprefix control/screens/,screen_selection.js keys.js tiles.js room_list.js source_list.js preset_bar.js upcoming.js \
+	volume_slider.js message_dialog.js lock_dialog.js action_bar.js stand_ins.js screens_tab.js)
+CONTROL_STYLES += $(addprefix control/screens/,layout.css tiles.css sources.css actions.css)
 
 # Previews
-CONTROL_SCRIPTS += control/previews.js control/screens/pictures.js
-CONTROL_STYLES += control/previews.css
+CONTROL_SCRIPTS += control/previews.js control/state.js
+CONTROL_STYLES += control/previews.css control/state.css
 
 # Video walls
 CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/wall_dialog.js engineer/wall_lines.js engineer/bezel.js)

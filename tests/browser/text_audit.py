@@ -4,11 +4,12 @@ import re
 
 from lab import ROOT
 
-# Text that leaves a box which clips it or is drawn around it. Lists may scroll, and a toast opens its details.
+# Text that leaves a box which clips it or is drawn around it. Lists may scroll, a toast opens its details,
+# and layout_audit checks that a tile or a source has its whole text in a title.
 CUT_OFF = """const found = new Set(), walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range();
 for (let node; (node = walker.nextNode());) {
   const parent = node.parentElement;
-  if (!node.data.trim() || !parent.checkVisibility() || parent.closest(".unseen, .toast small")) continue;
+  if (!node.data.trim() || !parent.checkVisibility() || parent.closest(".unseen, .toast small, .tile .cut, .source .cut, .action-count, #selection-hint")) continue;
   range.selectNodeContents(node);
   const text = range.getBoundingClientRect(), leading = parseFloat(getComputedStyle(parent).fontSize) / 5;
   for (let e = parent; e; e = e.parentElement) {

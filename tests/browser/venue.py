@@ -168,12 +168,41 @@ class Person(Browser):
         self.wait(f"{wanted!r} in {selector}", lambda: any(re.search(pattern, " ".join(text.split())) for text in self.run(script, selector)))
 
     def wait_answer(self, wanted):
-        self.wait_text(".toast", wanted)
+        """A leading "Done" stands for the toast's tick: its heading is then a summary."""
+        self.settle()
+        if wanted.split(" ")[0] == "Done":
+            self.wait_text(".toast[data-severity=good]", wanted[len("Done "):])
+        else:
+            self.wait_text(".toast", wanted)
 
     def does(self, *presses, answer):
         for what in presses:
             self.press(what)
         self.wait_answer(answer)
+
+    def wait_hint(self, wanted):
+        """What the Screens tab says about the selection. A toast may lie over it."""
+        self.wait_text("#selection-hint", wanted)
+
+    def select(self, *screens):
+        """Only these, on the Screens tab: each is a screen's ID, "room:NAME" or "wall:NAME"."""
+        self.run("clearSelection()")
+        for screen in screens:
+            kind, _, name = screen.rpartition(":")
+            self.press(f"#rooms [data-{kind or 'screen'}={json.dumps(name, ensure_ascii=False)}]")
+
+    def switch(self, source, *screens, answer="Done"):
+        """`source` is an ID, or None."""
+        self.select(*screens)
+        self.does(f"#sources [data-source='{source or ''}']", answer=answer)
+
+    def act(self, label, press=None):
+        """Presses a button of the action bar, which has the rarer ones under three dots."""
+        press = press or self.press
+        self.find("More actions")
+        if self.run("return [...document.querySelectorAll('#actions .menu-items button')].some((e) => e.textContent === arguments[0])", label):
+            press("More actions")
+        press(label)
 
     def hold_timers(self, ms):
         """The page's timers of this length no longer run by themselves: their functions are in `held`."""

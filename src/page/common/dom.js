@@ -111,6 +111,13 @@ function setParts(element, signature, parts) {
   }
 }
 
+// Whether an element has to be drawn again: a large site changes in every frame, but few of its parts do.
+function hasNewInputs(element, ...inputs) {
+  const old = element.inputs;
+  element.inputs = inputs;
+  return old?.length !== inputs.length || inputs.some((input, index) => input !== old[index]);
+}
+
 // null removes it.
 function setAttribute(element, name, value) {
   if (value === null) {

@@ -72,15 +72,11 @@ function staleText(id) {
 }
 
 /**
- * What an empty frame says. Not "No signal": screens may receive a stream that does not reach the server.
+ * What an empty frame says. Not "No picture": screens may receive a stream that does not reach the server.
  * @param {string | null} id
  */
 function emptyText(id) {
-  const reason = previewStatus(id)?.reason;
-  if (PREVIEW_SOURCE_FAILURES.includes(reason)) {
-    return "No picture";
-  }
-  return reason || model.status !== "live" ? "No preview" : "Loading";
+  return previewStatus(id)?.reason || model.status !== "live" ? "No preview" : "Loading";
 }
 
 // ---- frames
@@ -89,7 +85,10 @@ function previewFrame() {
   const element = nest(make("span", "preview"), make("canvas"), nest(make("span", "preview-age"), glyph("waiting")));
   element.setAttribute("aria-hidden", "true");
   previews.observer ??= new IntersectionObserver((changes) => {
-    changes.filter(({ target }) => previews.frames.has(target)).forEach(({ target, isIntersecting }) => { previews.frames.get(target).isInView = isIntersecting; });
+    for (const { target, isIntersecting } of changes.filter((change) => previews.frames.has(change.target))) {
+      const { sourceId, part } = Object.assign(previews.frames.get(target), { isInView: isIntersecting });
+      showPreview(target, sourceId, part);
+    }
     loadPreviews();
   });
   previews.observer.observe(element);
@@ -126,18 +125,19 @@ function showPreview(element, sourceId, part = null) {
   }
   Object.assign(state, { sourceId, part, drawn: picture });
   element.classList.toggle("part", Boolean(part));
+  element.classList.toggle("wide", Math.abs(picture?.width / picture?.height - 16 / 9) < 0.05);
   setAttribute(element, "data-empty", picture || !sourceId ? null : emptyText(sourceId));
   setAttribute(element.lastElementChild, "data-age", age || null);
   setAttribute(element.parentElement, "data-preview", picture && (age ? "stale" : "fresh"));
 }
 
 function refreshFrames() {
-  for (const [element, { sourceId, part }] of previews.frames) {
-    if (element.isConnected) {
-      showPreview(element, sourceId, part);
-    } else {
+  for (const [element, { sourceId, part, isInView, drawn }] of previews.frames) {
+    if (!element.isConnected) {
       previews.observer.unobserve(element);
       previews.frames.delete(element);
+    } else if (isInView || !drawn !== !previewOf(sourceId)?.picture) { // the others get their new picture when they come into view
+      showPreview(element, sourceId, part);
     }
   }
 }

@@ -50,22 +50,6 @@ function describeProblem(group) {
   return { id: key, title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""), text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""), screens, device };
 }
 
-/**
- * Selects the screens on the Screens tab, so that the next press gives them another source.
- * @param {string[]} ids
- */
-function goToScreens(ids) {
-  const screens = ids.map((id) => model.screens.get(id)).filter(Boolean);
-  location.hash = "screens";
-  renderFrame();
-  if (screens.length > 0 && !wall.element.hidden) {
-    const [first] = screens;
-    changeSelection({ screens: new Set(idsOf(screens)), source: undefined, anchor: first.id });
-    openRoom(screens.every((screen) => screen.room === first.room) ? first.room : undefined);
-    wallTiles().find((tile) => tile.rowKey === first.id)?.focus();
-  }
-}
-
 /** @typedef {HTMLElement & {screens: string[]}} ProblemRow */
 
 function makeProblemRow() {
@@ -113,7 +97,3 @@ function renderProblems(notices) {
   setRows(list, problemPopup.open ? [...groups.slice(0, PROBLEMS_MAX).map(describeProblem), ...walls] : [],
     (/** @type {Problem} */ problem) => problem.id, makeProblemRow, updateProblemRow);
 }
-
-// Until the Screens tab is replaced.
-const problemSlot = make("div");
-const PAGES_IN_HEAD = { matches: false };

@@ -91,8 +91,8 @@ function tvStateOf(screen) {
     return { label: "Turning " + way, text: `The TV is turning ${way}.` };
   }
   if (isOff(screen)) {
-    return screen.display === "off" ? { label: "TV off", text: "The TV is off." }
-      : { label: "Set to off", text: screen.display === "unknown" ? "Set to off; the TV does not report its state." : "Set to off." };
+    const doubt = screen.display === "unknown" ? "Off, not confirmed: the TV does not report its state." : "Off, not confirmed.";
+    return { label: "Off", text: screen.display === "off" ? "The TV is off." : doubt };
   }
   return screen.showing ? { label: "Fallback", text: `Showing the fallback, ${sourceName(screen.showing)}.` } : null;
 }

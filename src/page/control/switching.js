@@ -1,6 +1,6 @@
 // switching.js - switches, salvos and undo, and their answers in words. Each resolves to the server's answer.
 
-// The request that the answer box is about: {request, title, lines, said}.
+// The request that the toast is about: {request, title, lines, said, mayUndo}.
 let lastSwitch = {};
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
@@ -32,14 +32,14 @@ const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verd
 // The lines that gave a source to a TV that stays off.
 const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off && model.screens.has(line.screen));
 
-// Lists only the screens without a picture, so that the warning fits in the answer box.
-function reportDark(dark) {
+// Lists only the screens without a picture, so that the warning fits in the toast.
+function reportDark(dark, undoOffer) {
   const [{ source, verdict }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
   const state = verdict.label === "Source offline" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
   return sources === 1
-    ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad")
-    : say(`${sources} sources not working`, linesText(dark), "bad");
+    ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad", undoOffer)
+    : say(`${sources} sources not working`, linesText(dark), "bad", undoOffer);
 }
 
 // The heading for results of which some have failed. It counts screens, and sources before settings.
@@ -68,26 +68,39 @@ function offerToTurnOn(unseen) {
   return ids.length > 0 ? { label: "Turn on", act: () => sendSettings(ids, { power: "on" }) } : undefined;
 }
 
-function reportOutcome({ title, lines }) {
+const HEADING_MAX = 24; // characters that fit in the toast
+
+// "Volume 40 on 3 screens"
+function successHeading(lines) {
+  const asked = lines.filter((line) => isApplied(line) && !line.follower && !line.released);
+  const changes = new Set(asked.map((line) => isSettingResult(line) ? settingsText(line.set) : lineSourceName(line)));
+  const screens = count(new Set(asked.map((line) => line.screen)).size, "screen");
+  const isSetting = asked.every(isSettingResult);
+  const heading = `${isSetting ? capitalised([...changes].join()) : [...changes].join()} on ${screens}`;
+  return changes.size === 1 && heading.length <= HEADING_MAX ? heading : `${screens} ${isSetting ? "changed" : "switched"}`;
+}
+
+function reportOutcome({ title, lines, mayUndo: isUndoable }) {
+  const undoOffer = isUndoable && lines.some((line) => isApplied(line) || line.outcome === "waiting") && { label: "Undo", act: () => undo() };
   const failed = withoutRepeats(lines.filter(refusalText));
   const dark = darkLines(lines);
   const faulty = faultyLines(lines);
   const unseen = unseenLines(lines);
   // A missing picture matters more than a setting that was not applied.
   if (dark.length > 0 && failed.every(isSettingResult)) {
-    return reportDark(dark);
+    return reportDark(dark, undoOffer);
   }
   if (failed.length + faulty.length > 0) {
     const done = lines.every(isSettingResult) ? "Saved" : "Switched";
     const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, "screen")}`;
     const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => "switched, but the TV is off")];
-    return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen));
+    return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen), undoOffer);
   }
   if (unseen.length > 0) {
     const [bold, subject] = unseen.length === 1 ? ["TV off", "the TV is"] : [`${unseen.length} TVs off`, "the TVs are"];
-    return say(bold, `${linesText(unseen)}\nSwitched, but ${subject} off.`, "waiting", offerToTurnOn(unseen));
+    return say(bold, `${linesText(unseen)}\nSwitched, but ${subject} off.`, "waiting", offerToTurnOn(unseen), undoOffer);
   }
-  return say(title, [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean).join("\n"), "good");
+  return say(title ?? successHeading(lines), [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean).join("\n"), "good", undoOffer);
 }
 
 function reportError(bold, answer) {
@@ -96,7 +109,7 @@ function reportError(bold, answer) {
     : say(bold, sentence(answer.text), "bad");
 }
 
-// `said` announces the call. Its success does not replace what a later press has put into the box.
+// `said` announces the call. Its success does not replace what a later press has put into the toast.
 async function sendSwitch(path, body, said, title) {
   const rows = new Map();
   earlyRows.add(rows);
@@ -110,7 +123,7 @@ async function sendSwitch(path, body, said, title) {
   } else {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
-      lastSwitch = { request: answer.request, title, lines: answer.results };
+      lastSwitch = { request: answer.request, title, lines: answer.results, mayUndo: answer.may_undo && path !== "/undo" };
       correctLines(rows.get(answer.request));
       lastSwitch.said = reportOutcome(lastSwitch);
     }
@@ -150,18 +163,18 @@ async function switchLines(lines) {
   }
   setTimeout(wantRender, ASKED_AFTER_MS + 1);
   const said = say("Switching " + count(free.length || lines.length, "screen"), linesText(lines), "busy");
-  const answer = await sendSwitch("/switch", { lines, partial: true }, said, "Done");
+  const answer = await sendSwitch("/switch", { lines: keepWalls(lines), partial: true }, said);
   free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));
   return answer;
 }
 
 function sendSettings(screens, set, options = {}) {
   const said = say("Changing " + count(screens.length, "screen"), `${screensText(screens)}: ${settingsText(set)}`, "busy");
-  return sendSwitch("/switch", { screens, set, partial: true, ...options }, said, "Done");
+  return sendSwitch("/switch", { screens, set, partial: true, ...options }, said);
 }
 
 const CONFIRM_MS = 4000;
-const question = { salvo: null, timer: 0 }; // "Close: confirm"
+const question = { salvo: null, timer: 0 }; // the preset whose button says "Confirm"
 
 // Returns whether this press runs the salvo. One that asks first needs a second press, and a double click is one.
 function confirmSalvo(id, event) {

@@ -9,7 +9,7 @@ const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unr
  * With the look "broken", packets are being lost but a picture remains.
  * @param {ScreenView} screen
  */
-const lacksPicture = (screen) => hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken";
+const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken";
 
 /**
  * @param {ScreenView} device a screen or a source
@@ -17,7 +17,7 @@ const lacksPicture = (screen) => hasProblem(screen) && !isOnFallback(screen) && 
  */
 function toneOf(device) {
   if (!model.screens.has(device.id)) {
-    return !faultOf(device) ? null : device.look === "broken" ? "amber" : "red";
+    return !faultOf(device) ? null : device.look === "broken" || !isPicture(device) ? "amber" : "red";
   }
   if (lacksPicture(device)) {
     return "red";
@@ -25,5 +25,5 @@ function toneOf(device) {
   if (hasProblem(device)) {
     return "amber";
   }
-  return isOff(device) ? "off" : isOnFallback(device) ? "amber" : null;
+  return isOff(device) ? "off" : isOnFallback(device) || degradedText(device) ? "amber" : null;
 }

@@ -107,42 +107,6 @@ function screensText(ids) {
 const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
 const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
 
-// The one note of a tile: {glyph, text}, or null.
-function noteOf(screen) {
-  const asked = askedOf(screen);
-  const fault = faultOf(screen);
-  if (screen.removed) {
-    return { glyph: "unreached", text: "Removed" };
-  }
-  if (asked && fault !== "unreached") {
-    return { glyph: "asked", text: sourceName(asked.source) };
-  }
-  if (fault) {
-    return { glyph: fault, text: screen.verdict.label };
-  }
-  const warnings = settingWarnings(screen);
-  const warning = warnings.find(({ code }) => !MODEL_WARNINGS.includes(code));
-  if (warning) {
-    return { glyph: "failed", text: warning.label };
-  }
-  if (wallGapText(screen)) {
-    return { glyph: "failed", text: "Wall incomplete" };
-  }
-  if (screen.settings.message) {
-    return { glyph: "message", text: nameText(screen.settings.message.text) };
-  }
-  if (screen.lock) {
-    return { glyph: "locked", text: lockText(screen.lock) };
-  }
-  if (warnings.length > 0) {
-    return { glyph: "failed", text: warnings[0].label };
-  }
-  if (screen.tile) {
-    return { glyph: "wall", text: "Wall: " + tileText(screen.tile) };
-  }
-  return screen.settings.mute ? { glyph: "muted", text: "Muted" } : null;
-}
-
 // All that is to be said of a screen, as one text.
 function sentencesOf(screen) {
   const asked = askedOf(screen);

@@ -1,7 +1,7 @@
 // keys.js - the Screens tab by keyboard. A region is a group of buttons with one stop of the Tab key.
 
 const TYPING_MS = 1200;
-const F6_REGIONS = ["wall", "small-room", "sources", "locking", "salvo-buttons"];
+const F6_REGIONS = ["rooms", "sources", "salvo-buttons"];
 
 const keyRegions = [];
 const typing = { text: "", at: 0, from: null };
@@ -40,8 +40,8 @@ function keepTabStops() {
 function moveByArrow(region, event) {
   const to = buttonTowards(region, event.target, ARROWS[event.key]);
   to?.focus();
-  if (event.shiftKey && region === wall.element) {
-    selectScreens([...selection.screens, ...[event.target, to].filter((one) => one?.matches(".tile")).map((tile) => tile.rowKey)]);
+  if (event.shiftKey && region === roomView.element) {
+    selectScreens([...selection.screens, ...[event.target, to].filter((one) => one?.matches(".tile")).flatMap((tile) => tile.ids)]);
   }
 }
 
@@ -65,9 +65,6 @@ function handleScreensKey(event) {
   const region = keyRegions.find((one) => one.contains(event.target));
   const key = (event.ctrlKey || event.metaKey ? "Control+" : "") + event.key;
   if (key === "Escape") {
-    if (!hasSelection() && wall.opened !== undefined) {
-      openRoom(undefined);
-    }
     clearSelection();
     unsay();
   } else if (event.altKey || event.target.closest("input, dialog")) {
@@ -76,10 +73,9 @@ function handleScreensKey(event) {
     const regions = F6_REGIONS.map(byId).filter((one) => isDrawn(one.tabStop));
     regions[(regions.indexOf(region) + (event.shiftKey ? regions.length - 1 : 1)) % regions.length]?.tabStop.focus();
   } else if (key === "Control+a") {
-    const screens = wall.element.hidden ? screenList() : [...wall.element.children].flatMap((section) => section.room.screens);
-    selectScreens(idsOf(screensFor(screens, selection.source)));
+    changeSelection({ screens: new Set(idsOf(screensFor(roomView.shown.flatMap((room) => room.screens), selection.source))), source: undefined });
   } else if (key === "Control+z" && mayUndo() && !event.repeat) {
-    pressUndo();
+    undo();
   } else if (ARROWS[key] && region) {
     moveByArrow(region, event);
   } else if (/^[\p{L}\d]$/u.test(key)) {

@@ -1,0 +1,50 @@
+// lock_dialog.js - the dialog that locks the selected screens for a time, or unlocks them.
+
+const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
+
+const lockableScreens = () => targetScreens().filter((screen) => !lockedOut(screen));
+const releasableScreens = () => targetScreens().filter((screen) => screen.lock && (isAdmin() || !lockedOut(screen)));
+
+/**
+ * @param {string[]} screens
+ * @param {number} minutes
+ */
+async function lockScreens(screens, minutes) {
+  clearSelection();
+  say("Locking", "", "busy");
+  const answer = await api("PUT", "/locks", { screens, minutes });
+  if (answer.error) {
+    reportError("Lock failed", answer);
+  } else {
+    say("Locked", `${screensText(screens)}: until ${timeText(answer.locks[0].until)}`, "good");
+  }
+}
+
+/**
+ * @param {string[]} screens
+ * @param {string} reason
+ */
+async function unlockScreens(screens, reason) {
+  const answers = await Promise.all(screens.map((id) => api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`)));
+  const failure = answers.find((answer) => answer.error);
+  if (!failure) {
+    clearSelection();
+    say("Unlocked", screensText(screens), "good");
+  }
+  return failure ?? {};
+}
+
+function openLockDialog() {
+  const [free, held] = [idsOf(lockableScreens()), releasableScreens()];
+  const reason = inputOf({ maxLength: 200, required: true, pattern: ".*\\S.*" });
+  const times = nest(make("div", "lock-times"), ...LOCK_MINUTES.map((minutes) => nest(button("", () => {
+    times.closest("dialog").close();
+    lockScreens(free, minutes);
+  }), make("span", "", minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour")), make("small", "", "until " + timeText(serverNow() + 60 * minutes)))));
+  const parts = [
+    ...free.length > 0 ? [make("p", "quiet", `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`), times] : [],
+    held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",
+  ];
+  openDialog(free.length > 0 ? "Lock " + count(free.length, "screen") : "Unlock " + count(held.length, "screen"), parts,
+    held.length > 0 ? "Unlock" : undefined, () => unlockScreens(idsOf(held), reason.value.trim()));
+}

@@ -1,0 +1,36 @@
+// preset_bar.js - the presets' buttons in the top bar.
+
+const PHONE_PRESETS = 4; // with more, the edge of the next one shows that they scroll
+
+/** @typedef {{id: string, name: string, active?: boolean}} PresetButton */
+
+/**
+ * @param {string} id
+ * @param {MouseEvent} event
+ */
+function pressPreset(id, event) {
+  if (confirmSalvo(id, event)) {
+    clearSelection();
+    runSalvo(id);
+  } else {
+    guardControl(/** @type {HTMLElement} */ (event.currentTarget));
+  }
+}
+
+/** @param {HTMLElement} list */
+function renderPresetBar(list) {
+  const create = (/** @type {PresetButton} */ { id }) =>
+    nest(regionButton("button raised", (/** @type {MouseEvent} */ event) => pressPreset(id, event)), glyph("done"), make("span", "cut"));
+  list.classList.toggle("many", salvoList().length > PHONE_PRESETS);
+  setRows(list, salvoList(), (/** @type {PresetButton} */ { id }) => id, create,
+    (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ { id, name, active }) => {
+      const isAsking = question.salvo === id;
+      element.findBy = nameText(name);
+      element.classList.toggle("asking", isAsking);
+      setText(element.lastChild, isAsking ? "Confirm" : element.findBy);
+      setAttribute(element, "title", element.findBy);
+      setAttribute(element, "aria-label", isAsking ? "Confirm " + element.findBy : null);
+      setAttribute(element, "aria-pressed", Boolean(active));
+      setUsable(element, maySwitch());
+    });
+}

@@ -1,0 +1,250 @@
+// room_list.js - the rooms with their tiles, in a grid whose columns depend on the width alone.
+
+/**
+ * @typedef {{key: string, screen?: SiteScreen, wall?: VideoWall}} RoomCell
+ * @typedef {{name: string | null, title: string, cells: RoomCell[], screens: SiteScreen[]}} TileRoom
+ * @typedef {{columns: number, width: number, height: number, gapX: number, gapY: number, caption: number}} TileGrid sizes of one cell, in px
+ */
+
+const ROOM_FILTER_ABOVE = 16; // screens
+const SKIP_HIDDEN_ABOVE = 64; // screens; the browser then lays out only the tiles in view
+const SPLIT_TILE_MIN_PX = 72;
+const WALL_SHAPE_LINE_PX = 24;
+const TILE_SIZES = {
+  phone: { least: 104, gapX: 8, gapY: 6, caption: 22 },
+  tablet: { least: 148, gapX: 14, gapY: 12, caption: 26 },
+  desktop: { least: 184, gapX: 16, gapY: 16, caption: 26 },
+};
+
+/**
+ * @type {{element: HTMLElement, width: number, grid: TileGrid | null, filter: string | null | undefined, shown: TileRoom[],
+ *   drag: {from: HTMLElement, before: string[], hasMoved?: boolean} | null}}
+ */
+const roomView = {
+  element: null,
+  width: 0,
+  grid: null,
+  filter: undefined, // the name of the room that is shown alone
+  shown: [],
+  drag: null,
+};
+
+/** @type {() => TileButton[]} */
+const allTiles = () => /** @type {TileButton[]} */ ([...roomView.element.querySelectorAll(".tile")]);
+
+/**
+ * A wall has the place of its first screen, and brings along its screens of other rooms.
+ * @returns {TileRoom[]}
+ */
+function tileRooms() {
+  const placed = new Set();
+  /** @type {(screen: SiteScreen) => RoomCell | []} */
+  const cellOf = (screen) => {
+    const wall = wallOf(screen.id);
+    if (!wall) {
+      return hasTile(screen) ? { key: screen.id, screen } : [];
+    }
+    if (placed.has(wall) || wallScreens(wall)[0].room !== screen.room) {
+      return [];
+    }
+    placed.add(wall);
+    return { key: "wall:" + wall.id, wall };
+  };
+  return roomList().map((/** @type {TileRoom} */ { name, title, screens }) => {
+    const cells = screens.flatMap(cellOf);
+    return { name, title, cells, screens: cells.flatMap(({ screen, wall }) => screen ?? wallScreens(wall)) };
+  }).filter((/** @type {TileRoom} */ { cells }) => cells.length > 0);
+}
+
+// ---- sizes
+
+/**
+ * @param {number} width
+ * @returns {TileGrid}
+ */
+function tileGrid(width) {
+  const { least, gapX, gapY, caption } = PHONE.matches ? TILE_SIZES.phone : NARROW.matches ? TILE_SIZES.tablet : TILE_SIZES.desktop;
+  const columns = Math.max(2, Math.floor((width + gapX) / (least + gapX)));
+  const cell = (width + gapX) / columns - gapX;
+  return { columns, width: cell, height: Math.ceil(cell * 9 / 16) + caption, gapX, gapY, caption };
+}
+
+/**
+ * A wall's block has the same size whether the wall is joined or split, so that no other tile moves.
+ * @param {HTMLElement} block
+ * @param {VideoWall} wall
+ */
+function sizeWallBlock(block, wall) {
+  const { columns, width, height, gapX, gapY, caption } = roomView.grid;
+  const isTall = wallScreens(wall).every(isPortrait);
+  const across = Math.min(wall.columns, columns);
+  const blockWidth = across * (width + gapX) - gapX;
+  const splitColumns = Math.min(wall.columns, Math.floor((blockWidth + gapX) / (SPLIT_TILE_MIN_PX + gapX)));
+  const splitRow = ((blockWidth + gapX) / splitColumns - gapX) * 9 / 16 + caption + gapY;
+  const down = Math.ceil(Math.ceil(wall.screens.length / splitColumns) * splitRow / (height + gapY) - 0.01) * (isTall && wall.rows === 1 ? 2 : 1);
+  const shape = wall.columns / wall.rows * (isTall ? 9 / 16 : 16 / 9);
+  const pictureHeight = down * (height + gapY) - gapY - caption - (down > 1 ? WALL_SHAPE_LINE_PX : 0);
+  block.classList.toggle("low", down === 1);
+  setStyle(block, "grid-area", `span ${down} / span ${across}`);
+  setStyle(block, "--across", splitColumns);
+  setStyle(block, "--shape", shape);
+  setStyle(block, "--picture-width", Math.min(blockWidth, pictureHeight * shape) + "px");
+}
+
+// ---- rooms
+
+/**
+ * @param {HTMLElement} block
+ * @param {VideoWall} wall
+ */
+function updateWallBlock(block, wall) {
+  sizeWallBlock(block, wall);
+  block.classList.toggle("split", !isOneTile(wall));
+  if (isOneTile(wall)) {
+    setRows(block, [wall], () => wall.id + " joined", createWallTile, updateWallTile);
+    return;
+  }
+  const places = wall.screens.map((id, index) => ({ key: model.screens.has(id) ? id : index, screen: model.screens.get(id) }));
+  setRows(block, places, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { screen }) => screen ? createTile() : make("span"),
+    (/** @type {TileButton} */ tile, /** @type {RoomCell} */ { screen }) => screen && updateScreenTile(tile, screen));
+}
+
+/** @param {readonly SiteScreen[]} screens */
+const pressAllOf = (screens) => pressScreens(idsOf(screensFor(screens, selection.source)));
+
+function createRoom() {
+  const all = nest(regionButton("button plain room-all", () => pressAllOf(section.room.screens)), "Select all");
+  const section = nest(make("div", "room"), nest(make("div", "room-head"), make("h2", "cut"), make("span", "quiet"), all), make("div", "tiles"));
+  section.setAttribute("role", "group");
+  return section;
+}
+
+/**
+ * @param {HTMLElement & {room: TileRoom}} section
+ * @param {TileRoom} room
+ */
+function updateRoom(section, room) {
+  const [heading, size, all] = /** @type {(HTMLElement & {findBy: string})[]} */ ([...section.firstElementChild.children]);
+  const isWhole = selection.screens.size > 0 && screensFor(room.screens).every(({ id }) => selection.screens.has(id));
+  const action = isSourceFirst() && maySwitch() ? "Switch all" : isWhole ? "Deselect all" : "Select all";
+  section.room = room;
+  if (hasNewInputs(section, room.title, room.screens.length, action)) {
+    all.findBy = room.title;
+    setAttribute(section, "aria-label", room.title);
+    setCutText(heading, room.title);
+    setText(size, count(room.screens.length, "screen"));
+    setText(all, action);
+    setAttribute(all, "aria-label", `${action} in ${room.title}`);
+    setAttribute(all, "data-room", room.name ?? "");
+    setHidden(all, room.screens.length === 1);
+  }
+  setRows(section.lastChild, room.cells, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { wall }) => wall ? make("div", "wall-block") : createTile(),
+    (/** @type {TileButton} */ element, /** @type {RoomCell} */ { screen, wall }) => wall ? updateWallBlock(element, wall) : updateScreenTile(element, screen));
+}
+
+/** @param {string | null | undefined} name */
+function filterRooms(name) {
+  roomView.filter = name;
+  roomView.element.scrollTop = 0;
+}
+
+/**
+ * @param {HTMLElement} element
+ * @param {TileRoom[]} rooms
+ * @param {number} total screens
+ */
+function renderRoomFilter(element, rooms, total) {
+  const hasFilter = total > ROOM_FILTER_ABOVE && rooms.length > 1;
+  const idOf = (/** @type {string | null} */ name) => JSON.stringify(name) ?? "all";
+  if (!hasFilter || !rooms.some(({ name }) => name === roomView.filter)) {
+    roomView.filter = undefined;
+  }
+  setHidden(element, !hasFilter);
+  renderSegments(element, hasFilter ? [{ id: "all", title: "All rooms", count: total }, ...rooms.map(({ name, title, screens }) => ({ id: idOf(name), title, count: screens.length }))] : [],
+    idOf(roomView.filter), (/** @type {string} */ id) => filterRooms(id === "all" ? undefined : JSON.parse(id)));
+}
+
+/**
+ * @param {TileRoom[]} rooms
+ * @param {number} total screens
+ */
+function renderRoomList(rooms, total) {
+  const { element, width } = roomView;
+  if (hasNewInputs(element, width, PHONE.matches, NARROW.matches)) {
+    const { columns, height, gapX, gapY, caption } = roomView.grid = tileGrid(width);
+    setStyle(element, "--columns", columns);
+    Object.entries({ row: height, "gap-x": gapX, "gap-y": gapY, caption }).forEach(([name, px]) => setStyle(element, "--" + name, px + "px"));
+  }
+  roomView.shown = rooms.filter(({ name }) => roomView.filter === undefined || name === roomView.filter);
+  element.classList.toggle("selecting", hasSelection());
+  element.classList.toggle("large", total > SKIP_HIDDEN_ABOVE);
+  element.classList.toggle("single", total === 1);
+  setRows(element, width > 0 ? roomView.shown : [], (/** @type {TileRoom} */ { name }) => name, createRoom, updateRoom);
+}
+
+// ---- presses
+
+/**
+ * @param {TileButton} tile
+ * @param {MouseEvent} event
+ */
+function pressTile(tile, event) {
+  const tiles = event.shiftKey && !isSourceFirst() ? allTiles() : [];
+  const ends = [tiles.findIndex(({ ids }) => ids.includes(selection.anchor)), tiles.indexOf(tile)];
+  if (ends[0] >= 0) {
+    selectScreens([...selection.screens, ...tiles.slice(Math.min(...ends), Math.max(...ends) + 1).flatMap(({ ids }) => ids)]);
+  } else {
+    pressScreens(tile.ids);
+  }
+}
+
+/**
+ * The mouse selects the rectangle between two tiles. A finger scrolls.
+ * @param {PointerEvent} event
+ */
+function dragOver({ target, buttons }) {
+  const { drag } = roomView;
+  const to = /** @type {Element} */ (target).closest(".tile");
+  if (drag && to && buttons === 1 && (drag.hasMoved || to !== drag.from)) {
+    const [a, b] = [drag.from, to].map(middleOf);
+    const isInside = (/** @type {{x: number, y: number}} */ { x, y }) => (x - a.x) * (x - b.x) <= 0 && (y - a.y) * (y - b.y) <= 0;
+    drag.hasMoved = to !== drag.from;
+    selectScreens([...drag.before, ...allTiles().filter((tile) => drag.hasMoved && isInside(middleOf(tile))).flatMap(({ ids }) => ids)]);
+  }
+}
+
+function buildRoomList() {
+  const element = roomView.element = makeRegion("rooms", "Screens");
+  new ResizeObserver(([{ contentRect }]) => {
+    roomView.width = contentRect.width || roomView.width; // 0 while another tab is shown
+    wantRender();
+  }).observe(element);
+  element.addEventListener("pointerdown", (/** @type {PointerEvent} */ { pointerType, target }) => {
+    const from = pointerType === "mouse" && /** @type {HTMLElement} */ (/** @type {Element} */ (target).closest(".tile"));
+    roomView.drag = from ? { from, before: selection.isUsed ? [] : [...selection.screens] } : null;
+  });
+  element.addEventListener("pointerover", dragOver);
+  addEventListener("pointerup", () => {
+    if (roomView.drag?.hasMoved && isSourceFirst()) {
+      pressScreens([]);
+    }
+    roomView.drag = null;
+  });
+  return element;
+}
+
+/**
+ * Selects the screens on the Screens tab, so that the next press gives them another source.
+ * @param {string[]} ids
+ */
+function goToScreens(ids) {
+  const known = ids.filter((id) => model.screens.has(id)).flatMap((id) => wallOf(id) && isOneTile(wallOf(id)) ? wallIds(wallOf(id)) : id);
+  location.hash = "screens";
+  renderFrame();
+  if (known.length > 0) {
+    filterRooms(undefined);
+    changeSelection({ screens: new Set(known), source: undefined, anchor: known[0] });
+    renderFrame();
+    allTiles().find((tile) => tile.ids.includes(known[0]))?.focus();
+  }
+}

@@ -1,0 +1,166 @@
+// screen_selection.js - what is selected on the Screens tab, and what the next press does with it.
+
+const SELECTION_MS = 120000; // a forgotten selection would switch the wrong screens
+const USED_SELECTION_MS = 30000; // after a setting: time enough to adjust it or to select a source
+const SOURCE_FIRST_MS = 10000;
+const SOURCE_REPEAT_MS = 1000; // a second press on a source within this time is a double tap
+
+/**
+ * Either screens or a source are selected; a drag is the only moment with both.
+ * @type {{screens: Set<string>, source: string | null | undefined, anchor: string | null, isUsed: boolean, timer: number,
+ *   pressed: {source?: string | null, at: number}}}
+ */
+const selection = {
+  screens: new Set(),
+  source: undefined, // a source that was pressed first; null is "No source"
+  anchor: null, // the screen at which a range begins
+  isUsed: false, // for a setting; pressing another screen starts a new selection
+  timer: 0,
+  pressed: { at: 0 },
+};
+
+const isSourceFirst = () => selection.source !== undefined;
+const hasSelection = () => selection.screens.size > 0 || isSourceFirst();
+
+/** @type {() => SiteScreen[]} */
+const selectedScreens = () => [...selection.screens].map((id) => model.screens.get(id)).filter(Boolean);
+
+/** @type {(objects: readonly {id?: string}[]) => string[]} */
+const idsOf = (objects) => objects.map((object) => object.id);
+
+/**
+ * A USB port that follows a screen is switched with it, and needs no tile.
+ * @param {SiteScreen} screen
+ */
+const hasTile = (screen) => isPicture(screen) || !screen.follows;
+
+/**
+ * The screens that sources and actions apply to. An account's only screen needs no selection.
+ * @returns {SiteScreen[]}
+ */
+function targetScreens() {
+  const all = screenList().filter(hasTile);
+  return all.length === 1 ? all : selectedScreens();
+}
+
+/**
+ * @param {Partial<typeof selection>} members
+ * @param {number} forMs
+ */
+function changeSelection(members, forMs = SELECTION_MS) {
+  clearTimeout(selection.timer);
+  Object.assign(selection, { isUsed: false }, members);
+  selection.timer = hasSelection() ? setTimeout(clearSelection, forMs) : 0;
+  wantRender();
+}
+
+function clearSelection() {
+  changeSelection({ screens: new Set(), source: undefined, anchor: null });
+}
+
+// The connection can go and come back between two frames, after a night's sleep too.
+onChange((/** @type {string} */ what) => what === "state" && clearSelection());
+
+const keepSelectionBriefly = () => changeSelection({ source: undefined, isUsed: true }, USED_SELECTION_MS);
+
+/** @param {string[]} ids */
+const selectScreens = (ids) => changeSelection({ screens: new Set(ids) });
+
+/** @param {string | null | undefined} source */
+const selectSource = (source) => changeSelection({ screens: new Set(), source }, SOURCE_FIRST_MS);
+
+/**
+ * The screens that "all" means for a source: those of its kind, if there are any.
+ * @param {readonly SiteScreen[]} screens
+ * @param {string | null} [sourceId]
+ */
+function screensFor(screens, sourceId) {
+  const kind = model.sources.get(sourceId)?.kind ?? "hdmi";
+  const fitting = screens.filter((screen) => screen.kind === kind);
+  return fitting.length > 0 ? fitting : screens;
+}
+
+/** @type {(screen: ScreenView, source: {id: string | null, kind?: string}) => boolean} */
+const canShow = (screen, source) => source.id === null || (screen.kind === source.kind && isOffered(screen, source) && canDecode(screen, source.id));
+
+/**
+ * The screens of a source's kind that cannot decode it.
+ * @type {(screens: ScreenView[], sourceId: string | null) => ScreenView[]}
+ */
+const undecodable = (screens, sourceId) => screens.filter((screen) => screen.kind === model.sources.get(sourceId)?.kind && !canDecode(screen, sourceId));
+
+// ---- presses
+
+/**
+ * @param {string[]} ids
+ * @param {string | null} source
+ */
+const showSourceOn = (ids, source) => switchLines(ids.map((screen) => ({ screen, source })));
+
+/** @param {string[]} ids the screens of a tile or a room */
+function pressScreens(ids) {
+  const areAllSelected = ids.every((id) => selection.screens.has(id));
+  if (isSourceFirst() && maySwitch()) {
+    showSourceOn([...new Set([...selection.screens, ...ids])], selection.source);
+    selectSource(selection.source);
+    return;
+  }
+  const screens = new Set(selection.isUsed && !areAllSelected ? [] : selection.screens);
+  ids.forEach((id) => areAllSelected ? screens.delete(id) : screens.add(id));
+  changeSelection({ screens, source: undefined, anchor: ids[0] });
+}
+
+/**
+ * The second half of a double tap must not select the source: the next screen would be switched.
+ * @param {string | null} source
+ * @param {MouseEvent} event
+ */
+function pressSource(source, { detail, timeStamp }) {
+  const ids = idsOf(targetScreens());
+  const isRepeat = detail > 1 || (detail === 1 && selection.pressed.source === source && timeStamp - selection.pressed.at < SOURCE_REPEAT_MS);
+  selection.pressed = { source, at: timeStamp };
+  if (maySwitch() && (selection.screens.size > 0 || (ids.length > 0 && !isRepeat))) {
+    clearSelection();
+    showSourceOn(ids, source);
+  } else if (!isRepeat) {
+    selectSource(selection.source === source ? undefined : source);
+  }
+}
+
+function pressPrevious() {
+  const lines = targetScreens().map(({ id }) => ({ screen: id, previous: true }));
+  clearSelection();
+  switchLines(lines);
+}
+
+// ---- in words
+
+/**
+ * The bold and the plain part of the hint.
+ * @returns {[string, string]}
+ */
+function selectionHint() {
+  const screens = targetScreens();
+  if (model.status !== "live") {
+    return ["View only", model.status === "signed-out" ? "Sign in to switch." : "Reconnecting to the server."];
+  }
+  if (isSourceFirst()) {
+    const showing = screenList().filter((screen) => screen.shows === selection.source && hasTile(screen));
+    const namesOf = (/** @type {ScreenView[]} */ some) => screensText(idsOf(some)).replace(/All (?=of|screens)/g, "all ");
+    const unable = namesOf(undecodable(screenList(), selection.source));
+    return [sourceName(selection.source), `On ${namesOf(showing) || "no screens"}.` + (unable && ` Not available for ${unable}.`)];
+  }
+  if (screens.length === 0) {
+    return maySwitch() ? ["", "Select screens, then a source."] : ["View only", "This account cannot switch screens."];
+  }
+  const wall = wallOf(screens[0].id);
+  if (wall && isOneTile(wall) && screens.every(({ id }) => wallOf(id) === wall)) {
+    return [wallName(wall), describeWall(wall)];
+  }
+  if (screens.length === 1) {
+    return [screenName(screens[0].id), [sentencesOf(screens[0]), plain(screens[0].note ?? "")].join(" ").trim()];
+  }
+  const locked = screens.filter(lockedOut).length;
+  const advice = !maySwitch() ? "" : locked > 0 ? `${count(locked, "locked screen")} will not switch.` : "Select a source.";
+  return [screensText(idsOf(screens)), advice];
+}

@@ -1,0 +1,173 @@
+// tiles.js - the tile of a screen or of a whole video wall: its picture, its marks and one caption.
+
+/**
+ * @typedef {HTMLElement & {ids: string[], findBy: string, picture: PictureBox, marks: HTMLElement, caption: HTMLElement, seams?: HTMLElement}} TileButton
+ * @typedef {{kind: "warning" | "message" | "lock" | "note", icon: string, text: string}} TileMark
+ */
+
+/** @param {SiteScreen} screen */
+const isPortrait = (screen) => screen.settings.rotate % 180 === 90;
+
+/** @returns {TileButton} */
+function createTile() {
+  const [picture, marks] = [createPicture(), make("span", "tile-marks")];
+  const caption = nest(make("span", "caption"), make("b", "cut"), " ", make("span", "source-mark"), make("span", "cut"), " ", make("span", "tile-volume"));
+  const tile = regionButton("tile", (/** @type {MouseEvent} */ event) => pressTile(tile, event));
+  return Object.assign(nest(tile, caption, " ", nest(make("span", "tile-screen"), picture, marks)), { picture, marks, caption });
+}
+
+/**
+ * What lies on the picture: the reason for amber, a message, a lock, a place in a wall.
+ * @param {SiteScreen[]} screens
+ * @param {DeviceState} state
+ * @returns {TileMark[]}
+ */
+function tileMarks(screens, state) {
+  const lock = screens.find((screen) => screen.lock)?.lock;
+  const message = screens.find((screen) => screen.settings.message)?.settings.message;
+  const warning = state.tone === "amber" && (state.picture || state.label === "No source") && state.detail;
+  const [{ tile }] = screens;
+  const note = !warning && !message && state.picture && (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
+  /** @type {TileMark[]} */
+  const marks = [
+    { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
+    { kind: "note", icon: "alert", text: note },
+    { kind: "message", icon: "message", text: message && nameText(message.text) },
+    { kind: "warning", icon: "warning", text: warning },
+  ];
+  return marks.filter(({ text }) => text);
+}
+
+/**
+ * The loudest of the screens that play sound, "muted", or null.
+ * @param {SiteScreen[]} screens
+ */
+function tileVolume(screens) {
+  const audible = screens.filter((screen) => !screen.settings.mute);
+  const playing = audible.filter((screen) => canSet(screen, "volume") && screenState(screen).picture && !screen.warnings.some(({ label }) => label === "No audio"));
+  if (audible.length === 0) {
+    return "muted";
+  }
+  return playing.length > 0 ? Math.max(...playing.map(({ settings }) => settings.volume ?? SETTING_DEFAULTS.volume)) : null;
+}
+
+/**
+ * @param {SiteScreen} screen
+ * @param {DeviceState} state
+ */
+function captionText(screen, state) {
+  const asked = askedOf(screen);
+  if (asked) {
+    return "Switching to " + sourceName(asked.source);
+  }
+  return state.label === "Fallback" ? sourceName(screen.showing) : screen.shows === null ? "" : sourceName(screen.shows);
+}
+
+/**
+ * @param {TileButton} tile
+ * @param {{name: string, label: string, lead: SiteScreen, screens: SiteScreen[], state: DeviceState, part: Tile | null}} shown
+ */
+function drawTile(tile, { name, label, lead, screens, state, part }) {
+  const [title, mark, source, sound] = /** @type {HTMLElement[]} */ ([...tile.caption.children]);
+  const marks = tileMarks(screens, state);
+  const volume = tileVolume(screens);
+  tile.findBy = name;
+  updatePicture(tile.picture, state.picture || state.tone === "red" || state.tone === "off" || lead.shows !== null ? state : { ...HEALTHY, label: "No source" }, part);
+  setParts(tile.marks, JSON.stringify(marks), () => marks.map(({ kind, icon, text }) => nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " ")));
+  setParts(sound, String(volume), () => volume === null ? [] : volume === "muted" ? [glyph("muted"), make("span", "unseen", "Muted")] : [glyph("volume"), String(volume)]);
+  sound.classList.toggle("muted", volume === "muted");
+  setText(title, name);
+  setText(source, captionText(lead, state));
+  setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
+  setStyle(mark, "--colour", colourOf(state.picture));
+  tile.classList.toggle("asked", Boolean(askedOf(lead)));
+  tile.classList.toggle("fallback", state.label === "Fallback");
+  setAttribute(tile, "data-tone", state.tone);
+  setAttribute(tile, "title", [label, ...marks.filter(({ text }) => !label.includes(text)).map(({ text }) => text + ".")].join(" "));
+}
+
+/**
+ * @param {TileButton} tile
+ * @param {SiteScreen[]} screens
+ */
+function markSelection(tile, screens) {
+  const isSelected = screens.every(({ id }) => selection.screens.has(id));
+  const isUnable = isSourceFirst() && !screens.every((screen) => canDecode(screen, selection.source));
+  const isLit = isSelected || (isSourceFirst() && screens.every(({ shows }) => shows === selection.source));
+  if (hasNewInputs(tile.caption, isSelected, isUnable, isLit)) {
+    setAttribute(tile, "aria-pressed", isSelected);
+    tile.classList.toggle("unavailable", isUnable);
+    tile.classList.toggle("lit", isLit);
+  }
+}
+
+/**
+ * What a screen's tile depends on. A large site changes in every frame, but few of its screens do.
+ * @param {SiteScreen} screen
+ */
+function tileInputs(screen) {
+  const fault = faultOf(screen);
+  const day = (fault || screen.lock) && server.heardAt; // "tomorrow" becomes today
+  return [screen, askedOf(screen)?.source, fault, day];
+}
+
+/**
+ * @param {TileButton} tile
+ * @param {SiteScreen} screen
+ */
+function updateScreenTile(tile, screen) {
+  if (hasNewInputs(tile, ordered(), wallBlocks(), ...tileInputs(screen))) {
+    const label = `${screenName(screen.id)}: ${sentencesOf(screen)}`;
+    tile.ids = [screen.id];
+    tile.dataset.screen = screen.id;
+    tile.classList.toggle("portrait", isPortrait(screen));
+    drawTile(tile, { name: shortName(screen), label, lead: screen, screens: [screen], state: screenState(screen), part: screen.showing ? null : screen.tile });
+  }
+  markSelection(tile, [screen]);
+}
+
+// ---- video walls
+
+function createWallTile() {
+  const tile = createTile();
+  tile.classList.add("wall");
+  tile.seams = tile.picture.parentNode.insertBefore(make("span", "seams"), tile.marks);
+  return nest(tile, " ", make("small", "cut"));
+}
+
+/**
+ * @param {VideoWall} wall
+ * @returns {DeviceState}
+ */
+function wallState(wall) {
+  const state = screenState(wallLead(wall));
+  const trouble = wallTrouble(wall);
+  return trouble && state.picture ? { ...state, tone: "amber", detail: trouble } : state;
+}
+
+/** @param {VideoWall} wall */
+function describeWall(wall) {
+  const lock = wallScreens(wall).find((/** @type {SiteScreen} */ screen) => screen.lock)?.lock;
+  const trouble = wallTrouble(wall);
+  return [sentencesOf({ ...wallLead(wall), tile: null, lock }), trouble && sentence(trouble)].filter(Boolean).join(" ");
+}
+
+/**
+ * @param {TileButton} tile
+ * @param {VideoWall} wall
+ */
+function updateWallTile(tile, wall) {
+  /** @type {SiteScreen[]} */
+  const screens = wallScreens(wall);
+  if (hasNewInputs(tile, ordered(), wall, ...screens.flatMap(tileInputs))) {
+    const gaps = wallGaps(wall);
+    const label = `${wallName(wall)}, ${wallShapeText(wall)}: ${describeWall(wall)}`;
+    tile.ids = idsOf(screens);
+    tile.dataset.wall = wall.id;
+    drawTile(tile, { name: wallName(wall), label, lead: wallLead(wall), screens, state: wallState(wall), part: null });
+    setStyle(tile.seams, "--across", wall.columns);
+    setParts(tile.seams, [wall.screens.length, ...gaps].join(), () => wall.screens.map((_, index) => make("i", gaps.includes(index) ? "gap" : "")));
+    setText(tile.lastChild, wallShapeText(wall));
+  }
+  markSelection(tile, screens);
+}

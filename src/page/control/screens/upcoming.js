@@ -1,0 +1,178 @@
+// upcoming.js - the next scheduled runs on the account's screens, with buttons to delay or skip one.
+
+/**
+ * @typedef {{schedule: string, due: number, due_local: string, time: number, time_local: string, status: "on-time" | "delayed" | "skipped",
+ *   by: string | null, screens: string[], may_change: boolean}} UpcomingRun
+ * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
+ * @typedef {"delay" | "skip" | "restore"} RunAction
+ */
+
+const DELAY_STEP_MINUTES = 30;
+const RUN_NOTICE_S = 15 * 60; // before a run, the bar offers Delay and Skip
+const RUN_RECALL_S = 3600; // after a run, the bar names it
+const SAME_NIGHT_S = 18 * 3600; // a run that is nearer needs no date
+
+/** @type {{bar: RunRow | null, list: HTMLElement | null, result: HTMLElement | null, room: HTMLSelectElement | null, isSending: boolean}} */
+const nextRuns = { bar: null, list: null, result: null, room: null, isSending: false };
+
+// ---- text
+
+/** @param {UpcomingRun} run */
+const runTimeText = ({ time, time_local: local }) => time - serverNow() < SAME_NIGHT_S ? "at " + local.slice(11) : "on " + localTimeText(local).replace(/ \d{4} /, " at ");
+
+/** @param {UpcomingRun} run */
+const runStatusText = ({ status, by }) => status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`;
+
+/** @param {UpcomingRun} run */
+const runWords = (run) => ({ name: nameText(run.schedule), title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}` });
+
+/** "Close ran at 01:00", or "". */
+function lastRunText() {
+  const { last } = /** @type {{last?: {schedule: string, time: number, time_local: string} | null}} */ (model.upcoming);
+  return last && serverNow() - last.time < RUN_RECALL_S ? `${nameText(last.schedule)} ran at ${last.time_local.slice(11)}` : "";
+}
+
+// ---- calls
+
+/**
+ * The list covers the toast, so it repeats the result.
+ * @param {string} bold
+ * @param {string} text
+ * @param {"good" | "waiting" | "bad"} severity
+ */
+function reportRunChange(bold, text, severity) {
+  say(bold, text, severity);
+  if (nextRuns.result) {
+    setText(nextRuns.result, `${bold}. ${text}`);
+  }
+}
+
+/**
+ * Names the screens only if the run has others too, because a list has a limit.
+ * @param {UpcomingRun} run
+ */
+function runSelection({ schedule, due_local: due, screens }) {
+  const all = model.upcoming.runs.filter((other) => other.schedule === schedule && other.due_local === due).flatMap((other) => other.screens);
+  return { due_local: due, ...(all.length > screens.length && { screens }) };
+}
+
+/**
+ * @param {UpcomingRun} run
+ * @param {RunAction} action
+ */
+async function changeRun(run, action) {
+  const minutes = Math.ceil((Math.max(run.time, serverNow()) - run.due) / 60) + DELAY_STEP_MINUTES;
+  nextRuns.isSending = true;
+  const answer = await api("POST", `${pathOf("schedules", run.schedule)}/${action}`, { ...runSelection(run), ...(action === "delay" && { minutes }) });
+  nextRuns.isSending = false;
+  if (answer.error) {
+    reportRunChange(answer.error === "no-answer" ? "Change not confirmed" : "Not changed", sentence(answer.text), "bad");
+    return;
+  }
+  const changed = answer.results.map((/** @type {{screen: string}} */ { screen }) => screen);
+  const now = answer.runs.find((/** @type {UpcomingRun} */ other) => other.schedule === run.schedule && other.due_local === run.due_local && other.screens.includes(changed[0]));
+  const outcome = now?.status === "skipped" ? "is skipped once" : `runs ${now && now.time > serverNow() ? runTimeText(now) : "now"}`;
+  const others = run.screens.filter((id) => !changed.includes(id));
+  reportRunChange(`${nameText(run.schedule)} ${outcome}`, screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""), others.length > 0 ? "waiting" : "good");
+}
+
+// ---- one run
+
+/**
+ * @param {HTMLElement} words the element that gets its title and its detail
+ * @returns {RunRow}
+ */
+function createRunRow(words) {
+  const title = nest(make("span", "run-title"), make("b", "cut"), " ", make("span"));
+  const row = nest(make("div", "next-run"), nest(words, glyph("clock"), nest(make("span", "run-lines"), title, make("small", "cut")), glyph("down")));
+  for (const action of /** @type {RunAction[]} */ (["delay", "skip", "restore"])) {
+    // The second half of a double press would hit the button that takes the first back.
+    row.append(Object.assign(button("", (/** @type {MouseEvent} */ event) => event.detail < 2 && changeRun(row.run, action), "link"), { name: action }));
+  }
+  return row;
+}
+
+/**
+ * @param {RunRow} row
+ * @param {{name: string, title: string, detail: string}} words
+ */
+function setRunWords(row, { name, title, detail }) {
+  const lines = row.querySelector(".run-lines");
+  setCutText(lines.firstChild.firstChild, name);
+  setText(lines.firstChild.lastChild, title);
+  setCutText(lines.lastChild, detail);
+}
+
+/**
+ * @param {RunRow} row
+ * @param {UpcomingRun | null} run without one, the row has no buttons
+ */
+function setRunButtons(row, run) {
+  const [, delay, skip, restore] = row.children;
+  const status = run?.status;
+  const isOffered = Boolean(run) && hasRole("staff");
+  row.run = run;
+  row.classList.toggle("has-buttons", isOffered);
+  setText(delay, `Delay ${DELAY_STEP_MINUTES} min`);
+  setText(skip, run?.time - serverNow() < SAME_NIGHT_S ? "Skip today" : "Skip");
+  setText(restore, status === "skipped" ? "Undo skip" : run?.due < serverNow() ? "Run now" : "Undo delay");
+  // The bar has room for two buttons, and they keep their places.
+  setHidden(delay, !isOffered);
+  setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && row === nextRuns.bar));
+  setHidden(restore, !isOffered || status === "on-time");
+  const isUsable = maySwitch() && run?.may_change && !nextRuns.isSending;
+  setUsable(delay, isUsable && status !== "skipped");
+  [skip, restore].forEach((action) => setUsable(action, isUsable));
+}
+
+// ---- the list
+
+function openNextRuns() {
+  /** @type {{name: string | null, title: string}[]} */
+  const rooms = roomList();
+  nextRuns.room = selectOf([["", "All"], ...rooms.filter(({ name }) => name !== null).map(({ name, title }) => [name, title])]);
+  nextRuns.room.addEventListener("change", wantRender);
+  nextRuns.list = make("div", "next-runs");
+  nextRuns.result = make("p", "quiet run-result", "A delay or skip applies to one run. Other screens run on time.");
+  nextRuns.result.setAttribute("role", "status");
+  openDialog("Next runs", [lastRunText() ? make("p", "", lastRunText()) : "", rooms.length > 1 ? labelled("Room", nextRuns.room) : "", nextRuns.list, nextRuns.result]);
+}
+
+function renderRunList() {
+  const room = nextRuns.room.value;
+  const runs = model.upcoming.runs.map((run) => ({ ...run, screens: run.screens.filter((/** @type {string} */ id) => !room || model.screens.get(id)?.room === room) }));
+  setRows(nextRuns.list, runs.filter(({ screens }) => screens.length > 0), (/** @type {UpcomingRun} */ run) => [run.schedule, run.due_local, run.screens[0]].join("\n"),
+    () => createRunRow(make("div", "run-words")), (/** @type {RunRow} */ row, /** @type {UpcomingRun} */ run) => {
+      setRunWords(row, { ...runWords(run), detail: [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": ") });
+      setRunButtons(row, run);
+    });
+}
+
+// ---- the bar
+
+function buildNextRun() {
+  const words = button("", openNextRuns, "plain run-words");
+  words.setAttribute("aria-haspopup", "dialog");
+  nextRuns.bar = Object.assign(createRunRow(words), { id: "next-run" });
+  return nextRuns.bar;
+}
+
+function renderNextRun() {
+  const { bar } = nextRuns;
+  /** @type {UpcomingRun[]} */
+  const [run] = model.upcoming.runs;
+  const ran = lastRunText();
+  const isSoon = Boolean(run) && (run.status !== "on-time" || run.time - serverNow() <= RUN_NOTICE_S);
+  bar.classList.toggle("vacant", !run && !ran);
+  bar.classList.toggle("soon", isSoon);
+  bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
+  if (run) {
+    setRunWords(bar, { ...runWords(run), detail: runStatusText(run) || ran });
+  } else {
+    setRunWords(bar, { name: "", title: ran, detail: "" });
+  }
+  setRunButtons(bar, isSoon && !PHONE.matches ? run : null);
+  if (nextRuns.list?.isConnected) {
+    renderRunList();
+  }
+}

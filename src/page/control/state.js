@@ -1,0 +1,120 @@
+// state.js - the state of a screen or a source in a few words, and the picture that stands for it.
+
+/**
+ * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
+ * @typedef {{tone: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
+ * @typedef {ScreenView & {room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, faults: string[],
+ *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null}} SiteScreen
+ * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, verdict?: FaultyDevice["verdict"] | null}} SiteSource
+ * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
+ */
+
+/** @type {DeviceState} */
+const HEALTHY = { tone: null, label: "", detail: "", icon: null, picture: null };
+
+/** @param {SiteScreen} screen */
+const faultLabel = ({ verdict }) => verdict.label === "Offline" ? "Screen offline" : verdict.label;
+
+/**
+ * "Racing offline"
+ * @param {SiteScreen} screen
+ */
+function fallbackCause({ shows, verdict }) {
+  if (shows === null || !verdict) {
+    return shows === null ? "No source" : sourceName(shows) + " interrupted";
+  }
+  return verdict.label === "Source offline" ? sourceName(shows) + " offline" : `${sourceName(shows)}: ${verdict.label}`;
+}
+
+/**
+ * A picture that is there, but not as it should be; or "".
+ * @param {SiteScreen} screen
+ */
+function degradedText(screen) {
+  const warning = settingWarnings(screen).find(({ code }) => !MODEL_WARNINGS.includes(code));
+  return faultOf(screen) ? screen.verdict.label : warning?.label ?? "";
+}
+
+/**
+ * @param {SiteScreen} screen
+ * @returns {DeviceState}
+ */
+function screenState(screen) {
+  const fault = faultOf(screen);
+  if (screen.removed) {
+    return { ...HEALTHY, tone: "off", label: "Removed", icon: "nosource" };
+  }
+  if (screen.display === "changing" || (isOff(screen) && !hasProblem(screen))) {
+    const detail = fault ? faultLabel(screen) : ["off", "changing"].includes(screen.display) ? "" : "Not confirmed";
+    return { ...HEALTHY, tone: "off", label: tvStateOf(screen).label, detail, icon: "power" };
+  }
+  if (isOnFallback(screen)) {
+    return { tone: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
+  }
+  if (lacksPicture(screen)) {
+    return { ...HEALTHY, tone: "red", label: "No picture", detail: screen.verdict.label === "No picture" ? "" : faultLabel(screen), icon: "nopicture" };
+  }
+  if (fault && (!isPicture(screen) || isOff(screen))) {
+    return { ...HEALTHY, tone: "amber", label: screen.verdict.label, icon: "warning" };
+  }
+  const asked = askedOf(screen);
+  const detail = degradedText(screen);
+  const label = asked ? "Switching to " + sourceName(asked.source) : screen.shows === null ? "No source" : "Showing " + sourceName(screen.shows);
+  return { tone: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
+}
+
+/**
+ * @param {SiteSource} source
+ * @returns {DeviceState}
+ */
+function sourceState(source) {
+  if (source.id === null) {
+    return { ...HEALTHY, label: "No source", icon: "nosource" };
+  }
+  if (source.removed) {
+    return { ...HEALTHY, tone: "off", label: "Removed", icon: "nosource" };
+  }
+  const tone = toneOf(source);
+  if (source.look === "ok") {
+    return { ...HEALTHY, label: "Online", picture: source.id };
+  }
+  const hasPicture = source.look === "broken";
+  return { tone, label: source.verdict.label, detail: "", icon: tone === "red" ? "nopicture" : "warning", picture: hasPicture ? source.id : null };
+}
+
+// ---- the picture
+
+/**
+ * "S2" for Satellite 2, which stands in for a preview.
+ * @param {string} sourceId
+ */
+function sourceInitials(sourceId) {
+  const words = String(model.sources.get(sourceId)?.name ?? sourceId).match(/\p{L}+|\d+/gu) ?? [];
+  const number = words.slice(1).filter((word) => /^\d{1,3}$/.test(word)).pop();
+  const [first = "", second = ""] = words.map((word) => [...word][0].toUpperCase());
+  return first + (number ?? second);
+}
+
+/** @returns {PictureBox} */
+const createPicture = () => nest(make("span", "picture"), make("span", "picture-words"));
+
+/**
+ * @param {PictureBox} box
+ * @param {DeviceState} state
+ * @param {Tile | null} part the part of a video wall to draw
+ */
+function updatePicture(box, { tone, label, detail, icon, picture }, part = null) {
+  const words = box.lastElementChild;
+  const isUsb = model.sources.get(picture)?.kind === "usb";
+  setAttribute(box, "data-shows", picture ? "source" : tone ?? "nothing");
+  setAttribute(box, "data-initials", picture && (isUsb ? "USB" : sourceInitials(picture)));
+  setStyle(box, "--source", picture ? colourOf(picture) : "");
+  setParts(words, picture ? "" : [icon, label, detail].join("\n"),
+    () => picture ? [] : [icon ? glyph(icon) : "", make("b", "", label), " ", detail ? make("span", "", detail) : ""]);
+  if (!box.frame && previewOf(picture)) {
+    box.frame = box.insertBefore(previewFrame(), words);
+  }
+  if (box.frame) {
+    showPreview(box.frame, picture, part);
+  }
+}
