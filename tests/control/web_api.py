@@ -37,6 +37,11 @@ def go_well_and_badly(control, boss):
             (anna, "PUT", "/schedules/open", {"salvo": "wall", "date": str(datetime.date.today() + datetime.timedelta(9)), "enabled": True}, 200),
             *((anna, "POST", f"/schedules/open/{action}", body, status) for action in ("delay", "skip", "restore")
               for body, status in (({"screens": ["tv"]}, 409), ({}, 200))),
+            (anna, "PUT", f"/exceptions/{datetime.date.today() + datetime.timedelta(9)}", {"name": "Final", "changes": [{"schedule": "open", "times": ["12:00"]}]}, 200),
+            (anna, "PUT", "/exceptions/nothing", {}, 404),
+            (anna, "GET", "/week?room=nothing", None, 404),
+            *((anna, *call.format(datetime.date.today() + datetime.timedelta(9)).split(), None, 200)
+              for call in ("GET /week?date={}", "GET /exceptions", "GET /exceptions/{}", "GET /schedules/open", "DELETE /exceptions/{}")),
             *((anna, *call.split(), None, 200) for call in ("GET /upcoming", "GET /schedules", "GET /schedules/open", "DELETE /schedules/open")),
             (boss, "GET", "/alerts", None, 200),
             (boss, "POST", "/alerts/test", {}, 200),

@@ -53,6 +53,20 @@ static void print_upcoming(const json_t *answer)
     }
 }
 
+static void print_exception_dates(json_t *dates)
+{
+    const char *date = NULL;
+    json_t *change = NULL;
+
+    json_object_foreach (dates, date, change) {
+        char at[YK_REFUSAL_MAX] = "";
+
+        join(at, json_object_get(change, "times"));
+        yk_print(stdout, "    on %s (%s): %s%s", date, yk_client_text(change, "name", ""),
+                 at[0] != 0 ? "at " : "skipped", at);
+    }
+}
+
 static void print_schedule(const json_t *schedule)
 {
     const json_t *days = json_object_get(schedule, "days");
@@ -81,6 +95,7 @@ static void print_schedule(const json_t *schedule)
     json_array_foreach (json_object_get(schedule, "except"), i, item) {
         yk_print(stdout, "    except: %s", json_string_value(item));
     }
+    print_exception_dates(json_object_get(schedule, "exception_dates"));
     json_array_foreach (json_object_get(schedule, "deferred"), i, item) {
         print_run("    this time", item);
     }

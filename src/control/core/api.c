@@ -11,6 +11,7 @@
 #include "control/core/calls/backup_call.h"
 #include "control/core/calls/deferral_calls.h"
 #include "control/core/calls/events.h"
+#include "control/core/calls/exception_calls.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/schedule_calls.h"
@@ -65,6 +66,11 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_put_schedule, "schedules",
      "salvo:s days:ln date:sn times:l night_until:sn except:ln enabled:b name:s create:b"},
     {"DELETE", "/schedules/#", YK_RANK_OPERATOR, STORE, yk_delete_schedule, "schedules", ""},
+    {"GET", "/week", YK_RANK_VIEWER, MEMORY, yk_get_week, NULL, "date:s room:s"},
+    {"GET", "/exceptions", YK_RANK_VIEWER, MEMORY, yk_get_exceptions, NULL, ""},
+    {"GET", "/exceptions/#", YK_RANK_VIEWER, MEMORY, yk_get_exception, NULL, ""},
+    {"PUT", "/exceptions/#", YK_RANK_OPERATOR, STORE, yk_put_exception, NULL, "name:s changes:a"},
+    {"DELETE", "/exceptions/#", YK_RANK_OPERATOR, STORE, yk_delete_exception, NULL, ""},
     {"GET", "/upcoming", YK_RANK_VIEWER, MEMORY, yk_get_upcoming, NULL, ""},
     {"POST", "/schedules/#/delay", YK_RANK_STAFF, STORE, yk_post_delay, NULL, "minutes:i " RUN},
     {"POST", "/schedules/#/skip", YK_RANK_STAFF, STORE, yk_post_skip, NULL, RUN},
@@ -207,6 +213,7 @@ static bool find_account(struct yk_call *call, bool is_use)
 bool yk_api_admit(struct yk_call *call)
 {
     bool is_use = call->api->handle != yk_get_events && call->api->handle != yk_get_preview &&
+                  call->api->handle != yk_get_week && call->api->handle != yk_get_exceptions &&
                   json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||

@@ -45,6 +45,13 @@ bool yk_check_name_unused(struct yk_call *call, const char *name, const char *ow
     return true;
 }
 
+bool yk_check_record_count(struct yk_call *call, const char *table, size_t added)
+{
+    return json_object_size(yk_records(call->control, table)) + added < RECORDS_MAX ||
+           yk_call_refuse(call, YK_ERROR_TOO_LARGE, "limit of %d %ss reached; delete one first",
+                          RECORDS_MAX, yk_record_noun(table));
+}
+
 bool yk_check_new_record(struct yk_call *call)
 {
     char name[YK_NAME_BYTES_MAX + 1];
@@ -53,9 +60,7 @@ bool yk_check_new_record(struct yk_call *call)
         return true;
     }
     return yk_check_name(call, call->name, name) && yk_check_name_unused(call, name, NULL) &&
-           (json_object_size(yk_records(call->control, call->table)) < RECORDS_MAX ||
-            yk_call_refuse(call, YK_ERROR_TOO_LARGE, "limit of %d %ss reached; delete one first",
-                           RECORDS_MAX, yk_record_noun(call->table)));
+           yk_check_record_count(call, call->table, 0);
 }
 
 /* Each room may have its "TV 1": the room's accounts see only their own. */

@@ -7,9 +7,7 @@
 #include "control/core/calls/views.h"
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/scheduler_state.h"
-
-#define DATE_MAX_DAYS 3660 /* from today */
-#define NOON 720
+#include "control/core/schedules/week.h"
 
 static json_t *list_schedules(const struct yk_rights *rights)
 {
@@ -50,6 +48,36 @@ void yk_get_schedules(struct yk_call *call)
                    json_pack("{s:o, s:o, s:o}", "schedules", list_schedules(&call->rights),
                              "time_zone", yk_text_value(yk_scheduler_zone(call->control)->name),
                              "notes", other_notes(&call->rights)));
+}
+
+static bool read_date(struct yk_call *call, const char *text, int64_t *day)
+{
+    *day = yk_date_parse(text);
+    return *day >= 0 ||
+           yk_call_refuse(
+               call, YK_ERROR_SYNTAX,
+               "date: \"%s\" is not a valid date; expected YYYY-MM-DD, such as 2026-12-31", text);
+}
+
+void yk_get_week(struct yk_call *call)
+{
+    const char *room = yk_text_of(call->body, "room");
+    const char *date = yk_text_of(call->body, "date");
+    int64_t day = yk_evening_of(yk_schedule_now(call->control), 0);
+
+    if (!call->control->is_loaded) {
+        yk_call_refuse_database(call);
+        return;
+    }
+    if ((date != NULL && !read_date(call, date, &day)) ||
+        (room != NULL && (room = yk_call_record(call, "rooms", room)) == NULL)) {
+        return;
+    }
+    if (room != NULL && yk_view_type(&call->rights, "rooms", room) == NULL) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN, "room: %s is unknown; check the name", room);
+        return;
+    }
+    yk_call_answer(call, "week", yk_week_view(&call->rights, day, room));
 }
 
 /* ---- the members of the body; each function changes `record` only if its member is given */
@@ -97,10 +125,7 @@ static bool set_date(struct yk_call *call, json_t *record)
     }
     json_object_set(record, "date", given);
     json_object_del(record, "days");
-    return yk_date_parse(json_string_value(given)) >= 0 ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "date: %s is not a valid date; expected YYYY-MM-DD, such as 2026-12-31",
-                          YK_SHOWN(given));
+    return read_date(call, json_string_value(given), &(int64_t){0});
 }
 
 static bool set_times(struct yk_call *call, json_t *record)
@@ -132,8 +157,7 @@ static bool set_times(struct yk_call *call, json_t *record)
     json_t *times = json_array();
 
     for (i = 0; i < timing.count; i++) {
-        json_array_append_new(
-            times, json_sprintf("%02d:%02d", timing.times[i] / 60, timing.times[i] % 60));
+        json_array_append_new(times, yk_time_value(timing.times[i]));
     }
     json_object_set_new(record, "times", times);
     return timing.count > 0 ||
@@ -151,8 +175,8 @@ static bool set_night(struct yk_call *call, json_t *record)
     if (!json_is_string(given)) {
         return true;
     }
-    json_object_set_new(record, "night_until", json_sprintf("%02d:%02d", minute / 60, minute % 60));
-    return (minute >= 0 && minute < NOON) ||
+    json_object_set_new(record, "night_until", yk_time_value(minute));
+    return (minute >= 0 && minute < YK_NOON) ||
            yk_call_refuse(call, YK_ERROR_SYNTAX,
                           "night_until: %s is not a time before noon; expected 00:00 to 11:59, "
                           "such as 06:00",
@@ -170,7 +194,7 @@ static bool check_exception(struct yk_call *call, const json_t *item)
                               "as 2026-12-25 or 2026-12-24..2026-12-26",
                               YK_SHOWN(item));
     }
-    return (dates.first <= dates.last && dates.last < today + DATE_MAX_DAYS) ||
+    return (dates.first <= dates.last && dates.last < today + YK_DATE_MAX_DAYS) ||
            yk_call_refuse(call, YK_ERROR_SYNTAX, "except: %s %s; check its dates", YK_SHOWN(item),
                           dates.first > dates.last ? "ends before it begins"
                                                    : "is more than 10 years ahead");
@@ -217,10 +241,8 @@ static bool set_exceptions(struct yk_call *call, json_t *record)
     return true;
 }
 
-static bool set_salvo(struct yk_call *call, json_t *record)
+bool yk_set_schedule_preset(struct yk_call *call, json_t *record, const char *word)
 {
-    const char *word = yk_text_of(call->body, "salvo");
-
     if (word == NULL) {
         return true;
     }
@@ -256,8 +278,11 @@ static bool check_complete(struct yk_call *call, const json_t *record)
 static bool check_date(struct yk_call *call, const json_t *record)
 {
     const struct yk_zone *zone = yk_scheduler_zone(call->control);
-    yk_local_time now = yk_zone_reached(zone, yk_control_wall_ms(call->control));
+    yk_local_time now = yk_schedule_now(call->control);
     struct yk_timing timing = yk_timing_read(record);
+
+    timing.change_count = 0; /* an exception date may skip it for now */
+
     yk_local_time next = yk_timing_next(&timing, now);
 
     if (timing.weekdays != 0) {
@@ -269,7 +294,7 @@ static bool check_date(struct yk_call *call, const json_t *record)
                               "date: %s is also an exception; remove that, or choose another date",
                               yk_text_of(record, "date"));
     }
-    return next < now + DATE_MAX_DAYS * YK_DAY_MINUTES ||
+    return next < now + YK_DATE_MAX_DAYS * YK_DAY_MINUTES ||
            yk_call_refuse(call, YK_ERROR_SYNTAX, "date: %s is %s; it is now %s in %s",
                           yk_text_of(record, "date"),
                           next == YK_LOCAL_NEVER ? "in the past at the given time"
@@ -291,6 +316,10 @@ static bool set_start(struct yk_call *call, json_t *record, const json_t *old)
                       differs(record, old, "times") || differs(record, old, "night_until") ||
                       differs(record, old, "except");
 
+    if (is_retimed && yk_flag_of(record, "added")) { /* it leaves its exception date */
+        json_object_del(record, "added");
+        json_object_del(record, YK_EXCEPTION_DATES);
+    }
     if (!is_retimed && (yk_flag_of(old, "enabled") || !yk_flag_of(record, "enabled")) &&
         yk_integer_of(old, "from_ms") <= wall_ms) {
         return true;
@@ -299,13 +328,13 @@ static bool set_start(struct yk_call *call, json_t *record, const json_t *old)
     return (!is_retimed && !yk_flag_of(record, "enabled")) || check_date(call, record);
 }
 
-static bool check_editor(struct yk_call *call, const json_t *record)
+bool yk_check_schedule_editor(struct yk_call *call, const char *name)
 {
-    return yk_may_edit_schedule(&call->rights, record) ||
+    return yk_may_edit_schedule(&call->rights, yk_record(call->control, YK_SCHEDULES, name)) ||
            yk_call_refuse(call, YK_ERROR_FORBIDDEN,
                           "schedule %s is not limited to the rooms of %s; editing it requires "
                           "access to all rooms",
-                          call->name, call->rights.account);
+                          name, call->rights.account);
 }
 
 /* Whoever decides what runs when lends it their rights. Disabling gives nobody anything. */
@@ -340,24 +369,30 @@ void yk_put_schedule(struct yk_call *call)
                                 yk_control_next_request(call->control));
     yk_call_put(call, YK_SCHEDULES, call->name, record);
     json_object_set(record, "enabled", json_object_get(call->body, "enabled"));
-    if (yk_check_new_record(call) && (!exists || check_editor(call, old)) &&
-        set_salvo(call, record) && set_days(call, record) && set_date(call, record) &&
-        set_times(call, record) && set_night(call, record) && set_exceptions(call, record) &&
-        check_complete(call, record) && set_start(call, record, old) && yk_rename(call)) {
+    if (yk_check_new_record(call) && (!exists || yk_check_schedule_editor(call, call->name)) &&
+        yk_set_schedule_preset(call, record, yk_text_of(call->body, "salvo")) &&
+        set_days(call, record) && set_date(call, record) && set_times(call, record) &&
+        set_night(call, record) && set_exceptions(call, record) && check_complete(call, record) &&
+        set_start(call, record, old) && yk_rename(call)) {
         set_owner(call, record);
         yk_deferrals_follow(call, yk_integer_of(record, "serial"), record);
         yk_keep_edit(call);
     }
 }
 
+void yk_drop_schedule(struct yk_call *call, const char *name)
+{
+    json_int_t serial = yk_integer_of(yk_record(call->control, YK_SCHEDULES, name), "serial");
+
+    yk_call_put(call, YK_SCHEDULE_RUNS, YK_KEY_OF(serial), NULL);
+    yk_deferrals_follow(call, serial, NULL);
+    yk_call_put(call, YK_SCHEDULES, name, NULL);
+}
+
 void yk_delete_schedule(struct yk_call *call)
 {
-    const json_t *record = yk_record(call->control, YK_SCHEDULES, call->name);
-
-    if (yk_check_record(call) && check_editor(call, record)) {
-        yk_call_put(call, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(record, "serial")), NULL);
-        yk_deferrals_follow(call, yk_integer_of(record, "serial"), NULL);
-        yk_call_put(call, YK_SCHEDULES, call->name, NULL);
+    if (yk_check_record(call) && yk_check_schedule_editor(call, call->name)) {
+        yk_drop_schedule(call, call->name);
         yk_keep_edit(call);
     }
 }

@@ -96,7 +96,7 @@ static void add_on_time(struct yk_agenda *agenda, struct yk_control *control, co
                         size_t rank, yk_local_time first_delayed)
 {
     const struct yk_zone *zone = yk_scheduler_zone(control);
-    yk_local_time now = yk_zone_reached(zone, yk_control_wall_ms(control));
+    yk_local_time now = yk_schedule_now(control);
     struct yk_schedule schedule = yk_schedule_read(control, name);
     yk_local_time due =
         next_of_interest(&schedule, first_delayed, yk_schedule_start(control, &schedule));

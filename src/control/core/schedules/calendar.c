@@ -33,7 +33,8 @@ int yk_weekday_parse(const char *text)
     return -1;
 }
 
-int yk_time_of_day_parse(const char *text)
+/* Reads "H:MM" or "HH:MM" with any hour. */
+static int parse_time(const char *text)
 {
     size_t digits = text != NULL ? strspn(text, DIGITS) : 0;
 
@@ -45,7 +46,24 @@ int yk_time_of_day_parse(const char *text)
     int hour = (digits == 2 ? 10 * (text[0] - '0') : 0) + text[digits - 1] - '0';
     int minute = 10 * (text[digits + 1] - '0') + text[digits + 2] - '0';
 
-    return hour < 24 && minute < 60 ? 60 * hour + minute : -1;
+    return minute < 60 ? 60 * hour + minute : -1;
+}
+
+int yk_time_of_day_parse(const char *text)
+{
+    int minute = parse_time(text);
+
+    return minute < YK_DAY_MINUTES ? minute : -1;
+}
+
+int yk_evening_time_parse(const char *text)
+{
+    int minute = parse_time(text);
+
+    if (minute < 0 || minute >= YK_EVENING_END) {
+        return -1;
+    }
+    return minute < YK_DAWN ? minute + (int)YK_DAY_MINUTES : minute;
 }
 
 int64_t yk_date_parse(const char *text)
@@ -60,6 +78,21 @@ int64_t yk_date_parse(const char *text)
     return yk_timestamp_parse(midnight, &unix_ms) && unix_ms >= 0
                ? unix_ms / (YK_DAY_MINUTES * 60 * 1000)
                : -1;
+}
+
+yk_local_time yk_local_parse(const char *text)
+{
+    char date[DATE_SIZE + 1] = "";
+
+    if (text == NULL || strlen(text) <= DATE_SIZE) {
+        return -1;
+    }
+    memcpy(date, text, DATE_SIZE);
+
+    int64_t day = yk_date_parse(date);
+    int minute = yk_time_of_day_parse(text + DATE_SIZE + 1);
+
+    return day >= 0 && minute >= 0 ? day * YK_DAY_MINUTES + minute : -1;
 }
 
 bool yk_dates_parse(const char *text, struct yk_dates *dates)
@@ -104,6 +137,25 @@ const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local)
     return out;
 }
 
+const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day)
+{
+    yk_local_text(out, day * YK_DAY_MINUTES);
+    out[strcspn(out, " ")] = 0;
+    return out;
+}
+
+int yk_weekday_of(int64_t day)
+{
+    return (int)((day + THURSDAY) % 7);
+}
+
+int64_t yk_evening_of(yk_local_time local, int night_until)
+{
+    int minute = (int)(local % YK_DAY_MINUTES);
+
+    return local / YK_DAY_MINUTES - (minute < YK_DAWN || minute <= night_until);
+}
+
 /* ---- occurrences */
 
 bool yk_timing_add(struct yk_timing *timing, uint16_t minute)
@@ -136,13 +188,13 @@ static int64_t excepted_until(const struct yk_timing *timing, int64_t day)
     return -1;
 }
 
-yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after)
+static yk_local_time next_usual(const struct yk_timing *timing, yk_local_time after)
 {
     bool is_once = timing->weekdays == 0;
     int64_t day = is_once ? timing->date : after / YK_DAY_MINUTES - 1;
 
     for (int64_t last = is_once ? day : day + 8; day <= last; day++) {
-        bool is_chosen = is_once || (timing->weekdays >> (day + THURSDAY) % 7 & 1) != 0;
+        bool is_chosen = is_once || (timing->weekdays >> yk_weekday_of(day) & 1) != 0;
         int64_t until = excepted_until(timing, day);
 
         if (until >= 0) {
@@ -157,6 +209,56 @@ yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after
         }
     }
     return YK_LOCAL_NEVER;
+}
+
+static bool is_changed(const struct yk_timing *timing, int64_t evening)
+{
+    for (size_t i = 0; i < timing->change_count; i++) {
+        if (timing->changes[i].evening == evening) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The first occurrence after `after` that an exception date adds. */
+static yk_local_time next_added(const struct yk_timing *timing, yk_local_time after)
+{
+    yk_local_time next = YK_LOCAL_NEVER;
+
+    for (size_t i = 0; i < timing->change_count; i++) {
+        const struct yk_timing_change *change = &timing->changes[i];
+        yk_local_time at = change->evening * YK_DAY_MINUTES + change->minute;
+
+        next = change->minute != YK_NO_RUN && after < at && at < next ? at : next;
+    }
+    return next;
+}
+
+yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after)
+{
+    yk_local_time added = next_added(timing, after);
+    yk_local_time usual = next_usual(timing, after);
+
+    while (usual < added && is_changed(timing, yk_evening_of(usual, timing->night_until))) {
+        usual = next_usual(timing, usual);
+    }
+    return usual < added ? usual : added;
+}
+
+struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening)
+{
+    yk_local_time midnight = evening * YK_DAY_MINUTES;
+    struct yk_evening usual = {0};
+
+    for (yk_local_time at = next_usual(timing, midnight); at < midnight + 2 * YK_DAY_MINUTES;
+         at = next_usual(timing, at)) {
+        if (yk_evening_of(at, timing->night_until) == evening) {
+            assert(usual.count < YK_TIMES_MAX);
+            usual.minutes[usual.count++] = (uint16_t)(at - midnight);
+        }
+    }
+    return usual;
 }
 
 /* The weekdays on whose calendar day a time falls; all for a single date. */
@@ -180,11 +282,30 @@ static bool share_weekly_time(const struct yk_timing *a, const struct yk_timing 
     return false;
 }
 
+/* The first occurrence that an exception date adds to `a`, and that `b` has too. */
+static yk_local_time next_added_common(const struct yk_timing *a, const struct yk_timing *b,
+                                       yk_local_time after)
+{
+    yk_local_time next = next_added(a, after);
+
+    while (next != YK_LOCAL_NEVER && yk_timing_next(b, next - 1) != next) {
+        next = next_added(a, next);
+    }
+    return next;
+}
+
 /* The search ends, because a shared time returns within a week of the last exception. */
 yk_local_time yk_timing_next_common(const struct yk_timing *a, const struct yk_timing *b,
                                     yk_local_time after)
 {
-    yk_local_time next = share_weekly_time(a, b) ? yk_timing_next(a, after) : YK_LOCAL_NEVER;
+    if (!share_weekly_time(a, b)) {
+        yk_local_time of_a = next_added_common(a, b, after);
+        yk_local_time of_b = next_added_common(b, a, after);
+
+        return of_a < of_b ? of_a : of_b;
+    }
+
+    yk_local_time next = yk_timing_next(a, after);
 
     while (next != YK_LOCAL_NEVER) {
         yk_local_time other = yk_timing_next(b, next - 1);

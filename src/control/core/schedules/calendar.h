@@ -10,14 +10,32 @@
 
 #define YK_TIMES_MAX 24
 #define YK_EXCEPTIONS_MAX 64
+#define YK_TIMING_CHANGES_MAX 128
 #define YK_SPANS_MAX 16
 #define YK_DAY_MINUTES INT64_C(1440)
+#define YK_DAWN 300 /* 05:00; earlier times belong to the evening before */
+#define YK_NOON 720
+#define YK_EVENING_END (24 * 60 + YK_NOON)
+#define YK_NO_RUN (-1)
 #define YK_LOCAL_NEVER INT64_MAX
 #define YK_LOCAL_TEXT_SIZE 40
 
 /* In days since 1970-01-01, both included. */
 struct yk_dates {
     int32_t first, last;
+};
+
+/* An *evening* is a date with the night after it: until dawn, or until a schedule's `night_until`.
+ * On an exception date, these changes replace all the usual occurrences of that evening. */
+struct yk_timing_change {
+    int32_t evening; /* days since 1970-01-01 */
+    int16_t minute;  /* after that date's midnight, below YK_EVENING_END; or YK_NO_RUN */
+};
+
+/* The occurrences of one evening, in minutes after its date's midnight, ascending. */
+struct yk_evening {
+    size_t count;
+    uint16_t minutes[YK_TIMES_MAX];
 };
 
 /* A time of 24:00 or more is in the night after its day, and runs only if that day is chosen. */
@@ -28,6 +46,9 @@ struct yk_timing {
     uint16_t times[YK_TIMES_MAX]; /* minutes after midnight, ascending, and less than a day apart */
     size_t exception_count;
     struct yk_dates exceptions[YK_EXCEPTIONS_MAX]; /* days that are not chosen after all */
+    int night_until; /* the last minute of a day that belongs to the evening before */
+    size_t change_count;
+    struct yk_timing_change changes[YK_TIMING_CHANGES_MAX];
 };
 
 /* The occurrences after `after`, up to and including `until`. */
@@ -49,16 +70,30 @@ const char *yk_weekday_name(int weekday);
 int yk_weekday_parse(const char *text);
 int yk_time_of_day_parse(const char *text);
 int64_t yk_date_parse(const char *text);
+/* Returns the minute of an evening. Times before dawn are in its night, as are "24:00" to "35:59". */
+int yk_evening_time_parse(const char *text);
+/* Reads what yk_local_text writes. */
+yk_local_time yk_local_parse(const char *text);
 /* Reads a date or a range, "2026-12-24..2026-12-26", which may be backwards. False: it is neither. */
 bool yk_dates_parse(const char *text, struct yk_dates *dates);
 /* Writes "2026-12-31 07:30" and returns `out`. */
 const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local);
 #define YK_LOCAL_TEXT(local) yk_local_text((char[YK_LOCAL_TEXT_SIZE]){0}, local)
 
+/* Writes "2026-12-31" and returns `out`. */
+const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day);
+#define YK_DATE_TEXT(day) yk_date_text((char[YK_LOCAL_TEXT_SIZE]){0}, day)
+/* 0 for a Monday. */
+int yk_weekday_of(int64_t day);
+/* The evening of a local time; `night_until` is as in a timing, or 0. */
+int64_t yk_evening_of(yk_local_time local, int night_until);
+
 /* Inserts a time in order, unless it is there. False: there are too many. */
 bool yk_timing_add(struct yk_timing *timing, uint16_t minute);
 /* The first occurrence after `after`; YK_LOCAL_NEVER: there is none. */
 yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after);
+/* An evening's occurrences without its changes. */
+struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening);
 /* The first one that both have. */
 yk_local_time yk_timing_next_common(const struct yk_timing *a, const struct yk_timing *b,
                                     yk_local_time after);

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "base/natural.h"
-#include "control/core/schedules/schedule.h"
+#include "control/core/schedules/exception_dates.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define SHOWN_MAX 5
@@ -70,7 +70,7 @@ static bool disagree(struct yk_control *control, struct yk_timetable_entry *a,
 static void find_conflicts(struct yk_control *control, const struct yk_timetable *timetable,
                            struct yk_timetable_entry *entry)
 {
-    yk_local_time now = yk_zone_reached(yk_scheduler_zone(control), yk_control_wall_ms(control));
+    yk_local_time now = yk_schedule_now(control);
 
     if (now < entry->conflicts_until) {
         return;
@@ -152,6 +152,47 @@ json_t *yk_conflicts_view(const struct yk_rights *rights, const char *name)
     return view_conflicts(rights, timetable, yk_timetable_find(timetable, name), NULL);
 }
 
+/* Adds the conflict's text unless it is among those `said`, or there are enough. */
+static void add_note(json_t *notes, json_t *said, const json_t *conflict)
+{
+    const char *text = yk_text_of(conflict, "text");
+
+    if (!yk_flag_of(said, text) && json_object_size(said) < SHOWN_MAX) {
+        json_object_set(said, text, json_true());
+        json_array_append_new(notes,
+                              json_pack("{s:s, s:s}", "what", "schedule-conflict", "text", text));
+    }
+}
+
+json_t *yk_conflicts_of_exception(const struct yk_rights *rights, int64_t evening)
+{
+    const struct yk_timetable *timetable = yk_scheduler_timetable(rights->control);
+    yk_local_time midnight = evening * YK_DAY_MINUTES;
+    json_t *notes = json_array();
+    json_t *said = json_object();
+
+    for (size_t i = 0; i < timetable->count && json_object_size(said) < SHOWN_MAX; i++) {
+        struct yk_timetable_entry *entry = &timetable->entries[i];
+        const json_t *record = yk_record(rights->control, YK_SCHEDULES, entry->name);
+        json_t *conflicts =
+            yk_exception_of(record, evening) != NULL && yk_schedule_is_visible(rights, entry->name)
+                ? view_conflicts(rights, timetable, entry, NULL)
+                : NULL;
+
+        for (size_t j = 0; j < json_array_size(conflicts); j++) {
+            const json_t *conflict = json_array_get(conflicts, j);
+            yk_local_time at = yk_local_parse(yk_text_of(conflict, "time_local"));
+
+            if (at >= midnight + YK_DAWN && at < midnight + YK_EVENING_END) {
+                add_note(notes, said, conflict);
+            }
+        }
+        json_decref(conflicts);
+    }
+    json_decref(said);
+    return notes;
+}
+
 void yk_conflicts_add_notes(const struct yk_call *call, json_t *notes)
 {
     const struct yk_timetable *timetable = yk_scheduler_timetable(call->control);
@@ -165,15 +206,8 @@ void yk_conflicts_add_notes(const struct yk_call *call, json_t *notes)
                                 ? view_conflicts(&call->rights, timetable, entry, room)
                                 : NULL;
 
-        for (size_t j = 0; j < json_array_size(conflicts) && json_object_size(said) < SHOWN_MAX;
-             j++) {
-            const char *text = yk_text_of(json_array_get(conflicts, j), "text");
-
-            if (!yk_flag_of(said, text)) {
-                json_object_set(said, text, json_true());
-                json_array_append_new(
-                    notes, json_pack("{s:s, s:s}", "what", "schedule-conflict", "text", text));
-            }
+        for (size_t j = 0; j < json_array_size(conflicts); j++) {
+            add_note(notes, said, json_array_get(conflicts, j));
         }
         json_decref(conflicts);
     }

@@ -1,11 +1,15 @@
 #include "control/core/schedules/schedule.h"
 
+#include <stdlib.h>
+
+#include "control/core/access/visibility.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/preset_run.h"
 
 #define HOUR_MS (60 * YK_MINUTE_MS)
 #define NOTE_NAMES_MAX 4
+#define ZONE_REACH_MS ((26 + YK_CATCH_UP_HOURS) * HOUR_MS) /* zones are up to 26 h apart */
 
 const char *yk_run_result_name(enum yk_run_result result)
 {
@@ -18,10 +22,42 @@ const char *yk_run_result_name(enum yk_run_result result)
 
 /* ---- records */
 
+json_t *yk_time_value(int minute)
+{
+    return json_sprintf("%02d:%02d", minute / 60, minute % 60);
+}
+
+static void add_change(struct yk_timing *timing, const char *date, int minute)
+{
+    if (timing->change_count < YK_TIMING_CHANGES_MAX) {
+        timing->changes[timing->change_count++] =
+            (struct yk_timing_change){(int32_t)yk_date_parse(date), (int16_t)minute};
+    }
+}
+
+static void read_changes(struct yk_timing *timing, json_t *dates)
+{
+    const char *date = NULL;
+    json_t *change = NULL;
+
+    json_object_foreach (dates, date, change) {
+        const json_t *times = json_object_get(change, "times");
+
+        for (size_t i = 0; i < json_array_size(times); i++) {
+            add_change(timing, date,
+                       yk_evening_time_parse(json_string_value(json_array_get(times, i))));
+        }
+        if (json_array_size(times) == 0) {
+            add_change(timing, date, YK_NO_RUN);
+        }
+    }
+}
+
 struct yk_timing yk_timing_read(const json_t *record)
 {
-    struct yk_timing timing = {.date = yk_date_parse(yk_text_of(record, "date"))};
     int night_until = yk_time_of_day_parse(yk_text_of(record, "night_until"));
+    struct yk_timing timing = {.date = yk_date_parse(yk_text_of(record, "date")),
+                               .night_until = night_until < YK_NOON ? night_until : 0};
     const json_t *item = NULL;
     size_t i = 0;
 
@@ -44,7 +80,13 @@ struct yk_timing yk_timing_read(const json_t *record)
             timing.exception_count++;
         }
     }
+    read_changes(&timing, json_object_get(record, YK_EXCEPTION_DATES));
     return timing;
+}
+
+bool yk_schedule_is_visible(const struct yk_rights *rights, const char *name)
+{
+    return yk_view_type(rights, YK_SCHEDULES, name) != NULL;
 }
 
 static json_t *progress_of(const struct yk_control *control, json_int_t serial)
@@ -55,6 +97,31 @@ static json_t *progress_of(const struct yk_control *control, json_int_t serial)
 json_t *yk_schedule_last(const struct yk_control *control, json_int_t serial)
 {
     return json_object_get(progress_of(control, serial), "last");
+}
+
+static void keep_run(struct yk_schedule *schedule, yk_local_time from, yk_local_time due,
+                     const json_t *run)
+{
+    if (due > from &&
+        json_number_value(json_object_get(run, "time")) * 1000 <= (double)schedule->from_ms) {
+        yk_handled_add(&schedule->handled, (struct yk_span){due - 1, due});
+    }
+}
+
+/* An edit discards the spans. In a time zone further west, the runs before it would be due again. */
+static void keep_runs_before_edit(const struct yk_control *control, struct yk_schedule *schedule,
+                                  const json_t *progress)
+{
+    yk_local_time from = yk_zone_reached(yk_scheduler_zone(control), schedule->from_ms);
+    const json_t *last = json_object_get(progress, "last");
+    json_t *past = json_object_get(progress, "past");
+    const char *key = NULL;
+    json_t *run = NULL;
+
+    keep_run(schedule, from, yk_local_parse(yk_text_of(last, "due_local")), last);
+    json_object_foreach (past, key, run) {
+        keep_run(schedule, from, strtoll(key, NULL, 10), run);
+    }
 }
 
 struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name)
@@ -71,6 +138,9 @@ struct yk_schedule yk_schedule_read(const struct yk_control *control, const char
     const json_t *pair = NULL;
     size_t i = 0;
 
+    if (llabs(yk_control_wall_ms(control) - schedule.from_ms) < ZONE_REACH_MS) {
+        keep_runs_before_edit(control, &schedule, progress);
+    }
     if (yk_integer_of(progress, "from_ms") != schedule.from_ms) {
         return schedule;
     }
@@ -127,6 +197,11 @@ void yk_schedules_follow(struct yk_call *call, const char *name)
 }
 
 /* ---- the next run */
+
+yk_local_time yk_schedule_now(const struct yk_control *control)
+{
+    return yk_zone_reached(yk_scheduler_zone(control), yk_control_wall_ms(control));
+}
 
 yk_local_time yk_catch_up_start(const struct yk_control *control)
 {

@@ -2,8 +2,9 @@
  *
  *   schedules      NAME: salvo, owner, enabled, days or date, times, night_until, except, serial,
  *                  and from_ms: when its timing was set or it was enabled; earlier occurrences do
- *                  not count
- *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last
+ *                  not count; exception_dates and added: see exception_dates.h
+ *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last,
+ *                  past: see history.h
  *
  * People edit the first and the scheduler the second, so neither overwrites the other. */
 #pragma once
@@ -13,7 +14,9 @@
 
 #define YK_SCHEDULES "schedules"
 #define YK_SCHEDULE_RUNS "schedule_runs"
+#define YK_EXCEPTION_DATES "exception_dates"
 #define YK_CATCH_UP_HOURS 12
+#define YK_DATE_MAX_DAYS 3660 /* from today */
 
 /* Valid until the records change. */
 struct yk_schedule {
@@ -34,7 +37,11 @@ enum yk_run_result {
 };
 const char *yk_run_result_name(enum yk_run_result result);
 
+/* Returns a new string such as "07:30". */
+json_t *yk_time_value(int minute);
 struct yk_timing yk_timing_read(const json_t *record);
+/* True when the account sees its preset and times. Its results also need yk_sees_schedule. */
+bool yk_schedule_is_visible(const struct yk_rights *rights, const char *name);
 /* `name` must be the key of a schedule. */
 struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name);
 /* Returns its record in schedule_runs, with the current `handled`, and has it saved at once. */
@@ -44,6 +51,8 @@ json_t *yk_schedule_last(const struct yk_control *control, json_int_t serial);
 /* For a call that renames a preset or an account: its schedules get the new name. */
 void yk_schedules_follow(struct yk_call *call, const char *name);
 
+/* The latest local time reached so far. */
+yk_local_time yk_schedule_now(const struct yk_control *control);
 /* The latest local time that is too old to catch up. */
 yk_local_time yk_catch_up_start(const struct yk_control *control);
 /* The same, or the time since which the schedule counts, if that is later. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/later_runs.h"
 #include "control/core/switching/setting_lines.h"
@@ -18,6 +19,7 @@ static json_t *set_last(struct yk_control *control, const struct yk_schedule *sc
                   YK_LOCAL_TEXT(due), "time", (double)yk_control_wall_ms(control) / 1000, "request",
                   "result", yk_run_result_name(result), "text", text);
 
+    yk_history_keep_last(control, schedule->serial);
     json_object_set_new(yk_schedule_save_progress(control, schedule), "last", last);
     yk_record_show(control, YK_SCHEDULES, schedule->name);
     return last;

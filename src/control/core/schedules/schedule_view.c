@@ -1,18 +1,18 @@
 #include "control/core/schedules/schedule_view.h"
 
 #include "control/core/schedules/conflicts.h"
+#include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
 
 static json_t *view_last(const struct yk_control *control, json_int_t serial)
 {
     json_t *last = json_copy(yk_schedule_last(control, serial));
+    struct yk_past_run run = yk_history_at(control, serial, yk_history_last_due(control, serial));
 
-    if (yk_text_is(yk_text_of(last, "result"), yk_run_result_name(YK_RUN_RUNNING)) &&
-        !yk_scheduler_is_running(control, serial)) {
-        json_object_update_new(
-            last, json_pack("{s:s, s:s}", "result", yk_run_result_name(YK_RUN_PARTIAL), "text",
-                            "the control server stopped before the screens had confirmed"));
+    if (run.exists) { /* a restart may have interrupted it */
+        json_object_update_new(last, json_pack("{s:s, s:s*}", "result",
+                                               yk_run_result_name(run.result), "text", run.text));
     }
     return last;
 }
@@ -27,6 +27,7 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
     bool has_next = next != YK_LOCAL_NEVER && zone->count > 0;
     int64_t next_ms = has_next ? yk_zone_instant(zone, next) : 0;
     json_t *except = json_object_get(record, "except");
+    json_t *dates = json_object_get(record, YK_EXCEPTION_DATES);
     json_t *view = json_pack(
         "{s:s?, s:b, s:O?, s:O?, s:O?, s:s?, s:b, s:o, s:o?, s:s?, s:o?, s:o?}", "salvo",
         schedule.salvo, "enabled", schedule.is_enabled, "days", json_object_get(record, "days"),
@@ -42,5 +43,8 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
                                            except != NULL ? json_incref(except) : json_array(),
                                            "conflicts", yk_conflicts_view(rights, name), "deferred",
                                            yk_upcoming_deferred(rights, name)));
+    json_object_set_new(view, YK_EXCEPTION_DATES,
+                        dates != NULL ? json_incref(dates) : json_object());
+    json_object_set_new(view, "added", json_boolean(yk_flag_of(record, "added")));
     return view;
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/schedules/history.h"
 #include "control/core/schedules/schedule_report.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
@@ -106,6 +107,7 @@ static void report_missed(struct yk_control *control, struct yk_schedule *schedu
     for (; at <= start && count < MISSED_COUNT_MAX; at = yk_timing_next(&schedule->timing, at)) {
         if (!is_all_deferred(control, schedule, at)) {
             first = count++ == 0 ? at : first;
+            yk_history_add_missed(control, schedule->serial, at);
         }
     }
     yk_handled_add(&schedule->handled, (struct yk_span){start, start});

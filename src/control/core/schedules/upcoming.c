@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define ON_TIME_MAX 10 /* schedules in the list, besides those with deferred runs */
@@ -139,6 +140,77 @@ static int compare_occurrences(const void *a, const void *b)
     return (left->entry > right->entry) - (left->entry < right->entry);
 }
 
+/* ---- the last run */
+
+/* When the occurrence has run on one of the account's screens, in Unix ms; 0: it has not. */
+static json_int_t find_run_time(const struct yk_rights *rights, struct yk_occurrence occurrence)
+{
+    struct yk_control *control = rights->control;
+    struct yk_targets targets = yk_timetable_targets(control, occurrence.entry);
+    const json_t *deferred = yk_deferrals_at(control, occurrence.entry->serial, occurrence.due);
+    json_int_t latest_ms = 0;
+
+    for (size_t i = 0; i < targets.count; i++) {
+        const struct yk_device *screen = targets.list[i].screen;
+        struct yk_deferral deferral =
+            yk_deferral_read(json_object_get(deferred, yk_device_id(screen)));
+        json_int_t time_ms =
+            yk_deferral_time(yk_scheduler_zone(control), occurrence.due, deferral.delay_ms);
+
+        if (time_ms > latest_ms && !deferral.is_skipped && !yk_deferral_is_waiting(&deferral) &&
+            yk_sees_device(rights, screen)) {
+            latest_ms = time_ms;
+        }
+    }
+    if (latest_ms > 0 && deferred == NULL) { /* it may have been caught up */
+        return yk_history_at(control, occurrence.entry->serial, occurrence.due).time_ms;
+    }
+    return latest_ms;
+}
+
+/* The schedules' last runs that have changed something lately, oldest first. Returns their number. */
+static size_t find_recent(struct yk_control *control, struct yk_occurrence *recent)
+{
+    const struct yk_timetable *timetable = yk_scheduler_timetable(control);
+    yk_local_time start = yk_catch_up_start(control);
+    size_t count = 0;
+
+    for (size_t i = 0; i < timetable->count; i++) {
+        struct yk_timetable_entry *entry = &timetable->entries[i];
+        yk_local_time due = yk_history_last_due(control, entry->serial);
+
+        if (due > start && yk_past_run_has_effect(yk_history_at(control, entry->serial, due))) {
+            recent[count++] = (struct yk_occurrence){entry, due, .has_started = true};
+        }
+    }
+    qsort(recent, count, sizeof *recent, compare_occurrences);
+    return count;
+}
+
+static json_t *view_last(const struct yk_rights *rights)
+{
+    struct yk_control *control = rights->control;
+    const struct yk_zone *zone = yk_scheduler_zone(control);
+    struct yk_occurrence *recent =
+        yk_allocate((yk_scheduler_timetable(control)->count + 1) * sizeof *recent);
+    json_t *last = NULL;
+
+    for (size_t i = find_recent(control, recent); i > 0 && last == NULL; i--) {
+        struct yk_occurrence run = recent[i - 1];
+        json_int_t time_ms = find_run_time(rights, run);
+
+        if (time_ms > 0 && time_ms <= yk_control_wall_ms(control)) {
+            last = json_pack("{s:s, s:s, s:f, s:s}", "schedule", run.entry->name, "due_local",
+                             YK_LOCAL_TEXT(run.due), "time", (double)time_ms / 1000, "time_local",
+                             YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)));
+        }
+    }
+    free(recent);
+    return last;
+}
+
+/* ---- the views */
+
 json_t *yk_upcoming_view(const struct yk_rights *rights)
 {
     struct yk_control *control = rights->control;
@@ -161,7 +233,7 @@ json_t *yk_upcoming_view(const struct yk_rights *rights)
         }
     }
     free(firsts);
-    return json_pack("{s:o}", "runs", runs);
+    return json_pack("{s:o, s:o?}", "runs", runs, "last", view_last(rights));
 }
 
 json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)

@@ -22,7 +22,8 @@ struct yk_occurrence yk_occurrence_next(struct yk_control *control,
 /* Returns a new object {SCREEN: true} of the account's screens on which it is still to come. */
 json_t *yk_occurrence_screens(const struct yk_rights *rights, struct yk_occurrence occurrence);
 
-/* Returns a new object with `runs`, earliest first: the next few, and all that were deferred. */
+/* Returns a new object with `runs`, earliest first: the next few, and all that were deferred. Its
+ * `last` is the latest run within the catch-up window. */
 json_t *yk_upcoming_view(const struct yk_rights *rights);
 /* Returns a new list of the deferred runs of one schedule. */
 json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name);
