@@ -542,7 +542,7 @@ void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks
         snprintf(out, YK_NOTICE_MAX, "%s: No signal" YK_SCREEN_SMALL_PRINT "%s", source,
                  "this screen has a network or system problem");
     } else if (fault == YK_FAULT_SOURCE_OFFLINE || fault == YK_FAULT_SERVER_UNREACHABLE ||
-               fault == YK_FAULT_SERVER_STALLED) {
+               fault == YK_FAULT_SERVER_STALLED || checks->verdict.is_source_unplugged) {
         snprintf(out, YK_NOTICE_MAX, "%s is offline", source);
     } else if (fault == YK_FAULT_SOURCE_FAILED) {
         snprintf(out, YK_NOTICE_MAX, "%s has failed", source);

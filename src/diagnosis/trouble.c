@@ -107,7 +107,7 @@ static bool producer_missing(char *out, const struct yk_peers *peers, const stru
         snprintf(out, YK_TROUBLE_MAX, "%s is a %s, not a source", label,
                  yk_consumer_noun(producer));
     } else if (producer->kind != peer->kind) {
-        snprintf(out, YK_TROUBLE_MAX, "%s is %s, but this node is %s", label,
+        snprintf(out, YK_TROUBLE_MAX, "%s is %s, but this device is %s", label,
                  yk_kind_name(producer->kind), yk_kind_name(peer->kind));
     } else if (!producer->has_media) {
         snprintf(out, YK_TROUBLE_MAX, "%s announces no media", label);
@@ -171,13 +171,13 @@ static bool describe_own(char *out, const struct yk_site *site, const struct yk_
     if (peer->has_evidence && text.evidence.size > 0) {
         yk_plain(out, YK_TROUBLE_MAX, text.evidence);
     } else if (peer->state == YK_STATE_ERROR) {
-        snprintf(out, YK_TROUBLE_MAX, "its driver failed and will be retried; check its log");
+        snprintf(out, YK_TROUBLE_MAX, "it failed and will be retried; check its log");
     } else if (paired) {
-        snprintf(out, YK_TROUBLE_MAX, "its driver has not confirmed playback yet");
+        snprintf(out, YK_TROUBLE_MAX, "it has not confirmed playback yet");
     } else if (peer->role == YK_ROLE_CONSUMER) {
-        snprintf(out, YK_TROUBLE_MAX, "its driver has not confirmed the release yet");
+        snprintf(out, YK_TROUBLE_MAX, "it has not stopped yet");
     } else {
-        snprintf(out, YK_TROUBLE_MAX, "its driver is not ready yet");
+        snprintf(out, YK_TROUBLE_MAX, "it is not ready yet");
     }
     return true;
 }
@@ -256,7 +256,7 @@ static void describe_twins(char *out, const struct yk_peer *twin, bool is_inheri
 {
     snprintf(
         out, YK_TROUBLE_MAX,
-        "two nodes use %s%s, at %s and at %s; give one of them another ID, then restart the other",
+        "two devices use %s%s, at %s and at %s; change the ID of one, then restart the other",
         is_inherited ? "the ID of the source " : "this ID", is_inherited ? twin->entry.id.text : "",
         YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
 }

@@ -153,6 +153,7 @@ static struct yk_node_verdict inherit(enum yk_fault fault, const struct yk_id *s
 
 static struct yk_node_verdict source_fault(const struct yk_peer *source)
 {
+    struct yk_node_verdict verdict;
     enum yk_fault fault;
 
     if (source == NULL || source->role != YK_ROLE_PRODUCER) {
@@ -170,8 +171,11 @@ static struct yk_node_verdict source_fault(const struct yk_peer *source)
         return (struct yk_node_verdict){0};
     }
     /* A label like "Offline" would seem to be about the screen. */
-    return inherit(yk_fault_info(fault)->owner == YK_BLAME_SOURCE ? fault : YK_FAULT_SOURCE_FAILED,
-                   &source->entry.id);
+    verdict =
+        inherit(yk_fault_info(fault)->owner == YK_BLAME_SOURCE ? fault : YK_FAULT_SOURCE_FAILED,
+                &source->entry.id);
+    verdict.is_source_unplugged = fault == YK_FAULT_DEVICE_OFFLINE;
+    return verdict;
 }
 
 /* `node` is the one that the verdict names, or NULL. */
@@ -372,12 +376,15 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)
 {
     const struct yk_fault_info *info = yk_fault_info(verdict->fault);
+    /* Its code stays source-failed, which programs may test for. */
+    const struct yk_fault_info *words =
+        verdict->is_source_unplugged ? yk_fault_info(YK_FAULT_SOURCE_OFFLINE) : info;
 
     *out = (struct yk_verdict_members){{{"code", info->code},
                                         {"owner", yk_fault_owner_name(verdict->owner)},
                                         {"node", verdict->node.text},
-                                        {"label", info->label},
-                                        {"detail", info->detail},
+                                        {"label", words->label},
+                                        {"detail", words->detail},
                                         {"remedy", out->remedy.text}},
                                        yk_verdict_remedy(verdict)};
 }

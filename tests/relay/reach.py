@@ -155,7 +155,7 @@ def start_twins(lab, *networks):
     addresses = [screen.host.address for screen in screens]
     wait_for("both addresses", lambda: all(address in control.devices()["tv"]["why"] for address in addresses), explain=control.devices)
     wait_for("both addresses in the list", lambda: all(address in lobby.yoke("list").out for address in addresses), explain=lambda: lobby.yoke("list"))
-    expect_text(lobby.yoke("list"), "two nodes use this ID", "[duplicate-id]")
+    expect_text(lobby.yoke("list"), "two devices use this ID", "[duplicate-id]")
     expect_text(exits(lobby.yoke("why", "tv"), 1, "why"), "two nodes use the ID tv")
     return lobby, control, screens
 

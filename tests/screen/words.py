@@ -103,7 +103,7 @@ def test_a_dead_host_with_two_sources_is_no_missing_querier(lab):
     wait_for("both sources", lambda: "menu" in decoder.yoke("list").out)
     screen.eye.wait("red")
     source.host.unplug()
-    wait_for("why names the host", lambda: "all nodes at this address are offline" in decoder.yoke("why", ID).out)
+    wait_for("why names the host", lambda: "all devices at this address are offline" in decoder.yoke("why", ID).out)
     status = decoder.status()
     case.equal(status["self"]["verdict"]["code"], "source-offline", "the screen's verdict")
     case.true(not any("querier" in text for text in status["warnings"]), status["warnings"])

@@ -55,7 +55,7 @@ def check_broken_bar(at: Folder, laptop: Host, addresses: dict[str, str]) -> Non
            for node_id, node in nodes.items() if node["verdict"]},
           {"sky-2": ("Offline", "sky-2", 3), "sky-3": ("No signal", "sky-3", 2),
            "tv-2": ("Offline", "tv-2", 1), "tv-8": ("Offline", "tv-8", 1),
-           **dict.fromkeys(("tv-3", "tv-4", "tv-5"), ("Source failed", "sky-2", 3)),
+           **dict.fromkeys(("tv-3", "tv-4", "tv-5"), ("Source offline", "sky-2", 3)),
            **dict.fromkeys(("tv-6", "tv-7"), ("No signal", "sky-3", 2))}, "verdicts")
     lines = {"tv-4": f'check sky-2 "Sky 2" at {addresses["sky-2"]}: Offline; affects 3 screens: tv-3, tv-4, tv-5',
              "tv-7": f'check sky-3 "Sky 3" at {addresses["sky-3"]}: No signal; affects 2 screens: tv-6, tv-7',

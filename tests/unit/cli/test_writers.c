@@ -82,7 +82,7 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"clock_ahead_ms\":null,"
            "\"stream\":null,\"verdict\":{\"code\":\"driver-failed\",\"owner\":\"screen\","
            "\"node\":\"dec-1\",\"label\":\"Failed\","
-           "\"detail\":\"the driver reported an error\","
+           "\"detail\":\"the device reported an error\","
            "\"remedy\":\"check the log of yoke-agent@dec-1\"},"
            "\"problem\":{\"id\":\"dec-1\",\"name\":\"Room 3\",\"device\":null,"
            "\"code\":\"driver-failed\",\"screens\":1}}\n");
@@ -201,7 +201,7 @@ START_TEST(two_senders_of_one_id_are_shown_with_their_addresses)
     yk_peers_note_two(&rig.observer.site.peers, &id, (const uint8_t[]){10, 0, 0, 1},
                       (const uint8_t[]){10, 0, 0, 0}, rig.now);
     print_roster(&yk_writer_text);
-    ck_assert_ptr_nonnull(strstr(printed, "two nodes use this ID, at 10.0.0.1 and at 10.0.0.0;"));
+    ck_assert_ptr_nonnull(strstr(printed, "two devices use this ID, at 10.0.0.1 and at 10.0.0.0;"));
     free(printed);
     print_roster(&yk_writer_json);
     ck_assert_ptr_nonnull(strstr(printed, "\"address\":\"10.0.0.1\",\"also_at\":\"10.0.0.0\""));
@@ -296,9 +296,9 @@ START_TEST(a_pending_consumer_is_explained_by_its_producer)
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_HDMI, NULL));
     ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" announces no media");
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_USB, NULL));
-    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" is usb, but this node is hdmi");
+    ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" is usb, but this device is hdmi");
     cli_hear(&rig, cli_producer("enc-1", "Lobby", YK_KIND_HDMI, "{}"));
-    ck_assert_str_eq(trouble_of("dec-1"), "its driver has not confirmed playback yet");
+    ck_assert_str_eq(trouble_of("dec-1"), "it has not confirmed playback yet");
     cli_hear(&rig, cli_bye("enc-1"));
     rig.now += 3 * YK_SECOND;
     ck_assert_str_eq(trouble_of("dec-1"), "enc-1 \"Lobby\" was last seen 3.0 s ago");

@@ -124,11 +124,24 @@ static void expect_blamed_source(enum yk_fault fault)
     ck_assert_str_eq(found.node.text, "sky");
 }
 
+static void expect_label(const char *label)
+{
+    struct yk_node_verdict found = verdict("tv");
+    struct yk_verdict_members members;
+
+    yk_verdict_members(&members, &found);
+    ck_assert_str_eq(members.list[3].name, "label");
+    ck_assert_str_eq(members.list[3].value, label);
+}
+
 START_TEST(a_screen_inherits_the_fault_of_its_source)
 {
     begin();
+    report(saying(source(), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_REFUSED);
+    expect_label("Source failed");
     report(saying(source(), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_OFFLINE);
     expect_blamed_source(YK_FAULT_SOURCE_FAILED);
+    expect_label("Source offline");
     report(saying(screen(), YK_STATE_ERROR, ""), YK_FAULT_DEVICE_OFFLINE);
     ck_assert_int_eq(verdict("tv").fault, YK_FAULT_DEVICE_OFFLINE);
     ck_assert_str_eq(verdict("tv").node.text, "tv");

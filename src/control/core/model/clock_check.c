@@ -10,7 +10,7 @@
 /* Each node announces itself within this time. Until then, frames that were queued during a pause
  * can dispute a correct clock, and a node on the server's own host can confirm a wrong one. */
 #define SETTLE_TIME YK_LISTEN_TIME
-#define REMEDY "set the time on its host (\"timedatectl\"), or on the nodes if they are wrong"
+#define REMEDY "set the time on its host (\"timedatectl\"), or on the devices if they are wrong"
 
 static bool blocks_frames(int64_t ahead_ms)
 {
@@ -21,7 +21,7 @@ static void describe(char *out, size_t capacity, int64_t ahead_ms)
 {
     char distance[YK_DURATION_MAX];
 
-    snprintf(out, capacity, "the control server's clock is %s %s the nodes' clocks%s; " REMEDY,
+    snprintf(out, capacity, "the control server's clock is %s %s the devices' clocks%s; " REMEDY,
              yk_duration(distance, yk_clock_distance(ahead_ms)),
              ahead_ms > 0 ? "ahead of" : "behind",
              blocks_frames(ahead_ms) ? ", so they may ignore it" : "");

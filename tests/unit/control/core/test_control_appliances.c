@@ -342,7 +342,7 @@ START_TEST(a_switch_names_a_fault_of_the_screen_itself)
     bar_power("tv-1", true);
     bar_pass(5 * YK_SECOND);
     RESULTS(SWITCH("anna", "tv-1", "news"), "text",
-            "TV 1 at 10.0.5.1: another device answers at the node's address");
+            "TV 1 at 10.0.5.1: another device answers at this address");
     plug("tv-1", true);
     RESULTS(SWITCH("anna", "tv-1", "sat"), "text", "-");
 }

@@ -62,7 +62,7 @@ START_TEST(a_small_difference_is_only_a_warning_and_ends_with_the_last_node)
     boot_with_clock(50);
     STATE("root", "notes", "what", "open");
     boot_with_clock(601);
-    assert_mentions(in_state("notes", "text"), "10 min ahead of the nodes' clocks; set");
+    assert_mentions(in_state("notes", "text"), "10 min ahead of the devices' clocks; set");
     CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
     for (size_t i = 0; i < BAR_NODES; i++) {
         bar_power(bar.nodes[i].id, false);

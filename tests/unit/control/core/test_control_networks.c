@@ -253,7 +253,7 @@ START_TEST(an_id_that_exists_twice_is_a_fault_until_one_is_gone)
     announce_twin("tv-2");
     ck_assert_str_eq(code_in_events("tv-2"), "duplicate-id");
     STATE("anna", "screens", "why",
-          "- two nodes use this ID, at 10.3.0.21 and at 10.4.0.9; give one of them another ID, "
+          "- two devices use this ID, at 10.3.0.21 and at 10.4.0.9; change the ID of one, "
           "then restart the other -");
     announce_twin("sat");
     ck_assert_str_eq(code_of("sat"), "duplicate-id");
