@@ -3,7 +3,7 @@
 COMMON_SCRIPTS := $(addprefix common/,dom.js icons.js labels.js theme.js press_guard.js)
 COMMON_STYLES := $(addprefix common/,base.css controls.css frame.css)
 
-CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js settings.js tones.js message.js faults.js server.js frame.js navigation.js components.js toast.js clock.js problems.js switching.js identify.js)
+CONTROL_SCRIPTS := $(COMMON_SCRIPTS) $(addprefix control/,model.js words.js settings.js severity.js message.js faults.js server.js frame.js navigation.js components.js toast.js clock.js problems.js switching.js identify.js)
 CONTROL_STYLES := $(COMMON_STYLES) control/navigation.css control/components.css
 
 # Screens
@@ -21,7 +21,7 @@ CONTROL_STYLES += control/video_wall.css
 
 # Grid, Salvos, Log, Set up
 CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js salvos.js log_problems.js log.js setup.js rooms.js devices.js links.js accounts.js site.js displays.js preview_setup.js alerts.js)
-CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css)
+CONTROL_STYLES += $(addprefix control/engineer/,forms.css grid.css log.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 

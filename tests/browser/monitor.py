@@ -76,14 +76,20 @@ def wait_current(seen, wanted=True):
     seen.wait(f"that current is {wanted}", lambda: seen.run("return !!document.querySelector('[data-current=true]')") == wanted)
 
 
-def painted(seen, *colours):
-    """The elements that are shown in one of these colours of base.css."""
+def marked(seen, *severities):
+    """What is presented as current and good, waiting or bad: a node by its ID, anything else by its text."""
+    return seen.run("""return [...document.querySelectorAll(".monitor-body[data-current=true] [data-severity]")]
+        .filter((e) => e.checkVisibility() && arguments[0].includes(e.dataset.severity)).map((e) => e.dataset.id || e.textContent)""", severities)
+
+
+def fill_of(seen, selector):
+    """The name of the state's colour that fills this element: red, amber, off or None."""
     return seen.run("""const probe = document.head.appendChild(document.createElement("i"));
-        const wanted = arguments[0].map((name) => { probe.style.color = `var(--${name})`; return getComputedStyle(probe).color; });
+        const fill = getComputedStyle(document.querySelector(arguments[0])).backgroundColor;
+        const token = ["red-solid", "red-soft", "amber-solid", "amber-soft", "off"]
+          .find((name) => { probe.style.color = `var(--${name})`; return getComputedStyle(probe).color === fill; });
         probe.remove();
-        return [...document.querySelectorAll(".monitor-body *")].filter((e) => e.checkVisibility() &&
-            ["color", "backgroundColor", "borderTopColor", "stroke"].some((name) => wanted.includes(getComputedStyle(e)[name])))
-            .map((e) => e.closest("[data-severity]")).map((e) => e.dataset.id || e.textContent)""", colours)
+        return token?.split("-")[0]""", selector)
 
 
 def all_in_view(seen):

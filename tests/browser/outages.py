@@ -27,6 +27,13 @@ def add_rack(lab: Lab, venue: Venue, source: str | None = None) -> tuple[Crowd, 
     return rack, host.address
 
 
+def wait_one_problem(person: Person, screens: int) -> None:
+    """Leaves the list of problems open."""
+    person.press("#problems summary")
+    person.wait_text("#problems .card", f"{screens} screens)")
+    person.wait_text("#problems summary", "1 problem")
+
+
 def expect_one_row(person: Person, text: str) -> None:
     person.wait_text("#monitor-attention", text)
     equal(len(person.texts("#monitor-attention .monitor-row")), 1, "the rows under Problems")
@@ -43,9 +50,8 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
         seen.wait("the receivers", lambda: all(seen.text(card(screen)) for screen in BAR + PATIO))
         with venue.page() as anna:
             rack.silence()
-            anna.wait_text(".troubles summary", "1 problem on 12 screens")
-            anna.press("1 problem")
-            anna.wait_text(".troubles .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
+            wait_one_problem(anna, 12)
+                anna.wait_text("#problems .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
             keep(anna, "dead-host")
             anna.audit(axe=False)
             anna.keys("Escape")
@@ -69,9 +75,8 @@ def test_a_host_whose_agents_were_stopped_is_one_problem(lab: Lab) -> None:
     with venue.page() as anna:
         for screen in BAR + PATIO:
             rack.stop(screen)
-        anna.wait_text(".troubles summary", "1 problem on 12 screens")
-        anna.press("1 problem")
-        anna.wait_text(".troubles .card", "Check that the host is on and connected, and that its agents are running.")
+        wait_one_problem(anna, 12)
+        anna.wait_text("#problems .card", "Check that the host is on and connected, and that its agents are running.")
         keep(anna, "stopped-host")
         anna.keys("Escape")
         anna.tab("monitoring")
@@ -85,13 +90,14 @@ def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(l
     venue.control.switch(["lobby-door"], "sat")
     with venue.page(rooms=["Patio", "Lobby"]) as anna:
         rack.silence()
-        anna.wait_text(".troubles summary", "1 problem on 5 screens")
+        wait_one_problem(anna, 5)
     equal(venue.control.process.end(), 0, "the server's exit status")
     venue.control.start()
     venue.control.wait_heard("lobby-door")
     venue.crowd.fail("lobby-door", "pending", "no source", [])
     with venue.page("Marc") as marc:
-        marc.wait_text(".troubles summary", "1 problem on 13 screens")
+        wait_one_problem(marc, 13)
+        marc.keys("Escape")
         marc.tab("monitoring")
         marc.wait_text("#monitor-attention", "Affected: 1 source and 13 screens")
         expect_one_row(marc, "Host of ")

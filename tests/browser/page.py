@@ -8,7 +8,7 @@ import agent
 import case
 import lab as lab_module
 from case import equal, exits, true
-from monitor import (HOME, Monitor, all_in_view, card, cards, crowd_of, links, look, page, painted, pair_of, wait_current,
+from monitor import (HOME, Monitor, all_in_view, card, cards, crowd_of, links, look, marked, page, pair_of, wait_current,
                      wait_look)
 
 HOSTILE = ("<img src=x onerror=window.pwned=1><script>window.pwned=1</script>",
@@ -37,7 +37,7 @@ def test_a_card_says_what_its_screen_shows_and_what_became_of_its_node(lab):
         wait_look(seen, "dec", "active")
 
 
-def test_a_screen_that_still_connects_is_neither_green_nor_an_alarm(lab):
+def test_a_screen_that_still_connects_is_neither_confirmed_nor_an_alarm(lab):
     crowd = crowd_of(lab, 1, 1)
     crowd.fail("tv-1", "pending", "connecting")
     desk, versions = case.join(lab, lab.host("desk"), "desk", None), itertools.count(2)
@@ -47,7 +47,7 @@ def test_a_screen_that_still_connects_is_neither_green_nor_an_alarm(lab):
 
     with page(Monitor(lab)) as seen:
         seen.wait("the switch", lambda: switch("tv-1", "sat-1") and look(seen, "tv-1") == "switching" and
-                  not seen.texts("#monitor-attention button") and set(painted(seen, "good")) == {"sat-1"})
+                  not seen.texts("#monitor-attention button") and set(marked(seen, "good")) == {"sat-1"})
         seen.wait("another", lambda: switch("nobody", "sat-1") and "nobody" in seen.text("#monitor-switches"))
         seen.wait_text("#monitor-attention", "TV 1 No picture: connecting")
         seen.wait_text("#monitor-switches", "nobody \u2192 Satellite 1 No response")
@@ -57,16 +57,16 @@ def test_a_screen_that_still_connects_is_neither_green_nor_an_alarm(lab):
         seen.wait_text(card("tv-1"), "Packet loss Set to Satellite 1")
 
 
-def test_without_a_state_nothing_is_green_and_it_comes_back(lab):
+def test_without_a_state_nothing_is_confirmed_and_it_comes_back(lab):
     watch = Monitor(lab)
     with page(watch) as seen:
         seen.wait_text(".monitor-left-out", "No nodes found yet")
-        equal(painted(seen, "good"), [], "green before a node is heard")
+        equal(marked(seen, "good"), [], "ticks before a node is heard")
         crowd_of(lab, 1, 1)
-        seen.wait("green", lambda: "tv-1" in painted(seen, "good"))
+        seen.wait("ticks", lambda: "tv-1" in marked(seen, "good"))
         watch.process.signal(signal.SIGSTOP)
         seen.wait_text(".alert", "Connection lost at HH:MM. Showing the last known state")
-        equal((painted(seen, "good"), seen.run("return document.title")), ([], "Not connected - yoke"), "what is old")
+        equal((marked(seen, "good"), seen.run("return document.title")), ([], "Not connected - yoke"), "what is old")
         watch.process.kill()
         watch.start()
         wait_current(seen)
@@ -87,7 +87,7 @@ def test_its_own_cable_out_is_said_and_blames_no_screen(lab):
         seen.wait("that all are silent", lambda: seen.run("return monitor.state.nodes.every((node) => !node.live)"))
         seen.wait_text("#monitor-events [data-severity=neutral]", "State unknown: the monitoring host is offline")
         equal((cards(seen, "look"), seen.texts("#monitor-attention button")), (["unknown"] * 42, []), "what is blamed")
-        equal(set(painted(seen, "good", "bad", "lost")) & set(cards(seen)), set(), "cards in colour")
+        equal(set(marked(seen, "good", "bad", "waiting")) & set(cards(seen)), set(), "cards in colour")
         seen.audit()
         watch.host.plug()
         seen.wait("all again", lambda: cards(seen, "look") == ["active"] * 42 and not seen.texts(".alert.grave"))
@@ -149,7 +149,7 @@ def test_every_look_can_be_read_on_a_wall_and_a_phone_in_light_and_dark(lab):
         seen.wait_text(card("leaving"), "TV 4 (leaving)")  # another node has that name too
         for size, scheme in (((1920, 1080), "dark"), ((1280, 800), "light"), ((320, 640), "light")):
             seen.size(*size)
-            seen.media(prefers_color_scheme=scheme)
+            seen.set_theme(scheme)
             seen.run("document.querySelector(arguments[0]).click()", card("tv-1"))
             seen.audit(f"{size}, {scheme}")
 

@@ -209,14 +209,28 @@ class Person(Browser):
         self.run("const real = setTimeout; window.held = []; window.setTimeout = (act, ms, ...more) =>"
                  "ms === arguments[0] ? -held.push(() => act(...more)) : real(act, ms, ...more)", ms)
 
+    def wait_notice(self, wanted):
+        """Until the list under the problem button has this note. The list need not be open."""
+        self.wait(f"the notice {wanted!r}", lambda: wanted in self.run("return byId('notices').textContent"))
+
+    def set_theme(self, theme):
+        """As the system's setting."""
+        self.media(prefers_color_scheme=theme)
+        self.wait(f"itself {theme}", lambda: self.run("return document.documentElement.dataset.theme") == theme)
+
+    def axe_findings(self, *rules):
+        """Of these rules, or of all."""
+        if not self.run("return 'axe' in window"):
+            self.devtools("Runtime.evaluate", expression=AXE.read_text())
+        self.command("POST", "/timeouts", {"script": None})
+        options = {"resultTypes": ["violations"], "preload": False, "selectors": False, **({"runOnly": rules} if rules else {})}
+        return self.run("return axe.run(arguments[0]).then((result) => result.violations.map("
+                        "({id, nodes}) => [id, nodes[0].html, nodes[0].failureSummary]))", options)
+
+    def findings(self, axe=True, long_names=()):
+        self.settle()
+        return text_audit.findings(self, long_names) | layout_audit.findings(self) | {"axe": axe and self.axe_findings()}
+
     def audit(self, what="the page", axe=True, long_names=()):
         """Neither layout_audit, text_audit nor axe-core finds anything."""
-        self.settle()
-        found = text_audit.findings(self, long_names) | layout_audit.findings(self)
-        if axe:
-            if not self.run("return 'axe' in window"):
-                self.devtools("Runtime.evaluate", expression=AXE.read_text())
-            self.command("POST", "/timeouts", {"script": None})
-            found["axe"] = self.run("return axe.run({resultTypes: ['violations'], preload: false}).then((result) => result.violations.map("
-                                    "({id, nodes}) => [id, nodes[0].html, nodes[0].failureSummary]))")
-        equal({kind: faults for kind, faults in found.items() if faults}, {}, what)
+        equal({kind: faults for kind, faults in self.findings(axe, long_names).items() if faults}, {}, what)

@@ -9,7 +9,7 @@ const foldName = (text) => text.normalize("NFKC").toLowerCase().replace(/[\u2018
 const REJECTION_TEXTS = new Map([
   ["superseded", "overridden by a later switch"],
   ["unknown-producer", "this source no longer exists"],
-  ["driver-error", "the screen's driver reported an error"],
+  ["driver-error", "the screen reported an error"],
   ["kind-mismatch", "video and USB cannot be mixed"],
   ["self-pair", "a screen cannot be its own source"],
   ["no-previous", "no previous source"],

@@ -129,15 +129,15 @@ const noticeBox = () => Object.assign(make("div", "notice"), { hidden: true });
 
 /**
  * @param {HTMLElement} box
- * @param {"red" | "amber" | "info"} tone
+ * @param {"red" | "amber" | "info"} severity
  * @param {string} title if it is empty, the box is hidden
  * @param {string} [text]
  * @param {{text: string, href: string} | null} [link]
  */
-function setNotice(box, tone, title, text, link) {
+function setNotice(box, severity, title, text, link) {
   setHidden(box, !title);
-  setAttribute(box, "data-tone", tone);
-  setParts(box, JSON.stringify([tone, title, text, link]), () => [nest(make("b"), glyph(NOTICE_ICONS[tone]), title ?? ""),
+  setAttribute(box, "data-tone", severity);
+  setParts(box, JSON.stringify([severity, title, text, link]), () => [nest(make("b"), glyph(NOTICE_ICONS[severity]), title ?? ""),
     text ? make("p", "", text) : "", link ? textLink(link.text, link.href) : ""]);
 }
 

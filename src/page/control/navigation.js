@@ -56,6 +56,15 @@ function allowedTabs() {
     .sort((a, b) => TAB_ORDER.indexOf(a.id) - TAB_ORDER.indexOf(b.id));
 }
 
+/**
+ * The address of a device's panel, or null if this account has none for it.
+ * @param {string | undefined} id
+ */
+function deviceAddress(id) {
+  const isListed = (model.screens.has(id) || model.sources.has(id)) && allowedTabs().some((tab) => tab.id === "devices");
+  return isListed ? "#devices/" + encodeURIComponent(id) : null;
+}
+
 /** @param {Tab[]} tabs */
 function renderPageLinks(tabs) {
   const firstManaged = tabs.find((tab) => TAB_ORDER.indexOf(tab.id) >= TAB_ORDER.indexOf("devices"));

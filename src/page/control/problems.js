@@ -64,14 +64,14 @@ const areAnyDark = (ids) => ids.some((id) => model.screens.has(id) && lacksPictu
 /** @type {(row: ProblemRow, problem: Problem) => void} */
 function updateProblemRow(row, { title, text, screens, device }) {
   const [words, link] = row.children;
-  const isRed = areAnyDark(screens) || (model.sources.has(device) && toneOf(model.sources.get(device)) === "red");
+  const isRed = areAnyDark(screens) || (model.sources.has(device) && deviceSeverity(model.sources.get(device)) === "red");
   row.screens = screens;
   setAttribute(row, "data-tone", isRed ? "red" : "amber");
   setAttribute(words.firstChild.firstChild, "d", GLYPHS[isRed ? "nopicture" : "warning"]);
   setText(words.children[1], title);
   setText(words.children[2], text);
-  setHidden(link, !device || !allowedTabs().some((tab) => tab.id === "devices"));
-  setAttribute(link, "href", "#devices/" + encodeURIComponent(device ?? ""));
+  setHidden(link, !deviceAddress(device));
+  setAttribute(link, "href", deviceAddress(device));
   setAttribute(link, "aria-label", `Open ${title} in Devices`);
 }
 

@@ -81,6 +81,9 @@ function joinNames(names) {
   return runs.map((run) => run.first + (run.size > 1 ? (run.stem.endsWith("-") ? " to " : "-") + run.digits : "")).join(", ") + (more ? ` and ${more} more` : "");
 }
 
+// "Bar TV 1-3", but "Bar: Wall 1, TV 1", where the room's name could seem to belong to the first screen alone.
+const inRoomText = (room, names) => room + (names.includes(", ") ? ": " : " ") + names;
+
 // "All of Bar; Terrace TV 1-3". A room is whole without its USB ports.
 function screensText(ids) {
   const chosen = new Set(ids);
@@ -98,7 +101,7 @@ function screensText(ids) {
     if (room.name === null || names[0] === room.title) {
       return joinNames(names);
     }
-    return isWhole(room.screens) ? "All of " + room.title : room.title + " " + joinNames(names);
+    return isWhole(room.screens) ? "All of " + room.title : inRoomText(room.title, joinNames(names));
   }).concat(unknown).join("; ");
 }
 

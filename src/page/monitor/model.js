@@ -17,18 +17,18 @@ const monitor = {
   const SWITCH_MS = 5000; // so long a screen may wait for its picture without needing attention
   const DEAF_NOTES = ["network", "receiving"];
   const SILENCE_NOTES = ["silence", "wrong-key", "clock-behind"]; // why no node at all is heard
-  const LOOKS = { // the first need attention, in this order
-    error: { word: "Failed", glyph: "failed", severity: "bad", isTrouble: true },
-    nosource: { word: "Source failed", glyph: "nosource", severity: "bad", isTrouble: true },
-    disturbed: { word: "Duplicate ID", glyph: "broken", severity: "bad", isTrouble: true },
-    lost: { word: "Offline", glyph: "unreached", severity: "lost", isTrouble: true },
-    unheard: { word: "Offline", glyph: "unknown", severity: "lost", isTrouble: true },
-    pending: { word: "Waiting", glyph: "waiting", severity: "waiting", isTrouble: true },
-    gone: { word: "Offline", glyph: "unreached", severity: "lost", isTrouble: true },
+  const LOOKS = { // the first need attention, in this order; "bad" is no picture, and "waiting" is degraded
+    error: { word: "Failed", glyph: "nopicture", severity: "bad", isTrouble: true },
+    nosource: { word: "Source failed", glyph: "nopicture", severity: "bad", isTrouble: true },
+    lost: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
+    unheard: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
+    pending: { word: "Waiting", glyph: "nopicture", severity: "bad", isTrouble: true },
+    gone: { word: "Offline", glyph: "nopicture", severity: "bad", isTrouble: true },
+    disturbed: { word: "Duplicate ID", glyph: "warning", severity: "waiting", isTrouble: true },
     switching: { word: "Switching", glyph: "asked", severity: "neutral" },
     unknown: { word: "Unknown", glyph: "unknown", severity: "neutral" },
-    off: { word: "TV off", glyph: "power", severity: "neutral" },
-    setoff: { word: "Set to off", glyph: "power", severity: "neutral" },
+    off: { word: "Off", glyph: "power", severity: "neutral" },
+    setoff: { word: "Off", glyph: "power", severity: "neutral" },
     idle: { word: "Idle", glyph: "idle", severity: "neutral" },
     active: { word: "Active", glyph: "done", severity: "good" },
   };
@@ -51,7 +51,7 @@ const monitor = {
   monitor.verdict = () => {
     const troubled = groupProblems(monitor.troubled()).length;
     if (troubled > 0) {
-      return { text: count(troubled, "problem"), severity: "bad" };
+      return { text: count(troubled, "problem"), severity: monitor.troubled().some((node) => node.isScreen && node.severity === "bad") ? "bad" : "waiting" };
     }
     if (monitor.isUnsure || monitor.nodes.size === 0) {
       return { text: monitor.state.up_ms < SILENCE_MS ? "Discovering" : "Unknown", severity: "neutral" };
@@ -106,6 +106,16 @@ const monitor = {
     };
   }
 
+  // A screen on its fallback has a picture. A receiver that is tuned to a dead source has none, although it is active.
+  function correctSeverity(screen) {
+    const source = monitor.nodes.get(screen.source);
+    if (screen.isTrouble && screen.showing && screen.presence === "live") {
+      Object.assign(screen, { severity: "waiting", glyph: "warning" });
+    } else if (screen.look === "disturbed" && screen.verdict?.node === source?.id && source?.severity === "bad") {
+      Object.assign(screen, { severity: "bad", glyph: "nopicture" });
+    }
+  }
+
   // Adds the sources that only their screens name, and the devices that control knows from before its start.
   function withUnheard({ nodes, screens = [], sources = [] }) {
     const unheard = (role) => ({ id, kind, network, subnet, verdict, problem_group }) => ({ id, kind, network, subnet, verdict, problem_group, role, presence: "unheard" });
@@ -130,5 +140,6 @@ const monitor = {
     }
     monitor.nodes = new Map(nodes.map((node) => [node.id, node]));
     nodes.forEach((node) => monitor.nodes.get(node.source)?.screens.push(node));
+    nodes.filter((node) => node.isScreen).forEach(correctSeverity);
   };
 }

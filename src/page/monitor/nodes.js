@@ -31,6 +31,9 @@
     if (node.off && node.look !== "unknown") {
       return `${node.word}\n${node.verdict?.label ?? "Source: " + source}`;
     }
+    if (node.isTrouble && node.showing && node.presence === "live") {
+      return `${node.word}\nFallback: ${monitor.titleOf(node.showing)}`;
+    }
     if (node.isTrouble) {
       return `${node.word}\n${node.look === "pending" && node.verdict?.node === node.source ? "Waiting for" : "Set to"} ${source}`;
     }
@@ -117,7 +120,7 @@
   }
 
   monitor.buildNodes = () => {
-    const tools = nest(make("div", "monitor-head"), leftOut, find, nest(make("label", "check"), only, "Problems only"));
+    const tools = nest(make("div", "monitor-head"), leftOut, nest(make("div", "search"), glyph("search"), find), nest(make("label", "check"), only, "Problems only"));
     find.setAttribute("aria-label", "Find a node by name, ID, address or source");
     tools.addEventListener("input", monitor.renderNodes);
     board.addEventListener("keydown", handleKey);

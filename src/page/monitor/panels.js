@@ -13,9 +13,9 @@
   };
   const EVENT_SEVERITIES = new Map(Object.entries({
     "media-up": "good", "driver-error": "bad", "peer-lost": "bad", "rx-drop": "waiting", "media-pending": "waiting",
-    "driver-retry": "waiting", stopping: "waiting", "node-gone": "waiting",
+    "driver-retry": "waiting", stopping: "waiting", "node-gone": "bad",
   }));
-  const SEVERITY_GLYPHS = { good: "done", bad: "failed", waiting: "waiting" };
+  const SEVERITY_GLYPHS = { good: "done", bad: "nopicture", waiting: "warning" };
 
   function panel(id, heading, tag) {
     const [title, aside, list] = [make("h2", "", heading), make("span", "quiet"), make(tag, "monitor-list")];
@@ -29,6 +29,9 @@
   const switches = panel("switches", "Recent switches", "ul");
   const events = panel("events", "Recent events", "ol");
   const messages = panel("messages", "Control messages", "dl");
+
+  const link = (text, href) => nest(Object.assign(make("a", "text-link", text), { href }), glyph("right"));
+  const deviceLink = link("Open in Devices", "#devices");
 
   const sourceTitle = (id) => (id ? monitor.titleOf(id) : "No source");
   const shareText = (most, all) => (all > most ? `${most} of ${all}` : all > 0 ? "" : "None");
@@ -51,6 +54,9 @@
   }
 
   function renderDetails(node) {
+    const address = monitor.host.addressOf?.(node.id);
+    setHidden(deviceLink, !address);
+    setAttribute(deviceLink, "href", address || null);
     setText(details.title, node.title);
     renderFacts(details.list, {
       State: node.word,
@@ -97,7 +103,7 @@
 
   // An acknowledgment ("applied") is no picture yet.
   function severityOfOutcome(outcome) {
-    return outcome === "active" ? "good" : FAILED.includes(outcome) ? "bad" : "neutral";
+    return outcome === "active" ? "good" : FAILED.includes(outcome) ? "waiting" : "neutral";
   }
 
   function renderSwitch(row, operation) {
@@ -162,8 +168,10 @@
   };
 
   monitor.buildPanels = () => {
-    const link = (text, href) => Object.assign(make("a", "button", text), { href });
-    details.aside.replaceWith(make("button", "button monitor-close", "Close"));
+    const close = nest(make("button", "button icon monitor-close"), glyph("close"));
+    close.setAttribute("aria-label", "Close");
+    details.aside.replaceWith(close);
+    details.list.before(deviceLink);
     events.list.tabIndex = 0; // it scrolls
     events.list.setAttribute("aria-label", "Recent events, newest first");
     messages.box.append(link("State as JSON", monitor.host.statePath), " ", link("Metrics", "metrics"));

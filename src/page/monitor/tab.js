@@ -10,6 +10,7 @@ addTab({
     timeText: (unix) => timeText(unix, true),
     showsNote: (note) => model.notes.some((own) => own.what === note.what),
     authorOf,
+    addressOf: deviceAddress,
   }),
   show: loadAuthors,
   render: () => monitor.setRunning(model.status === "live"),

@@ -6,6 +6,7 @@
 //   timeText(unix)    a time of day
 //   showsNote(note)   does that page show this note itself?
 //   authorOf(op)      optional: the account that made a switch
+//   addressOf(id)     optional: where that page manages the node
 //   onRender()        optional
 {
   const FETCH_LIMIT_MS = 10000;

@@ -2,6 +2,7 @@
 {
   const OPEN_SCREENS_MAX = 30; // a larger site starts with its first room open
   const PAGE_ROWS = 10;
+  const SEVERITY_ICONS = { red: "nopicture", amber: "warning", off: "power" };
 
   const held = new Map(); // screen -> source, until Take
   const opened = new Map(); // room -> whether it is open, where somebody has said so
@@ -35,7 +36,7 @@
       ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
       unsay();
       if (!isHeld && unable.length > 0) {
-        say(idleWords()[0], `${screensText(unable)}: ${refusalText({ screen: unable[0], source, outcome: playObstacle(model.screens.get(unable[0]), source) })}, not queued`, "busy");
+        say(idleWords()[0], `${screensText(unable)}: ${refusalText({ screen: unable[0], source, outcome: playObstacle(model.screens.get(unable[0]), source) })}, not queued`, "waiting");
       }
     } else {
       // The result names the screens that are left out.
@@ -63,7 +64,7 @@
   function dropHeld() {
     held.clear();
     drops++;
-    unsay();
+    wantRender();
   }
 
   // After a sleep or a lost connection, Take would apply choices made for another situation.
@@ -72,7 +73,7 @@
       drops++;
       if (held.size > 0) {
         held.clear();
-        say("Queue cleared", "The page has reconnected. Select the changes again.", "busy");
+        say("Queue cleared", "The page has reconnected. Select the changes again.", "waiting");
       }
     }
   });
@@ -100,7 +101,6 @@
       return;
     }
     event.preventDefault();
-    unsay();
     if (goal) {
       within(within(rows, goal[0]).cells, goal[1]).focus();
     } else if (event.key === "Enter") {
@@ -125,20 +125,21 @@
 
   function renderCell(cell, row, source) {
     const showing = row.screens.filter((screen) => screen.shows === source);
-    const faults = showing.filter(hasProblem).map(faultOf);
-    const [fault] = faults;
+    const severities = showing.map(deviceSeverity);
+    const severity = ["red", "amber", "off"].find((one) => severities.includes(one)) ?? null;
+    const isMixed = severities.some((one) => one !== severity);
     const coming = row.screens.filter((screen) => held.get(screen.id) === source || askedOf(screen)?.source === source);
     const added = coming.filter((screen) => screen.shows !== source).length;
     const isShown = showing.length > 0;
-    const mark = coming.length > 0 ? "asked" : isShown && (fault || "done");
+    const mark = coming.length > 0 ? "asked" : isShown && (SEVERITY_ICONS[severity] ?? "done");
     const sums = row.screen ? "" : [showing.length, added && "+" + added].filter(Boolean).join(" ");
-    const label = [sums, isShown && "current source", showing.find(hasProblem)?.verdict.label, mark === "asked" && "switch pending"].filter(Boolean).join(", ");
-    setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : "") + (fault && faults.length < showing.length ? " grid-mixed" : ""));
-    setAttribute(cell, "data-fault", fault ?? null);
+    const label = [sums, isShown && "current source", showing.find(hasProblem)?.verdict.label, severity === "off" && !isMixed && "off", mark === "asked" && "switch pending"].filter(Boolean).join(", ");
+    setAttribute(cell, "class", (isShown ? "grid-set" : "") + (mark === "asked" ? " grid-asked" : "") + (isMixed ? " grid-mixed" : ""));
+    setAttribute(cell, "data-tone", severity);
     setAttribute(cell, "aria-label", label || null);
     setUsable(cell, targetsOf(row, source).length > 0);
     setStyle(cell, "--colour", isShown ? colourOf(source) : "");
-    setParts(cell, label, () => mark ? [sums || glyph(mark)] : []);
+    setParts(cell, label + mark, () => mark ? [sums || glyph(mark)] : []);
   }
 
   function renderRowHead(head, { room, screen, title }) {
@@ -146,16 +147,17 @@
     const name = make("span", "cut wraps");
     const note = make("span", "cut wraps");
     setCutText(name, screen ? title : `${title} (${room.screens.length})`);
-    setCutText(note, fault ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : (screen && tvStateOf(screen)?.label) ?? "");
+    const remark = nest(make("small"), screen?.lock ? glyph("locked") : "", note);
+    setAttribute(remark, "data-tone", screen ? deviceSeverity(screen) : null);
+    setCutText(note, fault && !isOnFallback(screen) ? screen.verdict.label : screen?.lock ? nameText(screen.lock.by) : (screen && tvStateOf(screen)?.label) ?? "");
     setAttribute(head, "aria-expanded", screen ? null : isOpen(room));
-    head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name,
-      nest(make("small", fault ? "grid-fault" : ""), screen?.lock ? glyph("locked") : "", note)));
+    head.replaceChildren(nest(make("div"), screen ? "" : glyph(isOpen(room) ? "down" : "right"), name, remark));
   }
 
   // Only a row that has changed is drawn: there may be ten thousand cells.
   function renderRow(element, row) {
     const signature = JSON.stringify([isOpen(row.room), row.screens.map((screen) =>
-      [screen.shows, hasProblem(screen) && faultOf(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.network])]);
+      [screen.shows, deviceSeverity(screen), screen.verdict?.code, askedOf(screen), String(held.get(screen.id)), screen.lock?.by, tvStateOf(screen), screen.decodes, screen.network])]);
     if (element.signature !== signature || element.row.room !== row.room) {
       setRows(element, [undefined, ...columns], (source) => source,
         (source) => Object.assign(make(source === undefined ? "th" : "td"), { tabIndex: -1 }, source === undefined && { scope: "row" }),
@@ -184,7 +186,10 @@
   function renderColumnHead(head, id) {
     const source = model.sources.get(id);
     setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
+    setHidden(head.children[1], !source);
+    setStyle(head.children[1], "--colour", colourOf(id));
     setText(head.lastChild, source?.verdict?.label ?? "");
+    setAttribute(head.lastChild, "data-tone", source ? deviceSeverity(source) : null);
   }
 
   function renderCursor() {
@@ -204,7 +209,7 @@
 
   function idleWords() {
     if (held.size > 0) {
-      return [count(held.size, "screen") + " queued: press Take", linesText(heldLines()), "busy"];
+      return [count(held.size, "screen") + " queued: press Take", linesText(heldLines())];
     }
     if (pointed) {
       const { screen, screens, name } = pointed.parentNode.row;
@@ -219,26 +224,30 @@
   }
 
   function render() {
+    const before = String(columns);
     columns = [...idsOf(sourceList()), null];
+    if (String(columns) !== before) {
+      guardControl(view.table); // the press guard watches only its rows
+    }
     held.forEach((source, id) => (model.screens.has(id) && columns.includes(source)) || held.delete(id));
     setStyle(view.table, "--columns", columns.length);
-    setRows(view.head, [undefined, ...columns], (id) => id, () => nest(make("th"), make("div"), make("small", "grid-fault")), renderColumnHead);
+    setRows(view.head, [undefined, ...columns], (id) => id, () => nest(make("th"), make("div", "cut wraps"), sourceMark(null), make("small")), renderColumnHead);
     setRows(view.table, [{}, ...roomList()], (room) => room.name, (room) => room.screens ? makeRoom() : nest(make("thead"), view.head),
       (body, room) => room.screens && renderRoom(body, room));
     renderCursor();
-    showAnswer(view.box, ...idleWords());
+    setHint(idleWords().join(". ").replaceAll("\n", "; "));
     setUsable(view.send, maySwitch() && held.size > 0);
     setUsable(view.undo, mayUndo());
   }
 
-  function build(root) {
-    Object.assign(view, { box: answerBox(), hold: checkbox(), send: button("Take", sendHeld, "primary"), undo: button("Undo", () => undo()),
+  function build(root, head) {
+    Object.assign(view, { hold: switchInput(), send: button("Take", sendHeld, "primary"), undo: iconButton("undo", "Undo", () => undo(), "raised"),
       table: make("table"), head: make("tr") });
     view.table.setAttribute("role", "grid");
     view.table.setAttribute("aria-label", "Screens and sources");
     view.hold.addEventListener("change", dropHeld);
-    nest(root, toolbar(view.box, labelled("Queue changes", view.hold), view.send, view.undo),
-      nest(make("div", "grid-frame"), view.table),
+    head.tools.append(labelled("Queue changes", view.hold), view.send, view.undo);
+    nest(root, nest(make("div", "card grid-frame"), view.table),
       make("p", "quiet grid-keys", "Keyboard: arrows move, Enter switches, Space collapses a room, typing t7 finds TV 7, Escape clears the queue."));
   }
 

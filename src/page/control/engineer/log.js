@@ -8,7 +8,9 @@
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
   const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule" };
 
-  const view = {};
+  const FILTERS = [{ id: "all", title: "All entries" }, { id: "failed", title: "Failures only" }, { id: "problems", title: "Outages only" }];
+
+  const view = { filter: "all" };
   // {matches, onlyFailed, rows: request -> row, limit, hasMore, isReading, problem}; null while the tab is hidden.
   let search = null;
   let shown = []; // the rows on the page
@@ -21,7 +23,7 @@
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
-  const titleOf = (row) => ["edit", "deferral", "problem", "silence"].includes(row.what) ? capitalised(plain(row.summary))
+  const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup"].includes(row.what) ? capitalised(plain(row.summary))
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
       schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
@@ -35,7 +37,7 @@
 
   // All words have to be in a row. A number belongs to the word before it, and "TV 1" does not find TV 10.
   function matcher() {
-    const [onlyFailed, onlyProblems] = [view.failed.checked, view.problems.checked];
+    const [onlyFailed, onlyProblems] = [view.filter === "failed", view.filter === "problems"];
     const terms = foldName(view.words.value).trim().replace(/\s+/g, " ").split(/ (?!\d+(?: |$))/).filter(Boolean)
       .map((term) => new RegExp(term.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replace(/\d$/, "$&(?!\\d)"), "i"));
     return (row) => (!onlyFailed || hasFailed(row)) && (!onlyProblems || row.problem) && terms.every((term) => term.test(wordsOf(row)));
@@ -45,7 +47,7 @@
   // The server limits the time of each call, so a page can be short or empty although older rows match.
   async function readLog(wanted, handle) {
     const words = view.words.value.trim();
-    const filter = { ...(words && { q: words }), ...(view.failed.checked && { failed: true }), ...(view.problems.checked && { problems: true }) };
+    const filter = { ...(words && { q: words }), ...(view.filter !== "all" && { [view.filter]: true }) };
     let answer = {};
     do {
       const query = Object.entries({ ...filter, limit: Math.min(wanted(), READ_ROWS), ...(answer.before && { before: answer.before }) });
@@ -64,7 +66,7 @@
 
   async function find(limit = ROWS_STEP) {
     clearTimeout(timer);
-    const mine = search = { matches: matcher(), onlyFailed: view.failed.checked, rows: new Map(), limit, isReading: true, streamed: new Map() };
+    const mine = search = { matches: matcher(), onlyFailed: view.filter === "failed", rows: new Map(), limit, isReading: true, streamed: new Map() };
     wantRender();
     const answer = await readLog(() => limit + 1 - mine.rows.size, (rows) => {
       keep(mine, rows.map((row) => mine.streamed.get(row.request) ?? row).filter((row) => !mine.onlyFailed || hasFailed(row))); // the stream's are newer
@@ -169,25 +171,26 @@
     setText(when.firstChild.firstChild, timeText(row.time, true));
     setText(when.firstChild.lastChild, row.clock_ahead_ms ? "Server clock " + clockErrorText(row.clock_ahead_ms / 1000) : "");
     setUsable(actions.firstChild, maySwitch());
-    if (element.row === row && element.names === ordered()) {
+    const isDark = Boolean(row.problem) && isStillDark(row.problem);
+    if (element.row === row && element.names === ordered() && element.isDark === isDark) {
       return;
     }
-    Object.assign(element, { row, names: ordered() });
+    Object.assign(element, { row, names: ordered(), isDark });
     const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.map((line) => line.screen));
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line)
       : (row.problem?.nodes ?? []).filter(({ role }) => role === "source").map(({ id }) => ({ source: id }));
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
     what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some((line) => line.set || line.tile) ? linesText(row.lines) : screens));
-    show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => sourceChip(line.source, lineSourceName(line)))));
-    answer.replaceChildren(make("span", "verdict", bold), make("small", "", small));
+    show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => nest(make("span", "log-source"), model.sources.has(line.source) ? sourceMark(line.source) : "", lineSourceName(line)))));
+    answer.replaceChildren(make("span", isDark ? "verdict red" : "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);
     setHidden(actions.firstChild, !canGoBack(row));
   }
 
   function idleWords() {
     if (search.isReading || search.problem) {
-      return search.isReading ? ["Loading the log", "", "busy"] : ["Cannot load the log", sentence(search.problem), "bad"];
+      return search.isReading ? ["Loading the log"] : ["Cannot load the log", sentence(search.problem)];
     }
     if (shown.length === 0) {
       return ["No matching entries", "Searched the entire log"];
@@ -204,29 +207,30 @@
       search.isFresh = false;
     }
     setRows(view.list.body, shown, (row) => row.request,
-      (row) => view.list.row(nest(make("div"), make("span"), make("small")), "", "", "", "", button("Revert", () => undo(row.request))), renderRow);
+      (row) => view.list.row(nest(make("div"), make("span"), make("small")), "", "", "", "", button("Revert", () => undo(row.request), "link")), renderRow);
     setHidden(view.older, !search.isReading && !(search.hasMore && search.limit < ROWS_MAX));
     setUsable(view.older, !search.isReading);
-    showAnswer(view.box, ...idleWords());
+    renderSegments(view.filters, FILTERS, view.filter, chooseFilter);
+    setHint(idleWords().join(". "));
   }
 
-  function build(root) {
+  function chooseFilter(filter) {
+    view.filter = filter;
+    find();
+  }
+
+  function build(root, head) {
+    const field = searchField("Screen, source or user");
     Object.assign(view, {
-      words: inputOf({ type: "search", placeholder: "Screen, source or user", maxLength: 200 }),
-      failed: checkbox(),
-      problems: checkbox(),
-      box: answerBox(),
+      words: Object.assign(field.input, { maxLength: 200 }),
+      filters: segments("Filter"),
       list: listTable("Entries", ["Time", "User", "Action", "Source", "Result", ""]),
       older: button("Load more", () => find(search.limit + ROWS_STEP)),
     });
-    view.words.setAttribute("aria-label", "Search");
     view.list.root.append(view.older);
-    nest(root, toolbar(view.words, labelled("Failures only", view.failed), labelled("Outages only", view.problems), button("Export CSV", saveCsv), view.box),
-      nest(make("div", "card desk"), view.list.root));
-    root.addEventListener("input", ({ target }) => {
-      view.failed.checked &&= target !== view.problems; // no entry is both
-      view.problems.checked &&= target !== view.failed;
-      unsay();
+    head.tools.append(field.root, iconButton("download", "Export CSV", saveCsv, "raised"));
+    root.append(nest(make("div", "card log"), view.filters, view.list.root));
+    view.words.addEventListener("input", () => {
       clearTimeout(timer);
       timer = setTimeout(find, TYPING_MS);
     });

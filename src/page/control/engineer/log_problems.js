@@ -40,6 +40,15 @@ function problemResult({ began, ended, duration, down, failures, remaining, end_
 }
 
 /**
+ * Whether one of its devices has no picture now.
+ * @param {LoggedProblem} problem
+ */
+function isStillDark({ ended, nodes, screens }) {
+  const devices = [...nodes, ...screens].map(({ id }) => model.screens.get(id) ?? model.sources.get(id));
+  return ended === null && devices.some((device) => device && deviceSeverity(device) === "red");
+}
+
+/**
  * What a search finds it by.
  * @param {LoggedProblem} [problem]
  * @returns {string[]}

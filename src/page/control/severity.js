@@ -1,6 +1,6 @@
-// tones.js - which colour a device has, on every tab: red for no picture, amber for degraded, grey for off.
+// severity.js - which colour a device has, on every tab: red for no picture, amber for degraded, grey for off.
 
-/** @typedef {"red" | "amber" | "off" | null} Tone */
+/** @typedef {"red" | "amber" | "off" | null} DeviceSeverity */
 
 /** @param {ScreenView} screen */
 const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unreached";
@@ -13,9 +13,9 @@ const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isO
 
 /**
  * @param {ScreenView} device a screen or a source
- * @returns {Tone}
+ * @returns {DeviceSeverity}
  */
-function toneOf(device) {
+function deviceSeverity(device) {
   if (!model.screens.has(device.id)) {
     return !faultOf(device) ? null : device.look === "broken" || !isPicture(device) ? "amber" : "red";
   }
@@ -27,3 +27,5 @@ function toneOf(device) {
   }
   return isOff(device) ? "off" : isOnFallback(device) || degradedText(device) ? "amber" : null;
 }
+
+const toneOf = deviceSeverity;
