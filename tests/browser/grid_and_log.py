@@ -73,7 +73,7 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
         case.pair(venue.agents["terrace-left"], "terrace-left", "news")
         anna.wait_text(".listing", 'Terrace =1+1,"<b> News Lock bypassed')
         anna.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(lab.dir))
-        anna.press("Export CSV")
+        press(anna, "#bars .button:last-child", "Export CSV")  # the bar about the lock lies over it
         file = lab.dir / "yoke-log.csv"
         text = wait_for("the file", lambda: file.exists() and file.read_text("utf-8-sig"))
         equal([(row["screen_name"], row["source"], row["past_lock"]) for row in csv.DictReader(text.splitlines())],

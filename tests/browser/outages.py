@@ -51,7 +51,7 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
         with venue.page() as anna:
             rack.silence()
             wait_one_problem(anna, 12)
-                anna.wait_text("#problems .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
+            anna.wait_text("#problems .card", "Host of Bar TV 1 (12 screens) Offline since HH:MM. Check the host's power and network cable. Affected: ")
             keep(anna, "dead-host")
             anna.audit(axe=False)
             anna.keys("Escape")

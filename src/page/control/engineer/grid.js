@@ -186,7 +186,7 @@
   function renderColumnHead(head, id) {
     const source = model.sources.get(id);
     setCutText(head.firstChild, id === undefined ? "Screen" : sourceName(id));
-    setHidden(head.children[1], !source);
+    setStyle(head.children[1], "visibility", source ? "" : "hidden");
     setStyle(head.children[1], "--colour", colourOf(id));
     setText(head.lastChild, source?.verdict?.label ?? "");
     setAttribute(head.lastChild, "data-tone", source ? deviceSeverity(source) : null);
