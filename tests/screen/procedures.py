@@ -57,16 +57,33 @@ def rotate_key(server, screen):
 def send_mail(server):
     """The unit's sandbox lets the server read the password, resolve the name and verify the certificate."""
     smtp = MailServer(server.host)
-    config = json.loads(manual.blocks(ALERTS, "Mail", "json")[0])
+    config = json.loads(manual.blocks(ALERTS, "Mail in control.json", "json")[0])
     mail = config["alerts"]["mail"]
     mail.update(host="localhost", user=USER, ca_file="/etc/yoke-control/ca.crt")
-    run(*manual.blocks(ALERTS, "Mail"), server)
+    run(*manual.blocks(ALERTS, "Mail in control.json"), server)
     server.run("echo 127.0.0.1 localhost >>/etc/hosts")
     server.run(f"cat >{mail['password_file']}", pasted=f"{PASSWORD}\n")
     server.run(f"cat >{mail['ca_file']}", pasted=smtp.certificate.read_text())
     server.run("cat >/etc/yoke/control.json", pasted=json.dumps(config))
     server.run("systemctl restart yoke-control && yoke alert --test")
     equal([(envelope["to"], envelope["tls"]) for envelope, _ in smtp.mails()], [(mail["to"], True)], "the test mail")
+
+
+def download_and_restore(server):
+    """The unit's sandbox lets the server make the copy, and list the addresses that an alert must not reach."""
+    def call(method, path, **body):
+        return json.loads(server.run(f"curl -sS --unix-socket /run/yoke-control/api.sock -X {method} -d @- localhost/api/v1{path}",
+                                     pasted=json.dumps(body)))
+
+    call("PUT", "/alerts/webhook", url=f"http://{server.host.address}:9755/")
+    true("own host" in call("POST", "/alerts/test", channel="webhook")["text"], "the host's address is refused")
+    call("PUT", "/accounts/owner", role="admin", password=PASSWORD)
+    token = call("PUT", "/accounts/owner", token=True)["token"]
+    server.run(f"curl -fsS -H 'Authorization: Bearer {token}' -H 'Content-Type: application/json' -d @- "
+               "-o /root/control-backup.db 127.0.0.1:9755/api/v1/backup", pasted=json.dumps({"password": PASSWORD}))
+    call("DELETE", "/accounts/owner")
+    run(*manual.blocks(BACKUP, "Restore the control server"), server)
+    true("owner" in server.run("yoke account"), "the account is restored")
 
 
 def restore(old, new):
@@ -91,6 +108,7 @@ def test_key_rotation_backup_and_recovery(lab):
                "systemctl enable --now yoke-agent@screen-1", pasted=SCREEN)
     rotate_key(server, screen)
     send_mail(server)
+    download_and_restore(server)
     restore(screen, spare)
     run(manual.blocks(BACKUP, "Recover without a backup")[0], spare)
     wait_for("the pairing returns", lambda: spare.type("yoke why screen-1").exit == 0)
