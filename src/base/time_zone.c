@@ -96,6 +96,22 @@ bool yk_time_zone_find(const char *name, const char *list, struct yk_time_zone_e
     return is_found;
 }
 
+void yk_time_zone_names(char *out, size_t capacity, const char *list)
+{
+    char zone[ZONE_MAX], target[ZONE_MAX];
+    FILE *file = fopen(list, "re");
+    size_t size = 0;
+
+    out[0] = 0;
+    if (file == NULL) {
+        return;
+    }
+    while (size + ZONE_MAX < capacity && next_zone(file, zone, target)) {
+        size += (size_t)snprintf(out + size, capacity - size, "%s%s", size > 0 ? " " : "", zone);
+    }
+    (void)fclose(file);
+}
+
 bool yk_time_zone_check(const char *name, const char *list, const char *place,
                         struct yk_refusal *why)
 {

@@ -21,6 +21,9 @@ struct yk_time_zone_entry {
 /* Finds the zone or link of `list` that is called `name` in any case. False: there is none. */
 bool yk_time_zone_find(const char *name, const char *list, struct yk_time_zone_entry *entry);
 
+/* Writes the names of all zones and links of `list`, separated by blanks, as far as they fit. */
+void yk_time_zone_names(char *out, size_t capacity, const char *list);
+
 /* False and `why`, with the most similar name, if `list` (zic input, as in YK_TIME_ZONE_LIST) has
  * no zone or link called `name`. As in browsers, case does not matter, and "+01:00" is valid. True
  * if there is no list. `place` names the setting in `why`. */

@@ -26,6 +26,7 @@
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 #define BACKUP_INTERVAL YK_HOUR  /* between checks whether one is due */
 #define TRIM_INTERVAL (10 * YK_SECOND)
+#define ZONE_NAMES_SIZE 16384 /* the tz database's take 9 KiB */
 #define ZONE_INTERVAL (60 * YK_SECOND) /* between looks at the time zone's file */
 
 struct service {
@@ -41,6 +42,7 @@ struct service {
     struct yk_alerting alerting;
     struct yk_preview_client previews;
     struct yk_zone_file zone_file;
+    char time_zones[ZONE_NAMES_SIZE];
     yk_time trim_at;
     yk_time zone_at;
     json_t *held; /* frames that wait until the nodes have joined the group again */
@@ -76,6 +78,22 @@ static void warn(struct service *service, const char *what, const char *text)
         step(service,
              &(struct yk_control_input){.kind = YK_CONTROL_WARNING, .as.warning = {what, text}});
     }
+}
+
+static void set_zone(struct service *service)
+{
+    step(service,
+         &(struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = &service->zone_file.zone});
+}
+
+/* Only a warning: earlier releases started with any name, and a backup may be from another host. */
+static void check_time_zone(struct service *service, const char *place)
+{
+    const char *name = service->zone_file.chosen;
+    struct yk_refusal why;
+    bool is_known = name[0] == 0 || yk_time_zone_check(name, YK_TIME_ZONE_LIST, place, &why);
+
+    warn(service, "time-zone", is_known ? "" : why.text);
 }
 
 static void back_up(void *owner)
@@ -129,6 +147,11 @@ static void on_job_done(void *owner)
     warn(service, YK_NOTE_CLOCK_JUMP, jump);
     warn(service, "new-database", service->store.warning);
     service->is_database_good = problem.text[0] == 0;
+    if (service->is_database_good &&
+        yk_zone_file_choose(&service->zone_file, yk_control_time_zone(service->core, result))) {
+        set_zone(service);
+        check_time_zone(service, "Settings > Site");
+    }
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_STORED,
                                              .as.stored = {problem.text, result}});
     json_decref(result);
@@ -257,12 +280,6 @@ static void on_readable(void *service)
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_TICK});
 }
 
-static void set_zone(struct service *service)
-{
-    step(service,
-         &(struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = &service->zone_file.zone});
-}
-
 static void on_due(uv_timer_t *timer)
 {
     struct service *service = timer->data;
@@ -365,17 +382,6 @@ static bool open_handles(struct service *service, const struct yk_control_config
            yk_group_start(&service->group, loop, service, callbacks, why);
 }
 
-/* Only a warning: earlier releases started with any name. */
-static void check_time_zone(struct service *service, const json_t *site)
-{
-    const char *name = yk_text_of(site, "time_zone");
-    struct yk_refusal why;
-
-    if (name != NULL && !yk_time_zone_check(name, YK_TIME_ZONE_LIST, "site.time_zone", &why)) {
-        warn(service, "time-zone", why.text);
-    }
-}
-
 static void open_alerting(struct service *service, const struct yk_alert_config *config)
 {
     struct yk_refusal why;
@@ -426,6 +432,8 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
                                          .alert_after = config->alerts.after,
                                          .alert_waits_for_screen = config->alerts.waits_for_screen};
 
+    options.time_zones = service.time_zones;
+    yk_time_zone_names(service.time_zones, sizeof service.time_zones, YK_TIME_ZONE_LIST);
     yk_zone_file_open(&service.zone_file, yk_text_of(options.site, "time_zone"));
     if (!yk_random(&options.seed, sizeof options.seed, why) ||
         !yk_random(&options.origin_seed, sizeof options.origin_seed, why) ||
@@ -458,7 +466,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_preview_client_open(&service.previews);
     set_zone(&service);
     on_network(&service);
-    check_time_zone(&service, options.site);
+    check_time_zone(&service, "site.time_zone");
     yk_panels_add(&service.surfaces, service.core, &config->videohub, &yk_dialect_videohub);
     yk_panels_add(&service.surfaces, service.core, &config->line, &yk_dialect_line);
     yk_surfaces_start(&service.surfaces);

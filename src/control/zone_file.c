@@ -106,13 +106,15 @@ static void load(struct yk_zone_file *file)
     }
 }
 
-void yk_zone_file_open(struct yk_zone_file *file, const char *name)
+static void choose(struct yk_zone_file *file, const char *name)
 {
-    const char *inherited = getenv("TZ");
+    const char *inherited = file->inherited;
     struct yk_time_zone_entry entry;
 
-    *file = (struct yk_zone_file){0};
-    if (name == NULL && inherited != NULL && inherited[0] != 0) {
+    file->tz[0] = file->chosen[0] = 0;
+    file->is_host_zone = false;
+    yk_append(file->chosen, sizeof file->chosen, "", "%s", name != NULL ? name : "");
+    if (name == NULL && inherited[0] != 0) {
         set_name(&file->zone, inherited + (inherited[0] == ':'));
         if (yk_time_zone_find(file->zone.name, YK_TIME_ZONE_LIST, &entry)) {
             yk_append(file->tz, sizeof file->tz, "", ":" ZONE_FOLDER "%s", entry.zone);
@@ -136,6 +138,25 @@ void yk_zone_file_open(struct yk_zone_file *file, const char *name)
         setenv("TZ", file->tz, 1);
     }
     load(file);
+}
+
+void yk_zone_file_open(struct yk_zone_file *file, const char *name)
+{
+    const char *inherited = getenv("TZ");
+
+    *file = (struct yk_zone_file){0};
+    yk_append(file->inherited, sizeof file->inherited, "", "%s",
+              inherited != NULL ? inherited : "");
+    choose(file, name);
+}
+
+bool yk_zone_file_choose(struct yk_zone_file *file, const char *name)
+{
+    if (strncmp(file->chosen, name != NULL ? name : "", sizeof file->chosen - 1) == 0) {
+        return false;
+    }
+    choose(file, name);
+    return true;
 }
 
 bool yk_zone_file_update(struct yk_zone_file *file)

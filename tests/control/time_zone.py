@@ -1,6 +1,7 @@
 """The site's time zone."""
 
 import pathlib
+import time
 
 import case
 from case import equal, true
@@ -16,3 +17,23 @@ def test_an_unknown_zone_is_reported_and_the_server_runs(lab: Lab) -> None:
     equal(len(notes), 1, "notes about the time zone")
     true(notes[0].startswith("site.time_zone: ") and notes[0].endswith('did you mean "Europe/Lisbon"?'), notes[0])
     control.process.wait_log("site.time_zone: unknown time zone")
+
+
+def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
+    control = Control(lab.host("office")).start({"TZ": "Asia/Dubai"})
+    control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
+    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": "2037-01-15", "times": ["12:00"]})
+
+    def next_run() -> str:
+        return time.strftime("%H:%M", time.gmtime(control.call("GET", "/schedules/closing")["next"]))
+
+    equal(next_run(), "08:00", "the run in the host's zone, in UTC")
+    # Chromium calls this zone by its old name. Pacific/Wallis is among the last in the database.
+    for zone, utc in (("Asia/Calcutta", "06:30"), ("Pacific/Wallis", "00:00"), ("Asia/Tokyo", "03:00")):
+        equal(control.call("PUT", "/site", {"time_zone": zone})["schedule_time_zone"], zone, "the answer")
+        equal(next_run(), utc, f"the run in {zone}")
+    control.process.end()
+    control.start({"TZ": "Asia/Dubai"})
+    equal(next_run(), "03:00", "the run after a restart")
+    control.call("PUT", "/site", {"time_zone": None})
+    equal(next_run(), "08:00", "the run in the host's zone again")

@@ -320,6 +320,8 @@ void bar_control(bool on)
     const struct yk_control_options options = {
         .auth = &open_mode,
         .host = "bar",
+        .site = bar.site,
+        .time_zones = "Europe/Lisbon Asia/Tokyo UTC",
         .tracked = 64,
         .origin_seed = seed,
         .author_secret = {seed},

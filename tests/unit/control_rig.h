@@ -39,6 +39,7 @@ struct bar {
     yk_time alert_after;        /* for the next start of control */
     bool waits_for_screen;      /* likewise */
     const struct yk_zone *zone; /* likewise; NULL: UTC */
+    json_t *site;               /* likewise, as in control.json; borrowed */
     struct dice dice;
     unsigned loss; /* per mille, for each receiver */
     struct bar_node nodes[BAR_NODES];

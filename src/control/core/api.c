@@ -100,7 +100,7 @@ static const struct yk_api_row rows[] = {
      SETTINGS " belongs:sn everywhere:b preview:bn"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
     {"PUT", "/devices", YK_RANK_ADMIN, STORE, yk_put_devices, NULL, "devices:a dry:b"},
-    {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL, "name:sn"},
+    {"PUT", "/site", YK_RANK_ADMIN, STORE, yk_put_site, NULL, "name:sn time_zone:sn"},
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
     {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",

@@ -58,6 +58,7 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
                  (struct yk_slice){NULL, 0});
     control->site = json_pack("{s:s?, s:s?}", "name", yk_text_of(options->site, "name"),
                               "time_zone", yk_text_of(options->site, "time_zone"));
+    control->time_zones = options->time_zones;
     control->notes = json_pack("{s:s*}", "open", options->auth->key.set ? NULL : YK_CONTROL_OPEN);
     control->records = json_pack("{s:{s:{}}}", YK_SITE_TABLE, YK_SITE_RECORD);
     control->unsaved = json_object();

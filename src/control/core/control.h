@@ -35,16 +35,17 @@ struct yk_post_result {
 };
 
 struct yk_control_options {
-    const struct yk_auth *auth;    /* borrowed until the end */
-    const char *host;              /* its name in the origin of our frames; characters of an id */
-    json_t *site;                  /* object with name and time_zone, shown in the state; copied */
-    uint32_t tracked;              /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
-    uint64_t seed;                 /* secret, for the tables */
-    uint64_t origin_seed;          /* another one at each start */
-    uint64_t author_secret[2];     /* random at each start; see author.h */
-    struct yk_wall wall;           /* now */
-    yk_time alert_after;           /* how long a problem lasts before its alert; 0: the default */
-    bool has_channel[YK_CHANNELS]; /* the configuration sets its destination */
+    const struct yk_auth *auth; /* borrowed until the end */
+    const char *host;           /* its name in the origin of our frames; characters of an id */
+    json_t *site;               /* object with name and time_zone, shown in the state; copied */
+    const char *time_zones;     /* the known names, with blanks between; borrowed until the end */
+    uint32_t tracked;           /* most nodes, YK_TRACKED_MIN ... YK_TRACKED_MAX */
+    uint64_t seed;              /* secret, for the tables */
+    uint64_t origin_seed;       /* another one at each start */
+    uint64_t author_secret[2];  /* random at each start; see author.h */
+    struct yk_wall wall;        /* now */
+    yk_time alert_after;        /* how long a problem lasts before its alert; 0: the default */
+    bool has_channel[YK_CHANNELS];      /* the configuration sets its destination */
     json_t *channel_views[YK_CHANNELS]; /* what admins see of those; taken over */
     /* Checks a destination from the API, without I/O. Returns a new view, or NULL and `why`. */
     json_t *(*read_destination)(enum yk_channel channel, const json_t *record,
@@ -184,6 +185,11 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
 uint64_t yk_control_revision(const struct yk_control *control);
 /* When the next YK_CONTROL_TICK is needed; YK_TIME_NEVER: nothing is due. */
 yk_time yk_control_deadline(const struct yk_control *control);
+
+/* The name of the site's time zone once the store's job, which has succeeded with `result`, counts;
+ * NULL: the host's. If it is another one, YK_CONTROL_ZONE must precede that YK_CONTROL_STORED, so
+ * that no schedule runs in the wrong zone. Valid until the next step. */
+const char *yk_control_time_zone(const struct yk_control *control, const json_t *result);
 
 /* What it has heard of the site. */
 const struct yk_observer *yk_control_observer(const struct yk_control *control);

@@ -122,6 +122,20 @@ START_TEST(a_zone_is_read_again_when_its_file_is_replaced)
 }
 END_TEST
 
+START_TEST(another_zone_can_be_chosen_and_given_up)
+{
+    setenv("TZ", "Asia/Dubai", 1);
+    yk_zone_file_open(&file, NULL);
+    ck_assert(!yk_zone_file_choose(&file, NULL));
+    ck_assert(yk_zone_file_choose(&file, "Asia/Tokyo"));
+    ck_assert(!yk_zone_file_choose(&file, "Asia/Tokyo"));
+    ck_assert_int_eq(file.zone.periods[0].offset_s, 32400);
+    ck_assert(yk_zone_file_choose(&file, NULL));
+    ck_assert_str_eq(file.zone.name, "Asia/Dubai");
+    ck_assert_int_eq(file.zone.periods[0].offset_s, 14400);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_local_time_has_one_instant_also_when_it_is_skipped_or_repeated,
@@ -130,6 +144,7 @@ int main(void)
                                   an_unknown_zone_is_not_taken_for_utc,
                                   without_a_setting_the_zone_is_that_of_the_process,
                                   a_zone_is_read_again_when_its_file_is_replaced,
+                                  another_zone_can_be_chosen_and_given_up,
                                   NULL};
 
     return suite_main("time zones", tests);

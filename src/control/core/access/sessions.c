@@ -97,17 +97,44 @@ bool yk_session_needs_old_password(const struct yk_call *call)
            !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link");
 }
 
+static bool has_site(struct yk_control *control, const char *account)
+{
+    struct yk_rights rights = yk_rights_of(control, account);
+
+    return rights.rank == YK_RANK_ADMIN && rights.rooms == NULL;
+}
+
+/* The admin link has created the caller's account, and no admin could sign in without that link. */
+static bool is_first_visit(const struct yk_call *call, const json_t *own)
+{
+    const char *name;
+    json_t *account;
+
+    if (call->is_read_only || !yk_flag_of(own, "by_link") ||
+        !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link")) {
+        return false;
+    }
+    json_object_foreach (yk_records(call->control, "accounts"), name, account) {
+        if (has_site(call->control, name) &&
+            (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL)) {
+            return false;
+        }
+    }
+    return has_site(call->control, yk_text_of(call->who, "account"));
+}
+
 json_t *yk_session_view(const struct yk_call *call)
 {
     struct yk_rights rights = yk_rights_of(call->control, yk_text_of(call->who, "account"));
     const json_t *account = yk_record(call->control, "accounts", rights.account);
 
-    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b}", "account", rights.account, "role",
+    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b}", "account", rights.account, "role",
                      yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms",
                      rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
                      yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"),
                      "has_password", yk_text_of(account, "password") != NULL, "needs_old_password",
-                     yk_session_needs_old_password(call));
+                     yk_session_needs_old_password(call), "first_visit",
+                     is_first_visit(call, account));
 }
 
 void yk_sessions_end(struct yk_call *call, const char *account)
@@ -126,13 +153,6 @@ void yk_sessions_end(struct yk_call *call, const char *account)
 }
 
 /* ---- links */
-
-static bool has_site(struct yk_control *control, const char *account)
-{
-    struct yk_rights rights = yk_rights_of(control, account);
-
-    return rights.rank == YK_RANK_ADMIN && rights.rooms == NULL;
-}
 
 void yk_post_link(struct yk_call *call)
 {
@@ -172,7 +192,8 @@ static const char *admit_by_link(struct yk_call *call, const char *digest)
     if (!has_site(call->control, admin)) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
-        yk_call_put(call, "accounts", admin, json_pack("{s:s}", "role", "admin"));
+        yk_call_put(call, "accounts", admin, 
+                    json_pack("{s:s, s:b}", "role", "admin", "by_link", true));
     }
     return admin;
 }

@@ -1,7 +1,8 @@
-/* site_settings.h - changes site-wide settings, which override those of control.json. */
+/* site_settings.h - the site's name and time zone. A stored name overrides that of control.json; a
+ * time zone in control.json overrides the stored one. */
 #pragma once
 
 #include "control/core/access/call.h"
 
-/* Handles PUT /site. A null or empty name restores the configured one. */
+/* Handles PUT /site. A null or empty value restores the default. */
 void yk_put_site(struct yk_call *call);

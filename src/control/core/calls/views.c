@@ -271,9 +271,14 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
 
 json_t *yk_site_settings(const struct yk_control *control)
 {
-    json_t *view = json_copy(control->site);
+    json_t *view = json_copy(control->site), *fixed = json_array();
 
     json_object_update(view, yk_record(control, YK_SITE_TABLE, YK_SITE_RECORD));
+    if (yk_text_of(control->site, "time_zone") != NULL) {
+        json_object_set(view, "time_zone", json_object_get(control->site, "time_zone"));
+        json_array_append_new(fixed, json_string("time_zone"));
+    }
+    json_object_set_new(view, "fixed", fixed);
     json_object_set_new(view, "schedule_time_zone",
                         yk_text_value(yk_scheduler_zone(control)->name));
     return view;

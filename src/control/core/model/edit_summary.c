@@ -17,6 +17,7 @@ static const char *term_for(const char *word)
         {"record", "current routing recorded"},
         {"ask", "confirmation"},
         {"place", "order"},
+        {"time_zone", "time zone"},
         {"token", "sign-in link"},
         {"follows", "followed screen"},
         {"belongs", "linked source"},

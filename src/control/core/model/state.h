@@ -5,10 +5,11 @@
  *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
  *             preview, name_stamp (see name_sync.h)
  *   replaced  ID: device; see yk_stays_replaced
- *   sites     settings: name
+ *   sites     settings: name, time_zone
  *   rooms     NAME: screens, sources, place
  *   salvos    NAME: lines, ask, place, by_room (see preset_part.h)
- *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest)
+ *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest),
+ *             by_link (the admin link has created it)
  *   sessions  DIGEST: account, panel, lasts, used_ms, by_link
  *   locks     SCREEN: by, reason
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
@@ -59,6 +60,7 @@ struct yk_control {
     bool has_stored_networks; /* those devices are in several relayed networks */
     struct yk_stated_network *stated_networks; /* a list; see networks.h */
     json_t *site;
+    const char *time_zones; /* as in the options */
     json_t *notes; /* {WORD: text}: what is wrong now */
 
     json_t *records; /* {TABLE: {KEY: record}}, except devices */
