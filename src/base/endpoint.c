@@ -67,6 +67,11 @@ const char *yk_endpoint_text(char out[YK_ENDPOINT_TEXT_MAX], const struct yk_end
     return out;
 }
 
+bool yk_endpoint_equal(const struct yk_endpoint *a, const struct yk_endpoint *b)
+{
+    return memcmp(a->ip, b->ip, sizeof a->ip) == 0 && a->port == b->port;
+}
+
 bool yk_endpoint_is_loopback(const struct yk_endpoint *endpoint)
 {
     return endpoint->ip[0] == 127;

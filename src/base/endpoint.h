@@ -17,5 +17,6 @@ struct yk_endpoint {
 bool yk_endpoint_parse(struct yk_endpoint *endpoint, const char *text, const char *json_path,
                        enum yk_exit exit, struct yk_refusal *why);
 const char *yk_endpoint_text(char out[YK_ENDPOINT_TEXT_MAX], const struct yk_endpoint *endpoint);
+bool yk_endpoint_equal(const struct yk_endpoint *a, const struct yk_endpoint *b);
 /* True when only this host can connect to it. */
 bool yk_endpoint_is_loopback(const struct yk_endpoint *endpoint);

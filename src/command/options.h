@@ -11,7 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
-#define YK_OPTIONS_MAX 112 /* rows of the table */
+#define YK_OPTIONS_MAX 120 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
@@ -114,7 +114,8 @@ struct yk_options {
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *to, *reason, *screen, *search, *since, *rooms;
     bool off, previous, split, list, records, with_settings, remove, end, follow;
-    bool link, make_certificate, password, token;
+    bool starts, link, make_certificate, password, token;
+    const char *web_listen;
     const char *preset, *on, *at, *night_until, *except;
     bool next, skip, restores_run;
     const char *source, *silence;

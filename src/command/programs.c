@@ -154,16 +154,23 @@ const struct yk_verb yk_verb_control = {
     .about = "Runs the control server in the foreground, on one host per site. It provides\n"
              "accounts, rooms, locks, presets, undo and a log for \"yoke switch\", the web UI,\n"
              "the API and panels. It is optional: without it, screens keep playing and\n"
-             "\"yoke pair\" still works.\n",
-    .exit_statuses = "  0   success\n"
-                     "  1   --link: the request was rejected\n"
-                     "  64  invalid command line\n"
-                     "  69  --link: no control server on this host\n"
-                     "  70  internal error\n"
-                     "  73  the socket, backup or certificate cannot be created\n"
-                     "  75  already running, a temporary failure, or the clock is wrong\n"
-                     "  77  a configuration or key file has unsafe permissions or ownership\n"
-                     "  78  invalid configuration or key, or the database cannot be copied\n",
+             "\"yoke pair\" still works.\n"
+             "\n"
+             "--start, as root, runs it as a service instead, with TLS on port 9755 of the\n"
+             "site's interface. It creates a certificate if there is none, and prints the admin\n"
+             "link and how to trust the certificate. It is safe to repeat: it restarts the\n"
+             "server, and never changes control.json or an existing certificate or key.\n",
+    .exit_statuses =
+        "  0   success\n"
+        "  1   --link, --start: the request for a link was rejected\n"
+        "  64  invalid command line\n"
+        "  69  --link: no control server on this host\n"
+        "  70  internal error\n"
+        "  73  the socket, backup or certificate cannot be created; --start: not root\n"
+        "  75  already running, a temporary failure, or the clock is wrong\n"
+        "  77  a configuration or key file has unsafe permissions or ownership\n"
+        "  78  invalid configuration or key, or the database cannot be copied; --start:\n"
+        "      no site, no systemd, the port is in use, or the service failed\n",
 };
 
 const struct yk_verb yk_verb_relay = {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "command/print.h"
 
 #define FILE_NAME "/authority.crt"
 
@@ -52,4 +53,40 @@ void yk_authority_load(char out[YK_PEM_MAX], const struct yk_web_config *config,
     X509_free(leaf);
     X509_free(authority);
     ERR_clear_error();
+}
+
+/* In the form that the web UI and tablets show. */
+static void print_fingerprint(const char *pem)
+{
+    X509 *authority = parse_certificate(pem, strlen(pem));
+    uint8_t digest[EVP_MAX_MD_SIZE];
+    char text[3 * EVP_MAX_MD_SIZE] = "";
+    unsigned size = 0;
+
+    X509_digest(authority, EVP_sha256(), digest, &size);
+    for (unsigned i = 0; i < size; i++) {
+        yk_append(text, sizeof text, " ", "%02X", digest[i]);
+    }
+    puts("Check that its SHA-256 fingerprint is");
+    yk_print(stdout, "  %s", text);
+    X509_free(authority);
+}
+
+void yk_authority_print_steps(const struct yk_web_config *config,
+                              const struct yk_certificate *served)
+{
+    char pem[YK_PEM_MAX];
+    char host[YK_HOST_MAX + 1];
+
+    yk_authority_load(pem, config, served);
+    if (pem[0] == 0 || config->has_proxy) {
+        return;
+    }
+    puts("\nBrowsers warn until they trust the server's CA certificate. On each device, download");
+    yk_print(stdout, "  http://%s:%u" FILE_NAME, yk_web_host(host, config), config->listen.port);
+    puts("  iPad:    install the profile in Settings; then turn it on in\n"
+         "           General > About > Certificate Trust Settings\n"
+         "  Android: search Settings for \"CA certificate\", and choose the file\n"
+         "  laptop:  import it as an authority in the browser's certificate settings");
+    print_fingerprint(pem);
 }

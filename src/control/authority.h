@@ -8,3 +8,6 @@
  * there is none, or if it did not sign `served`. Nothing else in that file is ever copied. */
 void yk_authority_load(char out[YK_PEM_MAX], const struct yk_web_config *config,
                        const struct yk_certificate *served);
+/* Prints how to make a tablet or laptop trust that certificate; nothing if there is none. */
+void yk_authority_print_steps(const struct yk_web_config *config,
+                              const struct yk_certificate *served);

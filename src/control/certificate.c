@@ -53,6 +53,18 @@ size_t yk_web_addresses(const struct yk_web_config *config, uint8_t out[YK_WEB_A
     return count + 1;
 }
 
+const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config)
+{
+    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
+
+    if (config->names.count > 0) {
+        snprintf(out, YK_HOST_MAX + 1, "%s", config->names.names[0]);
+        return out;
+    }
+    yk_web_addresses(config, addresses);
+    return inet_ntop(AF_INET, addresses[0], out, YK_HOST_MAX + 1);
+}
+
 /* ---- reading */
 
 static bool read_pem(char out[YK_PEM_MAX], const char *path, struct yk_refusal *why)
@@ -149,7 +161,34 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
                      DATE_OF(is_early ? served->begins : served->ends), DATE_OF(now));
 }
 
+bool yk_certificate_check_host(const struct yk_certificate *certificate,
+                               const struct yk_web_config *config, struct yk_refusal *why)
+{
+    BIO *chain = BIO_new_mem_buf(certificate->chain, -1);
+    X509 *leaf = PEM_read_bio_X509(chain, NULL, NULL, (char[]){0});
+    char host[YK_HOST_MAX + 1];
+    bool good = X509_check_ip_asc(leaf, yk_web_host(host, config), 0) == 1 ||
+                X509_check_host(leaf, host, 0, 0, NULL) == 1;
+
+    X509_free(leaf);
+    BIO_free(chain);
+    return good || yk_refuse(why, YK_EXIT_CONFIG,
+                             "%s: not issued for %s, so browsers reject it; replace it, or " RENEW,
+                             config->certificate, host);
+}
+
 /* ---- making */
+
+bool yk_certificate_has_files(const struct yk_web_config *config)
+{
+    char folder[YK_PATH_MAX], path[YK_PATH_MAX + 16], key_path[YK_PATH_MAX + 16];
+
+    yk_file_directory(config->certificate, folder, sizeof folder);
+    snprintf(path, sizeof path, "%s/authority.crt", folder);
+    snprintf(key_path, sizeof key_path, "%s/authority.key", folder);
+    return yk_file_is_there(config->certificate) || yk_file_is_there(config->key) ||
+           yk_file_is_there(path) || yk_file_is_there(key_path);
+}
 
 /* Writes names and addresses. An authority is free in a kind of name that its constraints leave
  * out, so without a name they get one that nobody has. */
@@ -294,7 +333,7 @@ static bool retire_authority(struct pair *pair, const char *path, const char *ke
     return good;
 }
 
-static void print_installation(const char *path, bool is_replacement)
+static void print_new_authority(const char *path, bool is_replacement)
 {
     yk_print(stdout,
              "%s: created a CA certificate, restricted to this server and valid for 10 years.",
@@ -303,11 +342,6 @@ static void print_installation(const char *path, bool is_replacement)
         puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
              "new CA certificate on every tablet.");
     }
-    puts("To make a tablet trust it, copy that file to the tablet, then:\n"
-         "  iPad:    open it and install the profile in Settings; then turn it on in\n"
-         "           General > About > Certificate Trust Settings\n"
-         "  Android: search Settings for \"CA certificate\", and choose the file\n"
-         "  laptop:  import it as an authority in the browser's certificate settings");
 }
 
 static bool get_authority(struct pair *pair, const struct yk_web_config *config, const char *folder,
@@ -341,7 +375,7 @@ static bool get_authority(struct pair *pair, const struct yk_web_config *config,
         !write_pem(key_path, 0600, pair, why) || !write_pem(path, 0644, pair, why)) {
         return false;
     }
-    print_installation(path, had_one);
+    print_new_authority(path, had_one);
     return true;
 }
 
@@ -382,7 +416,8 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
     if (!config->has_tls && yk_endpoint_is_loopback(&config->listen)) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "http.listen: a loopback address needs no certificate; first set it to a "
-                         "network address of this host, such as \"10.0.9.5:9755\"");
+                         "network address of this host, such as \"10.0.9.5:9755\", or run \"yoke "
+                         "control --start\"");
     }
     yk_file_directory(config->certificate, folder, sizeof folder);
     umask(0022);
@@ -393,13 +428,12 @@ bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *
            write_pem(config->key, 0640, &page, why) &&
            write_pem(config->certificate, 0644, &page, why);
     if (good) {
+        yk_print(stdout, "%s: issued for %s, valid for %d days.", config->certificate, names,
+                 PAGE_DAYS);
         yk_print(stdout,
-                 "%s: issued for %s, valid for %d days; run this command again to renew it.",
-                 config->certificate, names, PAGE_DAYS);
-        yk_print(stdout,
-                 "This host's clock reads %s. If that is wrong, set it and run this command again.",
+                 "This host's clock reads %s. If that is wrong, set it and renew the certificate "
+                 "with \"yoke control --make-certificate\".",
                  DATE_OF(time(NULL)));
-        puts("If you changed the configuration, run: systemctl restart yoke-control");
     }
     free_pair(&authority);
     free_pair(&page);

@@ -29,7 +29,15 @@ bool yk_certificate_is_renewed(const struct yk_certificate *served,
  * `ahead_ms`, its difference from the nodes' clocks, is a day or more. */
 bool yk_certificate_check_clock(int64_t built_s, int64_t ahead_ms, struct yk_refusal *why);
 
+/* False and `why` unless the certificate is for the host that links name. */
+bool yk_certificate_check_host(const struct yk_certificate *certificate,
+                               const struct yk_web_config *config, struct yk_refusal *why);
+/* Writes the host that links name: the first of http.names, or else an address. */
+const char *yk_web_host(char out[YK_HOST_MAX + 1], const struct yk_web_config *config);
+
+/* True when a file exists that yk_certificate_make may replace. */
+bool yk_certificate_has_files(const struct yk_web_config *config);
 /* Writes a new certificate and key to the configured files, and an authority beside them unless
- * there is one for the same names and addresses. Prints what to do next. False and `why` on an
+ * there is one for the same names and addresses. Prints what it has done. False and `why` on an
  * error. */
 bool yk_certificate_make(const struct yk_web_config *config, struct yk_refusal *why);

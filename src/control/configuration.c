@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/credential.h"
 #include "base/file.h"
 #include "base/members.h"
 #include "config/config_site.h"
 
-#define USUAL_FILE "/etc/yoke/control.json"
 #define USUAL_CERTIFICATE YK_CERTIFICATE_FOLDER "/page.crt"
 #define HANDED_IN 3 /* the first descriptor that systemd passes */
 #define COUNT(list) (sizeof(list) / sizeof *(list))
@@ -31,6 +31,15 @@ static bool find_credential(char out[YK_PATH_MAX], const char *name)
     return true;
 }
 
+void yk_control_config_name_originals(char text[YK_REFUSAL_MAX])
+{
+    static const char *const names[] = {"control.json", "site.json", "site.psk", "next.psk"};
+
+    for (size_t i = 0; i < COUNT(names); i++) {
+        yk_credential_name_original(text, names[i]);
+    }
+}
+
 /* ---- the page */
 
 static void adopt_listener(struct yk_web_config *web)
@@ -49,16 +58,36 @@ static void adopt_listener(struct yk_web_config *web)
     }
 }
 
+/* Sets the default of http.listen. */
+static bool read_saved_listen(struct yk_web_config *web, struct yk_refusal *why)
+{
+    char text[YK_HOST_MAX + 1], cause[YK_CAUSE_MAX];
+    struct stat facts;
+    size_t size;
+
+    if (!yk_file_read(YK_LISTEN_FILE, true, (uint8_t *)text, sizeof text - 1, &size, &facts,
+                      cause)) {
+        return errno == ENOENT ||
+               yk_refuse(why, YK_EXIT_CONFIG,
+                         YK_LISTEN_FILE ": %s; remove it, and run \"yoke control --start\"", cause);
+    }
+    text[size] = 0;
+    text[strcspn(text, "\r\n")] = 0;
+    web->listen_from = YK_ADDRESS_SAVED;
+    return yk_endpoint_parse(&web->listen, text, YK_LISTEN_FILE, YK_EXIT_CONFIG, why);
+}
+
 static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_refusal *why)
 {
     static const char *const known[] = {"listen", "names", "certificate", "key",
                                         "proxy",  "plain", "read_only"};
-    const char *listen = "9755", *certificate = NULL, *key = NULL, *proxy = NULL;
+    const char *listen = NULL, *certificate = NULL, *key = NULL, *proxy = NULL;
     bool is_bare;
 
     if ((http != NULL && !yk_members_check(http, "http", known, COUNT(known), why)) ||
         !yk_member_string(http, "http", "listen", YK_HOST_MAX, &listen, why) ||
-        !yk_endpoint_parse(&web->listen, listen, "http.listen", YK_EXIT_CONFIG, why) ||
+        (listen != NULL &&
+         !yk_endpoint_parse(&web->listen, listen, "http.listen", YK_EXIT_CONFIG, why)) ||
         !yk_config_set_names(&web->names, json_object_get(http, "names"), "http.names", why) ||
         !yk_member_string(http, "http", "certificate", YK_PATH_MAX - 1, &certificate, why) ||
         !yk_member_string(http, "http", "key", YK_PATH_MAX - 1, &key, why) ||
@@ -71,6 +100,7 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "http: certificate and key must be set together; add the missing one");
     }
+    web->listen_from = listen != NULL ? YK_ADDRESS_CONFIGURED : web->listen_from;
     adopt_listener(web);
     is_bare = certificate == NULL && proxy == NULL && !yk_endpoint_is_loopback(&web->listen);
     web->is_plain = web->is_plain && is_bare;
@@ -134,7 +164,7 @@ static bool read_members(struct yk_control_config *config, const json_t *root,
 /* Without the key of a folder that is closed to this user, control would run open by mistake. */
 static json_t *read_usual(struct yk_refusal *why)
 {
-    char file[YK_PATH_MAX] = USUAL_FILE;
+    char file[YK_PATH_MAX] = YK_CONTROL_FILE;
     bool is_there = getenv("CREDENTIALS_DIRECTORY") != NULL
                         ? find_credential(file, "control.json")
                         : access(file, F_OK) == 0 || errno != ENOENT;
@@ -147,15 +177,21 @@ bool yk_control_config_load(struct yk_control_config *config, const char *path,
 {
     static char site[YK_PATH_MAX] = YK_SITE_FILE; /* `shared` points to it */
 
-    *config = (struct yk_control_config){.log_days = 90, .log_rows = 100000};
+    *config = (struct yk_control_config){
+        .web.listen = {{127, 0, 0, 1}, 9755}, .log_days = 90, .log_rows = 100000};
     config->document = path != NULL ? yk_config_read(path, why) : read_usual(why);
     find_credential(site, "site.json");
     if (config->document == NULL ||
         !yk_config_add_site(&config->shared, config->document, site, why)) {
         return false;
     }
+    if ((path == NULL || strcmp(path, YK_CONTROL_FILE) == 0) &&
+        json_object_get(json_object_get(config->document, "http"), "listen") == NULL &&
+        !read_saved_listen(&config->web, why)) {
+        return false;
+    }
     if (!read_members(config, config->document, why)) {
-        return yk_config_refuse_in(path != NULL ? path : USUAL_FILE, why);
+        return yk_config_refuse_in(path != NULL ? path : YK_CONTROL_FILE, why);
     }
     if (config->database[0] == 0) {
         strcpy(config->database, YK_DATABASE_USUAL);

@@ -9,10 +9,15 @@
 #define YK_DATABASE_FOLDER "/var/lib/yoke-control"
 #define YK_DATABASE_USUAL YK_DATABASE_FOLDER "/control.db"
 #define YK_CERTIFICATE_FOLDER "/etc/yoke-control" /* the service cannot read /etc/yoke */
+#define YK_CONTROL_FILE "/etc/yoke/control.json"
+#define YK_LISTEN_FILE YK_CERTIFICATE_FOLDER "/listen" /* `yoke control --start` writes it */
+
+enum yk_address_origin { YK_ADDRESS_DEFAULT, YK_ADDRESS_SAVED, YK_ADDRESS_CONFIGURED };
 
 /* The member `http`. */
 struct yk_web_config {
     struct yk_endpoint listen;
+    enum yk_address_origin listen_from;
     int listener; /* a socket at `listen` that was handed in; -1: none */
     struct yk_hostnames names;
     char certificate[YK_PATH_MAX], key[YK_PATH_MAX];
@@ -38,5 +43,7 @@ struct yk_control_config {
  * they name. */
 bool yk_control_config_load(struct yk_control_config *config, const char *path,
                             struct yk_refusal *why);
+/* Replaces the paths of those credentials in a message with the files that they are copies of. */
+void yk_control_config_name_originals(char text[YK_REFUSAL_MAX]);
 /* Refuses to serve the page beyond loopback when nothing is said or made for its safety. */
 bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why);

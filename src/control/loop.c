@@ -26,7 +26,7 @@
 #define EAGER_TIME (100 * YK_MS) /* after an intent, its answer is not left waiting for a batch */
 #define BACKUP_INTERVAL YK_HOUR  /* between checks whether one is due */
 #define TRIM_INTERVAL (10 * YK_SECOND)
-#define ZONE_NAMES_SIZE 16384 /* the tz database's take 9 KiB */
+#define ZONE_NAMES_SIZE 16384          /* the tz database's take 9 KiB */
 #define ZONE_INTERVAL (60 * YK_SECOND) /* between looks at the time zone's file */
 
 struct service {

@@ -178,19 +178,12 @@ bool yk_web_tunnel(char out[YK_REFUSAL_MAX], const char *link)
 static void set_origin(struct web *web)
 {
     const struct yk_web_config *config = web->config;
-    struct yk_endpoint at = web->server.surface.endpoint;
-    uint8_t addresses[YK_WEB_ADDRESSES_MAX][4];
+    bool names_proxy = config->has_proxy && config->names.count > 0;
     char host[YK_HOST_MAX + 1];
 
-    if (config->names.count == 0) {
-        yk_web_addresses(config, addresses);
-        memcpy(at.ip, addresses[0], sizeof at.ip);
-        write_origin(web->origin, config->has_tls, yk_endpoint_text(host, &at));
-    } else {
-        snprintf(host, sizeof host, "%s:%u", config->names.names[0],
-                 config->has_proxy ? 443 : at.port);
-        write_origin(web->origin, config->has_tls || config->has_proxy, host);
-    }
+    yk_web_host(host, config);
+    yk_append(host, sizeof host, ":", "%u", names_proxy ? 443 : web->server.surface.endpoint.port);
+    write_origin(web->origin, config->has_tls || names_proxy, host);
 }
 
 static void warn(struct web *web, const char *what, const char *text)

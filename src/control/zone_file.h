@@ -7,7 +7,7 @@
 #include "control/core/model/zone.h"
 
 struct yk_zone_file {
-    char tz[YK_ZONE_NAME_SIZE + 32]; /* the zone, as a value of TZ; "": it is unknown */
+    char tz[YK_ZONE_NAME_SIZE + 32];   /* the zone, as a value of TZ; "": it is unknown */
     char chosen[YK_ZONE_NAME_SIZE];    /* the name that was asked for; "": none */
     char inherited[YK_ZONE_NAME_SIZE]; /* TZ, as the process got it */
     bool is_host_zone;

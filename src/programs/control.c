@@ -8,14 +8,14 @@
 #include "base/file.h"
 #include "base/owner.h"
 #include "cli/control/client.h"
-#include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
 #include "config/guard.h"
-#include "control/certificate.h"
+#include "control/authority.h"
 #include "control/core/control.h"
 #include "control/core/model/values.h"
 #include "control/loop.h"
+#include "control/start/start.h"
 #include "control/store.h"
 #include "control/web.h"
 #include "service/log.h"
@@ -32,6 +32,15 @@ static void allow_descriptors(void)
     }
 }
 
+static void warn(const char *line)
+{
+    char text[YK_REFUSAL_MAX] = "";
+
+    yk_append(text, sizeof text, "", "%s", line);
+    yk_control_config_name_originals(text);
+    yk_print_error("%s", text);
+}
+
 static bool serve(const struct yk_control_config *config, struct yk_refusal *why)
 {
     struct yk_auth *auth = yk_guard_allocate(sizeof *auth);
@@ -41,7 +50,7 @@ static bool serve(const struct yk_control_config *config, struct yk_refusal *why
         return yk_refuse(why, YK_EXIT_INTERNAL, "cannot load the site key: out of memory");
     }
     if (!yk_web_config_check(&config->web, why) ||
-        !yk_config_load_keys(&config->shared, auth, yk_access_warn, why)) {
+        !yk_config_load_keys(&config->shared, auth, warn, why)) {
         return false;
     }
     yk_log_init(YK_LOG_INFO);
@@ -79,12 +88,18 @@ static int print_link(const struct yk_options *options)
 /* A running server knows how this host's clock compares with the nodes'. */
 static bool make_certificate(const struct yk_control_config *config, struct yk_refusal *why)
 {
+    static struct yk_certificate made; /* too large for the stack */
     json_t *state = yk_client_ask("GET", "/state", NULL, why);
     json_int_t ahead_ms = yk_integer_of(json_object_get(state, "site"), "clock_ahead_ms");
 
     json_decref(state);
-    return yk_certificate_check_clock(yk_build_time, ahead_ms, why) &&
-           yk_certificate_make(&config->web, why);
+    if (!yk_certificate_check_clock(yk_build_time, ahead_ms, why) ||
+        !yk_certificate_make(&config->web, why) || !yk_certificate_load(&made, &config->web, why)) {
+        return false;
+    }
+    puts("If you changed the configuration, run: systemctl restart yoke-control");
+    yk_authority_print_steps(&config->web, &made);
+    return true;
 }
 
 static int run(const struct yk_options *options)
@@ -93,19 +108,24 @@ static int run(const struct yk_options *options)
     struct yk_refusal why;
     bool good;
 
-    if ((options->backup != NULL) + options->link + options->make_certificate > 1) {
-        return yk_client_usage("no options, --backup FILE, --link, --make-certificate");
+    if ((options->backup != NULL) + options->link + options->make_certificate + options->starts >
+            1 ||
+        (options->starts ? options->config != NULL : options->web_listen != NULL)) {
+        return yk_client_usage(
+            "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate");
     }
     if (options->link) {
         return print_link(options);
     }
-    good = yk_control_config_load(&config, options->config, &why) &&
-           (options->backup != NULL     ? yk_store_back_up(config.database, options->backup, &why)
-            : options->make_certificate ? make_certificate(&config, &why)
-                                        : serve(&config, &why));
+    good = options->starts ? yk_control_start(options->web_listen, yk_build_time, &why)
+                           : yk_control_config_load(&config, options->config, &why) &&
+                                 (options->backup != NULL
+                                      ? yk_store_back_up(config.database, options->backup, &why)
+                                  : options->make_certificate ? make_certificate(&config, &why)
+                                                              : serve(&config, &why));
     json_decref(config.document);
     if (!good) {
-        yk_print_error("%s", why.text);
+        warn(why.text);
     }
     return good ? YK_EXIT_OK : (int)why.exit;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/credential.h"
 #include "base/descriptors.h"
 #include "base/document.h"
 #include "base/file.h"
@@ -149,6 +150,8 @@ static int run(const struct yk_options *options)
                   "start yoke-screen@NAME.service, or run it as the desktop user");
     } else if (read_config(&config, options->config, &why)) {
         return player_socket >= 0 ? run_player(options, &config) : run_parent(&config.node);
+    } else {
+        yk_credential_name_original(why.text, yk_file_base(options->config));
     }
     yk_print_error("%s", why.text);
     return (int)why.exit;

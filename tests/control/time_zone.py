@@ -22,7 +22,7 @@ def test_an_unknown_zone_is_reported_and_the_server_runs(lab: Lab) -> None:
 def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
     control = Control(lab.host("office")).start({"TZ": "Asia/Dubai"})
     control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
-    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": "2037-01-15", "times": ["12:00"]})
+    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": f"{time.gmtime().tm_year + 2}-01-15", "times": ["12:00"]})
 
     def next_run() -> str:
         return time.strftime("%H:%M", time.gmtime(control.call("GET", "/schedules/closing")["next"]))

@@ -16,6 +16,7 @@ from box import Box
 from lab import Process, wait_for
 
 FOLDER_UNIT = "yoke-appliances.service"
+CONTROL_UNIT = "yoke-control.service"
 SOCKET = "run/systemctl.sock"
 CLIENT = f"""#!{sys.executable} -IS
 import socket, sys
@@ -27,7 +28,7 @@ with socket.socket(socket.AF_UNIX) as server:
 
 
 class Unit:
-    """One agent. The lab checks that it stops in an orderly way."""
+    """One agent, or the control server. The lab checks that it stops in an orderly way."""
 
     def __init__(self, box: Box, name: str) -> None:
         self.box = box
@@ -47,7 +48,8 @@ class Unit:
         config = "appliances/" if is_folder else self.id.removeprefix("yoke-agent@").replace(".service", ".json")
         self.starts += 1
         name = f"{self.box.host.name}-{self.id}.{self.starts}"
-        process = self.process = self.box.host.spawn(name, [agent.YOKE, "agent", "--config", f"/etc/yoke/{config}"], agent.SANITIZER_ENV)
+        words = ["control"] if self.id == CONTROL_UNIT else ["agent", "--config", f"/etc/yoke/{config}"]
+        process = self.process = self.box.host.spawn(name, [agent.YOKE, *words], agent.SANITIZER_ENV)
         wait_for(f"{self.id} is ready", lambda: "started" in process.log() or not process.running())
         return process.running()
 

@@ -1,5 +1,6 @@
 """The packages with a real systemd: yoke add, yoke remove and control. Few tests, for a Debian takes a minute."""
 
+import json
 import re
 import subprocess
 
@@ -75,12 +76,33 @@ def test_a_node_is_added_whole_or_not_at_all_and_removed_without_a_trace(lab):
     box.cut_power()
 
 
+def check_start(box, command):
+    """The one command, under the packaged unit. Returns the origin of the web UI."""
+    box.run("""echo '{"site": }' >/etc/yoke/control.json""")
+    box.type("systemctl start yoke-control")
+    wait_for("the service names the file", lambda: "/etc/yoke/control.json: line 1" in box.run("journalctl -u yoke-control"))
+    refused(box.type(command), 78, "/etc/yoke/control.json: line 1")
+    box.run("rm /etc/yoke/control.json")
+    refused(box.type(f"runuser -u anna -- {command}"), 73, "as root")
+    box.run(command)
+    files = "sha256sum /etc/yoke-control/*"
+    made = box.run(files)
+    origin, token = re.search(r"(https://.*)/#token=(\w+)", box.run(command)).groups()
+    equal((origin, box.run(files)), (f"https://{box.host.address}:9755", made), "address and files after a second run")
+    equal(box.run("systemctl is-enabled yoke-control"), "enabled\n", "at the next boot")
+    session = box.run(f"""curl -f --cacert /etc/yoke-control/authority.crt {origin}/api/v1/session --json '{{"token": "{token}"}}'""")
+    true(json.loads(session)["first_visit"], session)
+    box.run("""curl -f --unix-socket /run/yoke-control/api.sock -X PUT -d '{"time_zone": "Asia/Tokyo"}' localhost/api/v1/site""")
+    return origin
+
+
 def test_control_serves_its_group_as_the_manual_shows(lab):
     need_everything()
     box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", "curl"))
     box.run("apt install ./yoke*.deb && useradd anna && useradd -G yoke-control bert && useradd carl && "
             "yoke add source sat-3 --stream 239.10.0.5:5004 && yoke add screen bar-1 --display :5 && yoke add screen bar-2 --display :5")
     setup, backup = "docs/control/setup.md", "docs/operate/backup-and-recovery.md"
+    origin = check_start(box, manual.blocks(setup, "Start the server")[0])
     for _, prompt, line, shown in manual.session(setup):
         equal(box.run(line if prompt == "#" else f"runuser -u anna -- {line}"), shown, line)
     equal(re.findall(r"anna: (\w+)$", box.run("yoke log --screen bar-1"), re.MULTILINE), ["switch", "lock"], "under her name")
@@ -94,9 +116,7 @@ def test_control_serves_its_group_as_the_manual_shows(lab):
     box.run("set -e\n" + manual.blocks(backup, "Back up the control server")[0] + "rm -r /var/lib/yoke-control")
     box.run("set -e\n" + manual.blocks(backup, "Restore the control server")[0])
     refused(box.type("yoke switch room:Bar --off"), 75, "locked by anna")
-    web = "set -e\n" + manual.blocks(setup, "Open the web UI")[0]
-    said = box.run(web.replace("10.0.9.5", box.host.address).replace("yoke account anna", "echo secret | yoke account anna"))
-    origin = re.search(r"(https://.*)/#token=", said)[1]
+    box.run("echo secret | yoke account anna --password")
     box.run(f"""curl -f --cacert /etc/yoke-control/authority.crt {origin}/api/v1/session --json '{{"name": "anna", "password": "secret"}}'""")
     true("Permission denied" in box.type("runuser -u yoke-control -- cat /etc/yoke-control/authority.key").err, "the authority is root's")
     installed_previews.check_service(box)

@@ -128,9 +128,9 @@ json_t *yk_session_view(const struct yk_call *call)
     struct yk_rights rights = yk_rights_of(call->control, yk_text_of(call->who, "account"));
     const json_t *account = yk_record(call->control, "accounts", rights.account);
 
-    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b}", "account", rights.account, "role",
-                     yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms",
-                     rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
+    return json_pack("{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b}", "account", rights.account,
+                     "role", yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank),
+                     "rooms", rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
                      yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"),
                      "has_password", yk_text_of(account, "password") != NULL, "needs_old_password",
                      yk_session_needs_old_password(call), "first_visit",
@@ -192,7 +192,7 @@ static const char *admit_by_link(struct yk_call *call, const char *digest)
     if (!has_site(call->control, admin)) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
-        yk_call_put(call, "accounts", admin, 
+        yk_call_put(call, "accounts", admin,
                     json_pack("{s:s, s:b}", "role", "admin", "by_link", true));
     }
     return admin;

@@ -61,7 +61,7 @@ struct yk_control {
     struct yk_stated_network *stated_networks; /* a list; see networks.h */
     json_t *site;
     const char *time_zones; /* as in the options */
-    json_t *notes; /* {WORD: text}: what is wrong now */
+    json_t *notes;          /* {WORD: text}: what is wrong now */
 
     json_t *records; /* {TABLE: {KEY: record}}, except devices */
     struct yk_table devices;

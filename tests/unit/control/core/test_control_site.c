@@ -1,5 +1,5 @@
 /* The site's stored time zone, and the first visit of an admin. */
-#include "control_trace.h"
+#include "unit/control_trace.h"
 
 static json_t *site_member(const char *member)
 {
@@ -94,7 +94,7 @@ static bool is_first_visit(unsigned session)
 START_TEST(the_first_visit_is_due_until_an_admin_can_sign_in)
 {
     trace_open();
-    CALL("root PUT /accounts/anna {'role':'admin'}", "ok"); /* a local user */
+    CALL("root PUT /accounts/anna {'role':'admin','rooms':null}", "ok"); /* a local user */
     ck_assert(!is_first_visit(sign_in_with("root PUT /accounts/marc {'token':true}")));
 
     unsigned session = sign_in_with("root POST /link");

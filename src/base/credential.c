@@ -1,0 +1,26 @@
+#include "base/credential.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ORIGINALS "/etc/yoke/"
+
+void yk_credential_name_original(char text[YK_REFUSAL_MAX], const char *name)
+{
+    const char *folder = getenv("CREDENTIALS_DIRECTORY");
+    char copy[YK_REFUSAL_MAX] = "";
+    char out[YK_REFUSAL_MAX] = "";
+    const char *rest = text;
+
+    if (folder == NULL) {
+        return;
+    }
+    yk_append(copy, sizeof copy, "", "%s/%s", folder, name);
+    for (const char *at = strstr(rest, copy); at != NULL; at = strstr(rest, copy)) {
+        yk_append(out, sizeof out, "", "%.*s" ORIGINALS "%s", (int)(at - rest), rest, name);
+        rest = at + strlen(copy);
+    }
+    yk_append(out, sizeof out, "", "%s", rest);
+    memcpy(text, out, sizeof out);
+}
