@@ -2,7 +2,7 @@
 
 /**
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
- * @typedef {{tone: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
+ * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
  * @typedef {ScreenView & {room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null}} SiteScreen
  * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, verdict?: FaultyDevice["verdict"] | null}} SiteSource
@@ -10,7 +10,7 @@
  */
 
 /** @type {DeviceState} */
-const HEALTHY = { tone: null, label: "", detail: "", icon: null, picture: null };
+const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: null };
 
 /** @param {SiteScreen} screen */
 const faultLabel = ({ verdict }) => verdict.label === "Offline" ? "Screen offline" : verdict.label;
@@ -42,25 +42,25 @@ function degradedText(screen) {
 function screenState(screen) {
   const fault = faultOf(screen);
   if (screen.removed) {
-    return { ...HEALTHY, tone: "off", label: "Removed", icon: "nosource" };
+    return { ...HEALTHY, severity: "off", label: "Removed", icon: "nosource" };
   }
   if (screen.display === "changing" || (isOff(screen) && !hasProblem(screen))) {
     const detail = fault ? faultLabel(screen) : ["off", "changing"].includes(screen.display) ? "" : "Not confirmed";
-    return { ...HEALTHY, tone: "off", label: tvStateOf(screen).label, detail, icon: "power" };
+    return { ...HEALTHY, severity: "off", label: tvStateOf(screen).label, detail, icon: "power" };
   }
   if (isOnFallback(screen)) {
-    return { tone: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
+    return { severity: "amber", label: "Fallback", detail: fallbackCause(screen), icon: "warning", picture: screen.showing };
   }
   if (lacksPicture(screen)) {
-    return { ...HEALTHY, tone: "red", label: "No picture", detail: screen.verdict.label === "No picture" ? "" : faultLabel(screen), icon: "nopicture" };
+    return { ...HEALTHY, severity: "red", label: "No picture", detail: screen.verdict.label === "No picture" ? "" : faultLabel(screen), icon: "nopicture" };
   }
   if (fault && (!isPicture(screen) || isOff(screen))) {
-    return { ...HEALTHY, tone: "amber", label: screen.verdict.label, icon: "warning" };
+    return { ...HEALTHY, severity: "amber", label: screen.verdict.label, icon: "warning" };
   }
   const asked = askedOf(screen);
   const detail = degradedText(screen);
   const label = asked ? "Switching to " + sourceName(asked.source) : screen.shows === null ? "No source" : "Showing " + sourceName(screen.shows);
-  return { tone: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
+  return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 
 /**
@@ -72,14 +72,14 @@ function sourceState(source) {
     return { ...HEALTHY, label: "No source", icon: "nosource" };
   }
   if (source.removed) {
-    return { ...HEALTHY, tone: "off", label: "Removed", icon: "nosource" };
+    return { ...HEALTHY, severity: "off", label: "Removed", icon: "nosource" };
   }
-  const tone = toneOf(source);
+  const severity = deviceSeverity(source);
   if (source.look === "ok") {
     return { ...HEALTHY, label: "Online", picture: source.id };
   }
   const hasPicture = source.look === "broken";
-  return { tone, label: source.verdict.label, detail: "", icon: tone === "red" ? "nopicture" : "warning", picture: hasPicture ? source.id : null };
+  return { severity, label: source.verdict.label, detail: "", icon: severity === "red" ? "nopicture" : "warning", picture: hasPicture ? source.id : null };
 }
 
 // ---- the picture
@@ -103,10 +103,10 @@ const createPicture = () => nest(make("span", "picture"), make("span", "picture-
  * @param {DeviceState} state
  * @param {Tile | null} part the part of a video wall to draw
  */
-function updatePicture(box, { tone, label, detail, icon, picture }, part = null) {
+function updatePicture(box, { severity, label, detail, icon, picture }, part = null) {
   const words = box.lastElementChild;
   const isUsb = model.sources.get(picture)?.kind === "usb";
-  setAttribute(box, "data-shows", picture ? "source" : tone ?? "nothing");
+  setAttribute(box, "data-shows", picture ? "source" : severity ?? "nothing");
   setAttribute(box, "data-initials", picture && (isUsb ? "USB" : sourceInitials(picture)));
   setStyle(box, "--source", picture ? colourOf(picture) : "");
   setParts(words, picture ? "" : [icon, label, detail].join("\n"),

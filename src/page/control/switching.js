@@ -68,6 +68,12 @@ function offerToTurnOn(unseen) {
   return ids.length > 0 ? { label: "Turn on", act: () => sendSettings(ids, { power: "on" }) } : undefined;
 }
 
+// A request that changed nothing has no undo step: Undo would revert the one before it.
+function isChange({ set, was, source, before, tile, before_tile: beforeTile }) {
+  return set ? Boolean(was) && Object.keys(set).some((key) => JSON.stringify(set[key]) !== JSON.stringify(was[key] ?? null))
+    : source !== before || !isSameTile(tile, beforeTile);
+}
+
 const HEADING_MAX = 24; // characters that fit in the toast
 
 // "Volume 40 on 3 screens"
@@ -81,7 +87,7 @@ function successHeading(lines) {
 }
 
 function reportOutcome({ title, lines, mayUndo: isUndoable }) {
-  const undoOffer = isUndoable && lines.some((line) => isApplied(line) || line.outcome === "waiting") && { label: "Undo", act: () => undo() };
+  const undoOffer = isUndoable && lines.some((line) => (isApplied(line) || line.outcome === "waiting") && isChange(line)) && { label: "Undo", act: () => undo() };
   const failed = withoutRepeats(lines.filter(refusalText));
   const dark = darkLines(lines);
   const faulty = faultyLines(lines);

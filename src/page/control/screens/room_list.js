@@ -33,7 +33,7 @@ const roomView = {
 const allTiles = () => /** @type {TileButton[]} */ ([...roomView.element.querySelectorAll(".tile")]);
 
 /**
- * A wall has the place of its first screen, and brings along its screens of other rooms.
+ * Named walls come first in their room, so that tiles fill the rows beside them. A wall brings along its screens of other rooms.
  * @returns {TileRoom[]}
  */
 function tileRooms() {
@@ -51,7 +51,7 @@ function tileRooms() {
     return { key: "wall:" + wall.id, wall };
   };
   return roomList().map((/** @type {TileRoom} */ { name, title, screens }) => {
-    const cells = screens.flatMap(cellOf);
+    const cells = screens.flatMap(cellOf).sort((a, b) => Number(!a.wall?.name) - Number(!b.wall?.name));
     return { name, title, cells, screens: cells.flatMap(({ screen, wall }) => screen ?? wallScreens(wall)) };
   }).filter((/** @type {TileRoom} */ { cells }) => cells.length > 0);
 }

@@ -39,7 +39,7 @@ function updateSourceButton(element, source, use = "") {
   const state = sourceState(source);
   element.findBy = sourceName(source.id);
   updatePicture(picture, { ...state, label: "" });
-  setAttribute(element, "data-tone", state.tone);
+  setAttribute(element, "data-tone", state.severity);
   setStyle(element, "--colour", colourOf(source.id));
   setText(name.firstChild, element.findBy);
   setText(remark, sourceRemark(source));

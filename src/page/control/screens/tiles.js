@@ -25,7 +25,7 @@ function createTile() {
 function tileMarks(screens, state) {
   const lock = screens.find((screen) => screen.lock)?.lock;
   const message = screens.find((screen) => screen.settings.message)?.settings.message;
-  const warning = state.tone === "amber" && (state.picture || state.label === "No source") && state.detail;
+  const warning = state.severity === "amber" && (state.picture || state.label === "No source") && state.detail;
   const [{ tile }] = screens;
   const note = !warning && !message && state.picture && (settingWarnings(screens[0])[0]?.label ?? (screens.length === 1 && tile && "Wall: " + tileText(tile)));
   /** @type {TileMark[]} */
@@ -72,7 +72,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   const marks = tileMarks(screens, state);
   const volume = tileVolume(screens);
   tile.findBy = name;
-  updatePicture(tile.picture, state.picture || state.tone === "red" || state.tone === "off" || lead.shows !== null ? state : { ...HEALTHY, label: "No source" }, part);
+  updatePicture(tile.picture, state.picture || state.severity === "red" || state.severity === "off" || lead.shows !== null ? state : { ...HEALTHY, label: "No source" }, part);
   setParts(tile.marks, JSON.stringify(marks), () => marks.map(({ kind, icon, text }) => nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " ")));
   setParts(sound, String(volume), () => volume === null ? [] : volume === "muted" ? [glyph("muted"), make("span", "unseen", "Muted")] : [glyph("volume"), String(volume)]);
   sound.classList.toggle("muted", volume === "muted");
@@ -82,7 +82,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setStyle(mark, "--colour", colourOf(state.picture));
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
   tile.classList.toggle("fallback", state.label === "Fallback");
-  setAttribute(tile, "data-tone", state.tone);
+  setAttribute(tile, "data-tone", state.severity);
   setAttribute(tile, "title", [label, ...marks.filter(({ text }) => !label.includes(text)).map(({ text }) => text + ".")].join(" "));
 }
 
@@ -142,7 +142,7 @@ function createWallTile() {
 function wallState(wall) {
   const state = screenState(wallLead(wall));
   const trouble = wallTrouble(wall);
-  return trouble && state.picture ? { ...state, tone: "amber", detail: trouble } : state;
+  return trouble && state.picture ? { ...state, severity: "amber", detail: trouble } : state;
 }
 
 /** @param {VideoWall} wall */
