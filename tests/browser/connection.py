@@ -19,24 +19,25 @@ def terrace(lab):
 def test_the_page_outlasts_its_server_and_a_night(lab):
     venue = terrace(lab)
     with venue.page() as anna:
-        anna.open(anna.home + "?tiles")
         anna.run("window.realFetch = fetch; window.fetch = (...call) => call[0].endsWith('/switch') ?"
                  "new Promise((done) => { window.deliver = () => done(realFetch(call[0], {...call[1], signal: null})); }) : realFetch(...call)")
-        anna.does("Grill", "Music", answer="Switching 1 screen Terrace Grill: Music")  # on a slow network
-        anna.wait_text(".tile.asked[aria-label*='Switching to Music.']", "Grill News Music")
+        anna.switch("music", "terrace-grill", answer="Switching 1 screen Terrace Grill: Music")  # on a slow network
+        anna.wait_text(".tile.asked .caption", "Grill Switching to Music")
         anna.run("deliver(); window.fetch = realFetch")
         anna.wait_answer("Done")
-        anna.press("Grill")
+        anna.select("terrace-grill")
         venue.control.process.signal(signal.SIGSTOP)
         anna.wait_text("#bars", LOST)
-        anna.wait_answer("View only Reconnecting to the server")
-        equal(anna.texts("#actions button:not([aria-disabled]), #sources button:not([aria-disabled]), .selected"), [], "usable")
+        anna.wait_hint("View only")
+        equal(anna.texts("#actions > button:not([aria-disabled], [hidden]), #sources button:not([aria-disabled]), .tile[aria-pressed=true]"), [], "usable")
         venue.control.process.signal(signal.SIGCONT)
         anna.wait_status("live")
         venue.control.process.end()
         anna.wait_text("#bars", LOST)
         venue.control.start().wait_heard(*venue.agents)
-        anna.does("Undo", answer="Undone Terrace Grill: News")
+        anna.wait_status("live")
+        anna.chord("Control", "z")
+        anna.wait_answer("Undone Terrace Grill: News")
         equal(anna.texts(".alert"), [], "bars")
 
         anna.run("window.before = server.events; document.addEventListener('visibilitychange',"
@@ -47,25 +48,27 @@ def test_the_page_outlasts_its_server_and_a_night(lab):
         anna.wait("that a hidden page has no stream", lambda: anna.run("return localStorage.whileHidden") == "2 null")
         venue.control.switch(["*"], "music")
         anna.command("POST", "/window", {"handle": own})
-        anna.wait_text(".tile > b", "Music")
+        anna.wait_text(".tile .caption", "Music")
 
-        anna.press("Grill")  # it sleeps: the stream dies without a word, timers stand still, and the clock goes on
+        anna.select("terrace-grill")  # it sleeps: the stream dies without a word, timers stand still, and the clock goes on
         anna.run("server.events.close(); clearTimeout(server.timer)")
         venue.control.switch(["*"], None)
         anna.settle()
         anna.run("frame.isDue = true; onChange((what) => what === 'state' && renderFrame());"  # no frame until it is back
                  "const now = Date.now; Date.now = () => now() + 8 * 3600e3")
-        anna.wait_text(".tile[aria-pressed=false] > b", "No source")
+        anna.wait_text(".tile[aria-pressed=false]", "No source")
 
         anna.tab("grid")
-        anna.does("Queue changes", "#tab-grid tbody tr:last-child td", answer="1 screen queued")
+        anna.press("Queue changes")
+        anna.press("#tab-grid tbody tr:last-child td")
+        anna.wait_text("#hint", "1 screen queued")
         anna.run("server.events.close(); clearTimeout(server.timer); const now = Date.now; Date.now = () => now() + 8 * 3600e3")
         anna.wait_answer("Queue cleared")
-        equal((anna.texts(".grid-asked"), anna.texts("#tab-grid .primary[aria-disabled]")), ([], ["Take"]), "the queue after a sleep")
+        equal((anna.texts(".grid-asked"), anna.texts("#tools-grid .primary[aria-disabled]")), ([], ["Take"]), "the queue after a sleep")
 
         equal(anna.texts(".alert"), [], "bars for somebody who cannot set a clock")
         venue.put("accounts", "Anna", role="admin")
-        anna.wait_text("#bars", "The server's clock is 16 hours behind, compared with this device.")
+        anna.wait_notice("The server's clock is 16 hours behind, compared with this device.")
 
 
 def sign_in(person, name, password):
@@ -84,7 +87,7 @@ def test_people_sign_in_and_are_signed_out(lab):
         equal((manifest["errors"], json.loads(manifest["data"])["display"]), ([], "fullscreen"), "for a home screen")
         venue.put("accounts", "Anna", password=PASSWORD)
         anna.wait_text("#bars", "Signed out. Showing the last known state.")
-        anna.wait_answer("View only Sign in to switch")
+        anna.wait_hint("Sign in to switch")
         anna.press("Sign in")
         equal(sign_in(anna, "Anna", "wrong"), "Incorrect username or password.", "a wrong password")
         anna.press("Stay signed in (shared panel)")
@@ -92,7 +95,7 @@ def test_people_sign_in_and_are_signed_out(lab):
         anna.audit("the sign-in")
         sign_in(anna, "Anna", PASSWORD)
         anna.wait_status("live")
-        anna.does("Grill: Music", answer="Done")
+        anna.switch("music", "terrace-grill")
         equal(venue.control.call("GET", "/log?limit=1&problems=false")["rows"][0]["panel"], "Till", "the panel in the log")
         anna.press("#person")
         anna.press("Sign out")
@@ -118,17 +121,16 @@ return JSON.parse(JSON.stringify([lists, model.site, model.surfaces, model.notes
 def test_an_open_page_equals_a_reloaded_one_after_no_source(lab):
     venue = terrace(lab)
     with venue.page() as anna:
-        anna.open(anna.home + "?tiles")
-        anna.wait_text(".tile > b", "News")
+        anna.wait_text(".tile .caption", "News")
         venue.control.call("PUT", "/site", {"name": "The Anchor"})
         screen = venue.agents["terrace-grill"]
         venue.control.process.signal(signal.SIGSTOP)  # it then reads "pending" and "idle" together
         screen.yoke("unpair", screen.id)
         screen.wait_state("idle")
         venue.control.process.signal(signal.SIGCONT)
-        anna.wait_text(".tile > b", "No source")
+        anna.wait_text(".tile", "No source")
         anna.wait("a healthy tile", lambda: anna.run("return model.screens.get('terrace-grill').look") == "ok")
         before = anna.run(MODEL)
-        anna.open(anna.home + "?tiles")
+        anna.open(anna.home + "?again")
         anna.wait_status("live")
         equal(before, anna.run(MODEL), "the model before and after a reload")

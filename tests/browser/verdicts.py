@@ -2,7 +2,7 @@
 
 import appliance
 from case import equal, exits, true
-from monitor import Monitor, card, page
+from monitor import Monitor, card, fill_of, page
 from sites import numbered
 from venue import Venue
 
@@ -11,7 +11,7 @@ def check_the_warning_fits_after_a_preset(venue, anna):
     """Sky 2 has failed. The answer names only the screens that have no picture."""
     venue.grow({}, ["Sky 3", "Sky 4"], real=False)
     venue.put("salvos", "Mixed", lines=[{"screen": f"patio-tv-{number}", "source": f"sky-{number}"} for number in range(1, 5)])
-    anna.does("Mixed", answer="Source failed Patio TV 2: Sky 2 Switched, but Sky 2 has a fault.")
+    anna.does("Mixed", answer="Source offline Patio TV 2: Sky 2 Switched, but Sky 2 is offline.")
     anna.audit(axe=False)
     venue.crowd.stop("sky-4")
     anna.wait_text("[data-source=sky-4]", "Offline")
@@ -33,16 +33,19 @@ def test_screens_of_a_dead_transmitter_name_it(lab):
         anna.wait_text("[data-screen=door]", "Sky 2")
         transmitter.close()
         anna.wait_text("[data-source=sky-2]", "Offline")
-        anna.wait_text("[data-screen=door]", "Source failed")
-        anna.does("1 problem", "Affected: Patio TV 1; Door", "[data-screen=door]", answer="Sky 2 has failed.")
-        anna.does("Clear", "[data-screen=patio-tv-2]", "[data-source=sky-2]", answer="Source failed Patio TV 2: Sky 2 Switched, but Sky 2 has a fault.")
+        anna.wait_text("[data-screen=door]", "No picture Source offline")
+        anna.press("1 problem")
+        anna.press("Affected: Patio TV 1; Door")
+        anna.wait("both screens selected", lambda: len(anna.texts(".tile[aria-pressed=true]")) == 2)
+        anna.switch("sky-2", "patio-tv-2", answer="Source offline Patio TV 2: Sky 2 Switched, but Sky 2 is offline.")
         anna.audit(axe=False)
         check_the_warning_fits_after_a_preset(venue, anna)
         venue.control.switch(["door"], "sky-2")
         anna.press("Log")
-        anna.wait_text("body", "Source failed: Sky 2")
+        anna.wait_text("body", "Source offline: Sky 2")
     with page(Monitor(lab)) as seen:
-        seen.wait_text(card("door"), "Source failed Set to Sky 2")
+        seen.wait_text(card("door"), "Source offline Set to Sky 2")
+        equal([fill_of(seen, card(node)) for node in ("sky-2", "door", "sky-1")], ["red", "red", None], "colours")
         metrics = seen.run("return fetch('/metrics').then((answer) => answer.text())")
     true('yoke_node_verdict{id="door",code="source-failed",owner="source",node="sky-2"} 1' in metrics, metrics)
     true('yoke_node_fault{id="sky-2",code="device-offline"} 1' in metrics, metrics)
@@ -64,5 +67,5 @@ def test_a_dead_source_is_marked_in_a_room_with_one_screen(lab):
     with venue.page() as anna:
         venue.crowd.stop("camera")
         venue.crowd.fail("menu", "error", "any text", ["process-failed"])
-        anna.wait_text(".room-row .troubled[data-source=camera]", "Offline")
-        anna.wait_text(".room-row .troubled[data-source=menu]", "Failed")
+        anna.wait_text("#sources [data-source=camera]", "Offline")
+        anna.wait_text("#sources [data-source=menu]", "Failed")

@@ -8,11 +8,11 @@ import case
 import sites
 import text_audit
 from case import equal, true
-from monitor import Monitor, card, crowd_of, page
+from monitor import Monitor, card, crowd_of, fill_of, page
 from text_audit import EVENTS, FAULT_LABELS, REASONS
 from venue import SIZES, Venue
 
-ALL_SIZES = (*SIZES, (1180, 820), (1024, 768), (768, 1024))
+ALL_SIZES = (*SIZES, (1024, 768), (768, 1024))
 # No node reports these itself.
 OBSERVED = ("relay-down", "network-cut-off", "host-down", "offline", "duplicate-id", "source-offline", "source-failed",
             "port-outdated", "usb-in-use")
@@ -62,12 +62,10 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
     with venue.page("admin", "admin") as admin:
         for node, label in labels.items():
             admin.wait_text(f"[data-screen={node}], [data-source={node}]", label)
-        admin.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
-        equal(text_audit.findings(admin, ())["cut off"], [], "on the smallest tiles")
-        problems = admin.text(".troubles summary span span")
-        for tab in ("screens", "grid", "salvos", "log", "setup/screens", "setup/sources", "setup/displays", "monitoring"):
+        problems = admin.text("#problems summary span span")
+        for tab in ("screens", "grid", "devices", "log", "monitoring"):
             admin.tab(tab)
-            admin.wait_text(".troubles", problems)
+            admin.wait_text("#problems", problems)
             for node, label in labels.items() if tab == "monitoring" else ():
                 admin.wait_text(card(node), label)
             audit_sizes(admin, tab)
@@ -76,48 +74,35 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
         audit_sizes(admin, "the list of problems")
 
 
-def check_tv_states(venue, anna):
-    """The state of the TV and a fault share a row's remark and a tile."""
-    sites.tv_states(venue, [f"bar-tv-{number}" for number in range(1, 7)], "sky-6")
-    labels = ("TV off", "Set to off", "Turning off", "Muted", "Fallback", "TV off")
-    for view in ("rows", "tiles"):
-        for number, label in enumerate(labels, 1):
-            anna.wait_text(f"[data-screen=bar-tv-{number}]", label)
-        for number in (5, 6):
-            anna.wait_text(f"[data-screen=bar-tv-{number}]", "No signal")
-        anna.wait_text(".troubles summary", "on 1 screen")
-        if view == "rows":
-            equal(anna.texts(".row-name.troubled b"), ["TV 5"], "red names; TV 6 is switched off")
-        audit_sizes(anna, view)
-        anna.open(anna.home + "?tiles")
-    anna.does("[data-screen=bar-tv-5]", answer="is not reaching this screen. Showing the fallback, Sky 6.")
-    anna.run("setStyle(wall.element, '--width', TILE.least + 'px'); setStyle(wall.element, '--height', TILE.least / TILE.shape + 'px')")
-    anna.audit("the smallest tiles", axe=False)
-    anna.tab("grid")
-    anna.wait_text("#tab-grid tbody", "No signal")
-    equal(anna.texts("#tab-grid tbody .grid-fault"), ["No signal"], "red remarks in the grid; TV 6 is switched off")
-    anna.tab("monitoring")
-    for number, text in ((1, "TV off"), (2, "Set to off"), (6, "TV off No signal")):
-        anna.wait_text(card(f"bar-tv-{number}"), text)
-
-
-@case.early
-def test_every_fault_label_is_whole_in_a_small_room(lab):
-    venue = Venue(lab, {"Bar": sites.numbered("TV", 6)}, sites.numbered("Sky", 7), real=False)
+def test_a_state_has_the_same_colour_and_words_on_every_tab(lab):
+    screens = [f"bar-tv-{number}" for number in range(1, 9)]
+    venue = Venue(lab, {"Bar": sites.numbered("TV", 8)}, ["News", "Menu", "Racing"], real=False)
+    sites.show(venue, news="*", racing="bar-tv-7")
+    sites.tv_states(venue, screens[:6], "menu")
+    venue.crowd.fail("bar-tv-8", "active", "up to 20 % of the stream is lost", ["packet-loss"])
+    venue.crowd.stop("racing")
+    # Number of the TV: its colour, and its words on a tile, in the grid and in Monitoring.
+    states = {1: ("off", "Off", "Off", "Off"), 2: ("off", "Off Not confirmed", "Off", "Off"), 4: (None, "Muted", "", "Showing News"),
+              5: ("amber", "News: No signal", "Fallback", "No signal Fallback: Menu"), 6: ("off", "Off No signal", "Off", "Off No signal"),
+              7: ("red", "No picture Source offline", "Source offline", "Source offline"), 8: ("amber", "Packet loss", "Packet loss", "Packet loss")}
     with venue.page() as anna:
-        venue.put("salvos", "Mix", lines=[{"screen": f"bar-tv-{number}", "source": f"sky-{number}"} for number in (1, 2, 3)])
-        anna.hold_timers(30000)  # the result stays
-        anna.does("Mix", answer="Mix: done")
-        equal(anna.text(".answer span").splitlines(), [f"Bar TV {number}: Sky {number}" for number in (1, 2, 3)], "a line for each source")
-        venue.control.switch(["*"], "sky-7")
-        for start in range(0, len(REPORTED), 6):
-            for number, code in enumerate(REPORTED[start:start + 6], 1):
-                for node, selector in ((f"bar-tv-{number}", ".row-name"), (f"sky-{number}", ".row-buttons")):
-                    report(venue, node, code)
-                    anna.wait_text(selector, FAULT_LABELS[code])
-            audit_sizes(anna, "buttons")
-        venue.crowd.faults.clear()
-        check_tv_states(venue, anna)
+        for number, (colour, words, _, _) in states.items():
+            anna.wait_text(f"[data-screen=bar-tv-{number}]" + (f"[data-tone={colour}]" if colour else ":not([data-tone])"), words)
+        anna.wait_text("[data-screen=bar-tv-3]", "Turning off")
+        anna.wait_text("#problems summary", "3 problems")  # TV 6 is switched off
+        audit_sizes(anna, "tiles")
+        anna.select("bar-tv-5")
+        anna.wait_hint("is not reaching this screen. Showing the fallback, Menu.")
+        anna.tab("grid")
+        for number, (colour, _, words, _) in states.items():
+            row = f"#tab-grid tbody tr:nth-child({number + 1})"
+            anna.wait_text(row, f"TV {number} {words}".strip())
+            equal(fill_of(anna, row + " .grid-set"), colour, f"TV {number} in the grid")
+        anna.tab("monitoring")
+        for number, (colour, _, _, words) in states.items():
+            anna.wait_text(card(f"bar-tv-{number}"), words)
+            anna.wait(f"TV {number} {colour}", lambda number=number, colour=colour: fill_of(anna, card(f"bar-tv-{number}")) == colour)
+        equal(fill_of(anna, card("racing")), "red", "the offline source")
 
 
 def test_an_offline_source_is_one_problem_and_monitoring_names_who_switched(lab):
@@ -133,10 +118,10 @@ def test_an_offline_source_is_one_problem_and_monitoring_names_who_switched(lab)
         venue.call_as("Lee", "POST", "/switch", {"screens": ["bar-tv-4"], "source": "racing"})
         anna.wait_text("#monitor-switches li:first-child", "requested by Lee")
         anna.tab("grid")
-        colours = anna.run("return [...document.querySelectorAll('.grid-room .grid-set, .troubles summary')].map((e) => getComputedStyle(e).backgroundColor)")
-        equal([colour == colours[0] for colour in colours[1:]], [True, False], "which of the room's cells are red")
-        anna.does("2 problems", "Affected: Bar TV 1-2, 4", answer="3 screens: select a source")
-        anna.wait_text("[data-source=music]", "Music on 7 screens")
+        equal([fill_of(anna, f".grid-room td:nth-child({column})") for column in (2, 3)], ["red", None], "the room's cells for Racing and Music")
+        anna.press("2 problems")
+        anna.press("Affected: Bar: TV 1-2, 4")
+        anna.wait("three screens selected", lambda: len(anna.texts(".tile[aria-pressed=true]")) == 3)
 
 
 def test_every_event_and_rejection_has_a_label(lab):

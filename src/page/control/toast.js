@@ -52,7 +52,8 @@ function makeToast(answer) {
   const toast = nest(make("div", "toast covers"), words,
     offer ? button(offer.label, () => offer.act(), "toast-offer") : "", severity === "bad" ? iconButton("close", "Dismiss", unsay, "icon") : "");
   setCutText(heading, bold);
-  setCutText(detail, (text ?? "").split("\n").join(" \u00b7 "));
+  detail.append(...(text ?? "").split("\n").map((line) => make("span", "", line + " ")));
+  detail.title = detail.textContent;
   words.setAttribute("aria-haspopup", "dialog");
   toast.dataset.severity = severity;
   return toast;
