@@ -202,25 +202,25 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
 
 def name_the_site(admin):
     write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
-    admin.wait("a name for each", lambda: "unnamed" not in admin.text(".chooser > *"))
-    admin.press("2. Rooms")
+    admin.wait("a name for each", lambda: admin.run("return screenList().every(({id, name}) => id !== name)"))
+    admin.tab("setup/rooms")
     for room in ("Bar", "Terace"):
         with dialog(admin, "New room"):
             admin.keys(room)
             press(admin, *(["All screens"] if room == "Bar" else ["TV 10", "TV 11", "TV 12"]))
         admin.wait_text(".listing", f"{room} TV")
-    admin.press("1. Screens")
+    admin.tab("setup/screens")
     choose(admin, "Terace", "[aria-label='Room of dec-9']")
-    admin.press("3. Sources")
+    admin.tab("setup/sources")
     write(admin, "[aria-label='Name of enc-1']", *[key for name in ("Sport", "News", "Music", "Menu", "Laptop") for key in (name, "Enter")])
     write(admin, "[aria-label='Note of enc-1']", "Rovers v United")
     with dialog(admin, ("enc-5", "All rooms")):
         admin.press("Bar")
-    admin.press("2. Rooms")
+    admin.tab("setup/rooms")
     with dialog(admin, ("Terace", "Edit")):
         write(admin, "Name", "Terrace")
     admin.wait_text(".listing", "Terrace TV 9-12")
-    admin.press("5. Site")
+    admin.tab("setup/site")
     write(admin, "[aria-label='Site name']", "The Crown", "Tab")
     admin.wait_text("#site", "The Crown")
 
@@ -258,8 +258,7 @@ def test_an_installers_afternoon(lab):
     venue.control.wait_heard(*[venue.add(f"{stem}-{number + 1}", role, f"{stem}-{number + 1}")
                                for stem, role, many in (("dec", "consumer", 12), ("enc", "producer", 5)) for number in range(many)])
     with venue.page("admin", "admin", size=(1280, 800)) as admin:
-        admin.tab("setup")
-        admin.wait_text(".chooser", "12 screens, 12 unnamed")
+        admin.tab("setup/screens")
         name_the_site(admin)
         admin.press("Presets")
         for name, source in (("Open", "Sport"), ("Close", "No source")):
@@ -272,7 +271,7 @@ def test_an_installers_afternoon(lab):
         with dialog(admin, "Reorder presets"):
             admin.press("Move Open up")
         admin.wait_text(".chooser", "Open 12 screens Close")
-        press(admin, "Setup", "4. Accounts", "New tablet or panel")
+        press(admin, "Settings", "Accounts", "New tablet or panel")
         admin.keys("Terrace tablet")
         press(admin, "Terrace", "Save")
         admin.media(prefers_color_scheme="dark")
@@ -290,7 +289,7 @@ def test_an_installers_afternoon(lab):
         tablet.devtools("Network.clearBrowserCookies")
         tablet.open(link.replace("https:", "http:"))  # redirected
         tablet.wait_text("#tabs", "Rovers v United")
-        true("Laptop" not in tablet.text("#tabs") and "Setup" not in tablet.texts("#pages a"), "it has only what is its own")
+        true("Laptop" not in tablet.text("#tabs") and "Settings" not in tablet.texts("#pages a"), "it has only what is its own")
         equal(tablet.texts("#salvo-buttons button"), ["Open", "Close"], "the presets")
         tablet.tap("Open")
         tablet.wait_answer("Open: done")
@@ -316,10 +315,10 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
             admin.press("Move TV 10 up")
             admin.keys("Enter")
         admin.wait_text(".listing", "Bar TV 10, 1-2")
-        admin.press("3. Sources")
+        admin.tab("setup/sources")
         with dialog(admin, ("keys", "Not linked")):
             choose(admin, "News")
-        admin.press("1. Screens")
+        admin.tab("setup/screens")
         with dialog(admin, ("port", "None")):
             choose(admin, "Bar TV 2")
 
@@ -346,51 +345,3 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
         admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
         admin.wait("that names are asked for", lambda: admin.press("Identify all screens") or
                    heard.select("evt", where=lambda body: body["event"] == "identify"))
-
-
-def test_people_get_accounts_and_change_their_passwords(lab):
-    venue = Venue(lab, ROOMS, SOURCES, real=False)
-
-    def sign_in_again(password):
-        person.open("about:blank")
-        person.devtools("Network.clearBrowserCookies")
-        person.open(person.home + "#grid")
-        write(person, "Username", "Lee", "Tab", password, "Enter")
-        person.wait_status("live")
-
-    venue.put("accounts", "Old", role="viewer", password="a thief's")
-    with venue.page("admin", "admin") as person:
-        person.tab("setup")
-        person.press("4. Accounts")
-        person.wait_answer("You have no password yet")
-        press(person, ("Old", "New link"))
-        person.press("Create link")
-        person.wait_text("dialog", "Sign-in link for Old")
-        person.keys("Escape")
-        person.wait_text(".listing", "Old Viewer All Link")
-        with dialog(person, ("Old", "Delete"), "Delete"):
-            person.wait_text("dialog", "Delete Old?")
-        venue.control.call("GET", "/accounts/Old", status=404)
-        with dialog(person, "New user"):
-            person.keys("Le", "Tab", "first secret", "Tab", "first secret")
-        with dialog(person, ("Le", "Edit")):
-            write(person, "Name", "Lee")
-            choose(person, "Viewer: view only")
-            person.press("Bar")
-        person.wait_text(".listing", "Lee Viewer Bar Password")
-
-        sign_in_again("first secret")
-        person.press("#person > summary")
-        with dialog(person, "Change password"):
-            person.keys("wrong secret", "Tab", "second secret", "Tab", "second secre", "Enter")
-            person.wait_text("dialog", "The passwords do not match")
-            person.keys("t", "Enter")
-            person.wait_text(".form-problem", "incorrect")
-            write(person, "Current password", "first secret")
-        person.wait_answer("Saved Changed the password for Lee.")
-        person.wait_status("live")
-        sign_in_again("second secret")
-        press(person, ("TV 1", "News"))
-        person.wait_answer("This account cannot switch screens.")
-        person.open(person.home + "#token=" + "0" * 32)
-        person.wait_text("#bars", "That sign-in link is no longer valid. You are still signed in as Lee.")

@@ -53,7 +53,7 @@ class Venue:
 
     def __init__(self, lab, rooms, sources, real=True, name="Harbour Sports Bar", **configuration):
         self.lab = lab
-        self.control = Control(lab.host("office"), site={"name": name, "time_zone": "UTC"}, **configuration).start()
+        self.control = Control(lab.host("office"), **{"site": {"name": name, "time_zone": "UTC"}, **configuration}).start()
         self.host = lab.host("site")
         self.crowd = Crowd(self.host)
         self.agents = {}
@@ -96,8 +96,10 @@ class Venue:
         equal(connection.getresponse().status, 200, f"{method} {path} as {account}")
 
     @contextlib.contextmanager
-    def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0]):
+    def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0], first_visit=False):
         """Signed in and live; "admin" by the single-use link. At the end no script has failed, and no other server was asked."""
+        if account == "admin" and not first_visit:
+            self.put("accounts", "admin", role="admin")
         link = self.control.call("POST", "/link", {})["link"] if account == "admin" else self.control.link(account, role, rooms)
         with Person(self.lab, self.control.host, *size) as person:
             person.home = link.split("#")[0]

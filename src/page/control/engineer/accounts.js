@@ -1,7 +1,7 @@
-// accounts.js - the part Accounts of Set up, and everybody's own password.
+// accounts.js - the Accounts part of Settings, and everybody's own password.
 {
   const ROLES = [["viewer", "Viewer: view only"], ["staff", "Staff: switch, run presets, notes"],
-    ["operator", "Operator: also lock, edit presets"], ["admin", "Admin: also Setup (needs all rooms)"]];
+    ["operator", "Operator: also lock, edit presets"], ["admin", "Admin: also Devices and Settings (needs all rooms)"]];
 
   let accounts = new Map();
   let problem = null; // why they could not be read
@@ -41,30 +41,6 @@
   }
 
   // ---- passwords
-
-  // Returns {parts, check(), value()}.
-  function passwordFields() {
-    const [first, again] = [0, 1].map(() => inputOf({ type: "password", autocomplete: "new-password", required: true }));
-    return {
-      parts: [labelled("New password", first), labelled("Confirm password", again)],
-      check: () => first.value === again.value ? null : pageError("the passwords do not match"),
-      value: () => first.value,
-    };
-  }
-
-  const putPassword = (name, body) => put(name, body, `Changed the password for ${nameText(name)}.`);
-
-  // A new password ends all sessions of the account, so the page signs in again. A session that lasted goes on lasting.
-  async function putOwnPassword(name, body) {
-    const { password } = body;
-    disconnect("connecting");
-    const answer = await putPassword(name, body);
-    if (!answer.error) {
-      await api("POST", "/session", { name, password, ...(model.me.lasts && { panel: model.me.panel ?? name }) });
-    }
-    connect();
-    return answer;
-  }
 
   // An account that signs in with a link cannot give itself a password.
   const maySetOwnPassword = () => model.me.has_password || !model.me.needs_old_password;
@@ -123,10 +99,9 @@
   }
 
   setupParts.push({
-    step: 4,
+    step: 3,
     id: "accounts",
     title: "Accounts",
-    summary: () => accounts.size > 0 ? count(accounts.size, "account") + (lacksPassword() ? "; yours has no password" : "") : "",
     hint,
     load,
     columns: ["Account", "Role", "Rooms", "Sign-in", ""],

@@ -63,7 +63,7 @@ async function showLink({ name, token, link: serversLink }) {
     getSelection()?.selectAllChildren(text);
     setText(copy, document.execCommand("copy") ? "Copied" : "Copy the link manually"); // navigator.clipboard needs TLS
   });
-  const warning = "A tablet cannot reach this address. Set http.listen in /etc/yoke/control.json (see man yoke-control), then create a new link.";
+  const warning = "A tablet cannot reach this address. Run \"yoke control --start\" on the server, then create a new link.";
   const signIn = nest(make("section", "link-step"), fingerprint ? make("h3", "", "2. Sign in") : "",
     isLocal(link) ? make("p", "form-problem", warning) : "", qrPicture(link, "QR code of the sign-in link"), text, nest(make("div", "toolbar"), copy),
     make("p", "", "Scan the code to sign the tablet in permanently. The link is shown only once; treat it like a password. To test it here, use a private window."));

@@ -1,4 +1,4 @@
-// rooms.js - the part Rooms of Set up.
+// rooms.js - the Rooms part of Settings.
 {
   const screensIn = (name) => roomList().find((room) => room.name === name)?.screens ?? [];
 
@@ -18,7 +18,6 @@
     step: 2,
     id: "rooms",
     title: "Rooms",
-    summary: () => count(model.rooms.size, "room"),
     hint: () => [model.rooms.size > 0 ? "Group screens into rooms" : "No rooms yet", "Switch a whole room at once, or restrict a tablet to one room."],
     columns: ["Room", "Screens", "Sources", ""],
     items: () => inOrder(model.rooms),

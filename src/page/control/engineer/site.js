@@ -1,23 +1,35 @@
-// site.js - the Site part of Setup.
+// site.js - the Site part of Settings: name and time zone.
+{
+  /** @param {string} name */
+  const saveName = (name) =>
+    saveEdit(name ? `Renamed the site to ${nameText(name)}.` : "Reset the site to its default name.", () => api("PUT", "/site", { name }));
 
-/** @param {string} name */
-function saveSiteName(name) {
-  return saveEdit(name ? `Renamed the site to ${nameText(name)}.` : "Reset the site to its default name.", () => api("PUT", "/site", { name }));
+  // A dialog, because arrow keys in a list that saves itself would pass through other zones, and run their schedules.
+  function askForTimeZone() {
+    const { parts, select } = timeZoneField(model.site.time_zone ?? browserTimeZone());
+    const effect = make("p", "", "Schedules keep their times of day. If the change skips a run, it is caught up now; no run is repeated.");
+    openDialog("Change the time zone", [...parts, model.schedules.size > 0 ? effect : ""], "Save",
+      () => saveEdit(select.value ? `The time zone is ${select.value}.` : "The site uses the server's time zone.", () => api("PUT", "/site", { time_zone: select.value || null })));
+  }
+
+  const name = savingField(nameInput({ placeholder: "Unnamed" }), saveName);
+  const zone = make("span", "settings-value");
+  const change = button("Change", askForTimeZone);
+  const zoneRow = settingsRow("Time zone", "", zone, change);
+  change.setAttribute("aria-label", "Change the time zone");
+
+  setupParts.push({
+    step: 0,
+    id: "site",
+    title: "Site",
+    build: (root) => nest(root, settingsSection("Name and time", "", settingsRow("Site name", "Shown on every page and in alerts.", name), zoneRow)),
+    render() {
+      const { time_zone: chosen, schedule_time_zone: inForce } = model.site;
+      setField(name, model.site.name ?? "");
+      setText(zone, plain(chosen ?? `${inForce} (the server's)`));
+      setRowHint(zoneRow, chosen ? "For schedules, messages and the log." : "For schedules and messages. Until you choose one, each browser shows its own time.");
+      setFixed(zoneRow, isTimeZoneFixed() ? "site.time_zone" : null);
+      setHidden(change, isTimeZoneFixed());
+    },
+  });
 }
-
-setupParts.push({
-  step: 5,
-  id: "site",
-  title: "Site",
-  summary: () => model.site.name ? "Name set" : "No name yet",
-  hint: () => ["Name the site", "The name appears in the header and in the browser's title."],
-  columns: ["Setting", "Value"],
-  items: () => [{ id: "name" }],
-  tools: {},
-  cells() {
-    const field = savingField(nameInput({ placeholder: "Unnamed" }), saveSiteName);
-    field.setAttribute("aria-label", "Site name");
-    return [make("b", "", "Name"), field];
-  },
-  update: (/** @type {HTMLElement[]} */ [, field]) => setField(field, model.site.name ?? ""),
-});

@@ -1,0 +1,35 @@
+// passwords.js - entering and saving a new password.
+
+/** @returns {{parts: HTMLElement[], check: () => {error: string, text: string} | null, value: () => string}} */
+function passwordFields() {
+  const [first, again] = [0, 1].map(() => inputOf({ type: "password", autocomplete: "new-password", required: true }));
+  return {
+    parts: [labelled("New password", first), labelled("Confirm password", again)],
+    check: () => first.value === again.value ? null : pageError("the passwords do not match"),
+    value: () => first.value,
+  };
+}
+
+/** @typedef {{password: string, old_password?: string}} PasswordChange */
+
+/**
+ * @param {string} name
+ * @param {PasswordChange} body
+ */
+const putPassword = (name, body) => saveEdit(`Changed the password for ${nameText(name)}.`, () => api("PUT", pathOf("accounts", name), body));
+
+/**
+ * A new password ends all sessions of the account, so the page signs in again. A session that lasted goes on lasting.
+ * @param {string} name
+ * @param {PasswordChange} body
+ */
+async function putOwnPassword(name, body) {
+  const { password } = body;
+  disconnect("connecting");
+  const answer = await putPassword(name, body);
+  if (!answer.error) {
+    await api("POST", "/session", { name, password, ...(model.me.lasts && { panel: model.me.panel ?? name }) });
+  }
+  connect();
+  return answer;
+}
