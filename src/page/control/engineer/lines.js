@@ -90,6 +90,14 @@ function linesWith(lines, ids, { current, tiles, ...target }) {
   return mergeLines([...kept, ...words.map((screen) => ({ screen, ...target, ...ownRoute(screen) }))]);
 }
 
+// True when the screen had these settings already. Power is sent to the TV in any case.
+function keepsSettings({ screen: id, set, was }, isDry) {
+  const screen = model.screens.get(id);
+  const before = isDry ? screen?.settings : was;
+  const isKept = ([key, value]) => (before[key] ?? SETTING_DEFAULTS[key]) === (value ?? SETTING_DEFAULTS[key]) && (key !== "power" || (isDry && (screen.display ?? value) === value));
+  return Boolean(before) && Object.entries(set).every(isKept);
+}
+
 // What became of a line, or would: {rank, severity, glyph, text, short}. The lowest rank is the worst; `short` is for sums.
 function verdictOf(line, isDry) {
   const refusal = refusalText(line);
@@ -109,8 +117,10 @@ function verdictOf(line, isDry) {
   if (doubtText(line)) {
     return verdict(2, "waiting", "failed", doubtText(line), line.verdict ? "with a fault" : "not confirmed");
   }
+  const changed = (future, past) => isDry ? verdict(3, null, "asked", future, "would change") : verdict(3, "good", "done", past, "changed");
+  const unchanged = verdict(4, null, "done", "no change", "unchanged");
   if (isSettingResult(line)) {
-    return isDry ? verdict(3, null, "asked", "will be set", "would be set") : verdict(3, "good", "done", "set");
+    return keepsSettings(line, isDry) ? unchanged : changed("will be set", "set");
   }
   if (line.verdict) {
     return verdict(2, "waiting", "nosource", line.verdict.label, "with a source fault");
@@ -122,7 +132,7 @@ function verdictOf(line, isDry) {
     return verdict(2, "waiting", "nostream", "switched, no picture yet", "without a picture");
   }
   if (isDry ? line.outcome === "active" : line.source === line.before && isSameTile(line.tile, line.before_tile)) {
-    return verdict(4, null, "done", "no change", isDry && "unchanged");
+    return unchanged;
   }
-  return isDry ? verdict(3, null, "asked", "will switch", "would switch") : verdict(3, "good", "done", "switched");
+  return changed("will switch", "switched");
 }

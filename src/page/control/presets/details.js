@@ -1,0 +1,211 @@
+// details.js - one preset's own page: its screens, settings and schedules, and the buttons that run it.
+
+const RECENT_PRESET_ROWS_MAX = 20;
+
+/**
+ * Runs of presets from the log: the stream can bring a later outcome before the answer has come.
+ * @type {{request: number, lines: PresetResult[]}[]}
+ */
+const recentPresetRows = [];
+
+onChange((/** @type {string} */ what, /** @type {{what: string, request: number, lines: PresetResult[]}} */ row) => {
+  if (what === "switch" && row.what === "salvo") {
+    recentPresetRows.unshift(row);
+    recentPresetRows.splice(RECENT_PRESET_ROWS_MAX);
+    if (row.request === presetTab.report?.request) {
+      presetTab.report.lines = row.lines;
+    }
+  }
+});
+
+/** @param {boolean} isPreview */
+async function runOpenPreset(isPreview) {
+  const { chosen } = presetTab;
+  await lastEdit;
+  const time = serverNow();
+  const answer = await (isPreview ? api("POST", pathOf("salvos", chosen.name) + "/run", { dry: true, partial: true }) : runSalvo(chosen.name));
+  if (answer.error && isPreview) {
+    say("Preview failed", sentence(answer.text), "bad");
+  } else if (!answer.error && chosen === presetTab.chosen) {
+    presetTab.report = { isPreview, time, request: answer.request, lines: recentPresetRows.find((row) => row.request === answer.request)?.lines ?? answer.results };
+    unsay();
+  }
+}
+
+/** @param {Preset} preset */
+const hasUnlistedScreens = (preset) => preset.lines.some(({ screen }) => isPattern(screen) && screen !== "*");
+
+/** @param {Preset} preset */
+const presetSizeText = (preset) => hasUnlistedScreens(preset) ? "Screens matching a pattern" : count(presetPlan(preset).targets.size, "screen");
+
+/**
+ * @param {string} title
+ * @param {HTMLElement | string} action at the right of the title
+ * @param {...HTMLElement} parts
+ * @returns {HTMLElement}
+ */
+const presetSection = (title, action, ...parts) => nest(make("div", "preset-section"), nest(make("div", "preset-heading"), make("h3", "", title), action), ...parts);
+
+/** @typedef {{root: HTMLElement, render: (preset: Preset) => void}} PresetPart */
+
+/**
+ * @param {HTMLTableRowElement & {row?: PresetRow}} element
+ * @param {PresetRow} row
+ * @param {Preset} preset
+ */
+function updatePresetRow(element, row, preset) {
+  const [screens, gets, now] = Object.assign(element, { row }).cells;
+  const [line] = row.lines;
+  const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
+  setText(screens.firstChild, row.title);
+  if (hasNewInputs(gets, ordered(), preset)) {
+    gets.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "", line.tile ? wallSummary(row.lines) : "",
+      make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
+  }
+  setText(now, fewText(shown) || (isPattern(line.screen) ? "Use Preview to list the screens" : "Screen not found"));
+}
+
+/** @returns {PresetPart} */
+function presetLinesPart() {
+  const table = listTable("Preset contents", ["Screens", "Source and settings", "Current", ""]);
+  const add = iconButton("plus", "Add screens", () => changePresetRow(null), "link");
+  const createRow = () => {
+    const remove = (/** @type {MouseEvent} */ { detail }) => {
+      if (detail <= 1) { // a double click would remove the next row too
+        removePresetRow(element.row);
+        add.focus();
+      }
+    };
+    const element = table.row(make("b"), "", "", toolbar(iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
+    return element;
+  };
+  /** @type {PresetRow[]} */
+  let rows = [];
+  return {
+    root: presetSection("Screens", add, table.root),
+    render(preset) {
+      rows = hasNewInputs(table.root, ordered(), preset) ? rowsOfSalvo(preset) : rows;
+      setRows(table.body, rows, (/** @type {PresetRow} */ row) => row.key, createRow, (/** @type {HTMLTableRowElement} */ element, /** @type {PresetRow} */ row) => {
+        const [edit, remove] = element.querySelectorAll("button");
+        updatePresetRow(element, row, preset);
+        setUsable(edit, mayEditPreset(preset));
+        setUsable(remove, mayEditPreset(preset) && rows.length > 1);
+      });
+      setUsable(add, mayEditPreset(preset));
+    },
+  };
+}
+
+/** @returns {PresetPart} */
+function presetSettingsPart() {
+  /** @type {(member: string, on: string, off: string) => HTMLInputElement} */
+  const flag = (member, on, off) => savingField(switchInput(), (/** @type {boolean} */ value) => editPreset(value ? on : off, () => ({ [member]: value })));
+  const name = savingField(nameInput(), renamePreset);
+  const ask = flag("ask", "Confirmation turned on.", "Confirmation turned off.");
+  const byRoom = flag("by_room", "Each room can now run its part.", "Rooms can no longer run their part.");
+  const byRoomRow = settingRow("Rooms can run their part", byRoom, "A room's tablet switches only its own screens. Set by an admin.");
+  return {
+    root: presetSection("Settings", "", settingRow("Name", name), settingRow("Confirm before running", ask), byRoomRow),
+    render(preset) {
+      setField(name, preset.name);
+      setField(ask, preset.ask);
+      setField(byRoom, preset.by_room);
+      name.disabled = ask.disabled = !mayEditPreset(preset);
+      byRoom.disabled = !mayEditPreset(preset) || !isAdmin();
+      setHidden(byRoomRow, !hasAllRooms() || (model.rooms.size === 0 && !preset.by_room));
+    },
+  };
+}
+
+/** @returns {PresetPart} */
+function presetSchedulesPart() {
+  const list = make("div");
+  const none = make("p", "quiet", "This preset runs only when someone presses it.");
+  const add = iconButton("plus", "Add schedule", () => editSchedule({ salvo: openPreset().name }), "link");
+  return {
+    root: presetSection("Schedules", add, list, none, textLink("Week view", "#schedules")),
+    render(preset) {
+      const schedules = presetSchedules(preset.name);
+      setRows(list, schedules, (/** @type {Schedule} */ schedule) => schedule.id,
+        () => nest(make("div", "preset-schedule"), glyph("clock"), nest(make("div"), make("div"), make("small"))),
+        (/** @type {HTMLElement} */ row, /** @type {Schedule} */ schedule) => {
+          const [when, state] = row.lastElementChild.children;
+          setText(when, scheduleWhenText(schedule));
+          setText(state, nameText(schedule.name) + (schedule.problem ? ": " + sentence(schedule.problem) : schedule.enabled ? "" : ": disabled"));
+          state.classList.toggle("amber", Boolean(schedule.problem));
+        });
+      setHidden(none, schedules.length > 0);
+      setUsable(add, mayOperate());
+    },
+  };
+}
+
+/**
+ * @param {() => unknown} close
+ * @returns {PresetPart & {preview: HTMLElement}}
+ */
+function presetHeaderPart(close) {
+  const [map, title, summary, badge] = [presetMap(), make("h2"), make("p", "quiet"), make("span", "badge", "Active")];
+  const preview = iconButton("eye", "Preview", () => runOpenPreset(true));
+  const run = button("Run", (/** @type {MouseEvent} */ event) => confirmSalvo(openPreset().id, event) && runOpenPreset(false), "primary salvo-run");
+  run.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
+  return {
+    root: nest(make("header"), iconButton("left", "All presets", close, "icon"), map, nest(make("div", "preset-title"), nest(make("div"), title, badge), summary), toolbar(preview, run)),
+    preview,
+    render(preset) {
+      const others = screenList().filter((screen) => isPicture(screen) && !presetPlan(preset).targets.has(screen.id)).length;
+      const label = question.salvo === preset.id ? "Confirm" : "Run";
+      showPresetMap(map, preset);
+      setText(title, nameText(preset.name));
+      setHidden(badge, !preset.active);
+      setText(summary, presetSizeText(preset) + (others > 0 && !hasUnlistedScreens(preset) ? `; ${count(others, "other is", "others are")} not affected` : ""));
+      if (label === "Confirm" && run.textContent !== label) {
+        guardControl(run);
+      }
+      setText(run, label);
+      [preview, run].forEach((one) => setUsable(one, maySwitch()));
+    },
+  };
+}
+
+/**
+ * @param {() => unknown} close goes back to the list, in a narrow window
+ * @returns {PresetPart}
+ */
+function presetDetails(close) {
+  const header = presetHeaderPart(close);
+  const [lines, settings, schedules, report] = [presetLinesPart(), presetSettingsPart(), presetSchedulesPart(), presetReportView()];
+  const editor = nest(make("div", "preset-editor"), lines.root, settings.root, schedules.root);
+  const body = nest(make("div", "preset-body"), editor, report.root);
+  const closeReport = () => {
+    presetTab.report = null;
+    header.preview.focus();
+  };
+  const update = button("Update from current", updatePresetFromCurrent);
+  const remove = iconButton("trash", "Delete preset", deletePreset);
+  const revert = iconButton("undo", "Undo", () => {
+    undo(presetTab.report.request);
+    closeReport();
+  });
+  const editorTools = nest(make("footer"), update, moreMenu("More actions", remove));
+  const reportTools = nest(make("footer"), iconButton("left", "Back to preset", closeReport), revert);
+  body.tabIndex = 0; // it scrolls
+  return {
+    root: nest(make("section", "card preset-details"), header.root, body, editorTools, reportTools),
+    render(preset) {
+      const shown = presetTab.report;
+      header.render(preset);
+      [editor, editorTools].forEach((part) => setHidden(part, shown !== null));
+      [report.root, reportTools].forEach((part) => setHidden(part, shown === null));
+      if (shown) {
+        report.render(shown);
+        setHidden(revert, shown.isPreview);
+        setUsable(revert, maySwitch());
+      } else {
+        [lines, settings, schedules].forEach((part) => part.render(preset));
+        [update, remove].forEach((one) => setUsable(one, mayEditPreset(preset)));
+        setHint(mayEditPreset(preset) ? "Changes are saved automatically." : "This account cannot edit this preset.");
+      }
+    },
+  };
+}
