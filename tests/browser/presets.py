@@ -1,7 +1,7 @@
 """The Presets tab, a room's part of a preset, and the active preset."""
 
 from case import equal
-from engineer import at, choose, dialog, press, switches, wait_shows, write
+from engineer import at, choose, dialog, press, switches, wait_device, wait_shows, write
 from preview_rig import Previews
 from venue import SIZES, Venue
 
@@ -81,6 +81,9 @@ def test_a_preset_is_edited_previewed_run_and_updated(lab):
 
 def test_a_room_runs_its_part_of_a_preset_that_was_saved_with_a_wall(lab):
     venue = Venue(lab, ROOMS, SOURCES, real=False)
+    for screen in ("bar-tv-1", "bar-tv-2", "terrace-left", "terrace-right"):
+        venue.crowd.update(screen, can=["tile", "volume"])
+        wait_device(venue, screen, can=["tile", "volume"])
     venue.control.call("POST", "/switch", {"screens": ["bar-tv-1", "bar-tv-2"], "source": "satellite", "wall": "1x2"})
     venue.control.switch(["terrace-left", "terrace-right"], "news")
     with venue.page("admin", "admin") as admin:

@@ -201,6 +201,7 @@ function drawPresetMaps() {
       drawPresetMap(canvas, state);
     }
   }
+  loadPreviews();
 }
 
 /** @returns {HTMLCanvasElement} */
