@@ -57,9 +57,10 @@ function updatePresetRow(element, row, preset) {
   const [screens, gets, now] = Object.assign(element, { row }).cells;
   const [line] = row.lines;
   const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
-  setText(screens.firstChild, row.title);
-  if (hasNewInputs(gets, ordered(), preset)) {
-    gets.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "", line.tile ? wallSummary(row.lines) : "",
+  if (hasNewInputs(gets, ordered(), wallBlocks(), preset)) {
+    const named = line.tile && wallOfLines(row.lines);
+    screens.replaceChildren(make("b", "", named ? wallName(named) : row.title), named ? make("small", "", wallShapeText(named)) : "");
+    gets.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "", line.tile && !named ? wallSummary(row.lines) : "",
       make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
   }
   setText(now, fewText(shown) || (isPattern(line.screen) ? "Use Preview to list the screens" : "Screen not found"));
@@ -76,7 +77,7 @@ function presetLinesPart() {
         add.focus();
       }
     };
-    const element = table.row(make("b"), "", "", toolbar(iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
+    const element = table.row("", "", "", toolbar(iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
     return element;
   };
   /** @type {PresetRow[]} */
@@ -84,7 +85,7 @@ function presetLinesPart() {
   return {
     root: presetSection("Screens", add, table.root),
     render(preset) {
-      rows = hasNewInputs(table.root, ordered(), preset) ? rowsOfSalvo(preset) : rows;
+      rows = hasNewInputs(table.root, ordered(), wallBlocks(), preset) ? rowsOfSalvo(preset) : rows;
       setRows(table.body, rows, (/** @type {PresetRow} */ row) => row.key, createRow, (/** @type {HTMLTableRowElement} */ element, /** @type {PresetRow} */ row) => {
         const [edit, remove] = element.querySelectorAll("button");
         updatePresetRow(element, row, preset);
@@ -175,7 +176,7 @@ function presetHeaderPart(close) {
 function presetDetails(close) {
   const header = presetHeaderPart(close);
   const [lines, settings, schedules, report] = [presetLinesPart(), presetSettingsPart(), presetSchedulesPart(), presetReportView()];
-  const editor = nest(make("div", "preset-editor"), lines.root, settings.root, schedules.root);
+  const editor = nest(make("div", "preset-editor"), settings.root, schedules.root, lines.root);
   const body = nest(make("div", "preset-body"), editor, report.root);
   const closeReport = () => {
     presetTab.report = null;
