@@ -260,3 +260,5 @@ function schedulesSummary() {
   return (model.schedules.size > 0 ? count(model.schedules.size, "schedule") : "Run presets at set times") + (troubled > 0 ? `, ${troubled} not running` : "") +
     (conflicting > 0 ? `, ${conflicting} in conflict` : "");
 }
+
+const scheduleWhenText = whenText;
