@@ -47,9 +47,11 @@ function renderChooser(list, items, chosenId, choose) {
 
 // ---- saving
 
+/** @type {Promise<any>} */
 let lastEdit = Promise.resolve();
 
 // Edits are sent one after the other, so each builds on the one before. Resolves to the answer of send().
+/** @returns {Promise<any>} */
 function saveEdit(text, send) {
   const edit = lastEdit.then(send).then((answer) => {
     if (answer.error) {

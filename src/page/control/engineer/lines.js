@@ -14,6 +14,7 @@ function misfitText(screen, sourceId) {
 }
 
 // The ids that a line stands for now. Patterns other than * are left to the server.
+/** @param {Line} line */
 function screensOfLine({ screen: word, source }) {
   if (!namesSeveral(word)) {
     return [word];
@@ -76,6 +77,7 @@ function mergeLines(lines) {
 
 // The lines after these screens were given `target`: {source}, {previous} or {current}, and {set} and {tiles}.
 // A screen that cannot decode the source gets only the settings.
+/** @type {(lines: Line[], ids: string[], target: Target) => Line[]} */
 function linesWith(lines, ids, { current, tiles, ...target }) {
   const unable = ids.filter((id) => model.screens.has(id) && !canDecode(model.screens.get(id), target.source));
   if (unable.length > 0) {

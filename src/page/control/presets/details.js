@@ -77,7 +77,7 @@ function presetLinesPart() {
         add.focus();
       }
     };
-    const element = table.row("", "", "", toolbar(iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
+    const element = table.row("", "", "", nest(make("div", "toolbar"), iconButton("edit", "Edit", () => changePresetRow(element.row), "icon"), iconButton("trash", "Remove", remove, "icon")));
     return element;
   };
   /** @type {PresetRow[]} */
@@ -151,7 +151,7 @@ function presetHeaderPart(close) {
   const run = button("Run", (/** @type {MouseEvent} */ event) => confirmSalvo(openPreset().id, event) && runOpenPreset(false), "primary salvo-run");
   run.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()); // a held key is one press
   return {
-    root: nest(make("header"), iconButton("left", "All presets", close, "icon"), map, nest(make("div", "preset-title"), nest(make("div"), title, badge), summary), toolbar(preview, run)),
+    root: nest(make("header"), iconButton("left", "All presets", close, "icon"), map, nest(make("div", "preset-title"), nest(make("div"), title, badge), summary), nest(make("div", "toolbar"), preview, run)),
     preview,
     render(preset) {
       const others = screenList().filter((screen) => isPicture(screen) && !presetPlan(preset).targets.has(screen.id)).length;

@@ -63,7 +63,6 @@ function createPreset() {
   const field = newNameInput("Match day");
   askForLine("New preset", [labelled("Name", field)], null, async (ids, target) => {
     const name = field.value.trim();
-    /** @type {Line[]} */
     const lines = linesWith([], ids, target);
     const answer = await saveEdit(`Created preset ${nameText(name)}. Its button is on the Screens tab.`,
       () => api("PUT", pathOf("salvos", name), { create: true, lines, ask: lines.some((line) => line.source === null || line.set?.power === "off") }));
