@@ -11,7 +11,9 @@ SOURCES = ["Satellite", "News"]
 # The nearest pure colour at these fractions of the open preset's map; null where it is clear.
 MAP_COLOURS = """const map = document.querySelector(".preset-details .preset-map");
 return arguments[0].map(([x, y]) => {
-  const [red, green, blue, alpha] = map.getContext("2d").getImageData(x * map.width, y * map.height, 1, 1).data;
+  const copy = document.createElement("canvas").getContext("2d");
+  copy.drawImage(map, -Math.round(x * map.width), -Math.round(y * map.height));
+  const [red, green, blue, alpha] = copy.getImageData(0, 0, 1, 1).data;
   return alpha === 0 ? null : "#" + [red, green, blue].map((value) => value > 127 ? "f" : "0").join("");
 })"""
 
