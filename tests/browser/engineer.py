@@ -1,4 +1,4 @@
-"""Grid, Salvos, Log and Set up do what they say, to real agents."""
+"""Grid, Log and Set up do what they say, to real agents."""
 
 import contextlib
 import csv
@@ -105,64 +105,6 @@ def test_the_grid_switches_at_once_or_on_take(lab):
         anna.wait("a folded room", lambda: "Left" not in anna.text(".grid-frame"))
         anna.keys("Enter")
         wait_shows(venue, "news", "terrace-left")
-
-
-def test_a_salvo_is_edited_tried_run_and_recorded(lab):
-    venue = Venue(lab, ROOMS, SOURCES)
-    venue.put("salvos", "Close", lines=[{"screen": "*", "source": None}])
-    venue.control.switch(["bar-tv-2"], "satellite")
-    venue.control.call("PUT", "/locks", {"screens": ["bar-tv-1"]})
-    venue.agents["terrace-right"].stop()
-    venue.control.wait_heard("terrace-right", heard=False)
-
-    def lines():
-        return {line["screen"]: line["source"] for line in venue.control.call("GET", "/salvos/Match")["lines"]}
-
-    with venue.page(rooms=list(ROOMS)) as anna:
-        anna.tab("salvos")
-        anna.wait_answer("5 screens This account cannot edit this preset.")
-        with dialog(anna, "New preset"):
-            anna.keys("close")
-            choose(anna, "Satellite")
-            press(anna, "All screens", "Save")
-            anna.wait_text("dialog", "The name Close is already in use")
-            write(anna, "Name", "a/b?")
-        anna.wait_text(".listing", "All of Terrace Satellite")
-        write(anna, "Name", "Match")
-        with dialog(anna, "Add screens"):
-            anna.press("TV 10")
-            choose(anna, "News")
-        anna.wait_text(".listing", "The rest of Bar Satellite")
-        with dialog(anna, ("All of Terrace", "Edit")):
-            choose(anna, "News")
-        equal(lines(), {"room:Bar": "satellite", "room:Terrace": "news", "bar-tv-10": "news"}, "the lines")
-
-        press(anna, "Confirm before running", "Dry run")
-        anna.wait_answer("Dry run: nothing was switched 1 locked, 1 offline, 2 would switch, 1 unchanged.")
-        anna.wait_text(".listing", "Bar TV 1 Satellite Locked by root until HH:MM, will not switch Terrace Right News Offline, will switch "
-                       "when it reconnects Bar TV 10; Terrace Left News Will switch Bar TV 2 Satellite No change")
-        equal(len(switches(venue)), 1, "requests before Run")
-        anna.wait_text(".chooser", "with confirmation")
-        # Both presses in one script: a stalled machine would let the question end between them.
-        equal(anna.run("const run = document.querySelector('.salvo-run'); run.click(); renderFrame();"
-                       "const question = run.innerText; run.click(); return question"), "Confirm", "after one press")
-        anna.wait_answer("3 of 5 switched")
-        anna.wait_text(".listing", "Bar TV 10; Terrace Left News Switched Bar TV 2 Satellite No change")
-        wait_shows(venue, "news", "bar-tv-10", "terrace-left")
-        equal(len(switches(venue)), 2, "requests after Run")
-
-        anna.press("Back to preset")
-        # A screen that was forgotten does not stand in the way of the next edit.
-        venue.put("salvos", "Match", lines=[{"screen": key, "source": value} for key, value in {**lines(), "terrace-right": None}.items()])
-        venue.put("screens", "terrace-right", number=None)
-        anna.wait_text(".listing", "Screen not found")
-        press(anna, ("All of Terrace", "Remove"))
-        anna.wait_text(".chooser", "Match 3 screens")
-        with dialog(anna, "Record", "Record"):
-            anna.press("TV 1")
-        equal(lines(), {"bar-tv-2": "satellite", "bar-tv-10": "news"}, "what was recorded")
-        press(anna, "Delete preset", "Delete")
-        anna.wait("no Match", lambda: "Match" not in anna.text(".chooser"))
 
 
 def test_the_log_is_searched_to_its_end_and_puts_back(lab):

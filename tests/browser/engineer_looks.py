@@ -12,7 +12,7 @@ STATES = {
     "grid-held": ("grid", ["Queue changes", ("TV 3", "Satellite 2"), ("TV 4", "Satellite 3")], "2 screens queued"),
     "salvo-editor": ("salvos", ["Match day"], "saved automatically"),
     "salvo-line": ("salvos", ["Edit"], ""),
-    "salvo-dry-run": ("salvos", ["Dry run"], "nothing was switched"),
+    "salvo-dry-run": ("salvos", ["Preview"], "nothing was switched"),
     "salvo-report": ("salvos", ["Run"], "Run at"),
     "log": ("log", [], "entries"),
     "setup-rooms": ("setup/rooms", [], "Group screens"),
@@ -38,7 +38,7 @@ STATES = {
     "schedule-editor": ("salvos/schedules", [("Open", "Edit")], ""),
     "source-notes": ("grid", ["#person", "Edit source notes"], ""),
     "salvo-order": ("salvos", ["Reorder presets"], ""),
-    "salvo-record": ("salvos", ["Record"], ""),
+    "salvo-record": ("salvos", ["Update from current"], ""),
     "monitoring": ("monitoring", [".monitor-sums"], None),
     "monitoring-details": ("monitoring", ["#monitor-attention button"], None),
 }

@@ -100,7 +100,7 @@ def run_the_day(venue: Venue, admin: Person) -> None:
     admin.wait_text("[data-screen=bar-tv-1] .row-name", "Muted")
     admin.tab("salvos")
     admin.press("Open")
-    with dialog(admin, "Record", "Record"):
+    with dialog(admin, "Update from current", "Update"):
         pass
     admin.wait_text(".listing", "Bar TV 1 Sport Power on, volume 40, muted")
     admin.tab("log")
