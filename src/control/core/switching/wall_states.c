@@ -232,12 +232,14 @@ static void add_former_screens(const struct search *search, struct wall *wall)
 /* The remains of two named walls are no third wall, so none of their screens is a seed. */
 static void find_unnamed(struct search *search, unsigned least, bool only_joined)
 {
+    json_t *tried = json_object(); /* {ID: true}: as seeds they would find the same gap */
     struct wall wall;
 
     for (size_t i = 0; i < search->tiled_count; i++) {
         const struct yk_device *seed = search->tiled[i];
 
-        if (is_taken(search, seed) || yk_flag_of(search->members, yk_device_id(seed))) {
+        if (is_taken(search, seed) || yk_flag_of(search->members, yk_device_id(seed)) ||
+            yk_flag_of(tried, yk_device_id(seed))) {
             continue;
         }
         gather(search, seed, least, &wall);
@@ -246,8 +248,13 @@ static void find_unnamed(struct search *search, unsigned least, bool only_joined
         }
         if (!only_joined || state_of(search, &wall) == WALL_JOINED) {
             add_wall(search, &wall);
+            continue;
+        }
+        for (unsigned cell = 0; cell < wall.rows * wall.columns; cell++) {
+            json_object_set(tried, yk_device_id(wall.screens[cell]), json_true());
         }
     }
+    json_decref(tried);
 }
 
 /* ---- the review */
