@@ -40,6 +40,9 @@ function tileText([rows, columns, row, column]) {
  */
 const wallSuffix = ({ screen, tile }) => tile && !isSameTile(tile, namedTileOf(screen)) ? ` as a ${layoutText(tile)} video wall` : "";
 
+/** @type {(screen: ScreenView) => string | null} */
+const wallSentence = ({ tile }) => tile && `${layoutText(tile)} video wall, ${tileText(tile)}.`;
+
 /**
  * Draws a layout, and fills the tile if there is one.
  * @param {number[]} tile
@@ -220,10 +223,3 @@ function wallProblems() {
  * @param {{blocked_by?: string, text: string}} line
  */
 const wallRefusalText = (line) => line.blocked_by ? "the video wall needs " + screenName(line.blocked_by) : plain(line.text);
-
-// Until the Screens tab is replaced.
-/** @type {(screen: ScreenView) => string} */
-const wallGapText = (screen) => screen.tile && wallOf(screen.id) && isWorking(screen) ? wallTrouble(wallOf(screen.id)) : "";
-/** @type {(screen: ScreenView) => string} */
-const wallSentence = (screen) => screen.tile && `${layoutText(screen.tile)} video wall, ${tileText(screen.tile)}.`;
-const wallDialog = { render: () => {} };

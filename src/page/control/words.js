@@ -90,11 +90,16 @@ function screensText(ids) {
   const isWhole = (screens) => screens.every((screen) => chosen.has(screen.id) || screen.kind !== "hdmi") &&
     screens.filter((screen) => screen.kind === "hdmi").length > 1;
   const unknown = [joinNames([...chosen].filter((id) => !model.screens.has(id)).map(screenName))].filter(Boolean);
+  const walls = wallNamesText([...chosen]);
+  if (walls.names.length > 0 && walls.rest.length === 0) {
+    return joinNames(walls.names);
+  }
   if (isWhole(screenList()) && (roomList().length > 1 || roomList()[0].name === null)) {
     return ["All screens", ...unknown].join("; ");
   }
   return roomList().flatMap((room) => {
-    const names = room.screens.filter((screen) => chosen.has(screen.id)).map(shortName);
+    const own = wallNamesText(idsOf(room.screens).filter((id) => chosen.has(id)));
+    const names = [...own.names, ...own.rest.map((id) => shortName(model.screens.get(id)))];
     if (names.length === 0) {
       return [];
     }

@@ -151,6 +151,7 @@ function screenPicker(ids) {
   };
   const root = nest(make("div"), roomList().length > 1 ? checkGroup(heading("All screens", screenList())) : "",
     ...roomList().map(({ name, title, screens }) => checkGroup(heading(name === null ? "All " + title.toLowerCase() : "All of " + title, screens),
+      ...wallBlocks().filter((wall) => wall.name !== null && wall.room === name).map((wall) => heading(wallName(wall), wallScreens(wall))),
       ...screens.map((screen) => labelled(labelOf(screen, screens), boxes.get(screen.id))))));
   root.addEventListener("change", update);
   update({});
