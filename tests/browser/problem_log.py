@@ -1,4 +1,4 @@
-"""An outage in the Log tab, and its silence in Setup."""
+"""An outage in the Log tab, and its silence in Settings."""
 
 from case import equal
 from lab import Lab
@@ -16,7 +16,7 @@ def test_an_outage_is_found_in_the_log_and_silenced(lab: Lab) -> None:
     with venue.page("admin", "admin") as admin:
         admin.tab("log")
         admin.wait_text(".listing", "Source Satellite: offline Bar TV 1 Satellite Not resolved")
-        admin.wait_text("#bars", "Alerts are not delivered")  # it moves the controls when it appears
+        admin.wait_notice("Alerts are not delivered")
         for size in SIZES[1:]:
             admin.resize(size)
             admin.audit(f"an outage at {size}", axe=False)

@@ -16,9 +16,10 @@ const server = {
 const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(name) ? name + " " : name)}`;
 
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
-async function api(method, path, body) {
+// A download is in its `file`.
+async function api(method, path, body, limitMs = CALL_LIMIT_MS) {
   const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), CALL_LIMIT_MS);
+  const timer = setTimeout(() => limit.abort(), limitMs);
   try {
     const response = await fetch("api/v1" + path, {
       method, cache: "no-store", signal: limit.signal,
@@ -27,7 +28,7 @@ async function api(method, path, body) {
     if (response.status === 401 && path !== "/session") {
       disconnect("signed-out");
     }
-    const answer = await response.json();
+    const answer = response.headers.has("Content-Disposition") ? { file: await response.blob() } : await response.json();
     return response.ok ? answer : { error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer };
   } catch {
     return { error: "no-answer", text: "the server is not responding" };

@@ -189,9 +189,8 @@ bool yk_password_confirm(struct yk_call *call)
 
     if (yk_text_of(yk_record(call->control, "accounts", account), "password") == NULL) {
         return refuse_confirmation(
-            call, json_sprintf("this requires a password, and %s has none; another admin can set "
-                               "one in Settings > Accounts, or run \"yoke account NAME "
-                               "--password\" on the server",
+            call, json_sprintf("this requires a password, and %s has none; set one in Settings > "
+                               "Accounts, or run \"yoke account NAME --password\" on the server",
                                account));
     }
     if (json_string_length(json_object_get(call->body, "password")) == 0) {

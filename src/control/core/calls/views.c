@@ -474,7 +474,8 @@ static json_t *view_note(const struct yk_rights *rights, const char *key, json_t
         return yk_schedules_note(rights);
     }
     /* The reason can name mail addresses and servers. */
-    if (yk_text_is(key, YK_NOTE_ALERTS) && rights->rank < YK_RANK_ADMIN) {
+    if (yk_text_is(key, YK_NOTE_ALERTS) &&
+        (rights->rank < YK_RANK_ADMIN || rights->rooms != NULL)) {
         return json_sprintf("%.*s; ask an admin to check them",
                             (int)strcspn(json_string_value(text), ":"), json_string_value(text));
     }

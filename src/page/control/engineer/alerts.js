@@ -1,4 +1,4 @@
-// alerts.js - the Alerts part of Setup: the open alerts, and silences.
+// alerts.js - the Alerts part of Settings: where alerts go, the open alerts, and silences.
 {
   /**
    * @typedef {{id: string, summary: string, by: string, reason: string | null, until: number}} Silence
@@ -8,17 +8,17 @@
   const REFRESH_MS = 5000; // alerts have no events
   const DURATIONS = [["60", "1 hour"], ["240", "4 hours"], ["720", "12 hours"], ["1440", "1 day"], ["10080", "7 days"], ["43200", "30 days"]];
 
-  /** @type {{configured: boolean, alerts: {id: number, summary: string, since: number}[], silences: Silence[]}} */
-  let status = { configured: false, alerts: [], silences: [] };
+  /** @type {{configured: boolean, destinations: AlertDestinations, problem: string | null, alerts: {id: number, summary: string, since: number}[], silences: Silence[]}} */
+  let status = { configured: false, destinations: { webhook: null, mail: null, fixed: [] }, problem: null, alerts: [], silences: [] };
   let timer = 0;
+  /** @type {ReturnType<typeof alertDestinationsSection>} */
+  let destinations;
 
   async function load() {
     const answer = await api("GET", "/alerts");
     status = answer.error ? status : answer;
     clearTimeout(timer);
-    if (status.configured) {
-      timer = setTimeout(() => location.hash.startsWith("#setup") && model.status !== "signed-out" && load(), REFRESH_MS);
-    }
+    timer = setTimeout(() => location.hash.startsWith("#setup") && model.status !== "signed-out" && load(), REFRESH_MS);
     wantRender();
   }
 
@@ -60,9 +60,12 @@
     step: 8,
     id: "alerts",
     title: "Alerts",
-    isShown: () => status.configured,
-    summary: () => `${status.alerts.length} open, ${status.silences.length} silenced`,
-    hint: () => [status.alerts.length > 0 ? count(status.alerts.length, "open alert") : "No open alerts", "Silence a problem that you know of, or a device before you work on it."],
+    build(/** @type {HTMLElement} */ root) {
+      destinations = alertDestinationsSection(load);
+      nest(root, destinations.root);
+    },
+    render: () => destinations.render(status.destinations, status.configured ? status.problem : null),
+    hint: () => !status.configured ? ["Alerts are off", "Add a webhook or mail to turn them on. The log records problems either way."] : [status.alerts.length > 0 ? count(status.alerts.length, "open alert") : "No open alerts", "Silence a problem that you know of, or a device before you work on it."],
     load,
     columns: ["Problem", "Since", "Silenced", ""],
     items,

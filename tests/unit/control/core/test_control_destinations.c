@@ -228,6 +228,12 @@ START_TEST(only_admins_of_all_rooms_may)
         ANSWER(bar_call("anna %s", calls[i]), "403 forbidden");
         ANSWER(bar_call("marc %s", calls[i]), "403 forbidden");
     }
+    CALL(WEBHOOK, "ok");
+    bar_power("pc", false);
+    bar_pass(NOTICED);
+    end_post("s3cret");
+    MENTIONS(trace_members(trace_get("anna GET /state", "notes"), "text"), "not delivered");
+    expect_no_secret(trace_get("anna GET /state", "notes"));
 }
 END_TEST
 

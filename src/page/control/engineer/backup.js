@@ -1,0 +1,39 @@
+// backup.js - the Backup part of Settings.
+{
+  const DOWNLOAD_LIMIT_MS = 30 * 60 * 1000;
+  const KEEP_BLOB_MS = 60 * 1000; // the browser reads it after the click has returned
+
+  /** @param {string} password */
+  async function download(password) {
+    const answer = await api("POST", "/backup", { password }, DOWNLOAD_LIMIT_MS);
+    if (!answer.error) {
+      const now = new Date();
+      const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map((number) => String(number).padStart(2, "0")).join("-");
+      const link = Object.assign(make("a"), { href: URL.createObjectURL(answer.file), download: `control-backup-${day}.db` });
+      link.click();
+      setTimeout(() => URL.revokeObjectURL(link.href), KEEP_BLOB_MS);
+      say("Backup ready", `Look for ${link.download} in your downloads.`, "good");
+    }
+    return answer;
+  }
+
+  function askForPassword() {
+    const password = inputOf({ type: "password", autocomplete: "current-password" });
+    openDialog("Download a backup", [make("p", "", "The file contains secrets, so enter your password again."), labelled("Your password", password)],
+      "Download", () => download(password.value));
+  }
+
+  setupParts.push({
+    step: 9,
+    id: "backup",
+    title: "Backup",
+    build: (/** @type {HTMLElement} */ root) => nest(root,
+      settingsSection("Backup", "Download a copy after you change the setup, and keep it away from the server.",
+        settingsRow("Control server's database", "The file is not encrypted, and contains alert secrets and password hashes. Store it safely.",
+          iconButton("download", "Download backup", askForPassword, "primary"))),
+      settingsSection("What it holds", "",
+        settingsRow("Included", "Accounts, rooms, device names, walls, presets, schedules, locks, the log, and the site and alert settings that were made here."),
+        settingsRow("Not included", "The site key, certificates, control.json, each device's own configuration, images and videos. Back up each host for those."),
+        settingsRow("To restore", "Copy the file to the server, and follow \u201cRestore the control server\u201d under \u201cBackup and recovery\u201d in the manual."))),
+  });
+}
