@@ -6,7 +6,8 @@ import appliance
 import case
 from appliance_rack import Rack
 from case import equal
-from engineer import choose, dialog, press, wait_device
+from device_panel import field, open_device
+from engineer import choose, dialog, wait_device
 from lab import Lab, wait_for
 from venue import SIZES, Person, Venue
 
@@ -37,15 +38,16 @@ class Bar:
 
 
 def check_undecodable_sources(bar: Bar, admin: Person) -> None:
-    admin.wait_text("[data-screen=tv-1] [aria-pressed=true]", "Sky 1")
-    admin.wait("what is hatched", lambda: admin.texts("[data-screen=tv-1] .unavailable") == ["Camera"] and len(admin.texts("[data-screen=lobby] .unavailable")) == 3)
-    press(admin, "#person", "Tile view", "[data-screen=tv-1]")
-    admin.wait_text("[data-source=camera].unavailable", "not available")
+    admin.wait_text("[data-screen=tv-1]", "Sky 1")
+    admin.select("tv-1")
+    admin.wait_text("[data-source=camera].unavailable", "Not available")
     admin.press("[data-screen=lobby]")
-    admin.wait_text("[data-source=camera]", "skips 1 screen")
+    admin.wait_text("[data-source=camera]", "Skips 1 screen")
     admin.does("[data-source=camera]", answer="1 of 2 switched Bar TV 1: cannot decode Camera")
     equal(bar.boxes["tv-1"].channel, 1, "the receiver's channel")
-    admin.does("[data-source=camera]", answer="Not available for Bar TV 1-6")
+    admin.select()
+    admin.press("[data-source=camera]")
+    admin.wait("the screens that cannot show it", lambda: len(admin.texts(".tile.unavailable")) == len(TVS))
     admin.audit("source first", axe=False)
     admin.tab("grid")
     admin.wait("hatched cells", lambda: len(admin.texts(".grid-frame td[aria-disabled]")) == len(TVS) + 3)
@@ -58,10 +60,11 @@ def check_undecodable_sources(bar: Bar, admin: Person) -> None:
         choose(admin, "Sky 3")
         admin.wait_text("dialog", "Bar Lobby: cannot decode Sky 3, keeps its source")
     equal([line["screen"] for line in bar.venue.control.call("GET", "/salvos/Match")["lines"]], TVS, "the preset's screens")
-    admin.tab("setup/displays")
-    admin.wait_text(".listing", "Bar Lobby Needs upgrade")
-    equal(admin.run("return [...document.querySelector(arguments[0]).options].map((e) => e.text).sort()", "[aria-label='Fallback of lobby']"),
-          ["Camera", "None"], "the fallbacks")
+    open_device(admin, "lobby")
+    admin.wait_text("[data-field=Fallback]", "Needs upgrade")
+    bar.venue.crowd.update("lobby", can=["fallback"])
+    admin.find(field("Fallback"))
+    equal(admin.run("return [...document.querySelector(arguments[0]).options].map((e) => e.text)", field("Fallback")), ["None", "Camera"], "the fallbacks")
 
 
 def check_problems(bar: Bar, admin: Person) -> None:
@@ -69,32 +72,43 @@ def check_problems(bar: Bar, admin: Person) -> None:
     admin.tab("screens")
     admin.wait_text("[data-source=sky-1]", "No signal")
     admin.wait_text("[data-screen=tv-1]", "No signal")
-    admin.wait_text("[data-screen=tv-3]", "Source failed")
-    admin.wait_text("[data-screen=tv-5]", "Offline")
-    admin.wait_text(".troubles summary", "3 problems on 5 screens")
-    admin.press("3 problems")
+    admin.wait_text("[data-screen=tv-3]", "Source offline")
+    admin.wait_text("[data-screen=tv-5]", "Screen offline")
+    admin.wait_text("#problems summary", "3 problems")
+    admin.press("#problems summary")
     for text in (f"Sky 1 (2 screens) No signal since HH:MM. Check the input of the transmitter at {address['sky-1']}. Affected: Bar TV 1-2",
                  f"Sky 2 (2 screens) Offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}. Affected: Bar TV 3-4",
                  f"Bar TV 5 Offline since HH:MM. Check power and network of the receiver at {address['tv-5']}."):
-        admin.wait_text(".troubles .card", text)
+        admin.wait_text("#problems .card", text)
     admin.keys("Escape")
-    admin.does("[data-screen=tv-3]", answer=f"Sky 2 has failed. Check power and network of the transmitter at {address['sky-2']}.")
+    admin.select("tv-3")
+    admin.wait_hint(f"Sky 2 has been offline since HH:MM. Check power and network of the transmitter at {address['sky-2']}.")
     admin.audit("a failed transmitter", axe=False)
-    admin.does("[data-screen=tv-5]", "#person", "Identify 2 screens", answer="Names shown on 1 of 2 screens Bar TV 5: not confirmed")
+    admin.select("tv-3", "tv-5")
+    admin.act("Identify")
+    admin.wait_answer("Names shown on 1 of 2 screens Bar TV 5: not confirmed")
     equal(admin.run("return identifyWords(['tv-5'], ['tv-5'])[0]"), "No screen shows its name", "without any confirmation")
     bar.venue.control.call("POST", "/switch", {"lines": [{"screen": "tv-1", "source": "sky-2"}, {"screen": "tv-3", "source": "sky-1"}]})
     admin.tab("log")
-    admin.wait_text(".listing", "Source failed: Sky 2 No signal: Sky 1")
+    admin.wait_text(".listing", "Source offline: Sky 2 No signal: Sky 1")
 
 
 def check_replacement(bar: Bar, admin: Person) -> None:
-    admin.tab("setup/screens")
-    admin.wait_text(".listing", f"tv-5 {bar.boxes['tv-5'].address} Offline")
-    admin.audit("Setup", axe=False)
-    with dialog(admin, ("tv-5", "How to replace"), "Close"):
+    open_device(admin, "tv-1")
+    admin.wait_text(".notice", "Sky 2 offline")
+    admin.wait_text(".notice", bar.boxes["sky-2"].address)
+    print(admin.text(".notice"))
+    open_device(admin, "tv-3")
+    print(admin.text(".notice"))
+    open_device(admin, "tv-5")
+    print(admin.text(".notice"))
+    admin.wait_text("[data-device=tv-5]", f"TV 5 Screen \u00b7 receiver Bar No picture Screen offline {bar.boxes['tv-5'].address}")
+    admin.audit("Devices", axe=False)
+    with dialog(admin, "Replace", ".form-dialog .toolbar .button"):
         admin.wait_text("dialog", "yoke replace tv-5 --host ADDRESS")
     bar.add("spare", "spare", "consumer", bar.rack.decoder())
-    with dialog(admin, ("tv-5", "Replace"), "Replace"):
+    admin.wait("the spare", lambda: admin.run("return model.screens.get('tv-5').spares") == ["spare"])
+    with dialog(admin, "Replace", ".form-dialog .danger"):
         choose(admin, f"spare at {bar.boxes['spare'].address}")
         warning = admin.run("handleChange('screen', {...model.screens.get('spare'), shows: 'sky-1'});"
                             "document.querySelector('dialog select').dispatchEvent(new Event('change'));"
@@ -103,7 +117,7 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     admin.wait_answer('Replaced Bar TV 5 with spare. To finish, run "yoke remove tv-5"')
     wait_device(bar.venue, "spare", name="TV 5", room="Bar")
     wait_for("the spare is on Sky 3", lambda: bar.boxes["spare"].channel == 3)
-    admin.wait_text(".troubles summary", "2 problems on 4 screens")
+    admin.wait_text("#problems summary", "2 problems")
 
 
 def test_a_refused_setting_is_never_done(lab: Lab) -> None:
@@ -111,11 +125,10 @@ def test_a_refused_setting_is_never_done(lab: Lab) -> None:
     bar.boxes["tv-1"].lacks.add("cec")
     bar.boxes["tv-2"].lacks.add("rotate")
     with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:
-        admin.wait_text("[data-screen=tv-1] [aria-pressed=true]", "Sky 1")
+        admin.wait_text("[data-screen=tv-1]", "Sky 1")
         admin.run("sendSettings(['tv-1', 'tv-2'], {power: 'off', rotate: 90})")
         for part in ("Partly changed", "Bar TV 1: does not support power", "Bar TV 2: does not support rotate"):
-            admin.wait_text(".answer", part)  # the screens are listed in the order of their refusals
-        press(admin, "#person", "Tile view", "[data-screen=tv-3]")
+            admin.wait_answer(part)  # the screens are listed in the order of their refusals
         admin.wait_text("[data-screen=tv-1]", "No TV control")
         admin.wait_text("[data-screen=tv-2]", "Cannot rotate")
         admin.audit("refused settings", axe=False)

@@ -64,7 +64,7 @@ function faultText(screen) {
   case "source-offline":
     return offlineText(screen.shows);
   case "source-failed":
-    return `${sourceName(screen.shows)} has failed. ${sourceAdvice}`;
+    return `${label === "Source offline" ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
   case "no-stream":
     return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
   default:

@@ -17,21 +17,3 @@ function askForBezel(screen) {
       : sendSettings(picker.picked(), { bezel: perMille.some(Boolean) ? perMille.join(",") : null });
   });
 }
-
-/** @param {string} id */
-function createBezelCell(id) {
-  return nest(make("div", "setting-cell"), button("", () => askForBezel(model.screens.get(id)), "setup-value"), make("span", "quiet"));
-}
-
-/**
- * @param {HTMLElement} cell
- * @param {ScreenView} screen
- */
-function updateBezelCell(cell, screen) {
-  const [opener, remark] = cell.children;
-  const text = settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None";
-  setText(opener, text);
-  setAttribute(opener, "aria-label", `Bezel of ${screen.id}: ${text}`);
-  setHidden(opener, !canSet(screen, "bezel"));
-  setText(remark, !canSet(screen, "bezel") ? unsupportedLabel([screen]) : "bezel" in screen.asked_settings ? "Not confirmed yet" : "");
-}

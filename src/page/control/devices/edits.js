@@ -1,0 +1,62 @@
+// edits.js - changes to a device's name, number, rooms and links. Each resolves to the server's answer.
+
+const DEVICE_NUMBER_MAX = 9999;
+
+/**
+ * @param {Device} device
+ * @param {object} body
+ * @param {string} text for the toast
+ */
+const putDevice = (device, body, text) => saveEdit(text, () => api("PUT", pathOf(tableOf(device), device.id), body));
+
+/** @type {(device: Device, name: string) => Promise<object>} */
+const renameDevice = (device, name) => putDevice(device, { name }, name ? `Renamed ${device.id} to ${nameText(name)}.` : `Reset ${device.id} to its default name.`);
+
+/**
+ * An empty field is not sent: for the server, no number means "remove this device".
+ * @param {Device} device
+ * @param {string} text
+ */
+function renumberDevice(device, text) {
+  const number = Number(text);
+  const holder = [...model[tableOf(device)].values()].find((other) => other.number === number && other.id !== device.id);
+  return Number.isInteger(number) && number >= 1 && number <= DEVICE_NUMBER_MAX
+    ? putDevice(device, { number }, `${deviceName(device)} is now number ${number}.` + (holder ? ` It swapped numbers with ${deviceName(holder)}.` : ""))
+    : say("Not saved", `${deviceName(device)}: enter a number from 1 to ${DEVICE_NUMBER_MAX}.`, "bad");
+}
+
+/**
+ * @param {Device} screen
+ * @param {string | null} room
+ */
+function moveScreen({ id, name }, room) {
+  return saveEdit(`Moved ${nameText(name)} ${room ? "to " + nameText(room) : "out of its room"}.`, () => {
+    const changed = room ?? model.screens.get(id)?.room;
+    const change = (/** @type {{screens: string[]}} */ { screens }) => ({ screens: screens.filter((other) => other !== id).concat(room ? id : []) });
+    return changed ? changeRecord(pathOf("rooms", changed), change) : {};
+  });
+}
+
+/**
+ * @param {string} id
+ * @param {string[] | null} rooms null: all
+ */
+async function offerSource(id, rooms) {
+  for (const { name, sources } of rooms ? inOrder(model.rooms) : []) {
+    const isWanted = rooms.includes(name);
+    const change = (/** @type {{sources: string[]}} */ room) => ({ sources: room.sources.filter((other) => other !== id).concat(isWanted ? id : []) });
+    const answer = sources.includes(id) !== isWanted && await changeRecord(pathOf("rooms", name), change);
+    if (answer.error) {
+      return answer;
+    }
+  }
+  return api("PUT", pathOf("sources", id), { everywhere: rooms === null });
+}
+
+/** @param {Device} source */
+function askForRooms(source) {
+  const picker = roomPicker("Available in", roomsOffering(source));
+  const hint = make("p", "quiet", "Only screens in these rooms can show this source. If no room is selected, only accounts with access to all rooms can use it.");
+  openDialog(deviceName(source), [picker.root, hint], "Save",
+    () => saveEdit(`${deviceName(source)} is available in: ${offeredText(picker.picked())}.`, () => offerSource(source.id, picker.picked())));
+}

@@ -1,0 +1,155 @@
+// entries.js - screens, sources and named walls in the one form that the Devices tab lists.
+
+/**
+ * @typedef {SiteScreen & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
+ *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null}} Device a screen or a source
+ * @typedef {object} DeviceEntry
+ * @property {string} key its address after "#devices/"
+ * @property {"screens" | "sources" | "walls"} table
+ * @property {"screens" | "sources" | "walls" | "usb"} group the filter that it is under
+ * @property {Device} [device]
+ * @property {VideoWall} [wall]
+ * @property {string} name
+ * @property {string} kind
+ * @property {string} room
+ * @property {string} address
+ * @property {DeviceState} state
+ */
+
+const maySetUp = () => isAdmin() && hasAllRooms();
+
+/** @param {string} key */
+const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F", "/");
+
+/** @param {Device} device */
+const tableOf = (device) => model.screens.has(device.id) ? "screens" : "sources";
+
+/** @param {Device} device */
+const isUnnamed = (device) => device.name === device.id;
+
+/** @param {Device} device */
+const deviceName = (device) => tableOf(device) === "screens" ? screenName(device.id) : sourceName(device.id);
+
+/** @param {Device} device */
+const addressOf = (device) => plain(device.device ?? device.host ?? "");
+
+/**
+ * The names of the rooms that can show a source, or null for all.
+ * @param {Device} source
+ * @returns {string[] | null}
+ */
+const roomsOffering = (source) => source.everywhere ? null
+  : idsOf(inOrder(model.rooms).filter((/** @type {{sources?: string[]}} */ room) => room.sources?.includes(source.id)));
+
+/** @param {string[] | null} rooms */
+const offeredText = (rooms) => rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms";
+
+/**
+ * The state that the Screens tab shows, with a second line where it has none.
+ * @param {Device} device
+ * @param {DeviceState} state
+ * @param {string} healthyDetail
+ * @returns {DeviceState}
+ */
+const withDetail = (device, state, healthyDetail) =>
+  state.detail ? state : { ...state, detail: faultOf(device) && device.since ? "Since " + timeText(device.since) : state.severity ? "" : healthyDetail };
+
+/** @param {Device} screen */
+const soundText = ({ settings: { mute, volume } }) => mute ? "Muted" : volume === undefined ? "" : "Volume " + volume;
+
+/**
+ * @param {Device} screen
+ * @returns {DeviceEntry}
+ */
+function screenEntry(screen) {
+  const isVideo = isPicture(screen);
+  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device && "receiver";
+  return {
+    key: screen.id, table: "screens", group: isVideo ? "screens" : "usb", device: screen, name: nameText(screen.name),
+    kind: isVideo ? "Screen" + (place ? " \u00b7 " + place : "") : "USB port",
+    room: nameText(screen.room ?? ""), address: addressOf(screen), state: withDetail(screen, screenState(screen), soundText(screen)),
+  };
+}
+
+/**
+ * @param {Device} source
+ * @param {number} users the screens or ports that show it
+ * @returns {DeviceEntry}
+ */
+function sourceEntry(source, users) {
+  const isVideo = isPicture(source);
+  const state = withDetail(source, sourceState(source), nameText(source.note ?? ""));
+  const usage = users === 0 ? "Not in use" : "On " + count(users, isVideo ? "screen" : "port");
+  return {
+    key: source.id, table: "sources", group: isVideo ? "sources" : "usb", device: source, name: nameText(source.name),
+    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : "") : "USB device",
+    room: source.everywhere ? "All" : offeredText(roomsOffering(source)), address: addressOf(source), state: state.severity ? state : { ...state, label: usage },
+  };
+}
+
+/**
+ * @param {VideoWall} wall
+ * @returns {DeviceState}
+ */
+function namedWallState(wall) {
+  const lead = wallLead(wall);
+  if (!lead || !isOneTile(wall)) {
+    return { severity: null, label: lead ? "Split" : "No screens", detail: lead ? "Each screen has its own source" : "", icon: "wall", picture: null };
+  }
+  return withDetail(lead, wallState(wall), soundText(lead));
+}
+
+/**
+ * @param {VideoWall} wall
+ * @returns {DeviceEntry}
+ */
+function wallEntry(wall) {
+  const addresses = [...new Set(wallScreens(wall).map(addressOf))].filter(Boolean);
+  return {
+    key: "walls/" + wall.id, table: "walls", group: "walls", wall, name: wallName(wall), kind: "Wall \u00b7 " + wallShapeText(wall),
+    room: nameText(wall.room ?? ""), address: addresses.length > 1 ? addresses.length + " addresses" : addresses.join(""), state: namedWallState(wall),
+  };
+}
+
+/** @returns {DeviceEntry[]} */
+function deviceEntries() {
+  const screens = screenList();
+  const users = groupBy(screens, (/** @type {Device} */ screen) => screen.showing ?? screen.shows);
+  return [...screens.map(screenEntry), ...sourceList().map((/** @type {Device} */ source) => sourceEntry(source, users.get(source.id)?.length ?? 0)),
+    ...wallList().filter((/** @type {VideoWall} */ wall) => wall.name).map(wallEntry)];
+}
+
+/** @param {DeviceEntry} entry */
+const problemRank = ({ state }) => state.severity === "red" ? 0 : state.severity === "amber" ? 1 : 2;
+
+/** @param {DeviceEntry} entry */
+const entryHasProblem = (entry) => problemRank(entry) < 2;
+
+/** @type {(a: DeviceEntry, b: DeviceEntry) => number} */
+const byProblemThenName = (a, b) => problemRank(a) - problemRank(b) || natural(a.name, b.name) || natural(a.room, b.room) || natural(a.key, b.key);
+
+/**
+ * A test for the entries that contain every word of a search.
+ * @param {string} search
+ * @returns {(entry: DeviceEntry) => boolean}
+ */
+function entryMatcher(search) {
+  const words = foldName(search).trim().split(/\s+(?!\d+(?:\s|$))/).filter(Boolean); // "tv 1" is one word
+  return ({ key, name, kind, room, address, device }) => {
+    const text = words.length > 0 ? foldName([key, name, kind, room, address, device?.host, device?.alias, device?.note].join("\n")) : "";
+    return words.every((word) => text.includes(word));
+  };
+}
+
+/**
+ * @param {HTMLElement} picture from createPicture()
+ * @param {DeviceEntry} entry
+ */
+function showEntryPicture(picture, { table, device, wall, state }) {
+  const isJoined = wall && isOneTile(wall) && state.picture;
+  updatePicture(picture, state, device && !device.showing ? device.tile ?? null : null);
+  setAttribute(picture, "data-of", isJoined ? "joined-wall" : table);
+  if (isJoined) {
+    setStyle(picture, "--cell", `calc(100% / ${wall.columns} + 1px) calc(100% / ${wall.rows} + 1px)`);
+  }
+}

@@ -1,0 +1,149 @@
+// fields.js - the settings in a device's panel. Each account gets those that it may change.
+
+/**
+ * @typedef {object} DeviceField
+ * @property {string} label
+ * @property {(device: Device) => boolean} [applies]
+ * @property {SettingKey} [key] a setting that the screen must support and confirm
+ * @property {(current: () => Device) => HTMLElement} create
+ * @property {(control: any, device: Device) => void} update
+ * @property {(device: Device) => string} [note]
+ * @typedef {Pick<DeviceField, "create" | "update">} DeviceControl
+ */
+
+/** @type {Record<DeviceEntry["table"], {main: DeviceField[], title: string, advanced: DeviceField[]}>} */
+const DEVICE_FIELDS = (() => {
+  /** @type {Choices} */
+  const PREVIEW_CHOICES = [[null, "Automatic"], [true, "On"], [false, "Off"]];
+
+  /** @type {(properties: () => object, read: (device: Device) => string, save: (device: Device, text: string) => unknown) => DeviceControl} */
+  const text = (properties, read, save) => ({
+    create: (current) => savingField(nameInput(properties()), (/** @type {string} */ value) => save(current(), value)),
+    update: (input, device) => setField(input, read(device)),
+  });
+
+  /** @type {(choices: (device: Device) => Choices, read: (device: Device) => unknown, save: (device: Device, value: any) => unknown) => DeviceControl} */
+  const choice = (choices, read, save) => ({
+    create: (current) => savingField(make("select"), (/** @type {string} */ value) => save(current(), JSON.parse(value))),
+    update(select, device) {
+      if (hasNewInputs(select, ordered(), device)) {
+        setOptions(select, jsonOptions(choices(device)));
+      }
+      setField(select, JSON.stringify(read(device) ?? null));
+    },
+  });
+
+  /** @type {(read: (device: Device) => string, open: (device: Device) => void) => DeviceControl} */
+  const opener = (read, open) => ({
+    create: (current) => nest(button("", () => open(current()), "plain device-opener"), make("span", "cut"), glyph("right")),
+    update: (element, device) => setCutText(element.firstChild, read(device)),
+  });
+
+  /** @type {(label: string, read: (device: Device) => string, applies?: (device: Device) => boolean) => DeviceField} */
+  const fact = (label, read, applies = (device) => Boolean(read(device))) =>
+    ({ label, applies, create: () => make("span", "cut"), update: (element, device) => setCutText(element, read(device)) });
+
+  /** @type {(label: string, key: SettingKey, choices: (device: Device) => Choices) => DeviceField} */
+  const adminSetting = (label, key, choices) => ({
+    label, key, applies: (screen) => isPicture(screen) && isAdmin(),
+    ...choice(choices, (screen) => settingOf(screen, key), (screen, value) => sendSettings([screen.id], { [key]: value })),
+  });
+
+  /** @type {(label: string, key: SettingKey, on: string | boolean, off: boolean | null) => DeviceField} */
+  const toggle = (label, key, on, off) => ({
+    label, key, applies: (screen) => isPicture(screen),
+    create: (current) => savingField(switchInput(false), (/** @type {boolean} */ isOn) => sendSettings([current().id], { [key]: isOn ? on : off })),
+    update: (input, screen) => setField(input, settingOf(screen, key) === on),
+  });
+
+  /** @type {(none: string, ids: string[], nameOf: (id: string) => string) => Choices} */
+  const named = (none, ids, nameOf) => [null, ...ids].map((id) => [id, id === null ? none : nameOf(id)]);
+
+  /** @type {(screen: Device, typed: string) => unknown} */
+  const setVolume = (screen, typed) => /^(100|\d\d?)$/.test(typed) ? sendSettings([screen.id], { volume: Number(typed) })
+    : say("Not saved", `${deviceName(screen)}: enter a volume from 0 to 100.`, "bad");
+
+  /** @param {Device} screen */
+  const leadersFor = (screen) => idsOf(screenList().filter((other) => other.id !== screen.id && !other.follows && (isPicture(other) || !isPicture(screen))));
+
+  /** @type {(screen: Device, follows: string | null) => unknown} */
+  const follow = (screen, follows) => putDevice(screen, { follows }, `${deviceName(screen)} ${follows ? "now follows " + screenName(follows) : "no longer follows a screen"}.`);
+
+  /** @type {(source: Device, belongs: string | null) => unknown} */
+  const link = (source, belongs) => putDevice(source, { belongs }, `${deviceName(source)} is ${belongs ? "linked to " + sourceName(belongs) : "no longer linked"}.`);
+
+  /** @type {(source: Device, preview: boolean | null) => unknown} */
+  const choosePreview = (source, preview) =>
+    putDevice(source, { preview }, `The preview of ${deviceName(source)} is ${new Map(PREVIEW_CHOICES).get(preview).toLowerCase()}.`);
+
+  /** @param {Device} source */
+  function previewNote({ id, verdict, preview_status: { reason, text: why, seconds } }) {
+    if (reason) {
+      return reason === "fault" && verdict ? `The source has a fault: ${verdict.label}.` : sentence(why);
+    }
+    return previewOf(id)?.picture && !staleText(id) ? `Updated every ${seconds} s, for everybody who sees the source.` : "Waiting for a picture.";
+  }
+
+  /** @type {Record<string, DeviceField>} */
+  const fields = {
+    name: { label: "Name", applies: maySetUp, ...text(() => ({ placeholder: "Unnamed" }), (device) => isUnnamed(device) ? "" : device.name, renameDevice) },
+    note: { label: "Note", ...text(() => ({ placeholder: "None", maxLength: NOTE_LENGTH_MAX }), (device) => device.note ?? "",
+      (device, note) => putDevice(device, { note }, `${deviceName(device)}: ${nameText(note) || "note removed"}.`)) },
+    number: { label: "Number", applies: (device) => isPicture(device) && maySetUp(), note: () => "Used by button panels.",
+      ...text(() => ({ inputMode: "numeric", maxLength: 4 }), (device) => String(device.number ?? ""), renumberDevice) },
+    room: { label: "Room", applies: maySetUp, ...choice(() => named("No room", idsOf(inOrder(model.rooms)), nameText), (screen) => screen.room, moveScreen) },
+    volume: { label: "Volume", key: "volume", applies: (screen) => isPicture(screen),
+      ...text(() => ({ inputMode: "numeric", maxLength: 3 }), (screen) => String(settingOf(screen, "volume")), setVolume) },
+    bezel: { label: "Bezel", key: "bezel", applies: (screen) => isPicture(screen) && isAdmin(),
+      ...opener((screen) => settingOf(screen, "bezel") ? bezelText(settingOf(screen, "bezel")) : "None", (screen) => askForBezel(screen)) },
+    follows: { label: "Follows", applies: maySetUp, ...choice((screen) => named("None", leadersFor(screen), screenName), (screen) => screen.follows, follow),
+      note: (screen) => isPicture(screen) ? "Switches together with that screen." : "Gets the USB device that is linked to that screen's source." },
+    offered: { label: "Available in", applies: maySetUp, ...opener((source) => offeredText(roomsOffering(source)), askForRooms) },
+    linked: { label: "Linked to", applies: (source) => !isPicture(source) && maySetUp(), note: () => "A port that follows a screen with that source gets this device.",
+      ...choice(() => named("None", idsOf(sourceList().filter(isPicture)), sourceName), (source) => source.belongs, link) },
+    preview: { label: "Preview", applies: (source) => isPicture(source) && hasPreviews() && maySetUp(), note: previewNote,
+      ...choice(() => PREVIEW_CHOICES, (source) => source.preview, choosePreview) },
+  };
+  const facts = [fact("ID", ({ id }) => id), fact("Controlled from", ({ device, host }) => device && host ? host : ""), fact("Network", ({ subnet }) => subnet ?? "")];
+
+  return {
+    screens: {
+      main: [fields.name, fields.room, adminSetting("Fallback", "fallback", (screen) => fallbackChoices([screen])),
+        { ...toggle("Automatic power", "power", "auto", null), note: (screen) => settingOf(screen, "power") === "auto" ? "Until somebody presses On or Off." : "" }],
+      title: "Rotation, sound and advanced",
+      advanced: [adminSetting("Rotation", "rotate", () => ROTATIONS), fields.volume, toggle("Mute", "mute", true, false),
+        toggle("Captions", "captions", true, false), fields.bezel, fields.note, fields.number, fields.follows, ...facts],
+    },
+    sources: { main: [fields.name, fields.note, fields.offered, fields.linked, fields.preview], title: "Advanced", advanced: [fields.number, ...facts] },
+    walls: { main: [fields.bezel], title: "", advanced: [] }, // of the wall's first screen; its dialog offers all
+  };
+})();
+
+/**
+ * Rows are kept while they are for the same device, so that typing is not disturbed.
+ * @param {HTMLElement} list
+ * @param {DeviceField[]} fields
+ * @param {Device} [device]
+ */
+function renderDeviceFields(list, fields, device) {
+  const table = device && tableOf(device);
+  const current = () => model[table].get(device.id) ?? device;
+  const isSupported = (/** @type {DeviceField} */ { key }) => !key || canSet(device, key);
+  const create = (/** @type {DeviceField} */ field) => {
+    const control = isSupported(field) ? field.create(current) : make("span", "quiet");
+    const note = make("small");
+    return Object.assign(nest(make("div", "device-field"), settingRow(field.label, control), note), { control, note });
+  };
+  /** @type {(row: {control: HTMLElement, note: HTMLElement, dataset: DOMStringMap}, field: DeviceField) => void} */
+  const update = ({ control, note, dataset }, field) => {
+    dataset.field ??= field.label;
+    if (isSupported(field)) {
+      field.update(control, device);
+    } else {
+      setText(control, unsupportedLabel([device]));
+    }
+    setText(note, !isSupported(field) ? "" : field.key in device.asked_settings ? "Not confirmed yet." : field.note?.(device) ?? "");
+  };
+  setRows(list, fields.filter((field) => device && (field.applies?.(device) ?? true)),
+    (/** @type {DeviceField} */ field) => `${device.id} ${field.label} ${isSupported(field)}`, create, update);
+}

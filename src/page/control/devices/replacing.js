@@ -1,0 +1,99 @@
+// replacing.js - the dialogs that replace or remove a device (docs/control/replacing.md).
+const deviceDialogs = (() => {
+  /**
+   * An appliance's agent keeps running, and the server cannot stop it.
+   * @param {Device} gone
+   */
+  const leftToDo = ({ id, device, host }) => device ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
+
+  /**
+   * Any other online node can take over from a host, but only a spare can take over from an appliance.
+   * @param {Device} gone
+   * @returns {Device[]}
+   */
+  function candidatesFor(gone) {
+    const table = model[tableOf(gone)];
+    const others = gone.device ? [] : [...table.values()].filter((other) => other.kind === gone.kind && !other.replaceable).sort((a, b) => natural(a.id, b.id));
+    return [...new Set([...gone.spares.map((id) => table.get(id)).filter(Boolean), ...others])];
+  }
+
+  /**
+   * A working device can pass for a spare, so the dialog says what speaks against that.
+   * @param {Device} device
+   */
+  function usageText(device) {
+    const member = tableOf(device) === "screens" ? "screen" : "source";
+    const viewers = screenList().filter((screen) => screen.shows === device.id);
+    /** @type {{name: string, lines: Line[]}[]} */
+    const presets = salvoList().filter((/** @type {{lines: Line[]}} */ { lines }) => lines.some((line) => line[member] === device.id));
+    const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
+      viewers.length > 0 && "is on " + count(viewers.length, "screen"),
+      presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
+    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}. Make sure that it is a spare.` : "";
+  }
+
+  /**
+   * Opens the panel of `key` once an edit has succeeded.
+   * @param {Promise<{error?: string}>} edit
+   * @param {string} key
+   */
+  async function thenShow(edit, key) {
+    const answer = await edit;
+    if (!answer.error) {
+      location.replace(key ? deviceHref(key) : "#devices");
+    }
+    return answer;
+  }
+
+  /**
+   * Nothing is chosen beforehand: the wrong successor would lose its own place.
+   * @param {Device} gone
+   * @param {Device[]} candidates
+   */
+  function askForSuccessor(gone, candidates) {
+    const [name, table] = [deviceName(gone), tableOf(gone)];
+    const textOf = (/** @type {Device} */ other) => other.id + (isUnnamed(other) ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
+    const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
+    const usage = make("p", "form-problem");
+    const hint = make("p", "", `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`);
+    usage.setAttribute("role", "status");
+    select.required = true;
+    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
+    const send = () => api("PUT", pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
+    openDialog("Replace " + name, [hint, labelled("Replacement", select), usage], "Replace",
+      () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
+  }
+
+  /** @type {(verb: string, device: Device) => void} */
+  const sayStillOnline = (verb, device) => openDialog(`${verb} ${deviceName(device)}`,
+    [make("p", "", `${deviceName(device)} is still online. Turn it off or unplug it, wait until it is shown as offline, and press ${verb} again.`)]);
+
+  /** @param {Device} gone */
+  function replace(gone) {
+    const title = "Replace " + deviceName(gone);
+    const candidates = candidatesFor(gone);
+    if (!gone.replaceable) {
+      sayStillOnline("Replace", gone);
+    } else if (candidates.length > 0) {
+      askForSuccessor(gone, candidates);
+    } else if (gone.device) {
+      openDialog(title, [make("p", "", `There is no spare. Connect a new device, then run this command with its address on ${gone.host ?? "the host that controls the appliances"}:`),
+        make("p", "link-text", `yoke replace ${gone.id} --host ADDRESS`), make("p", "", "The name, room, presets and route are kept.")]);
+    } else {
+      openDialog(title, [make("p", "", 'No other device of this kind is online. Set up the new one with "yoke add", and press Replace again once it is listed.')]);
+    }
+  }
+
+  /** @param {Device} gone */
+  function remove(gone) {
+    if (!gone.replaceable) {
+      sayStillOnline("Remove", gone);
+      return;
+    }
+    const name = deviceName(gone);
+    const hint = make("p", "", `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`);
+    openDialog(`Remove ${name}?`, [hint], "Remove", () => thenShow(putDevice(gone, { number: null }, `Removed ${name}.${leftToDo(gone)}`), ""), "danger");
+  }
+
+  return { replace, remove };
+})();
