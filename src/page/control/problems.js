@@ -81,9 +81,9 @@ function renderProblems(notices) {
   // Without a network every device appears offline. A bar names the real cause.
   const isBlind = model.notes.some((note) => note.what === "network");
   const affected = isBlind ? [] : screenList().filter(hasProblem);
-  // A source that none of this account's screens needs is marked on its button only.
+  // A source that none of this account's screens needs is marked on its button only, except for those who run the site.
   const sources = isBlind ? [] : sourceList().filter((/** @type {FaultyDevice} */ source) => faultOf(source) &&
-    (hasAllRooms() || affected.some((screen) => screen.verdict.node === source.id)));
+    ((hasAllRooms() && hasRole("operator")) || affected.some((screen) => screen.verdict.node === source.id)));
   const groups = groupProblems([...sources, ...affected]);
   const walls = isBlind ? [] : wallProblems();
   const total = groups.length + walls.length;

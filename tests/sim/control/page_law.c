@@ -39,6 +39,7 @@ static const char *const edits[] = {
     "PUT /sources/sat {'name':'Satellite','note':''}",
     "PUT /salvos/deck {'lines':[{'screen':'tv-1','source':'sat'}]}",
     "PUT /salvos/deck {'lines':[{'screen':'patio','source':'pc'}]}",
+    "PUT /salvos/deck {'by_room':true,'lines':[{'screen':'*','source':'sat'}]}",
     "DELETE /salvos/deck",
     "POST /identify {'screens':['*']}"};
 

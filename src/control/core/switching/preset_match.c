@@ -101,9 +101,30 @@ static bool matches(const struct yk_preset_target *target, void *context)
            (target->keys == 0 || has_settings(match, target));
 }
 
+/* Decides most inactive presets within a few lines, where a walk would first index them all. */
+static bool has_named_routes(const struct yk_rights *rights, const json_t *lines)
+{
+    const json_t *line = NULL;
+    size_t i = 0;
+
+    json_array_foreach (lines, i, line) {
+        const struct yk_device *screen =
+            yk_device_find(rights->control, yk_text_of(line, "screen"));
+
+        if (screen != NULL && json_object_get(line, "source") != NULL &&
+            !has_route(rights->control, screen, line) && screen->role == YK_ROLE_CONSUMER &&
+            yk_sees_device(rights, screen) &&
+            !yk_is_removed(rights->control, yk_device_id(screen))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool yk_preset_is_active(const struct yk_rights *rights, const json_t *lines)
 {
     struct match match = {.control = rights->control};
 
-    return yk_preset_walk(rights, lines, matches, &match) && match.has_compared;
+    return has_named_routes(rights, lines) && yk_preset_walk(rights, lines, matches, &match) &&
+           match.has_compared;
 }

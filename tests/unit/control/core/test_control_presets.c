@@ -32,8 +32,8 @@ static const char *text_of(const json_t *value)
 
 static void check_discreet(const json_t *value)
 {
-    static const char *const secrets[] = {"tv-",    "TV ",  "Bar",  ":'sat'",
-                                          "sat is", "seat", "anna", "of 4"};
+    static const char *const secrets[] = {"tv-",  "TV ",  "Bar",    ":'sat'", "sat is",
+                                          "seat", "anna", "inside", "of 4"};
     const char *text = text_of(value);
 
     for (size_t i = 0; i < sizeof secrets / sizeof *secrets; i++) {
@@ -191,7 +191,7 @@ START_TEST(a_room_sees_the_times_of_the_sites_schedule_and_delays_its_own_screen
     STATE("tom", "schedules", "name", "site");
     STATE("olga", "schedules", "may_edit", "true false");
     ask("olga PUT /schedules/site {'enabled':false}", "403 forbidden");
-    ask("tom POST /schedules/inside/skip", "404 unknown");
+    CALL("tom POST /schedules/inside/skip", "404 unknown");
     ask("tom POST /schedules/site/delay", "patio> delayed");
     trace_sent();
     trace_reach("2027-01-15T09:00Z");
@@ -207,6 +207,8 @@ START_TEST(a_room_sees_the_times_of_the_sites_schedule_and_delays_its_own_screen
     ck_assert_str_eq(yk_text_of(trace_get("olga GET /schedules/outside", "last"), "text"),
                      "1 of 1 screen");
     ask("olga GET /schedules", "ok");
+    ask("olga GET /week", "ok");
+    ask("tom GET /upcoming", "ok");
     ask("tom GET /log", "ok");
     CALL("root PUT /salvos/Open {'by_room':false}", "ok");
     MENTIONS(json_string_value(SCHEDULE("outside", "problem")), "may no longer schedule");
