@@ -339,9 +339,9 @@ static bool set_room(const struct adding *adding)
 
     if (adding->room.count > 0 && adding->room.state == NULL) {
         yk_print_error("warning: --room was not applied, because no control server runs on this "
-                       "host; set the room in the Setup tab");
+                       "host; set the room in the Devices tab");
     } else if (!yk_placements_save(&adding->room, &why)) {
-        yk_print_error("--room was not applied: %s; set the room in the Setup tab", why.text);
+        yk_print_error("--room was not applied: %s; set the room in the Devices tab", why.text);
         return false;
     }
     return true;

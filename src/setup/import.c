@@ -195,7 +195,7 @@ static bool run_plan(struct yk_import *import, struct yk_refusal *why)
     return good;
 }
 
-/* A name that was given under Setup hides the one in the node file. It stays until the
+/* A name that was given in the web UI hides the one in the node file. It stays until the
  * spreadsheet has a new name for that node. */
 static void update_given_name(const struct yk_import *import,
                               const struct yk_placements *placements, size_t i)

@@ -165,7 +165,7 @@ static int run_remove(const struct yk_options *options)
     }
     if (!options->dry_run) {
         yk_print(stdout, "removed: %s; this host remains in the site", id);
-        puts("next: if the site has a control server, press Remove in its Setup tab, or the node "
+        puts("next: if the site has a control server, remove the node in its Devices tab, or it "
              "stays listed");
     }
     return YK_EXIT_OK;

@@ -237,7 +237,7 @@ static void forget_spare(const struct replacing *replacing)
     if (spare != NULL &&
         yk_placements_name_of(&replacing->control, spare->id.text, spare->role) != NULL &&
         !yk_placement_put(spare->id.text, spare->role, json_pack("{s:n}", "number"), &why)) {
-        yk_print_error("warning: %s stays listed; press Remove in the Setup tab (%s)",
+        yk_print_error("warning: %s stays listed; remove it in the Devices tab (%s)",
                        spare->id.text, why.text);
     }
 }

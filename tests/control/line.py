@@ -69,7 +69,7 @@ def test_errors_carry_the_code_and_the_message_of_the_api(lab):
              ("UNLOCK 1", 'ERR unknown "tv-1 is not locked"'))
     site.call("PUT", "/rooms/Bar", {"screens": ["tv-2"]})
     site.call("PUT", "/accounts/panels", {"role": "admin", "rooms": ["Bar"]})
-    converse(line, ("ROUTE 1 1", 'ERR unknown "1: no such screen; see the Setup tab of the web UI"'),
+    converse(line, ("ROUTE 1 1", 'ERR unknown "1: no such screen; see the Devices tab of the web UI"'),
              ("UNLOCK 2", 'ERR reason-missing "tv-2 is locked by root; unlocking requires a reason (shown to root)"'))
     site.call("PUT", "/accounts/panels", {"role": "viewer"})
     converse(line, ("ROUTE 2 1", 'ERR forbidden "panels does not have permission; an admin can run: yoke account panels --role operator"'),

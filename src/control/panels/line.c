@@ -58,7 +58,7 @@ static void reply_unknown(struct yk_panel *panel, const char *word, enum yk_role
 {
     char text[TEXT_MAX] = "";
 
-    yk_append(text, sizeof text, "", "%s: no such %s; see the Setup tab of the web UI", word,
+    yk_append(text, sizeof text, "", "%s: no such %s; see the Devices tab of the web UI", word,
               role == YK_ROLE_CONSUMER ? "screen" : "source");
     reply(panel, error_reply("unknown", text, ""));
 }

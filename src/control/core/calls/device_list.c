@@ -74,7 +74,7 @@ static void set_number(struct import *import, const char *id, enum yk_role role,
         object(import, "number", "%s: number %lld is also given to %s", id, number, claimant);
     } else if (holder != NULL && holders_item == NULL) {
         object(import, "number",
-               "%s: number %lld belongs to %s %s; choose another, or renumber that one in Setup",
+               "%s: number %lld belongs to %s %s; choose another, or renumber that one in Devices",
                id, number, yk_role_word(role), holder);
     } else if (!yk_text_is(holder, id)) {
         if (holder != NULL && !json_is_integer(json_object_get(holders_item, "number"))) {
@@ -157,8 +157,8 @@ static bool find_or_create(struct import *import, const char *id, enum yk_role r
     const struct yk_device *device = yk_device_find(import->call->control, id);
 
     if (device != NULL && device->role != role) {
-        object(import, "role", "%s is a %s, not a %s; choose another ID, or remove it in Setup", id,
-               yk_role_word(device->role), yk_role_word(role));
+        object(import, "role", "%s is a %s, not a %s; choose another ID, or remove it in Devices",
+               id, yk_role_word(device->role), yk_role_word(role));
         return false;
     }
     if (device == NULL && devices->count + ++import->created > devices->capacity) {

@@ -27,7 +27,7 @@ struct yk_device *yk_device_add(struct yk_control *control, const struct yk_id *
         control, "full",
         device != NULL
             ? ""
-            : "node limit reached, ignoring new nodes; remove unused offline devices in Setup");
+            : "node limit reached, ignoring new nodes; remove unused devices in the Devices tab");
     return device;
 }
 
