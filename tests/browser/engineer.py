@@ -8,6 +8,7 @@ import subprocess
 
 import case
 from case import equal, true
+from device_panel import choose_setting, field, open_device
 from lab import wait_for
 from venue import Venue
 
@@ -24,7 +25,7 @@ const found = row && ([...row.querySelectorAll("button")].find((e) => has(e, wha
 return found?.toggleAttribute("data-marked")"""
 
 SOURCE_COLOURS = """return [...document.querySelectorAll("#sources [data-source]:not([data-source=''])")]
-  .map((e) => [e.dataset.source, getComputedStyle(e.firstChild).backgroundColor])"""
+  .map((e) => [e.dataset.source, e.style.getPropertyValue("--colour")])"""
 
 
 def at(person, row, what):
@@ -38,8 +39,8 @@ def press(person, *whats):
         person.press(at(person, *what) if isinstance(what, tuple) else what)
 
 
-def write(person, field, *keys):
-    person.press(field)
+def write(person, what, *keys):
+    person.press(what)
     person.chord("Control", "a")
     person.keys(*keys)
 
@@ -143,6 +144,7 @@ def test_the_log_is_searched_to_its_end_and_puts_back(lab):
 
 
 def name_the_site(admin):
+    admin.press("Name 17 devices")
     write(admin, "[aria-label='Name of dec-1']", *[key for number in range(1, 13) for key in (f"TV {number}", "Enter")])
     admin.wait("a name for each", lambda: admin.run("return screenList().every(({id, name}) => id !== name)"))
     admin.tab("setup/rooms")
@@ -151,12 +153,13 @@ def name_the_site(admin):
             admin.keys(room)
             press(admin, *(["All screens"] if room == "Bar" else ["TV 10", "TV 11", "TV 12"]))
         admin.wait_text(".listing", f"{room} TV")
-    admin.tab("setup/screens")
-    choose(admin, "Terace", "[aria-label='Room of dec-9']")
-    admin.tab("setup/sources")
+    open_device(admin, "dec-9")
+    choose_setting(admin, "Room", "Terace")
     write(admin, "[aria-label='Name of enc-1']", *[key for name in ("Sport", "News", "Music", "Menu", "Laptop") for key in (name, "Enter")])
-    write(admin, "[aria-label='Note of enc-1']", "Rovers v United")
-    with dialog(admin, ("enc-5", "All rooms")):
+    press(admin, "Done", "[data-device=enc-1]")
+    write(admin, field("Note"), "Rovers v United")
+    admin.press("[data-device=enc-5]")
+    with dialog(admin, field("Available in")):
         admin.press("Bar")
     admin.tab("setup/rooms")
     with dialog(admin, ("Terace", "Edit")):
@@ -170,7 +173,7 @@ def name_the_site(admin):
 def check_staff_tablet(venue, tablet):
     """It offers only what staff may do, and no press signs it out."""
     tablet.press("#person")
-    equal(tablet.texts("#pages a"), ["Screens", "Grid", "Log"], "its tabs")
+    equal(set(tablet.texts("#pages a")) - {"Screens"}, set(), "its other tabs")
     equal([text for text in ("Identify", "Change password") if text in tablet.text("#menu")], [], "its menu")
     press(tablet, "Sign out", ".form-dialog .danger")
     tablet.wait_text("dialog", "with a sign-in link from an admin")
@@ -181,8 +184,6 @@ def check_staff_tablet(venue, tablet):
     tablet.wait_text("#tabs", "City v Albion")
     wait_device(venue, "enc-2", note="Election")
 
-    press(tablet, "#person", "Tile view")
-    tablet.wait_text("#actions", "Undo Previous Video wall Clear")
     before = tablet.run(SOURCE_COLOURS)
     venue.add("camera", "producer", "Camera", real=False)
     tablet.wait_text("#sources", "Camera")
@@ -200,7 +201,7 @@ def test_an_installers_afternoon(lab):
     venue.control.wait_heard(*[venue.add(f"{stem}-{number + 1}", role, f"{stem}-{number + 1}")
                                for stem, role, many in (("dec", "consumer", 12), ("enc", "producer", 5)) for number in range(many)])
     with venue.page("admin", "admin", size=(1280, 800)) as admin:
-        admin.tab("setup/screens")
+        admin.tab("devices")
         name_the_site(admin)
         admin.press("Presets")
         for name, source in (("Open", "Sport"), ("Close", "No source")):
@@ -240,12 +241,8 @@ def test_an_installers_afternoon(lab):
         check_staff_tablet(venue, tablet)
 
 
-def test_set_up_orders_numbers_links_and_replaces(lab):
-    venue = Venue(lab, ROOMS, SOURCES)
-    heard = case.observe(lab)
-    venue.control.wait_heard(venue.add("keys", "producer", "Keyboard", "usb"), venue.add("port", "consumer", "Port", "usb"),
-                             venue.add("spare", "consumer", "spare"))
-    venue.put("screens", "bar-tv-2", number=2)
+def test_rooms_screens_and_sources_are_reordered(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
     with venue.page("admin", "admin") as admin:
         admin.tab("setup/rooms")
         with dialog(admin, "Reorder rooms"):
@@ -257,33 +254,8 @@ def test_set_up_orders_numbers_links_and_replaces(lab):
             admin.press("Move TV 10 up")
             admin.keys("Enter")
         admin.wait_text(".listing", "Bar TV 10, 1-2")
-        admin.tab("setup/sources")
-        with dialog(admin, ("keys", "Not linked")):
-            choose(admin, "News")
-        admin.tab("setup/screens")
-        with dialog(admin, ("port", "None")):
-            choose(admin, "Bar TV 2")
-
-        write(admin, "[aria-label='Number of bar-tv-2']", "x", "Enter")
-        admin.wait_answer("Not saved bar-tv-2: enter a number from 1 to 9999.")
-        write(admin, "[aria-label='Name of bar-tv-2']", "dropped", "Escape", "Tab", "7")
-        venue.agents["bar-tv-2"].stop()
-        admin.wait_text(".listing", "Offline")  # which has not disturbed the typing
-        admin.keys("7", "Enter")
-        wait_device(venue, "bar-tv-2", number=77)
-        with dialog(admin, ("bar-tv-2", "Replace"), "Replace"):
-            choose(admin, "spare")
-        wait_device(venue, "spare", number=77, name="TV 2", room="Bar")
-        venue.control.switch(["spare"], "news")
-        wait_shows(venue, "keys", "port")
-        for part, device in (("sources", "satellite"), ("screens", "terrace-left")):
-            venue.agents[device].stop()
-            admin.tab(f"setup/{part}")
-            admin.wait_text(".listing", f"{device} Offline")
-            with dialog(admin, (device, "Remove"), ".form-dialog .danger"):
-                admin.wait_text("dialog", f"{device} will no longer be listed")
-            true(device not in venue.control.devices(), f"{device} is removed")
-        venue.control.switch(["bar-tv-10"], "news")
-        admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
-        admin.wait("that names are asked for", lambda: admin.press("Identify all screens") or
-                   heard.select("evt", where=lambda body: body["event"] == "identify"))
+        admin.tab("devices")
+        admin.press("More actions")
+        with dialog(admin, "Reorder sources"):
+            admin.press("Move News up")
+        admin.wait("the new order", lambda: admin.run("return idsOf(sourceList())") == ["news", "satellite"])

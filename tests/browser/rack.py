@@ -46,8 +46,8 @@ def check_undecodable_sources(bar: Bar, admin: Person) -> None:
     admin.does("[data-source=camera]", answer="1 of 2 switched Bar TV 1: cannot decode Camera")
     equal(bar.boxes["tv-1"].channel, 1, "the receiver's channel")
     admin.select()
-    admin.press("[data-source=camera]")
-    admin.wait("the screens that cannot show it", lambda: len(admin.texts(".tile.unavailable")) == len(TVS))
+    admin.press("[data-source=sky-3]")
+    admin.wait("the screen that cannot show it", lambda: admin.texts(".tile.unavailable .caption b") == ["Lobby"])
     admin.audit("source first", axe=False)
     admin.tab("grid")
     admin.wait("hatched cells", lambda: len(admin.texts(".grid-frame td[aria-disabled]")) == len(TVS) + 3)
@@ -130,8 +130,9 @@ def test_a_refused_setting_is_never_done(lab: Lab) -> None:
         for part in ("Partly changed", "Bar TV 1: does not support power", "Bar TV 2: does not support rotate"):
             admin.wait_answer(part)  # the screens are listed in the order of their refusals
         admin.wait_text("[data-screen=tv-1]", "No TV control")
-        admin.wait_text("[data-screen=tv-2]", "Cannot rotate")
         admin.audit("refused settings", axe=False)
+        open_device(admin, "tv-2")
+        admin.wait_text(".notice", "Cannot rotate This receiver model cannot rotate the picture.")
         admin.tab("log")
         admin.wait_text(".listing", "Partly changed")
         admin.tab("screens")
