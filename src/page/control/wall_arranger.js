@@ -91,7 +91,7 @@ function wallArranger(lines, obstacleOf) {
     setRows(picture, chosen.layout ? [...chosen.ids.keys()] : [], String,
       (/** @type {number} */ place) => nest(button("", () => pressPlace(place)), make("span", "cut wraps")), updatePlace);
     setText(hint, !chosen.layout ? sentence(noLayoutText(chosen.ids.length))
-      : lifted >= 0 ? "Now select the other screen." : "As seen from the front. Select two screens to swap them.");
+      : lifted >= 0 ? "Now select the other screen." : "Front view. Select two screens to swap them.");
   }
 
   for (const [part, label] of /** @type {[HTMLElement, string][]} */ ([[layouts, "Layout"], [picture, "Position of each screen"]])) {

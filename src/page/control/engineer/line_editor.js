@@ -109,7 +109,7 @@ function askForLine(title, fields, row, save) {
     if (videoWall.problem(wanted)) {
       return pageError(videoWall.problem(wanted));
     }
-    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, { ...wanted, ...(videoWall.tiles() && { tiles: videoWall.tiles() }) });
+    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, { ...wanted, ...(videoWall.tiles(wanted) && { tiles: videoWall.tiles(wanted) }) });
   });
   picker.root.parentNode.after(warning); // always in view, and it moves no checkbox
 }

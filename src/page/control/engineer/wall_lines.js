@@ -30,7 +30,7 @@ function wallSummary(lines) {
     return make("span", screen ? "" : "missing", screen ? shortName(screen) : "Missing");
   }));
   setStyle(picture, "--columns", lines[0].tile[1]);
-  return nest(make("div"), wallOfLines(lines) ? wallName(wallOfLines(lines)) : `${layoutText(lines[0].tile)} video wall`, picture);
+  return nest(make("div"), `${layoutText(lines[0].tile)} video wall`, picture);
 }
 
 /**
@@ -44,16 +44,18 @@ function namedWallWith(ids) {
 
 /**
  * The checkbox "Video wall" with the arrangement. `tiles` and `problem` are null while it is not checked.
- * Picking the screens of a named wall checks it.
+ * Picking the screens of a named wall checks it, which has no effect on a row that only has settings.
  * @param {Line[]} lines of the row that is edited
  * @param {() => string[]} picked
- * @returns {{root: HTMLElement, update: () => void, tiles: () => Map<string, Tile> | null, problem: (target: Target) => string | null}}
+ * @returns {{root: HTMLElement, update: () => void, tiles: (target: Target) => Map<string, Tile> | null, problem: (target: Target) => string | null}}
  */
 function wallFields(lines, picked) {
   const box = checkbox(lines.some((line) => line.tile));
   const arranger = wallArranger(lines, wallMisfitText);
   const root = nest(make("div"), labelled("Video wall", box), arranger.root);
   let named = namedWallWith(picked());
+  /** @type {(target: Target) => boolean} */
+  const isWanted = ({ source }) => box.checked && Boolean(source || !named);
   setHidden(root, !box.checked && !offersVideoWall());
   return {
     root,
@@ -64,10 +66,10 @@ function wallFields(lines, picked) {
       setHidden(arranger.root, !box.checked);
       arranger.setScreens(box.checked ? picked() : []);
     },
-    tiles: () => box.checked ? arranger.tiles() : null,
+    tiles: (target) => isWanted(target) ? arranger.tiles() : null,
     problem({ source }) {
       const misfitOf = (/** @type {Line} */ { screen }) => wallMisfitText(screen) ?? misfitText(model.screens.get(screen), source);
-      if (!box.checked) {
+      if (!isWanted({ source })) {
         return null;
       }
       return !arranger.tiles() ? noLayoutText(picked().length) : !source ? "select a source for the video wall"

@@ -59,7 +59,8 @@ function updatePresetRow(element, row, preset) {
   const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
   if (hasNewInputs(gets, ordered(), wallBlocks(), preset)) {
     const named = line.tile && wallOfLines(row.lines);
-    screens.replaceChildren(make("b", "", named ? wallName(named) : row.title), named ? make("small", "", wallShapeText(named)) : "");
+    screens.replaceChildren(make("b", "", named ? wallName(named) : row.title), named ? make("small", "", wallShapeText(named))
+      : line.source && !line.tile && namedWallWith(row.ids) ? make("small", "", "Split into separate screens") : "");
     gets.replaceChildren(line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "", line.tile && !named ? wallSummary(row.lines) : "",
       make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))), make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""));
   }
