@@ -1,32 +1,63 @@
 """The Screens tab at each size, with few screens, many, and awkward names. `make pictures` audits more states."""
 
 import sites
+from bar_day import WALL, WALL_TILE, sports_bar
 from case import equal
 from venue import SIZES, Venue
 
 NAMES = ["x", "W" * 64, "\u5c4f" * 64, "\u05de\u05e1\u05da 7", "<img src=x onerror=alert(1)>", "__proto__"]
-SCROLLING = """return [...document.querySelectorAll("#wall, #small-room, #sources, #salvo-buttons, .answer, .room-dots")]
-  .filter((e) => e.scrollHeight > e.clientHeight + 1 || e.scrollWidth > e.clientWidth + 1).map((e) => e.id || e.className)"""
+SCROLLING = """return [...document.querySelectorAll("#rooms, #actions, .summary")].filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => e.id || e.className)"""
+COLUMNS = "return getComputedStyle(byId('rooms')).getPropertyValue('--columns')"
+SHAPE = "const box = document.querySelector(arguments[0]).getBoundingClientRect(); return Math.round(100 * box.width / box.height) / 100"
+# The places of the tiles around the wall, and of the wall's cells.
+AROUND = "return [...document.querySelectorAll('.tiles > *')].map((e) => JSON.stringify(e.getBoundingClientRect()))"
 
 
 def test_each_site_fits_each_size(lab):
     venue = Venue(lab, {}, [])
-    parts = {1: (".room-row", ".room-row", ".tile"), 6: (".room-row", ".room-row", ".tile"),
-             60: (".tile", ".room-dots i", ".room-dots i"), 400: (".room-dots i",) * 3}
     with venue.page() as anna:
         anna.wait_text("#tab-screens", "No screens yet")
         for screens, grow in sites.GROWTH.items():
             grow(venue)
             anna.open(anna.home)  # with the whole site, not a part of its changes
-            for size, part in zip(SIZES, parts[screens]):
+            for size, columns in zip(SIZES, "453"):
                 anna.resize(size)
-                anna.wait(f"{screens} of {part}", lambda: len(anna.texts(f"{part}:not([data-screen='*'])")) == screens)
-                for scheme in ("light", "dark"):
-                    anna.media(prefers_color_scheme=scheme)
-                    anna.audit(f"{screens} screens at {size}, {scheme}", axe=scheme == "light")
-                equal(anna.run(SCROLLING) if size != SIZES[2] else [], [], f"what scrolls with {screens} screens at {size}")
-        anna.does(".room-map", "TV 9", answer="Bar TV 9")
-        anna.does("All rooms", "Press", "[data-source=quiz]", answer="Done Bar TV 9; All of Press: Quiz")
+                anna.wait(f"{screens} tiles in {columns} columns", lambda: (len(anna.texts(".tile")), anna.run(COLUMNS)) == (screens, columns))
+                equal(anna.text(".filter-row .segments") is not None, screens > 16, f"the room filter with {screens} screens")
+                if screens < 400:
+                    anna.set_theme("dark" if size == SIZES[1] else "light")
+                    anna.audit(f"{screens} screens at {size}", axe=screens == 60)
+                equal(anna.run(SCROLLING), [], f"what scrolls sideways with {screens} screens at {size}")
+        anna.select("bar-tv-9")
+        anna.press("Press")
+        anna.wait("one room", lambda: len(anna.texts(".tile")) == 16)
+        anna.audit("one room of many", axe=False)
+        anna.does("Select all in Press", "[data-source=quiz]", answer="Done Bar TV 9; All of Press: Quiz")
+
+
+def test_walls_and_rotated_screens_have_their_real_shape(lab):
+    venue = sports_bar(lab)
+    venue.control.switch(["*"], "news")
+    row = [f"terrace-tv-{number}" for number in range(1, 6)]
+    with venue.page() as anna:
+        for size in SIZES:
+            anna.resize(size)
+            anna.find("[data-screen=bar-wall-4]")
+            anna.run("byId('rooms').scrollTop = 0")
+            places = anna.run(AROUND)
+            venue.control.switch(["Main wall"], "football")
+            anna.wait_text(WALL_TILE, "Main wall Football")
+            equal((anna.run(SHAPE, f"{WALL_TILE} .picture"), anna.run(AROUND)), (1.78, places), f"a joined wall at {size}")
+            venue.control.switch(WALL, "news")
+        venue.put("walls", "Strip", layout="1x5", screens=row)
+        venue.control.switch(["Strip"], "tennis")
+        anna.find("[data-wall=Strip]")
+        equal(anna.run(SHAPE, "[data-wall=Strip] .picture"), 8.89, "a wall that is wider than a phone")
+        venue.control.call("POST", "/switch", {"screens": [*row, "bar-tv-1"], "set": {"rotate": 90}, "timeout_ms": 100})
+        anna.wait("portrait pictures", lambda: [anna.run(SHAPE, f"{tile} .picture") for tile in ("[data-wall=Strip]", "[data-screen=bar-tv-1]")] == [2.81, 0.56])
+        venue.control.switch(row, "news")
+        anna.find("[data-screen=terrace-tv-5]")
+        anna.audit("a split wall that is wider than a phone", axe=False)
 
 
 def test_names_are_text_and_break_no_layout(lab):
@@ -39,13 +70,14 @@ def test_names_are_text_and_break_no_layout(lab):
         sites.salvo(venue, name, f"producer-{number}")
         venue.control.switch([f"consumer-{number}"], f"producer-{number}")
     with venue.page("W" * 32) as anna:
-        for address in ("", "?tiles"):
-            anna.open(anna.home + address)
-            anna.wait_text("[data-screen=consumer-4]", NAMES[4])
-            for size in SIZES:
-                anna.resize(size)
-                anna.audit(f"{address} at {size}", axe=False, long_names=["W" * 32, *NAMES[1:]])
-        anna.does("[data-screen=consumer-3]", answer=f"Showing \u2068{NAMES[3]}\u2069.")
+        anna.wait_text("[data-screen=consumer-4]", NAMES[4])
+        anna.select("consumer-1", "consumer-2")
+        for size in SIZES:
+            anna.resize(size)
+            anna.audit(f"{size}", axe=False, long_names=["W" * 32, *NAMES[1:]])
+            equal(anna.run(SCROLLING), [], f"what scrolls sideways at {size}")
+        anna.select("consumer-3")
+        anna.wait_hint(f"Showing \u2068{NAMES[3]}\u2069.")
         anna.does("[data-source=producer-4]", answer=f"Done \u2068{NAMES[3]}\u2069: {NAMES[4]}")
         anna.does("#salvo-buttons [title^='<img']", answer=f"{NAMES[4]}: done")
         equal(anna.texts("img[src=x]"), [], "markup")

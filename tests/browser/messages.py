@@ -21,7 +21,7 @@ def test_a_message_is_shown_removed_and_put_into_a_preset(lab):
     venue = Venue(lab, {None: ["Lobby"]}, ["Sport"])
     venue.put("salvos", "Last", lines=[{"screen": "lobby", "set": {"message": {"text": "Bye", "until": "23:00"}}}])
     with venue.page("admin", "admin", size=SIZES[2]) as admin:
-        admin.press(".message-button")
+        admin.act("Message")
         write(admin, "Text", *"\\" * 41)
         admin.press("Show")
         admin.wait_text("dialog", "41 quotation marks and backslashes")
@@ -34,10 +34,9 @@ def test_a_message_is_shown_removed_and_put_into_a_preset(lab):
         shoot(admin, "phone")
         admin.resize(SIZES[0])
         shoot(admin, "desktop")
-        admin.does(".has-message", "Remove message", answer="no message")
-        admin.press(".message-button[aria-label='Message and captions'][title='Message and captions']")
-        admin.wait_text("dialog", "Message and captions")
-        admin.press("Show captions")
+        admin.act("Message")
+        admin.does("Remove message", answer="no message")
+        admin.act("Show captions")
         wait_settings(venue, ["lobby"], captions=True)
         equal(venue.control.devices()["lobby"]["settings"], {"captions": True}, "the settings")
 

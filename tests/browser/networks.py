@@ -9,8 +9,9 @@ from lab import wait_for
 from monitor import Monitor, page
 from venue import Venue
 
-OFFERED = """return [...document.querySelectorAll(".room-row [data-source=hall-sat]:not(.unavailable)")]
-  .map((button) => button.ariaLabel.split(":")[0])"""
+OFFERED = """selectSource("hall-sat");
+renderFrame();
+return [...document.querySelectorAll(".tile:not(.unavailable)")].map((tile) => tile.title.split(":")[0])"""
 
 
 def far_network(venue, port, subnet, screens, source):
@@ -24,8 +25,8 @@ def far_network(venue, port, subnet, screens, source):
 
 
 def wait_offered(person, *others):
-    wanted = sorted(["All screens", "Hall 1", "Hall 2", *others])
-    wait_for("the rows that are offered the hall's source", lambda: sorted(person.run(OFFERED)) == wanted, explain=lambda: person.run(OFFERED))
+    wanted = sorted(["Hall 1", "Hall 2", *others])
+    wait_for("the screens that are offered the hall's source", lambda: sorted(person.run(OFFERED)) == wanted, explain=lambda: person.run(OFFERED))
 
 
 def keep(person, name):
@@ -41,8 +42,8 @@ def test_a_distant_source_is_not_offered_and_a_cut_is_one_problem(lab):
     venue.put("rooms", "Annex", screens=["annex-1", "annex-2"])
     monitor = Monitor(lab)
     with venue.page() as anna:
-        anna.does("Hall 1: Hall Sat", answer="Done")
-        equal(sorted(anna.run(OFFERED)), ["All screens", "Hall 1", "Hall 2"], "the rows that are offered the hall's source")
+        anna.switch("hall-sat", "hall-1")
+        equal(sorted(anna.run(OFFERED)), ["Hall 1", "Hall 2"], "the screens that are offered the hall's source")
         hall.update("hall-sat", media={"group": "239.10.0.7", "port": 5004, "ttl": 8})
         wait_offered(anna, "Annex 1", "Annex 2", "Centre TV 1", "Centre TV 2")
         hall.state_network("hall", ["centre"])
@@ -50,14 +51,14 @@ def test_a_distant_source_is_not_offered_and_a_cut_is_one_problem(lab):
         wait_offered(anna, "Centre TV 1", "Centre TV 2")
         keep(anna, "unheard")
         hall.silence()
-        anna.wait_text("[aria-label^='Hall 2:']", "Network cut off")
+        anna.wait_text("[data-screen=hall-2]", "Network cut off")
         anna.press("1 problem")
         anna.wait_text(".popup", "Network 10.2.0.0/24 Network cut off")
         anna.wait_text(".popup", "Check the link to that network")
         keep(anna, "cut-off")
         anna.audit(axe=False)
         annex.silence()
-        anna.wait_text(".popup", "1 problem on 4 screens All other networks Relay down")
+        anna.wait_text(".popup", "All other networks Relay down")
     with page(monitor) as seen:
         seen.wait_text(".monitor-row", "All other networks Relay down")
         keep(seen, "monitor")

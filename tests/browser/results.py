@@ -1,6 +1,6 @@
 """What the page says about TVs that are off, offline or lack a setting. The screens are simulated."""
 
-from case import equal, true
+from case import equal
 from engineer import choose, press
 from lab import Lab
 from text_audit import FAULT_LABELS
@@ -24,43 +24,42 @@ def check_fallback(venue: Venue, admin: Person) -> None:
 
 def check_tv_off(venue: Venue, admin: Person) -> None:
     admin.does(TILES[0], "Off", answer="Done Bar TV 1: power off")
-    admin.wait_text(TILES[0], "Set to off")
-    true(admin.run("return innerHeight - byId('sources').lastChild.getBoundingClientRect().bottom") < 16, "the sources are at the bottom of a phone")
-    admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage Switched, but the TV is off.")
+    admin.wait_text(f"{TILES[0]}[data-tone=off]", "Off")
+    admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage \u00b7 Switched, but the TV is off.")
     admin.audit("a TV that is off")
     admin.does("Turn on", answer="Done Bar TV 1: power on")
     wait_settings(venue, TVS[:1], power="on")
 
 
 def check_notes(venue: Venue, admin: Person) -> None:
-    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 Bar TV 5: skipped (does not support volume)")
+    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 \u00b7 Bar TV 5: skipped (does not support volume)")
     admin.tab("log")
     admin.wait_text(".listing", "Done Bar TV 5: skipped (does not support volume)")
     admin.tab("screens")
     venue.crowd.fail("bar-tv-4", "pending", "another device has this address", ["wrong-device"])
-    admin.wait_text(".troubles summary", "1 problem")
+    admin.wait_text("#problems summary", "1 problem")
     admin.does(TILES[3], "[data-source=music]", answer=f"Switched, but check 1 screen Bar TV 4: {FAULT_LABELS['wrong-device']}")
     venue.crowd.faults.clear()
-    admin.wait("no problem", lambda: admin.text(".troubles summary") is None)
+    admin.wait("no problem", lambda: admin.text("#problems summary") is None)
 
 
 def check_dead_overnight(venue: Venue, admin: Person) -> None:
     admin.does("Close", answer="Close: done")
     venue.crowd.stop("bar-tv-2")
-    admin.wait_text(TILES[1], "Set to off Offline")
-    equal(admin.text(".troubles summary"), None, "problems while the TV is meant to be off")
+    admin.find(f"{TILES[1]}[data-tone=off][title*=Offline]")
+    equal(admin.text("#problems summary"), None, "problems while the TV is meant to be off")
     admin.does("Open", answer="4 of 5 switched Bar TV 2: offline, will switch when it reconnects")
-    admin.wait_text(f"{TILES[1]}.asked", "Offline")
-    admin.wait_text(".troubles summary", "1 problem")
+    admin.wait_text(f"{TILES[1]}.asked[data-tone=red]", "Switching to Sport No picture")
+    admin.wait_text("#problems summary", "1 problem")
 
 
 def check_many_reasons(venue: Venue, admin: Person) -> None:
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-3"]})
     venue.crowd.nodes["bar-tv-4"].pop("can")
     admin.wait("the lock and the old screen", lambda: admin.run("return model.screens.get('bar-tv-3').lock && !model.screens.get('bar-tv-4').can.length"))
-    admin.does("Bar", "Mute", answer="1 of 5 changed")
+    admin.does("Select all in Bar", "Mute", answer="1 of 5 changed")
     admin.audit("four reasons", axe=False)
-    admin.press("More")
+    admin.press(".toast-words")
     for reason in ("TV 2: offline", "TV 3: locked by Marc", "TV 4: needs an upgrade", "TV 5: does not support mute"):
         admin.wait_text("dialog", reason)
     admin.keys("Escape")
@@ -69,11 +68,11 @@ def check_many_reasons(venue: Venue, admin: Person) -> None:
 def check_schedule_banner(venue: Venue, admin: Person) -> None:
     venue.put("schedules", "Night", salvo="Close", days=["mon"], times=["01:00"])
     venue.control.call("DELETE", "/salvos/Close")
-    admin.wait_text(".alert", "Schedule Night:")
+    admin.wait_notice("Schedule Night:")
     equal(len(admin.texts(".alert")), 1, "banners")
-    admin.press("Show")
-    admin.wait_text("#schedules", "Night")
-    press(admin, ".alert button:last-child")
+    press(admin, "#problems summary", "Show")
+    admin.wait_text("#tab-schedules", "Night")
+    press(admin, "#problems summary", ".alert button:last-child")
     admin.wait("no banner", lambda: not admin.texts(".alert"))
     for may_edit, banners in ((True, 1), (False, 0)):
         equal(admin.run("handleChange('schedule', {...model.schedules.get('Night'), problem: 'another problem', may_edit: arguments[0]});"

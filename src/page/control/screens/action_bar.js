@@ -131,6 +131,7 @@ function renderOperatorActions() {
 function renderActionBar(screens) {
   const { element, summary, previous, clear, more } = actionBar;
   const targets = isSourceFirst() ? [] : targetScreens();
+  const hadFocus = element.contains(document.activeElement);
   setHidden(element, !hasSelection() && (targets.length === 0 || !hasRole("staff")));
   setHidden(summary, !element.hidden || screens.length === 0);
   if (hasNewInputs(element, actionBarWidth, PHONE.matches, model.me.role, offersVideoWall())) {
@@ -138,6 +139,9 @@ function renderActionBar(screens) {
   }
   if (element.hidden) {
     more.removeAttribute("open");
+    if (hadFocus) {
+      roomView.element.tabStop?.focus({ preventScroll: true });
+    }
     renderSummary(screens);
     return;
   }

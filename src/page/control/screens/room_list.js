@@ -17,7 +17,7 @@ const TILE_SIZES = {
 };
 
 /**
- * @type {{element: HTMLElement, width: number, grid: TileGrid | null, filter: string | null | undefined, shown: TileRoom[],
+ * @type {{element: HTMLElement & {tabStop?: HTMLElement}, width: number, grid: TileGrid | null, filter: string | null | undefined, shown: TileRoom[],
  *   drag: {from: HTMLElement, before: string[], hasMoved?: boolean} | null}}
  */
 const roomView = {
