@@ -107,7 +107,7 @@ def bar_day(lab, size):
         use_the_actions(venue, anna)
         delay_closing(venue, anna, size == SIZES[2])
         anna.hold_timers(4000)
-        taps(anna, "Close", "Confirm", answer="17 of 18 changed Bar TV 1: locked by Marc")
+        taps(anna, "#salvo-buttons [title=Close]", "Confirm", answer="17 of 18 changed Bar TV 1: locked by Marc")
         wait_screens(venue, [*WALL, "terrace-tv-6"], power="off")
         anna.wait_text(".totals", "1 playing 17 off")
         anna.run("byId('rooms').scrollTop = 0")

@@ -51,6 +51,8 @@ def test_walls_and_rotated_screens_have_their_real_shape(lab):
             venue.control.switch(WALL, "news")
         venue.put("walls", "Strip", layout="1x5", screens=row)
         venue.control.switch(["Strip"], "tennis")
+        anna.wait_text("[data-wall=Strip]", "Tennis")
+        import pathlib,time; time.sleep(1); print(anna.run("const e=document.querySelector('[data-wall=Strip]'); e.scrollIntoView({block:'nearest'}); return JSON.stringify(e.getBoundingClientRect())")); anna.picture(pathlib.Path("/work/SCREENS/build/strip.png")) # DEBUG
         anna.find("[data-wall=Strip]")
         equal(anna.run(SHAPE, "[data-wall=Strip] .picture"), 8.89, "a wall that is wider than a phone")
         venue.control.call("POST", "/switch", {"screens": [*row, "bar-tv-1"], "set": {"rotate": 90}, "timeout_ms": 100})

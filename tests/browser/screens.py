@@ -210,6 +210,7 @@ def test_two_people_share_the_screens(lab):
 
 def check_usb_moves(venue, anna):
     venue.control.wait_heard(venue.add("desk", "consumer", "Desk", "usb"))
+    venue.agents["desk"].wait_status("hears the keys", lambda status: any(node["id"] == "keys" for node in status["nodes"]))
     venue.control.switch(["seat"], "keys")
     anna.switch("keys", "desk", answer="Done Desk: Keys \u00b7 Seat: released Keys")
     anna.switch("keys", "seat", "desk", answer="Keys can serve only one port at a time")

@@ -85,7 +85,7 @@ function sizeWallBlock(block, wall) {
   const shape = wall.columns / wall.rows * (isTall ? 9 / 16 : 16 / 9);
   const pictureHeight = down * (height + gapY) - gapY - caption - (down > 1 ? WALL_SHAPE_LINE_PX : 0);
   block.classList.toggle("low", down === 1);
-  setStyle(block, "grid-area", `span ${down} / span ${across}`);
+  setStyle(block, "--area", `span ${down} / span ${across}`);
   setStyle(block, "--across", splitColumns);
   setStyle(block, "--shape", shape);
   setStyle(block, "--picture-width", Math.min(blockWidth, pictureHeight * shape) + "px");
