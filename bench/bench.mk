@@ -18,10 +18,10 @@ bench-processes: ## benchmark: run only the process benchmarks [ROUNDS=15 QUICK=
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BENCH_BARE) $(BUILD)/tests/flood $(BUILD)/tests/preload/disk.so $(BUILD)/tests/preload/clock.so
 	$(Q)BUILD=$(BUILD) bench/processes --rounds $(ROUNDS) $(if $(QUICK),--quick) $(ONLY)
 
-bench-page: ## benchmark: benchmark the web UI with 400 screens in Chromium
+bench-page: ## benchmark: benchmark the web UI with 400 screens in Chromium [BASE_BUILD=folder ROUNDS=3]
 	$(Q)tools/deps browser
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
-	$(Q)BUILD=$(BUILD) bench/page
+	$(Q)BUILD=$(BUILD) bench/page $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --base ,$(BASE_BUILD))
 
 bench-scenarios: screen encoder deb ## benchmark: time the scenarios of some tests: floods, a cut link, a player's restart [ONLY="netns relay screen"]
 	$(Q)for group in check relay-test screen-test; do tools/deps $$group || exit; done

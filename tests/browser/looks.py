@@ -9,7 +9,8 @@ NAMES = ["x", "W" * 64, "\u5c4f" * 64, "\u05de\u05e1\u05da 7", "<img src=x onerr
 SCROLLING = """return [...document.querySelectorAll("#rooms, #actions, .summary")].filter((e) => e.scrollWidth > e.clientWidth + 1).map((e) => e.id || e.className)"""
 COLUMNS = "return getComputedStyle(byId('rooms')).getPropertyValue('--columns')"
 SHAPE = "const box = document.querySelector(arguments[0]).getBoundingClientRect(); return Math.round(100 * box.width / box.height) / 100"
-# The places of the tiles around the wall, and of the wall's cells.
+CELLS = """const tiles = [...document.querySelectorAll(".wall-block .tile")].map((e) => e.getBoundingClientRect());
+return tiles.map(({x, y, width, height}) => [Math.round((x - tiles[0].x) / width), Math.round((y - tiles[0].y) / height)])"""
 AROUND = "return [...document.querySelectorAll('.tiles > *')].map((e) => JSON.stringify(e.getBoundingClientRect()))"
 
 
@@ -45,6 +46,7 @@ def test_walls_and_rotated_screens_have_their_real_shape(lab):
             anna.find("[data-screen=bar-wall-4]")
             anna.run("byId('rooms').scrollTop = 0")
             places = anna.run(AROUND)
+            equal(anna.run(CELLS), [[0, 0], [1, 0], [0, 1], [1, 1]], f"the cells of a split wall at {size}")
             venue.control.switch(["Main wall"], "football")
             anna.wait_text(WALL_TILE, "Main wall Football")
             equal((anna.run(SHAPE, f"{WALL_TILE} .picture"), anna.run(AROUND)), (1.78, places), f"a joined wall at {size}")
@@ -52,8 +54,6 @@ def test_walls_and_rotated_screens_have_their_real_shape(lab):
         venue.put("walls", "Strip", layout="1x5", screens=row)
         venue.control.switch(["Strip"], "tennis")
         anna.wait_text("[data-wall=Strip]", "Tennis")
-        import pathlib,time; time.sleep(1); print(anna.run("const e=document.querySelector('[data-wall=Strip]'); e.scrollIntoView({block:'nearest'}); return JSON.stringify(e.getBoundingClientRect())")); anna.picture(pathlib.Path("/work/SCREENS/build/strip.png")) # DEBUG
-        anna.find("[data-wall=Strip]")
         equal(anna.run(SHAPE, "[data-wall=Strip] .picture"), 8.89, "a wall that is wider than a phone")
         venue.control.call("POST", "/switch", {"screens": [*row, "bar-tv-1"], "set": {"rotate": 90}, "timeout_ms": 100})
         anna.wait("portrait pictures", lambda: [anna.run(SHAPE, f"{tile} .picture") for tile in ("[data-wall=Strip]", "[data-screen=bar-tv-1]")] == [2.81, 0.56])

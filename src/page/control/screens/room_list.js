@@ -99,7 +99,7 @@ function sizeWallBlock(block, wall) {
  */
 function updateWallBlock(block, wall) {
   sizeWallBlock(block, wall);
-  block.classList.toggle("split", !isOneTile(wall));
+  block.classList.toggle("parted", !isOneTile(wall));
   if (isOneTile(wall)) {
     setRows(block, [wall], () => wall.id + " joined", createWallTile, updateWallTile);
     return;

@@ -171,6 +171,7 @@ function renderNextRun() {
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
+  bar.classList.toggle("two-lines", Boolean(run && (runStatusText(run) || ran)));
   setRunButtons(bar, isSoon && !PHONE.matches ? run : null);
   if (nextRuns.list?.isConnected) {
     renderRunList();
