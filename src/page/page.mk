@@ -20,7 +20,7 @@ CONTROL_SCRIPTS += $(addprefix control/,video_wall.js wall_arranger.js screens/w
 CONTROL_STYLES += control/video_wall.css
 
 # Grid, Salvos, Log, Set up
-CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js schedules.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js first_visit.js alert_destinations.js alerts.js backup.js)
+CONTROL_SCRIPTS += $(addprefix control/engineer/,forms.js lines.js line_editor.js grid.js log_problems.js log.js order.js settings_tab.js settings_rows.js rooms.js links.js passwords.js accounts.js time_zone.js site.js first_visit.js alert_destinations.js alerts.js backup.js)
 CONTROL_STYLES += $(addprefix control/engineer/,forms.css settings.css grid.css log.css)
 # Of Debian's package node-qrcode-generator. tools/deps checks that it exists.
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
@@ -32,6 +32,10 @@ CONTROL_STYLES += control/presets/presets.css
 # Devices
 CONTROL_SCRIPTS += $(addprefix control/devices/,entries.js edits.js displays.js fields.js replacing.js cause.js outages.js list.js naming.js panel.js tab.js)
 CONTROL_STYLES += control/devices/tab.css
+
+# Schedules
+CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_editor.js layout.js week.js column.js tab.js)
+CONTROL_STYLES += control/schedules/schedules.css
 
 # Monitoring
 MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js view.js)

@@ -1,0 +1,210 @@
+// editor.js - the dialog that shows and edits one schedule.
+
+const SCHEDULE_TIMES_MAX = 24;
+const SCHEDULE_EXCEPTIONS_MAX = 64;
+const NIGHT_UNTIL = "06:00";
+
+// ---- fields
+
+/**
+ * @param {string[]} times
+ * @returns {{root: HTMLElement, value: () => string[]}}
+ */
+function timeFields(times) {
+  const root = make("div", "field-row times");
+  const more = button("Add a time", () => add("").focus());
+  const inputs = () => [...root.querySelectorAll("input")];
+  /** @param {string} value */
+  const add = (value) => {
+    const input = inputOf({ type: "time", value });
+    more.before(labelled(inputs().length === 0 ? "Time" : `Time ${inputs().length + 1}`, input));
+    setUsable(more, inputs().length < SCHEDULE_TIMES_MAX);
+    return input;
+  };
+  root.append(more);
+  times.forEach(add);
+  return { root, value: () => [...new Set(inputs().map((input) => input.value).filter(Boolean))] };
+}
+
+/**
+ * @param {Partial<Schedule>} old
+ * @returns {{parts: HTMLElement[], value: () => {days?: string[], date?: string}}}
+ */
+function dayFields(old) {
+  const repeat = selectOf([["weekly", "Every week"], ["once", "Once"]], old.date ? "once" : "weekly");
+  const boxes = WEEKDAYS.map((day) => checkbox((old.days ?? WEEKDAYS).includes(day)));
+  const days = checkGroup("Days", ...WEEKDAYS.map((day, index) => labelled(capitalised(day), boxes[index])));
+  const date = inputOf({ type: "date", value: old.date ?? "", max: "9999-12-31", required: true });
+  const dateField = labelled("Date", date);
+  const update = () => {
+    date.disabled = dateField.hidden = repeat.value === "weekly";
+    days.hidden = !date.disabled;
+  };
+  days.classList.add("weekdays");
+  repeat.addEventListener("change", update);
+  update();
+  return { parts: [labelled("Repeat", repeat), days, dateField],
+    value: () => date.disabled ? { days: WEEKDAYS.filter((_, index) => boxes[index].checked) } : { date: date.value } };
+}
+
+/**
+ * Asks which day an early time belongs to, once there is one. A new weekly schedule is taken for a closing.
+ * @param {Partial<Schedule>} old
+ * @returns {{root: HTMLElement, update: (times: string[], isWeekly: boolean) => void, value: () => string | null}}
+ */
+function nightField(old) {
+  const until = old.night_until ?? NIGHT_UNTIL;
+  const select = selectOf([["", "Early on the selected day"], [until, "In the night after the selected day"]], old.night_until ?? "");
+  const root = labelled(`Times until ${until} are`, select);
+  let isChosen = Boolean(old.times?.some((time) => time <= until));
+  select.addEventListener("input", () => { isChosen = true; });
+  const update = (/** @type {string[]} */ times, /** @type {boolean} */ isWeekly) => {
+    root.hidden = !times.some((time) => time <= until);
+    if (!isChosen) {
+      select.value = old.night_until ?? (isWeekly && times.some((time) => time < DAWN) ? until : "");
+    }
+  };
+  return { root, update, value: () => select.value || null };
+}
+
+/**
+ * @param {string[]} ranges
+ * @returns {{root: HTMLElement, value: () => string[]}}
+ */
+function pauseFields(ranges) {
+  const root = make("div", "field-rows");
+  const more = button("Add days without runs", () => add("").focus());
+  const rows = () => [...root.querySelectorAll(".field-row")];
+  const limit = () => setUsable(more, rows().length < SCHEDULE_EXCEPTIONS_MAX);
+  /** @param {string} range */
+  const add = (range) => {
+    const [first, last] = [0, 1].map((index) => inputOf({ type: "date", value: range.split("..")[index] ?? "", max: "9999-12-31", required: index === 0 }));
+    const row = nest(make("div", "field-row"), labelled("Not on", first), labelled("Until (optional)", last), button("Remove", () => {
+      row.remove();
+      limit();
+      more.focus();
+    }));
+    more.before(row);
+    limit();
+    return first;
+  };
+  root.append(more);
+  ranges.forEach(add);
+  return { root, value: () => rows().map((row) => [...new Set([...row.querySelectorAll("input")].map((input) => input.value).filter(Boolean))].join("..")) };
+}
+
+/**
+ * "Open", or "Open 2" if that is taken.
+ * @param {string} stem
+ */
+function freeScheduleName(stem) {
+  const taken = new Set(scheduleList().map(({ name }) => foldName(name)));
+  let name = stem;
+  for (let number = 2; taken.has(foldName(name)); number++) {
+    name = `${[...stem].slice(0, NAME_LENGTH_MAX - 4).join("")} ${number}`;
+  }
+  return name;
+}
+
+// ---- the dialog
+
+/**
+ * What is wrong with the schedule, and how it has run.
+ * @param {Schedule | undefined} schedule
+ * @param {WeekRun} [run] the one that was pressed
+ * @returns {HTMLElement[]}
+ */
+function scheduleFacts(schedule, run) {
+  const { problem, last, deferred = [], next_local: next } = schedule ?? {};
+  const warning = noticeBox();
+  const facts = make("dl", "schedule-facts");
+  /** @type {(title: string, local: string, text: string) => void} */
+  const add = (title, local, text) => facts.append(make("dt", "", title), make("dd", "", `${localTimeText(local)}. ${text}`));
+  if (schedule) {
+    setNotice(warning, "amber", problem ? "Not running" : schedule.conflicts.length > 0 ? "Conflict" : "", problem ? sentence(problem) : conflictsText(schedule));
+  }
+  if (run && run.status !== "planned") {
+    add("This run", run.time_local, weekRunText(run));
+  }
+  if (last && last.due_local !== run?.due_local) {
+    add("Last run", last.due_local, `${RUN_STATUS_WORDS[last.result]}. ${sentence(last.text)}`);
+  }
+  if (next) {
+    add("Next run", next, "");
+  }
+  deferred.forEach(({ status, by, screens, time_local: time }) => add(RUN_STATUS_WORDS[status], time, `By ${nameText(by)}, on ${screensText(screens)}.`));
+  return [warning, facts].filter((part) => !part.hidden && part.childElementCount > 0);
+}
+
+/**
+ * A button that closes its dialog, and then asks.
+ * @param {string} text
+ * @param {() => void} ask
+ */
+function deleteFromDialog(text, ask) {
+  const element = iconButton("trash", text, () => {
+    element.closest("dialog").close();
+    ask();
+  }, "plain dialog-delete");
+  return element;
+}
+
+/**
+ * @param {Partial<Schedule>} old
+ * @param {string} name
+ * @param {{salvo: string, times: string[], days?: string[]}} fields
+ * @returns {Promise<{error?: string}>}
+ */
+async function saveSchedule(old, name, fields) {
+  if (fields.times.length === 0 || fields.days?.length === 0) {
+    return pageError(fields.times.length === 0 ? "enter a time" : "select at least one day");
+  }
+  const answer = await api("PUT", pathOf("schedules", old.name ?? name), { ...fields, ...(old.name ? old.name !== name && { name } : { create: true }) });
+  if (answer.conflicts?.length > 0) {
+    say("Saved with a warning", conflictsText(answer), "waiting");
+  } else if (!answer.error) {
+    say("Saved", `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`, "good");
+  }
+  return answer;
+}
+
+/**
+ * @param {Partial<Schedule>} old has no `name` for a new schedule
+ * @param {WeekRun} [run]
+ */
+function editSchedule(old, run) {
+  const salvo = selectOf([["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])], model.salvos.has(old.salvo) ? old.salvo : "");
+  const nameField = nameInput({ value: old.name ?? "", placeholder: "Same as the preset" });
+  const days = dayFields(old);
+  const times = timeFields(old.times ?? [""]);
+  const night = nightField(old);
+  const pauses = pauseFields(old.except ?? []);
+  const hint = make("p", "quiet", `${timeZoneText()} Clear a time to remove it.`);
+  const remove = deleteFromDialog("Delete schedule", () => confirmDelete("schedules", old.name, "The preset is kept, but this schedule will no longer run it."));
+  const updateNight = () => night.update(times.value(), Boolean(days.value().days));
+  [times.root, ...days.parts].forEach((part) => ["input", "change"].forEach((type) => part.addEventListener(type, updateNight)));
+  updateNight();
+  salvo.required = true;
+  openDialog(old.name ? "Edit schedule " + nameText(old.name) : "New schedule",
+    [...scheduleFacts(model.schedules.get(old.name), run), nest(make("div", "field-row"), labelled("Preset", salvo), labelled("Name", nameField)),
+      ...days.parts, times.root, night.root, pauses.root, hint, old.name ? remove : ""], "Save", () => {
+      const fields = { salvo: salvo.value, ...days.value(), times: times.value(), night_until: night.value(), except: pauses.value() };
+      return saveSchedule(old, nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value)), fields);
+    });
+}
+
+/**
+ * Opens the editor, or only the facts if this account may not edit the schedule.
+ * @param {string} name
+ * @param {WeekRun} [run]
+ */
+function openSchedule(name, run) {
+  const schedule = model.schedules.get(name);
+  if (schedule?.may_edit && mayOperate()) {
+    editSchedule(schedule, run);
+    return;
+  }
+  const about = schedule ? `Runs ${nameText(schedule.salvo)}: ${scheduleWhenText(schedule)}.` :
+    `Runs at ${run.time_local.slice(11)}. Only an account with all rooms can edit it.`;
+  openDialog(nameText(name), [make("p", "", about), ...scheduleFacts(schedule, run)]);
+}
