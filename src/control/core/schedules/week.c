@@ -272,13 +272,20 @@ static void collect_day(const struct week *week, struct day *day, const struct s
 
     mark_evening(marks, subject, day->evening);
     for (int minute = 0; minute < YK_EVENING_END; minute++) {
-        if (marks[minute] != 0) {
-            struct run run = describe(week, subject, day->evening,
-                                      day->evening * YK_DAY_MINUTES + minute, marks[minute]);
+        yk_local_time due = day->evening * YK_DAY_MINUTES + minute;
 
-            if (run.status != NULL) {
-                insert(day, run);
-            }
+        if (marks[minute] == 0) {
+            continue;
+        }
+        if (day->count == YK_WEEK_DAY_RUNS_MAX && due >= day->runs[day->count - 1].place) {
+            day->omitted += subject->schedule.is_enabled || (marks[minute] & RECORDED) != 0;
+            continue;
+        }
+
+        struct run run = describe(week, subject, day->evening, due, marks[minute]);
+
+        if (run.status != NULL) {
+            insert(day, run);
         }
     }
 }
