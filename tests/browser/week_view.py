@@ -127,7 +127,7 @@ def check_phone(venue: Venue, admin: Person) -> None:
     press(admin, "Delete schedule", "Delete")
     admin.wait_answer("Deleted Open")
     admin.press("#schedules header button")
-    wait_runs(admin, FRIDAY, "Sunset 19:00", "Close Not running")
+    wait_runs(admin, FRIDAY, "Sunset 19:00", "Close Problem")
 
 
 def test_a_week_is_planned_in_the_sites_time_zone(lab: Lab) -> None:

@@ -85,7 +85,7 @@ function previewFrame() {
   const element = nest(make("span", "preview"), make("canvas"), nest(make("span", "preview-age"), glyph("waiting")));
   element.setAttribute("aria-hidden", "true");
   previews.observer ??= new IntersectionObserver((changes) => {
-    for (const { target, isIntersecting } of changes.filter((change) => previews.frames.has(change.target))) {
+    for (const { target, isIntersecting } of changes.filter((change) => change.target.isConnected && previews.frames.has(change.target))) {
       const { sourceId, part } = Object.assign(previews.frames.get(target), { isInView: isIntersecting });
       showPreview(target, sourceId, part);
     }

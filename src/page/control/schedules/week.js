@@ -19,12 +19,12 @@ function blockState({ schedule: name, status, text, due_local: due, time_local: 
   const clock = time.slice(11);
   const warning = (/** @type {string} */ words) => ({ text: words, icon: "warning", isWarning: true });
   if (status === "planned" && (schedule?.problem || schedule?.conflicts.some((conflict) => conflict.time_local === due))) {
-    return warning(schedule.problem ? "Not running" : "Conflict");
+    return warning(schedule.problem ? "Problem" : "Conflict");
   }
   if (["partial", "failed", "missed", "waiting"].includes(status)) {
     return warning(status === "partial" && text?.match(/^\d+ of \d+/)?.[0] || RUN_STATUS_WORDS[status]);
   }
-  const words = { skipped: "Skipped", running: "Running", delayed: `${clock}, delayed` }[status];
+  const words = ["skipped", "running", "delayed"].includes(status) ? RUN_STATUS_WORDS[status] : null;
   return { text: words ?? (isPartlyDeferred ? `${clock} in part` : clock), icon: status === "ok" ? "done" : null, isWarning: false };
 }
 
@@ -80,7 +80,7 @@ function updateBlock(element, block, isOver, style) {
   const [clock, title, state, source, detail] = /** @type {HTMLElement[]} */ ([...element.children]);
   const { text, icon, isWarning } = blockState(run);
   const time = run.time_local.slice(11);
-  const words = style.isList ? text.replace(time, "").replace(/^,? /, "") || RUN_STATUS_WORDS[run.status] || "" : text;
+  const words = style.isList ? text.replace(time, "").trim() || RUN_STATUS_WORDS[run.status] || "" : text;
   element.run = run;
   setAttribute(element, "data-look", blockLook(block, isWarning, isOver));
   element.classList.toggle("shares-day", lanes > 1);
