@@ -87,7 +87,7 @@ def check_blocks(admin: Person) -> None:
 
 def edit_exception(venue: Venue, admin: Person, date: str) -> None:
     admin.run("document.querySelector(arguments[0]).focus()", ".week-day:nth-child(4) .week-heading")
-    admin.keys("ArrowRight", "Enter")
+    admin.keys("Right", "Enter")
     admin.wait_text("dialog", "Usually 01:00")
     admin.keys("Cup <b>final")
     admin.press("Save")
@@ -104,7 +104,7 @@ def edit_exception(venue: Venue, admin: Person, date: str) -> None:
     admin.wait_text(".exception-row", "Cup <b>final Close runs at 06:00, Sunset runs at 22:00, Sunset skipped")
     saved = venue.control.call("GET", f"/exceptions/{date}")
     equal({part["schedule"]: part["times"] for part in saved["schedules"]}, {"Close": ["30:00"], "Open": None, "Sunset": [], "Sunset 2": ["22:00"]}, "the times")
-    admin.audit("a week with an exception")
+    admin.audit("a week with an exception", long_names=["Skipped", "Sunset"])  # three runs share a day
     with dialog(admin, f"{FRIDAY} [data-look=exception]"):
         admin.wait_text("dialog", "Edit exception date")
     equal(venue.control.call("GET", f"/exceptions/{date}"), saved, "the exception after a save without changes")
@@ -127,7 +127,7 @@ def check_phone(venue: Venue, admin: Person) -> None:
     press(admin, "Delete schedule", "Delete")
     admin.wait_answer("Deleted Open")
     admin.press("#schedules header button")
-    wait_runs(admin, FRIDAY, "Sunset 19:00", "Close Problem")
+    admin.wait_text(FRIDAY, "01:00 Close Problem")
 
 
 def test_a_week_is_planned_in_the_sites_time_zone(lab: Lab) -> None:

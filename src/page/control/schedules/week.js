@@ -1,7 +1,7 @@
 // week.js - draws a week: as a calendar, or as a list by day where that would not fit.
 
 const WEEK_LANES_MAX = 3;
-const WEEK_WIDTHS = { margins: 60, day: 68, lane: 52 }; // the least, in pixels
+const WEEK_WIDTHS = { margins: 60, day: 68, lane: 48 }; // the least, in pixels
 const WEEK_PICTURES_MAX = 100; // with more runs, blocks name their sources
 const BLOCK_HEIGHTS = { forName: 66, forPicture: 112 };
 
