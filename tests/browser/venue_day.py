@@ -3,6 +3,7 @@
 import datetime
 from typing import Any
 
+import device_panel
 from case import equal, true
 from engineer import choose, dialog, press, wait_shows, write
 from lab import Lab, wait_for
@@ -59,13 +60,14 @@ def run_the_day(venue: Venue, admin: Person) -> None:
     wait_shows(venue, "sport", "bar-tv-1")
     wait_shows(venue, "music", "bar-tv-2")
     admin.hold_timers(4000)
-    admin.does("Close", "Close: confirm", answer="Close: done All of Bar: No source All of Bar: power off")
+    admin.does("Close", "Confirm", answer="Close: done")
     wait_settings(venue, TVS, power="off")
-    admin.wait_text("[data-screen=bar-tv-1] .row-name", "off")
+    admin.wait_text("[data-screen=bar-tv-1]", "Off")
     admin.does("Undo", answer="Undone")
     wait_settings(venue, TVS, power="on")
-    admin.does("[data-screen=bar-tv-1] .row-name", "Mute", answer="Done Bar TV 1: muted")
-    admin.wait_text("[data-screen=bar-tv-1] .row-name", "Muted")
+    admin.select("bar-tv-1")
+    admin.does("Mute", answer="Done Bar TV 1: muted")
+    admin.find("Unmute")
     admin.tab("salvos")
     admin.press("Open")
     with dialog(admin, "Update from current", "Update"):
@@ -82,9 +84,9 @@ def test_open_and_close_are_set_up_from_the_page(lab: Lab) -> None:
         create_presets(venue, admin)
         create_schedule(venue, admin)
         run_the_day(venue, admin)
-        admin.tab("setup/displays")
-        for label, text in (("Rotation", "90\u00b0"), ("Power", "Automatic")):
-            choose(admin, text, f"[aria-label='{label} of bar-tv-1']")
+        device_panel.open_device(admin, "bar-tv-1", advanced=True)
+        device_panel.choose_setting(admin, "Rotation", "90\u00b0")
+        admin.press(device_panel.field("Automatic power"))
         wait_settings(venue, TVS[:1], rotate=90, power="auto")
 
 

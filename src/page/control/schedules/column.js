@@ -47,11 +47,10 @@ function scheduleRemark({ enabled, problem, conflicts, last, except, next_local:
  */
 function updateScheduleRow(row, schedule) {
   const { name, salvo } = schedule;
-  const [map, words] = /** @type {HTMLElement[]} */ ([...row.firstElementChild.children]);
-  const [title, when, remark] = words.children;
+  const [title, when, remark] = row.firstElementChild.lastElementChild.children;
   const [text, isWarning] = scheduleRemark(schedule);
   const enabled = row.querySelector("input");
-  showPresetMap(map, model.salvos.get(salvo));
+  showPresetMap(row.querySelector("canvas"), model.salvos.get(salvo));
   setCutText(title, scheduleTitle(name, salvo));
   setText(when, (scheduleTitle(name, salvo) === nameText(salvo) ? "" : `${nameText(salvo)}: `) + scheduleWhenText(schedule));
   setText(remark, text);

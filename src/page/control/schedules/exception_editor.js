@@ -103,10 +103,9 @@ function exceptionRunFields({ schedules }) {
   const added = addedRunFields(own.filter((part) => part.added));
   const heading = nest(make("div", "exception-heading"), make("h3", "", rows.length > 0 ? "Runs on that day and night" : "No runs on that day"),
     rows.length > 1 ? button("Skip all", () => rows.forEach((row) => row.skip()), "link") : "");
-  const changes = () => usual.flatMap(({ part, rows: its }) => {
-    const times = its.flatMap((row) => row.value());
-    return String(times) === String(part.usual) && its.length > 0 ? [] : { schedule: part.schedule, times };
-  });
+  const changes = () => usual.map(({ part, rows: its }) => ({ part, hasRows: its.length > 0, times: its.flatMap((row) => row.value()) }))
+    .filter(({ part, hasRows, times }) => !hasRows || String(times) !== String(part.usual))
+    .map(({ part, times }) => ({ schedule: part.schedule, times }));
   return { parts: [heading, ...rows.map((row) => row.root), added.root, others.length > 0 ? make("p", "quiet", `Set for all rooms: ${exceptionText(others)}.`) : ""],
     value: () => [...changes(), ...added.value()] };
 }

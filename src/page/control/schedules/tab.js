@@ -79,11 +79,12 @@ function weekFilters() {
   const root = nest(make("div", "week-filters"), rooms, next, all);
   return { root,
     render() {
-      /** @type {{id: string, title: string}[]} */
-      const named = roomList().filter(({ name }) => name !== null).map(({ name, title }) => ({ id: name, title }));
+      /** @type {{name: string | null, title: string}[]} */
+      const list = roomList();
+      const named = list.filter(({ name }) => name !== null).map(({ name, title }) => ({ id: name, title }));
       tab.room = named.some(({ id }) => id === tab.room) ? tab.room : null;
       renderSegments(rooms, [{ id: null, title: "All rooms" }, ...named], tab.room, (room) => { tab.room = room; });
-      setHidden(rooms, !tab.hasOverlap || roomList().length < 2);
+      setHidden(rooms, !tab.hasOverlap || list.length < 2);
       setText(next, tab.week ? nextRunLine(tab.week.today) : "");
       setHidden(next, !rooms.hidden);
       setHidden(all, !NARROW.matches);

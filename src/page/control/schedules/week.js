@@ -15,6 +15,7 @@ const BLOCK_HEIGHTS = { forName: 66, forPicture: 112 };
  * @returns {{text: string, icon: string | null, isWarning: boolean}}
  */
 function blockState({ schedule: name, status, text, due_local: due, time_local: time, partly_deferred: isPartlyDeferred }) {
+  /** @type {Schedule | undefined} */
   const schedule = model.schedules.get(name);
   const clock = time.slice(11);
   const warning = (/** @type {string} */ words) => ({ text: words, icon: "warning", isWarning: true });
@@ -163,7 +164,8 @@ function weekView({ openRun, openDate }) {
   root.setAttribute("aria-label", "Week");
   hours.setAttribute("aria-hidden", "true");
   root.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
-    const next = event.key in ARROWS && event.target !== root && !event.altKey && buttonTowards(root, event.target, ARROWS[event.key]);
+    const direction = /** @type {[string, string, number] | undefined} */ (ARROWS[/** @type {keyof typeof ARROWS} */ (event.key)]);
+    const next = direction && event.target !== root && !event.altKey && buttonTowards(root, event.target, direction);
     if (next) {
       event.preventDefault();
       next.focus();

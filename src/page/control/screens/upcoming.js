@@ -167,7 +167,9 @@ function renderNextRun() {
   bar.classList.toggle("soon", isSoon);
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {
-    setRunWords(bar, { ...runWords(run), detail: runStatusText(run) || ran });
+    // A phone has no room for a verb and a weekday beside a date.
+    const isShort = PHONE.matches && run.time - serverNow() >= SAME_NIGHT_S;
+    setRunWords(bar, { ...runWords(run), ...(isShort && { title: runTimeText(run).replace(/^on \w+/, "on") }), detail: runStatusText(run) || ran });
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
