@@ -229,6 +229,18 @@ static void perform(struct yk_surface *surface, const struct yk_control_effect *
     }
 }
 
+static int open_listener(struct web *web, struct yk_refusal *why)
+{
+    bool is_saved = web->config->listen_from == YK_ADDRESS_SAVED;
+    int fd =
+        yk_listen(&web->server.surface.endpoint, is_saved ? YK_LISTEN_FILE : "http.listen", why);
+
+    if (fd < 0 && is_saved) {
+        yk_append(why->text, sizeof why->text, "; ", "to change it, run \"yoke control --start\"");
+    }
+    return fd;
+}
+
 static void open_web(struct yk_surface *surface)
 {
     struct web *web = (struct web *)surface;
@@ -240,8 +252,7 @@ static void open_web(struct yk_surface *surface)
                                       .key = web->certificate.key};
     struct yk_refusal why;
     bool good = (!config->has_tls || yk_certificate_load(&web->certificate, config, &why)) &&
-                (web->listener >= 0 ||
-                 (web->listener = yk_listen(&surface->endpoint, "http.listen", &why)) >= 0);
+                (web->listener >= 0 || (web->listener = open_listener(web, &why)) >= 0);
     int copy = good ? fcntl(web->listener, F_DUPFD_CLOEXEC, 0) : -1;
 
     if (good && config->has_tls && !config->has_proxy) {

@@ -45,6 +45,9 @@ def test_one_command_serves_the_site_with_tls_and_can_be_repeated(lab):
         said = server.succeed("control", "--start", *options)
         true("https://10.99.0.5:9800/#token=" in said.out and "not issued for 10.99.0.5" in said.err, said)
     server.host.run(["ip", "address", "del", "10.99.0.5/24", "dev", "eth0"])
+    server.systemd.unit(CONTROL_UNIT).stop()
+    server.systemd.unit(CONTROL_UNIT).start()
+    server.systemd.unit(CONTROL_UNIT).process.wait_log("/etc/yoke-control/listen: 10.99.0.5:9800: ")
     true(f"https://{address}:9800/#token=" in server.succeed("control", "--start").out, "the site's interface replaces a lost address")
     equal(files(server), {**made, "listen": f"{address}:9800\n".encode()}, "certificates and keys")
     said = server.succeed("control", "--make-certificate").out

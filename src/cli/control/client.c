@@ -59,8 +59,8 @@ static FILE *send_request(const char *request, struct yk_refusal *why)
                   "; as root, run \"usermod -aG " YK_CONTROL_GROUP " USER\", then log in again");
     } else {
         yk_refuse(why, YK_EXIT_UNANSWERED,
-                  "the control server is not running on this host; start it with \"systemctl start "
-                  "yoke-control\", or switch with \"yoke pair\"");
+                  "the control server is not running on this host; start it with \"yoke control "
+                  "--start\", or switch with \"yoke pair\"");
     }
     close(fd);
     return NULL;

@@ -36,7 +36,8 @@ const setupParts = [];
    */
   function buildList(part, root) {
     const [heading, text] = [make("h2"), make("p", "quiet")];
-    const tools = Object.entries(part.tools ?? {}).map(([label, act]) => label.startsWith("New ") ? iconButton("plus", label, () => act()) : button(label, () => act()));
+    const tools = Object.entries(part.tools ?? {}).map(([label, act], index) =>
+      label.startsWith("New ") ? iconButton("plus", label, () => act(), index === 0 ? "primary" : "") : button(label, () => act()));
     const list = listTable(part.title, part.columns);
     list.root.id = "setup-" + part.id;
     nest(root, nest(make("header", "settings-list-head"), nest(make("div"), heading, text), nest(make("div", "toolbar"), ...tools)), list.root);

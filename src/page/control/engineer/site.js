@@ -19,7 +19,7 @@
   change.setAttribute("aria-label", "Change the time zone");
 
   setupParts.push({
-    step: 0,
+    step: 1,
     id: "site",
     title: "Site",
     build: (root) => nest(root, settingsSection("Name and time", "", settingsRow("Site name", "Shown on every page and in alerts.", name), zoneRow)),
