@@ -118,9 +118,11 @@ static void refuse_held(struct yk_switch_line *line, const struct yk_device *hol
 {
     const struct yk_control *control = line->of->control;
     const char *source = line->wanted.source.text;
+    struct yk_rights rights = yk_rights_of(line->of->control, line->of->account);
     json_t *locked = NULL;
 
-    if (!yk_move_may_release(line->of, holder)) {
+    if (!yk_move_may_release(line->of, holder) ||
+        (line->of->is_part && !yk_sees_device(&rights, holder))) {
         yk_switch_decide(line, YK_RESULT_REFUSED, yk_error_name(YK_ERROR_IN_USE),
                          json_sprintf("%s is in use at a port that you cannot switch; ask an admin "
                                       "to move it",

@@ -105,7 +105,7 @@ function presetSettingsPart() {
   const name = savingField(nameInput(), renamePreset);
   const ask = flag("ask", "Confirmation turned on.", "Confirmation turned off.");
   const byRoom = flag("by_room", "Each room can now run its part.", "Rooms can no longer run their part.");
-  const byRoomRow = settingRow("Rooms can run their part", byRoom, "A room's tablet switches only its own screens. Set by an admin.");
+  const byRoomRow = settingRow("Rooms can run their part", byRoom, "A room's tablet switches only its own screens.");
   return {
     root: presetSection("Settings", "", settingRow("Name", name), settingRow("Confirm before running", ask), byRoomRow),
     render(preset) {

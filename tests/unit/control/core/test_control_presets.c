@@ -121,6 +121,23 @@ START_TEST(a_room_runs_its_part_and_learns_nothing_of_the_rest)
 }
 END_TEST
 
+START_TEST(a_locked_usb_port_of_another_room_is_not_named)
+{
+    open_two_rooms();
+    bar_power("pc", false);
+    *bar_node("pc") = (struct bar_node){
+        .id = "port", .name = "Port", .role = YK_ROLE_CONSUMER, .kind = YK_KIND_USB};
+    bar_power("port", true);
+    bar_pass(3 * YK_SECOND);
+    CALL("root PUT /rooms/Deck {'screens':['patio','port']}", "ok");
+    CALL("root PUT /screens/seat {'follows':'patio'}", "ok");
+    CALL(SWITCH("root", "seat", "keys"), "seat>keys saved");
+    CALL("marc PUT /locks {'screens':['seat']}", "ok");
+    BY_ROOM("Open", "{'screen':'port','source':'keys'}");
+    ask("tom POST /salvos/Open/run", "409 in-use, port>keys in-use");
+}
+END_TEST
+
 START_TEST(a_room_cannot_change_such_a_preset)
 {
     open_by_room();
@@ -301,6 +318,7 @@ int main(void)
     const TTest *const tests[] = {
         only_an_admin_of_all_rooms_lets_rooms_run_a_preset,
         a_room_runs_its_part_and_learns_nothing_of_the_rest,
+        a_locked_usb_port_of_another_room_is_not_named,
         a_room_cannot_change_such_a_preset,
         a_part_leaves_out_other_rooms_sources_and_unsupported_settings,
         a_part_has_a_wall_only_if_it_has_all_of_its_screens,
