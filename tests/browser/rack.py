@@ -95,13 +95,11 @@ def check_problems(bar: Bar, admin: Person) -> None:
 
 def check_replacement(bar: Bar, admin: Person) -> None:
     open_device(admin, "tv-1")
-    admin.wait_text(".notice", "Sky 2 offline")
-    admin.wait_text(".notice", bar.boxes["sky-2"].address)
-    print(admin.text(".notice"))
+    admin.wait_text(".notice", f"Sky 2 offline The transmitter at {bar.boxes['sky-2'].address} cannot be reached")
+    admin.wait_text(".notice", "(since HH:MM). Check its power, cable and address. Go to Sky 2")
     open_device(admin, "tv-3")
-    print(admin.text(".notice"))
+    admin.wait_text(".notice", f"Sky 1: no signal The transmitter at {bar.boxes['sky-1'].address} has no input signal")
     open_device(admin, "tv-5")
-    print(admin.text(".notice"))
     admin.wait_text("[data-device=tv-5]", f"TV 5 Screen \u00b7 receiver Bar No picture Screen offline {bar.boxes['tv-5'].address}")
     admin.audit("Devices", axe=False)
     with dialog(admin, "Replace", ".form-dialog .toolbar .button"):

@@ -3,15 +3,18 @@
 /** @typedef {{severity: "red" | "amber" | "info", title: string, text: string, link?: {text: string, href: string}}} Cause */
 
 /**
- * The server's cause and remedy, with a time in place of an age that would grow stale.
+ * The server's cause and remedy as two sentences. Advice in the device's own report is more exact than the general remedy.
+ * An age would grow stale, so it becomes a time.
  * @param {Device} device one with a verdict
  */
 function diagnosisText(device) {
   const { why, since, verdict: { detail, remedy } } = device;
-  const [cause, ...advice] = (why === null || why === "offline" ? detail : why).split("; " + remedy);
-  const timed = cause.replace(/last seen [^;]+ ago; last state: \w+/, () => "last seen " + timeText(since));
-  const start = since && timed === cause ? ` It began ${timeText(since).replace(/^\d\d:/, "at $&")}.` : "";
-  return `${sentence(timed + advice.join(""))}${start} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(remedy)}`;
+  const report = why === null || why === "offline" ? detail : why;
+  const adviceAt = Math.max(report.indexOf("; " + remedy), report.indexOf("; check "));
+  const [cause, advice] = adviceAt < 0 ? [report, remedy] : [report.slice(0, adviceAt), report.slice(adviceAt + 2)];
+  const named = cause.replace(/^(\S+): (?=cannot |has |is )/, (start, address) => address === device.device ? `the ${applianceText(device)} ` : start);
+  const timed = named.replace(/last seen [^;]+ ago; last state: \w+/, () => "last seen " + timeText(since));
+  return `${sentence(since && timed === named ? `${named} (since ${timeText(since)})` : timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(advice)}`;
 }
 
 /**
@@ -41,9 +44,9 @@ function faultCause(device) {
  * @returns {Omit<Cause, "severity">}
  */
 function wallCause(wall) {
-  const faulty = wallScreens(wall).find(faultOf);
+  const faulty = membersOf(wall).find(faultOf);
   if (!faulty) {
-    return wallProblems().find(({ id }) => id === "wall " + wall.id) ?? { title: wallTrouble(wall) || screenState(wallLead(wall)).detail, text: "" };
+    return wallProblems().find(({ id }) => id === "wall " + wall.id) ?? { title: wallTrouble(wall) || wallState(wall).detail, text: "" };
   }
   const { title, text, link } = faultCause(faulty);
   return { title: wallTrouble(wall) || title, text, link: link ?? { text: "Go to " + nameText(faulty.name), href: deviceHref(faulty.id) } };

@@ -21,7 +21,10 @@ const maySetUp = () => isAdmin() && hasAllRooms();
 /** @param {string} key */
 const deviceHref = (key) => "#devices/" + encodeURIComponent(key).replace("%2F", "/");
 
-/** @param {Device} device */
+/** @param {VideoWall} wall */
+const membersOf = (wall) => /** @type {Device[]} */ (wallScreens(wall));
+
+/** @type {(device: Device) => "screens" | "sources"} */
 const tableOf = (device) => model.screens.has(device.id) ? "screens" : "sources";
 
 /** @param {Device} device */
@@ -92,7 +95,7 @@ function sourceEntry(source, users) {
  * @returns {DeviceState}
  */
 function namedWallState(wall) {
-  const lead = wallLead(wall);
+  const lead = /** @type {Device} */ (wallLead(wall));
   if (!lead || !isOneTile(wall)) {
     return { severity: null, label: lead ? "Split" : "No screens", detail: lead ? "Each screen has its own source" : "", icon: "wall", picture: null };
   }
@@ -104,7 +107,7 @@ function namedWallState(wall) {
  * @returns {DeviceEntry}
  */
 function wallEntry(wall) {
-  const addresses = [...new Set(wallScreens(wall).map(addressOf))].filter(Boolean);
+  const addresses = [...new Set(membersOf(wall).map(addressOf))].filter(Boolean);
   return {
     key: "walls/" + wall.id, table: "walls", group: "walls", wall, name: wallName(wall), kind: "Wall \u00b7 " + wallShapeText(wall),
     room: nameText(wall.room ?? ""), address: addresses.length > 1 ? addresses.length + " addresses" : addresses.join(""), state: namedWallState(wall),

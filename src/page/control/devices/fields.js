@@ -115,7 +115,7 @@ const DEVICE_FIELDS = (() => {
         toggle("Captions", "captions", true, false), fields.bezel, fields.note, fields.number, fields.follows, ...facts],
     },
     sources: { main: [fields.name, fields.note, fields.offered, fields.linked, fields.preview], title: "Advanced", advanced: [fields.number, ...facts] },
-    walls: { main: [fields.bezel], title: "", advanced: [] }, // of the wall's first screen; its dialog offers all
+    walls: { main: [fields.bezel], title: "", advanced: /** @type {DeviceField[]} */ ([]) }, // of the wall's first screen; its dialog offers all
   };
 })();
 
@@ -126,7 +126,7 @@ const DEVICE_FIELDS = (() => {
  * @param {Device} [device]
  */
 function renderDeviceFields(list, fields, device) {
-  const table = device && tableOf(device);
+  const table = device ? tableOf(device) : null;
   const current = () => model[table].get(device.id) ?? device;
   const isSupported = (/** @type {DeviceField} */ { key }) => !key || canSet(device, key);
   const create = (/** @type {DeviceField} */ field) => {

@@ -119,7 +119,7 @@ const deviceList = (() => {
       view.hasPointer = false;
       wantRender();
     });
-    rows.addEventListener("focusin", ({ target }) => {
+    rows.addEventListener("focusin", (/** @type {FocusEvent} */ { target }) => {
       view.stop = /** @type {HTMLElement} */ (target).getAttribute("data-device");
       wantRender();
     });

@@ -6,7 +6,7 @@ const devicePanel = (() => {
   let shown;
 
   /** @param {DeviceEntry} entry */
-  const screensOf = ({ wall, group, device }) => wall ? wallScreens(wall) : group === "screens" ? [device] : [];
+  const screensOf = ({ wall, group, device }) => wall ? membersOf(wall) : group === "screens" ? [device] : [];
 
   function buildFooter() {
     view.identify = iconButton("eye", "Identify", () => identify(idsOf(screensOf(shown))));
@@ -46,7 +46,7 @@ const devicePanel = (() => {
   /** @param {DeviceEntry} entry */
   function renderSettings({ table, group, device, wall }) {
     const { main, title, advanced } = DEVICE_FIELDS[table];
-    renderDeviceFields(view.main, main, device ?? wallScreens(wall)[0]);
+    renderDeviceFields(view.main, main, device ?? membersOf(wall)[0]);
     renderDeviceFields(view.advanced, advanced, device);
     setText(view.group.querySelector("summary > span"), group === "screens" && isAdmin() ? title : group === "screens" ? "Sound and advanced" : "Advanced");
     setHidden(view.group, !device);
@@ -57,7 +57,7 @@ const devicePanel = (() => {
   /** @param {VideoWall} [wall] */
   function renderMembers(wall) {
     setHidden(view.wall, !wall);
-    setRows(view.members, wall ? wallScreens(wall) : [], (/** @type {Device} */ screen) => screen.id,
+    setRows(view.members, wall ? membersOf(wall) : [], (/** @type {Device} */ screen) => screen.id,
       (/** @type {Device} */ screen) => Object.assign(nest(make("a"), make("span", "cut"), make("span", "cut"), glyph("right")), { href: deviceHref(screen.id) }),
       (/** @type {HTMLElement} */ link, /** @type {Device} */ screen) => {
         const { severity, label } = screenState(screen);

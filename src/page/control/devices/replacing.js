@@ -51,7 +51,8 @@ const deviceDialogs = (() => {
    * @param {Device[]} candidates
    */
   function askForSuccessor(gone, candidates) {
-    const [name, table] = [deviceName(gone), tableOf(gone)];
+    const name = deviceName(gone);
+    const table = tableOf(gone);
     const textOf = (/** @type {Device} */ other) => other.id + (isUnnamed(other) ? "" : ` (${nameText(other.name)})`) + (other.device ? " at " + plain(other.device) : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     const usage = make("p", "form-problem");

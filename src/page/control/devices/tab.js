@@ -102,6 +102,11 @@
     setHint(view.isNaming ? "Enter saves and moves to the next row." : addressPart() && !open ? "That device is not listed. It may have been removed." : "");
   }
 
+  function hide() {
+    view.isNaming = false;
+    deviceOutages.render(undefined);
+  }
+
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
-  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), build, render, hide: () => deviceOutages.render(undefined) });
+  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), build, render, hide });
 }
