@@ -168,7 +168,7 @@ def name_the_site(admin):
     admin.wait_text(".listing", "Terrace TV 9-12")
     admin.tab("setup/site")
     write(admin, "[aria-label='Site name']", "The Crown", "Tab")
-    admin.wait_text("#site", "The Crown")
+    admin.wait("the name in the title", lambda: "The Crown" in admin.run("return document.title"))
 
 
 def check_staff_tablet(venue, tablet):

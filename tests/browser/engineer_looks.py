@@ -17,9 +17,6 @@ STATES = {
     "log": ("log", [], "entries"),
     "setup-rooms": ("setup/rooms", [], "Group screens"),
     "setup-order": ("setup/rooms", ["Reorder rooms"], ""),
-    "setup-screens": ("setup/screens", [], "each screen"),
-    "setup-successor": ("setup/screens", ["Replace"], ""),
-    "setup-sources": ("setup/sources", [], "each source"),
     "setup-accounts": ("setup/accounts", [], "no password"),
     "setup-person": ("setup/accounts", ["New user"], ""),
     "setup-link": ("setup/accounts", ["New link", "Create link", ".link-text"], ""),
@@ -27,13 +24,14 @@ STATES = {
     "setup-password": ("setup/accounts", ["Password"], ""),
     "setup-room": ("setup/rooms", ["New room"], ""),
     "setup-delete": ("setup/rooms", ["Delete"], ""),
-    "setup-follows": ("setup/screens", ["None"], ""),
-    "setup-available": ("setup/sources", ["All rooms"], ""),
-    "setup-linked": ("setup/sources", ["Not linked"], ""),
-    "setup-remove": ("setup/screens", ["Remove"], ""),
     "setup-site": ("setup/site", [], "Name the site"),
-    "setup-displays": ("setup/displays", [], "each display"),
-    "setup-several": ("setup/displays", ["Set several screens"], ""),
+    "devices": ("devices", [], None),
+    "device-screen": ("devices/bar-tv-7", [], None),
+    "device-usb": ("devices/keyboard", [], None),
+    "device-successor": ("devices/restaurant-tv-4", ["Replace"], None),
+    "device-remove": ("devices/restaurant-tv-4", ["More actions for this device", "Remove"], None),
+    "device-available": ("devices/music", ["All rooms"], None),
+    "device-several": ("devices", ["More actions", "Set several screens"], None),
     "schedules": ("schedules", [".week-heading[aria-current]", "Cancel"], None),
     "schedule-editor": ("schedules", ["All schedules", ".schedule-row button"], None),
     "source-notes": ("grid", ["#person", "Edit source notes"], ""),
@@ -79,7 +77,7 @@ def test_nothing_is_too_pale_too_small_or_cut(lab):
         venue.put("accounts", name, role="viewer", rooms=[name])
         sites.salvo(venue, name, None)
     with venue.page("admin", "admin") as admin:
-        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "setup-sources", "setup-displays", "schedule-editor"]):
+        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "devices", "device-screen", "schedule-editor"]):
             admin.media(prefers_color_scheme="light")
             admin.audit(name, long_names=["W" * 64])
             admin.resize(SIZES[2])
