@@ -254,11 +254,10 @@ static bool describe_unmentioned(char *out, const struct yk_peers *peers,
 
 static void describe_twins(char *out, const struct yk_peer *twin, bool is_inherited)
 {
-    snprintf(
-        out, YK_TROUBLE_MAX,
-        "two devices use %s%s, at %s and at %s; change the ID of one, then restart the other",
-        is_inherited ? "the ID of the source " : "this ID", is_inherited ? twin->entry.id.text : "",
-        YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
+    snprintf(out, YK_TROUBLE_MAX,
+             "two devices use %s%s, at %s and at %s; change the ID of one, then restart the other",
+             is_inherited ? "the ID of the source " : "this ID",
+             is_inherited ? twin->entry.id.text : "", YK_HOST_TEXT(twin), YK_TWIN_TEXT(twin));
 }
 
 bool yk_verdict_text_anonymous(char *out, const struct yk_site *site, const struct yk_peer *peer,

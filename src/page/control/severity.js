@@ -27,5 +27,3 @@ function deviceSeverity(device) {
   }
   return isOff(device) ? "off" : isOnFallback(device) || degradedText(device) ? "amber" : null;
 }
-
-const toneOf = deviceSeverity;

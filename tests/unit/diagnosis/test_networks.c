@@ -208,7 +208,8 @@ START_TEST(a_duplicate_id_is_named_with_both_hosts_and_affects_a_sources_screens
         for (int round = 0; round < 2; round++) { /* before and after its address has moved */
             struct yk_frame later = source("sat", CHANNEL_7);
 
-            ck_assert_ptr_nonnull(strstr(trouble("one"), "two devices use the ID of the source sat"));
+            ck_assert_ptr_nonnull(
+                strstr(trouble("one"), "two devices use the ID of the source sat"));
             ck_assert_ptr_nonnull(strstr(trouble("sat"), "at 10.0.0.6"));
             ck_assert_msg(strstr(trouble("sat"), "at 10.0.0.5") != NULL, "%s", trouble("sat"));
             expect_one_problem("sat: Duplicate ID; affects 3 screens", "two");

@@ -43,7 +43,7 @@ const deviceOutages = (() => {
    * @param {number} time
    */
   function startText(time) {
-    const dayOf = (/** @type {number} */ moment) => formatTime(moment, { dateStyle: "short" });
+    const dayOf = (/** @type {number} */ timestamp) => formatTime(timestamp, { dateStyle: "short" });
     const day = dayOf(time) === dayOf(serverNow()) ? "Today"
       : formatTime(time, Math.abs(serverNow() - time) < 6 * DAY_S ? { weekday: "short" } : { day: "numeric", month: "short" });
     return `${day} ${formatTime(time, { timeStyle: "short" })}`;

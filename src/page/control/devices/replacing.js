@@ -66,7 +66,7 @@ const deviceDialogs = (() => {
   }
 
   /** @type {(verb: string, device: Device) => void} */
-  const sayStillOnline = (verb, device) => openDialog(`${verb} ${deviceName(device)}`,
+  const reportStillOnline = (verb, device) => openDialog(`${verb} ${deviceName(device)}`,
     [make("p", "", `${deviceName(device)} is still online. Turn it off or unplug it, wait until it is shown as offline, and press ${verb} again.`)]);
 
   /** @param {Device} gone */
@@ -74,7 +74,7 @@ const deviceDialogs = (() => {
     const title = "Replace " + deviceName(gone);
     const candidates = candidatesFor(gone);
     if (!gone.replaceable) {
-      sayStillOnline("Replace", gone);
+      reportStillOnline("Replace", gone);
     } else if (candidates.length > 0) {
       askForSuccessor(gone, candidates);
     } else if (gone.device) {
@@ -88,7 +88,7 @@ const deviceDialogs = (() => {
   /** @param {Device} gone */
   function remove(gone) {
     if (!gone.replaceable) {
-      sayStillOnline("Remove", gone);
+      reportStillOnline("Remove", gone);
       return;
     }
     const name = deviceName(gone);

@@ -143,7 +143,8 @@ START_TEST(no_answer_event_or_entry_has_a_secret)
         MENTIONS(yk_text_of(bar_wait(bar_call("root PUT /alerts/%s", refused[i][0])), "text"),
                  refused[i][1]);
     }
-    ANSWER(bar_call("root PUT /alerts/webhook {'url':'https://a/s3cret %01500d'}", 0), "400 syntax");
+    ANSWER(bar_call("root PUT /alerts/webhook {'url':'https://a/s3cret %01500d'}", 0),
+           "400 syntax");
     ANSWER(bar_call("root PUT /alerts/webhook {'url':'https://chat.example/%01500d'}", 0), "ok");
     CALL(WEBHOOK, "ok");
     ck_assert_str_eq(yk_text_of(shown("webhook"), "host"), "chat.example");
