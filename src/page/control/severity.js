@@ -12,18 +12,26 @@ const isOnFallback = (screen) => Boolean(screen.showing) && screen.look !== "unr
 const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isOnFallback(screen) && screen.look !== "broken";
 
 /**
- * @param {ScreenView} device a screen or a source
+ * @param {ScreenView} screen
+ * @returns {DeviceSeverity}
+ */
+function screenSeverity(screen) {
+  if (lacksPicture(screen)) {
+    return "red";
+  }
+  if (hasProblem(screen)) {
+    return "amber";
+  }
+  return isOff(screen) ? "off" : isOnFallback(screen) || degradedText(screen) ? "amber" : null;
+}
+
+/**
+ * @param {ScreenView | SiteSource} device
  * @returns {DeviceSeverity}
  */
 function deviceSeverity(device) {
-  if (!model.screens.has(device.id)) {
-    return !faultOf(device) ? null : device.look === "broken" || !isPicture(device) ? "amber" : "red";
+  if ("shows" in device) {
+    return screenSeverity(device);
   }
-  if (lacksPicture(device)) {
-    return "red";
-  }
-  if (hasProblem(device)) {
-    return "amber";
-  }
-  return isOff(device) ? "off" : isOnFallback(device) || degradedText(device) ? "amber" : null;
+  return !faultOf(device) ? null : device.look === "broken" || !isPicture(device) ? "amber" : "red";
 }

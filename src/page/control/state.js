@@ -3,8 +3,6 @@
 /**
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
- * @typedef {ScreenView & {room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, faults: string[],
- *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null}} SiteScreen
  * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox
  */
@@ -12,12 +10,12 @@
 /** @type {DeviceState} */
 const HEALTHY = { severity: null, label: "", detail: "", icon: null, picture: null };
 
-/** @param {SiteScreen} screen */
+/** @param {ScreenView} screen */
 const faultLabel = ({ verdict }) => verdict.label === "Offline" ? "Screen offline" : verdict.label;
 
 /**
  * "Racing offline"
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  */
 function fallbackCause({ shows, verdict }) {
   if (shows === null || !verdict) {
@@ -28,7 +26,7 @@ function fallbackCause({ shows, verdict }) {
 
 /**
  * A picture that is there, but not as it should be; or "".
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  */
 function degradedText(screen) {
   const warning = settingWarnings(screen).find(({ code }) => !MODEL_WARNINGS.includes(code));
@@ -36,7 +34,7 @@ function degradedText(screen) {
 }
 
 /**
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  * @returns {DeviceState}
  */
 function screenState(screen) {

@@ -41,7 +41,7 @@ function openAnswerDetails({ bold, text, offers }) {
     /** @type {Element} */ (event.target).closest("dialog").close();
     act();
   }));
-  openDialog(bold, [...(text ?? "").split("\n").map((line) => make("p", "", line)), buttons.length > 0 ? toolbar(...buttons) : ""]);
+  openDialog(bold, [...(text ?? "").split("\n").map((line) => make("p", "", line)), buttons.length > 0 ? buttonRow(...buttons) : ""]);
 }
 
 /** @param {Answer} answer */
@@ -74,7 +74,7 @@ function renderToast(area) {
     if (toastHolder.contains(document.activeElement)) {
       toastHolder.focus();
     }
-    drawnAnswer = answer && { ...answer, offers: answer.offers.map((offer) => ({ ...offer })) };
+    drawnAnswer = answer && { ...answer, offers: answer.offers.map((/** @type {Offer} */ offer) => ({ ...offer })) };
     toastHolder.replaceChildren(...(answer ? [makeToast(drawnAnswer)] : []));
   }
 }
@@ -86,8 +86,3 @@ function renderToast(area) {
 function setHint(text) {
   frame.hint = text;
 }
-
-// Until all tabs use setHint().
-const answerBox = () => Object.assign(make("div"), { hidden: true });
-/** @type {(box: HTMLElement, bold: string, text?: string, severity?: string) => void} */
-const showAnswer = (box, bold, text) => setHint([bold, text].filter(Boolean).join(". "));

@@ -1,7 +1,7 @@
 // entries.js - screens, sources and named walls in the one form that the Devices tab lists.
 
 /**
- * @typedef {SiteScreen & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
+ * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
  *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null}} Device a screen or a source
  * @typedef {object} DeviceEntry
  * @property {string} key its address after "#devices/"

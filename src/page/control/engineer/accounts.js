@@ -107,7 +107,7 @@
     columns: ["Account", "Role", "Rooms", "Sign-in", ""],
     items: () => inOrder(accounts),
     tools: { "New tablet or panel": () => create(true), "New user": () => create(false) },
-    cells: (name) => [nest(make("span"), make("b", "", nameText(name)), isMine(name) ? " (you)" : ""), make("span"), make("span"), make("span"), toolbar(
+    cells: (name) => [nest(make("span"), make("b", "", nameText(name)), isMine(name) ? " (you)" : ""), make("span"), make("span"), make("span"), buttonRow(
       button("Password", () => askForPassword(name)),
       button("New link", () => askForLink(name)),
       button("Edit", () => edit(name)),

@@ -3,7 +3,7 @@
 const NAME_LENGTH_MAX = 64;
 
 const isPicture = (device) => device.kind === "hdmi";
-const toolbar = (...children) => nest(make("div", "toolbar"), ...children);
+const buttonRow = (...children) => nest(make("div", "toolbar"), ...children);
 
 // "News, Music, Menu and 2 more"
 function fewText(texts) {
@@ -175,7 +175,7 @@ function openDialog(title, parts, action, submit, className = "primary") {
   const problem = make("p", "form-problem");
   const confirm = make("button", "button " + className, action);
   const form = nest(make("form"), make("h2", "", title), nest(make("div", "form-parts"), ...parts), problem,
-    toolbar(button(action ? "Cancel" : "Close", () => dialog.close()), action ? confirm : ""));
+    buttonRow(button(action ? "Cancel" : "Close", () => dialog.close()), action ? confirm : ""));
   problem.setAttribute("role", "alert");
   dialog.setAttribute("aria-label", title);
   dialog.addEventListener("close", () => dialog.remove());

@@ -37,6 +37,6 @@ function askForOrder(title, table, given) {
   // What is in the order of its names needs no places: what comes later then falls into line.
   // Sources always need them, because they would otherwise be in the order of their arrival.
   const needsPlaces = () => table === "sources" || items.some((item, at) => item !== byName[at]);
-  openDialog(title, [toolbar(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${noun}.`,
+  openDialog(title, [buttonRow(button("Sort by name", () => show(byName))), list], "Save", () => saveEdit(`Reordered the ${noun}.`,
     () => savePlaces(table, idsOf(items), (index) => needsPlaces() ? index + 1 : null)));
 }

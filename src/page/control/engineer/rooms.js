@@ -22,7 +22,7 @@
     columns: ["Room", "Screens", "Sources", ""],
     items: () => inOrder(model.rooms),
     tools: { "New room": editRoom, "Reorder rooms": () => askForOrder("Reorder rooms", "rooms", inOrder(model.rooms)) },
-    cells: (name) => [make("b", "", nameText(name)), make("span"), make("span"), toolbar(
+    cells: (name) => [make("b", "", nameText(name)), make("span"), make("span"), buttonRow(
       button("Edit", () => editRoom(name)),
       button("Reorder screens", () => askForOrder("Reorder screens in " + nameText(name), "screens", screensIn(name))),
       button("Delete", () => confirmDelete("rooms", name, "Its screens are kept, without a room. Accounts and presets that use this room will no longer include them.")))],

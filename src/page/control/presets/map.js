@@ -89,7 +89,9 @@ function mapBlocks(preset) {
   const { targets } = presetPlan(preset);
   const tiled = preset.lines.filter((line) => line.tile);
   const isInNamedWall = (/** @type {ScreenView} */ { id }) => Number(Boolean(wallOf(id)?.name));
-  const pictures = roomList().flatMap((room) => room.screens.filter(isPicture).sort((a, b) => isInNamedWall(b) - isInNamedWall(a)));
+  /** @type {readonly {screens: readonly ScreenView[]}[]} */
+  const rooms = roomList();
+  const pictures = rooms.flatMap((room) => room.screens.filter(isPicture).sort((a, b) => isInNamedWall(b) - isInNamedWall(a)));
   const screens = pictures.length > MAP_ALL_SCREENS_MAX ? pictures.filter(({ id }) => targets.has(id)) : pictures;
   const isTiled = (/** @type {string | null} */ id) => Boolean(targets.get(id)?.route?.tile);
   /** @type {Map<unknown, MapBlock>} */

@@ -9,7 +9,7 @@ let actionBarWidth = 0;
 
 const tvTargets = () => targetScreens().filter(isPicture);
 
-/** @type {(key: SettingKey) => SiteScreen[]} */
+/** @type {(key: SettingKey) => ScreenView[]} */
 const targetsWith = (key) => tvTargets().filter((screen) => canSet(screen, key));
 
 /** @type {(key: "mute" | "captions") => boolean} */
@@ -43,7 +43,7 @@ function pressWallAction(index) {
 
 function showScreenDetails() {
   const screens = targetScreens();
-  /** @type {(screen: SiteScreen) => HTMLElement} */
+  /** @type {(screen: ScreenView) => HTMLElement} */
   const describe = (screen) => nest(make("p"), make("b", "", screenName(screen.id)), ` ${sentencesOf(screen)} ${plain(screen.note ?? "")}`);
   const link = screens.length === 1 && hasRole("operator") ? textLink("Open in Devices", "#devices/" + encodeURIComponent(screens[0].id)) : null;
   link?.addEventListener("click", () => link.closest("dialog").close());
@@ -52,7 +52,7 @@ function showScreenDetails() {
 
 // ---- the summary
 
-/** @param {SiteScreen[]} screens */
+/** @param {ScreenView[]} screens */
 function renderSummary(screens) {
   const totals = { playing: 0, degraded: 0, fallback: 0, dark: 0, off: 0, idle: 0 };
   for (const screen of screens.filter(isPicture)) {
@@ -83,11 +83,11 @@ function fitActions() {
   }
 }
 
-/** @param {SiteScreen[]} targets */
+/** @param {ScreenView[]} targets */
 function renderCount(targets) {
   const [title, names] = actionBar.count.children;
   const tiles = [...new Set(targets.map((screen) => wallOf(screen.id) && isOneTile(wallOf(screen.id)) ? wallOf(screen.id) : screen))];
-  const nameOf = (/** @type {SiteScreen | VideoWall} */ one) => "rows" in one ? wallName(one) : shortName(one);
+  const nameOf = (/** @type {ScreenView | VideoWall} */ one) => "rows" in one ? wallName(one) : shortName(one);
   if (isSourceFirst()) {
     setCutText(title, sourceName(selection.source));
     setCutText(names, maySwitch() ? "Press each screen that should show it" : "Its screens are highlighted");
@@ -97,7 +97,7 @@ function renderCount(targets) {
   }
 }
 
-/** @param {SiteScreen[]} tvs */
+/** @param {ScreenView[]} tvs */
 function renderTvActions(tvs) {
   const { on, off, mute, message, captions, volume } = actionBar;
   for (const [element, key] of /** @type {[HTMLElement, SettingKey][]} */ ([[on, "power"], [off, "power"], [mute, "mute"], [message, "message"], [captions, "captions"]])) {
@@ -127,7 +127,7 @@ function renderOperatorActions() {
   setUsable(identify, mayOperate());
 }
 
-/** @param {SiteScreen[]} screens those that are shown */
+/** @param {ScreenView[]} screens those that are shown */
 function renderActionBar(screens) {
   const { element, summary, previous, clear, more } = actionBar;
   const targets = isSourceFirst() ? [] : targetScreens();

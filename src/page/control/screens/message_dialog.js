@@ -13,7 +13,7 @@ function askForMessage(screens) {
   });
   fields.text.required = true;
   openDialog("Message", [make("p", "quiet", screensText(ids) + (current ? ": " + messageText(current) : "")), fields.root,
-    current ? toolbar(action("Remove message", { message: null })) : ""],
+    current ? buttonRow(action("Remove message", { message: null })) : ""],
   "Show", async () => {
     const set = { message: fields.value() };
     const check = await api("POST", "/switch", { screens: ids, set, partial: true, dry: true });

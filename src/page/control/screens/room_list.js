@@ -1,8 +1,8 @@
 // room_list.js - the rooms with their tiles, in a grid whose columns depend on the width alone.
 
 /**
- * @typedef {{key: string, screen?: SiteScreen, wall?: VideoWall}} RoomCell
- * @typedef {{name: string | null, title: string, cells: RoomCell[], screens: SiteScreen[]}} TileRoom
+ * @typedef {{key: string, screen?: ScreenView, wall?: VideoWall}} RoomCell
+ * @typedef {{name: string | null, title: string, cells: RoomCell[], screens: ScreenView[]}} TileRoom
  * @typedef {{columns: number, width: number, height: number, gapX: number, gapY: number, caption: number}} TileGrid sizes of one cell, in px
  */
 
@@ -38,7 +38,7 @@ const allTiles = () => /** @type {TileButton[]} */ ([...roomView.element.querySe
  */
 function tileRooms() {
   const placed = new Set();
-  /** @type {(screen: SiteScreen) => RoomCell | []} */
+  /** @type {(screen: ScreenView) => RoomCell | []} */
   const cellOf = (screen) => {
     const wall = wallOf(screen.id);
     if (!wall) {
@@ -109,7 +109,7 @@ function updateWallBlock(block, wall) {
     (/** @type {TileButton} */ tile, /** @type {RoomCell} */ { screen }) => screen && updateScreenTile(tile, screen));
 }
 
-/** @param {readonly SiteScreen[]} screens */
+/** @param {readonly ScreenView[]} screens */
 const pressAllOf = (screens) => pressScreens(idsOf(screensFor(screens, selection.source)));
 
 function createRoom() {

@@ -22,7 +22,7 @@ const selection = {
 const isSourceFirst = () => selection.source !== undefined;
 const hasSelection = () => selection.screens.size > 0 || isSourceFirst();
 
-/** @type {() => SiteScreen[]} */
+/** @type {() => ScreenView[]} */
 const selectedScreens = () => [...selection.screens].map((id) => model.screens.get(id)).filter(Boolean);
 
 /** @type {(objects: readonly {id?: string}[]) => string[]} */
@@ -30,13 +30,13 @@ const idsOf = (objects) => objects.map((object) => object.id);
 
 /**
  * A USB port that follows a screen is switched with it, and needs no tile.
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  */
 const hasTile = (screen) => isPicture(screen) || !screen.follows;
 
 /**
  * The screens that sources and actions apply to. An account's only screen needs no selection.
- * @returns {SiteScreen[]}
+ * @returns {ScreenView[]}
  */
 function targetScreens() {
   const all = screenList().filter(hasTile);
@@ -71,7 +71,7 @@ const selectSource = (source) => changeSelection({ screens: new Set(), source },
 
 /**
  * The screens that "all" means for a source: those of its kind, if there are any.
- * @param {readonly SiteScreen[]} screens
+ * @param {readonly ScreenView[]} screens
  * @param {string | null} [sourceId]
  */
 function screensFor(screens, sourceId) {

@@ -58,12 +58,12 @@ function sourceUseText(source, screens) {
 
 /**
  * @param {HTMLElement} list
- * @param {SiteScreen[]} screens
+ * @param {ScreenView[]} screens
  */
 function renderSourceList(list, screens) {
   const sources = [...sourceList().filter((/** @type {SiteSource} */ source) => isPicture(source) || screens.some(({ kind }) => kind === source.kind)), NO_SOURCE];
-  const users = groupBy(screens, (/** @type {SiteScreen} */ screen) => screen.showing ?? screen.shows);
-  const waiting = groupBy(screens.filter((screen) => screen.showing), (/** @type {SiteScreen} */ screen) => screen.shows);
+  const users = groupBy(screens, (/** @type {ScreenView} */ screen) => screen.showing ?? screen.shows);
+  const waiting = groupBy(screens.filter((screen) => screen.showing), (/** @type {ScreenView} */ screen) => screen.shows);
   const targets = targetScreens();
   const create = (/** @type {SiteSource} */ { id }) => Object.assign(createSourceButton(id, (event) => pressSource(id, event)), { tabIndex: -1 });
   list.classList.toggle("paged", sources.length > 2 * PHONE_SOURCE_COLUMNS);

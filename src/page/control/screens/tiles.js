@@ -5,7 +5,7 @@
  * @typedef {{kind: "warning" | "message" | "lock" | "note", icon: string, text: string}} TileMark
  */
 
-/** @param {SiteScreen} screen */
+/** @param {ScreenView} screen */
 const isPortrait = (screen) => screen.settings.rotate % 180 === 90;
 
 /** @returns {TileButton} */
@@ -18,7 +18,7 @@ function createTile() {
 
 /**
  * What lies on the picture: the reason for amber, a message, a lock, a place in a wall.
- * @param {SiteScreen[]} screens
+ * @param {ScreenView[]} screens
  * @param {DeviceState} state
  * @returns {TileMark[]}
  */
@@ -40,7 +40,7 @@ function tileMarks(screens, state) {
 
 /**
  * The loudest of the screens that play sound, "muted", or null.
- * @param {SiteScreen[]} screens
+ * @param {ScreenView[]} screens
  */
 function tileVolume(screens) {
   const audible = screens.filter((screen) => !screen.settings.mute);
@@ -52,7 +52,7 @@ function tileVolume(screens) {
 }
 
 /**
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  * @param {DeviceState} state
  */
 function captionText(screen, state) {
@@ -65,7 +65,7 @@ function captionText(screen, state) {
 
 /**
  * @param {TileButton} tile
- * @param {{name: string, label: string, lead: SiteScreen, screens: SiteScreen[], state: DeviceState, part: Tile | null}} shown
+ * @param {{name: string, label: string, lead: ScreenView, screens: ScreenView[], state: DeviceState, part: Tile | null}} shown
  */
 function drawTile(tile, { name, label, lead, screens, state, part }) {
   const [title, mark, source, sound] = /** @type {HTMLElement[]} */ ([...tile.caption.children]);
@@ -88,7 +88,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
 
 /**
  * @param {TileButton} tile
- * @param {SiteScreen[]} screens
+ * @param {ScreenView[]} screens
  */
 function markSelection(tile, screens) {
   const isSelected = screens.every(({ id }) => selection.screens.has(id));
@@ -103,7 +103,7 @@ function markSelection(tile, screens) {
 
 /**
  * What a screen's tile depends on. A large site changes in every frame, but few of its screens do.
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  */
 function tileInputs(screen) {
   const fault = faultOf(screen);
@@ -113,7 +113,7 @@ function tileInputs(screen) {
 
 /**
  * @param {TileButton} tile
- * @param {SiteScreen} screen
+ * @param {ScreenView} screen
  */
 function updateScreenTile(tile, screen) {
   if (hasNewInputs(tile, ordered(), wallBlocks(), ...tileInputs(screen))) {
@@ -147,7 +147,7 @@ function wallState(wall) {
 
 /** @param {VideoWall} wall */
 function describeWall(wall) {
-  const lock = wallScreens(wall).find((/** @type {SiteScreen} */ screen) => screen.lock)?.lock;
+  const lock = wallScreens(wall).find((/** @type {ScreenView} */ screen) => screen.lock)?.lock;
   const trouble = wallTrouble(wall);
   return [sentencesOf({ ...wallLead(wall), tile: null, lock }), trouble && sentence(trouble)].filter(Boolean).join(" ");
 }
@@ -157,7 +157,7 @@ function describeWall(wall) {
  * @param {VideoWall} wall
  */
 function updateWallTile(tile, wall) {
-  /** @type {SiteScreen[]} */
+  /** @type {ScreenView[]} */
   const screens = wallScreens(wall);
   if (hasNewInputs(tile, ordered(), wall, ...screens.flatMap(tileInputs))) {
     const gaps = wallGaps(wall);

@@ -41,7 +41,7 @@ function moveSlider() {
   }
 }
 
-/** @param {SiteScreen[]} targets */
+/** @param {ScreenView[]} targets */
 function renderVolume(targets) {
   const { slider, value } = volumeControl;
   const volumes = targets.filter((screen) => canSet(screen, "volume")).map((screen) => settingOf(screen, "volume"));
