@@ -8,10 +8,11 @@ import case
 from lab import BUILD, OUTSIDE, ROOT, TOOL_LIMIT_S, wait_for
 from venue import Person
 
-SCREENS = 16
+TILES_WITH_PICTURE = 12  # the wall is one tile, and TV 4 has no picture
 LIVE_SOURCES = ["football", "harbour", "menu", "music", "news", "tennis"]
 FRESH = """return [...document.querySelectorAll("#sources [data-source]")]
   .filter((e) => e.querySelector("[data-preview=fresh]")).map((e) => e.dataset.source).sort()"""
+FRESH_TILES = 'return document.querySelectorAll("#rooms .tile [data-preview=fresh]").length'
 
 
 class Visit:
@@ -43,8 +44,13 @@ class Visit:
         os.killpg(self.demo.pid, signal.SIGINT)  # as Ctrl+C does
         case.equal(self.demo.wait(), 0, f"exit status of the demo: {self.demo.log()}")
 
+    def sign_in_as_staff(self):
+        self.page.open(re.findall(r"http://\S+", self.demo.log())[1])
+        self.page.wait("the staff's page", lambda: self.page.run("return model.me?.role") == "staff")
+        self.page.wait_status("live")
+
     def wait_previews(self):
-        """Until each live source has one, and so has each screen but that of the offline source."""
+        """Until each live source has one, and so has each screen that shows one."""
         self.page.wait("previews of the sources", lambda: self.page.run(FRESH) == LIVE_SOURCES)
-        self.page.wait("previews on the screens", lambda: len(self.page.texts(".tile[data-preview=fresh]")) == SCREENS - 1)
-        self.page.wait_text(".troubles", "1 problem")
+        self.page.wait("previews on the screens", lambda: self.page.run(FRESH_TILES) == TILES_WITH_PICTURE)
+        self.page.wait_text("#problems summary", "1 problem")

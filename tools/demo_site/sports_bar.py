@@ -1,11 +1,13 @@
-"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, presets and a schedule."""
+"""The site of `make demo STAY=1`: a sports bar with real encoders, previews, a video wall, presets and schedules."""
 
 import concurrent.futures
 import dataclasses
+import datetime
 import os
 import shutil
 import socket
 import time
+import urllib.parse
 from typing import Any, NoReturn
 
 import channels
@@ -37,9 +39,9 @@ SOURCES = (
 )
 WALL = ("wall-1", "wall-2", "wall-3", "wall-4")
 PLAYERS = (*WALL, "bar-3")  # a simulated screen has no video to lose, and so no fallback
-ROOMS = {  # in the order of their tiles: with four columns, the wall's form a square
-    "Bar": {"wall-1": "Wall 1", "wall-2": "Wall 2", "bar-1": "TV 1", "bar-2": "TV 2",
-            "wall-3": "Wall 3", "wall-4": "Wall 4", "bar-3": "TV 3", "bar-4": "TV 4"},
+ROOMS = {
+    "Bar": {"wall-1": "Wall 1", "wall-2": "Wall 2", "wall-3": "Wall 3", "wall-4": "Wall 4",
+            "bar-1": "TV 1", "bar-2": "TV 2", "bar-3": "TV 3", "bar-4": "TV 4"},
     "Lounge": {"lounge-1": "Sofa", "lounge-2": "Darts", "lounge-3": "Pool", "lounge-4": "Stage"},
     "Terrace": {"terrace-1": "Grill", "terrace-2": "Lawn", "terrace-3": "Deck", "terrace-4": "Gate"},
 }
@@ -66,16 +68,23 @@ def wall_of(source: str) -> list[Json]:
 
 
 PRESETS: dict[str, Json] = {
-    "Open": {"lines": [*each("wall", "news", "tennis", "harbour", "menu"), *each("bar", "news", "music", "music", "menu"),
-                       *each("lounge", *["music"] * 4), *each("terrace", "menu", "music", "music", "harbour")]},
+    "Open": {"lines": [*wall_of("news"), *each("bar", "news", "music", "tennis", "menu"), *each("lounge", "news", "music", "news", "harbour"),
+                       *each("terrace", "menu", "news", "music", "harbour")], "by_room": True},
     "Match day": {"lines": [*wall_of("football"), *each("bar", "tennis", "news", "racing", "racing"),
                             *each("lounge", "harbour", "music", "football", "tennis"),
                             *each("terrace", "menu", "football", "harbour", "news")]},
     "Sunset": {"lines": [*wall_of("harbour"), *each("terrace", "menu", "music", "music", "harbour")]},
     "Close": {"lines": [{"screen": "*", "source": None, "set": {"power": "off"}}], "ask": True},
 }
-TONIGHT: dict[str, Json] = {"bar-3": {"fallback": "menu"}, "wall-*": {"volume": 60}, "lounge-2": {"volume": 35}, "terrace-2": {"volume": 25}}
-SCHEDULES = {"Opening": ("Open", "11:00"), "Closing": ("Close", "01:00")}
+VOLUMES = {"wall-1": 60, "lounge-2": 35, "terrace-2": 25}  # the others are muted
+FALLBACKS = {"bar-3": "menu"}
+SCHEDULES = {  # preset, days and time
+    "Opening": ("Open", "mon tue wed thu fri sat sun", "11:00"),
+    "Weekend matches": ("Match day", "sat sun", "14:30"),
+    "Evening": ("Sunset", "mon tue wed thu fri", "19:30"),
+    "Closing": ("Close", "sun mon tue wed thu", "23:30"),
+    "Late closing": ("Close", "fri sat", "01:00"),
+}
 
 
 def render_clips(lab: Lab) -> None:
@@ -110,16 +119,28 @@ def start_screens(lab: Lab) -> list[video_wall.Display]:
 
 
 def configure(control: Control) -> None:
+    def put(kind: str, name: str, body: Json) -> None:
+        control.call("PUT", f"/{kind}/{urllib.parse.quote(name)}", body)
+
     for place, (room, screens) in enumerate(ROOMS.items(), 1):
-        control.call("PUT", f"/rooms/{room}", {"screens": list(screens), "place": place})
+        put("rooms", room, {"screens": list(screens), "place": place})
     for place, screen in enumerate(SCREENS, 1):
-        control.call("PUT", f"/screens/{screen}", {"place": place})
+        put("screens", screen, {"place": place})
     for place, source in enumerate(SOURCES, 1):
-        control.call("PUT", f"/sources/{source.id}", {"note": source.note, "place": place})
+        put("sources", source.id, {"note": source.note, "place": place})
+    put("walls", "Main wall", {"layout": f"{video_wall.ROWS}x{video_wall.COLUMNS}", "screens": list(WALL)})
     for place, (name, preset) in enumerate(PRESETS.items(), 1):
-        control.call("PUT", f"/salvos/{name.replace(' ', '%20')}", {**preset, "place": place})
-    for name, (salvo, at) in SCHEDULES.items():
-        control.call("PUT", f"/schedules/{name}", {"salvo": salvo, "times": [at], "days": "mon tue wed thu fri sat sun".split()})
+        put("salvos", name, {**preset, "place": place})
+    for name, (salvo, days, at) in SCHEDULES.items():
+        put("schedules", name, {"salvo": salvo, "times": [at], "days": days.split(), "night_until": "05:00"})
+    today = datetime.datetime.now().astimezone().date()
+    thursday = today + datetime.timedelta(days=(2 - today.weekday()) % 7 + 1)
+    put("exceptions", thursday.isoformat(), {"name": "Staff party", "changes": [{"schedule": "Evening", "times": []}, {"schedule": "Closing", "times": ["18:00"]}]})
+
+
+def evening_settings() -> list[Json]:
+    return [{"screen": screen, "set": {"volume": VOLUMES.get(screen, 30), "mute": screen not in VOLUMES, "fallback": FALLBACKS.get(screen)}}
+            for screen in SCREENS]
 
 
 class Site:
@@ -140,7 +161,7 @@ class Site:
         say("Creating rooms, presets and schedules, and running the preset Match day")
         configure(self.control)
         self.control.call("POST", "/salvos/Match%20day/run", {"timeout_ms": 60000})
-        self.control.call("POST", "/switch", {"lines": [{"screen": screen, "set": values} for screen, values in TONIGHT.items()]})
+        self.control.call("POST", "/switch", {"lines": evening_settings()})
         for source, agent in agents.items():
             agent.wait_state("active")
             if not source.channel:
