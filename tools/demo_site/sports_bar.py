@@ -80,7 +80,7 @@ VOLUMES = {"wall-1": 60, "lounge-2": 35, "terrace-2": 25}  # the others are mute
 FALLBACKS = {"bar-3": "menu"}
 SCHEDULES = {  # preset, days and time
     "Opening": ("Open", "mon tue wed thu fri sat sun", "11:00"),
-    "Weekend matches": ("Match day", "sat sun", "14:30"),
+    "Matches": ("Match day", "sat sun", "14:30"),
     "Evening": ("Sunset", "mon tue wed thu fri", "19:30"),
     "Closing": ("Close", "sun mon tue wed thu", "23:30"),
     "Late closing": ("Close", "fri sat", "01:00"),
