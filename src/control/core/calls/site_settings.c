@@ -5,6 +5,7 @@
 
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/schedules/scheduler_state.h"
 
 static bool set_name(struct yk_call *call, json_t *record, const char *name)
 {
@@ -64,6 +65,12 @@ void yk_put_site(struct yk_call *call)
     memcpy(call->name, YK_SITE_RECORD, sizeof YK_SITE_RECORD);
     yk_keep_edit(call);
     json_object_set_new(call->row, "action", json_string("updated")); /* also the first time */
+    if (time_zone != NULL) {
+        json_object_set_new(call->row, "time_zone",
+                            json_pack("{s:o, s:s?}", "from",
+                                      yk_text_value(yk_scheduler_zone(call->control)->name), "to",
+                                      yk_text_of(record, "time_zone")));
+    }
 }
 
 const char *yk_control_time_zone(const struct yk_control *control, const json_t *result)

@@ -16,6 +16,7 @@ static const char *term_for(const char *word)
         {"lines", "screens and sources"},
         {"record", "current routing recorded"},
         {"ask", "confirmation"},
+        {"by_room", "rooms can run their part"},
         {"place", "order"},
         {"time_zone", "time zone"},
         {"token", "sign-in link"},
@@ -57,20 +58,28 @@ static bool split(char *text, char **name, char **members)
     return true;
 }
 
-/* `renamed` may be NULL. */
-static void list_terms(char out[YK_REFUSAL_MAX], char *members, const json_t *renamed)
+/* Only the rows of a rename and of a new time zone have the member's values. */
+static void add_values(char out[YK_REFUSAL_MAX], const char *member, const json_t *row)
 {
-    const char *from = yk_text_of(renamed, "from"), *to = yk_text_of(renamed, "to");
+    const json_t *values = yk_text_is(member, "name")        ? json_object_get(row, "renamed")
+                           : yk_text_is(member, "time_zone") ? json_object_get(row, "time_zone")
+                                                             : NULL;
+    const char *from = yk_text_of(values, "from"), *to = yk_text_of(values, "to");
 
+    if (from != NULL && !yk_text_is(from, to)) {
+        yk_append(out, YK_REFUSAL_MAX, " ", "(from %s to %s)", from,
+                  to != NULL ? to : "the default");
+    }
+}
+
+static void list_terms(char out[YK_REFUSAL_MAX], char *members, const json_t *row)
+{
     while (*members != 0) {
         char *end = members + strcspn(members, ","), *next = end + strspn(end, ", ");
 
         *end = 0;
         yk_append(out, YK_REFUSAL_MAX, ", ", "%s", term_for(members));
-        if (from != NULL && yk_text_is(members, "name") && !yk_text_is(from, to)) {
-            yk_append(out, YK_REFUSAL_MAX, " ", "(from %s to %s)", from,
-                      to != NULL ? to : "the default");
-        }
+        add_values(out, members, row);
         members = next;
     }
 }
@@ -92,7 +101,7 @@ json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
         action = yk_text_is(members, "removed") ? "deleted" : "saved";
     }
     if (!yk_text_is(action, "created") && !yk_text_is(action, "deleted")) {
-        list_terms(changes, members, json_object_get(row, "renamed"));
+        list_terms(changes, members, row);
     }
     device = control != NULL && yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
     return json_sprintf(

@@ -270,8 +270,10 @@ json_t *yk_schedule_problem(struct yk_control *control, const struct yk_schedule
         return NULL;
     }
     if (zone->count == 0) {
-        return json_sprintf("unknown time zone %s; correct site.time_zone, or install tzdata",
-                            zone->name);
+        return json_sprintf("unknown time zone %s; correct %s, or install tzdata", zone->name,
+                            yk_text_of(control->site, "time_zone") != NULL
+                                ? "site.time_zone"
+                                : "it in Settings > Site");
     }
     if (schedule->from_ms > wall_ms + HOUR_MS) {
         return json_sprintf("the server's clock is earlier than when this was saved (%s); set the "

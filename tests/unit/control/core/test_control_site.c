@@ -1,5 +1,7 @@
 /* The site's stored time zone, and the first visit of an admin. */
-#include "unit/control_trace.h"
+#include "unit/schedule_trace.h"
+
+#define LOGGED(wanted) ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"), wanted)
 
 static json_t *site_member(const char *member)
 {
@@ -25,14 +27,26 @@ START_TEST(an_admin_of_all_rooms_sets_the_time_zone)
     ck_assert(json_is_null(site_member("name")));
     assert_zone(NULL);
 
+    trace_set_zone("Europe/Lisbon");
     CALL("root PUT /site {'time_zone':'asia/TOKYO'}", "ok");
-    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"), "updated site settings: time zone");
+    LOGGED("updated site settings: time zone (from Europe/Lisbon to Asia/Tokyo)");
+    trace_set_zone("Asia/Tokyo");
     CALL("root PUT /site {'name':'Inn'}", "ok");
     bar_control(true);
     assert_zone("Asia/Tokyo");
     ck_assert_uint_eq(json_array_size(site_member("fixed")), 0);
     CALL("root PUT /site {'time_zone':null}", "ok");
+    LOGGED("updated site settings: time zone (from Asia/Tokyo to the default)");
     assert_zone(NULL);
+}
+END_TEST
+
+START_TEST(a_stored_zone_that_the_host_lacks_is_corrected_on_the_page)
+{
+    trace_open_venue();
+    trace_add_schedules();
+    trace_set_zone("Europe/Atlantis");
+    MENTIONS(json_string_value(SCHEDULE("open", "problem")), "correct it in Settings > Site");
 }
 END_TEST
 
@@ -127,6 +141,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         an_admin_of_all_rooms_sets_the_time_zone,
+        a_stored_zone_that_the_host_lacks_is_corrected_on_the_page,
         the_next_zone_is_known_before_it_counts,
         the_configured_zone_wins_and_the_stored_one_is_kept,
         the_first_visit_is_due_until_an_admin_can_sign_in,
