@@ -1,12 +1,15 @@
 """The site's time zone."""
 
+import os
 import pathlib
+import subprocess
 import time
 
+import agent
 import case
 from case import equal, true
 from control import Control
-from lab import Lab
+from lab import TOOL_LIMIT_S, Lab, environment
 
 
 def test_an_unknown_zone_is_reported_and_the_server_runs(lab: Lab) -> None:
@@ -37,3 +40,23 @@ def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
     equal(next_run(), "03:00", "the run after a restart")
     control.call("PUT", "/site", {"time_zone": None})
     equal(next_run(), "08:00", "the run in the host's zone again")
+
+
+def test_a_terminal_is_told_when_its_times_are_not_the_sites(lab: Lab) -> None:
+    control = Control(lab.host("office")).start({"TZ": "UTC"})
+    control.call("PUT", "/site", {"time_zone": "Asia/Calcutta"})
+
+    def on_terminal(zone: str) -> tuple[str, str]:
+        ours, theirs = os.openpty()
+        with open(ours, "rb", buffering=0) as screen, open(theirs, "wb", buffering=0) as terminal:
+            done = subprocess.run(control.host.inside([agent.YOKE, "log"]), stdout=subprocess.PIPE, stderr=terminal, text=True, check=True,
+                                  env=environment({**agent.SANITIZER_ENV, "TZ": zone}), timeout=TOOL_LIMIT_S)
+            terminal.write(b"end\n")
+            return done.stdout, b"".join(iter(screen.readline, b"end\r\n")).decode()
+
+    out, hint = on_terminal("UTC")
+    true(hint.endswith("run: export TZ=Asia/Kolkata\r\n"), hint)
+    true(out.endswith("root: updated site settings: time zone (from UTC to Asia/Calcutta)\n"), out)
+    equal(on_terminal("Asia/Colombo")[1], "", "in a zone with the same time")
+    piped = agent.yoke(control.host, "log", env={"TZ": "UTC"})
+    equal((piped.out, piped.err), (out, ""), "for a script")

@@ -1,5 +1,6 @@
 /* alert: lists the open alerts, silences one, or tests the webhook. */
 #include "cli/control/client.h"
+#include "cli/control/zone_hint.h"
 #include "command/print.h"
 #include "command/verbs.h"
 
@@ -38,6 +39,9 @@ static void print_alerts(const json_t *answer)
     if (queued > 0) {
         yk_print(stdout, "messages waiting for delivery: %" JSON_INTEGER_FORMAT, queued);
     }
+    if (json_array_size(alerts) + json_array_size(silences) > 0) {
+        yk_zone_hint_print();
+    }
 }
 
 static void print_receipts(const json_t *answer)
@@ -71,6 +75,7 @@ static int silence(const struct yk_options *options)
         yk_print(stdout, "%s is no longer silenced", yk_client_text(answer, "id", ""));
     } else if (answer != NULL && !options->json) {
         print_silence(answer);
+        yk_zone_hint_print();
     }
     json_decref(answer);
     return status;

@@ -9,6 +9,7 @@
 #include "base/timestamp.h"
 #include "cli/control/client.h"
 #include "cli/control/log_problem.h"
+#include "cli/control/zone_hint.h"
 #include "command/place.h"
 #include "command/print.h"
 #include "command/verbs.h"
@@ -342,8 +343,11 @@ static int run_log(const struct yk_options *options)
         .source = yk_client_text(answer, "source", NULL),
         .has_problems = !options->no_problems,
         .has_others = !options->problems && options->source == NULL};
-    if (answer != NULL) {
-        options->json ? print_document(answer, texts) : print_rows(texts, &selection);
+    if (answer != NULL && options->json) {
+        print_document(answer, texts);
+    } else if (answer != NULL) {
+        print_rows(texts, &selection);
+        yk_zone_hint_print();
     }
     json_decref(texts);
     fflush(stdout);
