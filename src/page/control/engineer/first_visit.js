@@ -24,14 +24,16 @@
   }
 
   /**
-   * The password comes last: it ends the first visit.
+   * The password comes last: it ends the first visit. An unchanged name is not stored, or it would
+   * override later changes in control.json.
    * @param {string} name
    * @param {string} zone
    * @param {string} password
    * @returns {Promise<{error?: string, text?: string}>}
    */
   async function save(name, zone, password) {
-    const site = await api("PUT", "/site", { name, ...(!isTimeZoneFixed() && { time_zone: zone || null }) });
+    const changes = { ...(name !== (model.site.name ?? "") && { name }), ...(!isTimeZoneFixed() && { time_zone: zone || null }) };
+    const site = Object.keys(changes).length > 0 ? await api("PUT", "/site", changes) : {};
     const answer = site.error ? site : await putOwnPassword(model.me.account, { password });
     if (!answer.error) {
       writeDraft(null);
