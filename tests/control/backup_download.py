@@ -4,6 +4,7 @@ import contextlib
 import os
 import pathlib
 import sqlite3
+import time
 
 from api import Client
 from case import equal, true
@@ -13,16 +14,19 @@ from lab import wait_for
 
 PASSWORD = {"password": "the owner's own"}
 URL = "https://chat.example/s3cr3t"
+MAIL = {"host": "smtp.example", "user": "yoke", "from": "yoke@bar.example", "to": ["owner@bar.example"], **PASSWORD}
+YEAR = time.gmtime().tm_year + 1
 PADDING = 16 << 20  # more than the sockets hold, so a download that is not read stays in progress
 
 
 def start(lab):
     office = lab.host("office")
     crowd = Crowd(office)
-    crowd.add("tv", "consumer", "TV")
+    crowd.add("tv", "consumer", "TV", can=["tile"])
+    crowd.add("tv-2", "consumer", "TV 2", can=["tile"])
     crowd.add("sat", "producer", "Satellite")
     control = Control(office).start()
-    control.wait_heard("tv", "sat")
+    control.wait_heard("tv", "tv-2", "sat")
     control.call("PUT", "/accounts/owner", {"role": "admin", **PASSWORD})
     return control, Client(office).sign_in(name="owner", **PASSWORD)
 
@@ -35,10 +39,27 @@ def open_copies(control):
     return [name for name in names if ".download-" in name]
 
 
+def read_setup(owner):
+    return {path: {member: answer[member] for member in members} for path, members in {
+        "/rooms/Bar": ["screens"], "/walls/Main": ["layout", "screens"], "/salvos/Close": ["lines", "by_room"],
+        "/schedules/closing": ["next", "time_zone"], "/exceptions": ["exceptions"], "/alerts": ["destinations"],
+    }.items() for answer in [owner.call("GET", path)]}
+
+
 def test_a_download_restores_on_another_host(lab):
     control, owner = start(lab)
-    owner.call("PUT", "/rooms/Bar", {"screens": ["tv"]})
-    owner.call("PUT", "/alerts/webhook", {"url": URL, "format": "slack"})
+    for path, body in {
+        "/site": {"time_zone": "Asia/Tokyo"},
+        "/rooms/Bar": {"screens": ["tv", "tv-2"]},
+        "/walls/Main": {"layout": "1x2", "screens": ["tv", "tv-2"]},
+        "/salvos/Close": {"lines": [{"screen": "*", "source": None}], "by_room": True},
+        "/schedules/closing": {"salvo": "Close", "date": f"{YEAR}-12-31", "times": ["20:00"]},
+        f"/exceptions/{YEAR}-12-31": {"name": "Party", "changes": [{"schedule": "closing", "times": ["23:00"]}]},
+        "/alerts/webhook": {"url": URL, "format": "slack"},
+        "/alerts/mail": MAIL,
+    }.items():
+        owner.call("PUT", path, body)
+    setup = read_setup(owner)
     control.switch(["tv"], "sat")
     content = owner.call("POST", "/backup", PASSWORD)
     true("attachment" in owner.response.headers["Content-Disposition"], "a download")
@@ -48,9 +69,9 @@ def test_a_download_restores_on_another_host(lab):
     spare.database.chmod(0o600)
     spare.start().process.wait_log("http: listening")
     owner = Client(spare.host).sign_in(name="owner", **PASSWORD)
-    state = owner.call("GET", "/state")
-    equal(([room["screens"] for room in state["rooms"]], state["notes"]), ([["tv"]], []), "rooms and notes")
-    equal(owner.call("GET", "/alerts")["destinations"]["webhook"], {"host": "chat.example", "format": "slack", "text_only": False}, "alerts")
+    equal((read_setup(owner), owner.call("GET", "/state")["notes"]), (setup, []), "the setup, and notes")
+    equal(time.gmtime(setup["/schedules/closing"]["next"])[:4], (YEAR, 12, 31, 14), "the exception's time in Tokyo, in UTC")
+    true(URL.encode() in content and setup["/alerts"]["destinations"]["mail"]["has_password"], "the secrets")
     equal([(row["what"], row["account"]) for row in owner.call("GET", "/log?limit=2")["rows"]], [("backup", "owner"), ("switch", "root")], "the log")
 
 

@@ -78,6 +78,7 @@ START_TEST(only_an_admin_of_all_rooms_lets_rooms_run_a_preset)
     CALL("ada PUT /salvos/Own {'by_room':true,'lines':[{'screen':'patio','source':'news'}]}",
          "403 forbidden");
     CALL("root PUT /salvos/Open {'by_room':true}", "ok");
+    MENTIONS(yk_text_of(NEWEST_ROW("root"), "summary"), "preset Open: rooms can run their part");
     CALL("marc PUT /salvos/Open {'by_room':false}", "403 forbidden");
     CALL("marc PUT /salvos/Open {'by_room':true,'name':'Day'}", "ok");
     CALL("marc PUT /salvos/Day {'record':['*']}", "ok");
@@ -118,6 +119,61 @@ START_TEST(a_room_runs_its_part_and_learns_nothing_of_the_rest)
     for (size_t i = 0; i < json_array_size(bar.events); i++) {
         check_discreet(json_array_get(bar.events, i));
     }
+}
+END_TEST
+
+/* Returns a new object with what a dry run would do to patio; NULL: two lines are in conflict. */
+static json_t *plan_for_patio(const char *who)
+{
+    const json_t *answer = bar_wait(bar_call("%s POST /salvos/Open/run {'dry':true}", who));
+    json_t *plan = yk_text_is(yk_text_of(answer, "error"), "twice") ? NULL : json_object();
+    json_t *result = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(answer, "results"), i, result) {
+        json_t *set = json_object_get(result, "set");
+
+        if (yk_text_is(yk_text_of(result, "screen"), "patio") &&
+            yk_text_is(yk_text_of(result, "outcome"), "saved")) {
+            json_object_update(plan, set);
+            json_object_set(plan, "source", set == NULL ? json_object_get(result, "source") : NULL);
+        }
+    }
+    if (yk_text_is(who, "tom")) {
+        check_discreet(answer);
+    }
+    return plan;
+}
+
+/* The part is derived by other code than a whole run, and both must rank lines alike. */
+START_TEST(a_part_does_to_a_screen_what_the_whole_preset_does)
+{
+    static const char *const words[] = {"patio", "room:Deck", "*", "pat*", "room:Bar"};
+    static const char *const effects[] = {"'source':'news'", "'source':null,'set':{'volume':1}",
+                                          "'source':'sat','set':{'mute':true}",
+                                          "'set':{'volume':2,'fallback':'sat'}"};
+    const size_t effect_count = sizeof effects / sizeof *effects;
+    const size_t count = sizeof words / sizeof *words * effect_count;
+    size_t compared = 0;
+
+    open_by_room();
+    for (size_t i = 0; i < count * count; i++) {
+        size_t a = i / count, b = i % count;
+
+        ANSWER(bar_call("root PUT /salvos/Open {'lines':[{'screen':'%s',%s},{'screen':'%s',%s}]}",
+                        words[a / effect_count], effects[a % effect_count], words[b / effect_count],
+                        effects[b % effect_count]),
+               "ok");
+
+        json_t *whole = plan_for_patio("root"), *part = plan_for_patio("tom");
+
+        ck_assert_msg(part != NULL && (whole == NULL || json_equal(whole, part)),
+                      "lines %zu and %zu: the part is %s", a, b, text_of(part));
+        compared += json_object_size(whole) > 0;
+        json_decref(whole);
+        json_decref(part);
+    }
+    ck_assert_uint_gt(compared, count * count / 2);
 }
 END_TEST
 
@@ -318,6 +374,7 @@ int main(void)
     const TTest *const tests[] = {
         only_an_admin_of_all_rooms_lets_rooms_run_a_preset,
         a_room_runs_its_part_and_learns_nothing_of_the_rest,
+        a_part_does_to_a_screen_what_the_whole_preset_does,
         a_locked_usb_port_of_another_room_is_not_named,
         a_room_cannot_change_such_a_preset,
         a_part_leaves_out_other_rooms_sources_and_unsupported_settings,
