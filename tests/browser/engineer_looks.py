@@ -61,7 +61,7 @@ def states(admin, names=STATES):
         admin.tab(address)
         press(admin, *presses)
         if answer is not None:
-            admin.wait_answer(answer)
+            admin.wait_text("body", answer)
         yield name
         admin.keys("Escape")
 

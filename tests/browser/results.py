@@ -1,7 +1,8 @@
 """What the page says about TVs that are off, offline or lack a setting. The screens are simulated."""
 
 from case import equal
-from engineer import choose, press
+from device_panel import choose_setting, open_device
+from engineer import press
 from lab import Lab
 from text_audit import FAULT_LABELS
 from venue import SIZES, Person, Venue
@@ -12,11 +13,11 @@ TILES = [f"[data-screen={screen}]" for screen in TVS]
 
 
 def check_fallback(venue: Venue, admin: Person) -> None:
-    admin.tab("setup/displays")
-    choose(admin, "Signage", "[aria-label='Fallback of bar-tv-1']")
+    open_device(admin, "bar-tv-1")
+    choose_setting(admin, "Fallback", "Signage")
     admin.wait_answer("Done Bar TV 1: fallback Signage")
     equal(venue.crowd.nodes["bar-tv-1"]["settings"]["fallback"][1], "signage", "what the screen received")
-    choose(admin, "None", "[aria-label='Fallback of bar-tv-1']")
+    choose_setting(admin, "Fallback", "None")
     admin.wait_answer("Done Bar TV 1: no fallback")
     equal(venue.crowd.nodes["bar-tv-1"]["settings"]["fallback"][1], None, "what the screen received")
     admin.tab("screens")
@@ -25,14 +26,14 @@ def check_fallback(venue: Venue, admin: Person) -> None:
 def check_tv_off(venue: Venue, admin: Person) -> None:
     admin.does(TILES[0], "Off", answer="Done Bar TV 1: power off")
     admin.wait_text(f"{TILES[0]}[data-tone=off]", "Off")
-    admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage \u00b7 Switched, but the TV is off.")
+    admin.does("[data-source=signage]", answer="TV off Bar TV 1: Signage Switched, but the TV is off.")
     admin.audit("a TV that is off")
     admin.does("Turn on", answer="Done Bar TV 1: power on")
     wait_settings(venue, TVS[:1], power="on")
 
 
 def check_notes(venue: Venue, admin: Person) -> None:
-    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 \u00b7 Bar TV 5: skipped (does not support volume)")
+    admin.does("Quiet", answer="Quiet: done Bar TV 1-4: volume 20 Bar TV 5: skipped (does not support volume)")
     admin.tab("log")
     admin.wait_text(".listing", "Done Bar TV 5: skipped (does not support volume)")
     admin.tab("screens")

@@ -212,7 +212,7 @@ def check_usb_moves(venue, anna):
     venue.control.wait_heard(venue.add("desk", "consumer", "Desk", "usb"))
     venue.agents["desk"].wait_status("hears the keys", lambda status: any(node["id"] == "keys" for node in status["nodes"]))
     venue.control.switch(["seat"], "keys")
-    anna.switch("keys", "desk", answer="Done Desk: Keys \u00b7 Seat: released Keys")
+    anna.switch("keys", "desk", answer="Done Desk: Keys Seat: released Keys")
     anna.switch("keys", "seat", "desk", answer="Keys can serve only one port at a time")
     venue.control.call("PUT", "/locks", {"screens": ["desk"]})
     anna.switch("keys", "seat", answer="Not switched Seat: Keys is in use at Desk, locked by root until HH:MM")
@@ -249,8 +249,11 @@ def test_faults_and_refusals_are_said_in_words(lab):
         venue.crowd.refusals["odd"] = "superseded"
         anna.does(satellite(1), answer="Odd: overridden by a later switch")
         venue.crowd.refusals["odd"] = None
-        anna.switch("satellite-3", "odd", answer="Odd: no response yet")
+        anna.select("odd")
+        anna.press(satellite(3))
         anna.wait_text("[data-screen=odd] .caption", "Odd Switching to Satellite 3")
+        anna.wait_answer("Odd: no response yet")
+        anna.wait_text("[data-screen=odd] .caption", "Odd Satellite 2")
         venue.agents["bar-tv-4"].stop()
         anna.wait_text(f"{tv(4)}[data-tone=red]", "No picture Screen offline")
         hints(anna, tv(4), hint="Offline since HH:MM. Check its power and network cable.")

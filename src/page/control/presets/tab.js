@@ -19,7 +19,7 @@
 
   /** @param {Preset} preset */
   function createItem({ id }) {
-    const item = nest(make("button"), presetMap(), nest(make("span"), make("b", "cut"), make("small", "cut")), make("span", "badge", "Active"));
+    const item = nest(make("button"), presetMap(), nest(make("span"), make("b", "cut"), make("small")), make("span", "badge", "Active"));
     return onPressOf(item, () => {
       choosePreset(id);
       unsay();
@@ -35,7 +35,7 @@
     const [map, words, badge] = item.children;
     showPresetMap(/** @type {HTMLCanvasElement} */ (map), preset);
     setCutText(words.firstChild, nameText(preset.name));
-    setCutText(words.lastChild, summaryOf(preset));
+    setText(words.lastChild, summaryOf(preset));
     setHidden(badge, !preset.active);
     setAttribute(item, "aria-current", preset === openPreset() || null);
   }
