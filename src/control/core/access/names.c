@@ -1,6 +1,7 @@
 #include "control/core/access/names.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/nearest.h"
 #include "base/pattern.h"
@@ -128,26 +129,42 @@ static json_t *find_devices(const struct yk_rights *rights, const char *word, en
     return found;
 }
 
-/* A screen comes first, so that no wall changes what a word selects. */
-const json_t *yk_name_wall(const struct yk_rights *rights, const char *word)
+static bool has_wall_prefix(const char *word)
 {
-    bool has_prefix = strncmp(word, YK_WALL_PREFIX, strlen(YK_WALL_PREFIX)) == 0;
+    return strncasecmp(word, YK_WALL_PREFIX, strlen(YK_WALL_PREFIX)) == 0;
+}
+
+static const json_t *find_wall(const struct yk_rights *rights, const char *word)
+{
     const char *table = YK_UNNAMED_WALLS, *key = word;
-    json_t *screens;
-    bool is_screen;
 
     if (yk_view_type(rights, table, key) == NULL) {
         table = YK_WALLS;
-        key = yk_name_key(rights->control, table, word + (has_prefix ? strlen(YK_WALL_PREFIX) : 0));
+        key = yk_name_key(rights->control, table,
+                          word + (has_wall_prefix(word) ? strlen(YK_WALL_PREFIX) : 0));
     }
-    if (yk_view_type(rights, table, key) == NULL || yk_room_in(word) != NULL ||
-        yk_is_pattern(word)) {
-        return NULL;
-    }
-    screens = find_devices(rights, word, YK_ROLE_CONSUMER);
-    is_screen = json_array_size(screens) > 0;
+    return yk_view_type(rights, table, key) != NULL ? yk_record(rights->control, table, key) : NULL;
+}
+
+/* No screen takes over "wall:NAME" by calling itself so. */
+const json_t *yk_name_wall(const struct yk_rights *rights, const char *word)
+{
+    const json_t *wall = find_wall(rights, word);
+    json_t *screens = wall != NULL && !has_wall_prefix(word)
+                          ? find_devices(rights, word, YK_ROLE_CONSUMER)
+                          : NULL;
+    bool is_screen = json_array_size(screens) > 0;
+
     json_decref(screens);
-    return is_screen ? NULL : yk_record(rights->control, table, key);
+    return is_screen ? NULL : wall;
+}
+
+/* A screen can get a wall's name from its file or from `yoke set`. Only its ID then selects it. */
+static bool is_also_wall(const struct yk_rights *rights, const char *word,
+                         const struct yk_device *device)
+{
+    return device->role == YK_ROLE_CONSUMER && !yk_text_is(word, yk_device_id(device)) &&
+           find_wall(rights, word) != NULL;
 }
 
 static json_t *describe_unknown(const struct yk_rights *rights, const char *word, enum yk_role role)
@@ -194,6 +211,12 @@ struct yk_device *yk_name_device(const struct yk_rights *rights, const char *wor
     } else {
         *problem = json_array_size(ids) == 0 ? describe_unknown(rights, word, role)
                                              : describe_ambiguous(word, ids, "use the ID");
+    }
+    if (found != NULL && is_also_wall(rights, word, found)) {
+        json_array_append_new(
+            ids, json_sprintf("%s%s", has_wall_prefix(word) ? "" : YK_WALL_PREFIX, word));
+        *problem = describe_ambiguous(word, ids, "use one of these, or rename the screen");
+        found = NULL;
     }
     json_decref(ids);
     return found;

@@ -11,8 +11,8 @@ struct yk_device *yk_name_device(const struct yk_rights *rights, const char *wor
 /* The same for a call, which is refused when the device is unknown. */
 struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk_role role);
 
-/* The wall (wall_record.h) that "NAME" or "wall:NAME" means. NULL: there is none, or the word means
- * a screen. */
+/* The wall (wall_record.h) that "NAME" or "wall:NAME" means. NULL: there is none, or a screen also
+ * has the bare name. */
 const json_t *yk_name_wall(const struct yk_rights *rights, const char *word);
 
 /* True for a word that is neither a pattern nor a room. */

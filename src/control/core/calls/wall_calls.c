@@ -44,6 +44,12 @@ static bool check_wall_name(struct yk_call *call, const char *name)
                               "start with room: or wall:; choose another",
                               name);
     }
+    if (name[strspn(name, "0123456789")] == 0) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "name: \"%s\" is invalid: on a panel, a number selects a screen; add "
+                              "a word, such as \"Wall %s\"",
+                              name, name);
+    }
     return check_holders(call, name, yk_index_device_ids(call->control, name)) &&
            check_holders(call, name, yk_index_device_names(call->control, name)) &&
            check_holders(call, name, yk_index_device_aliases(call->control, name));

@@ -204,6 +204,18 @@ static bool add_screen(struct making *making, const struct yk_device *screen,
     return true;
 }
 
+/* A stored word is the ID of a screen. If that was deleted, a wall may have taken it as its name. */
+static json_t *find_screens(const struct making *making, const char *word, enum yk_kind kind,
+                            json_t **problem)
+{
+    if (making->is_stored && yk_name_wall(&making->call->rights, word) != NULL) {
+        *problem = json_pack("{s:o, s:[]}", "text",
+                             json_sprintf("%s: no such screen; edit the preset", word), "near");
+        return NULL;
+    }
+    return yk_name_screens(&making->call->rights, word, kind, problem);
+}
+
 static bool add_line(struct making *making, const json_t *given)
 {
     const struct yk_rights *rights = &making->call->rights;
@@ -217,7 +229,7 @@ static bool add_line(struct making *making, const json_t *given)
     making->wall = yk_name_wall(rights, word);
     making->words++;
     if (problem == NULL) {
-        ids = yk_name_screens(rights, word, source != NULL ? source->kind : YK_KIND_HDMI, &problem);
+        ids = find_screens(making, word, source != NULL ? source->kind : YK_KIND_HDMI, &problem);
     }
     if (problem != NULL && !making->is_lenient) {
         return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);
@@ -271,7 +283,7 @@ static bool add_settings_line(struct making *making, const json_t *given)
         problem = NULL;
     }
     if (problem == NULL) {
-        ids = yk_name_screens(rights, word, YK_KIND_HDMI, &problem);
+        ids = find_screens(making, word, YK_KIND_HDMI, &problem);
     }
     if (problem != NULL && !making->is_lenient) {
         return yk_call_refuse_with(making->call, YK_ERROR_UNKNOWN, problem);

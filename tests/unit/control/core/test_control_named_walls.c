@@ -146,6 +146,8 @@ START_TEST(names_and_screens_are_not_shared)
     REFUSED(SECOND("tv-*"), "400 syntax", "cannot contain");
     REFUSED(SECOND("room:Bar"), "400 syntax", "cannot contain");
     REFUSED(SECOND("Wall:Main"), "400 syntax", "cannot contain");
+    REFUSED(SECOND("%20wall:Main"), "400 syntax", "cannot contain");
+    REFUSED(SECOND("12"), "400 syntax", "a number selects a screen");
     REFUSED("anna PUT /walls/Main {'name':'patio'}", "400 twice", "already in use; choose");
     REFUSED("root PUT /screens/patio {'name':'MAIN'}", "400 twice", "by the video wall Main");
     CALL("root PUT /sources/sat {'name':'Main'}", "ok");
@@ -164,8 +166,27 @@ START_TEST(names_and_screens_are_not_shared)
             "split");
     bar_set("patio", YK_SETTING_NAME, "Main"); /* past control */
     bar_pass(3 * YK_SECOND);
-    CALL(SWITCH("marc", "Main", "news"), "patio>news saved");
+    REFUSED(SWITCH("marc", "Main", "news"), "404 unknown", "matches patio and wall:Main; use");
+    CALL(SWITCH("marc", "patio", "news"), "patio>news saved");
+    CALL("root PUT /screens/patio {'name':'wall:Main'}", "ok");
     CALL(SWITCH("marc", "wall:Main", "news"), BOTH("news"));
+    CALL(SWITCH("marc", "Wall:main", "sat"), BOTH("sat"));
+}
+END_TEST
+
+START_TEST(a_wall_takes_over_no_room_and_no_line_of_a_preset)
+{
+    open_with_wall();
+    CALL("root PUT /salvos/Match {'lines':[{'screen':'patio','source':'sat','set':{'mute':true}}]}",
+         "ok");
+    trace_switch_off("patio");
+    CALL("root PUT /screens/patio {'number':null}", "ok");
+    CALL("root PUT /walls/Main {'name':'Patio'}", "ok");
+    REFUSED("root POST /salvos/Match/run", "404 unknown", "patio: no such screen");
+    CALL("root POST /salvos/Match/run {'partial':true}", "patio>sat unknown");
+    CALL("root PUT /walls/Patio {'name':'Bar'}", "ok");
+    CALL(SWITCH("anna", "Bar", "sat"), BOTH("sat"));
+    CALL(SWITCH("anna", "room:Bar", "pc"), "tv-1>pc saved, tv-2>pc saved, tv-10>pc saved");
 }
 END_TEST
 
@@ -255,6 +276,7 @@ int main(void)
                                   a_lock_stops_the_wall_but_a_dead_screen_does_not,
                                   a_replacement_takes_the_place_in_the_wall,
                                   names_and_screens_are_not_shared,
+                                  a_wall_takes_over_no_room_and_no_line_of_a_preset,
                                   a_wall_with_a_screen_of_another_room_is_hidden,
                                   presets_store_the_tiles_and_follow_the_wall,
                                   walls_without_a_name_are_told_apart,
