@@ -10,8 +10,8 @@ _yoke() {
     fi
     compopt -o nosort 2>/dev/null # bash before 4.4 sorts them
     for row in "${rows[@]%%$'\t'*}"; do
-        row=${row// /\\ }
-        [[ $row == "$word"* ]] && COMPREPLY+=("$row")
+        [[ $word == [\"\']* ]] || row=${row// /\\ }
+        [[ $row == "${word#[\"\']}"* ]] && COMPREPLY+=("$row")
     done
 }
 

@@ -133,13 +133,10 @@ static void print_own_nodes(void)
 /* The scripts quote spaces, and nothing else. */
 static void print_walls(const json_t *walls)
 {
-    static const char plain[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 ._-";
-
     for (size_t i = 0; i < json_array_size(walls); i++) {
         const char *name = yk_client_text(json_array_get(walls, i), "name", "");
 
-        if (name[0] != 0 && name[0] != '-' && name[strspn(name, plain)] == 0) {
+        if (name[0] != 0 && name[0] != '-' && strpbrk(name, "!\"#$&'()*:;<=>?[\\]^`{|}~") == NULL) {
             puts(name);
         }
     }

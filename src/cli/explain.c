@@ -32,6 +32,18 @@ static bool find_nearest(const struct yk_request *operation, const struct yk_end
     return true;
 }
 
+void yk_explain_wall_names(const struct yk_peers *peers)
+{
+    for (const struct yk_peer *peer = yk_table_oldest(&peers->table); peer != NULL;
+         peer = yk_table_next(&peers->table, peer)) {
+        if (yk_tile_is_set(yk_peer_tile(peer))) {
+            yk_print_error("only the control server knows the names of video walls; for a wall, "
+                           "use yoke switch, or list its screens");
+            return;
+        }
+    }
+}
+
 void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_role role)
 {
     const struct yk_peers *peers = &context->observer->site.peers;
@@ -48,6 +60,9 @@ void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_ro
                        "specify an ID",
                        word);
         yk_context_explain_silence(context);
+    }
+    if (role != YK_ROLE_PRODUCER) {
+        yk_explain_wall_names(peers);
     }
 }
 
@@ -244,6 +259,8 @@ static void explain_absent(const struct yk_request *operation, struct yk_context
                    next);
     if (count == 0) {
         yk_context_explain_silence(context);
+    } else if (yk_peers_find(&context->observer->site.peers, &operation->consumer.id) == NULL) {
+        yk_explain_wall_names(&context->observer->site.peers);
     }
 }
 

@@ -13,6 +13,9 @@ void yk_explain(const struct yk_request *operation, struct yk_context *context, 
  * about it. */
 void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_role role);
 void yk_explain_ambiguous(const char *word, const struct yk_names *found);
+/* After a word that is no screen: says where a wall's name works, if a screen shows a tile. It does
+ * not ask the control server, because these commands must work while that hangs. */
+void yk_explain_wall_names(const struct yk_peers *peers);
 
 /* Prints that the pairing waits for a producer that does not announce itself, and a node with a
  * similar name if there is one. */

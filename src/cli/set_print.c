@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "cli/explain.h"
 #include "cli/message_text.h"
 #include "cli/names.h"
 #include "command/print.h"
@@ -172,6 +173,9 @@ static void explain_waiting(struct yk_context *context, const struct yk_set_requ
         yk_print_error("%s: no node with this ID or name is known (see yoke list); it gets the "
                        "settings if it starts within 24 hours",
                        label);
+    }
+    if (yk_peers_find(peers, &request->node) == NULL) {
+        yk_explain_wall_names(peers);
     }
 }
 

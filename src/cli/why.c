@@ -167,6 +167,9 @@ static int unknown_word(const struct run *run, const char *word)
     } else {
         yk_print_error("\"%s\": no node with this ID or name; see yoke list", word);
     }
+    if (found.match != YK_MATCH_AMBIGUOUS) {
+        yk_explain_wall_names(peers);
+    }
     return YK_EXIT_USAGE;
 }
 

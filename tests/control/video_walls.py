@@ -3,7 +3,7 @@ tests/unit/control/core."""
 
 from case import equal, exits, true
 from crowd import Crowd
-from lab import Lab, wait_for
+from lab import BUILD, ROOT, Lab, wait_for
 from line import converse
 from panel import ROUTING, Site
 from switch import ANNA, as_anna
@@ -63,6 +63,11 @@ def test_the_shell_makes_a_wall_and_a_panel_ends_it(lab: Lab) -> None:
     site.call("PUT", "/walls/Main%20wall", {"layout": "1x2", "screens": ["wall-2", "wall-1"]})
     converse(line, ('ROUTE "Main wall" 1', 'OK ROUTE "Main wall" 1'), ('STATUS "Main wall"', "STATUS 2 1"))
     equal([wall["state"] for wall in site.call("GET", "/state")["walls"] if wall["name"]], ["joined"], "the named wall")
+    for words in (["pair", "Main wall", "sat"], ["set", "Main wall", "mute=on"], ["identify", "Main wall"], ["why", "Main wall"]):
+        says([*words, "--config", str(control.config_file)], 64, "for a wall, use yoke switch")
+    for typed, offered in (("Main\\ w", "Main\\ wall"), ('"Main w', "Main wall")):
+        script = f'source {ROOT}/completions/yoke.bash; COMP_WORDS=("$@"); COMP_CWORD=2; _yoke; echo "${{COMPREPLY[@]}}"'
+        equal(control.host.run(["bash", "-c", script, "-", str(BUILD / "yoke"), "switch", typed]), offered + "\n", f"the completion of {typed}")
     says(["switch", "Main wall", "--split", "--off"], 64, "WALL --split")
     says(["switch", "Main wall", "--split", "--to", "sat"], 0, "saved: wall-2 to sat\n")
     says(["log"], 0, "created wall Main wall")
