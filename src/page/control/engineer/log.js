@@ -20,6 +20,8 @@
   const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
+  // A wall's name also stands for its screens when they are split.
+  const loggedChangeText = (/** @type {Line} */ line) => line.tile ? `${lineSourceName(line)} as a ${layoutText(line.tile)} video wall` : changeText(line);
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
@@ -31,7 +33,7 @@
   // ---- searching
 
   function wordsOf(row) {
-    const ofLine = (line) => [line.screen, screenName(line.screen), !line.set && line.source, isSwitch(row) ? changeText(line) : line.text];
+    const ofLine = (line) => [line.screen, screenName(line.screen), !line.set && line.source, isSwitch(row) ? loggedChangeText(line) : line.text];
     return foldName([whoOf(row), userText(row), whereOf(row), row.address, row.what, titleOf(row), row.text, ...row.lines.flatMap(ofLine), ...problemWords(row.problem)].join("\n"));
   }
 
@@ -181,7 +183,7 @@
       : (row.problem?.nodes ?? []).filter(({ role }) => role === "source").map(({ id }) => ({ source: id }));
     const [bold, small, severity] = answerOf(row);
     who.replaceChildren(make("b", "", userText(row)), make("small", "", nameText(whereOf(row))));
-    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some((line) => line.set || line.tile) ? linesText(row.lines) : screens));
+    what.replaceChildren(titleOf(row), make("small", "", sources.length > 1 || row.lines.some((line) => line.set || line.tile) ? linesText(row.lines, loggedChangeText) : screens));
     show.replaceChildren(...(sources.length > 2 ? [count(sources.length, "source")] : sources.map((line) => nest(make("span", "log-source"), model.sources.has(line.source) ? sourceMark(line.source) : "", lineSourceName(line)))));
     answer.replaceChildren(make("span", isDark ? "verdict red" : "verdict", bold), make("small", "", small));
     setAttribute(answer.firstChild, "data-severity", severity ?? null);
