@@ -116,7 +116,7 @@ struct yk_options {
     bool off, previous, split, list, records, with_settings, remove, end, follow;
     bool starts, link, make_certificate, password, token;
     const char *web_listen;
-    const char *preset, *on, *at, *night_until, *except;
+    const char *preset, *on, *at, *night_until, *except, *exception, *exception_name;
     bool next, skip, restores_run;
     const char *source, *silence;
     bool enable, disable, test, problems, no_problems;

@@ -127,12 +127,19 @@ def test_the_command_edits_schedules_in_a_database_of_release_9424c83(lab: Lab) 
     true(control.yoke("schedule").out.startswith("no schedules"), "at first")
     made = control.yoke("schedule", "late/night", "--preset", presets[0], "--on", "Fri-Mon, wed", "--at", "23:00,1:30", "--json").json()[0]
     equal((made["days"], made["times"]), (["mon", "wed", "fri", "sat", "sun"], ["01:30", "23:00"]), "days and times")
+    date = local(time.time() + 30 * 86400)[:10]
     for words, status, text in (
             (["late/night", "--on", "daily", "--rename", "night"], 0, "daily at 01:30, 23:00, as root"),
             (["night", "--night-until", "6:00", "--except", "2030-05-01, 2030-12-24..2030-12-26"], 0,
              "night: times until 06:00 belong to the evening before\n    except: 2030-05-01\n    except: 2030-12-24..2030-12-26\n"),
             (["night", "--night-until", "none", "--except", "none"], 0, "as root\n    next:"),
             (["night", "--except", "24.12."], 1, "not a valid date or range"),
+            (["night", "--exception", date, "--skip"], 1, "name: a new exception date needs one"),
+            (["night", "--exception", date, "--at", "17:00", "--name", "Party"], 0, f"{date}: Party\n    night: at 17:00\n"),
+            (["night", "--exception", date, "--skip"], 0, f"{date}: Party\n    night: skipped\n"),
+            (["night", "--exception", date, "--restore"], 0, f"{date}: no exception\n    night: at 23:00, 01:30, as usual\n"),
+            (["--exception", date, "--remove"], 1, "is not an exception date"),
+            (["night", "--exception", date, "--remove"], 64, "invalid combination"),
             (["night", "--delay", "1h"], 64, "not a number of minutes"),
             (["night", "--skip", "--at", "10:00"], 64, "invalid combination"),
             (["night", "--disable"], 0, "next: none (disabled)"),

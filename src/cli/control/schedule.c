@@ -294,13 +294,91 @@ static int send_request(const struct yk_options *options, json_t *body)
     return status;
 }
 
+/* ---- exception dates */
+
+static void print_exception(const json_t *answer)
+{
+    const json_t *part = NULL;
+    size_t i = 0;
+
+    yk_print(stdout, "%s: %s", yk_client_text(answer, "date", ""),
+             yk_client_text(answer, "name", "no exception"));
+    json_array_foreach (json_object_get(answer, "schedules"), i, part) {
+        const json_t *times = json_object_get(part, "times");
+        char at[YK_REFUSAL_MAX] = "";
+
+        join(at, json_is_array(times) ? times : json_object_get(part, "usual"));
+        yk_print(stdout, "    %s: %s%s%s", yk_client_text(part, "schedule", ""),
+                 at[0] != 0 ? "at " : "skipped", at, json_is_array(times) ? "" : ", as usual");
+    }
+    yk_client_print_notes(answer);
+}
+
+/* `edits` may have only the times. */
+static bool is_one_exception(const struct yk_options *options, const json_t *edits)
+{
+    size_t has_times = options->at != NULL;
+
+    return options->exception != NULL && json_object_size(edits) == has_times &&
+           has_times + options->skip + options->restores_run == options->word_count &&
+           options->minutes == 0 && options->screen == NULL && !options->next &&
+           !(options->remove && (options->word_count > 0 || options->exception_name != NULL));
+}
+
+static bool fill_exception(json_t *body, const struct yk_options *options, json_t *times)
+{
+    json_t *change = NULL;
+
+    if (options->word_count > 0) {
+        change = json_pack("{s:O?}", "times", times);
+        json_object_update_new(body, json_pack("{s:b, s:[o]}", "merge", true, "changes", change));
+    }
+    if (options->skip) {
+        json_object_set_new(change, "times", json_array());
+    }
+    return (change == NULL || set_text(change, "schedule", json_string(options->words[0]))) &&
+           (options->exception_name == NULL ||
+            set_text(body, "name", json_string(options->exception_name)));
+}
+
+static int send_exception(const struct yk_options *options, const json_t *edits)
+{
+    char path[YK_CLIENT_PATH_MAX] = "/exceptions";
+    json_t *body = json_object(), *answer = NULL;
+    int status = YK_EXIT_USAGE;
+
+    yk_client_append(path, "/", options->exception);
+    if (!is_one_exception(options, edits)) {
+        yk_client_usage("NAME --exception DATE {--at TIMES | --skip | --restore} [--name TEXT], "
+                        "--exception DATE [--name TEXT | --remove]");
+    } else if (fill_exception(body, options, json_object_get(edits, "times"))) {
+        bool has_body = json_object_size(body) > 0;
+
+        answer = yk_client_call(options,
+                                has_body          ? "PUT"
+                                : options->remove ? "DELETE"
+                                                  : "GET",
+                                path, has_body ? json_incref(body) : NULL, &status);
+    }
+    if (answer != NULL && !options->json) {
+        print_exception(answer);
+    }
+    json_decref(answer);
+    json_decref(body);
+    return status;
+}
+
+/* ---- the verb */
+
 static int run_schedule(const struct yk_options *options)
 {
     json_t *body = json_object();
     bool is_valid = fill_body(body, options);
     int status = YK_EXIT_USAGE;
 
-    if (is_valid && !is_one_request(options, json_object_size(body) > 0)) {
+    if (is_valid && (options->exception != NULL || options->exception_name != NULL)) {
+        status = send_exception(options, body);
+    } else if (is_valid && !is_one_request(options, json_object_size(body) > 0)) {
         yk_client_usage(
             "no arguments, --next, NAME [--preset PRESET] [--on DAYS] [--at TIMES] "
             "[--night-until TIME] [--except DATES] [--enable | --disable] [--rename NEW], "
@@ -327,6 +405,7 @@ const struct yk_verb yk_verb_schedule = {
              "  yoke schedule closing --preset Close --on fri --at 01:00 --night-until 06:00\n"
              "  yoke schedule final --preset Match --on 2030-07-21 --at 19:45\n"
              "  yoke schedule opening --except 2030-12-24..2030-12-26\n"
+             "  yoke schedule closing --exception 2030-12-31 --name Party --at 03:00\n"
              "  yoke schedule closing --delay 30 --screen room:Bar\n"
              "\n"
              "A schedule runs with the rights of the account that last changed it, and skips\n"

@@ -21,7 +21,7 @@ struct edit {
     struct yk_call *call;
     int64_t evening;
     char name[YK_NAME_BYTES_MAX + 1];
-    json_t *wanted;               /* {SCHEDULE: its times on that evening} */
+    json_t *wanted;               /* {SCHEDULE: its times on that evening, or null: as usual} */
     json_t *created;              /* {SCHEDULE: record} */
     char summary[YK_REFUSAL_MAX]; /* for the log */
 };
@@ -230,7 +230,9 @@ static const char *find_added(struct edit *edit, const char *word)
 static void summarize(struct edit *edit, const char *name, const json_t *times)
 {
     yk_append(edit->summary, sizeof edit->summary, "; ", "%s %s", name,
-              json_array_size(times) > 0 ? "at" : "skipped");
+              json_is_null(times)          ? "as usual"
+              : json_array_size(times) > 0 ? "at"
+                                           : "skipped");
     for (size_t i = 0; i < json_array_size(times); i++) {
         yk_append(edit->summary, sizeof edit->summary, i > 0 ? ", " : " ", "%s",
                   json_string_value(json_array_get(times, i)));
@@ -245,7 +247,7 @@ static bool read_change(struct edit *edit, size_t index, json_t *item)
     const json_t *given = json_object_get(item, "times");
     struct yk_evening times = {0};
 
-    if (!yk_call_check_item(call, "changes", index, item, "schedule:s salvo:s times:l")) {
+    if (!yk_call_check_item(call, "changes", index, item, "schedule:s salvo:s times:ln")) {
         return false;
     }
     if ((schedule == NULL) == (preset == NULL) || given == NULL) {
@@ -264,14 +266,16 @@ static bool read_change(struct edit *edit, size_t index, json_t *item)
                               "changes[%zu]: schedule %s is given twice; list its times once",
                               index, name);
     }
-    if ((record == NULL || yk_flag_of(record, "added")) &&
+    bool is_usual = record != NULL && json_is_null(given);
+
+    if (!is_usual && (record == NULL || yk_flag_of(record, "added")) &&
         (times.count == 0 || (record != NULL && yk_exception_of(record, edit->evening) == NULL))) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "changes[%zu]: %s is an extra run; give it a time on its own date, "
                               "or leave it out",
                               index, name);
     }
-    json_object_set_new(edit->wanted, name, yk_evening_times(&times));
+    json_object_set_new(edit->wanted, name, is_usual ? json_null() : yk_evening_times(&times));
     summarize(edit, name, json_object_get(edit->wanted, name));
     return true;
 }
@@ -280,6 +284,7 @@ static bool read_changes(struct edit *edit)
 {
     struct yk_call *call = edit->call;
     const json_t *changes = json_object_get(call->body, "changes");
+    bool keeps_others = changes == NULL || yk_flag_of(call->body, "merge");
     const char *name = NULL;
     json_t *item = NULL;
     size_t i = 0;
@@ -289,11 +294,12 @@ static bool read_changes(struct edit *edit)
             return false;
         }
     }
-    json_object_foreach (changes == NULL ? yk_records(call->control, YK_SCHEDULES) : NULL, name,
+    json_object_foreach (keeps_others ? yk_records(call->control, YK_SCHEDULES) : NULL, name,
                          item) {
         json_t *times = json_object_get(yk_exception_of(item, edit->evening), "times");
 
-        if (times != NULL && yk_may_edit_schedule(&call->rights, item)) {
+        if (times != NULL && json_object_get(edit->wanted, name) == NULL &&
+            yk_may_edit_schedule(&call->rights, item)) {
             json_object_set(edit->wanted, name, times);
             summarize(edit, name, times);
         }
@@ -340,11 +346,11 @@ static bool change_dates(const struct edit *edit, const char *name, json_t *reco
     size_t count = 0;
 
     json_object_del(dates, edit->call->name);
-    if (times != NULL) {
+    if (json_is_array(times)) {
         json_object_set_new(dates, edit->call->name,
                             json_pack("{s:s, s:O}", "name", edit->name, "times", times));
     }
-    if (times != NULL && yk_flag_of(record, "added")) {
+    if (json_is_array(times) && yk_flag_of(record, "added")) {
         copy_times(record, times);
     }
     json_object_foreach_safe (dates, next, date, change) {

@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/preset_run.h"
 
 json_t *yk_exception_of(const json_t *record, int64_t evening)
 {
@@ -52,7 +54,8 @@ static json_t *view_schedule(const struct yk_rights *rights, const struct yk_tim
     const json_t *record = yk_record(rights->control, YK_SCHEDULES, entry->name);
     bool is_added = yk_flag_of(record, "added");
 
-    return json_pack("{s:s, s:s?, s:o, s:O?, s:b, s:b}", "schedule", entry->name, "salvo",
+    return json_pack("{s:s, s:s, s:s?, s:o, s:O?, s:b, s:b}", "schedule", entry->name, "title",
+                     yk_schedule_title(rights->control, entry->name), "salvo",
                      yk_text_of(record, "salvo"), "usual",
                      is_added ? json_array() : yk_evening_times(usual), "times",
                      json_object_get(change, "times"), "added", is_added, "may_edit",
@@ -72,7 +75,7 @@ static json_t *view_date(const struct yk_rights *rights, int64_t evening, bool h
         if ((change != NULL || has_unchanged) && yk_schedule_is_visible(rights, entry->name)) {
             struct yk_evening usual = yk_timing_usual(&entry->timing, evening);
 
-            if (change != NULL || (entry->is_enabled && usual.count > 0)) {
+            if (change != NULL || usual.count > 0) {
                 json_array_append_new(schedules, view_schedule(rights, entry, &usual, change));
             }
         }
@@ -114,4 +117,79 @@ json_t *yk_exception_list(const struct yk_rights *rights)
     }
     json_decref(dates);
     return list;
+}
+
+/* ---- schedules that are saved later */
+
+/* Returns a new object {SCREEN: true} of the screens that the preset gives a source or turns on. */
+static json_t *find_woken(const struct yk_call *call, const char *preset)
+{
+    struct yk_switch *plan = yk_preset_plan(call->control, preset, call->who);
+    json_t *screens = json_object();
+
+    if (plan == NULL) {
+        return screens;
+    }
+    for (const struct yk_switch_line *line = plan->lines; line != NULL; line = line->next) {
+        if (line->set != NULL ? line->set->values.power == YK_POWER_ON
+                              : line->wanted.source.size > 0) {
+            json_object_set(screens, line->screen.text, json_true());
+        }
+    }
+    yk_switch_free(plan);
+    return screens;
+}
+
+static bool has_any_screen(struct yk_targets targets, const json_t *screens)
+{
+    for (size_t i = 0; i < targets.count; i++) {
+        if (yk_flag_of(screens, yk_device_id(targets.list[i].screen))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_shortened(const struct yk_timing *timing, int64_t evening, const json_t *times)
+{
+    struct yk_evening usual = yk_timing_usual(timing, evening);
+    size_t count = json_array_size(times);
+
+    return usual.count > 0 &&
+           (count < usual.count ||
+            yk_evening_time_parse(json_string_value(json_array_get(times, count - 1))) <
+                usual.minutes[usual.count - 1]);
+}
+
+void yk_exceptions_inherit(const struct yk_call *call, json_t *record, const json_t *old)
+{
+    const struct yk_timetable *timetable = yk_scheduler_timetable(call->control);
+    int64_t today = yk_evening_of(yk_schedule_now(call->control), 0);
+    struct yk_timing timing = yk_timing_read(record), before = yk_timing_read(old);
+    json_t *woken = find_woken(call, yk_text_of(record, "salvo")), *change = NULL;
+    size_t count = timing.change_count;
+    const char *date = NULL;
+
+    for (size_t i = 0; timing.weekdays != 0 && i < timetable->count; i++) {
+        struct yk_timetable_entry *entry = &timetable->entries[i];
+        json_t *dates = json_object_get(yk_record(call->control, YK_SCHEDULES, entry->name),
+                                        YK_EXCEPTION_DATES);
+
+        json_object_foreach (dates, date, change) {
+            int64_t evening = yk_date_parse(date);
+
+            if (evening >= today && count < YK_TIMING_CHANGES_MAX &&
+                yk_exception_of(record, evening) == NULL &&
+                yk_timing_usual(&timing, evening).count > 0 &&
+                yk_timing_usual(&before, evening).count == 0 &&
+                is_shortened(&entry->timing, evening, json_object_get(change, "times")) &&
+                has_any_screen(yk_timetable_targets(call->control, entry), woken)) {
+                json_object_set_new(
+                    yk_object_in(record, YK_EXCEPTION_DATES), date,
+                    json_pack("{s:O, s:[]}", "name", json_object_get(change, "name"), "times"));
+                count++;
+            }
+        }
+    }
+    json_decref(woken);
 }

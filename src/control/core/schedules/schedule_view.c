@@ -1,9 +1,20 @@
 #include "control/core/schedules/schedule_view.h"
 
+#include <string.h>
+
 #include "control/core/schedules/conflicts.h"
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
+
+const char *yk_schedule_title(const struct yk_control *control, const char *name)
+{
+    const char *preset = yk_text_of(yk_record(control, YK_SCHEDULES, name), "salvo");
+    const char *rest =
+        preset != NULL && strncmp(name, preset, strlen(preset)) == 0 ? name + strlen(preset) : "";
+
+    return rest[0] == ' ' && rest[1 + strspn(rest + 1, "0123456789")] == 0 ? preset : name;
+}
 
 static json_t *view_last(const struct yk_control *control, json_int_t serial)
 {
@@ -46,5 +57,6 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
     json_object_set_new(view, YK_EXCEPTION_DATES,
                         dates != NULL ? json_incref(dates) : json_object());
     json_object_set_new(view, "added", json_boolean(yk_flag_of(record, "added")));
+    json_object_set_new(view, "title", json_string(yk_schedule_title(control, name)));
     return view;
 }

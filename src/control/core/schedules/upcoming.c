@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define ON_TIME_MAX 10 /* schedules in the list, besides those with deferred runs */
@@ -48,16 +49,18 @@ json_t *yk_occurrence_screens(const struct yk_rights *rights, struct yk_occurren
 
 /* ---- in the API */
 
-static json_t *view_run(const struct yk_zone *zone, struct yk_occurrence occurrence,
+static json_t *view_run(const struct yk_control *control, struct yk_occurrence occurrence,
                         const struct yk_deferral *deferral)
 {
+    const struct yk_zone *zone = yk_scheduler_zone(control);
     json_int_t time_ms = yk_deferral_time(zone, occurrence.due, deferral->delay_ms);
     const char *status = deferral->is_skipped     ? "skipped"
                          : deferral->delay_ms > 0 ? "delayed"
                                                   : "on-time";
 
-    return json_pack("{s:s, s:f, s:s, s:f, s:s, s:s, s:s?, s:[], s:b}", "schedule",
-                     occurrence.entry->name, "due",
+    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:s, s:s?, s:[], s:b}", "schedule",
+                     occurrence.entry->name, "title",
+                     yk_schedule_title(control, occurrence.entry->name), "due",
                      (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
                      YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
                      YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "status", status, "by",
@@ -99,8 +102,7 @@ static bool add_runs(json_t *runs, const struct yk_rights *rights, struct yk_occ
         yk_append(key, sizeof key, "", "%lld %d %s", (long long)deferral.delay_ms,
                   deferral.is_skipped, deferral.by != NULL ? deferral.by : "");
         if (json_object_get(groups, key) == NULL) {
-            json_object_set_new(groups, key,
-                                view_run(yk_scheduler_zone(control), occurrence, &deferral));
+            json_object_set_new(groups, key, view_run(control, occurrence, &deferral));
             insert_by_time(runs, json_object_get(groups, key));
         }
         json_array_append_new(json_object_get(json_object_get(groups, key), "screens"),
@@ -200,7 +202,8 @@ static json_t *view_last(const struct yk_rights *rights)
         json_int_t time_ms = find_run_time(rights, run);
 
         if (time_ms > 0 && time_ms <= yk_control_wall_ms(control)) {
-            last = json_pack("{s:s, s:s, s:f, s:s}", "schedule", run.entry->name, "due_local",
+            last = json_pack("{s:s, s:s, s:s, s:f, s:s}", "schedule", run.entry->name, "title",
+                             yk_schedule_title(control, run.entry->name), "due_local",
                              YK_LOCAL_TEXT(run.due), "time", (double)time_ms / 1000, "time_local",
                              YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)));
         }

@@ -5,9 +5,11 @@
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/exception_dates.h"
 #include "control/core/schedules/history.h"
+#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define DAYS 7
+#define DAYS_BEFORE 7 /* their runs may continue into the week */
 
 /* Why a minute of an evening is of interest for a schedule. */
 enum mark {
@@ -40,7 +42,9 @@ struct week {
     const char *room;
     yk_local_time now;
     int64_t earliest; /* the first evening whose results are kept */
-    struct day days[DAYS];
+    struct day days[DAYS_BEFORE + DAYS];
+    size_t lasting_count;
+    const struct run *lasting[YK_WEEK_DAY_RUNS_MAX]; /* not replaced by the end of the day before */
 };
 
 /* One schedule, while its runs are collected. */
@@ -302,7 +306,7 @@ static void collect(struct week *week, struct yk_timetable_entry *entry)
         return;
     }
     subject.recorded_count = yk_history_list(control, entry->serial, subject.recorded);
-    for (struct day *day = week->days; day < week->days + DAYS; day++) {
+    for (struct day *day = week->days; day < week->days + DAYS_BEFORE + DAYS; day++) {
         if (day->evening >= week->earliest) {
             collect_day(week, day, &subject);
         }
@@ -311,47 +315,81 @@ static void collect(struct week *week, struct yk_timetable_entry *entry)
 
 /* ---- in the API */
 
-/* The minute of the evening's next run that replaces this one; NULL: none does. */
-static json_t *view_until(const struct week *week, const struct day *day, const struct run *run)
+/* The day's first run that replaces this one, which may be of an earlier day; NULL: none does. */
+static const struct run *find_end(const struct week *week, const struct day *day,
+                                  const struct run *run)
 {
-    for (const struct run *later = run + 1; run->takes_effect && later < day->runs + day->count;
+    for (const struct run *later = day->runs; run->takes_effect && later < day->runs + day->count;
          later++) {
         if (later->takes_effect && later->place > run->place && replaces(week, run, later)) {
-            return json_integer(later->place - day->evening * YK_DAY_MINUTES);
+            return later;
         }
     }
     return NULL;
 }
 
+/* Updates `lasting` to the end of this day. A run that would not replace itself shows nothing. */
+static void pass_day(struct week *week, const struct day *day)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < week->lasting_count; i++) {
+        if (find_end(week, day, week->lasting[i]) == NULL) {
+            week->lasting[count++] = week->lasting[i];
+        }
+    }
+    for (const struct run *run = day->runs; run < day->runs + day->count; run++) {
+        if (count < YK_WEEK_DAY_RUNS_MAX && run->takes_effect && replaces(week, run, run) &&
+            find_end(week, day, run) == NULL) {
+            week->lasting[count++] = run;
+        }
+    }
+    week->lasting_count = day->omitted == 0 ? count : 0;
+}
+
 static json_t *view_run(const struct week *week, const struct day *day, const struct run *run)
 {
     const json_t *record = yk_record(week->rights->control, YK_SCHEDULES, run->entry->name);
+    const struct run *end = find_end(week, day, run);
+    yk_local_time midnight = day->evening * YK_DAY_MINUTES;
 
     return json_pack(
-        "{s:s, s:s?, s:s, s:s, s:I, s:o?, s:s, s:o?, s:s?, s:b}", "schedule", run->entry->name,
-        "salvo",
+        "{s:s, s:s, s:s?, s:s, s:s, s:I, s:o?, s:s, s:O?, s:s?, s:b}", "schedule", run->entry->name,
+        "title", yk_schedule_title(week->rights->control, run->entry->name), "salvo",
         yk_schedule_is_visible(week->rights, run->entry->name) ? yk_text_of(record, "salvo") : NULL,
         "due_local", YK_LOCAL_TEXT(run->due), "time_local", YK_LOCAL_TEXT(run->time), "minute",
-        (json_int_t)(run->place - day->evening * YK_DAY_MINUTES), "until",
-        view_until(week, day, run), "status", run->status, "text", run->text, "exception",
-        run->exception, "partly_deferred", run->is_partly_deferred);
+        (json_int_t)(run->place - midnight), "until",
+        end != NULL ? json_integer(end->place - midnight) : NULL, "status", run->status, "text",
+        run->text, "exception", run->exception, "partly_deferred", run->is_partly_deferred);
 }
 
-/* Takes over the texts of its runs. */
 static json_t *view_day(const struct week *week, const struct day *day)
 {
     yk_local_time dawn = day->evening * YK_DAY_MINUTES + YK_DAWN;
     int64_t length_ms =
         yk_zone_instant(week->zone, dawn + YK_DAY_MINUTES) - yk_zone_instant(week->zone, dawn);
-    json_t *runs = json_array();
+    json_t *runs = json_array(), *continued = json_array();
 
+    for (size_t i = 0; i < week->lasting_count; i++) {
+        json_array_append_new(continued, view_run(week, day, week->lasting[i]));
+    }
     for (size_t i = 0; i < day->count; i++) {
         json_array_append_new(runs, view_run(week, day, &day->runs[i]));
     }
-    return json_pack("{s:s, s:s?, s:I, s:o, s:I}", "date", YK_DATE_TEXT(day->evening), "exception",
-                     yk_exception_name(week->rights, day->evening), "clock_change",
+    return json_pack("{s:s, s:s?, s:I, s:o, s:o, s:I}", "date", YK_DATE_TEXT(day->evening),
+                     "exception", yk_exception_name(week->rights, day->evening), "clock_change",
                      (json_int_t)(YK_DAY_MINUTES - length_ms / YK_MINUTE_MS), "runs", runs,
-                     "omitted", (json_int_t)day->omitted);
+                     "continued", continued, "omitted", (json_int_t)day->omitted);
+}
+
+static void free_week(struct week *week)
+{
+    for (struct day *day = week->days; day < week->days + DAYS_BEFORE + DAYS; day++) {
+        for (size_t i = 0; i < day->count; i++) {
+            json_decref(day->runs[i].text);
+        }
+    }
+    free(week);
 }
 
 static int64_t not_negative(int64_t day)
@@ -373,14 +411,17 @@ json_t *yk_week_view(const struct yk_rights *rights, int64_t evening, const char
     week->room = room;
     week->now = yk_schedule_now(control);
     week->earliest = not_negative(today - YK_HISTORY_DAYS);
-    for (int i = 0; i < DAYS; i++) {
-        week->days[i].evening = not_negative(evening - yk_weekday_of(evening)) + i;
+    for (int i = 0; i < DAYS_BEFORE + DAYS; i++) {
+        week->days[i].evening = not_negative(evening - yk_weekday_of(evening)) - DAYS_BEFORE + i;
     }
     for (size_t i = 0; i < timetable->count; i++) {
         collect(week, &timetable->entries[i]);
     }
-    for (int i = 0; i < DAYS; i++) {
-        json_array_append_new(days, view_day(week, &week->days[i]));
+    for (int i = 0; i < DAYS_BEFORE + DAYS; i++) {
+        if (i >= DAYS_BEFORE) {
+            json_array_append_new(days, view_day(week, &week->days[i]));
+        }
+        pass_day(week, &week->days[i]);
     }
 
     json_t *view = json_pack("{s:o, s:s, s:I, s:s, s:o}", "time_zone",
@@ -388,6 +429,6 @@ json_t *yk_week_view(const struct yk_rights *rights, int64_t evening, const char
                              "minute", (json_int_t)(clock - today * YK_DAY_MINUTES), "earliest",
                              YK_DATE_TEXT(week->earliest), "days", days);
 
-    free(week);
+    free_week(week);
     return view;
 }

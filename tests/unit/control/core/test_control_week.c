@@ -284,6 +284,69 @@ START_TEST(rooms_keep_their_exceptions_apart)
 }
 END_TEST
 
+START_TEST(a_closed_day_skips_a_later_schedule_that_would_turn_its_screens_on)
+{
+    open_two_rooms();
+    CALL("marc PUT /exceptions/2027-01-16 {'name':'Closed','changes':[{'schedule':'open',"
+         "'times':[]}]}",
+         "ok");
+    CALL("marc PUT /exceptions/2027-01-17 {'name':'Late','changes':[{'schedule':'close',"
+         "'times':['3:00']}]}",
+         "ok");
+    CALL("marc PUT /exceptions/2027-01-18 {'name':'Early','changes':[{'schedule':'close',"
+         "'times':['17:00']}]}",
+         "ok");
+    CALL("anna PUT /schedules/late {'salvo':'Open','times':['20:00'],'days':['sat','sun']}", "ok");
+    NEXT("late", "2027-01-17 20:00");
+    CALL("anna PUT /schedules/late {" DAILY "}", "ok");
+    ck_assert_str_eq(
+        yk_text_of(json_object_get(SCHEDULE("late", "exception_dates"), "2027-01-18"), "name"),
+        "Early");
+
+    /* Not another room's schedule, one that only turns screens off, or one for that very date. */
+    CALL("tom PUT /schedules/bingo {'salvo':'Quiz','times':['21:00'],'days':['sat']}", "ok");
+    CALL("root PUT /salvos/Off {'lines':[{'screen':'*','source':null,'set':{'power':'off'}}]}",
+         "ok");
+    CALL("root PUT /schedules/off {'salvo':'Off','times':['22:00'],'days':['sat']}", "ok");
+    CALL("root PUT /schedules/once {'salvo':'Open','times':['23:00'],'date':'2027-01-16'}", "ok");
+    DAY("marc", "{}", SAT,
+        "open 10:00 skipped*, late 20:00 skipped*, quiz 20:00-21:00 planned, "
+        "bingo 21:00-22:00 planned, off 22:00-23:00 planned, once 23:00-25:00 planned, close 25:00 "
+        "planned");
+
+    /* One schedule returns to its usual time, and stays there. */
+    CALL("marc PUT /exceptions/2027-01-16 "
+         "{'merge':true,'changes':[{'schedule':'late','times':null}]}",
+         "ok");
+    CALL("anna PUT /schedules/late {'enabled':false}", "ok");
+    ck_assert_str_eq(
+        trace_members(trace_get("anna GET /exceptions/2027-01-16", "schedules"), "schedule"),
+        "late off once open");
+    CALL("anna PUT /schedules/late {'enabled':true,'times':['19:00']}", "ok");
+    MENTIONS(runs_of("marc GET /week", SAT), "open 10:00 skipped*, late 19:00-22:00 planned");
+}
+END_TEST
+
+START_TEST(a_run_continues_until_a_later_day_replaces_it)
+{
+#define CONTINUED(date, day, member)                                                               \
+    trace_members(json_object_get(day_of("marc GET /week {'date':'" date "'}", day), "continued"), \
+                  member)
+    trace_open_venue();
+    CALL("root PUT /salvos/Loud {'lines':[{'screen':'*','set':{'volume':80}}]}", "ok");
+    CALL("marc PUT /schedules/loud {'salvo':'Loud','times':['12:00']," DAILY "}", "ok");
+    CALL("marc PUT /schedules/Open%202 {'salvo':'Open','times':['10:00'],'days':['sat']}", "ok");
+    CALL("marc PUT /schedules/close {'salvo':'Close','times':['18:00'],'days':['tue']}", "ok");
+    ck_assert_str_eq(CONTINUED("2027-01-15", SAT, "title"), "");
+    ck_assert_str_eq(CONTINUED("2027-01-15", SUN, "title"), "Open");
+    ck_assert_str_eq(CONTINUED("2027-01-18", MON, "time_local"), "2027-01-16 10:00");
+    ck_assert_str_eq(CONTINUED("2027-01-18", TUE, "until"), "1080");
+    ck_assert_str_eq(CONTINUED("2027-01-18", WED, "title"), "close");
+    ck_assert_str_eq(trace_members(trace_get("anna GET /upcoming", "runs"), "title"),
+                     "loud Open close");
+}
+END_TEST
+
 START_TEST(a_wrong_exception_is_refused_whole)
 {
     static const char *const cases[][3] = {
@@ -354,17 +417,20 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_week_has_results_and_plans_under_their_evenings,
-                                  a_week_follows_the_clock_changes,
-                                  a_full_day_says_how_many_runs_it_leaves_out,
-                                  each_room_has_its_own_week_and_last_run,
-                                  an_exception_skips_and_moves_the_runs_of_one_evening,
-                                  an_exception_is_caught_up_but_its_removal_brings_nothing_back,
-                                  an_exception_runs_another_preset_and_can_conflict,
-                                  rooms_keep_their_exceptions_apart,
-                                  a_wrong_exception_is_refused_whole,
-                                  another_time_zone_neither_repeats_nor_loses_a_run,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_week_has_results_and_plans_under_their_evenings,
+        a_week_follows_the_clock_changes,
+        a_full_day_says_how_many_runs_it_leaves_out,
+        each_room_has_its_own_week_and_last_run,
+        an_exception_skips_and_moves_the_runs_of_one_evening,
+        an_exception_is_caught_up_but_its_removal_brings_nothing_back,
+        an_exception_runs_another_preset_and_can_conflict,
+        rooms_keep_their_exceptions_apart,
+        a_closed_day_skips_a_later_schedule_that_would_turn_its_screens_on,
+        a_run_continues_until_a_later_day_replaces_it,
+        a_wrong_exception_is_refused_whole,
+        another_time_zone_neither_repeats_nor_loses_a_run,
+        NULL};
 
     return suite_main("control week", tests);
 }
