@@ -9,7 +9,7 @@ from venue import SIZES, Person, Venue
 
 DAILY = "mon tue wed thu fri sat sun".split()
 FRIDAY = ".week-day:nth-child(5)"
-BOXES = """return [...document.querySelectorAll(arguments[0] + " .week-block")].map((e) => {
+BOXES = """return [...document.querySelectorAll(arguments[0] + " .week-block:not(.continued)")].map((e) => {
   const {left, right, top, bottom} = e.getBoundingClientRect();
   return {left, right, top, bottom};
 })"""
@@ -30,10 +30,10 @@ def fill(person: Person, label: str, value: str) -> None:
                "document.querySelector(arguments[0]).dispatchEvent(new Event('input', {bubbles: true}))", field(person, label), value)
 
 
-def wait_runs(person: Person, day: str, *wanted: str) -> None:
-    script = """return [...document.querySelectorAll(arguments[0] + " .week-block")]
-      .map((e) => e.querySelector("b").textContent + " " + e.querySelector(".week-state").textContent)"""
-    person.wait(f"the runs {wanted}", lambda: person.run(script, day) == list(wanted))
+def wait_runs(person: Person, day: str, *wanted: str, blocks: str = ".week-block:not(.continued)") -> None:
+    script = """return [...document.querySelectorAll(arguments[0])]
+      .map((e) => e.querySelector("b").textContent + " " + (e.querySelector(".week-state").textContent || e.firstChild.textContent))"""
+    person.wait(f"the runs {wanted}", lambda: person.run(script, f"{day} {blocks}") == list(wanted))
 
 
 def open_venue(lab: Lab) -> Venue:
@@ -82,7 +82,7 @@ def check_blocks(admin: Person) -> None:
     morning, evening, terrace, close = admin.run(BOXES, FRIDAY)
     for block, following in ((morning, evening), (evening, close), (terrace, close)):
         true(0 < following["top"] - block["bottom"] < 5, f"{block} lasts until {following}")
-    true(evening["right"] < terrace["left"], "the rooms' runs lie side by side")
+    true(terrace["right"] < evening["left"], "the rooms' runs lie side by side")
 
 
 def edit_exception(venue: Venue, admin: Person, date: str) -> None:
@@ -104,10 +104,22 @@ def edit_exception(venue: Venue, admin: Person, date: str) -> None:
     admin.wait_text(".exception-row", "Cup <b>final Close runs at 06:00, Sunset runs at 22:00, Sunset skipped")
     saved = venue.control.call("GET", f"/exceptions/{date}")
     equal({part["schedule"]: part["times"] for part in saved["schedules"]}, {"Close": ["30:00"], "Open": None, "Sunset": [], "Sunset 2": ["22:00"]}, "the times")
-    admin.audit("a week with an exception", long_names=["Skipped", "Sunset"])  # three runs share a day
+    admin.audit("a week with an exception")
     with dialog(admin, f"{FRIDAY} [data-look=exception]"):
         admin.wait_text("dialog", "Edit exception date")
     equal(venue.control.call("GET", f"/exceptions/{date}"), saved, "the exception after a save without changes")
+
+
+def check_later_schedule(venue: Venue, admin: Person) -> None:
+    """Nothing replaces it, so it also continues through the next day."""
+    venue.put("salvos", "Close", lines=[{"screen": "room:Bar", "source": None}])
+    venue.put("schedules", "Sunset", days=["fri"])
+    with dialog(admin, "Add schedule"):
+        choose(admin, "Sunset")
+        press(admin, "Mon", "Tue", "Wed", "Thu", "Sat", "Sun")
+        fill(admin, "Time", "23:00")
+    admin.wait_answer("It is skipped on Cup <b>final")
+    wait_runs(admin, ".week-day:nth-child(7)", "Sunset Since Fri", "Open Since Sat", blocks=".continued")
 
 
 def check_phone(venue: Venue, admin: Person) -> None:
@@ -143,4 +155,5 @@ def test_a_week_is_planned_in_the_sites_time_zone(lab: Lab) -> None:
         add_schedules(venue, admin)
         check_blocks(admin)
         edit_exception(venue, admin, str(friday))
+        check_later_schedule(venue, admin)
         check_phone(venue, admin)

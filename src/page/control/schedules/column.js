@@ -12,7 +12,7 @@ function nextRunLine(today) {
   const [date, time] = run.time_local.split(" ");
   const evening = time < DAWN ? dateAfter(date, -1) : date;
   const day = evening === today ? (time < DAWN ? "tonight" : "today") : date === dateAfter(today, 1) ? "tomorrow" : "on " + localTimeText(date);
-  return `Next: ${scheduleTitle(run.schedule, model.schedules.get(run.schedule)?.salvo)} runs ${day} at ${time}`;
+  return `Next: ${nameText(run.title)} runs ${day} at ${time}`;
 }
 
 // ---- schedules
@@ -46,13 +46,13 @@ function scheduleRemark({ enabled, problem, conflicts, last, except, next_local:
  * @param {Schedule} schedule
  */
 function updateScheduleRow(row, schedule) {
-  const { name, salvo } = schedule;
+  const { salvo } = schedule;
   const [title, when, remark] = row.firstElementChild.lastElementChild.children;
   const [text, isWarning] = scheduleRemark(schedule);
   const enabled = row.querySelector("input");
   showPresetMap(row.querySelector("canvas"), model.salvos.get(salvo));
-  setCutText(title, scheduleTitle(name, salvo));
-  setText(when, (scheduleTitle(name, salvo) === nameText(salvo) ? "" : `${nameText(salvo)}: `) + scheduleWhenText(schedule));
+  setCutText(title, nameText(schedule.title));
+  setText(when, (schedule.title === salvo ? "" : `${nameText(salvo)}: `) + scheduleWhenText(schedule));
   setText(remark, text);
   remark.classList.toggle("amber", isWarning);
   setField(enabled, schedule.enabled);

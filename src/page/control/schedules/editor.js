@@ -160,8 +160,12 @@ async function saveSchedule(old, name, fields) {
     return pageError(fields.times.length === 0 ? "enter a time" : "select at least one day");
   }
   const answer = await api("PUT", pathOf("schedules", old.name ?? name), { ...fields, ...(old.name ? old.name !== name && { name } : { create: true }) });
-  if (answer.conflicts?.length > 0) {
-    say("Saved with a warning", conflictsText(answer), "waiting");
+  /** @type {Schedule["exception_dates"]} */
+  const dates = answer.exception_dates ?? {};
+  const skips = Object.keys(dates).filter((date) => !old.exception_dates?.[date]).sort().map((date) => nameText(dates[date].name));
+  if (answer.conflicts?.length > 0 || skips.length > 0) {
+    const skipText = skips.length > 0 && `It is skipped on ${fewText(skips)}. To run it then, edit the exception date.`;
+    say("Saved with a warning", [conflictsText(answer), skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
     say("Saved", `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`, "good");
   }

@@ -54,11 +54,11 @@ function changedRunRow(title, usual, time) {
  * @param {ExceptionPart} part
  * @returns {(ReturnType<typeof changedRunRow> & {order: string})[]}
  */
-function changedRunRows({ schedule, salvo, usual, times }) {
+function changedRunRows({ schedule, title, usual, times }) {
   const moved = (times ?? []).filter((time) => !usual.includes(time));
   const pairs = usual.map((time) => [time, (times ?? usual).includes(time) ? time : moved.shift()]);
   return [...pairs, ...moved.map((time) => [undefined, time])].map(([from, to]) => ({
-    ...changedRunRow(scheduleTitle(schedule, salvo), from, to),
+    ...changedRunRow(nameText(title) + (model.schedules.get(schedule)?.enabled === false ? " (disabled)" : ""), from, to),
     order: (from ?? to) < DAWN ? "24" + (from ?? to) : from ?? to }));
 }
 

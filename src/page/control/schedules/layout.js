@@ -1,8 +1,9 @@
 // layout.js - where the blocks of a week lie. It uses no elements.
 
 /**
- * @typedef {{run: WeekRun, source: string | null | undefined, top: number, height: number, lane: number, lanes: number}} WeekBlock in pixels
- * @typedef {{from: number, to: number, scale: number, lanes: number[], days: WeekBlock[][]}} WeekLayout minutes, and pixels for each
+ * @typedef {{run: WeekRun, source: string | null | undefined, isContinued: boolean, top: number, height: number,
+ *   lane: number, lanes: number}} WeekBlock in pixels
+ * @typedef {{from: number, to: number, scale: number, days: WeekBlock[][]}} WeekLayout minutes, and pixels for each
  */
 
 const BLOCK_PITCH = 47; // a touch target, and the gap under it
@@ -46,10 +47,13 @@ function layOutWeek(days, height, sourceOf) {
   const to = Math.max(from + 60 * WEEK_HOURS.least, ...ends);
   const closest = Math.min(...gaps.filter((gap) => gap >= WEEK_SCALE.closestMinutes));
   const scale = Math.max(height / (to - from), WEEK_SCALE.least, BLOCK_PITCH / closest);
-  const blocks = days.map(({ runs }) => assignLanes(runs.map((run) => {
+  const isVisible = (/** @type {WeekRun} */ run) => sourceOf(run) && ((run.until ?? to) - from) * scale >= BLOCK_PITCH;
+  const blocks = days.map(({ continued, runs }) => assignLanes([...continued.filter(isVisible), ...runs].map((run) => {
     const source = sourceOf(run);
-    const end = source && !INEFFECTIVE_RUNS.includes(run.status) ? run.until ?? to : run.minute;
-    return { run, source, top: (run.minute - from) * scale, height: Math.max((end - run.minute) * scale, BLOCK_PITCH), lane: 0, lanes: 1 };
+    const isContinued = continued.includes(run);
+    const start = isContinued ? from : run.minute;
+    const end = source && !INEFFECTIVE_RUNS.includes(run.status) ? run.until ?? to : start;
+    return { run, source, isContinued, top: (start - from) * scale, height: Math.max((end - start) * scale, BLOCK_PITCH), lane: 0, lanes: 1 };
   })));
-  return { from, to, scale, lanes: blocks.map((day) => Math.max(1, ...day.map(({ lanes }) => lanes))), days: blocks };
+  return { from, to, scale, days: blocks };
 }

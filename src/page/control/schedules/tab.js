@@ -110,7 +110,7 @@ function weekHint({ days }) {
 function buildSchedulesTab(root, { tools }) {
   const tab = schedulesTab;
   const openDate = (/** @type {string} */ date) => openException(date, tab.week.today);
-  const view = weekView({ openDate, openRun: (run, date) => run.exception && ["planned", "skipped"].includes(run.status) ? openDate(date) : openSchedule(run.schedule, run) });
+  const view = weekView({ openDate, openRun: (run, date) => date && run.exception && ["planned", "skipped"].includes(run.status) ? openDate(date) : openSchedule(run.schedule, run) });
   const addDate = () => {
     let date = tab.week.today;
     while (tab.exceptions.some((exception) => exception.date === date)) {
@@ -147,5 +147,11 @@ function buildSchedulesTab(root, { tools }) {
 
 redirect("salvos/schedules", "schedules");
 addTab({ id: "schedules", title: "Schedules", build: buildSchedulesTab, render: () => schedulesTab.render(),
-  show: () => { schedulesTab.loaded = null; },
-  hide: () => { schedulesTab.isColumnOpen = false; } });
+  show() {
+    schedulesTab.loaded = null;
+    document.body.classList.add("has-week");
+  },
+  hide() {
+    schedulesTab.isColumnOpen = false;
+    document.body.classList.remove("has-week");
+  } });

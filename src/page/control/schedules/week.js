@@ -2,8 +2,9 @@
 
 const WEEK_LANES_MAX = 3;
 const WEEK_WIDTHS = { margins: 60, day: 68, lane: 48 }; // the least, in pixels
+const BLOCK_WIDTHS = { textMax: 88, icon: 17, padding: 22, sharedPadding: 9 };
 const WEEK_PICTURES_MAX = 100; // with more runs, blocks name their sources
-const BLOCK_HEIGHTS = { forName: 66, forPicture: 112 };
+const BLOCK_HEIGHTS = { forName: 66, forPicture: 112, forTwoLines: 146 };
 
 /** @typedef {{isList: boolean, hasPictures: boolean}} WeekStyle */
 
@@ -11,10 +12,14 @@ const BLOCK_HEIGHTS = { forName: 66, forPicture: 112 };
 
 /**
  * The line under a block's name, and the look that it calls for.
- * @param {WeekRun} run
+ * @param {WeekBlock} block
  * @returns {{text: string, icon: string | null, isWarning: boolean}}
  */
-function blockState({ schedule: name, status, text, due_local: due, time_local: time, partly_deferred: isPartlyDeferred }) {
+function blockState({ run, isContinued }) {
+  const { schedule: name, status, text, due_local: due, time_local: time, partly_deferred: isPartlyDeferred } = run;
+  if (isContinued) {
+    return { text: "Since " + dateParts(time).weekday, icon: null, isWarning: false };
+  }
   /** @type {Schedule | undefined} */
   const schedule = model.schedules.get(name);
   const clock = time.slice(11);
@@ -34,11 +39,11 @@ function blockState({ schedule: name, status, text, due_local: due, time_local: 
  * @param {boolean} isWarning
  * @param {boolean} isOver its day is
  */
-function blockLook({ run, source }, isWarning, isOver) {
+function blockLook({ run, source, isContinued }, isWarning, isOver) {
   if (run.status === "skipped" || isWarning) {
     return isWarning ? "warning" : "skipped";
   }
-  return isOver ? "past" : run.exception ? "exception" : source ? "showing" : "plain";
+  return isOver ? "past" : run.exception && !isContinued ? "exception" : source ? "showing" : "plain";
 }
 
 /**
@@ -77,17 +82,19 @@ function createBlock(open) {
  * @param {WeekStyle} style
  */
 function updateBlock(element, block, isOver, style) {
-  const { run, top, height, lane, lanes } = block;
+  const { run, isContinued, top, height, lane, lanes } = block;
   const [clock, title, state, source, detail] = /** @type {HTMLElement[]} */ ([...element.children]);
-  const { text, icon, isWarning } = blockState(run);
+  const { text, icon, isWarning } = blockState(block);
   const time = run.time_local.slice(11);
   const words = style.isList ? text.replace(time, "").trim() || RUN_STATUS_WORDS[run.status] || "" : text;
   element.run = run;
   setAttribute(element, "data-look", blockLook(block, isWarning, isOver));
   element.classList.toggle("shares-day", lanes > 1);
-  setText(clock, time);
+  element.classList.toggle("wraps", height >= BLOCK_HEIGHTS.forTwoLines);
+  element.classList.toggle("continued", isContinued);
+  setText(clock, isContinued ? "All day" : time);
   setHidden(state, !words);
-  setCutText(title, scheduleTitle(run.schedule, run.salvo));
+  setCutText(title, nameText(run.title));
   setParts(state, words + icon, () => [icon === "warning" ? glyph(icon) : "",
     Object.assign(make("span", "cut", capitalised(words)), { title: words }), icon === "done" ? glyph(icon) : ""]);
   setText(detail, [localTimeText(run.time_local), run.exception ? nameText(run.exception) : "", weekRunText(run)].filter(Boolean).join(". "));
@@ -96,6 +103,27 @@ function updateBlock(element, block, isOver, style) {
 }
 
 // ---- one day
+
+const textRuler = document.createElement("canvas").getContext("2d");
+
+/**
+ * The width that a day needs to show its blocks' names and states whole, except for long names.
+ * @param {WeekBlock[]} blocks
+ * @param {string} font its family
+ */
+function dayWidth(blocks, font) {
+  return Math.ceil(Math.max(WEEK_WIDTHS.day, ...blocks.map((block) => {
+    const { run, height, lanes } = block;
+    const { text, icon } = blockState(block);
+    const widthOf = (/** @type {string} */ words) =>
+      Math.max(...(height >= BLOCK_HEIGHTS.forTwoLines ? words.split(" ") : [words]).map((line) => textRuler.measureText(line).width));
+    textRuler.font = `600 ${lanes > 1 ? 12 : 13}px ${font}`;
+    const name = Math.min(widthOf(run.title), BLOCK_WIDTHS.textMax);
+    textRuler.font = `${icon === "warning" ? 600 : 400} 12px ${font}`;
+    const widest = Math.max(name, widthOf(text) + (icon ? BLOCK_WIDTHS.icon : 0));
+    return lanes * Math.max(WEEK_WIDTHS.lane, widest + (lanes > 1 ? BLOCK_WIDTHS.sharedPadding : BLOCK_WIDTHS.padding));
+  })));
+}
 
 /** @param {(date: string) => void} open */
 function createDay(open) {
@@ -153,8 +181,8 @@ function mainSourceFinder() {
 }
 
 /**
- * render() returns whether runs overlap.
- * @param {{openRun: (run: WeekRun, date: string) => void, openDate: (date: string) => void}} actions
+ * render() returns whether runs overlap. openRun() gets no date for a run of an earlier day.
+ * @param {{openRun: (run: WeekRun, date: string | null) => void, openDate: (date: string) => void}} actions
  * @returns {{root: HTMLElement, render: (week: Week) => boolean}}
  */
 function weekView({ openRun, openDate }) {
@@ -175,9 +203,10 @@ function weekView({ openRun, openDate }) {
   /** @param {Week} week */
   function render(week) {
     const layout = layOutWeek(week.days, root.clientHeight - parseInt(getComputedStyle(root).getPropertyValue("--heading-height")) - 8, mainSourceFinder());
-    const { from, to, scale, lanes } = layout;
-    const widths = lanes.map((number) => Math.max(WEEK_WIDTHS.day, number * WEEK_WIDTHS.lane));
-    const isList = PHONE.matches || Math.max(...lanes) > WEEK_LANES_MAX || widths.reduce((sum, width) => sum + width, WEEK_WIDTHS.margins) > root.offsetWidth;
+    const { from, to, scale } = layout;
+    const lanes = Math.max(1, ...layout.days.flat().map((block) => block.lanes));
+    const widths = layout.days.map((blocks) => dayWidth(blocks, getComputedStyle(root).fontFamily));
+    const isList = PHONE.matches || lanes > WEEK_LANES_MAX || widths.reduce((sum, width) => sum + width, WEEK_WIDTHS.margins) > root.offsetWidth;
     const style = { isList, hasPictures: layout.days.flat().length <= WEEK_PICTURES_MAX };
     setAttribute(root, "data-layout", isList ? "list" : "calendar");
     setStyle(root, "--day-height", `${Math.floor((to - from) * scale)}px`);
@@ -188,14 +217,15 @@ function weekView({ openRun, openDate }) {
       setAttribute(element, "aria-label", localTimeText(day.date));
       setStyle(element, "--day-width", widths[index]);
       updateDayHeading(heading, day, week.today, isList);
-      setRows(runs, layout.days[index], (/** @type {WeekBlock} */ { run }) => run.schedule + "\n" + run.due_local,
-        () => createBlock((run) => openRun(run, day.date)),
+      const blocks = layout.days[index].filter(({ run, isContinued }) => !isList || !isContinued || run.until === null);
+      setRows(runs, blocks, (/** @type {WeekBlock} */ { run }) => run.schedule + "\n" + run.due_local,
+        (/** @type {WeekBlock} */ { isContinued }) => createBlock((run) => openRun(run, isContinued ? null : day.date)),
         (/** @type {HTMLElement} */ block, /** @type {WeekBlock} */ placed) => updateBlock(block, placed, day.date < week.today, style));
-      setText(note, day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : day.runs.length === 0 ? "No runs" : "");
+      setText(note, day.omitted > 0 ? `${count(day.omitted, "more run")} not shown` : blocks.length === 0 ? "No runs" : "");
       setHidden(now, isList || day.date !== week.today || week.minute < from || week.minute > to);
       setStyle(now, "--top", `${(week.minute - from) * scale}px`);
     });
-    return Math.max(...lanes) > 1;
+    return lanes > 1;
   }
   return { root, render };
 }

@@ -2,14 +2,15 @@
 // "2026-12-28 10:30". They are formatted as UTC here, so that the browser's own zone changes nothing.
 
 /**
- * @typedef {{id: string, name: string, salvo: string, enabled: boolean, days: string[] | null, date: string | null, times: string[],
+ * @typedef {{id: string, name: string, title: string, salvo: string, enabled: boolean, days: string[] | null, date: string | null, times: string[],
  *   night_until: string | null, except: string[], added: boolean, conflicts: {text: string, time_local: string}[], deferred: UpcomingRun[],
- *   may_edit: boolean, next_local: string | null, problem: string | null, last: {due_local: string, result: string, text: string} | null}} Schedule
- * @typedef {{schedule: string, salvo: string | null, due_local: string, time_local: string, minute: number, until: number | null,
+ *   exception_dates: Record<string, {name: string, times: string[]}>, may_edit: boolean, next_local: string | null,
+ *   problem: string | null, last: {due_local: string, result: string, text: string} | null}} Schedule
+ * @typedef {{schedule: string, title: string, salvo: string | null, due_local: string, time_local: string, minute: number, until: number | null,
  *   status: string, text: string | null, exception: string | null, partly_deferred: boolean}} WeekRun
- * @typedef {{date: string, exception: string | null, clock_change: number, runs: WeekRun[], omitted: number}} WeekDay
+ * @typedef {{date: string, exception: string | null, clock_change: number, runs: WeekRun[], continued: WeekRun[], omitted: number}} WeekDay
  * @typedef {{today: string, minute: number, earliest: string, days: WeekDay[]}} Week
- * @typedef {{schedule: string, salvo: string, usual: string[], times: string[] | null, added: boolean, may_edit: boolean}} ExceptionPart
+ * @typedef {{schedule: string, title: string, salvo: string, usual: string[], times: string[] | null, added: boolean, may_edit: boolean}} ExceptionPart
  * @typedef {{date: string, name: string | null, schedules: ExceptionPart[]}} ExceptionDate
  */
 
@@ -99,13 +100,6 @@ function scheduleWhenText({ days, date, times, night_until: nightUntil }) {
   return `${days ? daysText(days) : localTimeText(date)}, ${fewText([...early, ...late.map((time) => time < DAWN && days ? time : `${time} that night`)])}`;
 }
 
-/**
- * The preset's name, unless somebody has given the schedule a name of its own.
- * @param {string} name
- * @param {string | null} salvo
- */
-const scheduleTitle = (name, salvo) => nameText(name.replace(/ \d+$/, "") === salvo ? salvo : name);
-
 /** @param {Schedule} schedule */
 const conflictsText = ({ conflicts }) => conflicts.map(({ text }) => sentence(text)).join("\n");
 
@@ -124,7 +118,7 @@ function weekRunText({ status, text, partly_deferred: isPartlyDeferred }) {
  * @param {ExceptionPart[]} parts
  */
 function exceptionText(parts) {
-  const textOf = (/** @type {ExceptionPart} */ { schedule, salvo, times }) => scheduleTitle(schedule, salvo) +
+  const textOf = (/** @type {ExceptionPart} */ { title, times }) => nameText(title) +
     (times.length > 0 ? ` runs at ${fewText(times.map((time) => splitEveningTime(time).clock))}` : " skipped");
   return fewText([...parts].sort((a, b) => Number(b.times.length > 0) - Number(a.times.length > 0)).map(textOf));
 }

@@ -1,7 +1,7 @@
 // upcoming.js - the next scheduled runs on the account's screens, with buttons to delay or skip one.
 
 /**
- * @typedef {{schedule: string, due: number, due_local: string, time: number, time_local: string, status: "on-time" | "delayed" | "skipped",
+ * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, status: "on-time" | "delayed" | "skipped",
  *   by: string | null, screens: string[], may_change: boolean}} UpcomingRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
  * @typedef {"delay" | "skip" | "restore"} RunAction
@@ -24,12 +24,12 @@ const runTimeText = ({ time, time_local: local }) => time - serverNow() < SAME_N
 const runStatusText = ({ status, by }) => status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`;
 
 /** @param {UpcomingRun} run */
-const runWords = (run) => ({ name: nameText(run.schedule), title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}` });
+const runWords = (run) => ({ name: nameText(run.title), title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}` });
 
 /** "Close ran at 01:00", or "". */
 function lastRunText() {
-  const { last } = /** @type {{last?: {schedule: string, time: number, time_local: string} | null}} */ (model.upcoming);
-  return last && serverNow() - last.time < RUN_RECALL_S ? `${nameText(last.schedule)} ran at ${last.time_local.slice(11)}` : "";
+  const { last } = /** @type {{last?: {title: string, time: number, time_local: string} | null}} */ (model.upcoming);
+  return last && serverNow() - last.time < RUN_RECALL_S ? `${nameText(last.title)} ran at ${last.time_local.slice(11)}` : "";
 }
 
 // ---- calls
@@ -73,7 +73,7 @@ async function changeRun(run, action) {
   const now = answer.runs.find((/** @type {UpcomingRun} */ other) => other.schedule === run.schedule && other.due_local === run.due_local && other.screens.includes(changed[0]));
   const outcome = now?.status === "skipped" ? "is skipped once" : `runs ${now && now.time > serverNow() ? runTimeText(now) : "now"}`;
   const others = run.screens.filter((id) => !changed.includes(id));
-  reportRunChange(`${nameText(run.schedule)} ${outcome}`, screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""), others.length > 0 ? "waiting" : "good");
+  reportRunChange(`${nameText(run.title)} ${outcome}`, screensText(changed) + (others.length > 0 ? `\nNot changed: ${screensText(others)}` : ""), others.length > 0 ? "waiting" : "good");
 }
 
 // ---- one run
