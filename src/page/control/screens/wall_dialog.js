@@ -122,7 +122,7 @@ function openWallDialog(ids) {
       return sendWall([...arranger.tiles()].map(([screen, tile]) => ({ screen, source: source.value, tile })));
     }
     // A wall whose screens were all removed has no tile to delete it by, so its name can be used again.
-    const isVacant = model.walls.get(name.value.trim())?.screens.every((id) => id === null);
+    const isVacant = model.walls.get(name.value.trim())?.screens.every((/** @type {string | null} */ id) => id === null);
     const wall = await api("PUT", pathOf("walls", name.value.trim()), { create: !isVacant, ...wallBodyOf(arranger.tiles()) });
     if (!wall.error) {
       sendWall([{ screen: wallWord(wall), source: source.value }]);
