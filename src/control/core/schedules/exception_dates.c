@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/preset_run.h"
 

@@ -1,6 +1,7 @@
 #include "control/core/schedules/schedule.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "control/core/access/visibility.h"
 #include "control/core/model/preset_part.h"
@@ -87,6 +88,15 @@ struct yk_timing yk_timing_read(const json_t *record)
 bool yk_schedule_is_visible(const struct yk_rights *rights, const char *name)
 {
     return yk_view_type(rights, YK_SCHEDULES, name) != NULL;
+}
+
+const char *yk_schedule_title(const struct yk_control *control, const char *name)
+{
+    const char *preset = yk_text_of(yk_record(control, YK_SCHEDULES, name), "salvo");
+    const char *rest =
+        preset != NULL && strncmp(name, preset, strlen(preset)) == 0 ? name + strlen(preset) : "";
+
+    return rest[0] == ' ' && rest[1 + strspn(rest + 1, "0123456789")] == 0 ? preset : name;
 }
 
 static json_t *progress_of(const struct yk_control *control, json_int_t serial)

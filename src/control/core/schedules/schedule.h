@@ -42,6 +42,8 @@ json_t *yk_time_value(int minute);
 struct yk_timing yk_timing_read(const json_t *record);
 /* True when the account sees its preset and times. Its results also need yk_sees_schedule. */
 bool yk_schedule_is_visible(const struct yk_rights *rights, const char *name);
+/* What people call a schedule: its name, or its preset's if that only has a number added. */
+const char *yk_schedule_title(const struct yk_control *control, const char *name);
 /* `name` must be the key of a schedule. */
 struct yk_schedule yk_schedule_read(const struct yk_control *control, const char *name);
 /* Returns its record in schedule_runs, with the current `handled`, and has it saved at once. */

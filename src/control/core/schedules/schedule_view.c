@@ -1,20 +1,9 @@
 #include "control/core/schedules/schedule_view.h"
 
-#include <string.h>
-
 #include "control/core/schedules/conflicts.h"
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
-
-const char *yk_schedule_title(const struct yk_control *control, const char *name)
-{
-    const char *preset = yk_text_of(yk_record(control, YK_SCHEDULES, name), "salvo");
-    const char *rest =
-        preset != NULL && strncmp(name, preset, strlen(preset)) == 0 ? name + strlen(preset) : "";
-
-    return rest[0] == ' ' && rest[1 + strspn(rest + 1, "0123456789")] == 0 ? preset : name;
-}
 
 static json_t *view_last(const struct yk_control *control, json_int_t serial)
 {

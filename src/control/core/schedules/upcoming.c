@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "control/core/schedules/history.h"
-#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define ON_TIME_MAX 10 /* schedules in the list, besides those with deferred runs */

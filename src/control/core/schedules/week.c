@@ -5,7 +5,6 @@
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/exception_dates.h"
 #include "control/core/schedules/history.h"
-#include "control/core/schedules/schedule_view.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define DAYS 7
