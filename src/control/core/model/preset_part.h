@@ -1,4 +1,4 @@
-/* preset_part.h - an account's own part of a preset that has "by_room" (ADR 77).
+/* preset_part.h - an account's own part of a preset that has "by_room" (ADR 75).
  *
  * The part has one line for each of the account's screens, and depends on nothing that the preset
  * gives to other screens. Views, runs and schedules get it in the place of the stored lines. */
