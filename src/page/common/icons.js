@@ -34,7 +34,6 @@ const GLYPHS = {
   unknown: "M7 7a3 3 0 1 1 4.3 2.7c-1 .6-1.3 1-1.3 2M10 15.5v.2",
   clock: ICON_RING + "M10 6v4.2l2.7 1.6",
   locked: ICON_PADLOCK + "M7 9V6a3 3 0 0 1 6 0v3",
-  unlocked: ICON_PADLOCK + "M7 9V6a3 3 0 0 1 5.8-1",
 
   // Actions
   power: "M10 2.5v7M6 5.2a6.5 6.5 0 1 0 8 0",
@@ -44,13 +43,10 @@ const GLYPHS = {
   wall: "M2.5 4.5h15v11h-15zM10 4.5v11M2.5 10h15",
   split: "M2.5 4h6v4.5h-6zM11.5 4h6v4.5h-6zM2.5 11.5h6V16h-6zM11.5 11.5h6V16h-6z",
   undo: "M7 4L3.5 7.5 7 11M3.5 7.5H12a4.25 4.25 0 0 1 0 8.5H8",
-  play: "M6 4l10 6-10 6z",
   close: "M5 5l10 10M15 5L5 15",
   plus: "M10 4v12M4 10h12",
-  minus: "M4 10h12",
   more: "M4.5 9.4a.6.6 0 1 0 .01 0M10 9.4a.6.6 0 1 0 .01 0M15.5 9.4a.6.6 0 1 0 .01 0",
   menu: "M3.5 5.5h13M3.5 10h13M3.5 14.5h13",
-  grip: "M7.5 5h.1M12.5 5h.1M7.5 10h.1M12.5 10h.1M7.5 15h.1M12.5 15h.1",
   up: "M5 12.5l5-5 5 5",
   down: "M5 7.5l5 5 5-5",
   left: "M12.5 5l-5 5 5 5",
@@ -61,15 +57,6 @@ const GLYPHS = {
   swap: "M4 6.5h12.5M13.5 3.5l3 3-3 3M16 13.5H3.5M6.5 10.5l-3 3 3 3",
   trash: "M3.5 5.5h13M7.5 5.5V3h5v2.5M5 5.5L5.8 17h8.4L15 5.5",
   download: ICON_TRAY + "M10 3v9.5M6.5 9l3.5 3.5L13.5 9",
-  upload: ICON_TRAY + "M10 12.5V3M6.5 6.5L10 3l3.5 3.5",
-  scan: ICON_RING + "M10 6.5a3.5 3.5 0 1 0 3.5 3.5M10 10l5.3-5.3",
-
-  // Kinds of device
-  keyboard: "M3.5 5h13a1 1 0 0 1 1 1v8a1 1 0 0 1-1 1h-13a1 1 0 0 1-1-1V6a1 1 0 0 1 1-1M6 8.3h.1M10 8.3h.1M14 8.3h.1M7 12h6",
-  box: "M2.5 10.5L5 5h10l2.5 5.5V15h-15zM2.5 10.5h15M14.5 12.8h.1",
-  camera: "M3.5 5.5h8a1 1 0 0 1 1 1v7a1 1 0 0 1-1 1h-8a1 1 0 0 1-1-1v-7a1 1 0 0 1 1-1M12.5 9l5-2.5v7l-5-2.5",
-  image: ICON_FRAME + "M3 14l4-4 3.5 3.5 2.5-2 4 3.5M12.8 7.2h.1",
-  capture: "M2.5 7h15v3.5L15 13.5H5l-2.5-3zM6.5 10h7",
 };
 // The server's names for how a device looks.
 Object.assign(GLYPHS, { unreached: GLYPHS.close, waiting: GLYPHS.clock });

@@ -62,7 +62,7 @@ function allowedTabs() {
  */
 function deviceAddress(id) {
   const isListed = (model.screens.has(id) || model.sources.has(id)) && allowedTabs().some((tab) => tab.id === "devices");
-  return isListed ? "#devices/" + encodeURIComponent(id) : null;
+  return isListed ? deviceHref(id) : null;
 }
 
 /** @param {Tab[]} tabs */

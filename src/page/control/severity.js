@@ -16,6 +16,9 @@ const lacksPicture = (screen) => isPicture(screen) && hasProblem(screen) && !isO
  * @returns {DeviceSeverity}
  */
 function screenSeverity(screen) {
+  if (screen.display === "changing") {
+    return "off";
+  }
   if (lacksPicture(screen)) {
     return "red";
   }
@@ -30,6 +33,9 @@ function screenSeverity(screen) {
  * @returns {DeviceSeverity}
  */
 function deviceSeverity(device) {
+  if (device.removed) {
+    return "off";
+  }
   if ("shows" in device) {
     return screenSeverity(device);
   }

@@ -1,4 +1,4 @@
-// forms.js - lists, fields that save themselves, and dialogs: the parts of Salvos, Log and Set up.
+// forms.js - lists, fields that save themselves, and dialogs: the parts that several tabs use.
 
 const NAME_LENGTH_MAX = 64;
 
@@ -9,12 +9,6 @@ const buttonRow = (...children) => nest(make("div", "toolbar"), ...children);
 function fewText(texts) {
   const all = [...new Set(texts)];
   return all.length > 4 ? `${all.slice(0, 3).join(", ")} and ${all.length - 3} more` : all.join(", ");
-}
-
-function sourceChip(id, text = sourceName(id)) {
-  const chip = make("span", id === null ? "source-chip none" : "source-chip", text);
-  setStyle(chip, "--colour", colourOf(id));
-  return chip;
 }
 
 // ---- lists
@@ -32,17 +26,6 @@ function listTable(label, titles) {
     return cell;
   }));
   return { root, body, row };
-}
-
-// The list at the left of a tab. An item is {id, title, text}.
-function renderChooser(list, items, chosenId, choose) {
-  setRows(list, items, (item) => item.id,
-    (item) => nest(button("", () => choose(item.id)), make("b"), make("span", "quiet")),
-    (element, item) => {
-      setText(element.firstChild, item.title);
-      setText(element.lastChild, item.text);
-      setAttribute(element, "aria-current", item.id === chosenId || null);
-    });
 }
 
 // ---- saving

@@ -45,7 +45,8 @@ function showScreenDetails() {
   const screens = targetScreens();
   /** @type {(screen: ScreenView) => HTMLElement} */
   const describe = (screen) => nest(make("p"), make("b", "", screenName(screen.id)), ` ${sentencesOf(screen)} ${plain(screen.note ?? "")}`);
-  const link = screens.length === 1 && hasRole("operator") ? textLink("Open in Devices", "#devices/" + encodeURIComponent(screens[0].id)) : null;
+  const address = screens.length === 1 && deviceAddress(screens[0].id);
+  const link = address ? textLink("Open in Devices", address) : null;
   link?.addEventListener("click", () => link.closest("dialog").close());
   openDialog("Details", [...screens.map(describe), link ?? ""]);
 }
