@@ -3,6 +3,7 @@
 import datetime
 
 from case import equal
+from connection import MODEL
 from lab import wait_for
 from sites import numbered, salvo
 from venue import SIZES, Venue
@@ -78,6 +79,7 @@ def use_the_actions(venue, anna):
     anna.keys("Last orders")
     anna.tap("Show")
     anna.wait_text(TV_1, "Last orders")
+    equal(venue.control.devices()["bar-tv-1"]["settings"]["message"]["text"], "Last orders", "the message that the screen has confirmed")
     venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-1"]})
     anna.wait("the lock beside the message", lambda: anna.text(f"{TV_1} .mark-lock") is not None and anna.text(f"{TV_1} .mark-message"))
     anna.tap("Clear")
@@ -113,6 +115,10 @@ def bar_day(lab, size):
         anna.run("byId('rooms').scrollTop = 0")
         equal(anna.run(PLACES), places, "the places at the end of the day")
         anna.audit(axe=False)
+        before = anna.run(MODEL)
+        anna.open(anna.home + "?again")
+        anna.wait_status("live")
+        equal(before, anna.run(MODEL), "the model before and after a reload")
 
 
 def test_staff_run_a_day_on_a_phone(lab):

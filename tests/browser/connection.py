@@ -113,9 +113,9 @@ def test_people_sign_in_and_are_signed_out(lab):
 
 
 # Without the clocks, and without what devices are given 10 s after the start.
-MODEL = """const lists = ["screens", "sources", "rooms", "salvos", "schedules"].map((table) => inOrder(model[table]));
-return JSON.parse(JSON.stringify([lists, model.site, model.surfaces, model.notes], (key, value) =>
-  ["askedAt", "switchedAt", "time", "clock_ahead_ms", "number", "colour", "arrival"].includes(key) || value === "settings" ? undefined : value));"""
+MODEL = """const lists = ["screens", "sources", "rooms", "salvos", "schedules", "walls"].map((table) => inOrder(model[table]));
+return JSON.parse(JSON.stringify([lists, model.site, model.surfaces, model.notes, model.upcoming], (key, value) =>
+  ["askedAt", "switchedAt", "time", "clock_ahead_ms", "left_ms", "number", "colour", "arrival"].includes(key) || value === "settings" ? undefined : value));"""
 
 
 def test_an_open_page_equals_a_reloaded_one_after_no_source(lab):

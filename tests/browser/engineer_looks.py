@@ -1,4 +1,4 @@
-"""Grid, Salvos, Log and Set up can be read and pressed, on a large site and with hostile names."""
+"""The tabs besides Screens, and their dialogs, can be read and pressed, on a large site and with hostile names."""
 
 import time
 
@@ -6,39 +6,42 @@ import sites
 from engineer import press
 from venue import SIZES, Venue
 
-# The name of a state: its address, what is pressed, and what is then in the answer box.
+# The name of a state: its address, what is pressed, and a text that the page then shows.
 STATES = {
-    "grid": ("grid", [], ""),
+    "grid": ("grid", [], "Select a cell"),
     "grid-held": ("grid", ["Queue changes", ("TV 3", "Satellite 2"), ("TV 4", "Satellite 3")], "2 screens queued"),
-    "salvo-editor": ("salvos", ["Match day"], "saved automatically"),
-    "salvo-line": ("salvos", ["Edit"], ""),
-    "salvo-dry-run": ("salvos", ["Preview"], "nothing was switched"),
-    "salvo-report": ("salvos", ["Run"], "Run at"),
-    "log": ("log", [], "entries"),
-    "setup-rooms": ("setup/rooms", [], "Group screens"),
-    "setup-order": ("setup/rooms", ["Reorder rooms"], ""),
-    "setup-accounts": ("setup/accounts", [], "no password"),
-    "setup-person": ("setup/accounts", ["New user"], ""),
-    "setup-link": ("setup/accounts", ["New link", "Create link", ".link-text"], ""),
-    "setup-new-link": ("setup/accounts", ["New link"], ""),
-    "setup-password": ("setup/accounts", ["Password"], ""),
-    "setup-room": ("setup/rooms", ["New room"], ""),
-    "setup-delete": ("setup/rooms", ["Delete"], ""),
-    "setup-site": ("setup/site", [], "Name the site"),
-    "devices": ("devices", [], None),
-    "device-screen": ("devices/bar-tv-7", [], None),
-    "device-usb": ("devices/keyboard", [], None),
-    "device-successor": ("devices/restaurant-tv-4", ["Replace"], None),
-    "device-remove": ("devices/restaurant-tv-4", ["More actions for this device", "Remove"], None),
-    "device-available": ("devices/music", ["All rooms"], None),
-    "device-several": ("devices", ["More actions", "Set several screens"], None),
-    "schedules": ("schedules", [".week-heading[aria-current]", "Cancel"], None),
-    "schedule-editor": ("schedules", ["All schedules", ".schedule-row button"], None),
-    "source-notes": ("grid", ["#person", "Edit source notes"], ""),
-    "salvo-order": ("salvos", ["Reorder presets"], ""),
-    "salvo-record": ("salvos", ["Update from current"], ""),
-    "monitoring": ("monitoring", [".monitor-sums"], None),
-    "monitoring-details": ("monitoring", ["#monitor-attention button"], None),
+    "preset": ("salvos", ["Match day"], "saved automatically"),
+    "preset-line": ("salvos", ["Match day", "Edit"], "Cancel"),
+    "preset-preview": ("salvos", ["Match day", "Preview"], "nothing was switched"),
+    "preset-report": ("salvos", ["Match day", "Run"], "Run at"),
+    "preset-order": ("salvos", ["Reorder presets"], "Sort by name"),
+    "preset-update": ("salvos", ["Match day", "Update from current"], "Cancel"),
+    "schedules": ("schedules", [], "Open"),
+    "schedule-exception": ("schedules", [".week-heading[aria-current]"], "Cancel"),
+    "schedule-editor": ("schedules", ["All schedules", ".schedule-row button"], "Cancel"),
+    "devices": ("devices", [], "With problems"),
+    "device-screen": ("devices/bar-tv-7", [], "Recent outages"),
+    "device-usb": ("devices/keyboard", [], "Linked to"),
+    "device-successor": ("devices/restaurant-tv-4", ["Replace"], "Replacement"),
+    "device-remove": ("devices/restaurant-tv-4", ["More actions for this device", "Remove"], "no longer be listed"),
+    "device-available": ("devices/music", ["All rooms"], "Only screens in these rooms"),
+    "device-several": ("devices", ["More actions", "Set several screens"], "Rotation"),
+    "log": ("log", [], "Revert restores"),
+    "monitoring": ("monitoring", [".monitor-sums"], "Monitoring"),
+    "monitoring-details": ("monitoring", ["#monitor-attention button"], "Monitoring"),
+    "settings-site": ("setup/site", [], "Site name"),
+    "settings-rooms": ("setup/rooms", [], "New room"),
+    "settings-room": ("setup/rooms", ["New room"], "Cancel"),
+    "settings-room-order": ("setup/rooms", ["Reorder rooms"], "Sort by name"),
+    "settings-room-delete": ("setup/rooms", ["Delete"], "Cancel"),
+    "settings-accounts": ("setup/accounts", [], "New user"),
+    "settings-user": ("setup/accounts", ["New user"], "Cancel"),
+    "settings-tablet": ("setup/accounts", ["New tablet or panel"], "Cancel"),
+    "settings-link": ("setup/accounts", ["New link", "Create link", ".link-text"], "Close"),
+    "settings-password": ("setup/accounts", ["Password"], "Cancel"),
+    "settings-alerts": ("setup/alerts", [], "Alerts"),
+    "settings-backup": ("setup/backup", [], "Backup"),
+    "source-notes": ("grid", ["#person", "Edit source notes"], "Cancel"),
 }
 
 
@@ -56,12 +59,11 @@ def grow(venue):
 def states(admin, names=STATES):
     """Brings the page of that site into each state, and yields its name."""
     for name in names:
-        address, presses, answer = STATES[name]
+        address, presses, text = STATES[name]
         admin.resize(SIZES[1])
         admin.tab(address)
         press(admin, *presses)
-        if answer is not None:
-            admin.wait_text("body", answer)
+        admin.wait_text("body", text)
         yield name
         admin.keys("Escape")
 
@@ -77,9 +79,9 @@ def test_nothing_is_too_pale_too_small_or_cut(lab):
         venue.put("accounts", name, role="viewer", rooms=[name])
         sites.salvo(venue, name, None)
     with venue.page("admin", "admin") as admin:
-        for name in states(admin, ["grid-held", "salvo-line", "salvo-dry-run", "log", "devices", "device-screen", "schedule-editor"]):
-            admin.media(prefers_color_scheme="light")
+        for name in states(admin, ["grid-held", "preset-line", "preset-preview", "log", "devices", "device-screen", "schedule-editor"]):
+            admin.set_theme("light")
             admin.audit(name, long_names=["W" * 64])
             admin.resize(SIZES[2])
-            admin.media(prefers_color_scheme="dark")
+            admin.set_theme("dark")
             admin.audit(f"{name} on a phone", axe=False, long_names=["W" * 64])

@@ -46,6 +46,8 @@ for (let node; (node = walker.nextNode());) {
       Math.min(text.bottom, picture.bottom) > Math.max(text.top, picture.top)) found.push(node.data);
 }
 return found"""
+ALL_DRAWN = """return [...previews.frames.values()].every(({sourceId, isInView, drawn}) => !isInView || drawn || !sourceId ||
+  !["old-agent", "unsupported", null].includes(previewStatus(sourceId).reason))"""
 
 
 class Previews:
@@ -83,6 +85,4 @@ class Previews:
     def wait_all(self):
         """Until each frame in view has the picture that it can have."""
         self.person.settle()
-        self.person.wait("all pictures", lambda: self.person.run(
-            "return [...previews.frames.values()].every(({sourceId, isInView, drawn}) => !isInView || drawn || !sourceId ||"
-            "  !['old-agent', 'unsupported', null].includes(previewStatus(sourceId).reason))"))
+        self.person.wait("all pictures", lambda: self.person.run(ALL_DRAWN))
