@@ -3,12 +3,12 @@
 YOKE_TAP_SEED chooses other places.
 """
 
-import functools
 import os
 import random
+import time
 
 from bar_day import schedule_close, sports_bar
-from case import equal, true
+from case import true
 from venue import SIZES
 
 SEED = int(os.environ.get("YOKE_TAP_SEED", "1"))
@@ -35,13 +35,14 @@ SCENES = [
 ]
 
 
-def tap_at(person, place):
-    person.devtools("Input.dispatchTouchEvent", type="touchStart", touchPoints=[place])
-    person.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
+def tap_at(person, place, when):
+    """The events carry the time of the touch, as a touch screen's do, even if a busy machine delivers them late."""
+    person.devtools("Input.dispatchTouchEvent", type="touchStart", touchPoints=[place], timestamp=when)
+    person.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[], timestamp=when)
 
 
 def tap_twice(person, chance, first, area):
-    """Gives the place and both taps; None if a stalled machine has made them slow."""
+    """Gives the place and both taps."""
     person.run(RESET)
     for what in first:
         person.tap(what)
@@ -50,12 +51,14 @@ def tap_twice(person, chance, first, area):
     place = {"x": chance.uniform(left + 3, right - 3), "y": chance.uniform(top + 3, bottom - 3)}
     person.wait("the end of the guard", lambda: person.run(
         "const {x, y} = arguments[0]; taps.length = 0; return pressGuardDelay(document.elementFromPoint(x, y), x, y) === 0", place))
-    tap_at(person, place)
-    person.run("return new Promise((done) => setTimeout(done, arguments[0]))", chance.randint(40, 250))
-    tap_at(person, place)
+    start, gap_ms = time.time(), chance.randint(40, 250)
+    tap_at(person, place, start)
+    person.run("return new Promise((done) => setTimeout(done, arguments[0]))", gap_ms)
+    tap_at(person, place, start + gap_ms / 1000)
     person.settle()
     one, two = person.run("return taps")
-    return (place, one, two) if two["at"] - one["at"] < QUICK_MS else None
+    true(two["at"] - one["at"] < QUICK_MS, f"the taps are quick: {one}, {two}")
+    return place, one, two
 
 
 def test_a_second_tap_activates_nothing_that_the_first_has_revealed(lab):
@@ -63,16 +66,15 @@ def test_a_second_tap_activates_nothing_that_the_first_has_revealed(lab):
     schedule_close(venue, 14)
     venue.control.switch(["*"], "football")
     venue.crowd.fail("terrace-tv-6", "active", "packets are lost", ["packet-loss"])
+    venue.call_as("Marc", "PUT", "/locks", {"screens": ["terrace-tv-6"]})  # a TV that a tap turns off is no longer a problem
     chance = random.Random(SEED)
     with venue.page("Anna", "staff") as anna:
         anna.run(WATCH)
-        surprises, activations = [], 0
+        activations = 0
         for size in SIZES[1:]:
             anna.resize(size)
             for first, area in chance.sample(SCENES, len(SCENES)):
-                place, one, two = anna.wait("two quick taps", functools.partial(tap_twice, anna, chance, first, area))
+                place, one, two = tap_twice(anna, chance, first, area)
                 activations += one["activated"] is not None
-                if two["activated"] not in (None, one["there"]):
-                    surprises.append(f"{size}, after {first}, at {place}: {two['activated']}")
-        equal(surprises, [], f"what second taps have activated with the seed {SEED}")
+                true(two["activated"] in (None, one["there"]), f"the second tap activated {two['activated']}: seed {SEED}, {size}, after {first}, at {place}")
         true(activations > 0, "a first tap has activated a preset or a power button")
