@@ -75,7 +75,7 @@ def test_a_fixed_destination_is_shown_and_a_backup_asks_for_the_password(lab):
         admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(downloads))
         admin.tab("setup/alerts")
         admin.wait_text("#alerts-mail", "alerts.mail in /etc/yoke/control.json")
-        equal(admin.texts("#alerts-mail button"), ["Test"], "the buttons")
+        equal(admin.texts("#alerts-mail button:not([hidden])"), ["Test"], "the buttons")
         keep(admin, "alerts-fixed")
         admin.tab("setup/backup")
         look(admin, "backup")

@@ -12,16 +12,21 @@ const note = ({target}) => {
 };
 const isReached = (e) => reached.has(e) || [...reached].some((other) => e.closest(GROUPS)?.contains(other));
 addEventListener("keyup", note, true);
-window.endWalk = () => {
-  removeEventListener("keyup", note, true);
-  return {"not reached": all(STOPS).filter((e) => !isReached(e)).map(nameOf), "focus not visible": [...unseen],
-    "for the pointer only": all("*").filter((e) => !e.closest(STOPS + ", label, [tabindex]") && getComputedStyle(e).cursor === "pointer").map(nameOf)};
-};
-return all(STOPS).filter((e) => e.tabIndex >= 0).length"""
+window.walk = {
+  length: () => all(STOPS).filter((e) => e.tabIndex >= 0).length,
+  missed: () => all(STOPS).filter((e) => !isReached(e)).map(nameOf),
+  end() {
+    removeEventListener("keyup", note, true);
+    return {"not reached": this.missed(), "focus not visible": [...unseen],
+      "for the pointer only": all("*").filter((e) => !e.closest(STOPS + ", label, [tabindex]") && getComputedStyle(e).cursor === "pointer").map(nameOf)};
+  }}"""
 OTHER_STOPS = 6  # the browser's own, areas that scroll, and the parts of a time or date
 
 
 def findings(page):
     page.settle()
-    page.keys(*["Tab"] * (page.run(START) + OTHER_STOPS))
-    return page.run("return endWalk()")
+    page.run(START)
+    for _ in range(2):  # a control that appears during the first round may already have been passed
+        if page.run("return walk.missed()"):
+            page.keys(*["Tab"] * (page.run("return walk.length()") + OTHER_STOPS))
+    return page.run("return walk.end()")
