@@ -21,6 +21,8 @@ C_FLAGS = ["-xc", "-std=c17", "-Isrc", "-Itests", "-Ibench", "-D_GNU_SOURCE=", "
            *(f'-DYK_{name}="lint"' for name in ("VERSION", "COMMIT", "LIBEXECDIR", "SHAREDIR", "PAGE_FOLDER"))]
 # Folders that scripts add to sys.path.
 PYTHON_PATH = ["tests/lib", "tests/browser", "tests/lab", "tests/netns", "tests/vectors"]
+# The static analyzer follows 225,000 steps per function by default, which takes three quarters of the time of a run.
+QUICK_ANALYSIS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=10000"] if os.environ.get("LINT_QUICK") else []
 PAGE_LOCK = threading.Lock()
 
 
@@ -34,8 +36,8 @@ def findings(argv: list[str], stdin: bytes = b"", **environment: str) -> str:
 
 def clang_tidy(program: str, path: pathlib.Path) -> str:
     # There is no header filter: a new header is checked as a translation unit of its own.
-    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--", *C_FLAGS],
-                    GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed up the analyzer
+    return findings([program, "--quiet", f"--config-file={HERE / 'clang-tidy.yaml'}", str(path.absolute()), "--",
+                     *C_FLAGS, *QUICK_ANALYSIS], GLIBC_TUNABLES="glibc.malloc.hugetlb=1")  # huge pages speed up the analyzer
 
 
 def ruff(program: str, path: pathlib.Path) -> str:
