@@ -9,7 +9,7 @@ from venue import SIZES
 ADDRESSES = """return allowedTabs().flatMap(({id}) => id === "setup" ? setupParts.map((part) => "setup/" + part.id) : id)"""
 PANEL = "devices/terrace-tv-5"
 # What a tab shows once it has loaded its own data.
-LOADED = {"schedules": ".schedule-row", "log": "#tab-log tbody tr", "monitoring": ".monitor-node", PANEL: ".device-panel .notice",
+LOADED = {"schedules": ".week-day", "log": "#tab-log tbody tr", "monitoring": ".monitor-node", PANEL: ".device-panel .notice",
           "setup/accounts": "#setup-accounts tbody tr"}
 FOCUSED = """const e = document.activeElement;
 return e.matches("a, button, summary, input") && [e.getAttribute("aria-label"), ...[e, e.labels?.[0]].flatMap((one) => one?.innerText.split("\\n") ?? [])].map((text) => text?.trim()).includes(arguments[0])"""

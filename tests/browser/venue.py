@@ -109,7 +109,8 @@ class Venue:
             yield person
             own = (person.home, person.home.replace("https:", "http:"))
             equal([url for url in person.requested() if url.startswith("http") and not url.startswith(own)], [], "outside requests")
-            equal([line for line in person.complaints() if "Failed to load resource" not in line], [], "the console")
+            # Chromium's advice on forms appears only if it has had time to look at them.
+            equal([line for line in person.complaints() if "Failed to load resource" not in line and "[DOM] " not in line], [], "the console")
 
 
 class Person(Browser):

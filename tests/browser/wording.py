@@ -55,7 +55,7 @@ def test_every_fault_label_is_whole_and_the_same_on_every_tab(lab):
     for number, code in ((last - 2, "source-failed"), (last - 1, "source-offline")):
         venue.control.switch([f"bar-tv-{number}"], f"sky-{number}")
         labels[f"bar-tv-{number}"] = FAULT_LABELS[code]
-    venue.crowd.fail(f"sky-{last - 2}", "error", "details", ["device-offline"])
+    venue.crowd.fail(f"sky-{last - 2}", "error", "details", ["driver-failed"])
     for node in (f"sky-{last - 1}", f"bar-tv-{last}"):
         venue.crowd.stop(node)
         labels[node] = FAULT_LABELS["offline"]
