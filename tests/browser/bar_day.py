@@ -69,7 +69,7 @@ def change_the_wall(venue, anna):
 
 
 def use_the_actions(venue, anna):
-    taps(anna, TV_1, "Off", answer="Done Power off on 1 screen")
+    taps(anna, TV_1, "Off", answer="Done Power off for 1 screen")
     anna.wait_text(f"{TV_1}[data-tone=off][aria-pressed=true]", "Off")
     anna.wait_text("#selection-hint", "Off, not confirmed.")
     taps(anna, "Undo", answer="Undone Bar TV 1: power on")
@@ -96,7 +96,7 @@ def delay_closing(venue, anna, is_phone):
     anna.wait_text("#next-run", f"{later} Delayed by Anna")
     equal([(run["status"], len(run["screens"])) for run in venue.control.call("GET", "/upcoming")["runs"]], [("delayed", 18)], "the next run")
     if is_phone:
-        anna.tap(".form-dialog .toolbar button")
+        anna.tap("Done")
 
 
 def bar_day(lab, size):

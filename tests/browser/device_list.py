@@ -60,7 +60,7 @@ def check_search(venue, admin):
 
 def check_cause(admin):
     open_device(admin, "bar-tv-1")
-    admin.wait_text(".notice[data-tone=amber]", "Racing offline: showing News Agent stopped; last seen HH:MM. Check its power and network cable")
+    admin.wait_text(".notice[data-tone=amber]", "Racing offline: showing News Racing: Agent stopped; last seen HH:MM. Check its power and network cable")
     admin.wait_text(".outages li", "Today HH:MM Racing offline")
     admin.wait_text(".outages li", "so far")
     equal(admin.texts(".outages .unseen"), ["Degraded"], "the outage of a screen on its fallback")

@@ -37,7 +37,7 @@ STATES = {
     "settings-accounts": ("setup/accounts", [], "New user"),
     "settings-user": ("setup/accounts", ["New user"], "Cancel"),
     "settings-tablet": ("setup/accounts", ["New tablet or panel"], "Cancel"),
-    "settings-link": ("setup/accounts", ["New link", "Create link", ".link-text"], "Close"),
+    "settings-link": ("setup/accounts", ["New link", "Create link", ".link-text"], "Done"),
     "settings-password": ("setup/accounts", ["Password"], "Cancel"),
     "settings-alerts": ("setup/alerts", [], "Alerts"),
     "settings-backup": ("setup/backup", [], "Backup"),

@@ -95,7 +95,7 @@ def check_problems(bar: Bar, admin: Person) -> None:
 
 def check_replacement(bar: Bar, admin: Person) -> None:
     open_device(admin, "tv-1")
-    admin.wait_text(".notice", f"Sky 2 offline The transmitter at {bar.boxes['sky-2'].address} cannot be reached")
+    admin.wait_text(".notice", f"Sky 2 offline Sky 2: The transmitter at {bar.boxes['sky-2'].address} cannot be reached")
     admin.wait_text(".notice", "(since HH:MM). Check its power, cable and address. Go to Sky 2")
     open_device(admin, "tv-3")
     admin.wait_text(".notice", f"Sky 1: no signal The transmitter at {bar.boxes['sky-1'].address} has no input signal")

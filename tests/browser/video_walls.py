@@ -73,7 +73,10 @@ def test_an_operator_makes_a_wall_and_staff_switch_it_with_two_taps(lab):
         wait_tiles(sam, venue, swapped)
 
         venue.control.switch(WALL, "music")
-        sam.does(*map(tile_of, WALL), "More actions", "Join wall", answer="Wall joined Bar wall: Music")
+        sam.does(*map(tile_of, WALL), "[data-source=satellite-2]", answer="Bar wall: Satellite 2 (wall split)")
+        venue.control.switch(WALL, "music")
+        sam.wait_text(tile_of(WALL[3]), "Music")
+        sam.does(tile_of(WALL[0]), "More actions", "Join wall", answer="Wall joined Bar wall: Music")
         wait_tiles(sam, venue, swapped)
         venue.crowd.stop(WALL[2])
         sam.wait_text(MAIN, "TV 3: ")

@@ -8,6 +8,12 @@
 const offlineAdvice = () => isServerClockWrong() ? "The server's clock is wrong; correct that first." : "Check its power and network cable.";
 
 /**
+ * A device's own report names addresses and programs, which only those who run the site can use.
+ * @param {FaultyDevice} device
+ */
+const reportText = ({ why, verdict }) => sentence((hasRole("operator") && why) || verdict.detail);
+
+/**
  * "transmitter at 10.0.5.21"
  * @param {FaultyDevice} appliance
  */
@@ -18,8 +24,8 @@ const applianceText = (appliance) => `${model.screens.has(appliance.id) ? "recei
  * @param {FaultyDevice} device
  */
 function adviceText(device) {
-  const { code, detail } = device.verdict;
-  const cause = sentence(device.why ?? detail);
+  const { code } = device.verdict;
+  const cause = reportText(device);
   if (isCutOff(device)) {
     return sentence(device.verdict.remedy);
   }
@@ -55,9 +61,9 @@ function faultText(screen) {
   if (!faultOf(screen)) {
     return "";
   }
-  const { code, node, label, detail } = screen.verdict;
+  const { code, node, label } = screen.verdict;
   const source = model.sources.get(screen.shows);
-  const sourceAdvice = source?.verdict ? adviceText(source) : sentence(screen.why ?? detail);
+  const sourceAdvice = source?.verdict ? adviceText(source) : reportText(screen);
   switch (code) {
   case "offline": case "host-down": case "network-cut-off": case "relay-down":
     return screen.asked ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.` : deviceFaultText(screen);
@@ -68,6 +74,6 @@ function faultText(screen) {
   case "no-stream":
     return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching this screen.`;
   default:
-    return node === screen.id ? deviceFaultText(screen) : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : sentence(screen.why ?? detail)}`;
+    return node === screen.id ? deviceFaultText(screen) : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : reportText(screen)}`;
   }
 }

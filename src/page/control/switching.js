@@ -12,9 +12,15 @@ function changeText(line) {
   return isSettingResult(line) ? settingsText(line.set) : line.previous ? "previous source" : lineSourceName(line) + wallSuffix(line);
 }
 
+// The name of a wall alone would suggest one picture.
+function splitSuffix(results) {
+  const whole = results.filter((line) => line.outcome && line.source && !line.tile && !isSettingResult(line));
+  return wallNamesText(whole.map((line) => line.screen)).names.length > 0 ? " (wall split)" : "";
+}
+
 // A line for each source: "All of Bar: Satellite 3\nTerrace TV 1: News"
 function linesText(lines, textOf = changeText) {
-  return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}`).join("\n");
+  return [...groupBy(lines, textOf)].map(([text, group]) => `${screensText(group.map((line) => line.screen))}: ${text}${textOf === changeText ? splitSuffix(group) : ""}`).join("\n");
 }
 
 // Left out on purpose, such as a preset's volume for a screen that has none. This is not a failure.
@@ -82,7 +88,8 @@ function successHeading(lines) {
   const changes = new Set(asked.map((line) => isSettingResult(line) ? settingsText(line.set) : lineSourceName(line)));
   const screens = count(new Set(asked.map((line) => line.screen)).size, "screen");
   const isSetting = asked.every(isSettingResult);
-  const heading = `${isSetting ? capitalised([...changes].join()) : [...changes].join()} on ${screens}`;
+  const change = isSetting ? capitalised([...changes].join()) : [...changes].join();
+  const heading = `${change} ${/ o(n|ff)$/.test(change) ? "for" : "on"} ${screens}`;
   return changes.size === 1 && heading.length <= HEADING_MAX ? heading : `${screens} ${isSetting ? "changed" : "switched"}`;
 }
 

@@ -34,7 +34,7 @@ function faultCause(device) {
   const fault = source?.verdict ? subjectFaultText(deviceName(source), source.verdict.label) : device.verdict.label;
   return {
     title: device.showing ? `${fault}${fault.includes(":") ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
-    text: diagnosisText(source?.verdict ? source : device),
+    text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),
     link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : undefined,
   };
 }

@@ -19,7 +19,8 @@
 
   function askForPassword() {
     const password = inputOf({ type: "password", autocomplete: "current-password" });
-    openDialog("Download a backup", [make("p", "", "The file contains secrets, so enter your password again."), labelled("Your password", password)],
+    const account = inputOf({ autocomplete: "username", value: model.me.account, hidden: true }); // for password managers
+    openDialog("Download a backup", [make("p", "", "The file contains secrets, so enter your password again."), account, labelled("Your password", password)],
       "Download", () => download(password.value));
   }
 

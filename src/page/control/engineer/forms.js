@@ -158,7 +158,7 @@ function openDialog(title, parts, action, submit, className = "primary") {
   const problem = make("p", "form-problem");
   const confirm = make("button", "button " + className, action);
   const form = nest(make("form"), make("h2", "", title), nest(make("div", "form-parts"), ...parts), problem,
-    buttonRow(button(action ? "Cancel" : "Close", () => dialog.close()), action ? confirm : ""));
+    buttonRow(button(action ? "Cancel" : "Done", () => dialog.close()), action ? confirm : ""));
   problem.setAttribute("role", "alert");
   dialog.setAttribute("aria-label", title);
   dialog.addEventListener("close", () => dialog.remove());

@@ -30,12 +30,15 @@ function createScheduleRow({ id }) {
  * @param {Schedule} schedule
  * @returns {[text: string, isWarning: boolean]}
  */
-function scheduleRemark({ enabled, problem, conflicts, last, except, next_local: next }) {
+function scheduleRemark({ enabled, problem, conflicts, last, except, deferred, next_local: next }) {
   if (problem || conflicts.length > 0) {
     return [problem ? sentence(problem) : "Conflicts with another schedule", true];
   }
   if (enabled && ["failed", "missed"].includes(last?.result)) {
     return [`Last run ${last.result}`, true];
+  }
+  if (enabled && deferred.length > 0) {
+    return [`One run ${deferred[0].status} by ${nameText(deferred[0].by)}`, false];
   }
   const pauses = except.map((range) => range.split("..").map(localTimeText).join(" to "));
   return [!enabled ? "Disabled" : !next ? "No more runs" : pauses.length > 0 ? `Except ${fewText(pauses)}` : "", false];

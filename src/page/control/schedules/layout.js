@@ -42,8 +42,10 @@ function assignLanes(blocks) {
 function layOutWeek(days, height, sourceOf) {
   const minutes = days.flatMap(({ runs }) => runs.map(({ minute }) => minute));
   const gaps = days.flatMap(({ runs }) => runs.slice(1).map(({ minute }, index) => minute - runs[index].minute));
-  const from = 60 * (minutes.length > 0 ? Math.floor(Math.min(...minutes) / 60) : WEEK_HOURS.first) - WEEK_HOURS.margin;
   const ends = days.flatMap(({ runs }) => runs.map((run) => run.minute + (sourceOf(run) && run.until === null ? 180 : 90)));
+  // A week of late runs only still shows the hours before them, not those of the next morning.
+  const latestStart = Math.max(60 * WEEK_HOURS.first, Math.max(...ends) - 60 * WEEK_HOURS.least);
+  const from = 60 * Math.floor(Math.min(latestStart, ...minutes) / 60) - WEEK_HOURS.margin;
   const to = Math.max(from + 60 * WEEK_HOURS.least, ...ends);
   const closest = Math.min(...gaps.filter((gap) => gap >= WEEK_SCALE.closestMinutes));
   const scale = Math.max(height / (to - from), WEEK_SCALE.least, BLOCK_PITCH / closest);

@@ -58,7 +58,7 @@ function tileVolume(screens) {
 function captionText(screen, state) {
   const asked = askedOf(screen);
   if (asked) {
-    return "Switching to " + sourceName(asked.source);
+    return (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceName(asked.source);
   }
   return state.label === "Fallback" ? sourceName(screen.showing) : screen.shows === null ? "" : sourceName(screen.shows);
 }
@@ -81,6 +81,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));
   tile.classList.toggle("asked", Boolean(askedOf(lead)));
+  tile.classList.toggle("source-fault", Boolean(lead.verdict) && lead.verdict.node !== lead.id);
   tile.classList.toggle("fallback", state.label === "Fallback");
   setAttribute(tile, "data-tone", state.severity);
   setAttribute(tile, "title", [label, ...marks.filter(({ text }) => !label.includes(text)).map(({ text }) => text + ".")].join(" "));

@@ -14,12 +14,13 @@ function wallActions(ids) {
   const chosen = new Set(ids);
   const walls = [...new Set(ids.map(wallOf))].filter((wall) => wall && isWallAmong(wall, chosen));
   const only = walls.length === 1 && wallIds(walls[0]).length === ids.length ? walls[0] : undefined;
+  const home = ids.every((id) => wallOf(id) === wallOf(ids[0])) ? wallOf(ids[0]) : undefined;
   const joined = walls.filter((wall) => wall.shows !== null);
   const mayMake = !only && !walls.some(isOneTile) && layoutsFor(ids.length).length > 0 && !ids.some(wallMisfitText);
   return [
     mayOperate() && mayMake && { id: "make-wall", label: "Make wall", run: () => openWallDialog(ids) },
     mayOperate() && joined.length > 0 && { id: "split-wall", label: "Split wall", run: () => splitWall(...joined) },
-    maySwitch() && only && !isOneTile(only) && { id: "join-wall", label: "Join wall", run: () => joinWall(only) },
+    maySwitch() && home && !isOneTile(home) && { id: "join-wall", label: "Join wall", run: () => joinWall(home) },
     mayOperate() && only && { id: "edit-wall", label: only.name === null ? "Name wall" : "Edit wall", run: () => editWall(only) },
   ].filter(Boolean);
 }
