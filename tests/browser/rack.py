@@ -98,7 +98,7 @@ def check_replacement(bar: Bar, admin: Person) -> None:
     admin.wait_text(".notice", f"Sky 2 offline Sky 2: The transmitter at {bar.boxes['sky-2'].address} cannot be reached")
     admin.wait_text(".notice", "(since HH:MM). Check its power, cable and address. Go to Sky 2")
     open_device(admin, "tv-3")
-    admin.wait_text(".notice", f"Sky 1: no signal The transmitter at {bar.boxes['sky-1'].address} has no input signal")
+    admin.wait_text(".notice", f"Sky 1: no signal Sky 1: The transmitter at {bar.boxes['sky-1'].address} has no input signal")
     open_device(admin, "tv-5")
     admin.wait_text("[data-device=tv-5]", f"TV 5 Screen \u00b7 receiver Bar No picture Screen offline {bar.boxes['tv-5'].address}")
     admin.audit("Devices", axe=False)

@@ -50,7 +50,7 @@ def check_dead_overnight(venue: Venue, admin: Person) -> None:
     admin.find(f"{TILES[1]}[data-tone=off][title*=Offline]")
     equal(admin.text("#problems summary"), None, "problems while the TV is meant to be off")
     admin.does("Open", answer="4 of 5 switched Bar TV 2: offline, will switch when it reconnects")
-    admin.wait_text(f"{TILES[1]}.asked[data-tone=red]", "Will show Sport No picture")
+    admin.wait_text(f"{TILES[1]}.asked[data-tone=red]", "Will show Sport Screen offline")
     admin.wait_text("#problems summary", "1 problem")
 
 
