@@ -57,7 +57,7 @@ function screenState(screen) {
   }
   const asked = askedOf(screen);
   const detail = degradedText(screen);
-  const label = asked ? "Switching to " + sourceName(asked.source) : screen.shows === null ? "No source" : "Showing " + sourceName(screen.shows);
+  const label = asked ? askedText(screen, asked) : screen.shows === null ? "No source" : "Showing " + sourceName(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 

@@ -114,13 +114,14 @@ function screensText(ids) {
 
 const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
 const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
+const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceName(asked.source);
 
 // All that is to be said of a screen, as one text.
 function sentencesOf(screen) {
   const asked = askedOf(screen);
   const { lock, shows } = screen;
   return [
-    asked && `Switching to ${sourceName(asked.source)}.`,
+    asked && askedText(screen, asked) + ".",
     !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : tvStateOf(screen) ? "Source:" : "Showing"} ${sourceName(shows)}.`),
     wallSentence(screen),
     faultText(screen),

@@ -58,7 +58,7 @@ function tileVolume(screens) {
 function captionText(screen, state) {
   const asked = askedOf(screen);
   if (asked) {
-    return (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceName(asked.source);
+    return askedText(screen, asked);
   }
   return state.label === "Fallback" ? sourceName(screen.showing) : screen.shows === null ? "" : sourceName(screen.shows);
 }
