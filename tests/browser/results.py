@@ -72,7 +72,8 @@ def check_schedule_banner(venue: Venue, admin: Person) -> None:
     admin.wait_notice("Schedule Night:")
     equal(len(admin.texts(".alert")), 1, "banners")
     press(admin, "#problems summary", "Show")
-    admin.wait_text("#tab-schedules", "Night")
+    admin.wait_text("#schedules", "Night")
+    admin.keys("Escape")
     press(admin, "#problems summary", ".alert button:last-child")
     admin.wait("no banner", lambda: not admin.texts(".alert"))
     for may_edit, banners in ((True, 1), (False, 0)):

@@ -118,7 +118,10 @@ function scheduleBars() {
   }
   const names = fewText(troubled.map(({ name }) => nameText(name)));
   const text = troubled.length === 1 ? `Schedule ${names}: ${plain(troubled[0].problem)}.` : `These schedules are delayed or cannot run: ${names}.`;
-  const Show = () => { location.hash = "schedules"; };
+  const Show = () => {
+    location.hash = "schedules";
+    schedulesTab.isColumnOpen = true; // this week may have no run of it
+  };
   return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
 }
 
