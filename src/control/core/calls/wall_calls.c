@@ -158,10 +158,19 @@ void yk_put_wall(struct yk_call *call)
         ((before == NULL || is_renamed) && !check_wall_name(call, call->name))) {
         return;
     }
-    if (before != NULL && !json_equal(before, wall)) {
-        yk_presets_follow_wall(call, before, wall);
+    if (before != NULL && !json_equal(before, wall) &&
+        !yk_presets_follow_wall(call, before, wall)) {
+        return;
     }
+
+    size_t presets = json_object_size(json_object_get(call->changes, "salvos"));
+
     yk_keep_edit(call);
+    if (presets > 0) {
+        json_object_set_new(call->row, "text",
+                            json_sprintf("%s, %zu preset%s", yk_text_of(call->row, "text"), presets,
+                                         presets == 1 ? "" : "s"));
+    }
     call->then = answer_wall;
 }
 

@@ -1,6 +1,7 @@
 #include "control/core/model/preset_part.h"
 
 #include "control/core/model/preset_walk.h"
+#include "control/core/model/wall_record.h"
 
 #define KEY_SIZE (YK_ID_MAX + sizeof " 255x255 255 255")
 
@@ -54,12 +55,30 @@ static const char *tile_key(char out[KEY_SIZE], const json_t *line, struct yk_ti
     return out;
 }
 
+/* The halves of two shared walls would otherwise count as a whole one. */
+static bool is_in_hidden_wall(const struct yk_rights *rights, const struct yk_preset_target *target)
+{
+    struct yk_tile tile = yk_tile_from(json_object_get(target->route, "tile"));
+    const char *name = NULL;
+    json_t *wall = NULL;
+
+    if (!yk_tile_is_set(tile)) {
+        return false;
+    }
+    json_object_foreach (yk_records(rights->control, YK_WALLS), name, wall) {
+        if (yk_tile_equal(tile, yk_wall_tile_of(wall, yk_device_id(target->screen)))) {
+            return !yk_sees_wall(rights, wall);
+        }
+    }
+    return false;
+}
+
 static bool add_target(const struct yk_preset_target *target, void *context)
 {
     struct part *part = context;
-    const json_t *route = may_use(part->rights, target->screen, yk_text_of(target->route, "source"))
-                              ? target->route
-                              : NULL;
+    bool has_route = may_use(part->rights, target->screen, yk_text_of(target->route, "source")) &&
+                     !is_in_hidden_wall(part->rights, target);
+    const json_t *route = has_route ? target->route : NULL;
     json_t *set = own_settings(part->rights, target);
     struct yk_tile tile = yk_tile_from(json_object_get(route, "tile"));
     char key[KEY_SIZE];

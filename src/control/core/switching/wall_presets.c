@@ -100,17 +100,130 @@ static json_t *rebuild(const struct yk_control *control, const json_t *lines, co
     return rebuilt;
 }
 
-void yk_presets_follow_wall(struct yk_call *call, const json_t *before, const json_t *after)
+/* Returns a new object with the settings that the lines give to this screen by its ID. "source" is
+ * its source, null, or true for any other route. */
+static json_t *values_of(const json_t *lines, const json_t *id)
 {
-    const char *name = NULL;
-    json_t *preset = NULL;
+    json_t *values = json_object(), *line = NULL;
+    size_t i = 0;
 
-    json_object_foreach (yk_records(call->control, "salvos"), name, preset) {
-        const json_t *lines = json_object_get(preset, "lines");
+    json_array_foreach (lines, i, line) {
+        if (json_equal(json_object_get(line, "screen"), id)) {
+            bool is_other =
+                json_is_array(json_object_get(line, "tile")) || yk_flag_of(line, "previous");
 
-        if (source_of(lines, before, after) != NULL) {
-            json_object_set_new(yk_call_edit(call, "salvos", name), "lines",
-                                rebuild(call->control, lines, before, after));
+            json_object_update_missing(values, json_object_get(line, "set"));
+            json_object_set(values, "source",
+                            is_other ? json_true() : json_object_get(line, "source"));
         }
     }
+    return values;
+}
+
+/* Returns a new object with the values that all screens of the wall have in common. */
+static json_t *shared_values(const json_t *lines, const json_t *wall)
+{
+    const json_t *ids = json_object_get(wall, "screens");
+    json_t *shared = values_of(lines, json_array_get(ids, 0)), *value = NULL;
+    const char *key = NULL;
+    void *next = NULL;
+
+    for (size_t i = 1; i < json_array_size(ids) && json_object_size(shared) > 0; i++) {
+        json_t *own = values_of(lines, json_array_get(ids, i));
+
+        json_object_foreach_safe (shared, next, key, value) {
+            if (!json_equal(value, json_object_get(own, key))) {
+                json_object_del(shared, key);
+            }
+        }
+        json_decref(own);
+    }
+    if (yk_flag_of(shared, "source")) {
+        json_object_del(shared, "source");
+    }
+    return shared;
+}
+
+/* Gives a screen those of the `shared` values for which it has none of its own. */
+static void append_missing(json_t *lines, json_t *id, json_t *shared)
+{
+    json_t *own = values_of(lines, id), *value = NULL;
+    json_t *line = json_pack("{s:O}", "screen", id);
+    const char *key = NULL;
+
+    json_object_foreach (shared, key, value) {
+        if (json_object_get(own, key) == NULL) {
+            json_object_set(yk_text_is(key, "source") ? line : yk_object_in(line, "set"), key,
+                            value);
+        }
+    }
+    if (json_object_size(line) > 1) {
+        json_array_append(lines, line);
+    }
+    json_decref(line);
+    json_decref(own);
+}
+
+/* Returns a new list with the IDs of the screens that only `after` has. */
+static json_t *added_screens(const json_t *before, const json_t *after)
+{
+    json_t *added = json_array(), *id = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(after, "screens"), i, id) {
+        if (json_is_string(id) && !yk_tile_is_set(yk_wall_tile_of(before, json_string_value(id)))) {
+            json_array_append(added, id);
+        }
+    }
+    return added;
+}
+
+struct wall_edit {
+    const json_t *before, *after;
+    json_t *added;
+};
+
+static bool follow(struct yk_call *call, const char *name, const json_t *preset,
+                   const struct wall_edit *edit)
+{
+    json_t *old = json_object_get(preset, "lines"), *shared = shared_values(old, edit->before);
+    json_t *lines = source_of(old, edit->before, edit->after) != NULL
+                        ? rebuild(call->control, old, edit->before, edit->after)
+                        : json_copy(old);
+    bool has_same_screens = json_array_size(edit->added) == 0 &&
+                            yk_wall_cells(edit->before) == yk_wall_cells(edit->after);
+
+    for (size_t i = 0; i < json_array_size(edit->added); i++) {
+        append_missing(lines, json_array_get(edit->added, i), shared);
+    }
+    json_decref(shared);
+    if (lines == NULL || json_equal(lines, old)) {
+        json_decref(lines);
+        return true;
+    }
+    json_object_set_new(yk_call_edit(call, "salvos", name), "lines", lines);
+    if (!has_same_screens && !yk_keeps_salvo(&call->rights, preset)) {
+        return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                              "%s is in a preset that %s cannot edit; ask an operator of all rooms "
+                              "to change its screens",
+                              call->name, call->rights.account);
+    }
+    return json_array_size(lines) <= YK_LIST_MAX ||
+           yk_call_refuse(call, YK_ERROR_TOO_LARGE,
+                          "a preset with %s would have more than %d lines; divide it first",
+                          call->name, YK_LIST_MAX);
+}
+
+bool yk_presets_follow_wall(struct yk_call *call, const json_t *before, const json_t *after)
+{
+    struct wall_edit edit = {before, after, added_screens(before, after)};
+    const char *name = NULL;
+    json_t *preset = NULL;
+    bool good = true;
+
+    json_object_foreach (yk_records(call->control, "salvos"), name, preset) {
+        good = good && follow(call, name, preset, &edit);
+    }
+    json_decref(edit.added);
+    return good;
 }

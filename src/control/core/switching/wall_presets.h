@@ -8,5 +8,5 @@
  * for each of its screens; or refuses the call and returns NULL. */
 json_t *yk_expand_walls(struct yk_call *call, const json_t *lines);
 /* Puts the presets that contain the wall `before` among the call's changes, with `after` in its
- * place. */
-void yk_presets_follow_wall(struct yk_call *call, const json_t *before, const json_t *after);
+ * place. False: the call is refused. */
+bool yk_presets_follow_wall(struct yk_call *call, const json_t *before, const json_t *after);

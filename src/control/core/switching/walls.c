@@ -348,12 +348,31 @@ static enum yk_wall_rule rule_for(const struct yk_switch_line *line, enum yk_wal
     return line->goes_back ? YK_WALL_STORED : YK_WALL_RESTORED;
 }
 
+/* A named wall that gets no source has no tiles to group it by. */
+static void admit_without_tiles(struct yk_switch *request)
+{
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        struct member obstacle = {.screen = line->screen.text, .line = line};
+
+        if (line->named_wall == 0 || yk_tile_is_set(line->wanted.tile) ||
+            line->result != YK_RESULT_LOCKED || !is_obstacle(line, YK_WALL_STORED)) {
+            continue;
+        }
+        for (struct yk_switch_line *other = request->lines; other != NULL; other = other->next) {
+            if (other->named_wall == line->named_wall && other->result == YK_RESULT_OPEN) {
+                hold_back(other, &obstacle);
+            }
+        }
+    }
+}
+
 void yk_admit_walls(struct yk_switch *request, enum yk_wall_rule rule)
 {
     struct members all = {0};
     struct group group = {0};
     size_t capacity = 1;
 
+    admit_without_tiles(request);
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         capacity += yk_tile_is_set(line->wanted.tile);
     }

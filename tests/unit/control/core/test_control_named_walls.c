@@ -113,6 +113,8 @@ START_TEST(a_lock_stops_the_wall_but_a_dead_screen_does_not)
     CALL("marc DELETE /locks/tv-2", "ok");
     CALL(SWITCH("anna", "Main", "news"), "tv-2>news wall, tv-1>news locked");
     CALL(SPLIT, "409 locked, tv-1>sat locked");
+    CALL("anna POST /switch {'screens':['Main'],'source':null,'partial':true}",
+         "tv-2> wall, tv-1> locked");
     CALL("marc DELETE /locks/Main", "ok");
     trace_switch_off("tv-1");
     CALL(SWITCH("anna", "Main", "news"), "tv-2>news saved, tv-1>news waiting");
@@ -215,16 +217,66 @@ START_TEST(presets_store_the_tiles_and_follow_the_wall)
          "ok");
     PRESET("tile", "[1,2,1,1] [1,2,1,2] -");
     CALL("anna PUT /walls/Main {'name':'Big','layout':'2x1','screens':['tv-1','tv-10']}", "ok");
-    PRESET("screen", "tv-1 tv-10 tv-2 tv-1");
-    PRESET("tile", "[2,1,1,1] [2,1,2,1] - -");
-    PRESET("source", "sat sat - -");
+    PRESET("screen", "tv-1 tv-10 tv-2 tv-1 tv-10");
+    PRESET("tile", "[2,1,1,1] [2,1,2,1] - - -");
+    PRESET("source", "sat sat - - -");
+    PRESET("set", "- - {\"mute\":true} {\"mute\":true} {\"mute\":true}");
     bar_wait(bar_call("anna POST /salvos/Match/run"));
     WALLS("anna", "Big tv-1 tv-10 joined sat");
     ck_assert_str_eq(trace_members(trace_get("anna GET /log {'screen':'Big'}", "screens"), NULL),
                      "tv-1 tv-10");
     CALL("anna DELETE /walls/Big", "ok");
     WALLS("anna", "wall:tv-1 tv-1 tv-10 joined sat");
-    PRESET("tile", "[2,1,1,1] [2,1,2,1] - -");
+    PRESET("tile", "[2,1,1,1] [2,1,2,1] - - -");
+}
+END_TEST
+
+START_TEST(a_new_screen_gets_what_a_preset_gives_to_the_whole_wall)
+{
+    open_with_wall();
+    CALL("anna PUT /salvos/Match {'lines':[{'screen':'Main','source':null,'set':{'power':'off',"
+         "'mute':true}},{'screen':'tv-2','set':{'volume':5}},{'screen':'tv-10','set':{'mute':false}"
+         "}]}",
+         "ok");
+    CALL("anna PUT /salvos/One {'lines':[{'screen':'tv-2','source':'sat'}]}", "ok");
+    CALL("anna PUT /walls/Main {'screens':['tv-2','tv-10']}", "ok");
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated wall Main: screens, 1 preset");
+    PRESET("screen", "tv-2 tv-1 tv-2 tv-10 tv-10");
+
+    const json_t *added = json_array_get(trace_get("root GET /salvos/Match", "lines"), 4);
+
+    ck_assert(json_is_null(json_object_get(added, "source")));
+    ck_assert_uint_eq(json_object_size(json_object_get(added, "set")), 1);
+    ck_assert_str_eq(yk_text_of(json_object_get(added, "set"), "power"), "off");
+}
+END_TEST
+
+START_TEST(a_room_only_rearranges_a_wall_that_is_in_a_preset_of_the_site)
+{
+    open_with_wall();
+    CALL("root PUT /salvos/Match {'lines':[{'screen':'Main','source':'sat'},"
+         "{'screen':'tv-10','source':'news'},{'screen':'patio','source':'news'}]}",
+         "ok");
+    REFUSED("anna PUT /walls/Main {'screens':['tv-2','tv-10']}", "403 forbidden",
+            "Main is in a preset that anna cannot edit");
+    WALLS("anna", "Main tv-2 tv-1 joined -");
+    PRESET("screen", "tv-2 tv-1 tv-10 patio");
+    CALL("anna PUT /walls/Main {'screens':['tv-1','tv-2']}", "ok");
+    PRESET("screen", "tv-1 tv-2 tv-10 patio");
+}
+END_TEST
+
+START_TEST(the_halves_of_two_shared_walls_are_no_part_of_a_room)
+{
+    trace_open();
+    CALL("root PUT /rooms/Bar {'screens':['tv-?']}", "ok");
+    CALL("root PUT /walls/A {'layout':'1x2','screens':['tv-1','patio']}", "ok");
+    CALL("root PUT /walls/B {'layout':'1x2','screens':['tv-10','tv-2']}", "ok");
+    CALL("root PUT /salvos/Match {'by_room':true,'lines':[{'screen':'A','source':'sat'},"
+         "{'screen':'B','source':'sat'}]}",
+         "ok");
+    CALL("anna POST /salvos/Match/run", "404 unknown");
 }
 END_TEST
 
@@ -279,6 +331,9 @@ int main(void)
                                   a_wall_takes_over_no_room_and_no_line_of_a_preset,
                                   a_wall_with_a_screen_of_another_room_is_hidden,
                                   presets_store_the_tiles_and_follow_the_wall,
+                                  a_new_screen_gets_what_a_preset_gives_to_the_whole_wall,
+                                  a_room_only_rearranges_a_wall_that_is_in_a_preset_of_the_site,
+                                  the_halves_of_two_shared_walls_are_no_part_of_a_room,
                                   walls_without_a_name_are_told_apart,
                                   a_switch_is_one_event_without_an_incomplete_state,
                                   NULL};
