@@ -118,7 +118,7 @@ def check_later_schedule(venue: Venue, admin: Person) -> None:
         choose(admin, "Sunset")
         press(admin, "Mon", "Tue", "Wed", "Thu", "Sat", "Sun")
         fill(admin, "Time", "23:00")
-    admin.wait_answer("It is skipped on Cup <b>final")
+    admin.wait_answer("A run is skipped on Cup <b>final")
     wait_runs(admin, ".week-day:nth-child(7)", "Sunset Since Fri", "Open Since Sat", blocks=".continued")
 
 

@@ -21,6 +21,7 @@ struct edit {
     struct yk_call *call;
     int64_t evening;
     char name[YK_NAME_BYTES_MAX + 1];
+    bool is_renamed;              /* otherwise each room keeps its own name for the date */
     json_t *wanted;               /* {SCHEDULE: its times on that evening, or null: as usual} */
     json_t *created;              /* {SCHEDULE: record} */
     char summary[YK_REFUSAL_MAX]; /* for the log */
@@ -99,6 +100,7 @@ static bool read_name(struct edit *edit)
 {
     const char *name = yk_text_of(edit->call->body, "name");
 
+    edit->is_renamed = name != NULL && !yk_text_is(name, own_name(edit));
     name = name != NULL ? name : own_name(edit);
     if (name == NULL) {
         return yk_call_refuse(edit->call, YK_ERROR_SYNTAX,
@@ -345,10 +347,14 @@ static bool change_dates(const struct edit *edit, const char *name, json_t *reco
     void *next = NULL;
     size_t count = 0;
 
-    json_object_del(dates, edit->call->name);
     if (json_is_array(times)) {
+        const char *kept = yk_text_of(yk_exception_of(record, edit->evening), "name");
+        const char *title = kept != NULL && !edit->is_renamed ? kept : edit->name;
+
         json_object_set_new(dates, edit->call->name,
-                            json_pack("{s:s, s:O}", "name", edit->name, "times", times));
+                            json_pack("{s:s, s:O}", "name", title, "times", times));
+    } else {
+        json_object_del(dates, edit->call->name);
     }
     if (json_is_array(times) && yk_flag_of(record, "added")) {
         copy_times(record, times);

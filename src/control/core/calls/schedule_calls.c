@@ -376,7 +376,7 @@ void yk_put_schedule(struct yk_call *call)
         set_night(call, record) && set_exceptions(call, record) && check_complete(call, record) &&
         set_start(call, record, old) && yk_rename(call)) {
         set_owner(call, record);
-        yk_exceptions_inherit(call, record, old);
+        yk_exceptions_follow(call, record, old);
         yk_deferrals_follow(call, yk_integer_of(record, "serial"), record);
         yk_keep_edit(call);
     }

@@ -23,7 +23,7 @@ json_t *yk_exception_view(const struct yk_rights *rights, int64_t evening);
 /* Returns a new list of such views, by date, with only the changed schedules. */
 json_t *yk_exception_list(const struct yk_rights *rights);
 
-/* Keeps a closed day closed. A weekly schedule that is being saved is skipped on each exception
- * date on which it is new, if that date skips a run on one of the screens that it turns on, or
- * makes it earlier. `old` is its earlier record; NULL: none. */
-void yk_exceptions_inherit(const struct yk_call *call, json_t *record, const json_t *old);
+/* Updates the exception dates of a schedule that is being saved: it loses the moved runs of evenings
+ * that it has left, and keeps a closed day closed on evenings that it has gained. `old` is its
+ * earlier record; NULL: none. */
+void yk_exceptions_follow(const struct yk_call *call, json_t *record, const json_t *old);

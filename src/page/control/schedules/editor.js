@@ -164,7 +164,7 @@ async function saveSchedule(old, name, fields) {
   const dates = answer.exception_dates ?? {};
   const skips = Object.keys(dates).filter((date) => !old.exception_dates?.[date]).sort().map((date) => nameText(dates[date].name));
   if (answer.conflicts?.length > 0 || skips.length > 0) {
-    const skipText = skips.length > 0 && `It is skipped on ${fewText(skips)}. To run it then, edit the exception date.`;
+    const skipText = skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
     say("Saved with a warning", [conflictsText(answer), skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
     say("Saved", `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`, "good");

@@ -275,6 +275,10 @@ START_TEST(rooms_keep_their_exceptions_apart)
     CALL(
         "anna PUT /exceptions/2027-01-16 {'name':'Cup','changes':[{'schedule':'open','times':[]}]}",
         "ok");
+    CALL("marc PUT /exceptions/2027-01-16 "
+         "{'merge':true,'changes':[{'schedule':'open','times':['12:00']}]}",
+         "ok");
+    CALL("marc PUT /exceptions/2027-01-16 {'name':'Cup'}", "ok");
     ck_assert_str_eq(json_string_value(trace_get("tom GET /exceptions/2027-01-16", "name")),
                      "Wake");
     CALL("anna DELETE /exceptions/2027-01-16", "ok");
@@ -301,7 +305,11 @@ START_TEST(a_closed_day_skips_a_later_schedule_that_would_turn_its_screens_on)
     CALL("anna PUT /schedules/late {" DAILY "}", "ok");
     ck_assert_str_eq(
         yk_text_of(json_object_get(SCHEDULE("late", "exception_dates"), "2027-01-18"), "name"),
-        "Early");
+        "Shortened day"); /* Anna does not see Close */
+    CALL("marc PUT /schedules/close {'name':'shut'}", "ok");
+    ck_assert_str_eq(json_string_value(trace_get("marc GET /exceptions/2027-01-18", "name")),
+                     "Early");
+    CALL("marc PUT /schedules/shut {'name':'close'}", "ok");
 
     /* Not another room's schedule, one that only turns screens off, or one for that very date. */
     CALL("tom PUT /schedules/bingo {'salvo':'Quiz','times':['21:00'],'days':['sat']}", "ok");
@@ -324,6 +332,50 @@ START_TEST(a_closed_day_skips_a_later_schedule_that_would_turn_its_screens_on)
         "late off once open");
     CALL("anna PUT /schedules/late {'enabled':true,'times':['19:00']}", "ok");
     MENTIONS(runs_of("marc GET /week", SAT), "open 10:00 skipped*, late 19:00-22:00 planned");
+}
+END_TEST
+
+START_TEST(an_earlier_run_skips_only_the_new_runs_that_it_overtakes)
+{
+    open_venue();
+    CALL("marc PUT /exceptions/2027-01-16 {'name':'Early','changes':[{'schedule':'close',"
+         "'times':['17:00']},{'schedule':'open','times':['08:00']}]}",
+         "ok");
+    CALL("marc PUT /schedules/new {'salvo':'Open','times':['09:00','12:00','20:00']," DAILY "}",
+         "ok");
+    ck_assert_str_eq(
+        trace_members(
+            json_object_get(json_object_get(SCHEDULE("new", "exception_dates"), "2027-01-16"),
+                            "times"),
+            NULL),
+        "12:00");
+    CALL("marc DELETE /schedules/new", "ok");
+
+    /* Not a run that turns the screens off, and not because of a disabled schedule. */
+    CALL("root PUT /salvos/Off {'lines':[{'screen':'*','source':'sat','set':{'power':'off'}}]}",
+         "ok");
+    CALL("marc PUT /schedules/off {'salvo':'Off','times':['20:00'],'days':['sat']}", "ok");
+    NEXT("off", "2027-01-16 20:00");
+    CALL("marc PUT /schedules/close {'enabled':false}", "ok");
+    CALL("marc PUT /schedules/new {'salvo':'Open','times':['21:00'],'days':['sat']}", "ok");
+    NEXT("new", "2027-01-16 21:00");
+}
+END_TEST
+
+START_TEST(a_moved_run_does_not_stay_on_a_day_that_its_schedule_has_left)
+{
+    trace_open_venue();
+    CALL("marc PUT /schedules/final {'salvo':'Open','times':['19:00'],'date':'2027-01-16'}", "ok");
+    CALL("marc PUT /schedules/quiz {'salvo':'Open','times':['12:00'],'days':['sat']}", "ok");
+    CALL("marc PUT /exceptions/2027-01-16 {'name':'Cup','changes':[{'schedule':'final',"
+         "'times':['20:00']},{'schedule':'quiz','times':['13:00']}]}",
+         "ok");
+    CALL("marc PUT /schedules/final {'date':'2027-01-23'}", "ok");
+    NEXT("final", "2027-01-23 19:00");
+    CALL("marc PUT /schedules/quiz {'except':['2027-01-16']}", "ok");
+    NEXT("quiz", "2027-01-16 13:00");
+    CALL("marc PUT /schedules/quiz {'days':['sun']}", "ok");
+    NEXT("quiz", "2027-01-17 12:00");
 }
 END_TEST
 
@@ -427,6 +479,8 @@ int main(void)
         an_exception_runs_another_preset_and_can_conflict,
         rooms_keep_their_exceptions_apart,
         a_closed_day_skips_a_later_schedule_that_would_turn_its_screens_on,
+        an_earlier_run_skips_only_the_new_runs_that_it_overtakes,
+        a_moved_run_does_not_stay_on_a_day_that_its_schedule_has_left,
         a_run_continues_until_a_later_day_replaces_it,
         a_wrong_exception_is_refused_whole,
         another_time_zone_neither_repeats_nor_loses_a_run,
