@@ -20,6 +20,8 @@ struct yk_download {
     struct yk_refusal why;
 };
 
+static bool is_copying; /* also for a request that has ended */
+
 static void make_copy(void *owner)
 {
     struct yk_download *download = owner;
@@ -43,6 +45,7 @@ static void send_copy(void *owner)
     struct yk_download *download = owner;
     struct yk_exchange *exchange = download->exchange;
 
+    is_copying = false;
     if (exchange != NULL) {
         exchange->download = NULL;
     }
@@ -60,14 +63,12 @@ static void send_copy(void *owner)
 void yk_backup_answer(struct yk_exchange *exchange, yk_exchange_refuser *refuse)
 {
     const struct yk_surfaces *all = exchange->server->surface.all;
-    const struct yk_exchange *other = NULL;
 
-    LIST_FOREACH (other, &exchange->server->exchanges, link) {
-        if (other->download != NULL) {
-            refuse(exchange, 429, "wait", "another backup is being made; try again shortly");
-            return;
-        }
+    if (is_copying) {
+        refuse(exchange, 429, "wait", "another backup is being made; try again shortly");
+        return;
     }
+    is_copying = true;
 
     struct yk_download *download = exchange->download = yk_allocate(sizeof *download);
 

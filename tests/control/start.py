@@ -81,7 +81,7 @@ def test_a_refusal_names_its_cause_and_changes_nothing(lab):
     (server.box.etc.parent / "yoke-control").mkdir()
     (server.box.etc.parent / "yoke-control/page.key").write_text("precious")
     refused(start(server), 78, "/etc/yoke-control/page.crt")
-    equal(files(server)["page.key"], b"precious", "a key without its certificate")
+    equal(files(server), {"page.key": b"precious"}, "a key without its certificate")
     (server.box.etc.parent / "yoke-control/page.key").unlink()
     server.systemd.before_command = lambda _: "Job failed"
     refused(start(server), 78, f"systemctl restart {CONTROL_UNIT}", "journalctl")

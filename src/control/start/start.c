@@ -103,6 +103,16 @@ static bool set_address(struct yk_control_config *config, const char *listen, co
     return yk_web_address_save(&chosen, why) && yk_control_config_load(config, NULL, why);
 }
 
+/* Without a certificate, the new address would stop the web UI at the next restart. */
+static void restore_address(const struct yk_web_config *old)
+{
+    if (old->listen_from == YK_ADDRESS_SAVED) {
+        yk_web_address_save(&old->listen, &(struct yk_refusal){0});
+    } else if (old->listen_from != YK_ADDRESS_CONFIGURED) {
+        unlink(YK_LISTEN_FILE);
+    }
+}
+
 static bool provide_certificate(struct yk_certificate *certificate, const struct yk_web_config *web,
                                 struct yk_refusal *why)
 {
@@ -167,15 +177,20 @@ static void print_advice(const struct yk_certificate *certificate, const struct 
 }
 
 /* A running server knows how this host's clock compares with the nodes'. */
-static bool prepare(struct yk_control_config *config, const char *listen, int64_t built_s,
-                    struct yk_refusal *why)
+static bool prepare(struct yk_control_config *config, struct yk_certificate *certificate,
+                    const char *listen, int64_t built_s, struct yk_refusal *why)
 {
     json_t *state = yk_client_ask("GET", "/state", NULL, why);
     json_int_t ahead_ms = yk_integer_of(json_object_get(state, "site"), "clock_ahead_ms");
+    struct yk_web_config old = config->web;
     bool good = (yk_certificate_has_files(&config->web) ||
                  yk_certificate_check_clock(built_s, ahead_ms, why)) &&
                 set_address(config, listen, state, why);
 
+    if (good && !provide_certificate(certificate, &config->web, why)) {
+        restore_address(&old);
+        good = false;
+    }
     json_decref(state);
     return good;
 }
@@ -185,9 +200,9 @@ bool yk_control_start(const char *listen, int64_t built_s, struct yk_refusal *wh
     static struct yk_control_config config; /* both are too large for the stack */
     static struct yk_certificate certificate;
     bool good = check_host(why) && yk_control_config_load(&config, NULL, why) &&
-                check_site(&config, why) && prepare(&config, listen, built_s, why) &&
-                provide_certificate(&certificate, &config.web, why) && systemctl("restart", why) &&
-                systemctl("enable", why) && check_served(why) && print_link(&config.web, why);
+                check_site(&config, why) && prepare(&config, &certificate, listen, built_s, why) &&
+                systemctl("restart", why) && systemctl("enable", why) && check_served(why) &&
+                print_link(&config.web, why);
 
     if (good) {
         print_advice(&certificate, &config.web);
