@@ -23,8 +23,9 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     struct yk_rights rights;
 
     if (screen == NULL || screen->role != YK_ROLE_CONSUMER) {
-        yk_switch_add_unknown(undo, NULL, id, before->source.text,
-                              json_string("this screen no longer exists"));
+        line = yk_switch_add_unknown(undo, NULL, id, before->source.text,
+                                     json_string("this screen no longer exists"));
+        line->wanted.tile = before->tile; /* it holds back the rest of its wall */
         return NULL;
     }
     line = yk_switch_add(undo, screen, before->source);

@@ -129,9 +129,11 @@ START_TEST(a_replacement_takes_the_place_in_the_wall)
 {
     open_with_wall();
     CALL("root PUT /rooms/Bar {'screens':['tv-?']}", "ok");
+    CALL(SWITCH("anna", "Main", "news"), BOTH("news"));
     CALL(SWITCH("anna", "Main", "sat"), BOTH("sat"));
     trace_switch_off("tv-1");
     CALL("root PUT /screens/patio {'replaces':'tv-1'}", "ok");
+    CALL("anna POST /undo", "tv-2>news wall, tv-1>news unknown");
     WALLS("anna", "Main tv-2 patio joined sat");
     trace_switch_off("patio");
     CALL("root PUT /screens/tv-2 {'replaces':'patio'}", "ok");
