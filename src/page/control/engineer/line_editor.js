@@ -1,6 +1,6 @@
 // line_editor.js - the dialog that gives some screens of a preset a source and settings.
 
-/** @typedef {{source?: string | null, previous?: boolean, current?: boolean, tiles?: Map<string, Tile>, set?: Settings}} Target as linesWith() takes it */
+/** @typedef {{source?: string | null, previous?: boolean, current?: boolean, tiles?: Map<string, Tile>, walls?: VideoWall[], set?: Settings}} Target as linesWith() takes it */
 
 /**
  * Fields for power, volume, mute, captions and a message. Other settings of the line are kept.
@@ -78,6 +78,7 @@ function askForLine(title, fields, row, save) {
   const source = sourceField(row?.lines[0]);
   const settings = settingFields(row?.lines[0].set ?? {});
   const videoWall = wallFields(row?.lines ?? [], picker.picked);
+  const keptWalls = keptWallsField(row);
   const warning = make("p", "form-warning");
   const screens = () => picker.picked().map((id) => model.screens.get(id)).filter(Boolean);
   /** @type {() => Target} */
@@ -87,12 +88,13 @@ function askForLine(title, fields, row, save) {
   const update = () => {
     [...source.options].forEach((option) => { option.disabled = !option.selected && isUndecodable(JSON.parse(option.value).source); });
     videoWall.update();
+    keptWalls.update(videoWall.tiles(target()) ? [] : picker.picked(), target().source);
     setText(warning, leftOutText(screens(), target()));
   };
   [source, settings.root, picker.root, videoWall.root].forEach((part) => part.addEventListener("change", update));
   warning.setAttribute("role", "status");
   update();
-  openDialog(title, [...fields, labelled("Source", source), settings.root, picker.root, videoWall.root], "Save", () => {
+  openDialog(title, [...fields, labelled("Source", source), settings.root, picker.root, videoWall.root, keptWalls.root], "Save", () => {
     const [ids, wanted] = [picker.picked(), target()];
     /** @type {(line: Line) => string | null} */
     const misfitOf = ({ screen }) => (isUndecodable(wanted.source) || canDecode(model.screens.get(screen), wanted.source)) && misfitText(model.screens.get(screen), wanted.source);
@@ -109,7 +111,7 @@ function askForLine(title, fields, row, save) {
     if (videoWall.problem(wanted)) {
       return pageError(videoWall.problem(wanted));
     }
-    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, { ...wanted, ...(videoWall.tiles(wanted) && { tiles: videoWall.tiles(wanted) }) });
+    return misfits.length > 0 ? pageError(linesText(misfits, misfitOf).replaceAll("\n", ". ")) : save(ids, { ...wanted, ...(videoWall.tiles(wanted) ? { tiles: videoWall.tiles(wanted) } : keptWalls.value()) });
   });
   picker.root.parentNode.after(warning); // always in view, and it moves no checkbox
 }

@@ -75,10 +75,14 @@ function mergeLines(lines) {
   });
 }
 
-// The lines after these screens were given `target`: {source}, {previous} or {current}, and {set} and {tiles}.
+// The lines after these screens were given `target`: {source}, {previous} or {current}, and {set} and {tiles} or {walls}.
 // A screen that cannot decode the source gets only the settings.
 /** @type {(lines: Line[], ids: string[], target: Target) => Line[]} */
-function linesWith(lines, ids, { current, tiles, ...target }) {
+function linesWith(lines, ids, { current, tiles, walls, ...target }) {
+  if (walls) {
+    const joined = new Map(walls.flatMap(wallIds).map((id) => [id, namedTileOf(id)]));
+    return linesWith(linesWith(lines, ids, target), [...joined.keys()], { source: target.source, tiles: joined });
+  }
   const unable = ids.filter((id) => model.screens.has(id) && !canDecode(model.screens.get(id), target.source));
   if (unable.length > 0) {
     return linesWith(target.set ? linesWith(lines, ids, { set: target.set }) : lines, ids.filter((id) => !unable.includes(id)), routeOf(target));

@@ -77,3 +77,26 @@ function wallFields(lines, picked) {
     },
   };
 }
+
+/**
+ * The checkbox that keeps named walls whole in a row that has other screens too. A row that splits one keeps doing so.
+ * @param {{lines: Line[], ids: string[]} | null} row
+ * @returns {{root: HTMLElement, update: (ids: string[], source?: string | null) => void, value: () => Target}}
+ */
+function keptWallsField(row) {
+  /** @type {(ids: string[], source?: string | null) => VideoWall[]} */
+  const wallsAmong = (ids, source) => !source || namedWallWith(ids) ? [] : wallList().filter((wall) => wall.name &&
+    wall.screens.every((id) => ids.includes(id) && !wallMisfitText(id) && canDecode(model.screens.get(id), source)));
+  const box = checkbox(!row || Boolean(row.lines[0].tile) || wallsAmong(row.ids, row.lines[0].source).length === 0);
+  const root = labelled("Keep walls as one picture", box);
+  /** @type {VideoWall[]} */
+  let walls = [];
+  return {
+    root,
+    update(ids, source) {
+      walls = wallsAmong(ids, source);
+      setHidden(root, walls.length === 0);
+    },
+    value: () => box.checked && walls.length > 0 ? { walls } : {},
+  };
+}

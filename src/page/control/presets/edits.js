@@ -79,7 +79,7 @@ function createPreset() {
  */
 function changePresetRow(row) {
   askForLine(row ? row.title : "Add screens", [], row, (ids, target) => editPresetLines("The change takes effect when you run the preset.", (lines) =>
-    !target.current && !target.tiles && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
+    !target.current && !target.tiles && !target.walls && row?.ids.length === ids.length && ids.every((id) => row.ids.includes(id) && canDecode(model.screens.get(id) ?? {}, target.source))
       ? lines.map((line) => isInPresetRow(line, row) ? { screen: line.screen, ...target } : line)
       : linesWith(lines.filter((line) => !isInPresetRow(line, row)), ids, target)));
 }
