@@ -11,7 +11,7 @@
 function eveningTimeField(label, time) {
   const { clock, isNextMorning } = time ? splitEveningTime(time) : { clock: "", isNextMorning: false };
   const input = inputOf({ type: "time", value: clock, required: true });
-  const nextMorning = checkbox(isNextMorning);
+  const nextMorning = checkbox(isNextMorning || (clock !== "" && clock < DAWN)); // a closing that is moved past dawn
   const question = labelled("Next morning", nextMorning);
   const root = nest(make("div", "evening-time"), input, question);
   const update = () => setHidden(question, input.value < DAWN || input.value >= "12:00");

@@ -17,8 +17,21 @@ const nextRuns = { bar: null, list: null, result: null, room: null, isSending: f
 
 // ---- text
 
+/**
+ * Today includes the night that follows it.
+ * @param {UpcomingRun} run
+ */
+function isRunToday({ time, time_local: local }) {
+  const [clock, inS] = [local.slice(11), time - serverNow()];
+  const sinceMidnightS = Date.parse(`1970-01-01T${clock}Z`) / 1000;
+  return inS < SAME_NIGHT_S && (inS <= sinceMidnightS || clock <= NIGHT_UNTIL);
+}
+
 /** @param {UpcomingRun} run */
-const runTimeText = ({ time, time_local: local }) => time - serverNow() < SAME_NIGHT_S ? "at " + local.slice(11) : "on " + localTimeText(local).replace(/ \d{4} /, " at ");
+function runTimeText(run) {
+  return run.time - serverNow() >= SAME_NIGHT_S ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")
+    : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
+}
 
 /** @param {UpcomingRun} run */
 const runStatusText = ({ status, by }) => status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`;
@@ -111,15 +124,16 @@ function setRunButtons(row, run) {
   const [, delay, skip, restore] = row.children;
   const status = run?.status;
   const isOffered = Boolean(run) && hasRole("staff");
+  const isOverdue = status === "delayed" && run.due < serverNow();
   row.run = run;
   row.classList.toggle("has-buttons", isOffered);
   setText(delay, `Delay ${DELAY_STEP_MINUTES} min`);
-  setText(skip, run?.time - serverNow() < SAME_NIGHT_S ? "Skip today" : "Skip");
-  setText(restore, status === "skipped" ? "Undo skip" : run?.due < serverNow() ? "Run now" : "Undo delay");
-  // The bar has room for two buttons, and they keep their places.
+  setText(skip, run && isRunToday(run) ? "Skip today" : "Skip");
+  setText(restore, status === "skipped" ? "Undo skip" : isOverdue ? "Run now" : "Undo delay");
+  // The bar has room for two buttons, and they keep their places. One stray press there must not turn TVs off.
   setHidden(delay, !isOffered);
-  setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && row === nextRuns.bar));
-  setHidden(restore, !isOffered || status === "on-time");
+  setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && !isOverdue && row === nextRuns.bar));
+  setHidden(restore, !isOffered || status === "on-time" || (isOverdue && row === nextRuns.bar));
   const isUsable = maySwitch() && run?.may_change && !nextRuns.isSending;
   setUsable(delay, isUsable && status !== "skipped");
   [skip, restore].forEach((action) => setUsable(action, isUsable));
@@ -157,6 +171,16 @@ function buildNextRun() {
   return nextRuns.bar;
 }
 
+/**
+ * A delay or skip of some rooms must not read as one of the whole site.
+ * @param {UpcomingRun} run
+ */
+function barDetail(run) {
+  const { runs, last } = /** @type {{runs: UpcomingRun[], last?: Pick<UpcomingRun, "schedule" | "due_local"> | null}} */ (model.upcoming);
+  const isPart = [...runs, last].some((other) => other !== run && other?.schedule === run.schedule && other.due_local === run.due_local);
+  return run.status === "on-time" ? lastRunText() : isPart ? "Only " + screensText(run.screens).replaceAll("All of ", "") : runStatusText(run);
+}
+
 function renderNextRun() {
   const { bar } = nextRuns;
   /** @type {UpcomingRun[]} */
@@ -168,12 +192,12 @@ function renderNextRun() {
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {
     // A phone has no room for a verb and a weekday beside a date.
-    const isShort = PHONE.matches && run.time - serverNow() >= SAME_NIGHT_S;
-    setRunWords(bar, { ...runWords(run), ...(isShort && { title: runTimeText(run).replace(/^on \w+/, "on") }), detail: runStatusText(run) || ran });
+    const isShort = PHONE.matches && !isRunToday(run);
+    setRunWords(bar, { ...runWords(run), ...(isShort && { title: runTimeText(run).replace(/^on \w+/, "on") }), detail: barDetail(run) });
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
-  bar.classList.toggle("two-lines", Boolean(run && (runStatusText(run) || ran)));
+  bar.classList.toggle("two-lines", Boolean(run && barDetail(run)));
   setRunButtons(bar, isSoon && !PHONE.matches ? run : null);
   if (nextRuns.list?.isConnected) {
     renderRunList();
