@@ -17,7 +17,7 @@ for (let node; (node = walker.nextNode());) {
     if (/auto|scroll/.test(style.overflow)) break;
     if ((style.overflow !== "visible" || /strict|paint/.test(style.contain) || e.matches("button, summary, th, td, body")) &&
         (Math.max(box.left - text.left, text.right - box.right) > 0.1 || Math.max(box.top - text.top, text.bottom - box.bottom) > leading)) {
-      found.add(node.data);
+      found.add(parent.closest(".keeps-end")?.textContent ?? node.data);
     }
   }
 }

@@ -28,7 +28,7 @@ SIZES = ((1440, 900), (1180, 820), (390, 800))
 # The middle of the first such element that is shown, usable and not covered.
 FIND = """const [what] = arguments, isSelector = /^[#.[]/.test(what);
 for (const e of document.querySelectorAll(isSelector ? what : "button, a, summary, label")) {
-  const names = [e.getAttribute("aria-label"), ...e.innerText.split("\\n").map((line) => line.trim())];
+  const names = [e.getAttribute("aria-label"), e.querySelector(".keeps-end")?.textContent, ...e.innerText.split("\\n").map((line) => line.trim())];
   if (!e.checkVisibility() || e.closest("[aria-disabled=true]") || !(isSelector || names.includes(what))) continue;
   e.scrollIntoView({block: "nearest", inline: "nearest"});
   const box = e.getBoundingClientRect(), x = box.x + box.width / 2, y = box.y + box.height / 2;

@@ -58,13 +58,38 @@ function moreMenu(label, ...buttons) {
 
 // ---- segmented tabs
 
+const SHORT_NAME_MAX = 10; // characters that fit on every tile and button
+
+/**
+ * A name that is cut before its last words, because names such as "Window TV 12" often differ only there.
+ * @param {Element} element of the class "cut"
+ * @param {string} name
+ * @param {number} endMax the characters of those words
+ */
+function setCutName(element, name, endMax = 11) {
+  const last = name.lastIndexOf(" ");
+  const first = name.indexOf(" ", name.length - endMax - 1);
+  const at = name.length <= SHORT_NAME_MAX || RIGHT_TO_LEFT.test(name) ? -1 : first < 0 ? last : first;
+  element.classList.toggle("keeps-end", at > 0);
+  setParts(element, name, () => at > 0 ? [make("span", "cut", name.slice(0, at + 1)), make("span", "cut", name.slice(at + 1))] : [name]);
+}
+
+/**
+ * Lets a mouse wheel scroll a row that has no scroll bar.
+ * @param {HTMLElement} row
+ */
+function scrollsSideways(row) {
+  row.addEventListener("wheel", ({ deltaX, deltaY }) => deltaX === 0 && row.scrollBy(deltaY, 0), { passive: true });
+  return row;
+}
+
 /**
  * @param {string} label
  * @param {"pills"} [className]
  * @returns {HTMLElement}
  */
 function segments(label, className) {
-  const element = make("div", className ? "segments " + className : "segments");
+  const element = scrollsSideways(make("div", className ? "segments " + className : "segments"));
   element.setAttribute("role", "group");
   element.setAttribute("aria-label", label);
   return element;

@@ -80,6 +80,8 @@ function isChange({ set, was, source, before, tile, before_tile: beforeTile }) {
     : source !== before || !isSameTile(tile, beforeTile);
 }
 
+const hasUndoStep = (lines) => lines.some((line) => (isApplied(line) || line.outcome === "waiting") && isChange(line));
+
 const HEADING_MAX = 24; // characters that fit in the toast
 
 // "Volume 40 on 3 screens"
@@ -94,8 +96,9 @@ function successHeading(lines) {
 }
 
 function reportOutcome({ title, lines, mayUndo: isUndoable }) {
-  const undoOffer = isUndoable && lines.some((line) => (isApplied(line) || line.outcome === "waiting") && isChange(line)) && { label: "Undo", act: () => undo() };
-  const failed = withoutRepeats(lines.filter(refusalText));
+  const undoOffer = isUndoable && hasUndoStep(lines) && { label: "Undo", act: () => undo() };
+  // The toast has room for the cause, but not also for the screens of a wall that it holds back.
+  const failed = withoutRepeats(lines.filter(refusalText)).sort((a, b) => Boolean(a.blocked_by) - Boolean(b.blocked_by));
   const dark = darkLines(lines);
   const faulty = faultyLines(lines);
   const unseen = unseenLines(lines);

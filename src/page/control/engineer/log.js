@@ -153,7 +153,7 @@
       return ["Not run", sentence(row.text), "bad"];
     }
     if (!isSwitch(row)) {
-      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : ["Saved", ""];
+      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : [row.what === "alerts" ? "" : "Saved", ""];
     }
     const reasonOf = (line) => failureText(line, Boolean(row.schedule));
     const failed = withoutRepeats(lines.filter(reasonOf));

@@ -201,7 +201,7 @@ function presetDetails(close) {
       [report.root, reportTools].forEach((part) => setHidden(part, shown === null));
       if (shown) {
         report.render(shown);
-        setHidden(revert, shown.isPreview);
+        setHidden(revert, shown.isPreview || !hasUndoStep(shown.lines));
         setUsable(revert, maySwitch());
       } else {
         [lines, settings, schedules].forEach((part) => part.render(preset));

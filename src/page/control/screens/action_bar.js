@@ -182,6 +182,8 @@ function buildActionBar() {
     all: nest(button("", () => pressAllOf(roomView.shown.flatMap((room) => room.screens)), "link"), nest(make("span"), "Select all"), make("span")),
   });
   const { count, on, off, mute, volume, secondWall, captions, clear, totals, all } = actionBar;
+  // A double tap would take the setting back, or lose Undo.
+  [on, off, mute].forEach((one) => one.addEventListener("click", () => guardControl(one)));
   actionBar.more = moreMenu("More actions", secondWall, captions, actionBar.identify, action("alert", "Details", showScreenDetails));
   actionBar.element = Object.assign(nest(make("div"), count, on, off, mute, volume, actionBar.more, clear), { id: "actions" });
   actionBar.element.setAttribute("role", "group");

@@ -9,11 +9,10 @@ const PHONE_PRESETS = 4; // with more, the edge of the next one shows that they 
  * @param {MouseEvent} event
  */
 function pressPreset(id, event) {
+  guardControl(/** @type {HTMLElement} */ (event.currentTarget)); // a double tap would confirm, or lose Undo
   if (confirmSalvo(id, event)) {
     clearSelection();
     runSalvo(id);
-  } else {
-    guardControl(/** @type {HTMLElement} */ (event.currentTarget));
   }
 }
 
@@ -27,7 +26,7 @@ function renderPresetBar(list) {
       const isAsking = question.salvo === id;
       element.findBy = nameText(name);
       element.classList.toggle("asking", isAsking);
-      setText(element.lastChild, isAsking ? "Confirm" : element.findBy);
+      setCutName(element.lastElementChild, isAsking ? "Confirm" : element.findBy);
       setAttribute(element, "title", element.findBy);
       setAttribute(element, "aria-label", isAsking ? "Confirm " + element.findBy : null);
       setAttribute(element, "aria-pressed", Boolean(active));

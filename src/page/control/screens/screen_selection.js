@@ -105,6 +105,9 @@ function pressScreens(ids) {
     selectSource(selection.source);
     return;
   }
+  if (PHONE.matches && frame.said?.severity === "bad") {
+    unsay(); // it covers the only line that names the selection
+  }
   const screens = new Set(selection.isUsed && !areAllSelected ? [] : selection.screens);
   ids.forEach((id) => areAllSelected ? screens.delete(id) : screens.add(id));
   changeSelection({ screens, source: undefined, anchor: ids[0] });

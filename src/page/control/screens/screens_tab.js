@@ -23,7 +23,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     Object.assign(parts, {
       tools,
       subtitle,
-      presets: makeRegion("salvo-buttons", "Presets"),
+      presets: scrollsSideways(makeRegion("salvo-buttons", "Presets")),
       save: iconButton("plus", "Save as preset", savePreset, "plain save-preset"),
       filter: segments("Rooms", "pills"),
       sources: makeRegion("sources", "Sources"),

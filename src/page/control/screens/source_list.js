@@ -41,7 +41,7 @@ function updateSourceButton(element, source, use = "") {
   updatePicture(picture, { ...state, label: "" });
   setAttribute(element, "data-tone", state.severity);
   setStyle(element, "--colour", colourOf(source.id));
-  setText(name.firstChild, element.findBy);
+  setCutName(name.firstElementChild, element.findBy);
   setText(remark, sourceRemark(source));
   setText(usage, use);
   setAttribute(element, "title", [element.findBy, remark.textContent, use].filter(Boolean).join(", "));

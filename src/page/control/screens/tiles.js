@@ -76,7 +76,7 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   setParts(tile.marks, JSON.stringify(marks), () => marks.map(({ kind, icon, text }) => nest(make("span", "mark-" + kind), glyph(icon), make("span", "cut", text), " ")));
   setParts(sound, String(volume), () => volume === null ? [] : volume === "muted" ? [glyph("muted"), make("span", "unseen", "Muted")] : [glyph("volume"), String(volume)]);
   sound.classList.toggle("muted", volume === "muted");
-  setText(title, name);
+  setCutName(title, name, 5);
   setText(source, captionText(lead, state));
   setHidden(mark, !state.picture || state.label === "Fallback" || Boolean(askedOf(lead)));
   setStyle(mark, "--colour", colourOf(state.picture));

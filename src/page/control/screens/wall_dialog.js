@@ -131,6 +131,7 @@ function openWallDialog(ids) {
     return wall;
   });
   arranger.root.closest("dialog").classList.add("wall-dialog");
+  name.select();
 }
 
 /**
