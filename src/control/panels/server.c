@@ -10,8 +10,9 @@
 #include "base/listen.h"
 #include "base/members.h"
 #include "base/turns.h"
+#include "control/core/model/labels.h"
 #include "control/core/model/values.h"
-#include "control/panels/mdns.h"
+#include "net/mdns.h"
 #include "service/log.h"
 
 #define PANELS_MAX 128
@@ -155,9 +156,12 @@ static void start_listening(struct server *server)
         return;
     }
     server->listener = listener;
-    server->mdns = dialect->is_announced
-                       ? yk_mdns_start(server->panels.settings->site, surface->endpoint)
-                       : NULL;
+    if (dialect->is_announced) {
+        char name[YK_LABEL_SIZE];
+
+        yk_label_clean(name, sizeof name, server->panels.settings->site, "yoke");
+        server->mdns = yk_mdns_start(name, "_blackmagic._tcp", "class=Videohub", surface->endpoint);
+    }
     yk_surface_report(surface, "");
 }
 

@@ -1,15 +1,16 @@
-#include "control/panels/mdns.h"
+#include "net/mdns.h"
 
 #include <avahi-client/publish.h>
 #include <avahi-common/simple-watch.h>
+#include <errno.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/interface.h"
-#include "control/core/model/labels.h"
-#include "control/core/model/values.h"
 #include "service/log.h"
 
 #define LOOK_MS 1000 /* at `is_stopped` */
@@ -18,7 +19,8 @@
 struct yk_mdns {
     atomic_bool is_stopped;
     struct yk_endpoint endpoint;
-    char site[YK_LABEL_SIZE];
+    char name[48]; /* with a number, it fits a DNS label */
+    const char *type, *record;
     unsigned collisions; /* with the names of other services */
     bool is_added, has_failed;
 };
@@ -49,14 +51,14 @@ static bool add_service(struct yk_mdns *mdns, AvahiClient *client)
     AvahiIfIndex interface = find_interface(&mdns->endpoint);
     char name[64];
 
-    strcpy(name, mdns->site);
+    strcpy(name, mdns->name);
     if (mdns->collisions > 0) {
         yk_append(name, sizeof name, " ", "#%u", mdns->collisions + 1);
     }
     return group != NULL && interface != 0 &&
-           avahi_entry_group_add_service(group, interface, AVAHI_PROTO_INET, 0, name,
-                                         "_blackmagic._tcp", NULL, NULL, mdns->endpoint.port,
-                                         "class=Videohub", NULL) == 0 &&
+           avahi_entry_group_add_service(group, interface, AVAHI_PROTO_INET, 0, name, mdns->type,
+                                         NULL, NULL, mdns->endpoint.port, mdns->record,
+                                         NULL) == 0 &&
            avahi_entry_group_commit(group) == 0;
 }
 
@@ -103,17 +105,20 @@ static void *run(void *owner)
     return NULL;
 }
 
-struct yk_mdns *yk_mdns_start(const char *site, struct yk_endpoint endpoint)
+struct yk_mdns *yk_mdns_start(const char *name, const char *type, const char *record,
+                              struct yk_endpoint endpoint)
 {
-    struct yk_mdns *mdns = yk_allocate(sizeof *mdns);
+    struct yk_mdns *mdns = malloc(sizeof *mdns);
     pthread_t thread;
-    int error;
+    int error = ENOMEM;
 
-    mdns->endpoint = endpoint;
-    yk_label_clean(mdns->site, sizeof mdns->site, site, "yoke");
-    if ((error = pthread_create(&thread, NULL, run, mdns)) != 0) {
-        yk_log(YK_LOG_WARNING,
-               "videohub: mDNS announcement failed: %s; enter the address on each panel manually",
+    if (mdns != NULL) {
+        *mdns = (struct yk_mdns){.endpoint = endpoint, .type = type, .record = record};
+        snprintf(mdns->name, sizeof mdns->name, "%s", name);
+        error = pthread_create(&thread, NULL, run, mdns);
+    }
+    if (error != 0) {
+        yk_log(YK_LOG_WARNING, "%s: mDNS announcement failed: %s; enter the address manually", type,
                strerror(error));
         free(mdns);
         return NULL;
