@@ -60,6 +60,7 @@ $(BUILD)/drivers/jap/%.o $(BUILD)/webhook/%.o: FOLDER_PKGS = libcurl
 $(BUILD)/encoder/%.o: FOLDER_PKGS = alsa xcb-xfixes xcb-shm libavdevice libavfilter lcms2 gnutls libass
 $(BUILD)/http/%.o: FOLDER_PKGS = libmicrohttpd
 $(BUILD)/media/%.o: FOLDER_PKGS = libseccomp
+$(BUILD)/net/mdns.o: FOLDER_PKGS = avahi-client
 $(BUILD)/relay/%.o: FOLDER_PKGS = libmosquitto libssl
 $(BUILD)/snooper/%.o: FOLDER_PKGS = libpcap libseccomp ncursesw
 PKG_LIBS = $(shell pkg-config --libs $(PKGS))
@@ -68,7 +69,7 @@ SNOOP_LIBS = $(shell pkg-config --libs libpcap libseccomp ncursesw)
 # libcsv has no pkg-config file.
 SETUP_LIBS = -lcsv
 
-ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup
+ARCHIVED := base core service media net drivers display diagnosis screen config monitor command shell cli control snooper setup box
 # Needs libmpv, which needs 200 packages: built by `make screen` alone.
 PLAYER_SOURCES := $(addprefix src/screen/,check.c desktop.c hotplug.c loader.c logo.c output.c picture.c question.c reader.c restart.c sound.c view.c window.c)
 $(PLAYER_SOURCES:src/%.c=$(BUILD)/%.o): FOLDER_PKGS = alsa mpv xcb-dpms xcb-randr
@@ -293,8 +294,8 @@ $(SETUP_PROGRAMS): $(BUILD)/yoke-%: $(BUILD)/programs/%.o $(BUILD)/programs/comm
 $(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
-$(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libcli.a $(LIBS)
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt sqlite3)
+$(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt libssl sqlite3)
 
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)
@@ -357,7 +358,7 @@ $(BUILD)/encoder/video_format.o $(BUILD)/encoder/frame_rate.o: FOLDER_PKGS =
 $(BUILD)/tests/test_dvb_segments: $(BUILD)/encoder/dvb_segments.o
 $(BUILD)/encoder/dvb_segments.o: FOLDER_PKGS =
 $(UNIT_TESTS): $(UNIT_RIG) $(ARCHIVES)
-	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
+	$(Q)$(CC) $(ALL_CFLAGS) $(TEST_LINKER) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) $(foreach name,setup control box snooper cli shell screen,$(BUILD)/lib$(name).a) $(LIBS) $(PKG_LIBS) $(SETUP_LIBS) $(SNOOP_LIBS) $(shell pkg-config --libs check)
 
 $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 	@mkdir -p $(@D)

@@ -1,0 +1,293 @@
+#include "box/link/link.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/ssl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/connect.h"
+
+#define CODE_IDENTITY "code:" /* followed by the salt in hex */
+#define KEY_IDENTITY "key"
+#define SALT_BYTES 16
+#define SCRYPT_N 32768
+#define SCRYPT_R 8
+#define SCRYPT_MEMORY_MAX (UINT64_C(64) * 1024 * 1024)
+
+/* ---- secrets */
+
+static bool read_hex(uint8_t *bytes, size_t size, const char *hex)
+{
+    size_t count = 0;
+
+    return OPENSSL_hexstr2buf_ex(bytes, size, &count, hex, '\0') == 1 && count == size;
+}
+
+/* Only one runs at a time, so strangers can take at most one core and 32 MiB. */
+static bool stretch(uint8_t psk[YK_BOX_KEY_BYTES], const struct yk_box_code *code,
+                    const uint8_t salt[SALT_BYTES])
+{
+    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
+    assert(strlen(code->text) == YK_BOX_CODE_LENGTH);
+    pthread_mutex_lock(&mutex);
+
+    int result = EVP_PBE_scrypt(code->text, YK_BOX_CODE_LENGTH, salt, SALT_BYTES, SCRYPT_N,
+                                SCRYPT_R, 1, SCRYPT_MEMORY_MAX, psk, YK_BOX_KEY_BYTES);
+
+    pthread_mutex_unlock(&mutex);
+    return result == 1;
+}
+
+bool yk_box_secret_from_code(struct yk_box_secret *secret, const struct yk_box_code *code,
+                             struct yk_refusal *why)
+{
+    uint8_t salt[SALT_BYTES];
+
+    if (!yk_random(salt, sizeof salt, why)) {
+        return false;
+    }
+    *secret = (struct yk_box_secret){.identity = CODE_IDENTITY};
+    yk_box_hex(secret->identity + strlen(CODE_IDENTITY), salt, sizeof salt);
+    return stretch(secret->psk, code, salt) ||
+           yk_refuse(why, YK_EXIT_NOT_YET, "code: scrypt failed; free 32 MiB of memory");
+}
+
+void yk_box_secret_from_key(struct yk_box_secret *secret, const struct yk_box_key *key)
+{
+    assert(yk_box_key_is_valid(key->hex));
+    *secret = (struct yk_box_secret){.identity = KEY_IDENTITY};
+    read_hex(secret->psk, sizeof secret->psk, key->hex);
+}
+
+static unsigned offer_secret(SSL *tls, const char *hint, char *identity, unsigned identity_max,
+                             unsigned char *psk, unsigned psk_max)
+{
+    const struct yk_box_secret *secret = SSL_get_app_data(tls);
+
+    (void)hint;
+    assert(identity_max >= sizeof secret->identity && psk_max >= sizeof secret->psk);
+    memcpy(identity, secret->identity, sizeof secret->identity);
+    memcpy(psk, secret->psk, sizeof secret->psk);
+    return sizeof secret->psk;
+}
+
+/* A client may offer several identities. Only the first known one counts, so that `proof` is the
+ * secret that the handshake checks, and a connection costs one scrypt at most. */
+static unsigned find_secret(SSL *tls, const char *identity, unsigned char *psk, unsigned psk_max)
+{
+    struct yk_box_session *session = SSL_get_app_data(tls);
+    uint8_t salt[SALT_BYTES];
+
+    assert(psk_max >= YK_BOX_KEY_BYTES);
+    if (identity == NULL || session->proof != NULL) {
+        return 0;
+    }
+    if (strcmp(identity, KEY_IDENTITY) == 0 && read_hex(psk, YK_BOX_KEY_BYTES, session->key.hex)) {
+        session->proof = session->key.hex;
+    } else if (strncmp(identity, CODE_IDENTITY, strlen(CODE_IDENTITY)) == 0 &&
+               session->code.text[0] != '\0' &&
+               read_hex(salt, sizeof salt, identity + strlen(CODE_IDENTITY)) &&
+               stretch(psk, &session->code, salt)) {
+        session->proof = session->code.text;
+    }
+    return session->proof != NULL ? YK_BOX_KEY_BYTES : 0;
+}
+
+/* ---- TLS */
+
+/* The box has no certificate, and the control server trusts no authority, so only the secret can
+ * complete a handshake. OpenSSL's defaults require a key exchange and refuse early data. */
+static SSL *open_tls(int fd, bool is_box, const void *owner)
+{
+    SSL_CTX *context = SSL_CTX_new(TLS_method());
+    SSL *tls = context != NULL ? SSL_new(context) : NULL;
+
+    SSL_CTX_free(context);
+    if (tls == NULL || SSL_set_min_proto_version(tls, TLS1_3_VERSION) != 1 ||
+        SSL_set_ciphersuites(tls, "TLS_CHACHA20_POLY1305_SHA256") != 1 ||
+        SSL_set1_groups_list(tls, "X25519") != 1 || SSL_set_num_tickets(tls, 0) != 1 ||
+        SSL_set_fd(tls, fd) != 1 || SSL_set_app_data(tls, owner) != 1) {
+        SSL_free(tls);
+        return NULL;
+    }
+    if (is_box) {
+        SSL_set_psk_server_callback(tls, find_secret);
+        SSL_set_accept_state(tls);
+    } else {
+        SSL_set_psk_client_callback(tls, offer_secret);
+        SSL_set_verify(tls, SSL_VERIFY_PEER, NULL);
+        SSL_set_connect_state(tls);
+    }
+    ERR_clear_error();
+    return tls;
+}
+
+static bool wait_for(int fd, short events, yk_time deadline)
+{
+    struct pollfd watched = {.fd = fd, .events = events};
+    yk_time now = yk_now();
+
+    return now < deadline &&
+           TEMP_FAILURE_RETRY(poll(&watched, 1, (int)((deadline - now) / YK_MS) + 1)) == 1;
+}
+
+/* True when the call that returned `result` should be repeated. */
+static bool should_retry(SSL *tls, int result, yk_time deadline)
+{
+    int error = SSL_get_error(tls, result);
+
+    return (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) &&
+           wait_for(SSL_get_fd(tls), error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline);
+}
+
+static bool shake_hands(SSL *tls, yk_time deadline)
+{
+    int result = 0;
+
+    while ((result = SSL_do_handshake(tls)) != 1 && should_retry(tls, result, deadline)) {}
+    return result == 1 && SSL_session_reused(tls) == 1; /* "reused": the secret was used */
+}
+
+static bool send_line(SSL *tls, const char *line, yk_time deadline)
+{
+    int result = 0;
+
+    while ((result = SSL_write(tls, line, (int)strlen(line))) <= 0 &&
+           should_retry(tls, result, deadline)) {}
+    return result > 0;
+}
+
+static bool receive_line(SSL *tls, char line[YK_BOX_LINE_MAX], size_t *size, yk_time deadline)
+{
+    for (*size = 0; *size < YK_BOX_LINE_MAX - 1;) {
+        int result = SSL_read(tls, line + *size, (int)(YK_BOX_LINE_MAX - 1 - *size));
+
+        if (result > 0) {
+            *size += (size_t)result;
+            if (line[*size - 1] == '\n') {
+                return true;
+            }
+        } else if (!should_retry(tls, result, deadline)) {
+            break;
+        }
+    }
+    return false;
+}
+
+/* ---- the control server's end */
+
+static enum yk_box_outcome fail(struct yk_box_reply *reply, enum yk_box_outcome outcome,
+                                const char *cause)
+{
+    *reply = (struct yk_box_reply){0};
+    snprintf(reply->error, sizeof reply->error, "%s", cause);
+    return outcome;
+}
+
+static enum yk_box_outcome explain_handshake(struct yk_box_reply *reply)
+{
+    unsigned long error = ERR_peek_last_error();
+    int reason = ERR_GET_REASON(error);
+
+    if (error == 0 || ERR_SYSTEM_ERROR(error) || reason == SSL_R_UNEXPECTED_EOF_WHILE_READING) {
+        return fail(reply, YK_BOX_INTERRUPTED, "no response to the TLS handshake");
+    }
+    /* OpenSSL adds this offset to the number of an alert that the peer has sent. */
+    return reason >= SSL_AD_REASON_OFFSET
+               ? fail(reply, YK_BOX_WRONG_SECRET, "it has another code or key")
+               : fail(reply, YK_BOX_UNPROVEN, "it did not prove that it knows the code or key");
+}
+
+static enum yk_box_outcome exchange(SSL *tls, const struct yk_box_request *request,
+                                    struct yk_box_reply *reply)
+{
+    yk_time deadline = yk_now() + YK_BOX_HANDSHAKE_LIMIT;
+    char line[YK_BOX_LINE_MAX];
+    struct yk_refusal why;
+    size_t size = 0;
+
+    if (!shake_hands(tls, deadline)) {
+        return explain_handshake(reply);
+    }
+    yk_box_request_write(line, request);
+
+    bool is_sent = send_line(tls, line, deadline);
+
+    explicit_bzero(line, sizeof line);
+    if (!is_sent ||
+        !receive_line(tls, line, &size,
+                      request->verb == YK_BOX_HELLO ? deadline : yk_now() + YK_BOX_REPLY_LIMIT)) {
+        return fail(reply, YK_BOX_INTERRUPTED, "the connection ended before its reply");
+    }
+    if (!yk_box_reply_parse(reply, line, size, &why)) {
+        return fail(reply, YK_BOX_REFUSED, why.text);
+    }
+    if (reply->error[0] == '\0' && request->verb == YK_BOX_HELLO && reply->box[0] == '\0') {
+        return fail(reply, YK_BOX_REFUSED, "reply: \"box\" is missing");
+    }
+    return reply->error[0] == '\0' ? YK_BOX_DONE : YK_BOX_REFUSED;
+}
+
+/* Returns 0 or an errno. */
+static int finish_connecting(int fd)
+{
+    int error = ETIMEDOUT;
+
+    if (wait_for(fd, POLLOUT, yk_now() + YK_BOX_CONNECT_LIMIT)) {
+        getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+    }
+    return error;
+}
+
+enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secret *secret,
+                                const struct yk_box_request *request, struct yk_box_reply *reply)
+{
+    const struct sockaddr_in peer = {
+        .sin_family = AF_INET, .sin_port = htons(YK_BOX_PORT), .sin_addr = address};
+    int fd = yk_connect(&peer, NULL, NULL);
+    int error = fd < 0 ? errno : finish_connecting(fd);
+    SSL *tls = error == 0 ? open_tls(fd, false, secret) : NULL;
+    enum yk_box_outcome outcome =
+        tls != NULL ? exchange(tls, request, reply)
+                    : fail(reply, YK_BOX_UNREACHABLE, strerror(error != 0 ? error : ENOMEM));
+
+    SSL_free(tls);
+    if (fd >= 0) {
+        close(fd);
+    }
+    return outcome;
+}
+
+/* ---- the box's end */
+
+bool yk_box_session_receive(struct yk_box_session *session, char line[YK_BOX_LINE_MAX],
+                            size_t *size)
+{
+    yk_time deadline = yk_now() + YK_BOX_HANDSHAKE_LIMIT;
+
+    session->proof = NULL;
+    session->tls = open_tls(session->fd, true, session);
+    return session->tls != NULL && shake_hands(session->tls, deadline) &&
+           receive_line(session->tls, line, size, deadline);
+}
+
+void yk_box_session_end(struct yk_box_session *session, const struct yk_box_reply *reply)
+{
+    char line[YK_BOX_LINE_MAX];
+
+    if (reply != NULL) {
+        yk_box_reply_write(line, reply);
+        if (send_line(session->tls, line, yk_now() + YK_BOX_HANDSHAKE_LIMIT)) {
+            SSL_shutdown(session->tls);
+        }
+    }
+    SSL_free(session->tls);
+    session->tls = NULL;
+}

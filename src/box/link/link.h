@@ -1,0 +1,57 @@
+/* link.h - the connection from the control server to a box: TLS 1.3 with a pre-shared key, for one
+ * request and its reply (ADR 77). The functions block, so call them in a thread. The process must
+ * ignore SIGPIPE. */
+#pragma once
+
+#include <openssl/types.h>
+
+#include "box/link/request.h"
+
+#define YK_BOX_PORT 9756
+#define YK_BOX_SERVICE_TYPE "_yoke-box._tcp" /* a waiting box announces it, under its ID */
+
+#define YK_BOX_CONNECT_LIMIT (3 * YK_SECOND)
+#define YK_BOX_HANDSHAKE_LIMIT (15 * YK_SECOND) /* for the handshake, the request, and hello */
+#define YK_BOX_REPLY_LIMIT (120 * YK_SECOND)    /* for the other requests */
+
+/* What both ends must know. Several threads may use one at a time. */
+struct yk_box_secret {
+    char identity[40];
+    uint8_t psk[YK_BOX_KEY_BYTES];
+};
+
+/* Draws a salt and runs scrypt, which takes 32 MiB and a fraction of a second. Do it once for all
+ * connections of an adoption. */
+bool yk_box_secret_from_code(struct yk_box_secret *secret, const struct yk_box_code *code,
+                             struct yk_refusal *why);
+void yk_box_secret_from_key(struct yk_box_secret *secret, const struct yk_box_key *key);
+
+enum yk_box_outcome {
+    YK_BOX_DONE = 1,
+    YK_BOX_UNREACHABLE,  /* no connection */
+    YK_BOX_WRONG_SECRET, /* the peer has another code or key, or none */
+    YK_BOX_UNPROVEN,     /* it offered a certificate instead, or does not speak TLS */
+    YK_BOX_INTERRUPTED,  /* the connection ended or timed out; the request may have been executed */
+    YK_BOX_REFUSED       /* the box has replied with an error */
+};
+
+/* Sends `request`, but only to a peer that has proved the secret. Unless the outcome is
+ * YK_BOX_DONE, `reply->error` has the cause, without the address. */
+enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secret *secret,
+                                const struct yk_box_request *request, struct yk_box_reply *reply);
+
+/* The box's end of one connection. */
+struct yk_box_session {
+    int fd;                  /* does not block; set by the caller, who also closes it */
+    struct yk_box_code code; /* this and `key` are accepted; set by the caller */
+    struct yk_box_key key;
+    const char *proof; /* after the handshake: the text of one of the two */
+    SSL *tls;
+};
+
+/* Completes the handshake and reads one line. False if the peer proves no secret or sends none.
+ * Call yk_box_session_end in any case. */
+bool yk_box_session_receive(struct yk_box_session *session, char line[YK_BOX_LINE_MAX],
+                            size_t *size);
+/* Sends `reply`, unless it is NULL, and frees the session's resources. */
+void yk_box_session_end(struct yk_box_session *session, const struct yk_box_reply *reply);
