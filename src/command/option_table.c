@@ -242,6 +242,8 @@ static const struct yk_option rows[] = {
      "agent configuration (for node.id and the player's settings)", FILE_NAME(config)},
     {YK_TAKES_SCREEN, "--check", NULL,
      "print the output, decoder and audio device in use, and exit", FLAG(check)},
+    {YK_TAKES_SCREEN, "--notice", "FILE", "show this text file instead; needs no agent or --config",
+     FILE_NAME(notice)},
     {YK_TAKES_SCREEN, "--logo", "FILE", "image to show while the screen is unpaired",
      FILE_NAME(logo)},
     {YK_TAKES_SCREEN, "--blank", "SECONDS", "turn the output off after this long without video",

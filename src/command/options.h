@@ -131,6 +131,7 @@ struct yk_options {
     uint32_t identify_seconds; /* identify: how long the names are shown */
 
     /* screen */
+    const char *notice;                  /* path of a text to show instead of a source */
     const char *logo;                    /* path of an image; NULL: a plain picture */
     yk_time blank_after;                 /* without a picture; 0: never */
     const char *mpv[YK_MPV_OPTIONS_MAX]; /* NAME=VALUE */

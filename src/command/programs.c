@@ -209,7 +209,10 @@ const struct yk_verb yk_verb_screen = {
              "\n"
              "The process that decodes streams is sandboxed: it cannot access other users'\n"
              "files, open sockets or run programs. It is restarted within a second if it\n"
-             "crashes or hangs.\n",
+             "crashes or hangs.\n"
+             "\n"
+             "--notice shows a text of up to 2048 bytes, such as a box's adoption code, and\n"
+             "follows changes to the file. A line that starts with \"# \" is shown large.\n",
     .exit_statuses = "  0   success\n"
                      "  64  invalid command line\n"
                      "  70  internal error\n"

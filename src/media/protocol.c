@@ -4,11 +4,9 @@
 
 #include "core/wire/json.h"
 
-static const char *const orders[YK_SCREEN_ORDER_END] = {[YK_SCREEN_PLAY] = "play",
-                                                        [YK_SCREEN_STOP] = "stop",
-                                                        [YK_SCREEN_TEXT] = "text",
-                                                        [YK_SCREEN_OUTPUT] = "output",
-                                                        [YK_SCREEN_MESSAGE] = "message"};
+static const char *const orders[YK_SCREEN_ORDER_END] = {
+    [YK_SCREEN_PLAY] = "play",     [YK_SCREEN_STOP] = "stop",       [YK_SCREEN_TEXT] = "text",
+    [YK_SCREEN_OUTPUT] = "output", [YK_SCREEN_MESSAGE] = "message", [YK_SCREEN_NOTICE] = "notice"};
 
 static size_t finish(struct yk_json_writer *writer)
 {

@@ -14,6 +14,7 @@
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
  *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions; since revision 3
  *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen; since revision 3
+ *   {"order":"notice"}                           with a file that holds the text; only from the parent to its player
  *
  * The agent joins and leaves the group. It passes a UDP socket that is bound to group and port, with
  * IP_MULTICAST_ALL off and a large SO_RCVBUF, and shut down for writing. To leave, the agent uses
@@ -36,6 +37,7 @@
 #define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
 #define YK_HOLD_MAX_MS 2000
 #define YK_SCREEN_TEXT_MAX 400       /* bytes, UTF-8 */
+#define YK_SCREEN_NOTICE_MAX 2048    /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
 #define YK_SCREEN_REVISION_OUTPUT 1  /* the first that knows YK_SCREEN_OUTPUT */
@@ -50,6 +52,7 @@ enum yk_screen_order {
     YK_SCREEN_TEXT,
     YK_SCREEN_OUTPUT,
     YK_SCREEN_MESSAGE,
+    YK_SCREEN_NOTICE,
     YK_SCREEN_ORDER_END
 };
 

@@ -27,7 +27,7 @@ static int player_socket = -1; /* -1: this is the parent */
 static char **our_arguments;
 
 /* The player gets the parent's options after the number of its socket. */
-static int run_parent(const struct yk_id *node)
+static int run_parent(const struct yk_id *node, const char *notice)
 {
     static char self[PATH_MAX];
     const char *arguments[ARGUMENTS_MAX] = {self, PLAYER, NULL};
@@ -40,7 +40,8 @@ static int run_parent(const struct yk_id *node)
     while (*our_arguments != NULL && count < ARGUMENTS_MAX - 1) {
         arguments[count++] = *our_arguments++;
     }
-    return yk_parent_run(node, arguments);
+    return notice != NULL ? yk_parent_run_notice(notice, arguments)
+                          : yk_parent_run(node, arguments);
 }
 
 struct config {
@@ -121,6 +122,16 @@ static int run_player(const struct yk_options *options, const struct config *con
     return status;
 }
 
+/* A logo or a blank output would hide the text, but the host's options may ask for them. */
+static int run_notice(const struct yk_options *options, const struct config *config)
+{
+    struct yk_options plain = *options;
+
+    plain.logo = NULL;
+    plain.blank_after = 0;
+    return player_socket >= 0 ? run_player(&plain, config) : run_parent(NULL, options->notice);
+}
+
 static int run(const struct yk_options *options)
 {
     struct yk_refusal why = {.text = ""};
@@ -141,15 +152,19 @@ static int run(const struct yk_options *options)
             yk_print_error("warning: %s", why.text);
         }
         return run_player(options, &config);
-    } else if (options->config == NULL) {
+    } else if (options->config != NULL && options->notice != NULL) {
+        yk_refuse(&why, YK_EXIT_USAGE, "--notice: cannot be combined with --config; omit one");
+    } else if (options->config == NULL && options->notice == NULL) {
         yk_refuse(&why, YK_EXIT_USAGE,
                   "--config: missing; specify the agent's configuration with --config FILE");
     } else if (geteuid() == 0) {
         yk_refuse(&why, YK_EXIT_UNSAFE,
                   "screen: refusing to run as root because it decodes untrusted network data; "
                   "start yoke-screen@NAME.service, or run it as the desktop user");
+    } else if (options->notice != NULL) {
+        return run_notice(options, &config);
     } else if (read_config(&config, options->config, &why)) {
-        return player_socket >= 0 ? run_player(options, &config) : run_parent(&config.node);
+        return player_socket >= 0 ? run_player(options, &config) : run_parent(&config.node, NULL);
     } else {
         yk_credential_name_original(why.text, yk_file_base(options->config));
     }

@@ -12,7 +12,8 @@
 #define ONE_LINE_MIN 42
 #define SMALL_PRINT 24
 #define SMALLEST 8
-#define NARROWEST 200 /* percent of the letters' size */
+#define NARROWEST 200       /* percent of the letters' size */
+#define MONOSPACED_WIDTH 53 /* the same */
 
 #define PLAIN "\\bord0\\shad0\\4a&HFF&"
 #define BAND_COLOUR "\\1c&H80400A&" /* blue, green, red */
@@ -38,6 +39,7 @@ struct page {
     unsigned filled;
     unsigned lines;
     bool may_split; /* words */
+    bool is_monospaced;
 };
 
 struct letter {
@@ -57,8 +59,11 @@ static bool read_letter(struct letter *letter, const char *text)
 }
 
 /* At least as wide as in the usual fonts: the player cannot ask them. */
-static unsigned width_of(uint32_t point)
+static unsigned width_of(const struct page *page, uint32_t point)
 {
+    if (page->is_monospaced && point < 0x300) {
+        return MONOSPACED_WIDTH;
+    }
     if (point >= 0x300 && point < 0x370) {
         return 0; /* an accent above the letter before it */
     }
@@ -94,7 +99,7 @@ static void begin_line(struct page *page)
 
 static void add_letter(struct page *page, const struct letter *letter)
 {
-    unsigned width = width_of(letter->point);
+    unsigned width = width_of(page, letter->point);
 
     if (page->filled + width > page->width && page->filled > 0) {
         begin_line(page);
@@ -118,7 +123,7 @@ static const char *add_word(struct page *page, const char *text)
 
     while (read_letter(&letter, end) && letter.point != ' ' && letter.point != '\n' &&
            (end == text || !is_word(letter.point))) {
-        width += width_of(letter.point);
+        width += width_of(page, letter.point);
         end += letter.size;
         if (is_word(letter.point)) {
             break;
@@ -147,7 +152,7 @@ static bool fill(struct page *page, const char *text)
         } else if (text[0] == ' ') {
             if (page->filled > 0) {
                 add(page, " ", 1);
-                page->filled += width_of(' ');
+                page->filled += width_of(page, ' ');
             }
             text++;
         } else {
@@ -300,4 +305,63 @@ void yk_lettering_write_message(char out[YK_LETTERING_MAX], const char *text, do
              "{\\pos(%u,%u)}%s",
              left, top, right + 1, top, right + 1, bottom + 1, left, bottom + 1, (left + right) / 2,
              (top + bottom) / 2, letters);
+}
+
+/* ---- notices */
+
+#define NOTICE_SIZE 36
+#define NOTICE_TENTHS 9 /* of the screen's height */
+#define CODE_MARK "# "
+#define CODE_FACTOR 5 /* a code's letters are at most this many times as large as the others */
+#define CODE_FONT "\\fnDejaVu Sans Mono\\b1" /* its zero has a dot */
+
+/* Adds one line of a notice, wrapped if necessary, and returns its height. */
+static unsigned add_notice_line(struct page *page, const char *line, double width, unsigned size)
+{
+    const unsigned lines_before = page->lines;
+
+    page->is_monospaced = strncmp(line, CODE_MARK, strlen(CODE_MARK)) == 0;
+    if (page->is_monospaced) {
+        const char *code = line + strlen(CODE_MARK);
+        unsigned fitting = (unsigned)(width * 100 / (double)(MONOSPACED_WIDTH * strlen(code) + 1));
+
+        size = fitting < size ? size : fitting > CODE_FACTOR * size ? CODE_FACTOR * size : fitting;
+        line = code;
+    }
+    page->used += (size_t)sprintf(page->out + page->used, "{%s\\fs%u}",
+                                  page->is_monospaced ? CODE_FONT : "\\fn\\b0", size);
+    page->width = (unsigned)(width * 100 / size);
+    fill(page, line);
+    return (page->lines - lines_before + 1) * size;
+}
+
+/* Returns the height of the notice in letters of this size. */
+static unsigned write_notice(char *out, const char *text, const struct area *area, unsigned size)
+{
+    struct page page = {.out = out, .may_split = true};
+    char line[YK_SCREEN_NOTICE_MAX + 1];
+    unsigned height = 0;
+
+    page.used = (size_t)write_style(out, size, area);
+    for (unsigned count = 0; count < YK_NOTICE_LINES_MAX && text[0] != '\0'; count++) {
+        size_t length = strcspn(text, "\n");
+
+        if (count > 0) {
+            begin_line(&page);
+        }
+        snprintf(line, sizeof line, "%.*s", (int)length, text);
+        height += add_notice_line(&page, line, area->width * WIDTH_SHARE, size);
+        text += length + (text[length] == '\n');
+    }
+    return height;
+}
+
+void yk_lettering_write_notice(char out[YK_LETTERING_NOTICE_MAX], const char *text, double aspect)
+{
+    const struct area area = {HEIGHT * aspect, HEIGHT, 0, true};
+    unsigned size = aspect < 1 ? SMALL_PRINT : NOTICE_SIZE;
+
+    while (write_notice(out, text, &area, size) > HEIGHT * NOTICE_TENTHS / 10 && size > SMALLEST) {
+        size--;
+    }
 }

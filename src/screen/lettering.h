@@ -8,6 +8,9 @@
 
 /* Each character may need an escape sequence or a line break in front of it. */
 #define YK_LETTERING_MAX (6 * YK_SCREEN_TEXT_MAX + 512)
+#define YK_NOTICE_LINES_MAX 24 /* further lines are not shown */
+/* Each line of a notice also sets its font. */
+#define YK_LETTERING_NOTICE_MAX (6 * YK_SCREEN_NOTICE_MAX + 64 * YK_NOTICE_LINES_MAX + 512)
 
 /* Writes `text` (UTF-8) as an event of ASS subtitles, for a screen that is 720 units high and
  * `aspect` times as wide, turned clockwise by `rotate` degrees. A large text fills the screen. */
@@ -17,3 +20,5 @@ void yk_lettering_write(char out[YK_LETTERING_MAX], const char *text, double asp
  * sees at the top, or over the full screen, and the text on it. */
 void yk_lettering_write_message(char out[YK_LETTERING_MAX], const char *text, double aspect,
                                 uint16_t rotate, bool is_full);
+/* Writes a notice as one centred event. A line that starts with "# " is large and monospaced. */
+void yk_lettering_write_notice(char out[YK_LETTERING_NOTICE_MAX], const char *text, double aspect);

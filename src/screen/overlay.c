@@ -1,5 +1,6 @@
 #include "screen/overlay.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "screen/lettering.h"
@@ -23,12 +24,24 @@ static bool shows_words(const struct yk_overlay *overlay)
                : overlay->cover == YK_COVER_BLANK && yk_overlay_identifies(overlay);
 }
 
+static void draw_notice(const struct yk_overlay *overlay)
+{
+    char event[YK_LETTERING_NOTICE_MAX];
+
+    yk_lettering_write_notice(event, overlay->notice, overlay->aspect);
+    yk_loader_overlay(overlay->mpv, event);
+}
+
 /* Each event is a line, and lies over those before it. */
 static void draw(const struct yk_overlay *overlay)
 {
     const struct yk_overlay_text *words = &overlay->words, *message = &overlay->message;
     char events[sizeof DARKNESS + 2 * YK_LETTERING_MAX] = "";
 
+    if (overlay->notice[0] != '\0') {
+        draw_notice(overlay);
+        return;
+    }
     if (overlay->cover != YK_COVER_NONE || overlay->is_stale) {
         strcpy(events, DARKNESS);
     }
@@ -70,6 +83,12 @@ void yk_overlay_show_message(struct yk_overlay *overlay, const struct yk_screen_
                              yk_time now)
 {
     set_text(&overlay->message, message, now);
+    draw(overlay);
+}
+
+void yk_overlay_show_notice(struct yk_overlay *overlay, const char *text)
+{
+    snprintf(overlay->notice, sizeof overlay->notice, "%s", text);
     draw(overlay);
 }
 

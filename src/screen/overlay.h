@@ -24,7 +24,8 @@ struct yk_overlay {
     enum yk_cover cover;
     bool is_stale;                /* the video is hidden, but texts are shown as without a cover */
     struct yk_overlay_text words; /* the agent's own: a name or a fault */
-    struct yk_overlay_text message; /* lies over them, unless they identify the screen */
+    struct yk_overlay_text message;        /* lies over them, unless they identify the screen */
+    char notice[YK_SCREEN_NOTICE_MAX + 1]; /* replaces everything else; "": none */
 };
 
 void yk_overlay_init(struct yk_overlay *overlay, struct mpv_handle *mpv);
@@ -32,6 +33,7 @@ void yk_overlay_write(struct yk_overlay *overlay, const struct yk_screen_request
                       yk_time now);
 void yk_overlay_show_message(struct yk_overlay *overlay, const struct yk_screen_request *message,
                              yk_time now);
+void yk_overlay_show_notice(struct yk_overlay *overlay, const char *text);
 /* Removes a text or message whose time is up. */
 void yk_overlay_tick(struct yk_overlay *overlay, yk_time now);
 /* True while a large text identifies the screen. */

@@ -21,6 +21,7 @@
 #include "base/escape.h"
 #include "media/protocol.h"
 #include "screen/decoder_guard.h"
+#include "screen/notice.h"
 #include "screen/player.h"
 
 #define AGENT_USER "yoke"
@@ -41,14 +42,16 @@ struct order {
 
 struct parent {
     const char **arguments;
-    int listener;
-    int agent;  /* -1: not connected */
-    int player; /* its socket; -1: not running */
-    int stream; /* the joined socket; -1: none */
+    int listener; /* -1: a notice is shown instead */
+    int agent;    /* -1: not connected */
+    int player;   /* its socket; -1: not running */
+    int stream;   /* the joined socket; -1: none */
     pid_t pid;
     struct order output, show, text;
     struct yk_screen_request message; /* order 0: none */
     yk_time message_until;
+    struct yk_notice notice; /* path NULL: none */
+    bool has_sent_notice;    /* its current text, to the current player */
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
@@ -182,6 +185,7 @@ static void start_player(struct parent *parent)
     }
     parent->player = ends[0];
     parent->starts++;
+    parent->has_sent_notice = false;
     parent->missed_heartbeats = 0;
     parent->allowed_heartbeats = STARTING_HEARTBEATS;
     repeat(parent, &parent->output, -1); /* before the first sound or picture */
@@ -265,7 +269,7 @@ static void handle_order(struct parent *parent, struct yk_slice message, int str
 {
     struct yk_screen_request request;
 
-    if (!yk_screen_request_read(&request, message) ||
+    if (!yk_screen_request_read(&request, message) || request.order == YK_SCREEN_NOTICE ||
         (request.order == YK_SCREEN_PLAY) != (stream >= 0)) {
         print_error("agent: invalid request; install matching versions of yoke and yoke-screen");
         close_if_open(&stream);
@@ -410,6 +414,24 @@ static bool listen_for_agent(struct parent *parent, const struct sockaddr_un *ad
 
 /* ---- the loop */
 
+static void follow_notice(struct parent *parent)
+{
+    struct yk_notice *notice = &parent->notice;
+    char text[YK_REFUSAL_MAX];
+
+    if (yk_notice_update(notice)) {
+        parent->has_sent_notice = false;
+        if (notice->cause[0] != '\0') {
+            snprintf(text, sizeof text, "%.100s: %s; provide a readable text of at most %d bytes",
+                     notice->path, notice->cause, YK_SCREEN_NOTICE_MAX);
+            print_error(text);
+        }
+    }
+    if (parent->player >= 0 && !parent->has_sent_notice) {
+        parent->has_sent_notice = yk_notice_send(notice, parent->player);
+    }
+}
+
 /* Returns the player's exit status if another start cannot help, otherwise 0. */
 static int turn(struct parent *parent)
 {
@@ -436,6 +458,9 @@ static int turn(struct parent *parent)
         parent->started_at = yk_now() / YK_SECOND;
         start_player(parent);
     }
+    if (parent->notice.path != NULL) {
+        follow_notice(parent);
+    }
     return status == YK_EXIT_USAGE || status == YK_EXIT_CONFIG ? status : 0;
 }
 
@@ -447,28 +472,48 @@ static void ask_to_end(int number)
     is_asked_to_end = 1; /* the loop reads it after one heartbeat at the latest */
 }
 
+static int supervise(struct parent *parent)
+{
+    int status = 0;
+
+    signal(SIGTERM, ask_to_end);
+    signal(SIGINT, ask_to_end);
+    /* The player has the same user, and must not read our memory. */
+    prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+    while (status == 0 && !is_asked_to_end) {
+        status = turn(parent);
+    }
+    if (parent->player >= 0) {
+        kill_player(parent->pid, &(int){0});
+    }
+    return status;
+}
+
 int yk_parent_run(const struct yk_id *node, const char **arguments)
 {
     struct parent parent = {.arguments = arguments, .agent = -1, .player = -1, .stream = -1};
     struct sockaddr_un address;
     struct yk_refusal why;
-    int status = 0;
+    int status;
 
     yk_screen_address(&address, node);
     if (!listen_for_agent(&parent, &address, &why)) {
         print_error(why.text);
         return (int)why.exit;
     }
-    signal(SIGTERM, ask_to_end);
-    signal(SIGINT, ask_to_end);
-    /* The player has the same user, and must not read our memory. */
-    prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
-    while (status == 0 && !is_asked_to_end) {
-        status = turn(&parent);
-    }
-    if (parent.player >= 0) {
-        kill_player(parent.pid, &(int){0});
-    }
+    status = supervise(&parent);
     unlink(address.sun_path);
     return status;
+}
+
+int yk_parent_run_notice(const char *path, const char **arguments)
+{
+    struct parent parent = {.arguments = arguments,
+                            .listener = -1,
+                            .agent = -1,
+                            .player = -1,
+                            .stream = -1,
+                            .notice.path = path};
+
+    return supervise(&parent);
 }

@@ -11,3 +11,5 @@
  * this program, the option for the number of its socket, a place for that number, and the player's
  * options. */
 int yk_parent_run(const struct yk_id *node, const char **arguments);
+/* The same without an agent: the player shows the text file `path` (notice.h). */
+int yk_parent_run_notice(const char *path, const char **arguments);

@@ -17,6 +17,7 @@
 #include "screen/devices.h"
 #include "screen/hotplug.h"
 #include "screen/logo.h"
+#include "screen/notice.h"
 #include "screen/output.h"
 #include "screen/picture.h"
 #include "screen/restart.h"
@@ -116,6 +117,11 @@ static bool obey(struct player *player)
         yk_overlay_show_message(&player->picture.overlay, &request, yk_now());
     } else if (request.order == YK_SCREEN_OUTPUT) {
         set_output(player, &request.output);
+    } else if (request.order == YK_SCREEN_NOTICE) {
+        char text[YK_SCREEN_NOTICE_MAX + 1];
+
+        yk_notice_receive(text, stream);
+        yk_overlay_show_notice(&player->picture.overlay, text);
     }
     if (stream >= 0) {
         close(stream);

@@ -188,6 +188,35 @@ START_TEST(a_message_cannot_form_a_tag)
 }
 END_TEST
 
+static char notice[YK_LETTERING_NOTICE_MAX];
+
+START_TEST(a_notice_has_a_large_code_and_no_tags_of_its_own)
+{
+    yk_lettering_write_notice(notice, "Code\n# 7KQ2-M9XD-4TFB\n#{\\b1}", WIDE);
+    ck_assert_str_eq(strchr(notice, '}') + 1,
+                     "{\\fn\\b0\\fs36}Code\\N{\\fnDejaVu Sans Mono\\b1\\fs151}7KQ2-M9XD-4TFB"
+                     "\\N{\\fn\\b0\\fs36}#\\{\\\u2060b1}");
+}
+END_TEST
+
+START_TEST(the_longest_notices_fit_into_the_buffer)
+{
+    static const char *const parts[] = {"\\", "{", "\n", "# \n", "# \\\\\\\n", "\xff", "# W"};
+    static const double aspects[] = {0.001, 1 / WIDE, WIDE, 100};
+    char text[YK_SCREEN_NOTICE_MAX + 1] = "";
+
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        for (size_t at = 0; at < YK_SCREEN_NOTICE_MAX; at++) {
+            text[at] = parts[i][at % strlen(parts[i])];
+        }
+        for (size_t j = 0; j < sizeof aspects / sizeof *aspects; j++) {
+            yk_lettering_write_notice(notice, text, aspects[j]);
+            ck_assert_uint_lt(strlen(notice), sizeof notice);
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_short_text_has_letters_of_a_twelfth_of_the_height,
@@ -202,6 +231,8 @@ int main(void)
                                   chinese_may_be_broken_anywhere,
                                   a_text_contains_no_commands,
                                   the_longest_texts_fit_into_the_buffer,
+                                  a_notice_has_a_large_code_and_no_tags_of_its_own,
+                                  the_longest_notices_fit_into_the_buffer,
                                   NULL};
 
     return suite_main("screen lettering", tests);
