@@ -33,6 +33,10 @@ CONTROL_STYLES += control/presets/presets.css
 CONTROL_SCRIPTS += $(addprefix control/devices/,entries.js edits.js displays.js fields.js replacing.js cause.js outages.js list.js naming.js panel.js tab.js)
 CONTROL_STYLES += control/devices/tab.css
 
+# Boxes
+CONTROL_SCRIPTS += $(addprefix control/boxes/,waiting.js adoption.js)
+CONTROL_STYLES += control/boxes/boxes.css
+
 # Schedules
 CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_editor.js layout.js week.js column.js tab.js)
 CONTROL_STYLES += control/schedules/schedules.css

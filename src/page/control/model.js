@@ -17,6 +17,7 @@ const model = {
   schedules: new Map(),
   walls: new Map(),
   upcoming: { runs: [] },
+  boxes: null, // {waiting, problem}, only for admins of all rooms
   former: new Map(), // screens that this account saw and sees no more: an undo may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
   sent: new Map(), // screen -> {source, at}: this page's switches that are not answered yet
@@ -44,7 +45,7 @@ function handleState(state) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
   const { me, site, notes, surfaces, upcoming } = state;
-  Object.assign(model, { me, site, notes, surfaces, upcoming, lists: null, clockOffset: site.time - Date.now() / 1000 });
+  Object.assign(model, { me, site, notes, surfaces, upcoming, boxes: state.boxes ?? null, lists: null, clockOffset: site.time - Date.now() / 1000 });
   reportChange("state", state);
   wantRender();
 }
@@ -91,6 +92,8 @@ function handleChange(what, object) {
     model.surfaces = [...model.surfaces.filter(({ name }) => name !== object.name), object].sort((a, b) => natural(a.name, b.name));
   } else if (what === "upcoming") {
     model.upcoming = object;
+  } else if (what === "boxes") {
+    model.boxes = object.gone ? null : object;
   } else if (what === "site") {
     model.site = object;
   } else if (what === "account" && object.id === model.me.account && !object.gone) {

@@ -13,6 +13,7 @@ const TAB_ORDER = Object.keys(TAB_ICONS);
  * @property {(root: HTMLElement, head: {tools: HTMLElement, subtitle: HTMLElement}) => void} build called before it is first shown
  * @property {() => void} render
  * @property {(me: any) => boolean} [may]
+ * @property {() => string} [badge] shown beside its link, unless it is empty
  * @property {() => void} [show]
  * @property {() => void} [hide]
  * @property {(event: KeyboardEvent) => void} [key]
@@ -70,8 +71,14 @@ function renderPageLinks(tabs) {
   const firstManaged = tabs.find((tab) => TAB_ORDER.indexOf(tab.id) >= TAB_ORDER.indexOf("devices"));
   setHidden(byId("pages"), tabs.length === 1);
   setRows(byId("pages"), tabs.flatMap((tab) => tab === firstManaged ? [null, tab] : [tab]), (/** @type {Tab} */ tab) => tab?.id,
-    (/** @type {Tab} */ tab) => tab ? nest(Object.assign(make("a"), { href: "#" + tab.id }), glyph(TAB_ICONS[tab.id]), tab.title) : make("small", "", "Manage"),
-    (/** @type {HTMLElement} */ link, /** @type {Tab} */ tab) => setAttribute(link, "aria-current", tab === frame.shown ? "page" : null));
+    (/** @type {Tab} */ tab) => tab ? nest(Object.assign(make("a"), { href: "#" + tab.id }), glyph(TAB_ICONS[tab.id]), tab.title, tab.badge ? make("span", "badge") : "")
+      : make("small", "", "Manage"),
+    (/** @type {HTMLElement} */ link, /** @type {Tab} */ tab) => {
+      setAttribute(link, "aria-current", tab === frame.shown ? "page" : null);
+      if (tab?.badge) {
+        setText(link.lastElementChild, tab.badge());
+      }
+    });
 }
 
 /** @param {boolean} hasSidebar */

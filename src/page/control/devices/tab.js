@@ -30,7 +30,10 @@
   function build(root, { tools }) {
     view.search = searchField("Name, room or address");
     view.search.input.addEventListener("input", uncoverList);
-    view.naming = button("", () => setNaming(!view.isNaming), "primary");
+    view.naming = button("", () => setNaming(!view.isNaming), "raised");
+    view.add = Object.assign(iconButton("plus", "Add a box", boxAdoption.open, "primary"), { id: "adopt-open", title: "Add a box" });
+    view.add.setAttribute("aria-label", "Add a box"); // a narrow window shows only its icon
+    view.waiting = waitingBanner();
     view.tools = [
       { may: maySetUp, element: button("Edit names and numbers", () => setNaming(true)) },
       { may: () => true, element: button("Identify all screens", () => identify([])) },
@@ -41,8 +44,8 @@
     menu.classList.add("device-tools");
     view.filters = segments("Filter devices");
     view.empty = make("p", "device-none quiet");
-    nest(tools, view.naming, view.search.root, menu);
-    nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), devicePanel.build());
+    nest(tools, view.naming, view.search.root, view.add, menu);
+    nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), view.waiting.root, devicePanel.build());
   }
 
   /** @param {DeviceEntry[]} all */
@@ -51,6 +54,9 @@
     view.isNaming &&= maySetUp();
     setText(view.naming, view.isNaming ? "Done" : "Name " + count(unnamed, "device"));
     setHidden(view.naming, !view.isNaming && (unnamed === 0 || !maySetUp() || PHONE.matches));
+    setHidden(view.add, !maySetUp());
+    setUsable(view.add, mayOperate());
+    view.waiting.render();
     for (const { may, element } of view.tools) {
       setHidden(element, !may());
       setUsable(element, mayOperate());
@@ -108,5 +114,5 @@
   }
 
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
-  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), build, render, hide });
+  addTab({ id: "devices", title: "Devices", may: () => hasRole("operator"), badge: () => waitingBadge(), build, render, hide });
 }

@@ -1,7 +1,6 @@
 // backup.js - the Backup part of Settings.
 {
   const DOWNLOAD_LIMIT_MS = 30 * 60 * 1000;
-  const KEEP_BLOB_MS = 60 * 1000; // the browser reads it after the click has returned
 
   /** @param {string} password */
   async function download(password) {
@@ -9,10 +8,9 @@
     if (!answer.error) {
       const now = new Date();
       const day = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map((number) => String(number).padStart(2, "0")).join("-");
-      const link = Object.assign(make("a"), { href: URL.createObjectURL(answer.file), download: `control-backup-${day}.db` });
-      link.click();
-      setTimeout(() => URL.revokeObjectURL(link.href), KEEP_BLOB_MS);
-      say("Backup ready", `Look for ${link.download} in your downloads.`, "good");
+      const name = `control-backup-${day}.db`;
+      saveFile(answer.file, name);
+      say("Backup ready", `Look for ${name} in your downloads.`, "good");
     }
     return answer;
   }

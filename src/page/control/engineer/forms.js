@@ -1,6 +1,7 @@
 // forms.js - lists, fields that save themselves, and dialogs: the parts that several tabs use.
 
 const NAME_LENGTH_MAX = 64;
+const KEEP_BLOB_MS = 60 * 1000; // the browser reads a download after the click has returned
 
 const isPicture = (device) => device.kind === "hdmi";
 const buttonRow = (...children) => nest(make("div", "toolbar"), ...children);
@@ -58,6 +59,17 @@ async function changeRecord(path, change) {
 
 // What the page itself refuses, in the form of the server's errors.
 const pageError = (text) => ({ error: "page", text });
+
+/**
+ * Puts a file into the browser's downloads.
+ * @param {Blob} file
+ * @param {string} name
+ */
+function saveFile(file, name) {
+  const link = Object.assign(make("a"), { href: URL.createObjectURL(file), download: name });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), KEEP_BLOB_MS);
+}
 
 // ---- fields
 

@@ -17,7 +17,7 @@
   let timer = 0;
 
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
-  const hasFailed = (row) => row.past_lock || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
+  const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? line.was && settingsText(line.was) !== settingsText(line.set) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.
@@ -25,7 +25,7 @@
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
-  const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup"].includes(row.what) ? capitalised(plain(row.summary))
+  const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption"].includes(row.what) ? capitalised(plain(row.summary))
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
       schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
@@ -148,6 +148,9 @@
     }
     if (row.what === "lock") {
       return ["Locked until " + timeText(lines[0].until), plain(lines[0].reason ?? "")];
+    }
+    if (row.what === "adoption") {
+      return row.failed ? ["Not adopted", "", "bad"] : ["Adopted", "", "good"];
     }
     if (row.what === "schedule") {
       return ["Not run", sentence(row.text), "bad"];

@@ -5,6 +5,8 @@ const PHONE = matchMedia("(max-width: 700px)");
 {
   /** @type {Record<string, HTMLElement>} */
   const parts = {};
+  /** @type {ReturnType<typeof firstBoxOffer>} */
+  let firstBox;
 
   const savePreset = () => saveAsPreset([...selection.screens]);
 
@@ -20,6 +22,7 @@ const PHONE = matchMedia("(max-width: 700px)");
    * @param {{tools: HTMLElement, subtitle: HTMLElement}} head
    */
   function build(root, { tools, subtitle }) {
+    firstBox = firstBoxOffer();
     Object.assign(parts, {
       tools,
       subtitle,
@@ -27,7 +30,7 @@ const PHONE = matchMedia("(max-width: 700px)");
       save: iconButton("plus", "Save as preset", savePreset, "plain save-preset"),
       filter: segments("Rooms", "pills"),
       sources: makeRegion("sources", "Sources"),
-      empty: nest(make("p", "no-screens"), glyph("screen"), make("b", "", "No screens yet"), make("span")),
+      empty: nest(make("p", "no-screens"), glyph("screen"), make("b", "", "No screens yet"), make("span"), firstBox.root),
       hint: Object.assign(nest(make("p"), make("b"), " ", make("span")), { id: "selection-hint" }),
       clear: button("Clear", clearSelection, "link"),
       nextRun: buildNextRun(),
@@ -51,7 +54,9 @@ const PHONE = matchMedia("(max-width: 700px)");
     setHidden(parts.clear, !hasSelection());
     setText(parts.clear, isSourceFirst() ? "Done" : "Clear");
     setHidden(parts.empty, screens > 0);
-    setText(parts.empty.lastChild, hasAllRooms() ? 'Screens appear here automatically. To add one, run "yoke add screen" on its host.'
+    firstBox.render();
+    setText(parts.empty.children[2], maySetUp() ? 'Add a box, or run "yoke add screen" on any other host.'
+      : hasAllRooms() ? 'Screens appear here automatically. To add one, run "yoke add screen" on its host.'
       : "This account has no access to any screens. Ask an admin to assign a room.");
     setHidden(parts.undo, !hasRole("staff"));
     setUsable(parts.undo, mayUndo());

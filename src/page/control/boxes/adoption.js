@@ -1,0 +1,131 @@
+// adoption.js - the dialog that adopts a box. The server checks every value.
+const boxAdoption = (() => {
+  const ADOPTION_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes
+
+  /** @typedef {{error?: string, text?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
+
+  // The fields outlive the dialog: preparing a disk takes a while, and so can an adoption.
+  const code = inputOf({ id: "adopt-code", placeholder: "XXXX-XXXX-XXXX", spellcheck: false, autocapitalize: "characters" });
+  const name = nameInput({ id: "adopt-name", placeholder: "Bar TV", autocapitalize: "words" });
+  const room = Object.assign(make("select"), { id: "adopt-room" });
+  const replaces = Object.assign(make("select"), { id: "adopt-replaces" });
+  const address = inputOf({ id: "adopt-address", spellcheck: false, autocapitalize: "none" });
+  const [discovery, fileResult, progress] = ["quiet", "", "adopt-progress"].map((className) => make("p", className));
+  const discoveryProblem = make("p", "form-problem");
+
+  /** @type {HTMLDialogElement | null} */
+  let dialog = null;
+  let isRunning = false;
+
+  code.setAttribute("autocorrect", "off");
+  [discovery, fileResult, progress].forEach((element) => element.setAttribute("role", "status"));
+
+  function discoveryText() {
+    const boxes = waitingBoxes();
+    if (boxes.length > 0) {
+      return waitingText() + (boxes.length === 1 ? ` at ${plain(boxes[0].address)}.` : ".");
+    }
+    return model.boxes?.problem ? "Boxes cannot be found automatically." : "No new box has been found yet.";
+  }
+
+  function render() {
+    if (dialog?.open) {
+      setText(discovery, discoveryText());
+      setText(progress, isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "");
+      setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
+      setUsable(dialog.querySelector("#adopt-submit"), !isRunning);
+      name.disabled = room.disabled = replaces.value !== "";
+    }
+  }
+
+  async function downloadFile() {
+    const answer = await api("POST", "/box-file", {});
+    fileResult.className = answer.error ? "form-problem" : "";
+    if (answer.error) {
+      setText(fileResult, sentence(answer.text));
+    } else {
+      saveFile(new Blob([answer.text], { type: "text/plain" }), "yoke.txt");
+      code.value = answer.code;
+      fileResult.replaceChildren("Its code is ", make("b", "adopt-file-code", answer.code), ", and has been entered above. Start the box, then press Adopt.");
+    }
+    fileResult.scrollIntoView({ block: "nearest" });
+  }
+
+  /** @param {Adoption} adoption */
+  function reportSuccess({ id, screen, problem }) {
+    const title = "Adopted " + nameText(screen?.name ?? id);
+    [code, name, replaces, address].forEach((field) => { field.value = ""; }); // the next box is often in the same room
+    setText(fileResult, "");
+    if (dialog.open && screen && frame.shown?.id === "devices") {
+      location.hash = deviceHref(id);
+    }
+    dialog.close();
+    say(title, problem ? sentence(problem) : "The box is now a screen.", problem ? "bad" : "good");
+  }
+
+  /** @param {Adoption} failure */
+  function reportFailure({ error, text }) {
+    if (dialog.open) {
+      setText(dialog.querySelector("form > .form-problem"), sentence(text));
+    } else {
+      say(error === "no-answer" ? "Adoption not confirmed" : "Box not adopted", sentence(text), "bad", { label: "Try again", act: open });
+    }
+  }
+
+  /** The dialog may have been closed, or opened again, by the time that the server responds. */
+  async function adopt() {
+    const place = replaces.value ? { replaces: replaces.value } : { name: name.value.trim() || null, room: room.value || null };
+    isRunning = true;
+    render();
+    const answer = await api("POST", "/boxes", { code: code.value, address: address.value.trim() || null, ...place }, ADOPTION_LIMIT_MS);
+    isRunning = false;
+    render();
+    (answer.error ? reportFailure : reportSuccess)(answer);
+    return answer;
+  }
+
+  /**
+   * Keeps the choice if it is still offered.
+   * @param {HTMLSelectElement} select
+   * @param {string[][]} options the first has the value ""
+   */
+  function offer(select, options) {
+    const chosen = select.value;
+    setOptions(select, options).value = options.some(([value]) => value === chosen) ? chosen : "";
+    return options.length > 1;
+  }
+
+  function placeParts() {
+    /** @type {Device[]} */
+    const offline = screenList().filter((/** @type {Device} */ screen) => screen.replaceable && isPicture(screen));
+    const hasRooms = offer(room, [["", "No room"], ...idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, nameText(id)])]);
+    const hasOffline = offer(replaces, [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])]);
+    return [nest(make("div", "field-row"), labelled("Name", name), hasRooms ? labelled("Room", room) : ""),
+      ...(hasOffline ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of an offline screen.")] : [])];
+  }
+
+  function foldedParts() {
+    const problem = model.boxes?.problem;
+    const remote = settingGroup("Box in another VLAN, or not found", nest(make("div", "field-rows"), discoveryProblem, labelled("Address shown on its TV", address)));
+    const headless = settingGroup("Box without a TV", nest(make("div", "field-rows"),
+      make("p", "", "After flashing the disk, copy this file to its drive YOKE, and keep the name yoke.txt. Each box needs its own file."),
+      buttonRow(iconButton("download", "Download yoke.txt", downloadFile)), fileResult));
+    setText(discoveryProblem, problem ? sentence(problem) : "");
+    remote.open = Boolean(problem || address.value);
+    headless.open = fileResult.textContent !== "";
+    return nest(make("div"), remote, headless);
+  }
+
+  function open() {
+    openDialog("Add a box", [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()], "Adopt", adopt);
+    dialog = code.closest("dialog");
+    dialog.classList.add("adoption");
+    dialog.querySelector(".primary").id = "adopt-submit";
+    dialog.querySelector("form > .form-problem").before(progress);
+    render();
+  }
+
+  replaces.addEventListener("change", render);
+  onChange(render);
+  return { open };
+})();
