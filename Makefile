@@ -92,7 +92,7 @@ include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
 
 SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-replace $(BUILD)/yoke-scan
-PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen $(BUILD)/yoke-usb-link
+PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen $(BUILD)/yoke-usb-link
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so
 # tests/unit mirrors src; its top folder has the rigs. The programs share one folder, so names are unique.
@@ -296,6 +296,9 @@ $(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUIL
 
 $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt libssl sqlite3)
+
+$(BUILD)/yoke-box: $(BUILD)/programs/box.o $(BUILD)/programs/commit.o $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libssl)
 
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs libmosquitto libssl)

@@ -16,14 +16,15 @@ XORGDIR ?= $(PREFIX)/share/X11/xorg.conf.d
 
 SCREEN_MANUAL := docs/man/yoke-screen.8
 CONTROL_MANUAL := docs/man/yoke-control.8
-MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-relay.8 docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
+MANUALS := $(filter-out $(SCREEN_MANUAL) $(CONTROL_MANUAL) docs/man/yoke-box.8 docs/man/yoke-relay.8 docs/man/yoke-preview.8,$(wildcard docs/man/*.[1578]))
 UNITS := systemd/yoke-agent@.service systemd/yoke-appliances.service systemd/yoke-snoop.service
+BOX_UNITS := $(wildcard systemd/yoke-box*)
 DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 
-.PHONY: install install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
+.PHONY: install install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
 # Screen, encoder and previews go where they were built.
-install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
+install: install-control install-relay install-programs install-units install-manuals install-docs install-completions $(if $(wildcard $(BUILD)/yoke-player.so),install-screen install-box) $(if $(wildcard $(BUILD)/yoke-encoder),install-encoder) $(if $(wildcard $(BUILD)/yoke-preview),install-preview) ## build: install to PREFIX (default: /usr/local), under DESTDIR if set
 	$(Q)$(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
 
 install-programs: programs
@@ -55,6 +56,16 @@ install-relay: programs
 	$(Q)install -D -m 644 systemd/yoke-relay.service '$(DESTDIR)$(UNITDIR)/yoke-relay.service'
 	$(Q)sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' '$(DESTDIR)$(UNITDIR)/yoke-relay.service'
 	$(Q)install -D -m 644 docs/man/yoke-relay.8 '$(DESTDIR)$(MANDIR)/man8/yoke-relay.8'
+
+install-box: programs
+	$(Q)install -D $(BUILD)/yoke-box '$(DESTDIR)$(LIBEXECDIR)/yoke-box'
+	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' $(BOX_UNITS)
+	$(Q)cd '$(DESTDIR)$(UNITDIR)' && sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' $(notdir $(BOX_UNITS))
+	$(Q)for unit in yoke-agent@ yoke-screen@; do \
+	    install -D -m 644 systemd/after-box-prepare.conf '$(DESTDIR)$(UNITDIR)'/$$unit.service.d/yoke-box.conf || exit; \
+	done
+	$(Q)install -D -m 644 systemd/sysusers-box.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-box.conf'
+	$(Q)install -D -m 644 docs/man/yoke-box.8 '$(DESTDIR)$(MANDIR)/man8/yoke-box.8'
 
 install-encoder: $(BUILD)/yoke-encoder
 	$(Q)install -d '$(DESTDIR)$(LIBEXECDIR)'

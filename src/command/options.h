@@ -11,7 +11,7 @@
 #define YK_SECONDS_MAX 86400 /* the most for --timeout and --for: one day */
 #define YK_TIMEOUT_DEFAULT (5 * YK_SECOND)
 #define YK_LISTEN_DEFAULT (3 * YK_SECOND)
-#define YK_OPTIONS_MAX 120 /* rows of the table */
+#define YK_OPTIONS_MAX 140 /* rows of the table */
 #define YK_MPV_OPTIONS_MAX 32
 #define YK_WORD_KINDS_MAX 2
 #define YK_SCREENS_MAX 1000               /* consumers that one command line names */
@@ -45,6 +45,7 @@ enum yk_takes {
     YK_TAKES_SCHEDULE = 1 << 21,
     YK_TAKES_ALERT = 1 << 22,
     YK_TAKES_REPLACE = 1 << 23,
+    YK_TAKES_BOX = 1 << 26,
     YK_TAKES_RELAY = 1 << 24
 };
 
@@ -122,6 +123,8 @@ struct yk_options {
     bool enable, disable, test, problems, no_problems;
     uint32_t minutes;
     int role; /* its place in yk_roles, from 1 */
+
+    bool box_serves, box_admin, box_prepares, box_settings;
 
     /* agent */
     bool commission;

@@ -145,6 +145,26 @@ const struct yk_verb yk_verb_agent = {
         "  78  invalid configuration, key or state\n",
 };
 
+const struct yk_verb yk_verb_box = {
+    .name = "box",
+    .program = "yoke-box",
+    .words = "",
+    .takes = YK_TAKES_BOX,
+    .summary = "print this host's adoption code",
+    .about = "Prints whether this host waits for adoption, with its code and network state.\n"
+             "Must be run as root. To offer a Debian host for adoption, install the package\n"
+             "yoke-box and run \"systemctl enable --now yoke-box\". Then enter the code in the\n"
+             "web UI, under Devices, or pass it to \"yoke adopt\".\n"
+             "\n"
+             "The options are for the package's systemd units.\n",
+    .exit_statuses = "  0   success\n"
+                     "  64  invalid command line\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  73  not root, or a file cannot be created\n"
+                     "  75  the port is in use, or a temporary failure\n"
+                     "  78  the service has never run, or its state is damaged\n",
+};
+
 const struct yk_verb yk_verb_control = {
     .name = "control",
     .program = "yoke-control",

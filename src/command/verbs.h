@@ -3,11 +3,12 @@
 
 #include "command/options.h"
 
-/* Add, scan, replace, agent, control, relay, screen and snoop get `run` from their programs. */
+/* Add, scan, replace, agent, box, control, relay, screen and snoop get `run` from their programs. */
 extern const struct yk_verb yk_verb_add;
 extern const struct yk_verb yk_verb_scan;
 extern const struct yk_verb yk_verb_replace;
 extern const struct yk_verb yk_verb_agent;
+extern const struct yk_verb yk_verb_box;
 extern const struct yk_verb yk_verb_control;
 extern const struct yk_verb yk_verb_relay;
 extern const struct yk_verb yk_verb_screen;

@@ -68,6 +68,16 @@ $(BUILD)/page/snooper/icon.svg: src/page/common/icon.svg
 $(BUILD)/snooper/page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/snooper/"'
 $(BUILD)/snooper/page.o: $(SNOOPER_PAGE)
 
-$(CONTROL_PAGE) $(SNOOPER_PAGE): src/page/page.mk
+# A waiting box serves the page that starts a site.
+BOX_PAGE := $(addprefix $(BUILD)/page/box/,index.html page.css page.js icon.svg)
+
+$(BUILD)/page/box/page.js: $(addprefix src/page/,common/theme.js box/setup.js)
+$(BUILD)/page/box/page.css: $(addprefix src/page/,common/base.css common/controls.css box/setup.css)
+$(BUILD)/page/box/index.html: src/page/box/index.html
+$(BUILD)/page/box/icon.svg: src/page/common/icon.svg
+$(BUILD)/box/setup_page.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/box/"'
+$(BUILD)/box/setup_page.o: $(BOX_PAGE)
+
+$(CONTROL_PAGE) $(SNOOPER_PAGE) $(BOX_PAGE): src/page/page.mk
 	@mkdir -p $(@D)
 	$(Q)cat $(filter-out %.mk,$^) >$@

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <ctype.h>
+#include <openssl/crypto.h>
 #include <openssl/hmac.h>
 #include <stdio.h>
 #include <string.h>
@@ -125,4 +126,11 @@ bool yk_box_key_derive(struct yk_box_key *key, const struct yk_box_key *secret, 
 bool yk_box_key_is_valid(const char *text)
 {
     return strlen(text) == YK_BOX_KEY_SIZE - 1 && strspn(text, hex_digits) == YK_BOX_KEY_SIZE - 1;
+}
+
+bool yk_box_proof_matches(const char *proof, const char *secret)
+{
+    size_t size = strlen(secret);
+
+    return size > 0 && strlen(proof) == size && CRYPTO_memcmp(proof, secret, size) == 0;
 }

@@ -78,26 +78,44 @@ static unsigned offer_secret(SSL *tls, const char *hint, char *identity, unsigne
     return sizeof secret->psk;
 }
 
-/* A client may offer several identities. Only the first known one counts, so that `proof` is the
- * secret that the handshake checks, and a connection costs one scrypt at most. */
+/* Returns the code or key that `identity` names, or NULL. */
+static const char *find_proof(const struct yk_box_session *session, const char *identity,
+                              uint8_t psk[YK_BOX_KEY_BYTES])
+{
+    uint8_t salt[SALT_BYTES];
+
+    if (strcmp(identity, KEY_IDENTITY) == 0) {
+        return read_hex(psk, YK_BOX_KEY_BYTES, session->key.hex) ? session->key.hex : NULL;
+    }
+    return strncmp(identity, CODE_IDENTITY, strlen(CODE_IDENTITY)) == 0 &&
+                   session->code.text[0] != '\0' &&
+                   read_hex(salt, sizeof salt, identity + strlen(CODE_IDENTITY)) &&
+                   stretch(psk, &session->code, salt)
+               ? session->code.text
+               : NULL;
+}
+
+/* A client may offer several identities, and repeats them after a HelloRetryRequest. Only the first
+ * known one counts, so `proof` is the secret that the handshake checks, and a connection costs one
+ * scrypt at most. */
 static unsigned find_secret(SSL *tls, const char *identity, unsigned char *psk, unsigned psk_max)
 {
     struct yk_box_session *session = SSL_get_app_data(tls);
-    uint8_t salt[SALT_BYTES];
+    struct yk_box_secret *secret = &session->secret;
 
-    assert(psk_max >= YK_BOX_KEY_BYTES);
-    if (identity == NULL || session->proof != NULL) {
+    assert(psk_max >= sizeof secret->psk);
+    if (identity == NULL || strlen(identity) >= sizeof secret->identity) {
         return 0;
     }
-    if (strcmp(identity, KEY_IDENTITY) == 0 && read_hex(psk, YK_BOX_KEY_BYTES, session->key.hex)) {
-        session->proof = session->key.hex;
-    } else if (strncmp(identity, CODE_IDENTITY, strlen(CODE_IDENTITY)) == 0 &&
-               session->code.text[0] != '\0' &&
-               read_hex(salt, sizeof salt, identity + strlen(CODE_IDENTITY)) &&
-               stretch(psk, &session->code, salt)) {
-        session->proof = session->code.text;
+    if (session->proof == NULL) {
+        session->proof = find_proof(session, identity, secret->psk);
+        memcpy(secret->identity, identity, strlen(identity) + 1);
     }
-    return session->proof != NULL ? YK_BOX_KEY_BYTES : 0;
+    if (session->proof == NULL || strcmp(identity, secret->identity) != 0) {
+        return 0;
+    }
+    memcpy(psk, secret->psk, sizeof secret->psk);
+    return sizeof secret->psk;
 }
 
 /* ---- TLS */

@@ -46,6 +46,7 @@ struct yk_box_session {
     struct yk_box_code code; /* this and `key` are accepted; set by the caller */
     struct yk_box_key key;
     const char *proof; /* after the handshake: the text of one of the two */
+    struct yk_box_secret secret;
     SSL *tls;
 };
 

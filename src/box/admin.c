@@ -1,0 +1,238 @@
+#include "box/admin.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "box/first_box.h"
+#include "box/host.h"
+#include "box/wired.h"
+#include "config/site_file.h"
+#include "service/log.h"
+
+#define INTERFACE_WAIT_S 15 /* for a USB adapter, or a driver that loads firmware */
+
+static bool show_notice(bool is_shown, struct yk_refusal *why)
+{
+    return is_shown ? YK_BOX_RUN(why, "systemctl", "start", "--no-block", YK_BOX_NOTICE_UNIT)
+                    : YK_BOX_RUN(why, "systemctl", "stop", YK_BOX_NOTICE_UNIT);
+}
+
+/* The screen counts only once the stage says so. Until then, its TV must show the code. */
+static bool remove_unconfirmed_screen(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    return state->stage == YK_BOX_ADOPTED || yk_box_remove_node(state->id, why);
+}
+
+/* ---- boot */
+
+static bool is_copy(const struct yk_box_state *state)
+{
+    struct yk_wired wired;
+
+    for (int waited = 0; waited < INTERFACE_WAIT_S; waited++) {
+        if (state->mac[0] == '\0' || yk_wired_has_mac(state->mac)) {
+            return false;
+        }
+        sleep(1);
+    }
+    yk_wired_find(&wired, NULL);
+    return wired.state != YK_WIRED_MISSING;
+}
+
+/* The new ID is saved last, so all this is repeated after a power cut. */
+static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
+{
+    yk_log(YK_LOG_WARNING,
+           "%s: no interface has the MAC address %s, so this disk is a copy or was moved; adopt "
+           "the box again",
+           state->id, state->mac);
+    if (!yk_box_remove_node(state->id, why) ||
+        (state->site == YK_BOX_SITE_STARTED && !yk_first_box_suspend(state, why))) {
+        return false;
+    }
+    if (state->site == YK_BOX_SITE_JOINED) {
+        yk_box_leave_site();
+    }
+    sync();
+    return yk_box_configure_time("", why) && yk_box_state_renew(state, why);
+}
+
+bool yk_box_admin_prepare(struct yk_refusal *why)
+{
+    struct yk_box_state state;
+
+    return yk_box_state_open(&state, why) &&
+           (is_copy(&state) ? forget_original(&state, why)
+                            : remove_unconfirmed_screen(&state, why));
+}
+
+/* ---- requests */
+
+static bool refresh_waiting(struct yk_box_state *state, struct yk_refusal *why)
+{
+    struct yk_box_state old = *state;
+    struct yk_box_settings settings;
+    struct yk_refusal bad_line;
+    struct yk_wired wired;
+    bool is_valid = yk_box_settings_load(&settings, &bad_line);
+
+    if (settings.code.text[0] != '\0') {
+        state->code = settings.code;
+    }
+    if (state->mac[0] == '\0') {
+        yk_wired_find(&wired, NULL);
+        memcpy(state->mac, wired.mac, sizeof state->mac);
+    }
+    return ((strcmp(old.code.text, state->code.text) == 0 && strcmp(old.mac, state->mac) == 0) ||
+            yk_box_state_save(state, why)) &&
+           remove_unconfirmed_screen(state, why) && show_notice(true, why) &&
+           (is_valid || yk_refuse(why, bad_line.exit, "%s", bad_line.text));
+}
+
+static bool refresh(struct yk_box_state *state, struct yk_refusal *why)
+{
+    bool good = state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
+                                               : refresh_waiting(state, why);
+
+    return (state->site != YK_BOX_SITE_STARTED || yk_first_box_follow_address(why)) && good;
+}
+
+/* The token goes through standard input, where other users cannot see it. */
+static bool join(const struct yk_box_state *state, const struct yk_box_request *request,
+                 struct yk_refusal *why)
+{
+    struct yk_box_command command = {
+        .argv = {"yoke", "join", "--interface", request->origin.interface},
+        .input = request->token};
+
+    if (yk_box_run(&command, why)) {
+        return true;
+    }
+    return state->site == YK_BOX_SITE_STARTED && command.status == YK_EXIT_CANNOT_MAKE &&
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "this box has started a site of its own, which adoption would destroy; to use "
+                     "it here, write the image to its disk again");
+}
+
+/* Who wrote the site's files is saved before they are, and the key after them. */
+static bool adopt(struct yk_box_state *state, const struct yk_box_request *request,
+                  struct yk_refusal *why)
+{
+    char time_server[64] = "";
+    struct yk_wired wired;
+
+    if (!remove_unconfirmed_screen(state, why)) {
+        return false;
+    }
+    if (state->site == YK_BOX_SITE_JOINED) {
+        yk_box_leave_site();
+    } else if (!yk_file_is_there(YK_SITE_FILE) && !yk_file_is_there(YK_SITE_KEY)) {
+        state->site = YK_BOX_SITE_JOINED;
+    }
+    yk_append(time_server, sizeof time_server, "", "server %s iburst prefer\n",
+              request->origin.address);
+    if (!yk_box_state_save(state, why) || !join(state, request, why) ||
+        !yk_box_set_clock(request->time_s, why) ||
+        (state->site != YK_BOX_SITE_STARTED && !yk_box_configure_time(time_server, why))) {
+        return false;
+    }
+    yk_wired_find(&wired, request->origin.interface);
+    if (wired.state != YK_WIRED_MISSING) {
+        memcpy(state->mac, wired.mac, sizeof state->mac);
+    }
+    memcpy(state->name, request->name, sizeof state->name);
+    state->key = request->key;
+    state->stage = YK_BOX_ADOPTING;
+    return yk_box_state_save(state, why);
+}
+
+static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
+{
+    struct yk_box_state adopted = *state;
+    struct yk_refusal later;
+
+    if (state->stage == YK_BOX_ADOPTED) {
+        return true;
+    }
+    adopted.stage = YK_BOX_ADOPTED;
+    adopted.code = (struct yk_box_code){0};
+
+    bool good = remove_unconfirmed_screen(state, why) && show_notice(false, why) &&
+                yk_box_add_node(state->id, state->name, NULL, why);
+
+    sync(); /* systemctl does not sync its links */
+    good = good && yk_box_state_save(&adopted, why);
+    if (good) {
+        *state = adopted;
+    }
+    if (!refresh(state, &later)) {
+        yk_log(YK_LOG_WARNING, "%s", later.text);
+    }
+    return good;
+}
+
+/* The proof is checked against the state under its lock: the network service's copy may be old. */
+static bool check(const struct yk_box_state *state, const struct yk_box_request *request,
+                  struct yk_refusal *why)
+{
+    bool needs_key = request->verb == YK_BOX_CONFIRM;
+
+    if (request->verb == YK_BOX_REFRESH) {
+        return true;
+    }
+    if (!yk_box_proof_matches(request->origin.proof,
+                              needs_key ? state->key.hex : state->code.text)) {
+        return yk_refuse(why, YK_EXIT_NO, "%s: needs the box's %s; adopt the box again",
+                         yk_box_verb_name(request->verb), needs_key ? "key" : "code");
+    }
+    if (request->box[0] != '\0' && strcmp(request->box, state->id) != 0) {
+        return yk_refuse(why, YK_EXIT_NO, "this is %s, not %s; try again", state->id, request->box);
+    }
+    return (request->origin.interface[0] != '\0' && request->origin.address[0] != '\0') ||
+           yk_refuse(why, YK_EXIT_NOT_YET, "the box's address has changed; try again");
+}
+
+static bool execute(struct yk_box_state *state, const struct yk_box_request *request,
+                    struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    switch (request->verb) {
+    case YK_BOX_REFRESH:
+        return refresh(state, why);
+    case YK_BOX_ADOPT:
+        return adopt(state, request, why);
+    case YK_BOX_CONFIRM:
+        return confirm(state, why);
+    case YK_BOX_START_SITE:
+        return yk_first_box_start(state, request, reply, why);
+    case YK_BOX_HELLO:
+    case YK_BOX_VERB_END:
+        break;
+    }
+    return yk_refuse(why, YK_EXIT_USAGE, "request: not one for root");
+}
+
+void yk_box_admin_serve(FILE *in, FILE *out)
+{
+    char line[YK_BOX_LINE_MAX] = "";
+    struct yk_box_request request;
+    struct yk_box_reply reply = {0};
+    struct yk_box_state state;
+    struct yk_refusal why;
+
+    if (fgets(line, sizeof line, in) == NULL) {
+        return;
+    }
+    if (!yk_box_request_parse(&request, line, strlen(line), &why) ||
+        !yk_box_state_open(&state, &why) || !check(&state, &request, &why) ||
+        !execute(&state, &request, &reply, &why)) {
+        memcpy(reply.error, why.text, sizeof reply.error);
+    }
+    yk_box_reply_write(line, &reply);
+    fputs(line, out);
+    /* Read again, because a failed step may have left changes unsaved. */
+    if (yk_box_state_read(&state, &why) && state.id[0] != '\0') {
+        yk_box_state_write(line, &state);
+        fputs(line, out);
+    }
+}

@@ -1,0 +1,197 @@
+#include "box/first_box.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/build.h"
+#include "base/file.h"
+#include "base/interface.h"
+#include "base/module.h"
+#include "box/host.h"
+#include "box/wired.h"
+#include "cli/control/client.h"
+#include "config/site_file.h"
+
+#define CONTROL_UNIT "yoke-control.service"
+#define CONTROL_ENABLED "/etc/systemd/system/multi-user.target.wants/" CONTROL_UNIT
+#define LISTEN_FILE "/etc/yoke-control/listen"
+#define DAY_S 86400
+/* The box serves its own time while it has no better source. */
+#define TIME_SERVER "local stratum 10\nallow\n"
+
+#define SOURCE_ID(state) write_source_id((char[YK_ID_MAX]){0}, state)
+static const char *write_source_id(char out[YK_ID_MAX], const struct yk_box_state *state)
+{
+    snprintf(out, YK_ID_MAX, "%s-test", state->id);
+    return out;
+}
+
+/* ---- the control server's address */
+
+static bool read_served_address(struct in_addr *address)
+{
+    char text[64] = "";
+    char cause[YK_CAUSE_MAX];
+    size_t size = 0;
+
+    yk_file_read(LISTEN_FILE, false, (uint8_t *)text, sizeof text - 1, &size, &(struct stat){0},
+                 cause);
+    text[strcspn(text, ":")] = '\0';
+    return inet_pton(AF_INET, text, address) == 1;
+}
+
+static bool is_local(struct in_addr address)
+{
+    return yk_interface_in(address, 32, (char[IF_NAMESIZE]){0});
+}
+
+/* For a new address, the certificate is renewed, and the server restarted to load it. */
+static bool start_control(struct yk_refusal *why)
+{
+    struct in_addr old;
+    bool has_moved = read_served_address(&old) && !is_local(old);
+
+    return YK_BOX_RUN(why, "yoke", "control", "--start") &&
+           (!has_moved || (YK_BOX_RUN(why, "yoke", "control", "--make-certificate") &&
+                           YK_BOX_RUN(why, "systemctl", "restart", CONTROL_UNIT)));
+}
+
+/* A link-local address may only mean that the DHCP server boots more slowly than the box. Moving
+ * there and back would replace the authority that tablets trust. */
+bool yk_first_box_follow_address(struct yk_refusal *why)
+{
+    struct in_addr served;
+    struct yk_wired wired;
+
+    if (!yk_file_is_there(CONTROL_ENABLED) || !read_served_address(&served) || is_local(served)) {
+        return true;
+    }
+    yk_wired_find(&wired, NULL);
+    return wired.state <
+               (yk_address_is_link_local(served) ? YK_WIRED_LINK_LOCAL : YK_WIRED_CONNECTED) ||
+           start_control(why);
+}
+
+/* ---- starting */
+
+static bool check_start(const struct yk_box_state *state, const struct yk_box_request *request,
+                        struct yk_refusal *why)
+{
+    if (request->time_s + DAY_S < yk_build_time) {
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "This device's clock is wrong, and the site would take its time from it. "
+                         "Set the date, and try again.");
+    }
+    if (state->site == YK_BOX_SITE_JOINED) {
+        yk_box_leave_site();
+    }
+    return state->site == YK_BOX_SITE_STARTED ||
+           (!yk_file_is_there(YK_SITE_FILE) && !yk_file_is_there(YK_SITE_KEY)) ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "This host is already in a site. Adopt it in that site's web UI, under "
+                     "Devices, or run \"yoke control --start\" on it.");
+}
+
+/* In another PC, the disk's interface may have another name. */
+static bool set_interface(const char *interface, struct yk_refusal *why)
+{
+    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    char text[YK_BOX_LINE_MAX] = "";
+    bool is_changed = json_object_set_new(json_object_get(site, "network"), "interface",
+                                          json_string(interface)) == 0 &&
+                      json_dumpb(site, text, sizeof text - 1, JSON_INDENT(2)) < sizeof text - 1;
+
+    json_decref(site);
+    return !is_changed || yk_box_write_file(YK_SITE_FILE, text, why);
+}
+
+static bool provide_site(const char *interface, struct yk_refusal *why)
+{
+    if (yk_file_is_there(YK_SITE_FILE)) {
+        return set_interface(interface, why);
+    }
+    yk_box_leave_site(); /* a power cut may have left the key alone */
+    return YK_BOX_RUN(why, "yoke", "keygen", "--interface", interface);
+}
+
+/* Without it, a site of boxes would have nothing to try its screens with. */
+static bool provide_test_source(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    char encoder[YK_PATH_MAX];
+
+    return !yk_module_path(encoder, sizeof encoder, "yoke-encoder", why) ||
+           !yk_file_is_there(encoder) ||
+           (yk_box_remove_node(SOURCE_ID(state), why) &&
+            yk_box_add_node(SOURCE_ID(state), "Test pattern", "test", why));
+}
+
+enum owner { OWNER_UNKNOWN, OWNER_NONE, OWNER_EXISTS };
+
+/* Asks the control server whether an admin of all rooms can sign in. */
+static enum owner find_owner(void)
+{
+    json_t *answer = yk_client_ask("GET", "/accounts", NULL, &(struct yk_refusal){0});
+    const json_t *accounts = json_object_get(answer, "accounts");
+    enum owner owner = json_is_array(accounts) ? OWNER_NONE : OWNER_UNKNOWN;
+
+    for (size_t i = 0; i < json_array_size(accounts); i++) {
+        const json_t *account = json_array_get(accounts, i);
+
+        if (strcmp(yk_client_text(account, "role", ""), "admin") == 0 &&
+            json_is_null(json_object_get(account, "rooms")) &&
+            (json_is_true(json_object_get(account, "has_password")) ||
+             json_is_true(json_object_get(account, "has_token")))) {
+            owner = OWNER_EXISTS;
+        }
+    }
+    json_decref(answer);
+    return owner;
+}
+
+/* The code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
+static bool write_link(struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    struct yk_box_command link = {.argv = {"yoke", "control", "--link"}};
+
+    if (!yk_box_run(&link, why)) {
+        return false;
+    }
+    if (find_owner() != OWNER_NONE) {
+        link.output[strcspn(link.output, "#")] = '\0';
+    }
+    yk_append(reply->link, sizeof reply->link, "", "%s", link.output);
+    return true;
+}
+
+bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request *request,
+                        struct yk_box_reply *reply, struct yk_refusal *why)
+{
+    struct yk_wired wired;
+
+    if (state->site == YK_BOX_SITE_STARTED && find_owner() == OWNER_EXISTS) {
+        return write_link(reply, why);
+    }
+    if (!check_start(state, request, why)) {
+        return false;
+    }
+    yk_wired_find(&wired, request->origin.interface);
+    memcpy(state->mac, wired.mac, sizeof state->mac);
+    state->stage = YK_BOX_WAITING;
+    state->site = YK_BOX_SITE_STARTED;
+    state->key = (struct yk_box_key){0};
+    if (!yk_box_state_save(state, why) || !yk_box_set_clock(request->time_s, why) ||
+        !yk_box_configure_time(TIME_SERVER, why) || !provide_site(request->origin.interface, why) ||
+        !start_control(why) || !provide_test_source(state, why)) {
+        return false;
+    }
+    sync(); /* systemctl does not sync its links */
+    return write_link(reply, why);
+}
+
+bool yk_first_box_suspend(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    return YK_BOX_RUN(why, "systemctl", "disable", "--now", CONTROL_UNIT) &&
+           yk_box_remove_node(SOURCE_ID(state), why);
+}

@@ -1,0 +1,180 @@
+#include "box/host.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/atomic.h"
+#include "base/file.h"
+#include "config/folder.h"
+#include "config/site_file.h"
+
+#define CLOCK_TOLERANCE_S 10
+#define CHRONY_FOLDER "/etc/chrony/conf.d"
+
+/* ---- commands. Their standard streams are files in memory, so none can block. */
+
+static void read_line(char out[YK_REFUSAL_MAX], int fd, bool is_last)
+{
+    char text[4 * YK_REFUSAL_MAX];
+    off_t begin = is_last ? lseek(fd, 0, SEEK_END) - (off_t)(sizeof text - 1) : 0;
+    ssize_t size = pread(fd, text, sizeof text - 1, begin > 0 ? begin : 0);
+    char *rest = NULL;
+
+    text[size > 0 ? size : 0] = '\0';
+    out[0] = '\0';
+    for (char *line = strtok_r(text, "\r\n\t", &rest); line != NULL && (is_last || out[0] == '\0');
+         line = strtok_r(NULL, "\r\n\t", &rest)) {
+        snprintf(out, YK_REFUSAL_MAX, "%s", line + (strncmp(line, "yoke: ", 6) == 0 ? 6 : 0));
+    }
+}
+
+/* Returns 0 or an errno. */
+static int run_with(struct yk_box_command *command, const int fds[3])
+{
+    const char *input = command->input != NULL ? command->input : "";
+    posix_spawn_file_actions_t actions;
+    pid_t child = 0;
+    int status = 0;
+
+    if (fds[0] < 0 || fds[1] < 0 || fds[2] < 0 || pwrite(fds[0], input, strlen(input), 0) < 0) {
+        return errno;
+    }
+    posix_spawn_file_actions_init(&actions);
+    for (int i = 0; i < 3; i++) {
+        posix_spawn_file_actions_adddup2(&actions, fds[i], i);
+    }
+
+    int error = posix_spawnp(&child, command->argv[0], &actions, NULL,
+                             (char *const *)(void *)command->argv, environ);
+
+    posix_spawn_file_actions_destroy(&actions);
+    if (error == 0 && TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) == child &&
+        WIFEXITED(status)) {
+        command->status = WEXITSTATUS(status);
+    }
+    return error;
+}
+
+bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
+{
+    int fds[3];
+    char message[YK_REFUSAL_MAX];
+
+    for (int i = 0; i < 3; i++) {
+        fds[i] = memfd_create("command", MFD_CLOEXEC);
+    }
+    command->status = -1;
+
+    int error = run_with(command, fds);
+
+    read_line(command->output, fds[1], false);
+    read_line(message, fds[2], true);
+    for (int i = 0; i < 3; i++) {
+        close(fds[i]);
+    }
+    return command->status == 0 ||
+           yk_refuse(why, YK_EXIT_CONFIG, "\"%s %s\" failed on the box: %s", command->argv[0],
+                     command->argv[1],
+                     error != 0           ? strerror(error)
+                     : message[0] != '\0' ? message
+                                          : "it ended without a message; try again");
+}
+
+bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why)
+{
+    const char *step = NULL;
+    int error =
+        yk_atomic_write(path, text, strlen(text),
+                        yk_file_is_there(path) ? YK_ATOMIC_EDIT : YK_ATOMIC_CREATE_PUBLIC, &step);
+
+    return error == 0 ||
+           yk_refuse(why, yk_file_exit(error, YK_EXIT_CANNOT_MAKE), "%s: cannot write: %s; %s",
+                     path, strerror(error), yk_file_remedy(error, "check its directory"));
+}
+
+/* ---- nodes and site */
+
+bool yk_box_has_node(const char *id)
+{
+    char path[YK_PATH_MAX];
+
+    snprintf(path, sizeof path, YK_SITE_FOLDER "/%s.json", id);
+    return yk_file_is_there(path);
+}
+
+bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why)
+{
+    /* A small picture leaves the CPU to the box's screen. */
+    struct yk_box_command add = {.argv = {"yoke", "add", from != NULL ? "source" : "screen", id,
+                                          "--name", name, from != NULL ? "--from" : NULL, from,
+                                          "--size=640x360"}};
+
+    return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && yk_box_has_node(id));
+}
+
+bool yk_box_remove_node(const char *id, struct yk_refusal *why)
+{
+    return !yk_box_has_node(id) || YK_BOX_RUN(why, "yoke", "remove", id);
+}
+
+static bool has_nodes(void)
+{
+    struct yk_folder_list list;
+    bool found = yk_file_is_there(YK_APPLIANCE_FOLDER);
+
+    if (!yk_folder_list(&list, YK_SITE_FOLDER, &(struct yk_refusal){0})) {
+        return true;
+    }
+    for (size_t i = 0; i < list.count; i++) {
+        found |= strcmp(list.paths[i], YK_SITE_FILE) != 0;
+    }
+    yk_folder_list_free(&list);
+    return found;
+}
+
+void yk_box_leave_site(void)
+{
+    if (!has_nodes()) {
+        unlink(YK_SITE_FILE);
+        unlink(YK_SITE_KEY);
+    }
+}
+
+/* ---- time */
+
+bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why)
+{
+    struct yk_refusal ignored;
+    char text[32];
+
+    if (llabs(time_s - time(NULL)) <= CLOCK_TOLERANCE_S ||
+        YK_BOX_RUN(&ignored, "chronyc", "waitsync", "1", "10")) {
+        return true;
+    }
+    snprintf(text, sizeof text, "@%" PRId64, time_s);
+    if (!YK_BOX_RUN(why, "date", "-s", text)) {
+        return false;
+    }
+    YK_BOX_RUN(&ignored, "hwclock", "--systohc"); /* many boards have no such clock */
+    return true;
+}
+
+bool yk_box_configure_time(const char *lines, struct yk_refusal *why)
+{
+    char text[256] = "";
+
+    if (!yk_file_is_there(CHRONY_FOLDER)) {
+        return true;
+    }
+    yk_append(text, sizeof text, "", "# Written by yoke-box.\n%s", lines);
+    return yk_box_write_file(CHRONY_FOLDER "/yoke-box.conf", text, why) &&
+           YK_BOX_RUN(why, "systemctl", "try-restart", "--no-block", "chrony.service");
+}

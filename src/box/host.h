@@ -1,0 +1,38 @@
+/* host.h - the changes that root makes to a box's host. They use the commands that an administrator
+ * would type, without a shell. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/refusal.h"
+
+#define YK_BOX_NOTICE_UNIT "yoke-box-notice.service"
+
+struct yk_box_command {
+    const char *argv[10];
+    const char *input;           /* for standard input; NULL: none */
+    char output[YK_REFUSAL_MAX]; /* gets the first line of standard output */
+    int status;                  /* gets the exit status; -1: there is none */
+};
+
+/* Runs the command to its end. If it fails, `why` has the last line of its standard error. */
+bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why);
+#define YK_BOX_RUN(why, ...) yk_box_run(&(struct yk_box_command){.argv = {__VA_ARGS__}}, why)
+
+/* Creates or replaces a file that everybody may read, completely or not at all. */
+bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why);
+
+/* Runs `yoke add`. A node that is online but not working yet, such as a screen whose TV is off,
+ * counts as added. `from` is NULL for a screen. */
+bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why);
+/* Runs `yoke remove`, if the node or a part of it exists. */
+bool yk_box_remove_node(const char *id, struct yk_refusal *why);
+bool yk_box_has_node(const char *id);
+/* Removes the site key and site.json, unless a node of this host still uses them. */
+void yk_box_leave_site(void);
+
+/* Sets the clock, unless it agrees or NTP has set it. */
+bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why);
+/* Gives chrony these lines of configuration, if it is installed. */
+bool yk_box_configure_time(const char *lines, struct yk_refusal *why);

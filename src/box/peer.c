@@ -1,0 +1,66 @@
+#include "box/peer.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include "base/interface.h"
+#include "box/admin_client.h"
+#include "box/link/link.h"
+
+static void observe(struct yk_box_origin *origin, const struct yk_box_peer *peer, const char *proof)
+{
+    struct sockaddr_in local = {0};
+
+    *origin = (struct yk_box_origin){0};
+    yk_append(origin->proof, sizeof origin->proof, "", "%s", proof);
+    inet_ntop(AF_INET, &peer->address.sin_addr, origin->address, sizeof origin->address);
+    if (getsockname(peer->fd, (struct sockaddr *)&local, &(socklen_t){sizeof local}) == 0) {
+        yk_interface_in(local.sin_addr, 32, origin->interface);
+    }
+}
+
+static void execute(struct yk_box_peer *peer, const struct yk_box_request *request,
+                    const struct yk_box_state *state)
+{
+    struct yk_box_reply *reply = &peer->reply;
+
+    switch (request->verb) {
+    case YK_BOX_HELLO:
+        memcpy(reply->box, state->id, sizeof reply->box);
+        memcpy(reply->mac, state->mac, sizeof reply->mac);
+        yk_append(reply->version, sizeof reply->version, "", YK_VERSION);
+        break;
+    case YK_BOX_ADOPT:
+    case YK_BOX_CONFIRM:
+        yk_box_admin_call(request, reply);
+        break;
+    case YK_BOX_REFRESH:
+    case YK_BOX_START_SITE:
+    case YK_BOX_VERB_END:
+        yk_append(reply->error, sizeof reply->error, "", "request: not accepted on this port");
+        break;
+    }
+}
+
+void yk_box_peer_serve(void *owner)
+{
+    struct yk_box_peer *peer = owner;
+    struct yk_box_state state = yk_box_admin_state();
+    struct yk_box_session session = {.fd = peer->fd, .code = state.code, .key = state.key};
+    struct yk_box_request request;
+    struct yk_refusal why;
+    char line[YK_BOX_LINE_MAX];
+    size_t size = 0;
+
+    peer->has_proved = yk_box_session_receive(&session, line, &size);
+    if (peer->has_proved && yk_box_request_parse(&request, line, size, &why)) {
+        peer->verb = request.verb;
+        observe(&request.origin, peer, session.proof);
+        execute(peer, &request, &state);
+    } else if (peer->has_proved) {
+        memcpy(peer->reply.error, why.text, sizeof peer->reply.error);
+    }
+    explicit_bzero(line, sizeof line);
+    explicit_bzero(&request, sizeof request);
+    yk_box_session_end(&session, peer->has_proved ? &peer->reply : NULL);
+}

@@ -1,0 +1,220 @@
+#include "box/service.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/handle.h"
+#include "base/listen.h"
+#include "box/admin_client.h"
+#include "box/host.h"
+#include "box/link/link.h"
+#include "box/notice.h"
+#include "box/peer.h"
+#include "box/setup_page.h"
+#include "net/mdns.h"
+#include "service/log.h"
+
+#define PEERS_MAX 16
+#define PEERS_OF_ADDRESS_MAX 4 /* so that one stuck host cannot take all */
+#define TICK_MS 1000
+
+struct connection {
+    struct service *service; /* NULL: this one is free */
+    struct yk_work work;
+    struct yk_box_peer peer;
+};
+
+enum refresh { REFRESH_DUE, REFRESH_RUNNING, REFRESH_DONE };
+
+struct service {
+    uv_loop_t loop;
+    uv_timer_t tick;
+    uv_poll_t listener;
+    int fd;
+    struct connection connections[PEERS_MAX];
+
+    struct yk_wired wired;
+    enum refresh refresh;
+    struct yk_wired refreshed_for;
+    struct yk_work refresh_work;
+    struct yk_box_reply refresh_reply; /* the thread's, while it runs */
+    char host_problem[YK_REFUSAL_MAX], adoption_problem[YK_REFUSAL_MAX];
+
+    bool is_offered; /* the box is announced, and its setup page is open */
+    struct yk_mdns *mdns;
+    struct yk_setup_page page;
+    char notice[YK_BOX_NOTICE_MAX];
+};
+
+/* ---- what the box shows */
+
+static void update_offer(struct service *service, const struct yk_box_state *state)
+{
+    bool is_waiting = state->id[0] != '\0' && state->stage != YK_BOX_ADOPTED;
+    struct yk_refusal why;
+
+    if (is_waiting && !service->is_offered) {
+        service->mdns = yk_mdns_start(state->id, YK_BOX_SERVICE_TYPE, NULL,
+                                      (struct yk_endpoint){.port = YK_BOX_PORT});
+        if (service->page.identity.key[0] == '\0' &&
+            !yk_setup_page_open(&service->page, state->id, &why)) {
+            yk_log(YK_LOG_WARNING, "%s", why.text);
+        }
+        yk_log(YK_LOG_INFO, "%s is waiting for adoption; \"yoke box\" prints its code", state->id);
+    } else if (!is_waiting && service->is_offered) {
+        yk_mdns_stop(service->mdns);
+        yk_setup_page_close(&service->page);
+    }
+    service->is_offered = is_waiting;
+}
+
+static void update(struct service *service)
+{
+    struct yk_box_state state = yk_box_admin_state();
+    char notice[YK_BOX_NOTICE_MAX];
+    struct yk_refusal why;
+
+    update_offer(service, &state);
+    yk_box_notice_write(notice, &state, &service->wired, yk_setup_page_fingerprint(&service->page),
+                        service->adoption_problem[0] != '\0' ? service->adoption_problem
+                                                             : service->host_problem);
+    if (strcmp(notice, service->notice) == 0) {
+        return;
+    }
+    if (yk_box_write_file(YK_BOX_NOTICE_FILE, notice, &why)) {
+        memcpy(service->notice, notice, sizeof notice);
+    } else {
+        yk_log(YK_LOG_WARNING, "%s", why.text);
+    }
+}
+
+/* ---- following the network */
+
+static void refresh(void *owner)
+{
+    yk_box_admin_call(&(struct yk_box_request){.verb = YK_BOX_REFRESH},
+                      &((struct service *)owner)->refresh_reply);
+}
+
+static void on_refreshed(void *owner)
+{
+    struct service *service = owner;
+    const char *error = service->refresh_reply.error;
+
+    if (error[0] != '\0' && strcmp(error, service->host_problem) != 0) {
+        yk_log(YK_LOG_WARNING, "%s", error);
+    }
+    memcpy(service->host_problem, error, sizeof service->host_problem);
+    service->refresh = yk_box_admin_state().id[0] != '\0' ? REFRESH_DONE : REFRESH_DUE;
+    update(service);
+}
+
+static void on_tick(uv_timer_t *timer)
+{
+    struct service *service = timer->data;
+
+    yk_wired_find(&service->wired, NULL);
+    if (service->refresh == REFRESH_DUE ||
+        (service->refresh == REFRESH_DONE &&
+         !yk_wired_equal(&service->wired, &service->refreshed_for))) {
+        service->refresh = REFRESH_RUNNING;
+        service->refreshed_for = service->wired;
+        yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
+    }
+    update(service);
+    yk_log_flush(yk_now());
+}
+
+/* ---- connections */
+
+static void serve(void *owner)
+{
+    yk_box_peer_serve(&((struct connection *)owner)->peer);
+}
+
+static void on_served(void *owner)
+{
+    struct connection *connection = owner;
+    struct service *service = connection->service;
+    const struct yk_box_peer *peer = &connection->peer;
+    const char *error = peer->reply.error;
+    char address[INET_ADDRSTRLEN];
+
+    inet_ntop(AF_INET, &peer->address.sin_addr, address, sizeof address);
+    if (peer->has_proved) {
+        yk_log(error[0] == '\0' ? YK_LOG_INFO : YK_LOG_WARNING, "%s from %s: %s",
+               peer->verb != 0 ? yk_box_verb_name(peer->verb) : "request", address,
+               error[0] == '\0' ? "done" : error);
+        memcpy(service->adoption_problem, error, sizeof service->adoption_problem);
+    } else {
+        yk_log(YK_LOG_INFO, "%s has not proved the code or the box key", address);
+    }
+    if (error[0] != '\0' && service->refresh == REFRESH_DONE) {
+        service->refresh = REFRESH_DUE; /* root may have been interrupted halfway */
+    }
+    close(peer->fd);
+    connection->service = NULL;
+    update(service);
+}
+
+static struct connection *find_place(struct service *service, struct in_addr address)
+{
+    struct connection *place = NULL;
+    unsigned count = 0;
+
+    for (size_t i = 0; i < PEERS_MAX; i++) {
+        struct connection *connection = &service->connections[i];
+
+        if (connection->service == NULL) {
+            place = connection;
+        } else {
+            count += connection->peer.address.sin_addr.s_addr == address.s_addr;
+        }
+    }
+    return count < PEERS_OF_ADDRESS_MAX ? place : NULL;
+}
+
+static void on_connection(uv_poll_t *poll, int status, int events)
+{
+    struct service *service = poll->data;
+    struct sockaddr_in address = {0};
+    int fd = accept4(service->fd, (struct sockaddr *)&address, &(socklen_t){sizeof address},
+                     SOCK_NONBLOCK | SOCK_CLOEXEC);
+    struct connection *connection = fd >= 0 ? find_place(service, address.sin_addr) : NULL;
+
+    (void)status;
+    (void)events;
+    if (connection != NULL) {
+        connection->service = service;
+        connection->peer = (struct yk_box_peer){.fd = fd, .address = address};
+        yk_work_begin(&connection->work, &service->loop, connection, serve, on_served);
+    } else if (fd >= 0) {
+        close(fd);
+    }
+}
+
+bool yk_box_service_run(struct yk_refusal *why)
+{
+    static struct service service; /* too large for the stack; this function runs once */
+
+    service.fd = yk_listen_with(&(struct yk_endpoint){.port = YK_BOX_PORT},
+                                &(struct yk_listen_options){.backlog = PEERS_MAX});
+    if (service.fd < 0) {
+        return yk_refuse(why, YK_EXIT_NOT_YET, "port %d: %s; see \"ss -ltnp\"", YK_BOX_PORT,
+                         strerror(errno));
+    }
+    service.page = (struct yk_setup_page){.loop = &service.loop, .wired = &service.wired};
+    service.tick.data = &service;
+    if (uv_loop_init(&service.loop) != 0 || uv_timer_init(&service.loop, &service.tick) != 0 ||
+        yk_poll_open(&service.loop, &service.listener, service.fd, &service, on_connection) != 0) {
+        return yk_refuse(why, YK_EXIT_NOT_YET,
+                         "cannot create event loop; check the open file limit");
+    }
+    uv_timer_start(&service.tick, on_tick, 0, TICK_MS);
+    yk_log(YK_LOG_INFO, "box service has started on port %d", YK_BOX_PORT);
+    uv_run(&service.loop, UV_RUN_DEFAULT);
+    return true;
+}

@@ -1,0 +1,44 @@
+/* state.h - what a box remembers. Only root reads and writes the file; the network service gets a
+ * copy with each reply. */
+#pragma once
+
+#include "box/link/request.h"
+
+#define YK_BOX_STATE_FOLDER "/var/lib/yoke-box"
+#define YK_BOX_STATE_FILE YK_BOX_STATE_FOLDER "/box.json"
+
+enum yk_box_stage {
+    YK_BOX_WAITING,  /* has a code */
+    YK_BOX_ADOPTING, /* also has a key and a name, but no screen that counts */
+    YK_BOX_ADOPTED   /* has a screen, and no code */
+};
+
+/* Who wrote this host's site key and site.json. */
+enum yk_box_site {
+    YK_BOX_SITE_FOREIGN, /* nobody, or an administrator: the files are never removed */
+    YK_BOX_SITE_JOINED,  /* an adoption, so they are copies */
+    YK_BOX_SITE_STARTED  /* this box, which runs the control server */
+};
+
+struct yk_box_state {
+    enum yk_box_stage stage;
+    enum yk_box_site site;
+    char id[YK_BOX_ID_SIZE]; /* "": nothing is known yet */
+    char mac[YK_BOX_MAC_SIZE];
+    char name[YK_NAME_BYTES_MAX + 1];
+    struct yk_box_code code;
+    struct yk_box_key key;
+};
+
+void yk_box_state_write(char line[YK_BOX_LINE_MAX], const struct yk_box_state *state);
+bool yk_box_state_parse(struct yk_box_state *state, const char *line, size_t size,
+                        struct yk_refusal *why);
+
+/* Gives the box a new ID and code, and saves them. Keeps `site`. */
+bool yk_box_state_renew(struct yk_box_state *state, struct yk_refusal *why);
+/* Waits until no other process has the state, and keeps it locked until this one ends. Creates the
+ * file if there is none. */
+bool yk_box_state_open(struct yk_box_state *state, struct yk_refusal *why);
+/* Reads the file without a lock. If there is none, the ID is "". */
+bool yk_box_state_read(struct yk_box_state *state, struct yk_refusal *why);
+bool yk_box_state_save(const struct yk_box_state *state, struct yk_refusal *why);

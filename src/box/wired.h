@@ -1,0 +1,26 @@
+/* wired.h - the state of a box's Ethernet interfaces. */
+#pragma once
+
+#include "box/link/request.h"
+
+/* In the order of preference. */
+enum yk_wired_state {
+    YK_WIRED_MISSING, /* the host has no Ethernet interface */
+    YK_WIRED_NO_CARRIER,
+    YK_WIRED_NO_ADDRESS,
+    YK_WIRED_LINK_LOCAL,
+    YK_WIRED_CONNECTED
+};
+
+struct yk_wired {
+    enum yk_wired_state state;
+    char name[IF_NAMESIZE];
+    char address[INET_ADDRSTRLEN];
+    char mac[YK_BOX_MAC_SIZE];
+};
+
+/* Describes the interface `name`. For NULL, describes the best connected one, and among equals the
+ * one with the route to the site. */
+void yk_wired_find(struct yk_wired *wired, const char *name);
+bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b);
+bool yk_wired_has_mac(const char *mac);

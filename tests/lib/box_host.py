@@ -1,0 +1,160 @@
+"""A host that runs the real box service, with stand-ins for systemd, the player and the clock.
+
+`make image-test` runs the same service under the real systemd.
+"""
+
+import contextlib
+import json
+import os
+import pathlib
+import shutil
+import signal
+import socket
+
+import agent
+from box import Box
+from fake_systemd import CONTROL_UNIT, FakeSystemd, Unit
+from lab import BUILD, Lab, Process, wait_for
+
+PORT = 9756
+NOTICE_UNIT = "yoke-box-notice.service"
+PROGRAMS = ("yoke", "yoke-add", "yoke-box", "yoke-control", "yoke-http.so")
+# The tests must never set the clock: these only record their arguments, and the service loses the capability.
+CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
+WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
+
+
+class IdleUnit:
+    """A unit without a process, such as the player."""
+
+    def __init__(self, name: str) -> None:
+        self.id = name
+        self.process = None
+        self.is_started = False
+
+    def is_active(self) -> bool:
+        return self.is_started
+
+    def start(self) -> bool:
+        self.is_started = True
+        return True
+
+    def stop(self) -> None:
+        self.is_started = False
+
+
+class BoxSystemd(FakeSystemd):
+    def unit(self, name: str = "") -> Unit:
+        if not name.startswith("yoke-agent@") and name != CONTROL_UNIT:
+            self.units.setdefault(name, IdleUnit(name))
+        return super().unit(name)
+
+    def start_enabled(self) -> None:
+        for link in self._wants.iterdir():
+            self.unit(link.name).start()
+
+
+class BoxHost:
+    """`settings` is the content of its yoke.txt. Call boot(); it announces itself once the host runs Avahi."""
+
+    def __init__(self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None) -> None:
+        self.box = Box(lab, name)
+        self.host = self.box.host
+        self.etc = self.box.etc
+        self.systemd = BoxSystemd(self.box)
+        self.state_file = self.box.state.parent / "yoke-box/box.json"
+        self.settings_file = self.host.root / "boot/yoke.txt"
+        self.chrony_file = self.etc.parent / "chrony/conf.d/yoke-box.conf"
+        self.service: Process | None = None
+        self._admin: Process | None = None
+        self._boots = 0
+        self._install(lab.agent_dir / "box-programs")
+        if settings is not None:
+            self.settings_file.write_bytes(settings.encode() if isinstance(settings, str) else settings)
+
+    def _install(self, programs: pathlib.Path) -> None:
+        if not programs.exists():
+            programs.mkdir()
+            for name in PROGRAMS:
+                try:
+                    os.link(BUILD / name, programs / name)
+                except OSError:
+                    shutil.copy(BUILD / name, programs)
+            (programs / "yoke-player.so").touch()  # `yoke add` only looks for it
+        self.env = {**agent.SANITIZER_ENV, "PATH": f"{programs}:{self.systemd.env['PATH']}", "DISPLAY": ":7"}
+        self._yoke = programs / "yoke"
+        self.host.run(["mount", "-t", "tmpfs", "tmpfs", "/boot"])
+        self.chrony_file.parent.mkdir(parents=True)
+        for name in ("passwd", "group", "machine-id"):  # for D-Bus and Avahi
+            with contextlib.suppress(FileNotFoundError):
+                shutil.copy(f"/etc/{name}", self.etc.parent)
+        run = self.host.root / "run"
+        (run / "systemd/system/yoke-screen@.service").touch()
+        for name in ("yoke-box", "yoke-box-notice"):
+            (run / name).mkdir()
+        (run / "clock.log").touch()
+        for name in ("date", "hwclock", "chronyc"):
+            (run / "bin" / name).write_text(CLOCK_TOOL)
+            (run / "bin" / name).chmod(0o755)
+
+    def yoke(self, *words: str) -> agent.Result:
+        return agent.Result(self.host.call([*WITHOUT_CLOCK, self._yoke, *words], env=self.env), 0)
+
+    def _spawn(self, name: str, argv: list[object]) -> Process:
+        return self.host.spawn(f"{self.host.name}-{name}.{self._boots}", ["setsid", *WITHOUT_CLOCK, *argv], self.env)
+
+    def boot(self) -> "BoxHost":
+        """Starts the units in their order, and waits until the service knows the box's state."""
+        self._boots += 1
+        prepared = self.yoke("box", "--prepare")
+        assert prepared.exit == 0, prepared
+        self.systemd.start_enabled()
+        admin_socket = "/run/yoke-box/admin.sock"
+        variables = [f"--setenv={name}" for name in self.env]
+        self._admin = self._spawn("admin", ["systemd-socket-activate", "--inetd", "--accept", f"--listen={admin_socket}",
+                                            *variables, self._yoke, "box", "--admin"])
+        self._admin.wait_log("Listening")
+        self.service = self._spawn("service", [self._yoke, "box", "--serve"])
+        wait_for(f"{self.host.name} has started", lambda: "This box is" in self.notice().replace("This box is starting", "")
+                 or "Adoption" in self.notice(), explain=self.service.log)
+        return self
+
+    def cut_power(self) -> None:
+        """Kills everything. It may be called from `systemd.before_command`, which should then return an error."""
+        for process in (self.service, self._admin):
+            if process is not None and process.running():
+                os.killpg(process.pid, signal.SIGKILL)
+                process.wait()
+        for unit in list(self.systemd.units.values()):
+            if unit.process is not None:
+                unit.process.kill()
+            unit.stop()
+        for name in ("yoke-box/admin.sock", "yoke-box-notice/notice"):
+            (self.host.root / "run" / name).unlink(missing_ok=True)
+
+    def state(self) -> dict[str, str]:
+        return json.loads(self.state_file.read_bytes())
+
+    @property
+    def id(self) -> str:
+        return self.state()["id"]
+
+    @property
+    def code(self) -> str:
+        """As its TV shows it."""
+        return next(line[2:] for line in self.notice().splitlines() if line.startswith("# "))
+
+    def notice(self) -> str:
+        with contextlib.suppress(FileNotFoundError):
+            return (self.host.root / "run/yoke-box-notice/notice").read_text()
+        return ""
+
+    def shows_notice(self) -> bool:
+        return self.systemd.unit(NOTICE_UNIT).is_active()
+
+    def clock_commands(self) -> list[str]:
+        return (self.host.root / "run/clock.log").read_text().splitlines()
+
+    def listens(self, port: int) -> bool:
+        with self.host.entered(), socket.socket() as probe:
+            return probe.connect_ex((self.host.address, port)) == 0
