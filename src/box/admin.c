@@ -47,7 +47,7 @@ static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
            "%s: no interface has the MAC address %s, so this disk is a copy or was moved; adopt "
            "the box again",
            state->id, state->mac);
-    if (!yk_box_remove_node(state->id, why) ||
+    if (!yk_box_remove_copied_node(state->id, why) ||
         (state->site == YK_BOX_SITE_STARTED && !yk_first_box_suspend(state, why))) {
         return false;
     }

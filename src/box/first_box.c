@@ -193,5 +193,5 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
 bool yk_first_box_suspend(const struct yk_box_state *state, struct yk_refusal *why)
 {
     return YK_BOX_RUN(why, "systemctl", "disable", "--now", CONTROL_UNIT) &&
-           yk_box_remove_node(SOURCE_ID(state), why);
+           yk_box_remove_copied_node(SOURCE_ID(state), why);
 }

@@ -102,7 +102,7 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 
 /* ---- nodes and site */
 
-bool yk_box_has_node(const char *id)
+static bool has_node(const char *id)
 {
     char path[YK_PATH_MAX];
 
@@ -117,15 +117,20 @@ bool yk_box_add_node(const char *id, const char *name, const char *from, struct 
                                           "--name", name, from != NULL ? "--from" : NULL, from,
                                           "--size=640x360"}};
 
-    return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && yk_box_has_node(id));
+    return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && has_node(id));
 }
 
 bool yk_box_remove_node(const char *id, struct yk_refusal *why)
 {
-    return !yk_box_has_node(id) || YK_BOX_RUN(why, "yoke", "remove", id);
+    return !has_node(id) || YK_BOX_RUN(why, "yoke", "remove", id);
 }
 
-static bool has_nodes(void)
+bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why)
+{
+    return !has_node(id) || YK_BOX_RUN(why, "unshare", "--net", "yoke", "remove", id);
+}
+
+static bool has_any_node(void)
 {
     struct yk_folder_list list;
     bool found = yk_file_is_there(YK_APPLIANCE_FOLDER);
@@ -142,7 +147,7 @@ static bool has_nodes(void)
 
 void yk_box_leave_site(void)
 {
-    if (!has_nodes()) {
+    if (!has_any_node()) {
         unlink(YK_SITE_FILE);
         unlink(YK_SITE_KEY);
     }

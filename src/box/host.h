@@ -28,7 +28,8 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why);
 /* Runs `yoke remove`, if the node or a part of it exists. */
 bool yk_box_remove_node(const char *id, struct yk_refusal *why);
-bool yk_box_has_node(const char *id);
+/* The same on a copied disk, without telling the site: the ID is the original's. */
+bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why);
 /* Removes the site key and site.json, unless a node of this host still uses them. */
 void yk_box_leave_site(void);
 

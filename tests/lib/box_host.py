@@ -16,7 +16,7 @@ from box import Box
 from fake_systemd import CONTROL_UNIT, FakeSystemd, Unit
 from lab import BUILD, Lab, Process, wait_for
 
-PORT = 9756
+PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
 PROGRAMS = ("yoke", "yoke-add", "yoke-box", "yoke-control", "yoke-http.so")
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.

@@ -7,7 +7,7 @@
 
 #include "box/link/request.h"
 
-#define YK_BOX_PORT 9756
+#define YK_BOX_PORT 9757
 #define YK_BOX_SERVICE_TYPE "_yoke-box._tcp" /* a waiting box announces it, under its ID */
 
 #define YK_BOX_CONNECT_LIMIT (3 * YK_SECOND)
