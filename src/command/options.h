@@ -45,8 +45,9 @@ enum yk_takes {
     YK_TAKES_SCHEDULE = 1 << 21,
     YK_TAKES_ALERT = 1 << 22,
     YK_TAKES_REPLACE = 1 << 23,
-    YK_TAKES_BOX = 1 << 26,
-    YK_TAKES_RELAY = 1 << 24
+    YK_TAKES_RELAY = 1 << 24,
+    YK_TAKES_BOX = 1 << 25,
+    YK_TAKES_ADOPT = 1 << 26
 };
 
 /* The kind of a word or of an option's value, for completion. */

@@ -31,5 +31,6 @@ extern const struct yk_verb yk_verb_lock;
 extern const struct yk_verb yk_verb_log;
 extern const struct yk_verb yk_verb_account;
 extern const struct yk_verb yk_verb_schedule;
+extern const struct yk_verb yk_verb_adopt;
 extern const struct yk_verb yk_verb_alert;
 extern const struct yk_verb yk_verb_previews;

@@ -9,6 +9,8 @@
 #include "base/time_zone.h"
 #include "base/work.h"
 #include "control/backup.h"
+#include "control/boxes/browser.h"
+#include "control/boxes/worker.h"
 #include "control/core/model/values.h"
 #include "control/local.h"
 #include "control/log_clock.h"
@@ -41,6 +43,8 @@ struct service {
     struct yk_monitoring monitoring;
     struct yk_alerting alerting;
     struct yk_preview_client previews;
+    struct yk_box_browser box_browser;
+    struct yk_box_worker box_worker;
     struct yk_zone_file zone_file;
     char time_zones[ZONE_NAMES_SIZE];
     yk_time trim_at;
@@ -196,6 +200,16 @@ static void on_posted(void *owner, const struct yk_post_result *result)
     }
 }
 
+static void on_box_results(void *owner, const struct yk_box_results *results)
+{
+    struct service *service = owner;
+
+    if (!service->has_stopped) {
+        step(service,
+             &(struct yk_control_input){.kind = YK_CONTROL_BOX_RESULTS, .as.box_results = results});
+    }
+}
+
 static void send_frame(struct service *service, const json_t *bytes)
 {
     int error = yk_socket_send(
@@ -244,6 +258,9 @@ static void perform(struct service *service, const struct yk_control_effect *eff
             break;
         case YK_CONTROL_POST:
             yk_alerting_post(&service->alerting, service->core, effect->channel, effect->json);
+            break;
+        case YK_CONTROL_BOX_JOB:
+            yk_box_worker_begin(&service->box_worker, effect->box_job);
             break;
         case YK_CONTROL_NOTE:
             yk_log(YK_LOG_WARNING, "%s", json_string_value(effect->json));
@@ -336,6 +353,16 @@ static void on_wall(void *service)
     step(service, &(struct yk_control_input){.kind = YK_CONTROL_WALL, .as.wall_ns = yk_wall_now()});
 }
 
+static void on_box_discovery(void *owner, const struct yk_box_discovery *discovery)
+{
+    struct service *service = owner;
+
+    if (!service->has_stopped) {
+        step(service, &(struct yk_control_input){.kind = YK_CONTROL_BOX_DISCOVERY,
+                                                 .as.box_discovery = discovery});
+    }
+}
+
 static void on_signal(uv_signal_t *handle, int number)
 {
     (void)number;
@@ -393,11 +420,23 @@ static void open_alerting(struct service *service, const struct yk_alert_config 
     }
 }
 
+static void open_boxes(struct service *service, const struct yk_config *config,
+                       const struct yk_auth *auth)
+{
+    service->box_worker = (struct yk_box_worker){
+        .config = config, .auth = auth, .owner = service, .done = on_box_results};
+    service->box_browser = (struct yk_box_browser){.owner = service, .changed = on_box_discovery};
+    yk_box_worker_open(&service->box_worker, &service->loop);
+    yk_box_browser_open(&service->box_browser, &service->loop);
+}
+
 static void close_all(struct service *service)
 {
     yk_notify_stopping(&service->notify);
     yk_alerting_cancel(&service->alerting);
     yk_preview_client_close(&service->previews);
+    yk_box_browser_close(&service->box_browser);
+    yk_box_worker_close(&service->box_worker);
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);
@@ -463,6 +502,7 @@ bool yk_control_run(const struct yk_control_config *config, const struct yk_auth
     yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
            auth->key.set ? auth->key.fingerprint : "none", config->database);
     open_alerting(&service, &config->alerts);
+    open_boxes(&service, &config->shared, auth);
     yk_preview_client_open(&service.previews);
     set_zone(&service);
     on_network(&service);

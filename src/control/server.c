@@ -9,6 +9,7 @@
 #include "command/place.h"
 #include "control/backup_answer.h"
 #include "control/body.h"
+#include "control/boxes/box_file.h"
 #include "control/core/model/values.h"
 #include "control/preview_answer.h"
 #include "control/share.h"
@@ -212,6 +213,7 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
 {
     json_t *answer = json_copy(effect->json);
     const char *token = yk_text_of(answer, "token");
+    struct yk_refusal why;
 
     if (effect->account != NULL) {
         json_object_set_new(answer, "event", yk_feed_id(watch(exchange->server, effect->account)));
@@ -225,6 +227,9 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
         yk_preview_answer(exchange, answer);
     } else if (yk_text_is(yk_text_of(answer, "type"), "backup")) {
         yk_backup_answer(exchange, yk_exchange_refuse);
+    } else if (yk_text_is(yk_text_of(answer, "type"), "box-file") &&
+               !yk_box_file_add(answer, &why)) {
+        yk_exchange_refuse(exchange, 429, "wait", why.text);
     } else if (effect->status == 200 && json_object_get(exchange->query, "all") != NULL) {
         send_monitoring(exchange, answer);
     } else {

@@ -1,4 +1,5 @@
 /* yoke-control: the program that `yoke control` runs. */
+#include <openssl/crypto.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -138,6 +139,7 @@ int main(int argc, char **argv)
     yk_descriptors_fill();
     yk_signals_unblock();
     signal(SIGPIPE, SIG_IGN);
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL); /* a box's thread may still use it at exit */
     umask(0077);
     json_set_alloc_funcs(yk_allocate,
                          free); /* half a record could be an account without its rooms */

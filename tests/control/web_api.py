@@ -51,6 +51,9 @@ def go_well_and_badly(control, boss):
             (boss, "GET", "/alerts", None, 200),
             *((boss, "DELETE", f"/alerts/{channel}", None, status) for channel in ("webhook", "mail") for status in (200, 404)),
             (boss, "PUT", "/accounts/owner", {"role": "admin", "password": "the owner's own"}, 200),
+            (boss, "POST", "/box-file", None, 200),
+            (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "replaces": "nothing"}, 404),
+            (boss, "POST", "/boxes", {"code": "7KQ2-M9XD-4TFB", "name": "Lobby"}, 409),
             (boss, "PUT", "/silences/sat", {"minutes": 5, "reason": "new dish"}, 200),
             (boss, "PUT", "/silences/nothing", {}, 404),
             (boss, "GET", "/alerts", None, 200),
@@ -122,7 +125,8 @@ def test_every_call_gives_every_status_of_the_openapi_document(lab):
     control.start().process.wait_log("http: listening")
     for method, path in each_call():
         true("control.db" not in boss.call(method, path, None, 503)["text"], "a stranger learns no path")
-    equal({(*key, int(status)) for key, operation in api.OPERATIONS.items() for status in operation["responses"]} - Client.seen, set(), "not seen")
+    equal({(*key, int(status)) for key, operation in api.OPERATIONS.items() for status in operation["responses"]} - Client.seen,
+          {("POST", "/boxes", 200)}, "not seen here, but in adoption.py")
 
 
 def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):

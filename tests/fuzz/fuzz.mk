@@ -21,7 +21,7 @@ $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:
 
 # What single targets link besides the common archives.
 fuzz_programs = $(foreach target,$(1),$(BUILD)/fuzzers/$(target) $(BUILD)/corpus/$(target))
-$(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/libcontrol.a
+$(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/box/link/code.o $(BUILD)/libcontrol.a
 $(call fuzz_programs,line videohub): $(BUILD)/corpus/control/session.o
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
 $(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)

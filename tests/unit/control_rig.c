@@ -27,6 +27,8 @@ static struct {
 static json_t *job;
 static json_t *hash; /* that control waits for */
 static yk_time job_ends;
+static struct yk_box_job box_job;
+static yk_time box_job_ends = YK_TIME_NEVER;
 static struct yk_version last_sent[BAR_NODES];
 
 static void send_bytes(struct yk_slice bytes, size_t sender)
@@ -280,6 +282,10 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_HASH) {
             assert(hash == NULL);
             hash = json_sprintf("hash of %s", yk_text_of(effect->json, "password"));
+        } else if (effect->kind == YK_CONTROL_BOX_JOB) {
+            assert(box_job_ends == YK_TIME_NEVER);
+            box_job = *effect->box_job;
+            box_job_ends = bar.now + bar.box_time;
         } else if (effect->kind == YK_CONTROL_STORE) {
             assert(job == NULL);
             job = json_deep_copy(effect->json);
@@ -297,6 +303,23 @@ static void end_job(void)
     bar_step((struct yk_control_input){.kind = YK_CONTROL_STORED,
                                        .as.stored = {bar.disk_problem, result}});
     json_decref(result);
+}
+
+static void end_box_job(void)
+{
+    static struct yk_box_results results; /* too large for the stack */
+
+    results.problem[0] = 0;
+    snprintf(results.fresh_secret.hex, sizeof results.fresh_secret.hex, "5ec2e7%058llx",
+             (unsigned long long)bar.now);
+    for (size_t i = 0; i < box_job.count; i++) {
+        results.peers[i] = (struct yk_box_result){YK_BOX_UNREACHABLE, {.error = "no route"}};
+    }
+    box_job_ends = YK_TIME_NEVER;
+    if (bar.on_box_job != NULL) {
+        bar.on_box_job(&box_job, &results);
+    }
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_BOX_RESULTS, .as.box_results = &results});
 }
 
 static void end_hash(void)
@@ -339,6 +362,7 @@ void bar_control(bool on)
     json_decref(job);
     json_decref(hash);
     job = hash = NULL;
+    box_job_ends = YK_TIME_NEVER;
     bar.control = on ? yk_control_new(&options) : NULL;
     if (on && bar.zone != NULL) {
         bar_step((struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = bar.zone});
@@ -446,6 +470,10 @@ static void turn(yk_time until)
     }
     if (job != NULL && has_come(job_ends, &until)) {
         end_job();
+    }
+    if (has_come(box_job_ends, &until)) {
+        end_box_job();
+        return;
     }
     if (bar.control != NULL && has_come(yk_control_deadline(bar.control), &until)) {
         bar_step((struct yk_control_input){.kind = YK_CONTROL_TICK});

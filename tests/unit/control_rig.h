@@ -6,6 +6,7 @@
 #pragma once
 
 #include "control/core/control.h"
+#include "control/core/model/box_job.h"
 #include "control/core/model/values.h"
 #include "core/node/node.h"
 #include "sim/dice.h"
@@ -48,6 +49,7 @@ struct bar {
     json_t *disk;               /* {records, log} */
     const char *disk_problem;   /* "": none */
     yk_time disk_time;          /* that a job takes */
+    yk_time box_time;           /* that a job for boxes takes */
     json_t *answers;            /* by ticket - 1: null, or the body with `status` */
     json_t *events;             /* [account, event] */
     bool watches;               /* a state opens a stream; its `event` is an index in `events` */
@@ -60,6 +62,8 @@ struct bar {
     void (*on_heard)(const struct yk_frame *frame);    /* control receives a frame */
     void (*on_saved)(const struct bar_node *node);
     void (*on_answer)(uint64_t ticket, const json_t *answer);
+    /* Changes the results, in which all boxes are unreachable. */
+    void (*on_box_job)(const struct yk_box_job *job, struct yk_box_results *results);
     void (*on_post)(json_t *message); /* to the webhook; borrowed */
     void (*on_mail)(json_t *message); /* NULL: the next start of control has no mail */
     bool lacks_webhook;               /* for the next start of control */

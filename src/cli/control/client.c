@@ -17,6 +17,15 @@
 /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
 #define REQUEST "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s"
 
+static unsigned patience_s = SILENCE_S;
+static const char *silence_advice = "or switch with \"yoke pair\"";
+
+void yk_client_set_patience(unsigned seconds, const char *advice)
+{
+    patience_s = seconds;
+    silence_advice = advice;
+}
+
 void yk_client_append(char *path, const char *before, const char *text)
 {
     yk_append(path, YK_CLIENT_PATH_MAX, "", "%s", text != NULL ? before : "");
@@ -41,7 +50,7 @@ static int close_answer(void *fd)
 static FILE *send_request(const char *request, struct yk_refusal *why)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
-    const struct timeval limit = {.tv_sec = SILENCE_S};
+    const struct timeval limit = {.tv_sec = patience_s};
     const cookie_io_functions_t functions = {.read = read_answer, .close = close_answer};
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     FILE *answer;
@@ -70,7 +79,8 @@ static void refuse_silence(struct yk_refusal *why)
 {
     yk_refuse(why, YK_EXIT_UNANSWERED,
               "the control server did not respond, but may have applied the request; check \"yoke "
-              "log\", or switch with \"yoke pair\"");
+              "log\", %s",
+              silence_advice);
 }
 
 FILE *yk_client_open(const char *method, const char *path, json_t *body, struct yk_refusal *why)

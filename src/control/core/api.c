@@ -8,6 +8,7 @@
 #include "control/core/alerts/alerts.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/alerts/silences.h"
+#include "control/core/calls/adoption.h"
 #include "control/core/calls/backup_call.h"
 #include "control/core/calls/deferral_calls.h"
 #include "control/core/calls/events.h"
@@ -85,6 +86,9 @@ static const struct yk_api_row rows[] = {
      "host:x port:in tls:sn user:sn password:x from:s to:l"},
     {"DELETE", "/alerts/mail", YK_RANK_ADMIN, STORE, yk_delete_mail, NULL, ""},
     {"POST", "/backup", YK_RANK_ADMIN, STORE, yk_post_backup, NULL, "password:x"},
+    {"POST", "/boxes", YK_RANK_ADMIN, STORE, yk_post_box, NULL,
+     "code:x name:sn address:sn room:sn replaces:sn"},
+    {"POST", "/box-file", YK_RANK_ADMIN, MEMORY, yk_post_box_file, NULL, ""},
     {"PUT", "/silences/#", YK_RANK_ADMIN, STORE, yk_put_silence, NULL, "minutes:i reason:sn"},
     {"DELETE", "/silences/#", YK_RANK_ADMIN, STORE, yk_delete_silence, NULL, ""},
     {"GET", "/rooms/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "rooms", ""},

@@ -6,9 +6,11 @@
 #include "control/core/alerts/alerts.h"
 #include "control/core/alerts/destinations.h"
 #include "control/core/api.h"
+#include "control/core/calls/adoption.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/boxes.h"
 #include "control/core/model/networks.h"
 #include "control/core/saving.h"
 #include "control/core/schedules/scheduler.h"
@@ -72,6 +74,8 @@ struct yk_control *yk_control_new(const struct yk_control_options *options)
     control->zone = yk_scheduler_zone(control);
     control->alerts = yk_alerts_new(options);
     yk_destinations_init(control, options);
+    control->adoption = yk_adoption_new();
+    yk_boxes_set_discovery(control, &(struct yk_box_discovery){0});
     return control;
 }
 
@@ -107,6 +111,7 @@ void yk_control_free(struct yk_control *control)
     }
     json_decref(control->outcomes);
     json_decref(control->linked);
+    yk_adoption_free(control->adoption);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
     yk_events_free(control->events);
@@ -241,6 +246,12 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
     case YK_CONTROL_PREVIEW_PROBLEM:
         yk_previews_set_problem(control, &input->as.preview_problem);
         break;
+    case YK_CONTROL_BOX_DISCOVERY:
+        yk_boxes_set_discovery(control, input->as.box_discovery);
+        break;
+    case YK_CONTROL_BOX_RESULTS:
+        yk_adoption_job_ended(control, input->as.box_results);
+        break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
         break;
@@ -256,6 +267,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_devices_review(control);
     yk_scheduler_advance(control);
     yk_alerts_advance(control);
+    yk_adoption_advance(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);
     yk_alerts_post(control);

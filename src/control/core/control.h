@@ -20,6 +20,9 @@
 
 #define YK_ALERT_AFTER_DEFAULT_S 60
 
+struct yk_box_discovery; /* this and the next two: see box_job.h */
+struct yk_box_job;
+struct yk_box_results;
 struct yk_control;
 struct yk_refusal;
 
@@ -98,7 +101,9 @@ enum yk_control_input_kind {
     YK_CONTROL_ZONE,     /* the rules of the time zone for schedules; UTC until then */
     YK_CONTROL_PREVIEWS, /* the preview service was found, or is gone */
     YK_CONTROL_PREVIEW_PROBLEM,
-    YK_CONTROL_STOP /* save what is left; YK_CONTROL_STOPPED follows */
+    YK_CONTROL_BOX_DISCOVERY, /* the waiting boxes have changed */
+    YK_CONTROL_BOX_RESULTS,   /* the job of YK_CONTROL_BOX_JOB has ended */
+    YK_CONTROL_STOP           /* save what is left; YK_CONTROL_STOPPED follows */
 };
 
 /* Everything in it is borrowed for the call, and is not changed afterwards. */
@@ -136,6 +141,8 @@ struct yk_control_input {
         const struct yk_zone *zone;
         struct yk_preview_service previews;
         struct yk_preview_problem preview_problem;
+        const struct yk_box_discovery *box_discovery;
+        const struct yk_box_results *box_results;
     } as;
 };
 
@@ -156,6 +163,7 @@ enum yk_control_effect_kind {
     YK_CONTROL_HASH,     /* hash `password` with the salt of `like`, or a new one; one at a time */
     YK_CONTROL_STORE,    /* do this job; one at a time */
     YK_CONTROL_POST,     /* send `json` through `channel`; one at a time for each */
+    YK_CONTROL_BOX_JOB,  /* do `box_job`; one at a time */
     YK_CONTROL_NOTE,     /* a string for the local log */
     YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
     YK_CONTROL_OBSERVED, /* for monitoring: the observer has reported `change` */
@@ -172,6 +180,7 @@ struct yk_control_effect {
     json_t *account; /* a string */
     const struct yk_received_frame *received;
     struct yk_change *change;
+    const struct yk_box_job *box_job;
 };
 
 struct yk_control *yk_control_new(const struct yk_control_options *options);

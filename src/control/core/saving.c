@@ -1,6 +1,7 @@
 #include "control/core/saving.h"
 
 #include "control/core/api.h"
+#include "control/core/calls/adoption.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/record_types.h"
@@ -248,10 +249,13 @@ static bool handle(struct yk_control *control, struct yk_call *call, bool has_hu
 
 static void begin_own_job(struct yk_control *control)
 {
-    if (control->is_loaded && !control->is_stopping &&
-        yk_control_is_due(control, control->number_at)) {
-        struct yk_call *call = yk_allocate(sizeof *call);
+    struct yk_call *call = yk_adoption_next_save(control);
 
+    if (call != NULL) {
+        begin_save(control, call);
+    } else if (control->is_loaded && !control->is_stopping &&
+               yk_control_is_due(control, control->number_at)) {
+        call = yk_allocate(sizeof *call);
         control->number_at = YK_TIME_NEVER;
         call->control = control;
         yk_give_numbers(call);

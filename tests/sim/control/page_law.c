@@ -41,6 +41,7 @@ static const char *const edits[] = {
     "PUT /salvos/deck {'lines':[{'screen':'patio','source':'pc'}]}",
     "PUT /salvos/deck {'by_room':true,'lines':[{'screen':'*','source':'sat'}]}",
     "DELETE /salvos/deck",
+    "POST /boxes {'code':'7KQ2-M9XD-4TFB','name':'Lobby','address':'10.0.1.1'}",
     "POST /identify {'screens':['*']}"};
 
 static const char *const deferrals[] = {"close/delay {}", "close/delay {'minutes':60}",
@@ -114,7 +115,9 @@ static void apply(struct page *page, const json_t *event)
     if (yk_text_is(what, "site")) {
         json_object_del(view, "id");
         json_object_set(page->model, "site", view);
-    } else if (yk_text_is(what, "upcoming")) {
+    } else if (yk_text_is(what, "boxes") && yk_flag_of(view, "gone")) {
+        json_object_del(page->model, what);
+    } else if (yk_text_is(what, "upcoming") || yk_text_is(what, "boxes")) {
         json_object_set(page->model, what, view);
     } else if (yk_text_is(what, "account") && yk_text_is(id, page->account)) {
         json_object_update_existing(json_object_get(page->model, "me"), view);

@@ -30,6 +30,7 @@ static const struct {
     [YK_ERROR_SEVERAL_PORTS] = {409, "several-ports"},
     [YK_ERROR_IN_USE] = {409, "in-use"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
+    [YK_ERROR_NOT_ADOPTED] = {409, "not-adopted"},
     [YK_ERROR_TOO_LARGE] = {413, "too-large"},
     [YK_ERROR_WAIT] = {429, "wait"},
     [YK_ERROR_DATABASE] = {503, "database"},

@@ -21,6 +21,8 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
         return yk_sees_schedule(rights, record) || yk_sees_schedule_in_part(rights, record);
     case YK_VISIBLE_WITH_SCREENS:
         return yk_sees_wall(rights, record);
+    case YK_VISIBLE_TO_ADMINS:
+        return rights->rank == YK_RANK_ADMIN && rights->rooms == NULL;
     case YK_VISIBLE_TO_OWNER:
         return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
                yk_text_is(key, rights->account);

@@ -288,8 +288,8 @@ bool yk_log_filter_matches(json_t *filter, const json_t *row)
                             .presets = json_object_get(filter, "presets"),
                             .cache = json_object_get(filter, "cache")};
     const json_t *lines = json_object_get(row, "lines");
-    bool has_failed =
-        yk_flag_of(row, "past_lock") || yk_text_is(yk_text_of(row, "what"), "schedule");
+    bool has_failed = yk_flag_of(row, "past_lock") || yk_flag_of(row, "failed") ||
+                      yk_text_is(yk_text_of(row, "what"), "schedule");
     bool is_visible =
         scan_problem(&search, json_object_get(row, "problem")) || search.presets == NULL;
 

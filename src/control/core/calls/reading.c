@@ -9,6 +9,7 @@
 #include "control/core/calls/log_search.h"
 #include "control/core/calls/site_settings.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/boxes.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/switch.h"
@@ -40,6 +41,13 @@ static json_t *list_walls(const struct yk_rights *rights)
     return walls;
 }
 
+static json_t *view_boxes(const struct yk_rights *rights)
+{
+    return yk_view_type(rights, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD) != NULL
+               ? yk_view(rights, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD)
+               : NULL;
+}
+
 static json_t *make_state(struct yk_call *call)
 {
     const struct yk_rights *rights = &call->rights;
@@ -50,13 +58,14 @@ static json_t *make_state(struct yk_call *call)
     json_object_set_new(site, "time", json_real((double)yk_control_wall_ms(call->control) / 1000));
     yk_clock_annotate(call->control, site);
     return json_pack(
-        "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}", "me", me, "site", site,
-        "rooms", list_of(rights, "rooms", "room"), "screens", list_of(rights, "devices", "screen"),
-        "sources", list_of(rights, "devices", "source"), "salvos",
-        list_of(rights, "salvos", "salvo"), "schedules", list_of(rights, "schedules", "schedule"),
-        "upcoming", yk_view(rights, YK_UPCOMING, YK_UPCOMING_RECORD), "locks",
-        list_of(rights, "locks", "lock"), "surfaces", list_of(rights, "surfaces", "surface"),
-        "notes", yk_view_notes(rights), "walls", list_walls(rights));
+        "{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o*}", "me", me, "site",
+        site, "rooms", list_of(rights, "rooms", "room"), "screens",
+        list_of(rights, "devices", "screen"), "sources", list_of(rights, "devices", "source"),
+        "salvos", list_of(rights, "salvos", "salvo"), "schedules",
+        list_of(rights, "schedules", "schedule"), "upcoming",
+        yk_view(rights, YK_UPCOMING, YK_UPCOMING_RECORD), "locks", list_of(rights, "locks", "lock"),
+        "surfaces", list_of(rights, "surfaces", "surface"), "notes", yk_view_notes(rights), "walls",
+        list_walls(rights), "boxes", view_boxes(rights));
 }
 
 static bool check_all_rooms(struct yk_call *call)

@@ -12,6 +12,7 @@ enum yk_visibility {
     YK_VISIBLE_WITH_LINES,   /* see yk_sees_preset */
     YK_VISIBLE_WITH_PRESET,  /* see yk_sees_schedule */
     YK_VISIBLE_WITH_SCREENS, /* see yk_sees_wall */
+    YK_VISIBLE_TO_ADMINS,    /* of all rooms */
     YK_VISIBLE_TO_OWNER      /* the account whose name is the key, and admins of all rooms */
 };
 

@@ -17,7 +17,7 @@
  *   devices   ID: a struct yk_device
  *   undo      REQUEST: panel, lines and followers {SCREEN: [source, the position before, tile]},
  *             settings, is_part (as in struct yk_switch)
- * See schedule.h, hosts.h, wall_record.h and the headers in alerts/ for their tables.
+ * See schedule.h, hosts.h, boxes.h, wall_record.h and the headers in alerts/ for their tables.
  * Never saved:
  *   surfaces  NAME: listen, read_only, open, why
  *   links     DIGEST: its end, as a yk_time
@@ -89,6 +89,7 @@ struct yk_control {
     struct yk_destinations *destinations;
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;
+    struct yk_adoption *adoption;
 
     /* See saving.h. */
     bool is_loaded, is_stopping;

@@ -1,5 +1,6 @@
 #include "control/core/switching/replacing.h"
 
+#include "control/core/model/boxes.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/name_sync.h"
@@ -188,15 +189,23 @@ void yk_hand_over_finish(struct yk_call *call)
     }
 }
 
+bool yk_check_offline(struct yk_call *call, const struct yk_device *device)
+{
+    return (yk_is_replaceable(call->control, device) &&
+            call->control->now >= call->control->heard_at) ||
+           yk_call_refuse(
+               call, YK_ERROR_SYNTAX,
+               "%s may still be online; turn it off and wait until it is shown as offline",
+               yk_device_id(device));
+}
+
 bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
                   const struct yk_device *successor)
 {
     const char *id = yk_device_id(gone), *next = successor != NULL ? yk_device_id(successor) : NULL;
 
-    if (!yk_is_replaceable(call->control, gone) || call->control->now < call->control->heard_at) {
-        return yk_call_refuse(
-            call, YK_ERROR_SYNTAX,
-            "%s may still be online; turn it off and wait until it is shown as offline", id);
+    if (!yk_check_offline(call, gone)) {
+        return false;
     }
     call->lines = json_array();
     if (gone->role == YK_ROLE_PRODUCER) {
@@ -211,6 +220,9 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
     }
     if (gone->is_unplugged || gone->traits.device[0] != 0) {
         yk_call_put(call, "replaced", id, json_pack("{s:s}", "device", gone->traits.device));
+    }
+    if (yk_record(call->control, YK_BOXES, id) != NULL) {
+        yk_call_put(call, YK_BOXES, id, NULL);
     }
     yk_call_put(call, "settings", id, NULL);
     yk_call_put(call, "locks", id, NULL);

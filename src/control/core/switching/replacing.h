@@ -3,6 +3,8 @@
 
 #include "control/core/access/call.h"
 
+/* Refuses the call unless the device is known to be offline. */
+bool yk_check_offline(struct yk_call *call, const struct yk_device *device);
 /* Puts the removal among the call's changes, and what has to be switched then into its `lines`.
  * `successor` gets the place of `gone` instead of its own; NULL: nobody does. False: refused. */
 bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,

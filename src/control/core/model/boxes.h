@@ -1,0 +1,25 @@
+/* boxes.h - the records of boxes. No view shows the first two tables.
+ *
+ *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete)
+ *   box_secrets    site: secret, from which each box's key is derived
+ *   box_discovery  discovery: waiting, problem; never saved */
+#pragma once
+
+#include "control/core/model/box_job.h"
+#include "control/core/model/state.h"
+
+#define YK_BOXES "boxes"
+#define YK_BOX_SECRETS "box_secrets"
+#define YK_BOX_SECRET_RECORD "site"
+#define YK_BOX_DISCOVERY "box_discovery"
+#define YK_BOX_DISCOVERY_RECORD "discovery"
+
+void yk_boxes_set_discovery(struct yk_control *control, const struct yk_box_discovery *discovery);
+
+/* Returns "" if the site has no valid secret. */
+struct yk_box_key yk_boxes_secret(const struct yk_control *control);
+/* Returns a new string that recognizes the code, but does not reveal it. */
+json_t *yk_boxes_code_digest(const struct yk_box_key *secret, const struct yk_box_code *code);
+/* The ID of the box whose adoption with this code is not complete; NULL: there is none. */
+const char *yk_boxes_find_unfinished(const struct yk_control *control,
+                                     const struct yk_box_code *code);
