@@ -247,6 +247,11 @@ bool yk_box_settings_parse(struct yk_box_settings *settings, const uint8_t *file
     bool good = true;
 
     *settings = (struct yk_box_settings){0};
+    if (size > 0) { /* a byte order mark is no part of the first line, and is never erased */
+        struct reader next = reader;
+
+        reader.at = read_point(&next) == 0xfeff ? next.at : 0;
+    }
     for (unsigned number = 1; reader.at < size; number++) {
         struct yk_refusal *error = good ? why : &later;
         bool had_code = settings->code.text[0] != '\0';
