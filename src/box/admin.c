@@ -55,7 +55,7 @@ static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
         yk_box_leave_site();
     }
     sync();
-    return yk_box_configure_time("", why) && yk_box_state_renew(state, why);
+    return yk_box_configure_time(NULL, why) && yk_box_state_renew(state, why);
 }
 
 bool yk_box_admin_prepare(struct yk_refusal *why)
@@ -119,7 +119,6 @@ static bool join(const struct yk_box_state *state, const struct yk_box_request *
 static bool adopt(struct yk_box_state *state, const struct yk_box_request *request,
                   struct yk_refusal *why)
 {
-    char time_server[64] = "";
     struct yk_wired wired;
 
     if (!remove_unconfirmed_screen(state, why)) {
@@ -130,11 +129,9 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
     } else if (!yk_file_is_there(YK_SITE_FILE) && !yk_file_is_there(YK_SITE_KEY)) {
         state->site = YK_BOX_SITE_JOINED;
     }
-    yk_append(time_server, sizeof time_server, "", "server %s iburst prefer\n",
-              request->origin.address);
     if (!yk_box_state_save(state, why) || !join(state, request, why) ||
         !yk_box_set_clock(request->time_s, why) ||
-        (state->site != YK_BOX_SITE_STARTED && !yk_box_configure_time(time_server, why))) {
+        !yk_box_configure_time(request->origin.address, why)) {
         return false;
     }
     yk_wired_find(&wired, request->origin.interface);

@@ -18,8 +18,6 @@
 #define CONTROL_ENABLED "/etc/systemd/system/multi-user.target.wants/" CONTROL_UNIT
 #define LISTEN_FILE "/etc/yoke-control/listen"
 #define DAY_S 86400
-/* The box serves its own time while it has no better source. */
-#define TIME_SERVER "local stratum 10\nallow\n"
 
 #define SOURCE_ID(state) write_source_id((char[YK_ID_MAX]){0}, state)
 static const char *write_source_id(char out[YK_ID_MAX], const struct yk_box_state *state)
@@ -30,7 +28,8 @@ static const char *write_source_id(char out[YK_ID_MAX], const struct yk_box_stat
 
 /* ---- the control server's address */
 
-static bool read_served_address(struct in_addr *address)
+/* True if the web UI has an address, which `served` gets, and this host does not have it. */
+static bool has_lost_address(struct in_addr *served)
 {
     char text[64] = "";
     char cause[YK_CAUSE_MAX];
@@ -39,19 +38,13 @@ static bool read_served_address(struct in_addr *address)
     yk_file_read(LISTEN_FILE, false, (uint8_t *)text, sizeof text - 1, &size, &(struct stat){0},
                  cause);
     text[strcspn(text, ":")] = '\0';
-    return inet_pton(AF_INET, text, address) == 1;
-}
-
-static bool is_local(struct in_addr address)
-{
-    return yk_interface_in(address, 32, (char[IF_NAMESIZE]){0});
+    return inet_pton(AF_INET, text, served) == 1 && !yk_wired_is_local(text);
 }
 
 /* For a new address, the certificate is renewed, and the server restarted to load it. */
 static bool start_control(struct yk_refusal *why)
 {
-    struct in_addr old;
-    bool has_moved = read_served_address(&old) && !is_local(old);
+    bool has_moved = has_lost_address(&(struct in_addr){0});
 
     return YK_BOX_RUN(why, "yoke", "control", "--start") &&
            (!has_moved || (YK_BOX_RUN(why, "yoke", "control", "--make-certificate") &&
@@ -65,7 +58,7 @@ bool yk_first_box_follow_address(struct yk_refusal *why)
     struct in_addr served;
     struct yk_wired wired;
 
-    if (!yk_file_is_there(CONTROL_ENABLED) || !read_served_address(&served) || is_local(served)) {
+    if (!yk_file_is_there(CONTROL_ENABLED) || !has_lost_address(&served)) {
         return true;
     }
     yk_wired_find(&wired, NULL);
@@ -182,8 +175,9 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
     state->site = YK_BOX_SITE_STARTED;
     state->key = (struct yk_box_key){0};
     if (!yk_box_state_save(state, why) || !yk_box_set_clock(request->time_s, why) ||
-        !yk_box_configure_time(TIME_SERVER, why) || !provide_site(request->origin.interface, why) ||
-        !start_control(why) || !provide_test_source(state, why)) {
+        !yk_box_configure_time(wired.address, why) ||
+        !provide_site(request->origin.interface, why) || !start_control(why) ||
+        !provide_test_source(state, why)) {
         return false;
     }
     sync(); /* systemctl does not sync its links */

@@ -13,6 +13,7 @@
 
 #include "base/atomic.h"
 #include "base/file.h"
+#include "box/wired.h"
 #include "config/folder.h"
 #include "config/site_file.h"
 
@@ -172,14 +173,18 @@ bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why)
     return true;
 }
 
-bool yk_box_configure_time(const char *lines, struct yk_refusal *why)
+bool yk_box_configure_time(const char *server, struct yk_refusal *why)
 {
-    char text[256] = "";
+    char text[256] = "# Written by yoke-box.\n";
 
     if (!yk_file_is_there(CHRONY_FOLDER)) {
         return true;
     }
-    yk_append(text, sizeof text, "", "# Written by yoke-box.\n%s", lines);
+    if (server != NULL && yk_wired_is_local(server)) { /* its own clock is the last resort */
+        yk_append(text, sizeof text, "", "local stratum 10\nallow\n");
+    } else if (server != NULL) {
+        yk_append(text, sizeof text, "", "server %s iburst prefer\n", server);
+    }
     return yk_box_write_file(CHRONY_FOLDER "/yoke-box.conf", text, why) &&
            YK_BOX_RUN(why, "systemctl", "try-restart", "--no-block", "chrony.service");
 }

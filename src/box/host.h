@@ -35,5 +35,6 @@ void yk_box_leave_site(void);
 
 /* Sets the clock, unless it agrees or NTP has set it. */
 bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why);
-/* Gives chrony these lines of configuration, if it is installed. */
-bool yk_box_configure_time(const char *lines, struct yk_refusal *why);
+/* Makes the host at `server` chrony's time source, if chrony is installed. If that is this host, it
+ * serves time instead. NULL undoes either. */
+bool yk_box_configure_time(const char *server, struct yk_refusal *why);

@@ -74,6 +74,14 @@ bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b)
            strcmp(a->address, b->address) == 0;
 }
 
+bool yk_wired_is_local(const char *address)
+{
+    struct in_addr parsed;
+
+    return inet_pton(AF_INET, address, &parsed) == 1 &&
+           yk_interface_in(parsed, 32, (char[IF_NAMESIZE]){0});
+}
+
 bool yk_wired_has_mac(const char *mac)
 {
     struct ifaddrs *list = NULL;

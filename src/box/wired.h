@@ -23,4 +23,6 @@ struct yk_wired {
  * one with the route to the site. */
 void yk_wired_find(struct yk_wired *wired, const char *name);
 bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b);
+/* True when the text is an IPv4 address of this host. */
+bool yk_wired_is_local(const char *address);
 bool yk_wired_has_mac(const char *mac);
