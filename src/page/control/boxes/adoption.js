@@ -1,13 +1,15 @@
 // adoption.js - the dialog that adopts a box. The server checks every value.
 const boxAdoption = (() => {
   const ADOPTION_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes
+  const RETRY = { label: "Try again", act: open };
 
   /** @typedef {{error?: string, text?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
 
   // The fields outlive the dialog: preparing a disk takes a while, and so can an adoption.
   const code = inputOf({ id: "adopt-code", placeholder: "XXXX-XXXX-XXXX", spellcheck: false, autocapitalize: "characters" });
   const name = nameInput({ id: "adopt-name", placeholder: "Bar TV", autocapitalize: "words" });
-  const room = Object.assign(make("select"), { id: "adopt-room" });
+  const room = nameInput({ id: "adopt-room", placeholder: "Optional", autocapitalize: "words" });
+  const rooms = Object.assign(make("datalist"), { id: "adopt-rooms" });
   const replaces = Object.assign(make("select"), { id: "adopt-replaces" });
   const address = inputOf({ id: "adopt-address", spellcheck: false, autocapitalize: "none" });
   const [discovery, fileResult, progress] = ["quiet", "", "adopt-progress"].map((className) => make("p", className));
@@ -18,6 +20,7 @@ const boxAdoption = (() => {
   let isRunning = false;
 
   code.setAttribute("autocorrect", "off");
+  room.setAttribute("list", rooms.id);
   [discovery, fileResult, progress].forEach((element) => element.setAttribute("role", "status"));
 
   function discoveryText() {
@@ -30,7 +33,9 @@ const boxAdoption = (() => {
 
   function render() {
     if (dialog?.open) {
-      setText(discovery, discoveryText());
+      if (!isRunning) { // the box stops announcing itself before the adoption ends
+        setText(discovery, discoveryText());
+      }
       setText(progress, isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "");
       setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
       setUsable(dialog.querySelector("#adopt-submit"), !isRunning);
@@ -53,14 +58,17 @@ const boxAdoption = (() => {
 
   /** @param {Adoption} adoption */
   function reportSuccess({ id, screen, problem }) {
-    const title = "Adopted " + nameText(screen?.name ?? id);
-    [code, name, replaces, address].forEach((field) => { field.value = ""; }); // the next box is often in the same room
-    setText(fileResult, "");
+    if (problem) {
+      say("Adoption not finished", sentence(problem), "bad", RETRY);
+    } else {
+      [code, name, replaces, address].forEach((field) => { field.value = ""; }); // the next box is often in the same room
+      setText(fileResult, "");
+      say("Adopted " + nameText(screen?.name ?? id), "The box is now a screen.", "good");
+    }
     if (dialog.open && screen && frame.shown?.id === "devices") {
       location.hash = deviceHref(id);
     }
     dialog.close();
-    say(title, problem ? sentence(problem) : "The box is now a screen.", problem ? "bad" : "good");
   }
 
   /** @param {Adoption} failure */
@@ -68,13 +76,13 @@ const boxAdoption = (() => {
     if (dialog.open) {
       setText(dialog.querySelector("form > .form-problem"), sentence(text));
     } else {
-      say(error === "no-answer" ? "Adoption not confirmed" : "Box not adopted", sentence(text), "bad", { label: "Try again", act: open });
+      say(error === "no-answer" ? "Adoption not confirmed" : "Box not adopted", sentence(text), "bad", RETRY);
     }
   }
 
   /** The dialog may have been closed, or opened again, by the time that the server responds. */
   async function adopt() {
-    const place = replaces.value ? { replaces: replaces.value } : { name: name.value.trim() || null, room: room.value || null };
+    const place = replaces.value ? { replaces: replaces.value } : { name: name.value.trim() || null, room: room.value.trim() || null };
     isRunning = true;
     render();
     const answer = await api("POST", "/boxes", { code: code.value, address: address.value.trim() || null, ...place }, ADOPTION_LIMIT_MS);
@@ -84,24 +92,14 @@ const boxAdoption = (() => {
     return answer;
   }
 
-  /**
-   * Keeps the choice if it is still offered.
-   * @param {HTMLSelectElement} select
-   * @param {string[][]} options the first has the value ""
-   */
-  function offer(select, options) {
-    const chosen = select.value;
-    setOptions(select, options).value = options.some(([value]) => value === chosen) ? chosen : "";
-    return options.length > 1;
-  }
-
   function placeParts() {
     /** @type {Device[]} */
     const offline = screenList().filter((/** @type {Device} */ screen) => screen.replaceable && isPicture(screen));
-    const hasRooms = offer(room, [["", "No room"], ...idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, nameText(id)])]);
-    const hasOffline = offer(replaces, [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])]);
-    return [nest(make("div", "field-row"), labelled("Name", name), hasRooms ? labelled("Room", room) : ""),
-      ...(hasOffline ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of an offline screen.")] : [])];
+    const chosen = offline.find(({ id }) => id === replaces.value)?.id ?? "";
+    setOptions(rooms, idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
+    setOptions(replaces, [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])]).value = chosen;
+    return [nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
+      ...(offline.length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of an offline screen.")] : [])];
   }
 
   function foldedParts() {
