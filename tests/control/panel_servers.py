@@ -1,19 +1,15 @@
 """What the Videohub server and the line protocol have in common: opening, admitting, and hostile clients."""
 
 import contextlib
-import os
 import random
 import socket
 import threading
 
-import case
+from avahi import need_avahi, start_avahi
 from case import equal, refused, true
 from control import Control
 from lab import wait_for
 from panel import LOCKS, ROUTING, Hub, Line, Site, wait_surface
-
-BUS = """<busconfig><listen>unix:path=/run/dbus/system_bus_socket</listen><policy context="default">
-<allow user="*"/><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy></busconfig>"""
 
 
 def test_a_surface_says_why_it_is_closed_and_opens_when_it_can(lab):
@@ -110,20 +106,8 @@ def test_floods_and_clients_that_never_read_hold_up_nobody(lab):
     site.control.process.wait_log("stopped reading")
 
 
-def start_avahi(host):
-    config = host.lab.dir / f"{host.name}.conf"
-    config.write_text(f"[server]\nhost-name={host.name}\nuse-ipv6=no\n")
-    if not (host.root / "run/dbus").exists():
-        (host.root / "run/dbus").mkdir()
-        (host.root / "run/bus.conf").write_text(BUS)
-        host.spawn(f"bus-{host.name}", ["dbus-daemon", "--config-file=/run/bus.conf", "--print-address"]).wait_log("unix:")
-    return host.spawn(f"avahi-{host.name}", ["/usr/sbin/avahi-daemon", "--no-drop-root", "--no-chroot", "--no-rlimits", "-f", config])
-
-
 def test_avahi_announces_the_real_port_while_it_listens(lab):
-    case.need_program("avahi-browse")
-    if os.stat("/usr/sbin/avahi-daemon").st_uid != 0:
-        raise case.Skip("avahi-daemon needs root")
+    need_avahi()
     office, desk = lab.host("office"), lab.host("desk")
     control = Control(office, site={"name": "Harbour"}, videohub={"listen": f"{office.address}:0"}).start()
     start_avahi(desk)
