@@ -40,12 +40,15 @@ static int make_temporary(struct attempt *attempt)
     return attempt->fd < 0 ? errno : 0;
 }
 
+/* A unit's system call filter may refuse fchown, even if it would change nothing. */
 static int copy_permissions(const struct attempt *attempt)
 {
-    struct stat facts;
+    struct stat facts, own;
 
     return fstatat(attempt->directory, attempt->base, &facts, AT_SYMLINK_NOFOLLOW) == 0 &&
-                   fchown(attempt->fd, facts.st_uid, facts.st_gid) == 0 &&
+                   fstat(attempt->fd, &own) == 0 &&
+                   ((own.st_uid == facts.st_uid && own.st_gid == facts.st_gid) ||
+                    fchown(attempt->fd, facts.st_uid, facts.st_gid) == 0) &&
                    fchmod(attempt->fd, facts.st_mode & 0666) == 0
                ? 0
                : errno;
