@@ -3,14 +3,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/file.h"
 #include "box/first_box.h"
 #include "box/host.h"
-#include "box/wired.h"
-#include "config/site_file.h"
+#include "box/site.h"
 #include "service/log.h"
 
 #define INTERFACE_WAIT_S 15 /* for a USB adapter, or a driver that loads firmware */
+#define COPY "copy"         /* stored as the MAC address */
 
 static bool show_notice(bool is_shown, struct yk_refusal *why)
 {
@@ -26,33 +25,32 @@ static bool remove_unconfirmed_screen(const struct yk_box_state *state, struct y
 
 /* ---- boot */
 
-static bool is_copy(const struct yk_box_state *state)
+/* False if the box has stored the MAC address of an interface that is missing. */
+static bool await_own_interface(struct yk_wired *wired, const struct yk_box_state *state)
 {
-    struct yk_wired wired;
-
-    for (int waited = 0; waited < INTERFACE_WAIT_S; waited++) {
-        if (state->mac[0] == '\0' || yk_wired_has_mac(state->mac)) {
+    for (int waited = 0; !yk_wired_find(wired, state->mac) && state->mac[0] != '\0'; waited++) {
+        if (waited == INTERFACE_WAIT_S || strcmp(state->mac, COPY) == 0) {
             return false;
         }
         sleep(1);
     }
-    yk_wired_find(&wired, NULL);
-    return wired.state != YK_WIRED_MISSING;
+    return true;
 }
 
-/* The new ID is saved last, so all this is repeated after a power cut. */
+/* The verdict is saved first and the new ID last, so all this is repeated after a power cut. */
 static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
 {
     yk_log(YK_LOG_WARNING,
-           "%s: no interface has the MAC address %s, so this disk is a copy or was moved; adopt "
-           "the box again",
-           state->id, state->mac);
-    if (!yk_box_remove_copied_node(state->id, why) ||
+           "%s: the MAC address has changed, so this disk is a copy or was moved; adopt the box "
+           "again",
+           state->id);
+    memcpy(state->mac, COPY, sizeof COPY);
+    if (!yk_box_state_save(state, why) || !yk_box_remove_copied_node(state->id, why) ||
         (state->site == YK_BOX_SITE_STARTED && !yk_first_box_suspend(state, why))) {
         return false;
     }
     if (state->site == YK_BOX_SITE_JOINED) {
-        yk_box_leave_site();
+        yk_box_site_leave();
     }
     sync();
     return yk_box_configure_time(NULL, why) && yk_box_state_renew(state, why);
@@ -61,10 +59,16 @@ static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
 bool yk_box_admin_prepare(struct yk_refusal *why)
 {
     struct yk_box_state state;
+    struct yk_wired wired;
 
-    return yk_box_state_open(&state, why) &&
-           (is_copy(&state) ? forget_original(&state, why)
-                            : remove_unconfirmed_screen(&state, why));
+    if (!yk_box_state_open(&state, why)) {
+        return false;
+    }
+    if (!await_own_interface(&wired, &state) && yk_wired_find(&wired, NULL)) {
+        return forget_original(&state, why);
+    }
+    return (state.site == YK_BOX_SITE_FOREIGN || yk_box_site_repair_interface(wired.name, why)) &&
+           remove_unconfirmed_screen(&state, why);
 }
 
 /* ---- requests */
@@ -84,9 +88,10 @@ static bool refresh_waiting(struct yk_box_state *state, struct yk_refusal *why)
         yk_wired_find(&wired, NULL);
         memcpy(state->mac, wired.mac, sizeof state->mac);
     }
-    return ((strcmp(old.code.text, state->code.text) == 0 && strcmp(old.mac, state->mac) == 0) ||
+    return show_notice(true, why) &&
+           ((strcmp(old.code.text, state->code.text) == 0 && strcmp(old.mac, state->mac) == 0) ||
             yk_box_state_save(state, why)) &&
-           remove_unconfirmed_screen(state, why) && show_notice(true, why) &&
+           remove_unconfirmed_screen(state, why) &&
            (is_valid || yk_refuse(why, bad_line.exit, "%s", bad_line.text));
 }
 
@@ -95,24 +100,27 @@ static bool refresh(struct yk_box_state *state, struct yk_refusal *why)
     bool good = state->stage == YK_BOX_ADOPTED ? yk_box_settings_drop_code(why)
                                                : refresh_waiting(state, why);
 
-    return (state->site != YK_BOX_SITE_STARTED || yk_first_box_follow_address(why)) && good;
+    return (state->site != YK_BOX_SITE_STARTED || yk_first_box_follow_address(state, why)) && good;
 }
 
 /* The token goes through standard input, where other users cannot see it. */
 static bool join(const struct yk_box_state *state, const struct yk_box_request *request,
                  struct yk_refusal *why)
 {
-    struct yk_box_command command = {
-        .argv = {"yoke", "join", "--interface", request->origin.interface},
-        .input = request->token};
+    char interface[IF_NAMESIZE];
+    struct yk_box_command command = {.argv = {"yoke", "join", "--interface", interface},
+                                     .input = request->token};
 
-    if (yk_box_run(&command, why)) {
-        return true;
+    if (state->site != YK_BOX_SITE_FOREIGN &&
+        !yk_box_site_repair_interface(request->origin.interface, why)) {
+        return false;
     }
-    return state->site == YK_BOX_SITE_STARTED && command.status == YK_EXIT_CANNOT_MAKE &&
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "this box has started a site of its own, which adoption would destroy; to use "
-                     "it here, write the image to its disk again");
+    yk_box_site_interface(interface, request->origin.interface);
+    return yk_box_run(&command, why) ||
+           (state->site == YK_BOX_SITE_STARTED && strstr(why->text, "another site") != NULL &&
+            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                      "this box has started a site of its own, which adoption would destroy; to "
+                      "use it here, write the image to its disk again"));
 }
 
 /* Who wrote the site's files is saved before they are, and the key after them. */
@@ -125,8 +133,8 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
         return false;
     }
     if (state->site == YK_BOX_SITE_JOINED) {
-        yk_box_leave_site();
-    } else if (!yk_file_is_there(YK_SITE_FILE) && !yk_file_is_there(YK_SITE_KEY)) {
+        yk_box_site_leave();
+    } else if (!yk_box_site_has_files()) {
         state->site = YK_BOX_SITE_JOINED;
     }
     if (!yk_box_state_save(state, why) || !join(state, request, why) ||
@@ -134,8 +142,7 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
         !yk_box_configure_time(request->origin.address, why)) {
         return false;
     }
-    yk_wired_find(&wired, request->origin.interface);
-    if (wired.state != YK_WIRED_MISSING) {
+    if (yk_wired_find(&wired, request->origin.interface)) {
         memcpy(state->mac, wired.mac, sizeof state->mac);
     }
     memcpy(state->name, request->name, sizeof state->name);
@@ -209,6 +216,17 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
     return yk_refuse(why, YK_EXIT_USAGE, "request: not one for root");
 }
 
+/* The TV is the only place for such an error, unless a screen uses it. */
+static bool open_state(struct yk_box_state *state, struct yk_refusal *why)
+{
+    bool good = yk_box_state_open(state, why);
+
+    if (!good && !yk_box_site_has_nodes()) {
+        show_notice(true, &(struct yk_refusal){0});
+    }
+    return good;
+}
+
 void yk_box_admin_serve(FILE *in, FILE *out)
 {
     char line[YK_BOX_LINE_MAX] = "";
@@ -220,9 +238,8 @@ void yk_box_admin_serve(FILE *in, FILE *out)
     if (fgets(line, sizeof line, in) == NULL) {
         return;
     }
-    if (!yk_box_request_parse(&request, line, strlen(line), &why) ||
-        !yk_box_state_open(&state, &why) || !check(&state, &request, &why) ||
-        !execute(&state, &request, &reply, &why)) {
+    if (!yk_box_request_parse(&request, line, strlen(line), &why) || !open_state(&state, &why) ||
+        !check(&state, &request, &why) || !execute(&state, &request, &reply, &why)) {
         memcpy(reply.error, why.text, sizeof reply.error);
     }
     yk_box_reply_write(line, &reply);

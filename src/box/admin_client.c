@@ -56,7 +56,7 @@ static bool call(const struct yk_box_request *request, struct yk_box_reply *repl
                       : NULL;
 
     if (admin == NULL) {
-        yk_refuse(why, YK_EXIT_NOT_YET, YK_BOX_ADMIN_SOCKET ": %s; start yoke-box-admin.socket",
+        yk_refuse(why, YK_EXIT_NOT_YET, YK_BOX_ADMIN_SOCKET ": %s; restart the box",
                   strerror(errno));
         close(fd);
         return false;

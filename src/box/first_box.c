@@ -10,14 +10,13 @@
 #include "base/interface.h"
 #include "base/module.h"
 #include "box/host.h"
-#include "box/wired.h"
+#include "box/site.h"
 #include "cli/control/client.h"
 #include "config/site_file.h"
 
-#define CONTROL_UNIT "yoke-control.service"
-#define CONTROL_ENABLED "/etc/systemd/system/multi-user.target.wants/" CONTROL_UNIT
-#define LISTEN_FILE "/etc/yoke-control/listen"
-#define DAY_S 86400
+#define CERTIFICATE_FOLDER "/etc/yoke-control"
+#define LISTEN_FILE CERTIFICATE_FOLDER "/listen"
+#define STARTING_FILE YK_BOX_STATE_FOLDER "/starting" /* exists while start_control is unfinished */
 
 #define SOURCE_ID(state) write_source_id((char[YK_ID_MAX]){0}, state)
 static const char *write_source_id(char out[YK_ID_MAX], const struct yk_box_state *state)
@@ -41,27 +40,51 @@ static bool has_lost_address(struct in_addr *served)
     return inet_pton(AF_INET, text, served) == 1 && !yk_wired_is_local(text);
 }
 
+/* `yoke control --start` replaces no certificate file, so those of an interrupted run would stop
+ * it for good. An authority that has not issued a certificate yet is trusted by nobody. */
+static void repair_certificate(void)
+{
+    if (yk_file_is_there(CERTIFICATE_FOLDER "/page.crt")) {
+        YK_BOX_RUN(&(struct yk_refusal){0}, "yoke", "control", "--make-certificate");
+    } else {
+        unlink(CERTIFICATE_FOLDER "/page.key");
+        unlink(CERTIFICATE_FOLDER "/authority.crt");
+        unlink(CERTIFICATE_FOLDER "/authority.key");
+    }
+}
+
 /* For a new address, the certificate is renewed, and the server restarted to load it. */
 static bool start_control(struct yk_refusal *why)
 {
-    bool has_moved = has_lost_address(&(struct in_addr){0});
+    bool was_interrupted = yk_file_is_there(STARTING_FILE);
+    bool renews = was_interrupted || has_lost_address(&(struct in_addr){0});
 
-    return YK_BOX_RUN(why, "yoke", "control", "--start") &&
-           (!has_moved || (YK_BOX_RUN(why, "yoke", "control", "--make-certificate") &&
-                           YK_BOX_RUN(why, "systemctl", "restart", CONTROL_UNIT)));
+    if (was_interrupted) {
+        repair_certificate();
+    }
+    if (!yk_box_write_file(STARTING_FILE, "", why) ||
+        !YK_BOX_RUN(why, "yoke", "control", "--start") ||
+        (renews && (!YK_BOX_RUN(why, "yoke", "control", "--make-certificate") ||
+                    !YK_BOX_RUN(why, "systemctl", "restart", YK_BOX_CONTROL_UNIT)))) {
+        return false;
+    }
+    sync();
+    unlink(STARTING_FILE);
+    return true;
 }
 
 /* A link-local address may only mean that the DHCP server boots more slowly than the box. Moving
  * there and back would replace the authority that tablets trust. */
-bool yk_first_box_follow_address(struct yk_refusal *why)
+bool yk_first_box_follow_address(const struct yk_box_state *state, struct yk_refusal *why)
 {
-    struct in_addr served;
+    struct in_addr served = {0};
     struct yk_wired wired;
 
-    if (!yk_file_is_there(CONTROL_ENABLED) || !has_lost_address(&served)) {
+    if (!yk_box_site_has_control() ||
+        (!has_lost_address(&served) && !yk_file_is_there(STARTING_FILE))) {
         return true;
     }
-    yk_wired_find(&wired, NULL);
+    yk_box_state_find_wired(&wired, state);
     return wired.state <
                (yk_address_is_link_local(served) ? YK_WIRED_LINK_LOCAL : YK_WIRED_CONNECTED) ||
            start_control(why);
@@ -72,40 +95,26 @@ bool yk_first_box_follow_address(struct yk_refusal *why)
 static bool check_start(const struct yk_box_state *state, const struct yk_box_request *request,
                         struct yk_refusal *why)
 {
-    if (request->time_s + DAY_S < yk_build_time) {
+    if (request->time_s < yk_build_time) {
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "This device's clock is wrong, and the site would take its time from it. "
                          "Set the date, and try again.");
     }
     if (state->site == YK_BOX_SITE_JOINED) {
-        yk_box_leave_site();
+        yk_box_site_leave();
     }
-    return state->site == YK_BOX_SITE_STARTED ||
-           (!yk_file_is_there(YK_SITE_FILE) && !yk_file_is_there(YK_SITE_KEY)) ||
+    return state->site == YK_BOX_SITE_STARTED || !yk_box_site_has_files() ||
            yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                      "This host is already in a site. Adopt it in that site's web UI, under "
                      "Devices, or run \"yoke control --start\" on it.");
 }
 
-/* In another PC, the disk's interface may have another name. */
-static bool set_interface(const char *interface, struct yk_refusal *why)
-{
-    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
-    char text[YK_BOX_LINE_MAX] = "";
-    bool is_changed = json_object_set_new(json_object_get(site, "network"), "interface",
-                                          json_string(interface)) == 0 &&
-                      json_dumpb(site, text, sizeof text - 1, JSON_INDENT(2)) < sizeof text - 1;
-
-    json_decref(site);
-    return !is_changed || yk_box_write_file(YK_SITE_FILE, text, why);
-}
-
 static bool provide_site(const char *interface, struct yk_refusal *why)
 {
     if (yk_file_is_there(YK_SITE_FILE)) {
-        return set_interface(interface, why);
+        return yk_box_site_repair_interface(interface, why);
     }
-    yk_box_leave_site(); /* a power cut may have left the key alone */
+    yk_box_site_leave(); /* a power cut may have left the key alone */
     return YK_BOX_RUN(why, "yoke", "keygen", "--interface", interface);
 }
 
@@ -186,6 +195,6 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
 
 bool yk_first_box_suspend(const struct yk_box_state *state, struct yk_refusal *why)
 {
-    return YK_BOX_RUN(why, "systemctl", "disable", "--now", CONTROL_UNIT) &&
+    return YK_BOX_RUN(why, "systemctl", "disable", "--now", YK_BOX_CONTROL_UNIT) &&
            yk_box_remove_copied_node(SOURCE_ID(state), why);
 }

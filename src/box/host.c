@@ -14,8 +14,8 @@
 #include "base/atomic.h"
 #include "base/file.h"
 #include "box/wired.h"
-#include "config/folder.h"
 #include "config/site_file.h"
+#include "service/log.h"
 
 #define CLOCK_TOLERANCE_S 10
 #define CHRONY_FOLDER "/etc/chrony/conf.d"
@@ -81,12 +81,16 @@ bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
     for (int i = 0; i < 3; i++) {
         close(fds[i]);
     }
-    return command->status == 0 ||
-           yk_refuse(why, YK_EXIT_CONFIG, "\"%s %s\" failed on the box: %s", command->argv[0],
-                     command->argv[1],
-                     error != 0           ? strerror(error)
-                     : message[0] != '\0' ? message
-                                          : "it ended without a message; try again");
+    if (command->status == 0) {
+        return true;
+    }
+    if (error != 0 || message[0] == '\0') {
+        snprintf(message, sizeof message, "%s", error != 0 ? strerror(error) : "no message");
+    }
+    yk_log(YK_LOG_INFO, "%s %s: status %d: %s", command->argv[0], command->argv[1], command->status,
+           message);
+    return yk_refuse(why, YK_EXIT_CONFIG, "\"%s %s\" failed on the box: %.*s", command->argv[0],
+                     command->argv[1], (int)strcspn(message, ";"), message);
 }
 
 bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why)
@@ -101,7 +105,7 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
                      path, strerror(error), yk_file_remedy(error, "check its directory"));
 }
 
-/* ---- nodes and site */
+/* ---- nodes */
 
 static bool has_node(const char *id)
 {
@@ -129,29 +133,6 @@ bool yk_box_remove_node(const char *id, struct yk_refusal *why)
 bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why)
 {
     return !has_node(id) || YK_BOX_RUN(why, "unshare", "--net", "yoke", "remove", id);
-}
-
-static bool has_any_node(void)
-{
-    struct yk_folder_list list;
-    bool found = yk_file_is_there(YK_APPLIANCE_FOLDER);
-
-    if (!yk_folder_list(&list, YK_SITE_FOLDER, &(struct yk_refusal){0})) {
-        return true;
-    }
-    for (size_t i = 0; i < list.count; i++) {
-        found |= strcmp(list.paths[i], YK_SITE_FILE) != 0;
-    }
-    yk_folder_list_free(&list);
-    return found;
-}
-
-void yk_box_leave_site(void)
-{
-    if (!has_any_node()) {
-        unlink(YK_SITE_FILE);
-        unlink(YK_SITE_KEY);
-    }
 }
 
 /* ---- time */

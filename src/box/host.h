@@ -7,6 +7,7 @@
 
 #include "base/refusal.h"
 
+#define YK_BOX_CONTROL_UNIT "yoke-control.service"
 #define YK_BOX_NOTICE_UNIT "yoke-box-notice.service"
 
 struct yk_box_command {
@@ -16,7 +17,8 @@ struct yk_box_command {
     int status;                  /* gets the exit status; -1: there is none */
 };
 
-/* Runs the command to its end. If it fails, `why` has the last line of its standard error. */
+/* Runs the command to its end. If it fails, the last line of its standard error is logged. `why`
+ * gets that line without its remedy, which is for a person with a shell. */
 bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why);
 #define YK_BOX_RUN(why, ...) yk_box_run(&(struct yk_box_command){.argv = {__VA_ARGS__}}, why)
 
@@ -30,8 +32,6 @@ bool yk_box_add_node(const char *id, const char *name, const char *from, struct 
 bool yk_box_remove_node(const char *id, struct yk_refusal *why);
 /* The same on a copied disk, without telling the site: the ID is the original's. */
 bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why);
-/* Removes the site key and site.json, unless a node of this host still uses them. */
-void yk_box_leave_site(void);
 
 /* Sets the clock, unless it agrees or NTP has set it. */
 bool yk_box_set_clock(int64_t time_s, struct yk_refusal *why);

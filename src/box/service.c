@@ -20,14 +20,13 @@
 #define PEERS_MAX 16
 #define PEERS_OF_ADDRESS_MAX 4 /* so that one stuck host cannot take all */
 #define TICK_MS 1000
+#define RETRY_TIME (10 * YK_SECOND)
 
 struct connection {
     struct service *service; /* NULL: this one is free */
     struct yk_work work;
     struct yk_box_peer peer;
 };
-
-enum refresh { REFRESH_DUE, REFRESH_RUNNING, REFRESH_DONE };
 
 struct service {
     uv_loop_t loop;
@@ -37,7 +36,8 @@ struct service {
     struct connection connections[PEERS_MAX];
 
     struct yk_wired wired;
-    enum refresh refresh;
+    bool is_refreshing;
+    yk_time refresh_at; /* YK_TIME_NEVER: only when the network changes */
     struct yk_wired refreshed_for;
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
@@ -108,19 +108,23 @@ static void on_refreshed(void *owner)
         yk_log(YK_LOG_WARNING, "%s", error);
     }
     memcpy(service->host_problem, error, sizeof service->host_problem);
-    service->refresh = yk_box_admin_state().id[0] != '\0' ? REFRESH_DONE : REFRESH_DUE;
+    service->is_refreshing = false;
+    if (error[0] != '\0') {
+        service->refresh_at = yk_now() + RETRY_TIME;
+    }
     update(service);
 }
 
 static void on_tick(uv_timer_t *timer)
 {
     struct service *service = timer->data;
+    struct yk_box_state state = yk_box_admin_state();
 
-    yk_wired_find(&service->wired, NULL);
-    if (service->refresh == REFRESH_DUE ||
-        (service->refresh == REFRESH_DONE &&
-         !yk_wired_equal(&service->wired, &service->refreshed_for))) {
-        service->refresh = REFRESH_RUNNING;
+    yk_box_state_find_wired(&service->wired, &state);
+    if (!service->is_refreshing && (yk_now() >= service->refresh_at ||
+                                    !yk_wired_equal(&service->wired, &service->refreshed_for))) {
+        service->is_refreshing = true;
+        service->refresh_at = YK_TIME_NEVER;
         service->refreshed_for = service->wired;
         yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
     }
@@ -152,8 +156,8 @@ static void on_served(void *owner)
     } else {
         yk_log(YK_LOG_INFO, "%s has not proved the code or the box key", address);
     }
-    if (error[0] != '\0' && service->refresh == REFRESH_DONE) {
-        service->refresh = REFRESH_DUE; /* root may have been interrupted halfway */
+    if (error[0] != '\0') {
+        service->refresh_at = 0; /* root may have been interrupted halfway */
     }
     close(peer->fd);
     connection->service = NULL;

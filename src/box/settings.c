@@ -158,6 +158,7 @@ static bool set_dns(struct yk_box_settings *settings, char *value, const char *p
 {
     char *rest = NULL;
     unsigned count = 0;
+    char list[sizeof settings->dns] = "";
 
     for (char *word = strtok_r(value, " ,", &rest); word != NULL;
          word = strtok_r(NULL, " ,", &rest)) {
@@ -167,8 +168,9 @@ static bool set_dns(struct yk_box_settings *settings, char *value, const char *p
         if (!check_address(word, place, why)) {
             return false;
         }
-        yk_append(settings->dns, sizeof settings->dns, " ", "%s", word);
+        yk_append(list, sizeof list, " ", "%s", word);
     }
+    memcpy(settings->dns, list, sizeof list);
     return true;
 }
 

@@ -69,7 +69,7 @@ static void on_site_started(void *owner)
 }
 
 /* Root checks the code too; this check keeps strangers from starting its processes. */
-static bool read_request(struct yk_setup_page *page, const struct yk_http_request *caller,
+static bool read_request(struct yk_setup_page *page, struct yk_http_request *caller,
                          struct yk_refusal *why)
 {
     json_t *body = caller->size > 0 && caller->size <= BODY_MAX
@@ -78,6 +78,8 @@ static bool read_request(struct yk_setup_page *page, const struct yk_http_reques
     const char *text = json_string_value(json_object_get(body, "code"));
     struct yk_box_request *request = &page->request;
     struct yk_box_state state = yk_box_admin_state();
+    const char *host = page->secure.table->header(caller, "Host", NULL);
+    struct yk_wired wired;
     struct yk_box_code code;
     bool good = yk_box_code_parse(&code, text != NULL ? text : "", "Code", why);
 
@@ -88,7 +90,10 @@ static bool read_request(struct yk_setup_page *page, const struct yk_http_reques
         return false;
     }
     memcpy(request->origin.proof, code.text, sizeof code.text);
-    memcpy(request->origin.interface, page->wired->name, sizeof request->origin.interface);
+    if (host == NULL || !yk_wired_find(&wired, host)) {
+        wired = *page->wired;
+    }
+    memcpy(request->origin.interface, wired.name, sizeof request->origin.interface);
     inet_ntop(AF_INET, &(struct in_addr){htonl(caller->client)}, request->origin.address,
               sizeof request->origin.address);
     return yk_box_proof_matches(code.text, state.code.text) ||

@@ -36,6 +36,15 @@ static const struct yk_box_member members[] = {
     {0},
 };
 
+void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state)
+{
+    bool has_chosen = state->stage == YK_BOX_ADOPTED || state->site == YK_BOX_SITE_STARTED;
+
+    if (!has_chosen || !yk_wired_find(wired, state->mac)) {
+        yk_wired_find(wired, NULL);
+    }
+}
+
 void yk_box_state_write(char line[YK_BOX_LINE_MAX], const struct yk_box_state *state)
 {
     json_t *object = json_pack("{s:i, s:s, s:s}", "v", FORMAT, "stage", stages[state->stage],

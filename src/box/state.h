@@ -2,7 +2,7 @@
  * copy with each reply. */
 #pragma once
 
-#include "box/link/request.h"
+#include "box/wired.h"
 
 #define YK_BOX_STATE_FOLDER "/var/lib/yoke-box"
 #define YK_BOX_STATE_FILE YK_BOX_STATE_FOLDER "/box.json"
@@ -29,6 +29,9 @@ struct yk_box_state {
     struct yk_box_code code;
     struct yk_box_key key;
 };
+
+/* Describes the interface that the box uses for its site, or else the best one. */
+void yk_box_state_find_wired(struct yk_wired *wired, const struct yk_box_state *state);
 
 void yk_box_state_write(char line[YK_BOX_LINE_MAX], const struct yk_box_state *state);
 bool yk_box_state_parse(struct yk_box_state *state, const char *line, size_t size,

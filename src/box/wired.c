@@ -11,6 +11,8 @@
 #include "base/interface.h"
 #include "config/config.h"
 
+#define NET_ADDR_RANDOM 1 /* in linux/netdevice.h, which conflicts with net/if.h */
+
 /* False unless the entry is the link layer of an Ethernet interface. */
 static bool read_mac(char mac[YK_BOX_MAC_SIZE], const struct ifaddrs *entry)
 {
@@ -42,7 +44,22 @@ static void read_state(struct yk_wired *wired, const struct ifaddrs *entry)
     }
 }
 
-void yk_wired_find(struct yk_wired *wired, const char *name)
+static bool has_random_mac(const struct yk_wired *wired)
+{
+    char path[64];
+
+    snprintf(path, sizeof path, "/sys/class/net/%s/addr_assign_type", wired->name);
+
+    FILE *file = fopen(path, "re");
+    bool is_random = file != NULL && fgetc(file) == '0' + NET_ADDR_RANDOM;
+
+    if (file != NULL) {
+        fclose(file);
+    }
+    return is_random;
+}
+
+bool yk_wired_find(struct yk_wired *wired, const char *key)
 {
     const struct yk_network site = YK_NETWORK_DEFAULT;
     struct ifaddrs *list = NULL;
@@ -50,22 +67,31 @@ void yk_wired_find(struct yk_wired *wired, const char *name)
 
     *wired = (struct yk_wired){0};
     if (getifaddrs(&list) != 0) {
-        return;
+        return false;
     }
     yk_interface_for_group(YK_INTERFACE_ANY, site.group, &routed, &(struct in_addr){0});
     for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
         struct yk_wired found = {0};
 
-        if ((name != NULL && strcmp(name, entry->ifa_name) != 0) || !read_mac(found.mac, entry)) {
+        if (!read_mac(found.mac, entry)) {
             continue;
         }
         read_state(&found, entry);
+        if (key != NULL &&
+            (key[0] == '\0' || (strcmp(key, found.name) != 0 && strcmp(key, found.address) != 0 &&
+                                strcmp(key, found.mac) != 0))) {
+            continue;
+        }
         if (found.state > wired->state ||
             (found.state == wired->state && (int)if_nametoindex(found.name) == routed)) {
             *wired = found;
         }
     }
     freeifaddrs(list);
+    if (has_random_mac(wired)) {
+        wired->mac[0] = '\0';
+    }
+    return wired->state != YK_WIRED_MISSING;
 }
 
 bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b)
@@ -80,20 +106,4 @@ bool yk_wired_is_local(const char *address)
 
     return inet_pton(AF_INET, address, &parsed) == 1 &&
            yk_interface_in(parsed, 32, (char[IF_NAMESIZE]){0});
-}
-
-bool yk_wired_has_mac(const char *mac)
-{
-    struct ifaddrs *list = NULL;
-    char found[YK_BOX_MAC_SIZE];
-    bool has_it = false;
-
-    if (getifaddrs(&list) != 0) {
-        return false;
-    }
-    for (const struct ifaddrs *entry = list; entry != NULL && !has_it; entry = entry->ifa_next) {
-        has_it = read_mac(found, entry) && strcmp(found, mac) == 0;
-    }
-    freeifaddrs(list);
-    return has_it;
 }

@@ -16,13 +16,13 @@ struct yk_wired {
     enum yk_wired_state state;
     char name[IF_NAMESIZE];
     char address[INET_ADDRSTRLEN];
-    char mac[YK_BOX_MAC_SIZE];
+    char mac[YK_BOX_MAC_SIZE]; /* "": the kernel makes one up at each boot */
 };
 
-/* Describes the interface `name`. For NULL, describes the best connected one, and among equals the
- * one with the route to the site. */
-void yk_wired_find(struct yk_wired *wired, const char *name);
+/* Describes the interface that has `key` as its name, IPv4 address or MAC address. For NULL,
+ * describes the best connected one, and among equals the one with the route to the site. False if
+ * there is none. */
+bool yk_wired_find(struct yk_wired *wired, const char *key);
 bool yk_wired_equal(const struct yk_wired *a, const struct yk_wired *b);
 /* True when the text is an IPv4 address of this host. */
 bool yk_wired_is_local(const char *address);
-bool yk_wired_has_mac(const char *mac);

@@ -27,7 +27,7 @@ static bool print_status(struct yk_refusal *why)
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "box: this host has no code yet; run \"systemctl enable --now yoke-box\"");
     }
-    yk_wired_find(&wired, NULL);
+    yk_box_state_find_wired(&wired, &state);
     yk_box_notice_write(notice, &state, &wired, "", "");
     for (const char *line = strsep(&rest, "\n"); rest != NULL; line = strsep(&rest, "\n")) {
         yk_print(stdout, "%s%s", line[0] == '#' ? "   " : "", line + (line[0] == '#'));

@@ -12,8 +12,8 @@ import time
 
 import agent
 from api import Client
-from box_host import PORT, BoxHost
-from case import equal, exits, refused, true
+from box_host import NOTICE_UNIT, PORT, BoxHost
+from case import early, equal, exits, refused, true
 from fake_systemd import CONTROL_UNIT
 from installer import Installer
 from lab import DEADLINE_S, wait_for
@@ -90,8 +90,11 @@ def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
     equal((box.shows_notice(), site.send(box, {"request": "hello"}, CODE)), (False, None), "the code after its use")
 
     box.cut_power()
+    box.host.link_down()
+    box.host.run(["ip", "link", "set", "eth0", "name", "enp2s0"])
+    box.host.link_up("enp2s0")
     box.boot()
-    equal((box.shows_notice(), box.listens(443), site.confirm(box)), (False, False, {}), "after a power cut")
+    equal((box.shows_notice(), box.listens(443), site.confirm(box)), (False, False, {}), "after a power cut and a new card")
     true(box.id in site.server.nodes(), "the site hears the screen")
     logs = "".join(path.read_text() for path in lab.dir.glob("*.log"))
     for secret in (site.token, agent.KEY.decode(), BOX_KEY, CODE, CODE.replace("-", "")):
@@ -143,6 +146,7 @@ def test_an_unfinished_adoption_shows_the_code_again_and_binds_to_no_site(lab):
     true(box.id in site.server.nodes(), "the second site hears the screen")
 
 
+@early
 def test_a_copied_disk_leaves_the_site_and_waits_with_a_new_code(lab):
     site, box = Site(lab), BoxHost(lab).boot()
     old_id, old_code = box.id, box.code
@@ -157,6 +161,7 @@ def test_a_copied_disk_leaves_the_site_and_waits_with_a_new_code(lab):
     equal(site.send(box, {"request": "hello"}), None, "the original's key")
 
 
+@early
 def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box, laptop = BoxHost(lab).boot(), lab.host("laptop")
     status, reply, certificate = start_site(laptop, box, CODE)
@@ -168,6 +173,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box.systemd.before_command = lambda line: "power cut" if CONTROL_UNIT in line else None
     equal(start_site(laptop, box, box.code)[0], 409, "an interrupted start")
     key = (box.etc / "site.psk").read_bytes()
+    (box.etc.parent / "yoke-control/page.crt").unlink()  # as if the power had failed earlier still
     box.systemd.before_command = lambda _: None
     link = start_site(laptop, box, box.code.lower().replace("-", " "))[1]["link"]
     equal((box.etc / "site.psk").read_bytes(), key, "the key after the step was repeated")
@@ -197,12 +203,22 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
 def test_a_host_that_is_in_a_site_keeps_it(lab):
     site, box = Site(lab), BoxHost(lab)
     refused(box.yoke("box"), 78, "systemctl enable --now yoke-box")
-    exits(box.yoke("keygen", "--interface", "eth0"), 0, "keygen")
+    exits(box.yoke("keygen"), 0, "keygen")
     key = (box.etc / "site.psk").read_bytes()
     box.boot()
-    true("yoke join" in site.offer(box)["error"], "adoption by another site")
+    true("belongs to another site" in site.offer(box)["error"], "adoption by another site")
     true("already in a site" in start_site(site.server.host, box, box.code)[1]["error"], "the setup page")
     equal((box.etc / "site.psk").read_bytes(), key, "its key")
+    equal(site.offer(box, token=box.yoke("invite").out.strip()), {}, "adoption by its own site")
+
+
+def test_a_damaged_state_is_shown_on_the_tv_and_kept(lab):
+    box = BoxHost(lab).boot()
+    box.state_file.write_text("{")
+    box.systemd.unit(NOTICE_UNIT).stop()
+    box.host.change_address("10.77.0.99")
+    wait_for("the TV shows it", lambda: box.shows_notice() and "write the image again" in box.notice(), explain=box.notice)
+    equal(box.state_file.read_text(), "{", "the file")
 
 
 def test_the_tv_follows_the_network_and_names_a_mistake_in_yoke_txt(lab):

@@ -84,6 +84,7 @@ class BoxHost:
         self.env = {**agent.SANITIZER_ENV, "PATH": f"{programs}:{self.systemd.env['PATH']}", "DISPLAY": ":7"}
         self._yoke = programs / "yoke"
         self.host.run(["mount", "-t", "tmpfs", "tmpfs", "/boot"])
+        self.host.run(["mount", "-t", "tmpfs", "tmpfs", "/sys/class/net"])  # it lists this machine's interfaces
         self.chrony_file.parent.mkdir(parents=True)
         for name in ("passwd", "group", "machine-id"):  # for D-Bus and Avahi
             with contextlib.suppress(FileNotFoundError):

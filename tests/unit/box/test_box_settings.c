@@ -51,7 +51,7 @@ START_TEST(a_bad_line_is_named_and_the_others_count)
         {"address = 239.0.0.1/8", "prefix length"},
         {"address = 010.0.9.5/24", "prefix length"},
         {"gateway = 10.0.9.1", "needs a fixed address"},
-        {"dns = router", "line 2: dns: \"router\""},
+        {"dns = 10.0.9.1, router", "line 2: dns: \"router\""},
         {"ssh_key = command=reboot ssh-ed25519 AAAA", "not a public key"},
         {"ssh_key = -----BEGIN OPENSSH PRIVATE KEY-----", "not a public key"},
         {"code = 7KQ2-M9XD-4TFC", "line 2: code: set twice"},
@@ -68,6 +68,7 @@ START_TEST(a_bad_line_is_named_and_the_others_count)
         ck_assert_ptr_null(strstr(why.text, "7KQ2"));
         ck_assert_str_eq(settings.code.text, "7KQ2M9XD4TFB");
         ck_assert_str_eq(settings.address, "");
+        ck_assert_str_eq(settings.dns, "");
         ck_assert_str_eq(settings.ssh_key, "");
     }
     ck_assert(!parse("code = 7KQ2-M9XD-4TF"));

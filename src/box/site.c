@@ -1,0 +1,76 @@
+#include "box/site.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/interface.h"
+#include "box/host.h"
+#include "config/folder.h"
+#include "config/site_file.h"
+
+bool yk_box_site_has_files(void)
+{
+    return yk_file_is_there(YK_SITE_FILE) || yk_file_is_there(YK_SITE_KEY);
+}
+
+bool yk_box_site_has_nodes(void)
+{
+    struct yk_folder_list list;
+    bool found = yk_file_is_there(YK_APPLIANCE_FOLDER);
+
+    if (!yk_folder_list(&list, YK_SITE_FOLDER, &(struct yk_refusal){0})) {
+        return true;
+    }
+    for (size_t i = 0; i < list.count; i++) {
+        found |= strcmp(list.paths[i], YK_SITE_FILE) != 0;
+    }
+    yk_folder_list_free(&list);
+    return found;
+}
+
+bool yk_box_site_has_control(void)
+{
+    return yk_file_is_there("/etc/systemd/system/multi-user.target.wants/" YK_BOX_CONTROL_UNIT);
+}
+
+void yk_box_site_leave(void)
+{
+    if (!yk_box_site_has_nodes() && !yk_box_site_has_control()) {
+        unlink(YK_SITE_FILE);
+        unlink(YK_SITE_KEY);
+    }
+}
+
+void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise)
+{
+    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    const char *name =
+        json_string_value(json_object_get(json_object_get(site, "network"), "interface"));
+
+    snprintf(out, IF_NAMESIZE, "%s",
+             name != NULL   ? name
+             : site != NULL ? YK_INTERFACE_ANY
+                            : otherwise);
+    json_decref(site);
+}
+
+bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why)
+{
+    char old[IF_NAMESIZE];
+    char text[4096] = "";
+
+    yk_box_site_interface(old, name);
+    if (name[0] == '\0' || old[strspn(old, "0123456789.")] == '\0' || if_nametoindex(old) != 0) {
+        return true;
+    }
+
+    json_t *site = json_load_file(YK_SITE_FILE, 0, NULL);
+    bool is_changed = json_object_set_new(json_object_get(site, "network"), "interface",
+                                          json_string(name)) == 0 &&
+                      json_dumpb(site, text, sizeof text - 1, JSON_INDENT(2)) < sizeof text - 1;
+
+    json_decref(site);
+    return !is_changed || yk_box_write_file(YK_SITE_FILE, text, why);
+}

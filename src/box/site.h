@@ -1,0 +1,21 @@
+/* site.h - a box's site key and site.json. For root. */
+#pragma once
+
+#include <net/if.h>
+#include <stdbool.h>
+
+#include "base/refusal.h"
+
+/* True if one of the two exists. */
+bool yk_box_site_has_files(void);
+bool yk_box_site_has_nodes(void);
+/* True if the control server is enabled on this host. */
+bool yk_box_site_has_control(void);
+/* Removes both files, unless a node or the control server of this host uses them. */
+void yk_box_site_leave(void);
+
+/* Writes network.interface of site.json, or `otherwise` if there is no such file. */
+void yk_box_site_interface(char out[IF_NAMESIZE], const char *otherwise);
+/* Makes `name` the site's interface, if site.json names one that this host does not have. Names
+ * change with the PC, and when a card is added. */
+bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why);
