@@ -115,6 +115,13 @@ static bool read_web(struct yk_web_config *web, const json_t *http, struct yk_re
                      proxy);
 }
 
+bool yk_control_config_move_web(struct yk_control_config *config, const struct yk_endpoint *listen,
+                                struct yk_refusal *why)
+{
+    config->web = (struct yk_web_config){.listen = *listen, .listen_from = YK_ADDRESS_SAVED};
+    return read_web(&config->web, json_object_get(config->document, "http"), why);
+}
+
 bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why)
 {
     char listen[YK_ENDPOINT_TEXT_MAX];

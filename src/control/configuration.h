@@ -45,5 +45,8 @@ bool yk_control_config_load(struct yk_control_config *config, const char *path,
                             struct yk_refusal *why);
 /* Replaces the paths of those credentials in a message with the files that they are copies of. */
 void yk_control_config_name_originals(char text[YK_REFUSAL_MAX]);
+/* Makes a loaded configuration what it would be with `listen` in YK_LISTEN_FILE. */
+bool yk_control_config_move_web(struct yk_control_config *config, const struct yk_endpoint *listen,
+                                struct yk_refusal *why);
 /* Refuses to serve the page beyond loopback when nothing is said or made for its safety. */
 bool yk_web_config_check(const struct yk_web_config *web, struct yk_refusal *why);

@@ -85,34 +85,6 @@ static bool has_port(const json_t *state, uint16_t port)
            at.port == port;
 }
 
-/* Afterwards `config` is what the service will read. */
-static bool set_address(struct yk_control_config *config, const char *listen, const json_t *state,
-                        struct yk_refusal *why)
-{
-    struct yk_endpoint chosen;
-
-    if (!yk_web_address_choose(&chosen, config, listen, why) ||
-        !yk_web_address_check(&chosen, config, has_port(state, chosen.port), why)) {
-        return false;
-    }
-    if (yk_endpoint_equal(&chosen, &config->web.listen) && listen == NULL) {
-        return true;
-    }
-    json_decref(config->document);
-    config->document = NULL;
-    return yk_web_address_save(&chosen, why) && yk_control_config_load(config, NULL, why);
-}
-
-/* Without a certificate, the new address would stop the web UI at the next restart. */
-static void restore_address(const struct yk_web_config *old)
-{
-    if (old->listen_from == YK_ADDRESS_SAVED) {
-        yk_web_address_save(&old->listen, &(struct yk_refusal){0});
-    } else if (old->listen_from != YK_ADDRESS_CONFIGURED) {
-        unlink(YK_LISTEN_FILE);
-    }
-}
-
 static bool provide_certificate(struct yk_certificate *certificate, const struct yk_web_config *web,
                                 struct yk_refusal *why)
 {
@@ -177,22 +149,35 @@ static void print_advice(const struct yk_certificate *certificate, const struct 
 }
 
 /* A running server knows how this host's clock compares with the nodes'. */
-static bool prepare(struct yk_control_config *config, struct yk_certificate *certificate,
-                    const char *listen, int64_t built_s, struct yk_refusal *why)
+static bool choose_address(struct yk_endpoint *chosen, const struct yk_control_config *config,
+                           const char *listen, int64_t built_s, struct yk_refusal *why)
 {
     json_t *state = yk_client_ask("GET", "/state", NULL, why);
     json_int_t ahead_ms = yk_integer_of(json_object_get(state, "site"), "clock_ahead_ms");
-    struct yk_web_config old = config->web;
     bool good = (yk_certificate_has_files(&config->web) ||
                  yk_certificate_check_clock(built_s, ahead_ms, why)) &&
-                set_address(config, listen, state, why);
+                yk_web_address_choose(chosen, config, listen, why) &&
+                yk_web_address_check(chosen, config, has_port(state, chosen->port), why);
 
-    if (good && !provide_certificate(certificate, &config->web, why)) {
-        restore_address(&old);
-        good = false;
-    }
     json_decref(state);
     return good;
+}
+
+/* Afterwards `config` is what the service will read. The address is saved last: without a
+ * certificate, it would stop the web UI at the next restart. */
+static bool prepare(struct yk_control_config *config, struct yk_certificate *certificate,
+                    const char *listen, int64_t built_s, struct yk_refusal *why)
+{
+    struct yk_endpoint chosen;
+
+    if (!choose_address(&chosen, config, listen, built_s, why)) {
+        return false;
+    }
+    if (listen == NULL && yk_endpoint_equal(&chosen, &config->web.listen)) {
+        return provide_certificate(certificate, &config->web, why);
+    }
+    return yk_control_config_move_web(config, &chosen, why) &&
+           provide_certificate(certificate, &config->web, why) && yk_web_address_save(&chosen, why);
 }
 
 bool yk_control_start(const char *listen, int64_t built_s, struct yk_refusal *why)
