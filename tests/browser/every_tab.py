@@ -38,7 +38,7 @@ def views(admin, go):
     """Yields the name of the first visit, and then each address after go(address)."""
     admin.wait_text("dialog", "Welcome to yoke")
     yield "first-visit"
-    use(admin, "New password", "secret", "Tab", "secret", "Enter")
+    use(admin, "New password", "my secret", "Tab", "my secret", "Enter")
     admin.wait_answer("You are set up")
     addresses = admin.run(ADDRESSES)
     true({"screens", "schedules", "monitoring", "setup/site", "setup/backup"} <= set(addresses), f"an admin's tabs: {addresses}")

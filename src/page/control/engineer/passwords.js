@@ -1,11 +1,14 @@
 // passwords.js - entering and saving a new password.
 
+const PASSWORD_MIN = 8; // characters; the API keeps accepting shorter ones from existing scripts
+
 /** @returns {{parts: HTMLElement[], check: () => {error: string, text: string} | null, value: () => string}} */
 function passwordFields() {
   const [first, again] = [0, 1].map(() => inputOf({ type: "password", autocomplete: "new-password", required: true }));
   return {
     parts: [labelled("New password", first), labelled("Confirm password", again)],
-    check: () => first.value === again.value ? null : pageError("the passwords do not match"),
+    check: () => [...first.value].length < PASSWORD_MIN ? pageError(`the password is too short; use at least ${PASSWORD_MIN} characters`)
+      : first.value === again.value ? null : pageError("the passwords do not match"),
     value: () => first.value,
   };
 }
