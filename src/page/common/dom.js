@@ -62,7 +62,13 @@ function draw(tag, attributes) {
 
 // Only what differs is touched: selections, focus and screen readers are left in peace.
 function setText(element, text) {
-  if (element.textContent !== text) {
+  const { firstChild } = element;
+  if (element.textContent === text) {
+    return;
+  }
+  if (text && firstChild instanceof Text && !firstChild.nextSibling) {
+    firstChild.data = text; // a new node would have to be styled
+  } else {
     element.textContent = text;
   }
 }

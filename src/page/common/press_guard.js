@@ -2,6 +2,9 @@
 //
 // After the document changes, the positions of all controls are compared with the last survey. Surveys are
 // rare and never delay drawing: a press that comes before one measures only its own control.
+//
+// The class "fixed-cells" marks an area whose controls keep their size whatever they contain. A survey skips
+// them, unless the area has moved, has another size, or has changed outside its controls.
 
 const PRESS_GUARD_MS = 400;
 
@@ -25,6 +28,7 @@ const pressGuardDelay = (() => {
   const TOLERANCE_PX = 6;
   const CONTROLS = "button, a[href], summary, label, input, select, textarea, [role=button], [role=grid] tr";
   const PAGE_COVERS = "dialog[open], .popup[open]"; // these take presses anywhere in the window
+  const FIXED_CELLS = ".fixed-cells";
   const WHOLE_WINDOW = new DOMRect(0, 0, 1e6, 1e6);
 
   /** @typedef {{x: number, y: number, since: number}} Place */
@@ -35,6 +39,8 @@ const pressGuardDelay = (() => {
   let covers = new Map();
   /** @type {{area: DOMRect, since: number}[]} */
   let uncovered = [];
+  /** @type {Map<Element, {shape: string, places: Map<Element, Place>}>} of the areas with fixed cells; a change empties `shape` */
+  const areas = new Map();
   let changedAt = 0;
   let surveyTimer = 0;
   /** @type {{slider: HTMLInputElement | null, value: string} | null} the press that is being ignored */
@@ -54,6 +60,9 @@ const pressGuardDelay = (() => {
     return known.get(element) ?? [0, 0];
   }
 
+  /** @param {Element} control */
+  const lastPlaceOf = (control) => places.get(control) ?? areas.get(control.closest(FIXED_CELLS))?.places.get(control);
+
   /**
    * @param {HTMLElement} control
    * @param {Map<Element, number[]>} known
@@ -61,15 +70,15 @@ const pressGuardDelay = (() => {
    */
   function placeOf(control, known) {
     const [x, y] = positionOf(control, known);
-    const old = places.get(control);
+    const old = lastPlaceOf(control);
     return old && Math.abs(old.x - x) <= TOLERANCE_PX && Math.abs(old.y - y) <= TOLERANCE_PX ? old : { x, y, since: changedAt };
   }
 
   /** @param {HTMLElement} element */
   const isVisible = (element) => element.checkVisibility?.({ visibilityProperty: true }) ?? element.offsetWidth > 0;
 
-  /** @param {string} selector */
-  const visible = (selector) => /** @type {HTMLElement[]} */ ([...document.querySelectorAll(selector)]).filter(isVisible);
+  /** @type {(selector: string, root?: ParentNode) => HTMLElement[]} */
+  const visible = (selector, root = document) => /** @type {HTMLElement[]} */ ([...root.querySelectorAll(selector)]).filter(isVisible);
 
   function surveyCovers() {
     const old = covers;
@@ -80,14 +89,42 @@ const pressGuardDelay = (() => {
 
   function survey() {
     const known = new Map();
+    const placesOf = (/** @type {HTMLElement[]} */ controls) => new Map(controls.map((control) => [control, placeOf(control, known)]));
     surveyTimer = 0;
-    places = new Map(visible(CONTROLS).map((control) => [control, placeOf(control, known)]));
+    for (const area of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(FIXED_CELLS))) {
+      const shape = String([isVisible(area), positionOf(area, known), area.scrollWidth, area.scrollHeight]);
+      if (areas.get(area)?.shape !== shape) {
+        areas.set(area, { shape, places: placesOf(visible(CONTROLS, area)) });
+      }
+    }
+    places = placesOf(visible(`:is(${CONTROLS}):not(${FIXED_CELLS} *)`));
     surveyCovers();
   }
 
   function noteChange() {
     changedAt = performance.now();
     surveyTimer ||= setTimeout(survey, SURVEY_DELAY_MS);
+  }
+
+  /** @param {Element} element */
+  function noteChangeAt(element) {
+    const area = areas.get(element.closest(FIXED_CELLS));
+    if (area) {
+      area.shape = "";
+    }
+    noteChange();
+  }
+
+  /** @param {MutationRecord[]} records */
+  function noteMutations(records) {
+    // A node that is no longer connected has a record of its removal too.
+    for (const { target, type, attributeName } of records.filter((record) => record.target.isConnected)) {
+      const element = /** @type {Element} */ (type === "characterData" ? target.parentElement : target);
+      const cell = element.closest(`${FIXED_CELLS} button`);
+      if (!cell || (cell === element && attributeName === "hidden")) {
+        noteChangeAt(element);
+      }
+    }
   }
 
   /** @type {typeof pressGuardDelay} */
@@ -99,8 +136,8 @@ const pressGuardDelay = (() => {
     if (surveyTimer) {
       surveyCovers();
     }
-    if (!surveyTimer && placeOf(control, new Map()) !== places.get(control)) {
-      noteChange(); // it has moved without a change of the document, as when an image loads
+    if (!surveyTimer && placeOf(control, new Map()) !== lastPlaceOf(control)) {
+      noteChangeAt(control); // it has moved without a change of the document, as when an image loads
     }
     const times = uncovered.filter(({ area }) => x >= area.left && x <= area.right && y >= area.top && y <= area.bottom).map(({ since }) => since);
     for (let element = target; element; element = element.parentElement) {
@@ -139,7 +176,7 @@ const pressGuardDelay = (() => {
     }, true);
   }
   addEventListener("resize", noteChange);
-  new MutationObserver(noteChange).observe(document.body,
+  new MutationObserver(noteMutations).observe(document.body,
     { subtree: true, childList: true, characterData: true, attributeFilter: ["class", "hidden", "open", "style"] });
   return delayOf;
 })();

@@ -7,7 +7,8 @@
  */
 
 const ROOM_FILTER_ABOVE = 16; // screens
-const SKIP_HIDDEN_ABOVE = 64; // screens; the browser then lays out only the tiles in view
+const BLANK_TILES_ABOVE = 64; // tiles; those that are out of view are then blank
+const NEAR_VIEW_PX = 150;
 const SPLIT_TILE_MIN_PX = 72;
 const WALL_SHAPE_LINE_PX = 24;
 const TILE_SIZES = {
@@ -138,7 +139,7 @@ function updateRoom(section, room) {
     setAttribute(all, "data-room", room.name ?? "");
     setHidden(all, room.screens.length === 1);
   }
-  setRows(section.lastChild, room.cells, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { wall }) => wall ? make("div", "wall-block") : createTile(),
+  setRows(section.lastChild, room.cells, (/** @type {RoomCell} */ { key }) => key, (/** @type {RoomCell} */ { wall }) => wall ? make("div", "wall-block") : createBlankTile(),
     (/** @type {TileButton} */ element, /** @type {RoomCell} */ { screen, wall }) => wall ? updateWallBlock(element, wall) : updateScreenTile(element, screen));
 }
 
@@ -176,10 +177,34 @@ function renderRoomList(rooms, total) {
     Object.entries({ row: height, "gap-x": gapX, "gap-y": gapY, caption }).forEach(([name, px]) => setStyle(element, "--" + name, px + "px"));
   }
   roomView.shown = rooms.filter(({ name }) => roomView.filter === undefined || name === roomView.filter);
-  element.classList.toggle("selecting", hasSelection());
-  element.classList.toggle("large", total > SKIP_HIDDEN_ABOVE);
   element.classList.toggle("single", total === 1);
   setRows(element, width > 0 ? roomView.shown : [], (/** @type {TileRoom} */ { name }) => name, createRoom, updateRoom);
+}
+
+/**
+ * The index of the first tile that ends below `y` of the window.
+ * @param {TileButton[]} tiles from top to bottom
+ * @param {number} y
+ */
+function firstTileBelow(tiles, y) {
+  let [low, high] = [0, tiles.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    [low, high] = tiles[middle].getBoundingClientRect().bottom > y ? [low, middle] : [middle + 1, high];
+  }
+  return low;
+}
+
+// The browser's work for each frame grows with the tiles that have parts, even if they are out of view. Walls always have theirs.
+function fillTilesInView() {
+  const tiles = /** @type {TileButton[]} */ ([...roomView.element.querySelectorAll(".tiles > .tile")]);
+  let [first, end] = [0, tiles.length];
+  if (tiles.length > BLANK_TILES_ABOVE) {
+    const { top, bottom } = roomView.element.getBoundingClientRect();
+    [first, end] = [firstTileBelow(tiles, top - NEAR_VIEW_PX), firstTileBelow(tiles, bottom + NEAR_VIEW_PX + roomView.grid.height)];
+  }
+  const focused = document.activeElement;
+  tiles.forEach((tile, index) => (index >= first && index < end) || tile === focused ? fillTile(tile) : blankTile(tile));
 }
 
 // ---- presses
@@ -215,6 +240,9 @@ function dragOver({ target, buttons }) {
 
 function buildRoomList() {
   const element = roomView.element = makeRegion("rooms", "Screens");
+  element.classList.add("fixed-cells"); // see press_guard.js
+  element.addEventListener("scroll", fillTilesInView);
+  element.addEventListener("focusin", (/** @type {FocusEvent & {target: TileButton}} */ { target }) => target.screen && fillTile(target));
   new ResizeObserver(([{ contentRect }]) => {
     roomView.width = contentRect.width || roomView.width; // 0 while another tab is shown
     wantRender();

@@ -39,8 +39,13 @@ const hasTile = (screen) => isPicture(screen) || !screen.follows;
  * @returns {ScreenView[]}
  */
 function targetScreens() {
-  const all = screenList().filter(hasTile);
-  return all.length === 1 ? all : selectedScreens();
+  const tiles = [];
+  for (const screen of model.screens.values()) {
+    if (hasTile(screen) && tiles.push(screen) > 1) {
+      break;
+    }
+  }
+  return tiles.length === 1 ? tiles : selectedScreens();
 }
 
 /**

@@ -80,6 +80,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     renderRoomList(rooms, screens.length);
     renderSourceList(parts.sources, screens);
     renderActionBar(roomView.shown.flatMap((room) => room.screens));
+    fillTilesInView();
     keepTabStops();
   }
 

@@ -1,20 +1,33 @@
 // tiles.js - the tile of a screen or of a whole video wall: its picture, its marks and one caption.
 
 /**
- * @typedef {HTMLElement & {ids: string[], findBy: string, picture: PictureBox, marks: HTMLElement, caption: HTMLElement, seams?: HTMLElement}} TileButton
+ * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
+ *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
  * @typedef {{kind: "warning" | "message" | "lock" | "note", icon: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
 const isPortrait = (screen) => screen.settings.rotate % 180 === 90;
 
-/** @returns {TileButton} */
-function createTile() {
+/**
+ * A blank tile has only its screen's name, which is enough for the keyboard and for the browser's search.
+ * @returns {TileButton}
+ */
+function createBlankTile() {
+  const tile = regionButton("tile blank", (/** @type {MouseEvent} */ event) => pressTile(tile, event));
+  return tile;
+}
+
+/** @param {TileButton} tile */
+function addTileParts(tile) {
   const [picture, marks] = [createPicture(), make("span", "tile-marks")];
   const caption = nest(make("span", "caption"), make("b", "cut"), " ", make("span", "source-mark"), make("span", "cut"), " ", make("span", "tile-volume"));
-  const tile = regionButton("tile", (/** @type {MouseEvent} */ event) => pressTile(tile, event));
-  return Object.assign(nest(tile, caption, " ", nest(make("span", "tile-screen"), picture, marks)), { picture, marks, caption });
+  tile.classList.remove("blank");
+  tile.replaceChildren(caption, " ", nest(make("span", "tile-screen"), picture, marks));
+  return Object.assign(tile, { picture, marks, caption });
 }
+
+const createTile = () => addTileParts(createBlankTile());
 
 /**
  * What lies on the picture: the reason for amber, a message, a lock, a place in a wall.
@@ -94,11 +107,13 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
 function markSelection(tile, screens) {
   const isSelected = screens.every(({ id }) => selection.screens.has(id));
   const isUnable = isSourceFirst() && !screens.every((screen) => canDecode(screen, selection.source));
-  const isLit = isSelected || (isSourceFirst() && screens.every(({ shows }) => shows === selection.source));
-  if (hasNewInputs(tile.caption, isSelected, isUnable, isLit)) {
+  const isDim = Boolean(tile.caption) && hasSelection() && !isSelected && !(isSourceFirst() && screens.every(({ shows }) => shows === selection.source));
+  const marking = Number(isSelected) + 2 * Number(isUnable) + 4 * Number(isDim);
+  if (tile.marking !== marking) {
+    tile.marking = marking;
     setAttribute(tile, "aria-pressed", isSelected);
     tile.classList.toggle("unavailable", isUnable);
-    tile.classList.toggle("lit", isLit);
+    tile.classList.toggle("dim", isDim);
   }
 }
 
@@ -117,14 +132,36 @@ function tileInputs(screen) {
  * @param {ScreenView} screen
  */
 function updateScreenTile(tile, screen) {
-  if (hasNewInputs(tile, ordered(), wallBlocks(), ...tileInputs(screen))) {
-    const label = `${screenName(screen.id)}: ${sentencesOf(screen)}`;
+  if (!tile.screen) {
     tile.ids = [screen.id];
     tile.dataset.screen = screen.id;
+  }
+  if (!tile.caption && (screen.name !== tile.screen?.name || screen.room !== tile.screen.room)) {
+    tile.textContent = tile.findBy = shortName(screen);
+  }
+  tile.screen = screen;
+  if (tile.caption && hasNewInputs(tile.caption, ordered(), wallBlocks(), ...tileInputs(screen))) {
+    const label = `${screenName(screen.id)}: ${sentencesOf(screen)}`;
     tile.classList.toggle("portrait", isPortrait(screen));
     drawTile(tile, { name: shortName(screen), label, lead: screen, screens: [screen], state: screenState(screen), part: screen.showing ? null : screen.tile });
   }
   markSelection(tile, [screen]);
+}
+
+/** @param {TileButton} tile of a screen */
+function fillTile(tile) {
+  if (!tile.caption) {
+    updateScreenTile(addTileParts(tile), tile.screen);
+  }
+}
+
+/** @param {TileButton} tile of a screen */
+function blankTile(tile) {
+  if (tile.caption) {
+    Object.assign(tile, { picture: undefined, marks: undefined, caption: undefined, textContent: tile.findBy });
+    tile.classList.add("blank");
+    tile.removeAttribute("title");
+  }
 }
 
 // ---- video walls
