@@ -66,6 +66,8 @@ def test_an_admin_sets_and_tests_alerts(lab):
         admin.wait_text("#alerts-webhook", "Not set")
         admin.tab("log")
         admin.wait_text(".listing", "Sent a test alert: webhook failed")
+        results = admin.run("return [...document.querySelectorAll('#tab-log .verdict')].map((e) => [e.closest('tr').cells[2].innerText, e.innerText])")
+        equal({("test alert" in action, result) for action, result in results if "alert" in action}, {(True, ""), (False, "Saved")}, "the results")
 
 
 def test_a_fixed_destination_is_shown_and_a_backup_asks_for_the_password(lab):

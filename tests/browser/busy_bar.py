@@ -48,9 +48,15 @@ def delay_one_room(venue, anna):
     venue.control.call("POST", "/schedules/Close/delay", {"screens": ["room:Terrace"], "minutes": 10})
     venue.control.call("POST", "/schedules/Close/delay", {"screens": ["room:Bar"], "minutes": 30})
     anna.wait_text("#next-run", "Only Terrace")
-    texts = [anna.run("return runTimeText({time: serverNow() + arguments[0] * 3600, time_local: arguments[1]})", hours, f"2030-01-05 {clock}")
-             for hours, clock in ((2, "10:30"), (12, "10:30"), (12, "01:00"))]
-    equal(texts, ["at 10:30", "tomorrow at 10:30", "at 01:00"], "this morning, the next one, and tonight")
+
+
+def name_the_day(anna):
+    """On a phone, with a run whose day began or begins in so many hours."""
+    for hours, status, wanted in ((-1, "on-time", "runs at 10:30"), (1, "on-time", "tomorrow at 10:30"), (1, "skipped", "is skipped tomorrow")):
+        equal(anna.run("""const times = {time: serverNow() + 12 * 3600, time_local: "2030-01-05 10:30", today_from: serverNow() + arguments[0] * 3600};
+                          model.upcoming = {runs: [{...model.upcoming.runs[0], ...times, status: arguments[1]}]};
+                          renderFrame();
+                          return document.querySelector("#next-run .run-title").lastChild.textContent""", hours, status), wanted, "the next run")
 
 
 def test_staff_are_not_misled(lab):
@@ -64,6 +70,7 @@ def test_staff_are_not_misled(lab):
         tap_twice(anna)
         switch_a_locked_wall(venue, anna)
         delay_one_room(venue, anna)
+        name_the_day(anna)
 
 
 def test_a_preset_for_all_screens_keeps_the_wall(lab):
@@ -78,3 +85,12 @@ def test_a_preset_for_all_screens_keeps_the_wall(lab):
         venue.control.call("POST", "/salvos/Morning/run", {})
         wait_screens(venue, [*WALL, "terrace-tv-1"], shows="tennis")
         equal(venue.control.call("GET", "/walls/Main%20wall")["state"], "joined", "the wall")
+
+        venue.crowd.stop(WALL[3])
+        venue.control.wait_heard(WALL[3], heard=False)
+        venue.put("screens", WALL[3], number=None)
+        anna.wait("a wall without that screen", lambda: not anna.run("return model.screens.has(arguments[0])", WALL[3]))
+        anna.press("New preset")
+        choose(anna, "Tennis")
+        anna.press("All screens")
+        anna.wait_text(".form-warning", "Main wall: will be split, because a screen is missing")

@@ -246,6 +246,20 @@ yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after
     return usual < added ? usual : added;
 }
 
+/* An exception date can put a run into the morning after, so the time alone does not tell. */
+int64_t yk_timing_evening(const struct yk_timing *timing, yk_local_time due)
+{
+    for (size_t i = 0; i < timing->change_count; i++) {
+        const struct yk_timing_change *change = &timing->changes[i];
+
+        if (change->minute != YK_NO_RUN &&
+            change->evening * YK_DAY_MINUTES + change->minute == due) {
+            return change->evening;
+        }
+    }
+    return yk_evening_of(due, timing->night_until);
+}
+
 struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening)
 {
     yk_local_time midnight = evening * YK_DAY_MINUTES;

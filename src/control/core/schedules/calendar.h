@@ -92,6 +92,8 @@ int64_t yk_evening_of(yk_local_time local, int night_until);
 bool yk_timing_add(struct yk_timing *timing, uint16_t minute);
 /* The first occurrence after `after`; YK_LOCAL_NEVER: there is none. */
 yk_local_time yk_timing_next(const struct yk_timing *timing, yk_local_time after);
+/* The evening that an occurrence belongs to. */
+int64_t yk_timing_evening(const struct yk_timing *timing, yk_local_time due);
 /* An evening's occurrences without its changes. */
 struct yk_evening yk_timing_usual(const struct yk_timing *timing, int64_t evening);
 /* The first one that both have. */

@@ -53,16 +53,19 @@ static json_t *view_run(const struct yk_control *control, struct yk_occurrence o
 {
     const struct yk_zone *zone = yk_scheduler_zone(control);
     json_int_t time_ms = yk_deferral_time(zone, occurrence.due, deferral->delay_ms);
+    yk_local_time midnight =
+        yk_timing_evening(&occurrence.entry->timing, occurrence.due) * YK_DAY_MINUTES;
     const char *status = deferral->is_skipped     ? "skipped"
                          : deferral->delay_ms > 0 ? "delayed"
                                                   : "on-time";
 
-    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:s, s:s?, s:[], s:b}", "schedule",
+    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:b}", "schedule",
                      occurrence.entry->name, "title",
                      yk_schedule_title(control, occurrence.entry->name), "due",
                      (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
                      YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
-                     YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "status", status, "by",
+                     YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "today_from",
+                     (double)yk_zone_instant(zone, midnight) / 1000, "status", status, "by",
                      deferral->by, "screens", "may_change", false);
 }
 

@@ -210,20 +210,6 @@ static void mark_all(uint8_t marks[YK_EVENING_END], struct yk_evening evening, e
     }
 }
 
-/* An exception date can put a run into the morning after, so the time alone does not tell. */
-static int64_t evening_of_run(const struct yk_timing *timing, yk_local_time due)
-{
-    for (size_t i = 0; i < timing->change_count; i++) {
-        const struct yk_timing_change *change = &timing->changes[i];
-
-        if (change->minute != YK_NO_RUN &&
-            change->evening * YK_DAY_MINUTES + change->minute == due) {
-            return change->evening;
-        }
-    }
-    return yk_evening_of(due, timing->night_until);
-}
-
 static void mark_evening(uint8_t marks[YK_EVENING_END], const struct subject *subject,
                          int64_t evening)
 {
@@ -238,12 +224,12 @@ static void mark_evening(uint8_t marks[YK_EVENING_END], const struct subject *su
     }
     for (yk_local_time at = yk_timing_next(timing, midnight); at < end;
          at = yk_timing_next(timing, at)) {
-        marks[at - midnight] |= evening_of_run(timing, at) == evening ? PLANNED : 0;
+        marks[at - midnight] |= yk_timing_evening(timing, at) == evening ? PLANNED : 0;
     }
     for (size_t i = 0; i < subject->recorded_count; i++) {
         yk_local_time at = subject->recorded[i];
 
-        if (midnight < at && at < end && evening_of_run(timing, at) == evening) {
+        if (midnight < at && at < end && yk_timing_evening(timing, at) == evening) {
             marks[at - midnight] |= RECORDED;
         }
     }

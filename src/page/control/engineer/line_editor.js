@@ -89,7 +89,7 @@ function askForLine(title, fields, row, save) {
     [...source.options].forEach((option) => { option.disabled = !option.selected && isUndecodable(JSON.parse(option.value).source); });
     videoWall.update();
     keptWalls.update(videoWall.tiles(target()) ? [] : picker.picked(), target().source);
-    setText(warning, leftOutText(screens(), target()));
+    setText(warning, [keptWalls.warning(), leftOutText(screens(), target())].filter(Boolean).join("\n"));
   };
   [source, settings.root, picker.root, videoWall.root].forEach((part) => part.addEventListener("change", update));
   warning.setAttribute("role", "status");

@@ -156,7 +156,7 @@
       return ["Not run", sentence(row.text), "bad"];
     }
     if (!isSwitch(row)) {
-      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : [row.what === "alerts" ? "" : "Saved", ""];
+      return row.what === "unlock" ? ["Unlocked", fewText(lines.filter((line) => line.by !== row.account).map((line) => plain(line.text)))] : [row.test ? "" : "Saved", ""];
     }
     const reasonOf = (line) => failureText(line, Boolean(row.schedule));
     const failed = withoutRepeats(lines.filter(reasonOf));

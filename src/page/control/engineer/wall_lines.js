@@ -80,23 +80,29 @@ function wallFields(lines, picked) {
 
 /**
  * The checkbox that keeps named walls whole in a row that has other screens too. A row that splits one keeps doing so.
+ * `warning` names the walls that the row splits in any case, because a preset can only contain whole walls.
  * @param {{lines: Line[], ids: string[]} | null} row
- * @returns {{root: HTMLElement, update: (ids: string[], source?: string | null) => void, value: () => Target}}
+ * @returns {{root: HTMLElement, update: (ids: string[], source?: string | null) => void, value: () => Target, warning: () => string}}
  */
 function keptWallsField(row) {
-  /** @type {(ids: string[], source?: string | null) => VideoWall[]} */
-  const wallsAmong = (ids, source) => !source || namedWallWith(ids) ? [] : wallList().filter((wall) => wall.name &&
-    wall.screens.every((id) => ids.includes(id) && !wallMisfitText(id) && canDecode(model.screens.get(id), source)));
-  const box = checkbox(!row || Boolean(row.lines[0].tile) || wallsAmong(row.ids, row.lines[0].source).length === 0);
+  /** @type {(ids: string[], source?: string | null) => {whole: VideoWall[], broken: VideoWall[]}} */
+  const wallsAmong = (ids, source) => {
+    const among = !source || namedWallWith(ids) ? [] : wallList().filter((wall) => wall.name && wallIds(wall).length > 0 && wallIds(wall).every((id) => ids.includes(id)));
+    const whole = among.filter((wall) => wall.screens.every((id) => !wallMisfitText(id) && canDecode(model.screens.get(id), source)));
+    return { whole, broken: among.filter((wall) => !whole.includes(wall)) };
+  };
+  /** @param {VideoWall} wall */
+  const splitText = (wall) => `${wallName(wall)}: will be split, because a screen ${wallIds(wall).length < wall.screens.length ? "is missing" : "cannot show its part"}`;
+  const box = checkbox(!row || Boolean(row.lines[0].tile) || wallsAmong(row.ids, row.lines[0].source).whole.length === 0);
   const root = labelled("Keep walls as one picture", box);
-  /** @type {VideoWall[]} */
-  let walls = [];
+  let walls = wallsAmong([]);
   return {
     root,
     update(ids, source) {
       walls = wallsAmong(ids, source);
-      setHidden(root, walls.length === 0);
+      setHidden(root, walls.whole.length === 0);
     },
-    value: () => box.checked && walls.length > 0 ? { walls } : {},
+    value: () => box.checked && walls.whole.length > 0 ? { walls: walls.whole } : {},
+    warning: () => walls.broken.map(splitText).join("\n"),
   };
 }

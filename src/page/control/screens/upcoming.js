@@ -1,8 +1,8 @@
 // upcoming.js - the next scheduled runs on the account's screens, with buttons to delay or skip one.
 
 /**
- * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, status: "on-time" | "delayed" | "skipped",
- *   by: string | null, screens: string[], may_change: boolean}} UpcomingRun
+ * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, today_from: number,
+ *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], may_change: boolean}} UpcomingRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
  * @typedef {"delay" | "skip" | "restore"} RunAction
  */
@@ -10,27 +10,31 @@
 const DELAY_STEP_MINUTES = 30;
 const RUN_NOTICE_S = 15 * 60; // before a run, the bar offers Delay and Skip
 const RUN_RECALL_S = 3600; // after a run, the bar names it
-const SAME_NIGHT_S = 18 * 3600; // a run that is nearer needs no date
+const DATE_FROM_S = 18 * 3600; // a run that is nearer needs no date
 
 /** @type {{bar: RunRow | null, list: HTMLElement | null, result: HTMLElement | null, room: HTMLSelectElement | null, isSending: boolean}} */
 const nextRuns = { bar: null, list: null, result: null, room: null, isSending: false };
 
 // ---- text
 
-/**
- * Today includes the night that follows it.
- * @param {UpcomingRun} run
- */
-function isRunToday({ time, time_local: local }) {
-  const [clock, inS] = [local.slice(11), time - serverNow()];
-  const sinceMidnightS = Date.parse(`1970-01-01T${clock}Z`) / 1000;
-  return inS < SAME_NIGHT_S && (inS <= sinceMidnightS || clock <= NIGHT_UNTIL);
-}
+/** @param {UpcomingRun} run */
+const needsDate = (run) => run.time - serverNow() >= DATE_FROM_S;
+
+/** @param {UpcomingRun} run */
+const isRunToday = (run) => !needsDate(run) && serverNow() >= run.today_from;
 
 /** @param {UpcomingRun} run */
 function runTimeText(run) {
-  return run.time - serverNow() >= SAME_NIGHT_S ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")
-    : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
+  return needsDate(run) ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ") : `${isRunToday(run) ? "" : "tomorrow "}at ${run.time_local.slice(11)}`;
+}
+
+/**
+ * A phone has no room for a weekday beside a date, nor for both a verb and a time.
+ * @param {UpcomingRun} run
+ */
+function shortRunTitle(run) {
+  const when = runTimeText(run).replace(/^on \w+/, "on");
+  return run.status === "skipped" ? "is skipped " + when.split(" at ")[0] : when;
 }
 
 /** @param {UpcomingRun} run */
@@ -186,18 +190,17 @@ function renderNextRun() {
   /** @type {UpcomingRun[]} */
   const [run] = model.upcoming.runs;
   const ran = lastRunText();
+  const detail = run ? barDetail(run) : "";
   const isSoon = Boolean(run) && (run.status !== "on-time" || run.time - serverNow() <= RUN_NOTICE_S);
   bar.classList.toggle("vacant", !run && !ran);
   bar.classList.toggle("soon", isSoon);
   bar.firstElementChild.classList.toggle("subtitle-button", PHONE.matches);
   if (run) {
-    // A phone has no room for a verb and a weekday beside a date.
-    const isShort = PHONE.matches && !isRunToday(run);
-    setRunWords(bar, { ...runWords(run), ...(isShort && { title: runTimeText(run).replace(/^on \w+/, "on") }), detail: barDetail(run) });
+    setRunWords(bar, { ...runWords(run), ...(PHONE.matches && !isRunToday(run) && { title: shortRunTitle(run) }), detail });
   } else {
     setRunWords(bar, { name: "", title: ran, detail: "" });
   }
-  bar.classList.toggle("two-lines", Boolean(run && barDetail(run)));
+  bar.classList.toggle("two-lines", Boolean(detail));
   setRunButtons(bar, isSoon && !PHONE.matches ? run : null);
   if (nextRuns.list?.isConnected) {
     renderRunList();

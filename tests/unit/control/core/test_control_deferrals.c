@@ -46,6 +46,28 @@ static void open_two_rooms(void)
     trace_sent();
 }
 
+START_TEST(a_run_in_the_night_belongs_to_the_day_before)
+{
+    open_two_rooms();
+    CALL("marc PUT /schedules/late {'salvo':'Close','times':['05:30'],'night_until':'06:00'," DAILY
+         "}",
+         "ok");
+    CALL("marc PUT /schedules/open {'salvo':'Close','times':['05:45']," DAILY "}", "ok");
+
+    const json_t *runs = trace_get("sam GET /upcoming", "runs");
+    static const int minutes_into_day[] = {25 * 60, 29 * 60 + 30, 5 * 60 + 45};
+
+    ck_assert_uint_eq(json_array_size(runs), 3);
+    for (size_t i = 0; i < 3; i++) {
+        const json_t *run = json_array_get(runs, i);
+        double seconds = json_number_value(json_object_get(run, "due")) -
+                         json_number_value(json_object_get(run, "today_from"));
+
+        ck_assert_int_eq((int)(seconds / 60), minutes_into_day[i]);
+    }
+}
+END_TEST
+
 START_TEST(staff_delay_their_own_screens_and_the_others_run_on_time)
 {
     open_two_rooms();
@@ -349,7 +371,8 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {staff_delay_their_own_screens_and_the_others_run_on_time,
+    const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
+                                  staff_delay_their_own_screens_and_the_others_run_on_time,
                                   a_skip_is_no_failure_and_both_can_be_taken_back,
                                   an_open_page_follows_the_runs,
                                   nothing_of_other_rooms_is_shown_or_changed,
