@@ -90,6 +90,8 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
         client.call("POST", "/boxes", {"code": code, "name": "Lobby"}, 403)
         true("boxes" not in client.call("GET", "/state"), f"{role} sees boxes")
 
+    case.encoder(lab, "lobby", control.host)  # `yoke add` alone would refuse the name
+    control.wait_heard("lobby")
     other.cut_power()  # its announcement may outlast it
     result = control.yoke("adopt", *code.lower().replace("0", "o").replace("1", "l").split("-"), "--name", "Lobby", "--room", "Hall")
     exits(result, 0, "a loosely typed code")

@@ -6,6 +6,7 @@
 #include "control/core/calls/adoption_search.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/name_index.h"
 
 #define TIME_LIMIT (200 * YK_SECOND)  /* for all stages; clients wait 4 minutes */
 #define SCREEN_LIMIT (15 * YK_SECOND) /* from the confirmation until the screen is heard */
@@ -21,8 +22,8 @@ enum stage {
     CONFIRMING, /* confirm, with the box key */
     MARKING,    /* saves that it is adopted */
     AWAITING,   /* its screen */
-    NAMING,     /* corrects the name that an earlier attempt has given */
-    PLACING     /* saves room or takeover, and drops the code's digest */
+    PLACING,    /* saves its room */
+    FINISHING   /* saves name or takeover, and drops the code's digest */
 };
 
 struct yk_adoption {
@@ -154,6 +155,29 @@ static void begin_job(struct yk_control *control, enum stage stage)
     yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = &adoption->job;
 }
 
+static bool has_live_device(const struct yk_control *control, const json_t *ids)
+{
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        if (yk_device_is_live(control,
+                              yk_device_find(control, json_string_value(json_array_get(ids, i))))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A screen may share its name with a source, or with a screen of another room. But `yoke add` on
+ * the box refuses the name of any live node, so such a name is set when the screen exists. */
+static const char *first_name(struct yk_control *control)
+{
+    const char *name = control->adoption->order.name;
+
+    return has_live_device(control, yk_index_device_names(control, name)) ||
+                   has_live_device(control, yk_index_device_ids(control, name))
+               ? control->adoption->box.id
+               : name;
+}
+
 static void send_request(struct yk_control *control, enum stage stage)
 {
     struct yk_adoption *adoption = control->adoption;
@@ -166,7 +190,7 @@ static void send_request(struct yk_control *control, enum stage stage)
     memcpy(job->request.box, adoption->box.id, sizeof adoption->box.id);
     if (stage == SENDING) {
         job->code = adoption->order.code;
-        memcpy(job->request.name, adoption->order.name, sizeof adoption->order.name);
+        yk_append(job->request.name, sizeof job->request.name, "", "%s", first_name(control));
     }
     begin_job(control, stage);
 }
@@ -272,29 +296,27 @@ static void put_mark(struct yk_call *call, const struct yk_adoption *adoption)
                                              "address", adoption->box.address, "adopted", true));
 }
 
-/* Takes over `body`. */
-static void put_screen(struct yk_call *call, const char *id, json_t *body)
+static void put_room(struct yk_call *call, const struct yk_adoption *adoption)
 {
-    call->body = body;
-    call->table = "devices";
-    yk_append(call->name, sizeof call->name, "", "%s", id);
-    yk_put_screen(call);
+    call->body = json_pack("{s:[{s:s, s:s, s:s}]}", "devices", "id", adoption->box.id, "role",
+                           "screen", "room", adoption->order.room);
+    yk_put_devices(call);
 }
 
-static void put_place(struct yk_call *call, const struct yk_adoption *adoption)
+static void put_screen(struct yk_call *call, const struct yk_adoption *adoption)
 {
     const struct yk_adoption_order *order = &adoption->order;
-    const struct yk_device *gone = yk_device_find(call->control, order->replaces.text);
-    bool keeps_name = gone == NULL || yk_text_is(order->name, yk_device_name(gone));
+    const char *replaces = order->replaces.size > 0 ? order->replaces.text : NULL;
+    const struct yk_device *named =
+        yk_device_find(call->control, replaces != NULL ? replaces : adoption->box.id);
+    bool has_name = named != NULL && yk_text_is(order->name, yk_device_name(named));
 
-    if (order->replaces.size > 0) {
-        put_screen(call, adoption->box.id,
-                   json_pack("{s:s, s:s*}", "replaces", order->replaces.text, "name",
-                             keeps_name ? NULL : order->name));
-    } else if (order->room[0] != 0) {
-        call->body = json_pack("{s:[{s:s, s:s, s:s}]}", "devices", "id", adoption->box.id, "role",
-                               "screen", "room", order->room);
-        yk_put_devices(call);
+    call->body =
+        json_pack("{s:s*, s:s*}", "replaces", replaces, "name", has_name ? NULL : order->name);
+    call->table = "devices";
+    memcpy(call->name, adoption->box.id, sizeof adoption->box.id);
+    if (json_object_size(call->body) > 0) {
+        yk_put_screen(call);
     }
     json_object_del(yk_call_edit(call, YK_BOXES, adoption->box.id), "code_digest");
 }
@@ -309,11 +331,11 @@ static void on_saved(struct yk_call *call, json_t *result)
     }
     if (adoption->stage == RECORDING) {
         send_request(control, SENDING);
-    } else if (adoption->stage == PLACING) {
+    } else if (adoption->stage == FINISHING) {
         succeed(control, NULL);
     } else if (adoption->stage != IDLE) {
-        assert(adoption->stage == MARKING || adoption->stage == NAMING);
-        adoption->stage = adoption->stage == MARKING ? AWAITING : PLACING;
+        assert(adoption->stage == MARKING || adoption->stage == PLACING);
+        adoption->stage = adoption->stage == MARKING ? AWAITING : FINISHING;
     }
 }
 
@@ -322,7 +344,7 @@ struct yk_call *yk_adoption_next_save(struct yk_control *control)
     struct yk_adoption *adoption = control->adoption;
     enum stage stage = adoption->stage;
 
-    if (stage != RECORDING && stage != MARKING && stage != NAMING && stage != PLACING) {
+    if (stage != RECORDING && stage != MARKING && stage != PLACING && stage != FINISHING) {
         return NULL;
     }
 
@@ -337,10 +359,10 @@ struct yk_call *yk_adoption_next_save(struct yk_control *control)
         put_record(call, adoption);
     } else if (stage == MARKING) {
         put_mark(call, adoption);
-    } else if (stage == NAMING) {
-        put_screen(call, adoption->box.id, json_pack("{s:s}", "name", adoption->order.name));
+    } else if (stage == PLACING) {
+        put_room(call, adoption);
     } else {
-        put_place(call, adoption);
+        put_screen(call, adoption);
     }
     if (adoption->refusal != NULL) {
         yk_call_free(call);
@@ -360,10 +382,7 @@ static void await_screen(struct yk_control *control)
     const struct yk_device *screen = yk_device_find(control, adoption->box.id);
 
     if (screen != NULL && yk_device_is_live(control, screen)) {
-        adoption->stage = adoption->order.replaces.size > 0 ||
-                                  yk_text_is(yk_device_name(screen), adoption->order.name)
-                              ? PLACING
-                              : NAMING;
+        adoption->stage = adoption->order.room[0] != 0 ? PLACING : FINISHING;
     } else if (yk_control_is_due(control, adoption->screen_deadline)) {
         succeed(control, "it has not announced itself; check that multicast passes between the box "
                          "and this host, or that a relay connects their networks");

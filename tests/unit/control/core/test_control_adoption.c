@@ -142,8 +142,13 @@ START_TEST(a_room_is_created_and_may_repeat_a_name_of_another)
 {
     open_site();
     CALL(ADOPT("'name':'TV 1','room':'Bar'"), "400 twice");
-    ck_assert_str_eq(yk_text_of(expect_adopted(ADOPT("'name':'TV 1','room':'Den'")), "room"),
-                     "Den");
+    CALL("root PUT /rooms/Bar {'screens':[]}", "ok");
+
+    const json_t *view = expect_adopted(ADOPT("'name':'TV 1','room':'Den'"));
+
+    ck_assert_str_eq(peers[0].name, BOX);
+    ck_assert_str_eq(yk_text_of(view, "name"), "TV 1");
+    ck_assert_str_eq(yk_text_of(view, "room"), "Den");
 }
 END_TEST
 
