@@ -46,7 +46,8 @@ def make_debian(root, *options, release=HOST_RELEASE):
 
 def related(package, field):
     """The package names in a field like Depends; of alternatives, the first."""
-    return {re.split(r"[ :(]", entry.strip())[0] for entry in command(["dpkg-deb", "-f", package, field]).split(",")} - {"yoke", ""}
+    names = {re.split(r"[ :(]", entry.strip())[0] for entry in command(["dpkg-deb", "-f", package, field]).split(",")}
+    return {name for name in names if name and not name.startswith("yoke")}
 
 
 def prepare(root, folder, *more, release=HOST_RELEASE, recommends=False, pattern="*.deb"):
@@ -85,6 +86,7 @@ class Machine:
         self.group = _make_group(host.name)
         self.process = host.spawn(f"{host.name}-console", [
             "sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', self.group,
+            "setpriv", "--bounding-set=-sys_time",  # its clock is this machine's
             "unshare", "--cgroup", "--mount", "--pid", "--ipc", "--uts", "--fork", "--kill-child",
             "sh", "-c", BOOT, "-", debian, "yes" if has_display else ""])
         self.init = None
