@@ -35,13 +35,16 @@ function wantRender() {
 // seldom waits. What depends on the time asks for batches during the next `forMs`.
 function wantBatch(forMs = 0) {
   frame.batchesUntil = Math.max(frame.batchesUntil, performance.now() + forMs);
-  frame.batchTimer ||= setTimeout(() => {
-    frame.batchTimer = 0;
-    if (performance.now() < frame.batchesUntil) {
-      wantBatch();
-    }
-    wantRender();
-  }, Math.min(BATCH.leastMs + BATCH.timesCost * frame.costMs, BATCH.mostMs));
+  frame.batchTimer ||= setTimeout(wantRender, Math.min(BATCH.leastMs + BATCH.timesCost * frame.costMs, BATCH.mostMs));
+}
+
+// Every frame draws all changes, so the pause before the next batch starts again.
+function endBatch() {
+  clearTimeout(frame.batchTimer);
+  frame.batchTimer = 0;
+  if (performance.now() < frame.batchesUntil) {
+    wantBatch();
+  }
 }
 
 // ---- controls
@@ -208,6 +211,7 @@ function renderTab(tab) {
 
 function renderFrame() {
   frame.isDue = false;
+  endBatch();
   followRedirect();
   const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
   const tabs = model.me && !signsIn ? allowedTabs() : [];
@@ -232,6 +236,6 @@ function renderFrame() {
     const start = performance.now();
     renderTab(wanted);
     renderProblems(bars.filter((bar) => !isOnTop(bar)));
-    frame.costMs = (frame.costMs + performance.now() - start) / 2;
+    setTimeout(() => { frame.costMs = (frame.costMs + performance.now() - start) / 2; }); // after the browser has painted
   }
 }

@@ -66,7 +66,7 @@ function handleHeartbeat(message) {
   model.clockOffset = heartbeat.time - Date.now() / 1000;
   model.notes = heartbeat.notes;
   expectServer(SILENCE_LIMIT_MS);
-  wantRender();
+  wantBatch();
 }
 
 // Also after the stream has failed: only a call tells whether the session has ended.
