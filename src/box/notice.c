@@ -33,7 +33,7 @@ static void write_steps(char *out, const struct yk_box_state *state, const struc
     LINE("# %s", yk_box_code_format((char[YK_BOX_CODE_TEXT_SIZE]){0}, &state->code));
     LINE("In yoke's web UI, open Devices and enter this code.");
     if (fingerprint[0] != '\0' && wired->state >= YK_WIRED_LINK_LOCAL) {
-        LINE("\n%s Open https://%s in a browser.",
+        LINE("\n%s Open https://%s",
              state->site == YK_BOX_SITE_STARTED ? "This box has a site of its own."
                                                 : "First box of a new site?",
              wired->address);

@@ -190,7 +190,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box.host.change_address("10.77.0.99")
     wait_for("the server has moved", lambda: box.systemd.commands[-1] == f"restart {CONTROL_UNIT}" and box.listens(9755))
     client().sign_in(name="admin", password="correct horse battery")
-    true("https://10.77.0.99 " in box.notice(), box.notice())
+    true("https://10.77.0.99\n" in box.notice(), box.notice())
 
     box.cut_power()
     set_mac(box, "52:54:00:00:00:99")

@@ -3,7 +3,7 @@
 #include "command/print.h"
 #include "command/verbs.h"
 
-#define PATIENCE_S 240 /* the control server gives up earlier */
+#define TIME_LIMIT_S 240 /* the control server gives up earlier */
 
 static int print_waiting(const struct yk_options *options, const json_t *boxes)
 {
@@ -65,7 +65,7 @@ static int adopt(const struct yk_options *options)
     for (size_t i = 0; i < options->word_count; i++) {
         yk_append(code, sizeof code, " ", "%s", options->words[i]);
     }
-    yk_client_set_patience(PATIENCE_S, "or repeat this command");
+    yk_client_set_time_limit(TIME_LIMIT_S, "or repeat this command");
 
     json_t *answer = yk_client_call(options, "POST", "/boxes",
                                     json_pack("{s:s, s:s?, s:s?, s:s?, s:s?}", "code", code, "name",

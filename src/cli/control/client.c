@@ -17,12 +17,12 @@
 /* With HTTP/1.0 the body of the answer is all that follows, as it is. */
 #define REQUEST "%s " YK_CONTROL_API "%s HTTP/1.0\r\nContent-Length: %zu\r\n\r\n%s"
 
-static unsigned patience_s = SILENCE_S;
+static unsigned time_limit_s = SILENCE_S;
 static const char *silence_advice = "or switch with \"yoke pair\"";
 
-void yk_client_set_patience(unsigned seconds, const char *advice)
+void yk_client_set_time_limit(unsigned seconds, const char *advice)
 {
-    patience_s = seconds;
+    time_limit_s = seconds;
     silence_advice = advice;
 }
 
@@ -50,7 +50,7 @@ static int close_answer(void *fd)
 static FILE *send_request(const char *request, struct yk_refusal *why)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
-    const struct timeval limit = {.tv_sec = patience_s};
+    const struct timeval limit = {.tv_sec = time_limit_s};
     const cookie_io_functions_t functions = {.read = read_answer, .close = close_answer};
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     FILE *answer;

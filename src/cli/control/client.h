@@ -12,7 +12,7 @@
 void yk_client_append(char *path, const char *before, const char *text);
 
 /* Sets how long later calls wait for a response, and the advice that follows "check the log". */
-void yk_client_set_patience(unsigned seconds, const char *advice);
+void yk_client_set_time_limit(unsigned seconds, const char *advice);
 
 /* Sends a call, and returns the connection at the beginning of the answer's body. It owns `body`,
  * which is NULL for GET and DELETE. NULL and `why` when there is no answer. */
