@@ -1,6 +1,7 @@
 """The image, from flashing to a picture. Only the copied disk has a login."""
 
 import contextlib
+import errno
 import json
 import re
 import socket
@@ -86,9 +87,9 @@ def wait_video(pc: Pc, name: str) -> None:
     pc.wait_tv(name, lambda tv: tv.is_test_pattern() and (frames.append(tv) or len(frames) > 1))
 
 
-def is_listening(desk: Host, address: str, port: int) -> bool:
+def connect(desk: Host, address: str, port: int) -> str:
     with desk.entered(), socket.socket() as sock:
-        return sock.connect_ex((address, port)) == 0
+        return errno.errorcode.get(sock.connect_ex((address, port)), "connected")
 
 
 def check_copy(lab: Lab, desk: Host, admin: Admin, original: Pc, old_code: str) -> None:
@@ -135,7 +136,7 @@ def test_a_browser_builds_a_site_that_survives_a_power_cut(lab: Lab) -> None:
     first_code, second_code = read_code(first, FIRST), read_code(second, SECOND)
     for pc, address in ((first, FIRST), (second, SECOND)):
         true("Kernel is locked down from EFI Secure Boot" in pc.log(), f"{pc.name} did not boot with Secure Boot")
-        true(not is_listening(desk, address, 22), f"{pc.name} offers SSH without a key")
+        equal(connect(desk, address, 22), "ECONNREFUSED", f"SSH on {pc.name}, without a key")
 
     with browse(lab, desk) as admin:
         admin.start_site(FIRST, first_code)
@@ -162,7 +163,7 @@ def test_a_box_is_found_without_dhcp_and_never_erases_damaged_data(lab: Lab) -> 
     pc = Pc(lab, "alone", 1).start()
     desk = lab.host("desk")
     desk.change_address("169.254.0.1")
-    desk.run(["ip", "route", "add", "169.254.0.0/16", "dev", "eth0"])
+    desk.run(["ip", "route", "add", "169.254.0.0/16", "dev", "eth0"])  # for reverse path filtering
     read_code(pc, "169.254.")
     with desk.entered(), socket.socket(type=socket.SOCK_DGRAM) as sock:
         def ask() -> str | None:
@@ -172,7 +173,7 @@ def test_a_box_is_found_without_dhcp_and_never_erases_damaged_data(lab: Lab) -> 
             return None
         sock.settimeout(2)
         address = pc.wait("responds to multicast DNS", ask)
-    true(is_listening(desk, address, 443), f"no setup page at {address}")
+    wait_words(pc, "code", address, "No DHCP server")
 
     pc.cut_power()
     table = json.loads(command(["sfdisk", "--json", pc.disk]))["partitiontable"]
