@@ -129,7 +129,8 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
 {
     struct yk_wired wired;
 
-    if (!remove_unconfirmed_screen(state, why)) {
+    if (!remove_unconfirmed_screen(state, why) ||
+        (state->site == YK_BOX_SITE_STARTED && !yk_first_box_check_owner(why))) {
         return false;
     }
     if (state->site == YK_BOX_SITE_JOINED) {
@@ -138,7 +139,7 @@ static bool adopt(struct yk_box_state *state, const struct yk_box_request *reque
         state->site = YK_BOX_SITE_JOINED;
     }
     if (!yk_box_state_save(state, why) || !join(state, request, why) ||
-        !yk_box_set_clock(request->time_s, why) ||
+        (!yk_wired_is_local(request->origin.address) && !yk_box_set_clock(request->time_s, why)) ||
         !yk_box_configure_time(request->origin.address, why)) {
         return false;
     }

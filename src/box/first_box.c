@@ -152,6 +152,14 @@ static enum owner find_owner(void)
     return owner;
 }
 
+bool yk_first_box_check_owner(struct yk_refusal *why)
+{
+    return find_owner() != OWNER_NONE ||
+           yk_refuse(why, YK_EXIT_NO,
+                     "no admin has a password yet, and without this box's code nobody could sign "
+                     "in again; reload the web UI, and set one");
+}
+
 /* The code is on a TV, so once the site has an owner, it leads only to the sign-in page. */
 static bool write_link(struct yk_box_reply *reply, struct yk_refusal *why)
 {

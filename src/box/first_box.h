@@ -7,6 +7,8 @@
  * stays waiting: its admin adopts it like any other. */
 bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request *request,
                         struct yk_box_reply *reply, struct yk_refusal *why);
+/* Refuses while the code is the only way into the box's own site. */
+bool yk_first_box_check_owner(struct yk_refusal *why);
 /* Moves the web UI and its certificate to the box's address, if that has changed. */
 bool yk_first_box_follow_address(const struct yk_box_state *state, struct yk_refusal *why);
 /* Removes the test source and stops the control server, on a copied disk. Keeps key and database,

@@ -43,7 +43,7 @@ struct service {
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
     char host_problem[YK_REFUSAL_MAX], adoption_problem[YK_REFUSAL_MAX];
 
-    bool is_offered; /* the box is announced, and its setup page is open */
+    bool is_announced;
     struct yk_mdns *mdns;
     struct yk_setup_page page;
     char notice[YK_BOX_NOTICE_MAX];
@@ -51,24 +51,28 @@ struct service {
 
 /* ---- what the box shows */
 
+/* People remember the address that the first box's TV has shown, so it keeps leading somewhere. */
 static void update_offer(struct service *service, const struct yk_box_state *state)
 {
     bool is_waiting = state->id[0] != '\0' && state->stage != YK_BOX_ADOPTED;
+    bool has_page = is_waiting || state->site == YK_BOX_SITE_STARTED;
     struct yk_refusal why;
 
-    if (is_waiting && !service->is_offered) {
+    service->page.leads_to_web_ui = !is_waiting;
+    if (!has_page) {
+        yk_setup_page_close(&service->page);
+    } else if (service->page.identity.key[0] == '\0' &&
+               !yk_setup_page_open(&service->page, state->id, &why)) {
+        yk_log(YK_LOG_WARNING, "%s", why.text);
+    }
+    if (is_waiting && !service->is_announced) {
         service->mdns = yk_mdns_start(state->id, YK_BOX_SERVICE_TYPE, NULL,
                                       (struct yk_endpoint){.port = YK_BOX_PORT});
-        if (service->page.identity.key[0] == '\0' &&
-            !yk_setup_page_open(&service->page, state->id, &why)) {
-            yk_log(YK_LOG_WARNING, "%s", why.text);
-        }
         yk_log(YK_LOG_INFO, "%s is waiting for adoption; \"yoke box\" prints its code", state->id);
-    } else if (!is_waiting && service->is_offered) {
+    } else if (!is_waiting && service->is_announced) {
         yk_mdns_stop(service->mdns);
-        yk_setup_page_close(&service->page);
     }
-    service->is_offered = is_waiting;
+    service->is_announced = is_waiting;
 }
 
 static void update(struct service *service)

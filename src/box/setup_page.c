@@ -15,6 +15,7 @@
 #include "service/log.h"
 
 #define BODY_MAX 1024
+#define WEB_UI_PORT ":9755"
 
 YK_PAGE_EMBED(html, "index.html");
 YK_PAGE_EMBED(css, "page.css");
@@ -102,10 +103,23 @@ static bool read_request(struct yk_setup_page *page, struct yk_http_request *cal
                      "yoke.txt.");
 }
 
+static void redirect(void *owner, struct yk_http_request *caller)
+{
+    struct yk_setup_page *page = owner;
+    char location[64] = "";
+
+    yk_append(location, sizeof location, "", "https://%s%s/", page->wired->address,
+              page->leads_to_web_ui ? WEB_UI_PORT : "");
+    page->secure.table->answer(caller, 307, "text/plain", location,
+                               (const char *[]){"Location", location});
+}
+
 static void on_begin(void *owner, struct yk_http_request *caller)
 {
-    (void)owner;
     caller->body_max = BODY_MAX;
+    if (((struct yk_setup_page *)owner)->leads_to_web_ui) {
+        redirect(owner, caller);
+    }
 }
 
 static void on_call(void *owner, struct yk_http_request *caller)
@@ -136,16 +150,6 @@ static void on_end(void *owner, struct yk_http_request *caller)
 }
 
 /* ---- servers */
-
-static void redirect(void *owner, struct yk_http_request *caller)
-{
-    struct yk_setup_page *page = owner;
-    char location[64] = "";
-
-    yk_append(location, sizeof location, "", "https://%s/", page->wired->address);
-    page->plain.table->answer(caller, 307, "text/plain", "use https://\n",
-                              (const char *[]){"Location", location});
-}
 
 static void on_readable(uv_poll_t *poll, int status, int events)
 {

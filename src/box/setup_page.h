@@ -18,6 +18,7 @@ struct yk_setup_server {
 struct yk_setup_page {
     uv_loop_t *loop;
     const struct yk_wired *wired; /* the box's present address */
+    bool leads_to_web_ui;         /* both servers only redirect there; may be set at any time */
 
     struct yk_self_signed identity;
     struct yk_setup_server secure, plain; /* the second redirects to the first */

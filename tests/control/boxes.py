@@ -69,6 +69,8 @@ def start_site(laptop, box, code, time_s=None):
 
 def set_mac(box, mac):
     box.host.run(["ip", "link", "set", "eth0", "address", mac])
+    for host in box.host.lab.hosts:
+        host.run(["ip", "neighbour", "flush", "all"])
 
 
 def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
@@ -183,6 +185,8 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
         authority = (box.etc.parent / "yoke-control/authority.crt").read_text()
         return Client(laptop, address=box.host.address, tls=ssl.create_default_context(cadata=authority))
     admin = client().sign_in(token=re.fullmatch(rf"https://{box.host.address}:9755/#token=(\w+)", link)[1])
+    adopt = ("adopt", box.code, "--name", "Bar", "--address", box.host.address)
+    true("no admin has a password" in exits(box.yoke(*adopt), 1, "adoption without a password").err, "the reason")
     admin.call("PUT", "/accounts/admin", {"password": "correct horse battery"})
     equal(start_site(laptop, box, box.code)[1], {"link": f"https://{box.host.address}:9755/"}, "the code once there is a password")
     true("site of its own" in Site(lab).offer(box)["error"], "another site cannot adopt it")
@@ -199,6 +203,11 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     equal(start_site(laptop, box, box.code)[1], {"link": "https://10.77.0.99:9755/"}, "its site continues")
     client().sign_in(name="admin", password="correct horse battery")
 
+    exits(box.yoke("adopt", box.code, "--name", "Bar", "--address", box.host.address), 0, "adoption of the first box")
+    for scheme in ("http", "https"):
+        equal(laptop.run(["curl", "-sk", "--noproxy", "*", "-o", "/dev/null", "-w", "%{redirect_url}", f"{scheme}://10.77.0.99/"]),
+              "https://10.77.0.99:9755/", "where its address leads")
+
 
 def test_a_host_that_is_in_a_site_keeps_it(lab):
     site, box = Site(lab), BoxHost(lab)
@@ -209,7 +218,10 @@ def test_a_host_that_is_in_a_site_keeps_it(lab):
     true("belongs to another site" in site.offer(box)["error"], "adoption by another site")
     true("already in a site" in start_site(site.server.host, box, box.code)[1]["error"], "the setup page")
     equal((box.etc / "site.psk").read_bytes(), key, "its key")
-    equal(site.offer(box, token=box.yoke("invite").out.strip()), {}, "adoption by its own site")
+    site.server.host = box.host
+    equal(site.offer(box, token=box.yoke("invite").out.strip(), time=int(time.time()) - 60), {}, "adoption by its own control server")
+    equal(box.clock_commands(), [], "a slow request does not set back the clock that it came from")
+    true("local stratum" in box.chrony_file.read_text(), "the control server's host serves its time")
 
 
 def test_a_damaged_state_is_shown_on_the_tv_and_kept(lab):
