@@ -5,7 +5,7 @@ import threading
 from avahi import need_avahi, start_avahi
 from box_host import BoxHost
 from case import equal
-from engineer import choose, write
+from engineer import write
 from lab import wait_for
 from venue import SIZES, Venue
 
@@ -74,9 +74,11 @@ def replace_on_a_phone(venue, admin):
     admin.set_theme("dark")
     admin.wait("an offline screen", lambda: admin.run("return model.screens.get('bar-tv-1')?.replaceable"))
     admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(venue.lab.dir))
-    admin.tap("#adopt-open")
+    admin.run("location.hash = deviceHref('bar-tv-1')")
+    admin.tap("Replace")
+    admin.tap("Use a new box")
+    admin.wait("the offline screen is chosen", lambda: admin.run("return byId('adopt-replaces')?.value") == "bar-tv-1")
     equal(admin.run(TYPED), ["", "", "Hall"], "the fields for the next box")
-    choose(admin, "Bar TV 1", "#adopt-replaces")
     admin.tap("Box without a TV")
     admin.tap("Download yoke.txt")
     file = venue.lab.dir / "yoke.txt"

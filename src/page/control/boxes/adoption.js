@@ -7,7 +7,7 @@ const boxAdoption = (() => {
 
   // The fields outlive the dialog: preparing a disk takes a while, and so can an adoption.
   const code = inputOf({ id: "adopt-code", placeholder: "XXXX-XXXX-XXXX", spellcheck: false, autocapitalize: "characters" });
-  const name = nameInput({ id: "adopt-name", placeholder: "Bar TV", autocapitalize: "words" });
+  const name = nameInput({ id: "adopt-name", placeholder: "For example, Bar TV", autocapitalize: "words" });
   const room = nameInput({ id: "adopt-room", placeholder: "Optional", autocapitalize: "words" });
   const rooms = Object.assign(make("datalist"), { id: "adopt-rooms" });
   const replaces = Object.assign(make("select"), { id: "adopt-replaces" });
@@ -35,6 +35,7 @@ const boxAdoption = (() => {
     if (dialog?.open) {
       if (!isRunning) { // the box stops announcing itself before the adoption ends
         setText(discovery, discoveryText());
+        renderReplaces();
       }
       setText(progress, isRunning ? "Adopting the box. This can take a minute or more, and continues if you close this dialog." : "");
       setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
@@ -92,21 +93,29 @@ const boxAdoption = (() => {
     return answer;
   }
 
-  function placeParts() {
+  // A screen may go offline while the dialog is open.
+  function renderReplaces() {
     /** @type {Device[]} */
     const offline = screenList().filter((/** @type {Device} */ screen) => screen.replaceable && isPicture(screen));
+    const options = [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])];
     const chosen = offline.find(({ id }) => id === replaces.value)?.id ?? "";
+    if (setOptions(replaces, options).value !== chosen) {
+      replaces.value = chosen;
+    }
+  }
+
+  function placeParts() {
     setOptions(rooms, idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
-    setOptions(replaces, [["", "Nothing: it is a new screen"], ...offline.map(({ id }) => [id, screenName(id)])]).value = chosen;
+    renderReplaces();
     return [nest(make("div", "field-row"), labelled("Name", name), labelled("Room", room), rooms),
-      ...(offline.length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of an offline screen.")] : [])];
+      ...(screenList().length > 0 ? [labelled("Replaces", replaces), make("p", "quiet", "A box can take over the name, room, presets and source of a screen that is offline.")] : [])];
   }
 
   function foldedParts() {
     const problem = model.boxes?.problem;
     const remote = settingGroup("Box in another VLAN, or not found", nest(make("div", "field-rows"), discoveryProblem, labelled("Address shown on its TV", address)));
     const headless = settingGroup("Box without a TV", nest(make("div", "field-rows"),
-      make("p", "", "After flashing the disk, copy this file to its drive YOKE, and keep the name yoke.txt. Each box needs its own file."),
+      make("p", "", "After flashing the disk, copy this file to its first partition, YOKE, which you may have to mount by hand. Keep the name yoke.txt. Each box needs its own file."),
       buttonRow(iconButton("download", "Download yoke.txt", downloadFile)), fileResult));
     setText(discoveryProblem, problem ? sentence(problem) : "");
     remote.open = Boolean(problem || address.value);
@@ -123,7 +132,14 @@ const boxAdoption = (() => {
     render();
   }
 
+  /** @param {string} screen the ID of an offline screen */
+  function openToReplace(screen) {
+    open();
+    replaces.value = screen;
+    render();
+  }
+
   replaces.addEventListener("change", render);
   onChange(render);
-  return { open };
+  return { open, openToReplace };
 })();

@@ -46,6 +46,18 @@ const deviceDialogs = (() => {
   }
 
   /**
+   * @param {Device} gone
+   * @returns {HTMLElement[]}
+   */
+  function newBoxOffer(gone) {
+    const offer = iconButton("plus", "Use a new box", () => {
+      offer.closest("dialog").close();
+      boxAdoption.openToReplace(gone.id);
+    });
+    return !gone.device && tableOf(gone) === "screens" && isPicture(gone) && maySetUp() ? [buttonRow(offer)] : [];
+  }
+
+  /**
    * Nothing is chosen beforehand: the wrong successor would lose its own place.
    * @param {Device} gone
    * @param {Device[]} candidates
@@ -61,7 +73,7 @@ const deviceDialogs = (() => {
     select.required = true;
     select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
     const send = () => api("PUT", pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
-    openDialog("Replace " + name, [hint, labelled("Replacement", select), usage], "Replace",
+    openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
       () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
   }
 
@@ -81,7 +93,7 @@ const deviceDialogs = (() => {
       openDialog(title, [make("p", "", `There is no spare. Connect a new device, then run this command with its address on ${gone.host ?? "the host that controls the appliances"}:`),
         make("p", "link-text", `yoke replace ${gone.id} --host ADDRESS`), make("p", "", "The name, room, presets and route are kept.")]);
     } else {
-      openDialog(title, [make("p", "", 'No other device of this kind is online. Set up the new one with "yoke add", and press Replace again once it is listed.')]);
+      openDialog(title, [make("p", "", 'No other device of this kind is online. Set up the new one with "yoke add", and press Replace again once it is listed.'), ...newBoxOffer(gone)]);
     }
   }
 
