@@ -163,7 +163,7 @@ def test_adoption_needs_one_current_site_key(lab: Lab) -> None:
     for text, control in controls.items():
         refused(control.yoke("adopt", CODE, "--name", "Lobby", "--address", "127.0.0.1"), 1, text)
     for words in ((CODE,), ("--name", "Lobby"), (CODE, "--replaces", "tv", "--room", "Bar")):
-        refused(control.yoke("adopt", *words), 64, "CODE --name NAME")
+        refused(control.yoke("adopt", *words), 64, "--name")
 
 
 def test_a_box_takes_over_a_screen_with_the_key_from_a_credential(lab: Lab) -> None:

@@ -91,8 +91,11 @@ static int run_adopt(const struct yk_options *options)
     if (options->word_count == 0 && !is_named && options->host == NULL && options->room == NULL) {
         return list_waiting(options);
     }
-    if (options->word_count == 0 || !is_named ||
-        (options->room != NULL && options->screen != NULL)) {
+    if (options->word_count > 0 && !is_named) {
+        yk_print_error("--name: missing; name the new screen, or pass --replaces SCREEN");
+        return YK_EXIT_USAGE;
+    }
+    if (options->word_count == 0 || (options->room != NULL && options->screen != NULL)) {
         return yk_client_usage("no arguments, CODE --name NAME [--room ROOM] [--address IP], CODE "
                                "--replaces SCREEN [--name NAME] [--address IP]");
     }
