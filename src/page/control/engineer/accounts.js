@@ -76,7 +76,7 @@
     askForRights(isPanel ? "New tablet or panel" : "New user", fields, { role: isPanel ? "staff" : "operator", rooms: null }, (rights) => {
       const name = field.value.trim();
       const body = { ...rights, create: true };
-      return password.check() ?? (isPanel ? putWithLink(name, body) : put(name, { ...body, password: password.value() }, `Created account ${nameText(name)}.`));
+      return isPanel ? putWithLink(name, body) : password.check() ?? put(name, { ...body, password: password.value() }, `Created account ${nameText(name)}.`);
     });
   }
 
