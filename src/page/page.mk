@@ -41,6 +41,10 @@ CONTROL_STYLES += control/boxes/boxes.css
 CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_editor.js layout.js week.js column.js tab.js)
 CONTROL_STYLES += control/schedules/schedules.css
 
+# Content
+CONTROL_SCRIPTS += $(addprefix control/content/,playlist.js uploads.js reorder.js file_row.js upload_row.js panel.js tab.js)
+CONTROL_STYLES += control/content/content.css
+
 # Monitoring
 MONITOR_SCRIPTS := $(addprefix monitor/,labels.js model.js nodes.js panels.js view.js)
 CONTROL_SCRIPTS += $(MONITOR_SCRIPTS) monitor/authors.js monitor/tab.js

@@ -58,6 +58,13 @@ const GLYPHS = {
   swap: "M4 6.5h12.5M13.5 3.5l3 3-3 3M16 13.5H3.5M6.5 10.5l-3 3 3 3",
   trash: "M3.5 5.5h13M7.5 5.5V3h5v2.5M5 5.5L5.8 17h8.4L15 5.5",
   download: ICON_TRAY + "M10 3v9.5M6.5 9l3.5 3.5L13.5 9",
+
+  // Content
+  image: ICON_FRAME + "M3 14l4.5-4.5L15 17M13 6a1.2 1.2 0 1 0 .01 0",
+  video: ICON_FRAME + "M8 7l5 3-5 3z",
+  upload: ICON_TRAY + "M10 12.5V3M6.5 6.5L10 3l3.5 3.5",
+  grip: [5, 10, 15].map((y) => `M7.5 ${y}a.4.4 0 1 0 .01 0M12.5 ${y}a.4.4 0 1 0 .01 0`).join(""),
+  minus: "M4 10h12",
 };
 // The server's names for how a device looks.
 Object.assign(GLYPHS, { unreached: GLYPHS.close, waiting: GLYPHS.clock });

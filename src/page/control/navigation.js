@@ -3,8 +3,9 @@
 const NARROW = matchMedia("(max-width: 1199px)");
 
 /** The tabs in their order. Those from "devices" on are listed under "Manage". @type {Record<string, string>} */
-const TAB_ICONS = { screens: "screen", grid: "grid", salvos: "presets", schedules: "calendar", devices: "devices", log: "log", monitoring: "monitoring", setup: "settings" };
+const TAB_ICONS = { screens: "screen", grid: "grid", salvos: "presets", schedules: "calendar", content: "image", devices: "devices", log: "log", monitoring: "monitoring", setup: "settings" };
 const TAB_ORDER = Object.keys(TAB_ICONS);
+const STAFF_TABS = ["screens", "content"];
 
 /**
  * @typedef {object} Tab
@@ -53,7 +54,7 @@ function addressPart() {
 function allowedTabs() {
   /** @type {Tab[]} */
   const tabs = frame.tabs;
-  return tabs.filter((tab) => model.me.role === "staff" ? tab.id === "screens" : !tab.may || tab.may(model.me))
+  return tabs.filter((tab) => (model.me.role !== "staff" || STAFF_TABS.includes(tab.id)) && (!tab.may || tab.may(model.me)))
     .sort((a, b) => TAB_ORDER.indexOf(a.id) - TAB_ORDER.indexOf(b.id));
 }
 
@@ -98,7 +99,7 @@ function renderNavigation(tabs) {
   const { rooms } = model.me;
   const { title, hidesTitle = false } = frame.shown;
   const site = plain(rooms?.length === 1 ? rooms[0] : model.site.name || "yoke");
-  const hasSidebar = !NARROW.matches && tabs.length > 1;
+  const hasSidebar = !NARROW.matches && model.me.role !== "staff";
   document.body.classList.toggle("has-sidebar", hasSidebar);
   setHidden(byId("sidebar"), !hasSidebar);
   setText(document.querySelector("title"), `${title} - ${site}`);

@@ -16,14 +16,15 @@ const server = {
 const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(name) ? name + " " : name)}`;
 
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
-// A download is in its `file`.
+// A download is in its `file`. A body is sent as JSON, unless it is an ArrayBuffer.
 async function api(method, path, body, limitMs = CALL_LIMIT_MS) {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), limitMs);
   try {
     const response = await fetch("api/v1" + path, {
       method, cache: "no-store", signal: limit.signal,
-      ...(body && { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
+      ...(body instanceof ArrayBuffer ? { body, headers: { "Content-Type": "application/octet-stream" } }
+        : body && { body: JSON.stringify(body), headers: { "Content-Type": "application/json" } }),
     });
     if (response.status === 401 && path !== "/session") {
       disconnect("signed-out");

@@ -60,12 +60,15 @@
 
   // ---- accounts
 
-  // Asks for role and rooms, then calls save({role, rooms}).
+  // Asks for role, rooms and the sources whose files it manages, then calls save({role, rooms, content}).
   function askForRights(title, fields, account, save) {
     const role = selectOf(ROLES, account.role);
     const picker = roomPicker("Room access", account.rooms);
-    openDialog(title, [...fields, labelled("Role", role), picker.root], "Save",
-      () => picker.picked()?.length === 0 ? pageError("select at least one room") : save({ role: role.value, rooms: picker.picked() }));
+    const grants = new Map(idsOf(contentSources()).map((id) => [id, checkbox(account.content?.includes(id))]));
+    const group = checkGroup("Can manage the images and videos of", ...[...grants].map(([id, box]) => labelled(sourceName(id), box)));
+    const content = () => grants.size > 0 && { content: [...grants.keys()].filter((id) => grants.get(id).checked) };
+    openDialog(title, [...fields, labelled("Role", role), picker.root, grants.size > 0 ? nest(make("div"), group) : ""], "Save",
+      () => picker.picked()?.length === 0 ? pageError("select at least one room") : save({ role: role.value, rooms: picker.picked(), ...content() }));
   }
 
   function create(isPanel) {
@@ -113,7 +116,7 @@
       button("Edit", () => edit(name)),
       button("Delete", () => confirmDelete("accounts", name, "The account will be signed out on all devices, and its sign-in link will stop working.")))],
     update([, role, rooms, means, actions], account) {
-      setText(role, capitalised(account.role));
+      setText(role, capitalised(account.role) + (account.content?.length > 0 ? ", manages " + fewText(account.content.map(sourceName)) : ""));
       setText(rooms, account.rooms ? fewText(account.rooms.map(nameText)) || "None" : "All");
       setText(means, [account.has_password && "Password", account.has_token && "Link"].filter(Boolean).join(", ") || "Not set");
       setUsable(actions.firstChild, !isMine(account.name) || maySetOwnPassword());

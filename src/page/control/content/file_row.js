@@ -1,0 +1,97 @@
+// file_row.js - the row of a file that is on the box.
+const fileRow = (() => {
+  const STEP_SECONDS = 5;
+  const THUMBNAIL_RETRY_MS = 10000;
+
+  /** @typedef {HTMLElement & {file: ContentFile, parts: Record<string, any>}} FileRow */
+
+  /** @type {Promise<unknown>} */
+  let lastThumbnail = Promise.resolve();
+
+  /**
+   * One at a time: a box has few connections, and uploads and edits need them too.
+   * @param {HTMLElement} box
+   * @param {string} src
+   */
+  function loadThumbnail(box, src) {
+    lastThumbnail = lastThumbnail.then(async () => {
+      const image = Object.assign(new Image(), { alt: "", draggable: false });
+      if (box.isConnected) {
+        image.src = src;
+        await image.decode().then(() => box.replaceChildren(image), () => setTimeout(loadThumbnail, THUMBNAIL_RETRY_MS, box, src));
+      }
+    });
+  }
+
+  /** @param {string} day YYYY-MM-DD */
+  const lastDayText = (day) => new Date(day).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" });
+
+  /**
+   * A dialog, because a date field reports changes while its year is half typed, which would end the file at once.
+   * @param {Playlist} playlist
+   * @param {ContentFile} file
+   */
+  function askForLastDay(playlist, file) {
+    const day = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
+    openDialog("Last day of " + nameText(file.name), [labelled("Last day", day), buttonRow(button("Clear date", () => { day.value = ""; })),
+      make("p", "quiet", "The file plays until midnight at the end of this day, and then stays in the list. Without a date, it keeps playing.")],
+    "Save", () => playlist.edit(file, { last_day: day.value || null }));
+  }
+
+  /** @type {(playlist: Playlist, file: ContentFile) => void} */
+  function askToRemove(playlist, file) {
+    const isLast = !file.expired && playlist.files.filter(({ expired }) => !expired).length === 1;
+    const text = "The file will be deleted from the box." + (isLast ? ` ${sourceName(playlist.sourceId)} will have nothing left to play.` : "");
+    openDialog(`Remove ${nameText(file.name)}?`, [make("p", "", text)], "Remove", () => playlist.remove(file), "danger");
+  }
+
+  /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
+  function secondsStepper(playlist, file) {
+    const name = nameText(file.name);
+    // The box refuses text that is not a number, and names the range.
+    const input = savingField(inputOf({ inputMode: "numeric" }), (/** @type {any} */ text) => playlist.edit(file, { seconds: text === "" ? null : Number(text) || text }));
+    /** @param {number} direction */
+    const step = (direction) => {
+      const round = direction > 0 ? Math.floor : Math.ceil;
+      input.value = Math.max(1, (round((Number(input.value) || 0) / STEP_SECONDS) + direction) * STEP_SECONDS);
+      input.dispatchEvent(new Event("change"));
+    };
+    input.setAttribute("aria-label", "Seconds for " + name);
+    return nest(make("div", "file-seconds file-stepper"),
+      iconButton("minus", "Less time for " + name, () => step(-1), "icon"), input, iconButton("plus", "More time for " + name, () => step(1), "icon"));
+  }
+
+  /** @type {(playlist: Playlist, file: ContentFile) => FileRow} */
+  function create(playlist, file) {
+    const row = make("li", "file");
+    const isVideo = file.kind === "video";
+    const facts = [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`, bytesText(file.bytes)].join(" \u00b7 ");
+    const [picture, name, place] = [nest(make("span", "file-picture"), glyph(file.kind)), make("b", "cut"), make("span", "file-place")];
+    const day = button("", () => askForLastDay(playlist, row.file), "plain file-day");
+    const seconds = !isVideo ? secondsStepper(playlist, file)
+      : nest(make("div", "file-seconds"), make("b", "", file.duration_ms ? runningTimeText(playlist.secondsOf(file)) : ""), make("small", "", "Whole video"));
+    setCutText(name, nameText(file.name));
+    loadThumbnail(picture, "api/v1" + contentPath(playlist.sourceId, "files", file.id, "picture"));
+    row.parts = { place, day, input: seconds.querySelector("input") };
+    return nest(row, reorderHandle(playlist, file), place, picture, nest(make("div", "file-words"), name, make("small", "", facts)),
+      nest(make("div", "file-times"), seconds, day), iconButton("trash", "Remove " + nameText(file.name), () => askToRemove(playlist, row.file), "icon file-remove"));
+  }
+
+  /** @type {(row: FileRow, playlist: Playlist, file: ContentFile, index: number) => void} */
+  function update(row, playlist, file, index) {
+    const { place, day, input } = row.parts;
+    setText(place, String(index + 1));
+    if (file !== row.file) {
+      const text = file.last_day ? `${file.expired ? "Ended" : "Until"} ${lastDayText(file.last_day).replaceAll(" ", "\u00a0")}` : "No last day";
+      setText(day, text);
+      setAttribute(day, "aria-label", `${text}: ${nameText(file.name)}`);
+      setAttribute(row, "data-day", file.expired ? "past" : file.last_day ? "set" : null);
+      row.file = file;
+    }
+    if (input) {
+      setField(input, String(playlist.secondsOf(file) ?? ""));
+    }
+  }
+
+  return { create, update };
+})();

@@ -1,0 +1,46 @@
+// panel.js - beside the files: what the source sends now, the screens that show it, and the space on its box.
+const contentPanel = (() => {
+  /** @type {Record<string, any>} */
+  const view = {};
+
+  function build() {
+    const panel = detailPanel({ label: "Playing now", close: () => {} });
+    Object.assign(view, { panel, picture: createPicture(), loop: make("p", "quiet"), heading: make("h3"), screens: make("p", "quiet"),
+      meter: contentMeter("Used space"), free: make("p", "quiet"), settings: nest(make("a", "button"), glyph("settings"), "Source settings") });
+    view.space = nest(make("div"), make("h3", "", "Space on the box"), view.meter, view.free);
+    setText(panel.title, "Playing now");
+    nest(panel.body, view.picture, view.loop, view.heading, view.screens, view.space);
+    nest(panel.footer, view.settings);
+    return panel.root;
+  }
+
+  /** @param {Playlist} playlist */
+  function loopText(playlist) {
+    const times = playlist.files.filter(({ expired }) => !expired).map((file) => playlist.secondsOf(file));
+    const length = times.every(Boolean) ? " in a loop of " + runningTimeText(times.reduce((sum, time) => sum + time, 0)) : "";
+    return times.length === 0 ? "No file to play" : count(times.length, "file") + length;
+  }
+
+  /** @param {Playlist} playlist */
+  function render(playlist) {
+    const { sourceId, listing } = playlist;
+    const ids = idsOf(screenList().filter((screen) => (isOnFallback(screen) ? screen.showing : screen.shows) === sourceId));
+    const address = deviceAddress(sourceId);
+    setText(view.panel.subtitle, sourceName(sourceId));
+    updatePicture(view.picture, sourceState(model.sources.get(sourceId)));
+    setText(view.loop, listing ? loopText(playlist) : "");
+    setText(view.heading, ids.length > 0 ? "On " + count(ids.length, "screen") : hasAllRooms() ? "Not on any screen" : "Not on any of your screens");
+    setText(view.screens, ids.length > 0 ? screensText(ids) : "");
+    setHidden(view.space, !listing);
+    setHidden(view.settings, !address);
+    setAttribute(view.settings, "href", address);
+    view.panel.setOpen(false); // a narrow window has the hint instead
+    if (listing) {
+      setAttribute(view.meter, "value", 1 - listing.free_bytes / Math.max(listing.total_bytes, 1));
+      setText(view.free, `${bytesText(listing.free_bytes)} free of ${bytesText(listing.total_bytes)}`);
+      setHint(NARROW.matches ? `${view.loop.textContent} \u00b7 ${view.free.textContent}` : "");
+    }
+  }
+
+  return { build, render };
+})();
