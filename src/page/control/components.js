@@ -147,6 +147,8 @@ const settingGroup = (title, ...rows) =>
 
 // ---- notices
 
+/** @typedef {{text: string, href?: string, act?: () => unknown}} NoticeLink */
+
 const NOTICE_ICONS = { red: "nopicture", amber: "warning", info: "alert" };
 
 /** @returns {HTMLElement} */
@@ -157,13 +159,13 @@ const noticeBox = () => Object.assign(make("div", "notice"), { hidden: true });
  * @param {"red" | "amber" | "info"} severity
  * @param {string} title if it is empty, the box is hidden
  * @param {string} [text]
- * @param {{text: string, href: string} | null} [link]
+ * @param {NoticeLink | null} [link]
  */
 function setNotice(box, severity, title, text, link) {
   setHidden(box, !title);
   setAttribute(box, "data-tone", severity);
   setParts(box, JSON.stringify([severity, title, text, link]), () => [nest(make("b"), glyph(NOTICE_ICONS[severity]), title ?? ""),
-    text ? make("p", "", text) : "", link ? textLink(link.text, link.href) : ""]);
+    text ? make("p", "", text) : "", link?.act ? nest(onPressOf(make("button", "text-link", link.text), link.act), glyph("right")) : link ? textLink(link.text, link.href) : ""]);
 }
 
 // ---- a list's detail panel

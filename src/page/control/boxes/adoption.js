@@ -1,9 +1,8 @@
 // adoption.js - the dialog that adopts a box. The server checks every value.
 const boxAdoption = (() => {
-  const ADOPTION_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes
   const RETRY = { label: "Try again", act: open };
 
-  /** @typedef {{error?: string, text?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
+  /** @typedef {FormAnswer & {reason?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
 
   // The fields outlive the dialog: preparing a disk takes a while, and so can an adoption.
   const code = inputOf({ id: "adopt-code", placeholder: "XXXX-XXXX-XXXX", spellcheck: false, autocapitalize: "characters" });
@@ -19,6 +18,7 @@ const boxAdoption = (() => {
   let dialog = null;
   let isRunning = false;
 
+  Object.entries({ code, name, room, replaces, address }).forEach(([member, field]) => forMember(member, field));
   code.setAttribute("autocorrect", "off");
   room.setAttribute("list", rooms.id);
   [discovery, fileResult, progress].forEach((element) => element.setAttribute("role", "status"));
@@ -73,9 +73,9 @@ const boxAdoption = (() => {
   }
 
   /** @param {Adoption} failure */
-  function reportFailure({ error, text }) {
+  function reportFailure({ error, text, reason, field }) {
     if (dialog.open) {
-      setText(dialog.querySelector("form > .form-problem"), sentence(text));
+      showFormError(dialog, { text, field: reason === "wrong-code" ? "code" : field });
     } else {
       say(error === "no-answer" ? "Adoption not confirmed" : "Box not adopted", sentence(text), "bad", RETRY);
     }
@@ -86,11 +86,11 @@ const boxAdoption = (() => {
     const place = replaces.value ? { replaces: replaces.value } : { name: name.value.trim() || null, room: room.value.trim() || null };
     isRunning = true;
     render();
-    const answer = await api("POST", "/boxes", { code: code.value, address: address.value.trim() || null, ...place }, ADOPTION_LIMIT_MS);
+    const answer = await api("POST", "/boxes", { code: code.value, address: address.value.trim() || null, ...place }, BOX_LIMIT_MS);
     isRunning = false;
     render();
     (answer.error ? reportFailure : reportSuccess)(answer);
-    return answer;
+    return { keepsOpen: true };
   }
 
   // A screen may go offline while the dialog is open.
@@ -124,8 +124,7 @@ const boxAdoption = (() => {
   }
 
   function open() {
-    openDialog("Add a box", [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()], "Adopt", adopt);
-    dialog = code.closest("dialog");
+    dialog = openDialog("Add a box", [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()], "Adopt", adopt);
     dialog.classList.add("adoption");
     dialog.querySelector(".primary").id = "adopt-submit";
     dialog.querySelector("form > .form-problem").before(progress);

@@ -1,6 +1,6 @@
 // cause.js - what a device's panel says about a fault: the server's diagnosis, which is also that of `yoke why`.
 
-/** @typedef {{severity: "red" | "amber" | "info", title: string, text: string, link?: {text: string, href: string}}} Cause */
+/** @typedef {{severity: "red" | "amber" | "info", title: string, text: string, link?: NoticeLink}} Cause */
 
 /**
  * The server's cause and remedy as two sentences. Advice in the device's own report is more exact than the general remedy.
@@ -8,13 +8,13 @@
  * @param {Device} device one with a verdict
  */
 function diagnosisText(device) {
-  const { why, since, verdict: { detail, remedy } } = device;
+  const { why, since, verdict: { code, detail, remedy } } = device;
   const report = why === null || why === "offline" ? detail : why;
   const adviceAt = Math.max(report.indexOf("; " + remedy), report.indexOf("; check "));
   const [cause, advice] = adviceAt < 0 ? [report, remedy] : [report.slice(0, adviceAt), report.slice(adviceAt + 2)];
   const named = cause.replace(/^(\S+): (?=cannot |has |is )/, (start, address) => address === device.device ? `the ${applianceText(device)} ` : start);
   const timed = named.replace(/last seen [^;]+ ago; last state: \w+/, () => "last seen " + timeText(since));
-  return `${sentence(since && timed === named ? `${named} (since ${timeText(since)})` : timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(advice)}`;
+  return `${sentence(since && timed === named ? `${named} (since ${timeText(since)})` : timed)} ${isServerClockWrong() && device.replaceable ? offlineAdvice() : sentence(boxRemedy(device, code)?.text ?? advice)}`;
 }
 
 /**
@@ -35,7 +35,7 @@ function faultCause(device) {
   return {
     title: device.showing ? `${fault}${fault.includes(":") ? ";" : ":"} showing ${sourceName(device.showing)}` : fault,
     text: source?.verdict ? `${deviceName(source)}: ${diagnosisText(source)}` : diagnosisText(device),
-    link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : undefined,
+    link: source ? { text: "Go to " + deviceName(source), href: deviceHref(source.id) } : boxRemedy(device, device.verdict.code)?.link,
   };
 }
 
@@ -49,7 +49,7 @@ function wallCause(wall) {
     return wallProblems().find(({ id }) => id === "wall " + wall.id) ?? { title: wallTrouble(wall) || wallState(wall).detail, text: "" };
   }
   const { title, text, link } = faultCause(faulty);
-  return { title: wallTrouble(wall) || title, text, link: link ?? { text: "Go to " + nameText(faulty.name), href: deviceHref(faulty.id) } };
+  return { title: wallTrouble(wall) || title, text, link: link?.href ? link : { text: "Go to " + nameText(faulty.name), href: deviceHref(faulty.id) } };
 }
 
 /**
@@ -64,12 +64,13 @@ function entryCause(entry) {
     return entryHasProblem(entry) ? { severity, ...wallCause(wall) } : null;
   }
   if (device.removed) {
-    return { severity, title: "Removed from its host", text: 'Somebody ran "yoke remove". It stays listed until an admin replaces or removes it here.' };
+    return { severity, title: "Removed from its host", text: `${device.box ? "" : 'Somebody ran "yoke remove". '}It stays listed until an admin replaces or removes it here.` };
   }
   if (faultOf(device) && device.verdict) {
     return { severity, ...faultCause(device) };
   }
   const warnings = /** @type {FaultyDevice["verdict"][]} */ (device.warnings);
   return warnings.length === 0 ? null
-    : { severity, title: fewText(warnings.map(({ label }) => label)), text: warnings.map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`).join("\n") };
+    : { severity, title: fewText(warnings.map(({ label }) => label)), link: warnings.map(({ code }) => boxRemedy(device, code)?.link).find(Boolean),
+      text: warnings.map(({ code, detail, remedy }) => `${sentence(detail)} ${sentence(boxRemedy(device, code)?.text ?? remedy)}`).join("\n") };
 }

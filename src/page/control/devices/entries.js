@@ -2,7 +2,7 @@
 
 /**
  * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
- *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null}} Device a screen or a source
+ *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean}} Device a screen or a source
  * @typedef {object} DeviceEntry
  * @property {string} key its address after "#devices/"
  * @property {"screens" | "sources" | "walls"} table
@@ -66,7 +66,7 @@ const soundText = ({ settings: { mute, volume } }) => mute ? "Muted" : volume ==
  */
 function screenEntry(screen) {
   const isVideo = isPicture(screen);
-  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device && "receiver";
+  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device ? "receiver" : boxOf(screen) && "box";
   return {
     key: screen.id, table: "screens", group: isVideo ? "screens" : "usb", device: screen, name: nameText(screen.name),
     kind: isVideo ? "Screen" + (place ? " \u00b7 " + place : "") : "USB port",
@@ -85,7 +85,7 @@ function sourceEntry(source, users) {
   const usage = users === 0 ? "Not in use" : "On " + count(users, isVideo ? "screen" : "port");
   return {
     key: source.id, table: "sources", group: isVideo ? "sources" : "usb", device: source, name: nameText(source.name),
-    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : "") : "USB device",
+    kind: isVideo ? "Source" + (source.device ? " \u00b7 transmitter" : model.screens.has(source.box) ? " \u00b7 on " + screenName(source.box) : "") : "USB device",
     room: source.everywhere ? "All" : offeredText(roomsOffering(source)), address: addressOf(source), state: state.severity ? state : { ...state, label: usage },
   };
 }

@@ -12,7 +12,7 @@ const devicePanel = (() => {
     view.identify = iconButton("eye", "Identify", () => identify(idsOf(screensOf(shown))));
     view.replace = iconButton("swap", "Replace", () => deviceDialogs.replace(shown.device));
     view.editWall = iconButton("edit", "Edit wall", () => editWall(shown.wall));
-    view.remove = button("Remove", () => deviceDialogs.remove(shown.device));
+    view.remove = button("Remove", () => boxPanel.canRemove() ? boxNodes.remove(boxOf(shown.device).id, shown.device, shown.device.content) : deviceDialogs.remove(shown.device));
     view.more = moreMenu("More actions for this device", view.remove);
     nest(view.panel.footer, view.identify, view.replace, view.editWall, view.more);
   }
@@ -20,11 +20,11 @@ const devicePanel = (() => {
   function build() {
     const panel = detailPanel({ label: "Device", empty: "Select a device to see its state, settings and outages.", close: () => { location.hash = "devices"; } });
     Object.assign(view, { panel, picture: make("div", "device-view"), state: nest(make("p", "device-now"), make("span"), make("small")), notice: noticeBox(),
-      main: make("div"), advanced: make("div"), members: make("div", "wall-members"), settings: make("fieldset", "device-settings") });
+      content: make("div"), main: make("div"), advanced: make("div"), members: make("div", "wall-members"), settings: make("fieldset", "device-settings") });
     view.group = settingGroup("Advanced", view.advanced);
     view.wall = nest(make("section"), make("h3", "", "Screens"), view.members);
     nest(view.settings, make("h3", "", "Settings"), view.main, view.group);
-    nest(panel.body, view.picture, view.state, view.notice, view.settings, view.wall, deviceOutages.root);
+    nest(panel.body, view.picture, view.state, view.notice, view.content, view.settings, boxPanel.root, view.wall, deviceOutages.root);
     panel.root.classList.add("device-panel");
     buildFooter();
     return panel.root;
@@ -35,12 +35,15 @@ const devicePanel = (() => {
     const cause = entryCause(entry);
     const { label, detail } = entry.state;
     const lock = entry.device?.lock;
+    const files = entry.device?.content ? contentLink(entry.device) : null;
     setParts(view.picture, entry.key, () => [createPicture()]);
     showEntryPicture(view.picture.firstChild, entry);
     setText(view.state.firstChild, label);
     setText(view.state.lastChild, [detail, lock && "Locked by " + lockText(lock)].filter(Boolean).join(" \u00b7 "));
     setHidden(view.state, Boolean(cause) && cause.severity !== "info");
     setNotice(view.notice, cause?.severity ?? "info", cause?.title ?? "", cause?.text ?? "", cause?.link);
+    setParts(view.content, files?.href, () => files ? [textLink(files.text, files.href)] : []);
+    setHidden(view.content, !files || files.href === cause?.link?.href);
   }
 
   /** @param {DeviceEntry} entry */
@@ -88,6 +91,7 @@ const devicePanel = (() => {
       renderMembers(entry.wall);
       renderFooter(entry);
     }
+    boxPanel.render(entry?.device);
     deviceOutages.render(entry);
     view.panel.setOpen(Boolean(entry));
     if (isOther) {

@@ -4,7 +4,8 @@ const deviceDialogs = (() => {
    * An appliance's agent keeps running, and the server cannot stop it.
    * @param {Device} gone
    */
-  const leftToDo = ({ id, device, host }) => device ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
+  const leftToDo = ({ id, device, host, box }) => box && box !== id ? ` To finish, remove it in the panel of ${screenName(box)}.`
+    : device ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
 
   /**
    * Any other online node can take over from a host, but only a spare can take over from an appliance.
@@ -18,10 +19,10 @@ const deviceDialogs = (() => {
   }
 
   /**
-   * A working device can pass for a spare, so the dialog says what speaks against that.
+   * What depends on a device, or "". A working device can pass for a spare.
    * @param {Device} device
    */
-  function usageText(device) {
+  function usageText(device, advice = "") {
     const member = tableOf(device) === "screens" ? "screen" : "source";
     const viewers = screenList().filter((screen) => screen.shows === device.id);
     /** @type {{name: string, lines: Line[]}[]} */
@@ -29,7 +30,7 @@ const deviceDialogs = (() => {
     const uses = [device.room && "is in " + nameText(device.room), device.shows && "is set to " + sourceName(device.shows),
       viewers.length > 0 && "is on " + count(viewers.length, "screen"),
       presets.length > 0 && `is used by ${fewText(presets.map(({ name }) => nameText(name)))}`].filter(Boolean);
-    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}. Make sure that it is a spare.` : "";
+    return uses.length > 0 ? `${nameText(device.name)} ${uses.join(" and ")}.${advice}` : "";
   }
 
   /**
@@ -71,7 +72,7 @@ const deviceDialogs = (() => {
     const hint = make("p", "", `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`);
     usage.setAttribute("role", "status");
     select.required = true;
-    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value)) : ""));
+    select.addEventListener("change", () => setText(usage, model[table].has(select.value) ? usageText(model[table].get(select.value), " Make sure that it is a spare.") : ""));
     const send = () => api("PUT", pathOf(table, select.value), { replaces: gone.id, ...(!isUnnamed(gone) && { name: gone.name }) });
     openDialog("Replace " + name, [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)], "Replace",
       () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value), "danger");
@@ -89,6 +90,8 @@ const deviceDialogs = (() => {
       reportStillOnline("Replace", gone);
     } else if (candidates.length > 0) {
       askForSuccessor(gone, candidates);
+    } else if (boxOf(gone)) {
+      openDialog(title, [make("p", "", "There is no spare. Set up the new device with the Add button, and press Replace again once it is listed."), ...newBoxOffer(gone)]);
     } else if (gone.device) {
       openDialog(title, [make("p", "", `There is no spare. Connect a new device, then run this command with its address on ${gone.host ?? "the host that controls the appliances"}:`),
         make("p", "link-text", `yoke replace ${gone.id} --host ADDRESS`), make("p", "", "The name, room, presets and route are kept.")]);
@@ -108,5 +111,5 @@ const deviceDialogs = (() => {
     openDialog(`Remove ${name}?`, [hint], "Remove", () => thenShow(putDevice(gone, { number: null }, `Removed ${name}.${leftToDo(gone)}`), ""), "danger");
   }
 
-  return { replace, remove };
+  return { replace, remove, usageText };
 })();

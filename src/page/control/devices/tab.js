@@ -31,8 +31,7 @@
     view.search = searchField("Name, room or address");
     view.search.input.addEventListener("input", uncoverList);
     view.naming = button("", () => setNaming(!view.isNaming), "raised");
-    view.add = Object.assign(iconButton("plus", "Add a box", boxAdoption.open, "primary"), { id: "adopt-open", title: "Add a box" });
-    view.add.setAttribute("aria-label", "Add a box"); // a narrow window shows only its icon
+    view.add = addMenu();
     view.waiting = waitingBanner();
     view.tools = [
       { may: maySetUp, element: button("Edit names and numbers", () => setNaming(true)) },
@@ -44,7 +43,7 @@
     menu.classList.add("device-tools");
     view.filters = segments("Filter devices");
     view.empty = make("p", "device-none quiet");
-    nest(tools, view.naming, view.search.root, view.add, menu);
+    nest(tools, view.naming, view.search.root, ...view.add.parts, menu);
     nest(root, nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()), view.waiting.root, devicePanel.build());
   }
 
@@ -54,8 +53,7 @@
     view.isNaming &&= maySetUp();
     setText(view.naming, view.isNaming ? "Done" : "Name " + count(unnamed, "device"));
     setHidden(view.naming, !view.isNaming && (unnamed === 0 || !maySetUp() || PHONE.matches));
-    setHidden(view.add, !maySetUp());
-    setUsable(view.add, mayOperate());
+    view.add.render();
     view.waiting.render();
     for (const { may, element } of view.tools) {
       setHidden(element, !may());
@@ -111,6 +109,7 @@
   function hide() {
     view.isNaming = false;
     deviceOutages.render(undefined);
+    boxPanel.render(undefined);
   }
 
   ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));

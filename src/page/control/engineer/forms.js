@@ -164,6 +164,37 @@ function roomPicker(legend, names) {
 
 // ---- dialogs
 
+/** @typedef {{error?: string, text?: string, field?: string, keepsOpen?: boolean}} FormAnswer */
+
+/**
+ * Marks the field for a member of a request, so that an error about that member leads to it.
+ * @template {HTMLElement} Field
+ * @param {string} member
+ * @param {Field} field
+ */
+function forMember(member, field) {
+  field.dataset.member = member;
+  return field;
+}
+
+/** @type {(dialog: HTMLElement, member?: string) => HTMLElement | null} */
+const memberField = (dialog, member = "") => dialog.querySelector(`[data-member="${CSS.escape(member)}"]`);
+
+/**
+ * Shows an error and focuses its field. The field's label replaces the API's name for it.
+ * @param {HTMLElement} dialog
+ * @param {FormAnswer} answer
+ */
+function showFormError(dialog, { text, field: named }) {
+  const member = named ?? text.match(/^\w+/)?.[0];
+  const field = memberField(dialog, member);
+  const label = field?.closest(".field, fieldset")?.firstChild.textContent;
+  const worded = label ? text.replace(/^(\w+): (missing; )?/, (start, word, missing) => word !== member ? start : missing ? "" : label + ": ") : text;
+  setText(dialog.querySelector("form > .form-problem"), sentence(worded));
+  field?.closest("details")?.setAttribute("open", "");
+  field?.focus();
+}
+
 // Stays open, with the error, until submit() resolves to a good answer. Without `action` it only shows something.
 function openDialog(title, parts, action, submit, className = "primary") {
   const dialog = make("dialog", "card form-dialog");
@@ -183,8 +214,8 @@ function openDialog(title, parts, action, submit, className = "primary") {
       const answer = await submit();
       setUsable(confirm, true);
       if (answer.error) {
-        setText(problem, sentence(answer.text));
-      } else {
+        showFormError(dialog, answer);
+      } else if (!answer.keepsOpen) {
         dialog.close();
       }
       wantRender();
@@ -195,6 +226,7 @@ function openDialog(title, parts, action, submit, className = "primary") {
   if (document.activeElement.matches(".form-parts")) {
     document.activeElement.querySelector("input, select, textarea")?.focus();
   }
+  return dialog;
 }
 
 function confirmDelete(table, name, consequence) {

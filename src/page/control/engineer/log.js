@@ -25,7 +25,7 @@
   const whoOf = (row) => row.account ?? row.sender ?? "yoke";
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row.sender) : nameText(whoOf(row));
-  const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption"].includes(row.what) ? capitalised(plain(row.summary))
+  const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption", "box"].includes(row.what) ? capitalised(plain(row.summary))
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
       schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);
@@ -151,6 +151,9 @@
     }
     if (row.what === "adoption") {
       return row.failed ? ["Not adopted", "", "bad"] : ["Adopted", "", "good"];
+    }
+    if (row.what === "box") {
+      return row.failed ? ["Failed", sentence(row.text ?? ""), "bad"] : ["Done", "", "good"];
     }
     if (row.what === "schedule") {
       return ["Not run", sentence(row.text), "bad"];

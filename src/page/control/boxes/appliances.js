@@ -1,0 +1,109 @@
+// appliances.js - the dialogs that scan a range from a box, review the appliances and import them.
+const boxAppliances = (() => {
+  /**
+   * @typedef {{id: string, name: string | null, host: string, role: string | null, channel: number | null, model: string | null, mac: string | null,
+   *   added: boolean, problem: string | null}} Appliance
+   * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement}} ReviewRow
+   */
+
+  const ROLES = [["", "Select a type"], ["receiver", "Receiver"], ["transmitter", "Transmitter"]];
+
+  // What was typed outlives the dialogs, so that a second scan does not discard a rack's names.
+  const range = forMember("range", inputOf({ placeholder: "10.0.5.0/24", required: true, spellcheck: false }));
+  /** @type {Map<string, ReviewRow>} */
+  const drafts = new Map();
+
+  /** @type {(appliance: Appliance) => ReviewRow} */
+  function reviewRow(appliance) {
+    const { id, host, mac, added, problem } = appliance;
+    const draft = drafts.get(mac ?? host);
+    const row = {
+      appliance, chosen: checkbox(!added && !problem), role: selectOf(ROLES, appliance.role ?? draft?.role.value),
+      name: forMember(host, nameInput({ value: added ? boxNodeName(appliance) : draft?.name.value ?? appliance.name ?? "", placeholder: id, disabled: added })),
+      room: nameInput({ value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "", placeholder: "Optional" }),
+    };
+    Object.entries({ Name: row.name, Room: row.room, Type: row.role }).forEach(([label, field]) => field.setAttribute("aria-label", `${label} of ${host}`));
+    row.room.setAttribute("list", "appliance-rooms");
+    drafts.set(mac ?? host, row);
+    return row;
+  }
+
+  /** @param {ReviewRow} row */
+  function cellsOf({ appliance, chosen, name, room, role }) {
+    const facts = [appliance.model, appliance.channel !== null && "channel " + appliance.channel, appliance.added && "already added"].filter(Boolean).join(" \u00b7 ");
+    const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)),
+      appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "");
+    return [labelled(plain(appliance.host), chosen), device, name, room];
+  }
+
+  /**
+   * Only screens get a room: a source in a room would be available nowhere else.
+   * @type {(rows: ReviewRow[], ids: string[]) => Promise<FormAnswer>}
+   */
+  async function assignRooms(rows, ids) {
+    const devices = rows.map(({ room, role }, index) => ({ id: ids[index], role: "screen", room: role.value === "receiver" && room.value.trim() })).filter(({ room }) => room);
+    return devices.length > 0 ? api("PUT", "/devices", { devices }) : {};
+  }
+
+  /** @type {(box: string, rows: ReviewRow[]) => Promise<FormAnswer>} */
+  async function importRows(box, rows) {
+    const appliances = rows.map(({ appliance: { id, host, added, name: known }, name, role }) =>
+      ({ id, host, added, name: added ? known : name.value.trim() || null, role: role.value || null }));
+    const answer = await askBox("POST", box, "/import", { appliances });
+    if (answer.error) {
+      return { ...answer, field: answer.text.match(/^[\d.]+(:\d+)?/)?.[0] };
+    }
+    const rooms = await assignRooms(rows, idsOf(answer.imported));
+    say("Imported " + count(rows.length, "appliance"), rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "", rooms.error ? "bad" : "good");
+    rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
+    boxPanel.reload();
+    return answer;
+  }
+
+  /** @type {(box: string, appliances: Appliance[]) => void} */
+  function review(box, appliances) {
+    const rows = appliances.map(reviewRow);
+    const picked = () => rows.filter(({ chosen }) => chosen.checked);
+    const table = listTable("Appliances", ["Address", "Device", "Name", "Room"]);
+    const rooms = setOptions(Object.assign(make("datalist"), { id: "appliance-rooms" }), idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
+    const all = checkbox();
+    const hint = make("p", "quiet", "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.");
+    table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
+    const dialog = openBoxDialog("Import appliances", [hint, labelled(`All ${rows.length} found`, all), table.root, rooms], "Import", async (showProgress) => {
+      showProgress("Importing. This can take a few minutes.");
+      return picked().length > 0 ? importRows(box, picked()) : pageError("select at least one appliance");
+    });
+    function render() {
+      all.checked = picked().length === rows.length;
+      all.indeterminate = !all.checked && picked().length > 0;
+      rows.forEach(({ room, role }) => setHidden(room, role.value !== "receiver"));
+      setText(dialog.querySelector(".primary"), "Import " + picked().length);
+    }
+    all.addEventListener("change", () => rows.forEach(({ chosen }) => { chosen.checked = all.checked; }));
+    // Enter after one name must not import the whole rack.
+    table.body.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.target instanceof HTMLInputElement && event.preventDefault());
+    dialog.addEventListener("change", render);
+    dialog.classList.add("box-wide");
+    render();
+  }
+
+  function scan() {
+    const select = boxSelect();
+    const hint = make("p", "quiet", "The box looks for Just Add Power transmitters and receivers, and controls those that you import. A scan changes nothing.");
+    const dialog = openBoxDialog("Add appliances", [nest(make("div", "field-row"), labelled("Address range", range), labelled("Box", select)), hint], "Scan", async (showProgress) => {
+      const [box, typed] = [select.value, range.value.trim()];
+      showProgress("Scanning.");
+      const answer = await askBox("POST", box, "/scan", { range: typed });
+      if (answer.appliances?.length === 0) {
+        return { ...pageError(`no appliance responded in ${typed}; check the range, and that the box can reach that network`), field: "range" };
+      }
+      if (!answer.error && dialog.open) {
+        dialog.close();
+        review(box, answer.appliances);
+      }
+      return answer;
+    });
+  }
+
+  return { scan };
+})();

@@ -1,0 +1,141 @@
+// node_dialogs.js - the dialogs that add, change and remove a node on a box.
+const boxNodes = (() => {
+  const LISTED_WITHIN_MS = 10000;
+  const POLL_MS = 100;
+
+  /** @type {(type: NodeType, form: NodeForm) => HTMLDialogElement} */
+  const openForm = (type, form) => type.isTried ? openTrialDialog(form) : openBoxDialog(form.title, form.parts, form.action, form.save);
+
+  /** @type {(type: NodeType, box: BoxDescription) => string} */
+  function obstacleText(type, box) {
+    if (box.error) {
+      return sentence(box.text);
+    }
+    if (type !== NODE_TYPES.usb && !box.can_encode) {
+      return "This box cannot send video, because yoke-encoder is not installed. Choose another box.";
+    }
+    return box[type.needs]?.length === 0 ? "No such device is connected to this box. Plug it in, or choose another box." : "";
+  }
+
+  /**
+   * Keeps the fields' lists in step with the chosen box, and says why that box cannot run the source.
+   * @type {(type: NodeType, select: HTMLSelectElement, fields: NodeFields) => HTMLElement}
+   */
+  function hardwareCheck(type, select, fields) {
+    const warning = make("p", "form-warning");
+    const root = nest(make("div", "box-check"), warning, button("Check again", check));
+    async function check() {
+      const id = select.value;
+      setText(warning, "");
+      const box = await askBox("GET", id);
+      if (id === select.value) {
+        setText(warning, obstacleText(type, box));
+        setHidden(root, !warning.textContent && !type.needs);
+        if (!box.error) {
+          fields.offer(box);
+        }
+      }
+    }
+    warning.setAttribute("role", "status");
+    select.addEventListener("change", check);
+    setHidden(root, !type.needs);
+    check();
+    return root;
+  }
+
+  /**
+   * Adds a source, and opens it once the server has heard it.
+   * @type {(dialog: HTMLDialogElement, box: string, source: {type: string, name: string, kept?: string}, showProgress: (text: string) => void) => Promise<FormAnswer>}
+   */
+  async function create(dialog, box, source, showProgress) {
+    showProgress("Adding the source.");
+    const answer = await askBox("POST", box, "/nodes", source);
+    if (answer.error) {
+      return answer;
+    }
+    for (let waited = 0; waited < LISTED_WITHIN_MS && !model.sources.get(answer.node)?.box; waited += POLL_MS) {
+      await new Promise((resolve) => { setTimeout(resolve, POLL_MS); });
+    }
+    const listed = model.sources.get(answer.node);
+    if (dialog.open && listed) {
+      location.hash = listed.content ? contentLink(listed).href : deviceHref(listed.id);
+    }
+    say("Added " + nameText(source.name), listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.", "good");
+    return answer;
+  }
+
+  /** @param {string} typeId */
+  function add(typeId) {
+    const type = NODE_TYPES[typeId];
+    const [name, box, fields] = [forMember("name", newNameInput("For example, " + type.adding.example)), boxSelect(), type.fields({})];
+    const settings = () => ({ type: typeId, ...fields.read() });
+    /** @type {HTMLDialogElement} */
+    const dialog = openForm(type, {
+      title: type.adding.heading, action: "Add",
+      parts: [nest(make("div", "field-row"), labelled("Name", name), labelled("Box", box)), fields.root, hardwareCheck(type, box, fields)],
+      input: () => [box.value, settings()],
+      save: (showProgress) => create(dialog, box.value, { name: name.value.trim(), ...settings() }, showProgress),
+    });
+  }
+
+  /** @type {(box: string, kept: BoxNode) => void} */
+  function restore(box, kept) {
+    const name = forMember("name", newNameInput("", kept.name));
+    const hint = make("p", "", "These files were uploaded before the disk was moved or copied. They become a new source.");
+    /** @type {HTMLDialogElement} */
+    const dialog = openBoxDialog("Restore " + boxNodeName(kept), [hint, labelled("Name", name)], "Restore",
+      (showProgress) => create(dialog, box, { type: "files", name: name.value.trim(), kept: kept.id }, showProgress));
+  }
+
+  /** @type {(box: string, description: BoxDescription, node: BoxNode, focusedMember?: string) => void} */
+  function change(box, description, node, focusedMember) {
+    const type = nodeTypeOf(node);
+    const fields = type.fields(node);
+    fields.offer(description);
+    const dialog = openForm(type, {
+      title: "Change " + boxNodeName(node), action: "Save",
+      parts: [fields.root, make("p", "quiet", "Saving restarts it briefly. Its routes and presets are kept.")],
+      input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
+      async save(showProgress) {
+        if (Object.keys(fields.read()).length === 0) {
+          return {};
+        }
+        showProgress("Saving.");
+        const answer = await askBox("PUT", box, pathOf("nodes", node.id), { revision: node.revision, ...fields.read() });
+        boxPanel.reload();
+        if (!answer.error) {
+          say("Saved", `Changed ${boxNodeName(node)}.`, "good");
+        }
+        return answer;
+      },
+    });
+    memberField(dialog, focusedMember)?.focus();
+  }
+
+  /** @type {(box: string, node: {id: string, name: string}, hasFiles: boolean) => void} */
+  function remove(box, node, hasFiles) {
+    const name = boxNodeName(node);
+    const device = model.sources.get(node.id) ?? model.screens.get(node.id);
+    const lines = [`This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`, device && deviceDialogs.usageText(device)];
+    openBoxDialog(`Remove ${name}?`, lines.filter(Boolean).map((line) => make("p", "", line)), "Remove", async (showProgress) => {
+      showProgress("Removing.");
+      const answer = await askBox("DELETE", box, pathOf("nodes", node.id));
+      if (!answer.error) {
+        say("Removed " + name, "", "good");
+        if (location.hash === deviceHref(node.id)) {
+          location.replace("#devices");
+        }
+      }
+      boxPanel.reload();
+      return answer;
+    }, "danger");
+  }
+
+  return { add, restore, change, remove };
+})();
+
+/**
+ * A box knows only the name that a node was added with.
+ * @param {{id: string, name: string}} node
+ */
+const boxNodeName = (node) => nameText((model.sources.get(node.id) ?? model.screens.get(node.id) ?? node).name ?? node.id);

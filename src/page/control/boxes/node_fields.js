@@ -1,0 +1,130 @@
+// node_fields.js - the types of node that a box runs, and the fields of each. The box checks every value.
+
+/**
+ * @typedef {object} NodeFields
+ * @property {HTMLElement} root
+ * @property {() => Record<string, unknown>} read the settings that differ from the stored ones
+ * @property {(box: BoxDescription) => void} [offer] lists the box's hardware
+ * @typedef {object} NodeType
+ * @property {string} title
+ * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
+ * @property {{icon: string, hint: string, heading: string, example: string}} [adding]
+ * @property {boolean} [isTried] its input is tried before it is saved
+ * @property {"capture_devices" | "usb_devices"} [needs]
+ */
+
+/** @type {Record<string, NodeType>} */
+const NODE_TYPES = (() => {
+  /** @typedef {NodeFields & {control: HTMLInputElement | HTMLSelectElement}} Field */
+  /** @typedef {Partial<BoxNode>} Stored */
+
+  const SIZES = [["", "Automatic"], ...["1280x720", "1920x1080", "3840x2160"].map((size) => [size, size.replace("x", " \u00d7 ")]),
+    ...["720x1280", "1080x1920"].map((size) => [size, size.replace("x", " \u00d7 ") + " (portrait)"])];
+
+  /** @type {(stored: Stored, member: string, label: string, control: Field["control"]) => Field} */
+  function field(stored, member, label, control) {
+    const initial = String(stored[member] ?? "");
+    const typed = () => control.type === "password" ? control.value : control.value.trim();
+    const value = () => typed() === "" ? null : control.type === "number" ? Number(typed()) : typed();
+    control.value = initial;
+    return { control, root: labelled(label, forMember(member, control)), read: () => typed() === initial ? {} : { [member]: value() } };
+  }
+
+  /** @type {(stored: Stored, member: string, label: string, properties: object) => Field} */
+  const text = (stored, member, label, properties) => field(stored, member, label, inputOf({ spellcheck: false, autocapitalize: "none", ...properties }));
+
+  /** @type {(member: string, isStored: boolean) => Field} */
+  const password = (member, isStored) => text({}, member, "Password", { type: "password", autocomplete: "new-password", placeholder: isStored ? "Unchanged" : "Optional" });
+
+  /** @param {BoxHardware[]} devices */
+  const hardwareOptions = (devices) => devices.map(({ id, name }) => [id, plain(name)]);
+
+  /** @type {(options: string[][], stored: string[], note: string) => string[][]} */
+  const withStored = (options, stored, note) => [...options, ...stored.filter((id) => id && !options.some(([other]) => other === id)).map((id) => [id, plain(id) + note])];
+
+  /** @type {(stored: Stored, member: string, label: string, optionsOf: (box: BoxDescription) => string[][], unlisted?: string) => Field} */
+  function choice(stored, member, label, optionsOf, unlisted = " (not connected)") {
+    const select = make("select");
+    const offer = (/** @type {BoxDescription} */ box) => {
+      const chosen = select.length > 0 ? select.value : stored[member];
+      const options = withStored(optionsOf(box), [stored[member]], unlisted);
+      setOptions(select, options).selectedIndex = Math.max(options.findIndex(([id]) => id === chosen), 0);
+    };
+    return { ...field(stored, member, label, select), offer };
+  }
+
+  /** @type {(className: string, parts: NodeFields[]) => NodeFields} */
+  const group = (className, parts) => ({
+    root: nest(make("div", className), ...parts.map(({ root }) => root)),
+    read: () => Object.assign({}, ...parts.filter(({ root }) => !root.hidden).map((part) => part.read())),
+    offer: (box) => parts.forEach((part) => part.offer?.(box)),
+  });
+  const rows = (/** @type {NodeFields[]} */ ...parts) => group("field-rows", parts);
+  const row = (/** @type {NodeFields[]} */ ...parts) => group("field-row", parts);
+  const note = (/** @type {string} */ words) => ({ root: make("p", "quiet", words), read: () => ({}) });
+  const size = (/** @type {Stored} */ stored) => choice(stored, "size", "Picture size", () => SIZES, "");
+
+  /** @param {Stored} stored */
+  function stream(stored) {
+    const address = text({}, "url", "Address", { inputMode: "url", required: !stored.id, placeholder: stored.id ? `Unchanged (${plain(stored.host)})` : "rtsp://10.0.5.30/stream1" });
+    const login = row(text({}, "user", "Username", { placeholder: stored.has_login ? "Unchanged" : "Optional" }), password("password", stored.has_login));
+    const forget = checkbox();
+    const removal = { root: labelled("Remove the stored login", forget), read: () => forget.checked ? { user: "" } : {} };
+    forget.addEventListener("input", () => setHidden(login.root, forget.checked));
+    return rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])));
+  }
+
+  /** @param {Stored} stored */
+  const files = (stored) => row(text(stored, "seconds", "Seconds per image", { type: "number", placeholder: "10" }), size(stored));
+
+  /** @param {Stored} stored */
+  const capture = (stored) => rows(choice(stored, "device", "Capture card", (box) => hardwareOptions(box.capture_devices)),
+    row(choice(stored, "sound_input", "Sound input", (box) => [["", "None"], ...hardwareOptions(box.sound_inputs)]), size(stored)));
+
+  /** @param {Stored} stored */
+  function usb({ devices = [] }) {
+    const root = forMember("devices", checkGroup("Devices to share"));
+    const picked = () => [...root.querySelectorAll(":checked")].map(({ value }) => value).sort();
+    const offer = (/** @type {BoxDescription} */ box) => {
+      const chosen = root.elements.length > 0 ? picked() : devices;
+      root.replaceChildren(root.firstChild, ...withStored(hardwareOptions(box.usb_devices), devices, " (not connected)")
+        .map(([id, name]) => labelled(name, Object.assign(checkbox(chosen.includes(id)), { value: id }))));
+    };
+    return { root, offer, read: () => String(picked()) === String([...devices].sort()) ? {} : { devices: picked() } };
+  }
+
+  /** @param {Stored} stored */
+  function screen(stored) {
+    const power = choice(stored, "power", "Display control", (box) => Object.entries(DISPLAY_CONTROLS)
+      .filter(([id]) => id !== "other" || stored.power === id).map(([id, name]) => [id, id === "cec" && !box.has_cec ? name + " (no adapter found)" : name]));
+    const projector = rows(text(stored, "power_host", "Projector's address", { placeholder: "10.0.5.9" }),
+      row(password("power_password", stored.has_power_password), text(stored, "power_input", "Input", { placeholder: "Optional" })),
+      note("HDMI inputs are usually 31 or 32."));
+    setHidden(projector.root, stored.power !== "pjlink");
+    power.control.addEventListener("change", () => setHidden(projector.root, power.control.value !== "pjlink"));
+    return rows(choice(stored, "sound_output", "Sound output", (box) => [["auto", "Automatic"], ...hardwareOptions(box.sound_outputs)]), power, projector);
+  }
+
+  return {
+    stream: { title: "Camera or stream", fields: stream, isTried: true,
+      adding: { icon: "camera", hint: "Enter its address and login", heading: "Add a camera or stream", example: "Front door" } },
+    files: { title: "Images and videos", fields: files,
+      adding: { icon: "image", hint: "Upload files to play in a loop", heading: "Add images and videos", example: "Menu board" } },
+    capture: { title: "Capture card", fields: capture, isTried: true, needs: "capture_devices",
+      adding: { icon: "capture", hint: "Use an HDMI input on a box", heading: "Add a capture card", example: "Satellite 1" } },
+    test: { title: "Test pattern", fields: size,
+      adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" } },
+    usb: { title: "USB device", fields: usb, needs: "usb_devices",
+      adding: { icon: "usb", hint: "Share a device on a box", heading: "Add a USB device", example: "Keyboard" } },
+    screen: { title: "Screen", fields: screen },
+    appliance: { title: "Appliance" },
+    kept: { title: "Files of a former source" },
+    other: { title: "Configured manually" },
+  };
+})();
+
+/** @type {Record<string, string>} */
+const DISPLAY_CONTROLS = { none: "None", cec: "HDMI-CEC", pjlink: "PJLink projector", other: "Configured manually" };
+
+/** @param {BoxNode} node */
+const nodeTypeOf = (node) => NODE_TYPES[node.type] ?? NODE_TYPES.other;

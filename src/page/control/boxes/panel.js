@@ -1,0 +1,136 @@
+// panel.js - the part of a device's panel that comes from its box.
+const boxPanel = (() => {
+  const root = make("fieldset", "device-settings box-panel");
+
+  /** @type {{box: string, device: Device, signature: string, request: Promise<BoxDescription>, description?: BoxDescription} | null} */
+  let shown = null;
+
+  /** @param {BoxDescription} description */
+  const shownNode = (description) => description.nodes?.find(({ id }) => id === shown.device.id);
+
+  async function reload() {
+    if (shown) {
+      const request = shown.request = askBox("GET", shown.box);
+      const description = await request;
+      if (shown?.request === request) {
+        shown.description = description;
+        wantRender();
+      }
+    }
+  }
+
+  /** @param {string} [focusedMember] */
+  async function change(focusedMember) {
+    const { box, device, request } = shown;
+    const description = await request;
+    if (shown?.device.id !== device.id || document.querySelector("dialog[open]")) {
+      return;
+    }
+    const node = shownNode(description);
+    if (node && nodeTypeOf(node).fields) {
+      boxNodes.change(box, description, node, focusedMember);
+    } else {
+      say("Cannot change " + deviceName(device), description.error ? sentence(description.text) : "It was not set up in the web UI.", "bad");
+      reload();
+    }
+  }
+
+  const showLog = () => boxMaintenance.showLog(shown.box, shown.device);
+
+  /** @type {(devices: BoxHardware[], id: string) => string} */
+  const hardwareName = (devices, id) => id && (devices.find((device) => device.id === id)?.name ?? id + " (not connected)");
+
+  /** @type {(description: BoxDescription, node: BoxNode) => string[][]} */
+  function factsOf(description, node) {
+    const facts = node.id === shown.box ? {
+      Version: description.version,
+      "Free space": `${bytesText(description.free_bytes)} of ${bytesText(description.total_bytes)}`,
+      "Sound output": node.sound_output === "auto" ? "Automatic" : hardwareName(description.sound_outputs, node.sound_output),
+      "Display control": DISPLAY_CONTROLS[node.power],
+    } : {
+      Type: nodeTypeOf(node).title,
+      Address: node.host,
+      Login: node.has_login && "Stored on the box",
+      Card: hardwareName(description.capture_devices, node.device),
+      Devices: node.devices?.map((/** @type {string} */ id) => hardwareName(description.usb_devices, id)).join(", "),
+      "Seconds per image": node.seconds,
+      "Picture size": node.size?.replace("x", " \u00d7 "),
+    };
+    return Object.entries(facts).filter(([, value]) => value).map(([label, value]) => [label, plain(value)]);
+  }
+
+  /** @param {BoxNode} node */
+  const isListed = ({ id, type }) => type !== "kept" && Boolean(deviceAddress(id));
+
+  /**
+   * A node that the server does not list has no panel, so its actions are here.
+   * @param {BoxNode} node
+   */
+  function nodeRow(node) {
+    const [name, { title }] = [boxNodeName(node), nodeTypeOf(node)];
+    if (isListed(node)) {
+      return Object.assign(nest(make("a"), Object.assign(make("span", "cut", name), { title: name }), make("span", "cut", title), glyph("right")), { href: deviceHref(node.id) });
+    }
+    return settingRow(name, buttonRow(node.type === "kept" ? button("Restore", () => boxNodes.restore(shown.box, node), "link") : "",
+      iconButton("trash", "Remove " + name, () => boxNodes.remove(shown.box, node, ["kept", "files"].includes(node.type)), "icon")), title);
+  }
+
+  const view = {
+    title: make("h3"), status: make("p", "quiet"), facts: make("div"), owner: make("div"), nodesTitle: make("h3", "", "On this box"), nodes: make("div", "wall-members"),
+    retry: button("Check again", () => {
+      shown.description = undefined;
+      reload();
+    }),
+    change: iconButton("edit", "Change", () => change()),
+    log: iconButton("log", "Show log", showLog),
+    report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
+    restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
+  };
+  nest(root, view.title, view.status, view.facts, buttonRow(view.retry, view.change, view.log, view.report, view.restart), view.owner, view.nodesTitle, view.nodes);
+
+  function renderDescription() {
+    const { box, device, description } = shown;
+    const isBox = device.id === box;
+    const node = description && shownNode(description);
+    const facts = node ? factsOf(description, node) : [];
+    const others = isBox && node ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b))) : [];
+    setText(view.title, isBox || device.device ? "Box" : "Input");
+    setText(view.status, node ? "" : !description ? "Contacting the box." : description.error ? sentence(description.text) : "The box no longer has this device.");
+    setParts(view.facts, JSON.stringify(facts), () => facts.map(([label, value]) => settingRow(label, value)));
+    setParts(view.owner, isBox ? "" : box + screenName(box), () => isBox ? [] : [textLink("Runs on " + screenName(box), deviceHref(box))]);
+    setRows(view.nodes, others, (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(), nodeRow, () => {});
+    setHidden(view.nodesTitle, others.length === 0);
+    setHidden(view.retry, !description?.error);
+    setHidden(view.change, !node || !nodeTypeOf(node).fields);
+    setHidden(view.log, !node);
+    [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
+    root.disabled = !mayOperate();
+  }
+
+  /**
+   * The box is asked again when it goes offline or returns, and when it gains or loses a source.
+   * @param {Device} [device]
+   */
+  function render(device) {
+    const box = boxOf(device)?.id;
+    setHidden(root, !box);
+    if (!box) {
+      shown = null;
+      return;
+    }
+    const signature = [device.id, isBoxOffline(box), sourceList().filter((/** @type {Device} */ source) => source.box === box).length].join();
+    if (signature !== shown?.signature) {
+      shown = { box, device, signature, request: null, description: shown?.device.id === device.id ? shown.description : undefined };
+      reload();
+    }
+    renderDescription();
+  }
+
+  /**
+   * Whether the box can remove the open device. If not, only the server's record of it can be removed.
+   * @returns {boolean}
+   */
+  const canRemove = () => Boolean(shown) && shown.device.id !== shown.box && !isBoxOffline(shown.box) && !(shown.description?.nodes && !shownNode(shown.description));
+
+  return { root, render, reload, change, showLog, canRemove };
+})();

@@ -1,0 +1,61 @@
+// requests.js - the adopted boxes, requests to them, and the dialog that waits for one.
+
+/**
+ * @typedef {{id: string, name: string, address: string}} AdoptedBox
+ * @typedef {{id: string, name: string}} BoxHardware
+ * @typedef {{id: string, name: string, type: string, revision: string} & Record<string, any>} BoxNode with the settings of its type
+ * @typedef {FormAnswer & {version: string, free_bytes: number, total_bytes: number, can_encode: boolean, has_cec: boolean, nodes: BoxNode[]}
+ *   & Record<"capture_devices" | "sound_inputs" | "sound_outputs" | "usb_devices", BoxHardware[]>} BoxDescription
+ */
+
+const BOX_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes
+
+/** @returns {AdoptedBox[]} */
+const adoptedBoxes = () => (maySetUp() && model.boxes?.adopted) || [];
+
+/**
+ * The box that runs a device, if this account may manage it.
+ * @param {Device} [device]
+ */
+const boxOf = (device) => device && adoptedBoxes().find(({ id }) => id === (device.box ?? device.id));
+
+/** @param {string} box */
+const isBoxOffline = (box) => Boolean(model.screens.get(box)?.replaceable);
+
+/** @type {(method: string, box: string, path?: string, body?: object) => Promise<any>} */
+const askBox = (method, box, path = "", body = undefined) => api(method, pathOf("boxes", box) + path, body, BOX_LIMIT_MS);
+
+/** @returns {HTMLSelectElement} with the box of the open panel chosen, or else one that is online */
+function boxSelect() {
+  const boxes = [...adoptedBoxes()].sort((a, b) => Number(isBoxOffline(a.id)) - Number(isBoxOffline(b.id)) || natural(a.name, b.name));
+  const open = boxOf(model.screens.get(addressPart()) ?? model.sources.get(addressPart()));
+  return selectOf(boxes.map(({ id, name, address }) => [id, `${nameText(name)} (${isBoxOffline(id) ? "offline" : plain(address)})`]), open?.id);
+}
+
+/**
+ * A box can take a while, and continues if the dialog is closed. A failure then goes to the toast.
+ * @param {string} title
+ * @param {(HTMLElement | string)[]} parts
+ * @param {string} action
+ * @param {(showProgress: (text: string) => void) => Promise<FormAnswer>} submit
+ * @param {string} [className] of the action's button
+ * @returns {HTMLDialogElement}
+ */
+function openBoxDialog(title, parts, action, submit, className) {
+  const progress = make("p", "box-progress");
+  const dialog = openDialog(title, parts, action, async () => {
+    const cancel = dialog.querySelector("form > .toolbar > .button");
+    setText(cancel, "Close");
+    const answer = await submit((text) => setText(progress, text));
+    setText(cancel, "Cancel");
+    setText(progress, "");
+    if (answer.error && !dialog.open) {
+      say(`${title.replace(/\?$/, "")}: ${answer.error === "no-answer" ? "not confirmed" : "failed"}`, sentence(answer.text), "bad");
+    }
+    return answer;
+  }, className);
+  progress.setAttribute("role", "status");
+  dialog.classList.add("box-dialog");
+  dialog.querySelector("form > .form-problem").before(progress);
+  return dialog;
+}
