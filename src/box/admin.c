@@ -210,8 +210,7 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
         return confirm(state, why);
     case YK_BOX_START_SITE:
         return yk_first_box_start(state, request, reply, why);
-    case YK_BOX_HELLO:
-    case YK_BOX_VERB_END:
+    default:
         break;
     }
     return yk_refuse(why, YK_EXIT_USAGE, "request: not one for root");
@@ -236,15 +235,13 @@ void yk_box_admin_serve(FILE *in, FILE *out)
     struct yk_box_state state;
     struct yk_refusal why;
 
-    if (fgets(line, sizeof line, in) == NULL) {
-        return;
-    }
-    if (!yk_box_request_parse(&request, line, strlen(line), &why) || !open_state(&state, &why) ||
+    if (!yk_box_request_receive(in, &request, &why) || !open_state(&state, &why) ||
         !check(&state, &request, &why) || !execute(&state, &request, &reply, &why)) {
         memcpy(reply.error, why.text, sizeof reply.error);
     }
-    yk_box_reply_write(line, &reply);
-    fputs(line, out);
+    yk_box_reply_send(out, &reply);
+    yk_box_reply_clear(&reply);
+    yk_box_request_clear(&request);
     /* Read again, because a failed step may have left changes unsaved. */
     if (yk_box_state_read(&state, &why) && state.id[0] != '\0') {
         yk_box_state_write(line, &state);

@@ -2,14 +2,17 @@
 
 #include <errno.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "base/file.h"
 #include "box/admin.h"
 
+#define MANAGING_MAX 4 /* leaves half of the control server's connections for content */
+
+static atomic_uint managing;
 static pthread_mutex_t calling = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t copying = PTHREAD_MUTEX_INITIALIZER;
 static struct yk_box_state last_state;
@@ -24,58 +27,53 @@ struct yk_box_state yk_box_admin_state(void)
     return state;
 }
 
-/* The unit limits the other end's time. */
-static bool exchange(FILE *admin, const struct yk_box_request *request, struct yk_box_reply *reply,
-                     struct yk_refusal *why)
+/* The unit limits the other end's time. The states of parallel calls could arrive out of order. */
+static void exchange(FILE *admin, const struct yk_box_request *request, struct yk_box_reply *reply)
 {
     char line[YK_BOX_LINE_MAX];
 
-    yk_box_request_write(line, request);
-    if (yk_file_write_all(fileno(admin), line, strlen(line)) != 0 ||
-        fgets(line, sizeof line, admin) == NULL) {
-        return yk_refuse(why, YK_EXIT_NOT_YET, "the box was interrupted; try again");
-    }
-    if (!yk_box_reply_parse(reply, line, strlen(line), why)) {
-        return false;
-    }
-    if (fgets(line, sizeof line, admin) != NULL) {
+    if (!yk_box_request_send(admin, request) ||
+        !yk_box_reply_receive(admin, request->verb, reply)) {
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, "the box was interrupted; try again");
+    } else if (!yk_box_is_management(request->verb) && fgets(line, sizeof line, admin) != NULL) {
         pthread_mutex_lock(&copying);
-        yk_box_state_parse(&last_state, line, strlen(line), why);
+        yk_box_state_parse(&last_state, line, strlen(line), &(struct yk_refusal){0});
         pthread_mutex_unlock(&copying);
     }
-    return true;
 }
 
-static bool call(const struct yk_box_request *request, struct yk_box_reply *reply,
-                 struct yk_refusal *why)
+static void call(const struct yk_box_request *request, struct yk_box_reply *reply)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_BOX_ADMIN_SOCKET};
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     FILE *admin = fd >= 0 && connect(fd, (const struct sockaddr *)&address, sizeof address) == 0
-                      ? fdopen(fd, "r")
+                      ? fdopen(fd, "r+")
                       : NULL;
 
     if (admin == NULL) {
-        yk_refuse(why, YK_EXIT_NOT_YET, YK_BOX_ADMIN_SOCKET ": %s; restart the box",
-                  strerror(errno));
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, YK_BOX_ADMIN_SOCKET ": %s; restart the box",
+                    strerror(errno));
         close(fd);
-        return false;
+        return;
     }
-
-    bool good = exchange(admin, request, reply, why);
-
+    exchange(admin, request, reply);
     fclose(admin);
-    return good;
 }
 
 void yk_box_admin_call(const struct yk_box_request *request, struct yk_box_reply *reply)
 {
-    struct yk_refusal why;
-
-    pthread_mutex_lock(&calling);
-    if (!call(request, reply, &why)) {
-        *reply = (struct yk_box_reply){0};
-        memcpy(reply->error, why.text, sizeof reply->error);
+    *reply = (struct yk_box_reply){0};
+    if (!yk_box_is_management(request->verb)) {
+        pthread_mutex_lock(&calling);
+        call(request, reply);
+        pthread_mutex_unlock(&calling);
+        return;
     }
-    pthread_mutex_unlock(&calling);
+    if (atomic_fetch_add(&managing, 1) < MANAGING_MAX) {
+        call(request, reply);
+    } else {
+        yk_box_fail(reply, YK_BOX_BUSY, NULL,
+                    "the box is busy with %d other requests; try again in a minute", MANAGING_MAX);
+    }
+    atomic_fetch_sub(&managing, 1);
 }

@@ -3,7 +3,7 @@
 
 #include "box/state.h"
 
-/* Sends the request and waits for the reply. One call runs at a time. */
+/* Sends the request and waits for the reply. Only management requests run in parallel. */
 void yk_box_admin_call(const struct yk_box_request *request, struct yk_box_reply *reply);
 /* Returns the state that came with the last reply. Never waits for a call. */
 struct yk_box_state yk_box_admin_state(void);

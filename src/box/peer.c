@@ -19,6 +19,19 @@ static void observe(struct yk_box_origin *origin, const struct yk_box_peer *peer
     }
 }
 
+static void manage(const struct yk_box_request *request, const struct yk_box_state *state,
+                   struct yk_box_reply *reply)
+{
+    if (state->stage != YK_BOX_ADOPTED ||
+        !yk_box_proof_matches(request->origin.proof, state->key.hex)) {
+        yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                    "%s: needs an adopted box and its key; adopt the box first",
+                    yk_box_verb_name(request->verb));
+    } else {
+        yk_box_admin_call(request, reply);
+    }
+}
+
 static void execute(struct yk_box_peer *peer, const struct yk_box_request *request,
                     const struct yk_box_state *state)
 {
@@ -36,9 +49,10 @@ static void execute(struct yk_box_peer *peer, const struct yk_box_request *reque
         break;
     case YK_BOX_REFRESH:
     case YK_BOX_START_SITE:
-    case YK_BOX_VERB_END:
         yk_append(reply->error, sizeof reply->error, "", "request: not accepted on this port");
         break;
+    default:
+        manage(request, state, reply);
     }
 }
 
@@ -47,20 +61,17 @@ void yk_box_peer_serve(void *owner)
     struct yk_box_peer *peer = owner;
     struct yk_box_state state = yk_box_admin_state();
     struct yk_box_session session = {.fd = peer->fd, .code = state.code, .key = state.key};
-    struct yk_box_request request;
+    struct yk_box_request request = {0};
     struct yk_refusal why;
-    char line[YK_BOX_LINE_MAX];
-    size_t size = 0;
 
-    peer->has_proved = yk_box_session_receive(&session, line, &size);
-    if (peer->has_proved && yk_box_request_parse(&request, line, size, &why)) {
+    peer->has_proved = yk_box_session_begin(&session);
+    if (peer->has_proved && yk_box_request_receive(session.stream.file, &request, &why)) {
         peer->verb = request.verb;
         observe(&request.origin, peer, session.proof);
         execute(peer, &request, &state);
     } else if (peer->has_proved) {
         memcpy(peer->reply.error, why.text, sizeof peer->reply.error);
     }
-    explicit_bzero(line, sizeof line);
-    explicit_bzero(&request, sizeof request);
+    yk_box_request_clear(&request);
     yk_box_session_end(&session, peer->has_proved ? &peer->reply : NULL);
 }

@@ -9,8 +9,8 @@ struct yk_box_peer {
 
     /* Results. */
     bool has_proved;
-    enum yk_box_verb verb; /* 0: there was no valid request */
-    struct yk_box_reply reply;
+    enum yk_box_verb verb;     /* 0: there was no valid request */
+    struct yk_box_reply reply; /* the caller clears it */
 };
 
 /* Takes a struct yk_box_peer, and leaves its descriptor open. */

@@ -17,10 +17,11 @@
 #include "net/mdns.h"
 #include "service/log.h"
 
-#define PEERS_MAX 16
-#define PEERS_OF_ADDRESS_MAX 4 /* so that one stuck host cannot take all */
+#define PEERS_MAX 24
+#define PEERS_OF_ADDRESS_MAX 8 /* so that one stuck host cannot take all */
 #define TICK_MS 1000
 #define RETRY_TIME (10 * YK_SECOND)
+#define RETRY_DOUBLINGS_MAX 8 /* about 43 minutes */
 
 struct connection {
     struct service *service; /* NULL: this one is free */
@@ -38,6 +39,7 @@ struct service {
     struct yk_wired wired;
     bool is_refreshing;
     yk_time refresh_at; /* YK_TIME_NEVER: only when the network changes */
+    unsigned retry_doublings;
     struct yk_wired refreshed_for;
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
@@ -110,11 +112,14 @@ static void on_refreshed(void *owner)
 
     if (error[0] != '\0' && strcmp(error, service->host_problem) != 0) {
         yk_log(YK_LOG_WARNING, "%s", error);
+        service->retry_doublings = 0;
+    } else if (service->retry_doublings < RETRY_DOUBLINGS_MAX) {
+        service->retry_doublings++;
     }
     memcpy(service->host_problem, error, sizeof service->host_problem);
     service->is_refreshing = false;
-    if (error[0] != '\0') {
-        service->refresh_at = yk_now() + RETRY_TIME;
+    if (error[0] != '\0' && service->refresh_at == YK_TIME_NEVER) {
+        service->refresh_at = yk_now() + (RETRY_TIME << service->retry_doublings);
     }
     update(service);
 }
@@ -143,26 +148,38 @@ static void serve(void *owner)
     yk_box_peer_serve(&((struct connection *)owner)->peer);
 }
 
+/* The error of a management request can quote its arguments, so only the reason is logged. Each verb has its own rate limit, so the pieces of an upload hide nothing. */
+static void log_request(const struct yk_box_peer *peer)
+{
+    const struct yk_box_reply *reply = &peer->reply;
+    const char *verb = peer->verb != 0 ? yk_box_verb_name(peer->verb) : "request";
+    char address[INET_ADDRSTRLEN];
+
+    inet_ntop(AF_INET, &peer->address.sin_addr, address, sizeof address);
+    if (!peer->has_proved) {
+        yk_log(YK_LOG_INFO, "%s has not proved the code or the box key", address);
+    } else if (reply->error[0] == '\0') {
+        yk_log_kind(YK_LOG_INFO, verb, "%s from %s: done", verb, address);
+    } else {
+        yk_log(YK_LOG_WARNING, "%s from %s: %s", verb, address,
+               yk_box_is_management(peer->verb) ? yk_box_reason_name(reply->reason) : reply->error);
+    }
+}
+
 static void on_served(void *owner)
 {
     struct connection *connection = owner;
     struct service *service = connection->service;
-    const struct yk_box_peer *peer = &connection->peer;
-    const char *error = peer->reply.error;
-    char address[INET_ADDRSTRLEN];
+    struct yk_box_peer *peer = &connection->peer;
 
-    inet_ntop(AF_INET, &peer->address.sin_addr, address, sizeof address);
-    if (peer->has_proved) {
-        yk_log(error[0] == '\0' ? YK_LOG_INFO : YK_LOG_WARNING, "%s from %s: %s",
-               peer->verb != 0 ? yk_box_verb_name(peer->verb) : "request", address,
-               error[0] == '\0' ? "done" : error);
-        memcpy(service->adoption_problem, error, sizeof service->adoption_problem);
-    } else {
-        yk_log(YK_LOG_INFO, "%s has not proved the code or the box key", address);
+    log_request(peer);
+    if (peer->verb != 0 && !yk_box_is_management(peer->verb)) {
+        memcpy(service->adoption_problem, peer->reply.error, sizeof service->adoption_problem);
+        if (peer->reply.error[0] != '\0') {
+            service->refresh_at = 0; /* root may have been interrupted halfway */
+        }
     }
-    if (error[0] != '\0') {
-        service->refresh_at = 0; /* root may have been interrupted halfway */
-    }
+    yk_box_reply_clear(&peer->reply);
     close(peer->fd);
     connection->service = NULL;
     update(service);

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/ssl.h>
@@ -143,6 +144,7 @@ static SSL *open_tls(int fd, bool is_box, const void *owner)
         SSL_set_verify(tls, SSL_VERIFY_PEER, NULL);
         SSL_set_connect_state(tls);
     }
+    setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     ERR_clear_error();
     return tls;
 }
@@ -165,38 +167,54 @@ static bool should_retry(SSL *tls, int result, yk_time deadline)
            wait_for(SSL_get_fd(tls), error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline);
 }
 
+static ssize_t read_stream(void *owner, char *bytes, size_t size)
+{
+    struct yk_box_stream *stream = owner;
+    int result = 0;
+
+    while ((result = SSL_read(stream->tls, bytes, (int)size)) <= 0 &&
+           should_retry(stream->tls, result, stream->deadline)) {}
+    return result > 0 ? result : -1;
+}
+
+static ssize_t write_stream(void *owner, const char *bytes, size_t size)
+{
+    struct yk_box_stream *stream = owner;
+    int result = 0;
+
+    while ((result = SSL_write(stream->tls, bytes, (int)size)) <= 0 &&
+           should_retry(stream->tls, result, stream->deadline)) {}
+    return result > 0 ? result : 0;
+}
+
+/* A stream cannot seek, so it is opened again when the direction changes. */
+static bool open_stream(struct yk_box_stream *stream, const char *mode, yk_time limit)
+{
+    if (stream->file != NULL) {
+        fclose(stream->file);
+    }
+    stream->deadline = yk_now() + limit;
+    stream->file = fopencookie(stream, mode,
+                               (cookie_io_functions_t){.read = read_stream, .write = write_stream});
+    return stream->file != NULL &&
+           setvbuf(stream->file, stream->buffer, _IOFBF, sizeof stream->buffer) == 0;
+}
+
+static void close_stream(struct yk_box_stream *stream)
+{
+    if (stream->file != NULL) {
+        fclose(stream->file);
+    }
+    SSL_free(stream->tls);
+    explicit_bzero(stream, sizeof *stream);
+}
+
 static bool shake_hands(SSL *tls, yk_time deadline)
 {
     int result = 0;
 
     while ((result = SSL_do_handshake(tls)) != 1 && should_retry(tls, result, deadline)) {}
     return result == 1 && SSL_session_reused(tls) == 1; /* "reused": the secret was used */
-}
-
-static bool send_line(SSL *tls, const char *line, yk_time deadline)
-{
-    int result = 0;
-
-    while ((result = SSL_write(tls, line, (int)strlen(line))) <= 0 &&
-           should_retry(tls, result, deadline)) {}
-    return result > 0;
-}
-
-static bool receive_line(SSL *tls, char line[YK_BOX_LINE_MAX], size_t *size, yk_time deadline)
-{
-    for (*size = 0; *size < YK_BOX_LINE_MAX - 1;) {
-        int result = SSL_read(tls, line + *size, (int)(YK_BOX_LINE_MAX - 1 - *size));
-
-        if (result > 0) {
-            *size += (size_t)result;
-            if (line[*size - 1] == '\n') {
-                return true;
-            }
-        } else if (!should_retry(tls, result, deadline)) {
-            break;
-        }
-    }
-    return false;
 }
 
 /* ---- the control server's end */
@@ -223,29 +241,22 @@ static enum yk_box_outcome explain_handshake(struct yk_box_reply *reply)
                : fail(reply, YK_BOX_UNPROVEN, "it did not prove that it knows the code or key");
 }
 
-static enum yk_box_outcome exchange(SSL *tls, const struct yk_box_request *request,
+static enum yk_box_outcome exchange(struct yk_box_stream *stream,
+                                    const struct yk_box_request *request,
                                     struct yk_box_reply *reply)
 {
     yk_time deadline = yk_now() + YK_BOX_HANDSHAKE_LIMIT;
-    char line[YK_BOX_LINE_MAX];
-    struct yk_refusal why;
-    size_t size = 0;
+    yk_time limit =
+        yk_box_is_management(request->verb) ? YK_BOX_MANAGEMENT_LIMIT : YK_BOX_REPLY_LIMIT;
 
-    if (!shake_hands(tls, deadline)) {
+    if (!shake_hands(stream->tls, deadline)) {
         return explain_handshake(reply);
     }
-    yk_box_request_write(line, request);
-
-    bool is_sent = send_line(tls, line, deadline);
-
-    explicit_bzero(line, sizeof line);
-    if (!is_sent ||
-        !receive_line(tls, line, &size,
-                      request->verb == YK_BOX_HELLO ? deadline : yk_now() + YK_BOX_REPLY_LIMIT)) {
+    if (!open_stream(stream, "w", YK_BOX_TRANSFER_LIMIT) ||
+        !yk_box_request_send(stream->file, request) ||
+        !open_stream(stream, "r", request->verb == YK_BOX_HELLO ? deadline - yk_now() : limit) ||
+        !yk_box_reply_receive(stream->file, request->verb, reply)) {
         return fail(reply, YK_BOX_INTERRUPTED, "the connection ended before its reply");
-    }
-    if (!yk_box_reply_parse(reply, line, size, &why)) {
-        return fail(reply, YK_BOX_REFUSED, why.text);
     }
     if (reply->error[0] == '\0' && request->verb == YK_BOX_HELLO && reply->box[0] == '\0') {
         return fail(reply, YK_BOX_REFUSED, "reply: \"box\" is missing");
@@ -271,12 +282,12 @@ enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secr
         .sin_family = AF_INET, .sin_port = htons(YK_BOX_PORT), .sin_addr = address};
     int fd = yk_connect(&peer, NULL, NULL);
     int error = fd < 0 ? errno : finish_connecting(fd);
-    SSL *tls = error == 0 ? open_tls(fd, false, secret) : NULL;
+    struct yk_box_stream stream = {.tls = error == 0 ? open_tls(fd, false, secret) : NULL};
     enum yk_box_outcome outcome =
-        tls != NULL ? exchange(tls, request, reply)
-                    : fail(reply, YK_BOX_UNREACHABLE, strerror(error != 0 ? error : ENOMEM));
+        stream.tls != NULL ? exchange(&stream, request, reply)
+                           : fail(reply, YK_BOX_UNREACHABLE, strerror(error != 0 ? error : ENOMEM));
 
-    SSL_free(tls);
+    close_stream(&stream);
     if (fd >= 0) {
         close(fd);
     }
@@ -285,27 +296,23 @@ enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secr
 
 /* ---- the box's end */
 
-bool yk_box_session_receive(struct yk_box_session *session, char line[YK_BOX_LINE_MAX],
-                            size_t *size)
+bool yk_box_session_begin(struct yk_box_session *session)
 {
-    yk_time deadline = yk_now() + YK_BOX_HANDSHAKE_LIMIT;
+    struct yk_box_stream *stream = &session->stream;
 
     session->proof = NULL;
-    session->tls = open_tls(session->fd, true, session);
-    return session->tls != NULL && shake_hands(session->tls, deadline) &&
-           receive_line(session->tls, line, size, deadline);
+    *stream = (struct yk_box_stream){.tls = open_tls(session->fd, true, session)};
+    return stream->tls != NULL && shake_hands(stream->tls, yk_now() + YK_BOX_HANDSHAKE_LIMIT) &&
+           open_stream(stream, "r", YK_BOX_TRANSFER_LIMIT);
 }
 
 void yk_box_session_end(struct yk_box_session *session, const struct yk_box_reply *reply)
 {
-    char line[YK_BOX_LINE_MAX];
+    struct yk_box_stream *stream = &session->stream;
 
-    if (reply != NULL) {
-        yk_box_reply_write(line, reply);
-        if (send_line(session->tls, line, yk_now() + YK_BOX_HANDSHAKE_LIMIT)) {
-            SSL_shutdown(session->tls);
-        }
+    if (reply != NULL && open_stream(stream, "w", YK_BOX_TRANSFER_LIMIT) &&
+        yk_box_reply_send(stream->file, reply)) {
+        SSL_shutdown(stream->tls);
     }
-    SSL_free(session->tls);
-    session->tls = NULL;
+    close_stream(stream);
 }

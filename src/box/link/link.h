@@ -11,8 +11,10 @@
 #define YK_BOX_SERVICE_TYPE "_yoke-box._tcp" /* a waiting box announces it, under its ID */
 
 #define YK_BOX_CONNECT_LIMIT (3 * YK_SECOND)
-#define YK_BOX_HANDSHAKE_LIMIT (15 * YK_SECOND) /* for the handshake, the request, and hello */
-#define YK_BOX_REPLY_LIMIT (120 * YK_SECOND)    /* for the other requests */
+#define YK_BOX_HANDSHAKE_LIMIT (15 * YK_SECOND)   /* for the handshake and hello */
+#define YK_BOX_REPLY_LIMIT (120 * YK_SECOND)      /* for the other steps of an adoption */
+#define YK_BOX_TRANSFER_LIMIT (60 * YK_SECOND)    /* for sending a request or reply */
+#define YK_BOX_MANAGEMENT_LIMIT (190 * YK_SECOND) /* longer than root's unit may run */
 
 /* What both ends must know. Several threads may use one at a time. */
 struct yk_box_secret {
@@ -36,9 +38,17 @@ enum yk_box_outcome {
 };
 
 /* Sends `request`, but only to a peer that has proved the secret. Unless the outcome is
- * YK_BOX_DONE, `reply->error` has the cause, without the address. */
+ * YK_BOX_DONE, `reply->error` has the cause, without the address. Clear the reply to a management request. */
 enum yk_box_outcome yk_box_call(struct in_addr address, const struct yk_box_secret *secret,
                                 const struct yk_box_request *request, struct yk_box_reply *reply);
+
+/* A TLS connection as a stdio stream. */
+struct yk_box_stream {
+    SSL *tls;
+    FILE *file;
+    yk_time deadline;
+    char buffer[16384]; /* one TLS record */
+};
 
 /* The box's end of one connection. */
 struct yk_box_session {
@@ -47,12 +57,10 @@ struct yk_box_session {
     struct yk_box_key key;
     const char *proof; /* after the handshake: the text of one of the two */
     struct yk_box_secret secret;
-    SSL *tls;
+    struct yk_box_stream stream;
 };
 
-/* Completes the handshake and reads one line. False if the peer proves no secret or sends none.
- * Call yk_box_session_end in any case. */
-bool yk_box_session_receive(struct yk_box_session *session, char line[YK_BOX_LINE_MAX],
-                            size_t *size);
+/* Completes the handshake; the request can then be read from `stream.file`. False if the peer proves no secret. Call yk_box_session_end in any case. */
+bool yk_box_session_begin(struct yk_box_session *session);
 /* Sends `reply`, unless it is NULL, and frees the session's resources. */
 void yk_box_session_end(struct yk_box_session *session, const struct yk_box_reply *reply);

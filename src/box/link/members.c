@@ -1,9 +1,20 @@
 #include "box/link/members.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <string.h>
 
 #include "base/utf8.h"
+
+bool yk_box_is_one_line(const char *text)
+{
+    const char *at = text;
+
+    while (!iscntrl((unsigned char)*at)) {
+        at++;
+    }
+    return at > text && *at == '\0';
+}
 
 static size_t valid_size(const char *text)
 {

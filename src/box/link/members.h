@@ -19,6 +19,9 @@ struct yk_box_member {
         name, offsetof(type, field), sizeof((type *)NULL)->field, is_valid, required \
     }
 
+/* True if the text is not empty and has no control characters. */
+bool yk_box_is_one_line(const char *text);
+
 /* Adds the texts that are not empty. A text is cut where it is not valid UTF-8. */
 void yk_box_members_write(json_t *object, const struct yk_box_member *table, const void *values);
 /* `kind` is one bit, or 0. A refusal begins with `place`, and does not repeat the value. */

@@ -3,9 +3,10 @@
 #include <arpa/inet.h>
 #include <assert.h>
 #include <ctype.h>
+#include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "base/document.h"
 #include "box/link/members.h"
 
 #define TIME_MAX_S INT64_C(4102444800) /* the year 2100 */
@@ -14,8 +15,40 @@
 #define HAS_TIME (ADOPT | BIT(YK_BOX_START_SITE))
 
 static const char *const verb_names[YK_BOX_VERB_END] = {
-    [YK_BOX_HELLO] = "hello",     [YK_BOX_ADOPT] = "adopt",           [YK_BOX_CONFIRM] = "confirm",
-    [YK_BOX_REFRESH] = "refresh", [YK_BOX_START_SITE] = "start-site",
+    [YK_BOX_HELLO] = "hello",
+    [YK_BOX_ADOPT] = "adopt",
+    [YK_BOX_CONFIRM] = "confirm",
+    [YK_BOX_REFRESH] = "refresh",
+    [YK_BOX_START_SITE] = "start-site",
+    [YK_BOX_DESCRIBE] = "describe",
+    [YK_BOX_TRY] = "try",
+    [YK_BOX_ADD] = "add",
+    [YK_BOX_CHANGE] = "change",
+    [YK_BOX_REMOVE] = "remove",
+    [YK_BOX_LOG] = "log",
+    [YK_BOX_SCAN] = "scan",
+    [YK_BOX_IMPORT] = "import",
+    [YK_BOX_REPORT] = "report",
+    [YK_BOX_REBOOT] = "reboot",
+    [YK_BOX_FILES] = "files",
+    [YK_BOX_UPLOAD] = "upload",
+    [YK_BOX_PUT] = "put",
+    [YK_BOX_ARRANGE] = "arrange",
+    [YK_BOX_EDIT] = "edit",
+    [YK_BOX_DELETE] = "delete",
+    [YK_BOX_THUMBNAIL] = "thumbnail",
+};
+_Static_assert(YK_BOX_VERB_END <= 32, "each verb needs a bit");
+
+static const char *const reason_names[YK_BOX_REASON_END] = {
+    [YK_BOX_FAILED] = "failed",
+    [YK_BOX_INVALID] = "invalid",
+    [YK_BOX_UNKNOWN] = "unknown",
+    [YK_BOX_CONFLICT] = "conflict",
+    [YK_BOX_FULL] = "full",
+    [YK_BOX_TOO_LARGE] = "too-large",
+    [YK_BOX_UNPLAYABLE] = "unplayable",
+    [YK_BOX_BUSY] = "busy",
 };
 
 static bool is_word(const char *text)
@@ -23,16 +56,6 @@ static bool is_word(const char *text)
     const char *at = text;
 
     while (isalnum((unsigned char)*at)) {
-        at++;
-    }
-    return at > text && *at == '\0';
-}
-
-static bool is_one_line(const char *text)
-{
-    const char *at = text;
-
-    while (!iscntrl((unsigned char)*at)) {
         at++;
     }
     return at > text && *at == '\0';
@@ -47,10 +70,10 @@ static bool is_address(const char *text)
 static const struct yk_box_member request_members[] = {
     MEMBER("box", box, yk_box_id_is_valid, ADOPT | BIT(YK_BOX_CONFIRM)),
     MEMBER("token", token, is_word, ADOPT),
-    MEMBER("name", name, is_one_line, ADOPT),
+    MEMBER("name", name, yk_box_is_one_line, ADOPT),
     MEMBER("key", key.hex, yk_box_key_is_valid, ADOPT),
     MEMBER("proof", origin.proof, is_word, 0),
-    MEMBER("interface", origin.interface, is_one_line, 0),
+    MEMBER("interface", origin.interface, yk_box_is_one_line, 0),
     MEMBER("address", origin.address, is_address, 0),
     {0},
 };
@@ -58,9 +81,13 @@ static const struct yk_box_member request_members[] = {
 
 #define MEMBER(...) YK_BOX_MEMBER(struct yk_box_reply, __VA_ARGS__, 0)
 static const struct yk_box_member reply_members[] = {
-    MEMBER("error", error, is_one_line), MEMBER("box", box, yk_box_id_is_valid),
-    MEMBER("mac", mac, is_one_line),     MEMBER("version", version, is_one_line),
-    MEMBER("link", link, is_one_line),   {0},
+    MEMBER("error", error, yk_box_is_one_line),
+    MEMBER("box", box, yk_box_id_is_valid),
+    MEMBER("mac", mac, yk_box_is_one_line),
+    MEMBER("version", version, yk_box_is_one_line),
+    MEMBER("link", link, yk_box_is_one_line),
+    MEMBER("field", field, NULL),
+    {0},
 };
 
 const char *yk_box_verb_name(enum yk_box_verb verb)
@@ -69,15 +96,22 @@ const char *yk_box_verb_name(enum yk_box_verb verb)
     return verb_names[verb];
 }
 
-void yk_box_request_write(char line[YK_BOX_LINE_MAX], const struct yk_box_request *request)
+const char *yk_box_reason_name(enum yk_box_reason reason)
 {
-    json_t *object = json_pack("{s:s}", "request", yk_box_verb_name(request->verb));
+    assert(reason < YK_BOX_REASON_END);
+    return reason_names[reason];
+}
+
+bool yk_box_request_send(FILE *out, const struct yk_box_request *request)
+{
+    json_t *object = json_pack("{s:s, s:O*}", "request", yk_box_verb_name(request->verb),
+                               "arguments", request->arguments);
 
     yk_box_members_write(object, request_members, request);
     if (request->time_s != 0) {
         json_object_set_new(object, "time", json_integer(request->time_s));
     }
-    yk_box_members_dump(line, YK_BOX_LINE_MAX, object);
+    return yk_box_message_send(out, object, request->payload);
 }
 
 static bool read_verb(struct yk_box_request *request, const json_t *object, struct yk_refusal *why)
@@ -105,20 +139,51 @@ static bool read_time(struct yk_box_request *request, const json_t *object, stru
                      "request: \"time\" is missing or not valid; check the sender's clock");
 }
 
-bool yk_box_request_parse(struct yk_box_request *request, const char *line, size_t size,
-                          struct yk_refusal *why)
+bool yk_box_request_receive(FILE *in, struct yk_box_request *request, struct yk_refusal *why)
 {
-    json_t *object = yk_document_parse(line, size, &(json_error_t){0});
-
     *request = (struct yk_box_request){0};
+
+    json_t *object = yk_box_message_receive(in, &request->payload, YK_BOX_PIECE_MAX);
+
+    if (object == NULL) {
+        return yk_refuse(why, YK_EXIT_CONFIG, "request: malformed, too large or cut off");
+    }
+    request->arguments = json_incref(json_object_get(object, "arguments"));
 
     bool good =
         read_verb(request, object, why) &&
         yk_box_members_read(request, request_members, object, BIT(request->verb), "request", why) &&
-        read_time(request, object, why);
+        read_time(request, object, why) &&
+        (request->payload.size == 0 || request->verb == YK_BOX_PUT ||
+         yk_refuse(why, YK_EXIT_CONFIG, "request: only \"put\" takes a payload"));
 
     json_decref(object);
     return good;
+}
+
+void yk_box_request_clear(struct yk_box_request *request)
+{
+    json_decref(request->arguments);
+    free(request->payload.bytes);
+    explicit_bzero(request, sizeof *request);
+}
+
+bool yk_box_fail(struct yk_box_reply *reply, enum yk_box_reason reason, const char *field,
+                 const char *format, ...)
+{
+    va_list values;
+
+    va_start(values, format);
+    vsnprintf(reply->error, sizeof reply->error, format, values);
+    va_end(values);
+    for (char *at = reply->error; *at != '\0'; at++) {
+        if (iscntrl((unsigned char)*at)) {
+            *at = ' ';
+        }
+    }
+    reply->reason = reason;
+    snprintf(reply->field, sizeof reply->field, "%s", field != NULL ? field : "");
+    return false;
 }
 
 void yk_box_reply_write(char line[YK_BOX_LINE_MAX], const struct yk_box_reply *reply)
@@ -129,15 +194,47 @@ void yk_box_reply_write(char line[YK_BOX_LINE_MAX], const struct yk_box_reply *r
     yk_box_members_dump(line, YK_BOX_LINE_MAX, object);
 }
 
-bool yk_box_reply_parse(struct yk_box_reply *reply, const char *line, size_t size,
-                        struct yk_refusal *why)
+bool yk_box_reply_send(FILE *out, const struct yk_box_reply *reply)
 {
-    json_t *object = yk_document_parse(line, size, &(json_error_t){0});
+    json_t *object = reply->error[0] != '\0'
+                         ? json_pack("{s:s}", "reason", yk_box_reason_name(reply->reason))
+                         : json_pack("{s:O*}", "result", reply->result);
+
+    yk_box_members_write(object, reply_members, reply);
+    return yk_box_message_send(out, object, reply->payload);
+}
+
+bool yk_box_reply_receive(FILE *in, enum yk_box_verb verb, struct yk_box_reply *reply)
+{
+    struct yk_box_payload payload;
+    struct yk_refusal why;
+    json_t *object = yk_box_message_receive(in, &payload, YK_BOX_MESSAGE_MAX);
+    json_t *result = json_object_get(object, "result");
+    const char *reason = json_string_value(json_object_get(object, "reason"));
+    bool has_arrived = object != NULL;
 
     *reply = (struct yk_box_reply){0};
-
-    bool good = yk_box_members_read(reply, reply_members, object, 0, "reply", why);
-
+    for (enum yk_box_reason known = 0; reason != NULL && known < YK_BOX_REASON_END; known++) {
+        if (strcmp(reason, reason_names[known]) == 0) {
+            reply->reason = known;
+        }
+    }
+    if (!yk_box_members_read(reply, reply_members, object, 0, "reply", &why)) {
+        yk_box_fail(reply, YK_BOX_FAILED, NULL, "%s", why.text);
+    }
+    if (reply->error[0] == '\0' && yk_box_is_management(verb)) {
+        reply->result = json_is_object(result) ? json_incref(result) : NULL;
+        reply->payload = payload;
+    } else {
+        free(payload.bytes);
+    }
     json_decref(object);
-    return good;
+    return has_arrived;
+}
+
+void yk_box_reply_clear(struct yk_box_reply *reply)
+{
+    json_decref(reply->result);
+    free(reply->payload.bytes);
+    *reply = (struct yk_box_reply){0};
 }

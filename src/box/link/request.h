@@ -1,14 +1,15 @@
-/* request.h - the fixed table of requests that a box accepts, and its replies. Each is one line of
- * JSON. Unknown members are ignored, so that releases can add some. */
+/* request.h - the fixed table of requests that a box accepts, and its replies. Unknown members
+ * outside `arguments` are ignored, so that releases can add some. */
 #pragma once
 
 #include <net/if.h>
 #include <netinet/in.h>
 
 #include "box/link/code.h"
+#include "box/link/message.h"
 #include "core/wire/types.h"
 
-#define YK_BOX_LINE_MAX 8192 /* bytes of a request or reply, with its line end and terminator */
+#define YK_BOX_LINE_MAX 8192 /* bytes of the state, or of a reply without a result */
 #define YK_BOX_TOKEN_SIZE 600
 #define YK_BOX_MAC_SIZE sizeof "52:54:00:12:34:56"
 
@@ -19,7 +20,39 @@ enum yk_box_verb {
     /* These two come only from the box's own network service. */
     YK_BOX_REFRESH,    /* bring the host in line with the saved state */
     YK_BOX_START_SITE, /* with the code */
+    /* Management requests need the box key and an adopted box. Root executes these: */
+    YK_BOX_DESCRIBE,
+    YK_BOX_TRY,
+    YK_BOX_ADD,
+    YK_BOX_CHANGE,
+    YK_BOX_REMOVE,
+    YK_BOX_LOG,
+    YK_BOX_SCAN,
+    YK_BOX_IMPORT,
+    YK_BOX_REPORT,
+    YK_BOX_REBOOT,
+    /* The network service executes those for content: */
+    YK_BOX_FILES,
+    YK_BOX_UPLOAD,
+    YK_BOX_PUT,
+    YK_BOX_ARRANGE,
+    YK_BOX_EDIT,
+    YK_BOX_DELETE,
+    YK_BOX_THUMBNAIL,
     YK_BOX_VERB_END
+};
+
+/* Why a request was refused. */
+enum yk_box_reason {
+    YK_BOX_FAILED, /* none of the others */
+    YK_BOX_INVALID,
+    YK_BOX_UNKNOWN,
+    YK_BOX_CONFLICT,
+    YK_BOX_FULL,
+    YK_BOX_TOO_LARGE,
+    YK_BOX_UNPLAYABLE,
+    YK_BOX_BUSY,
+    YK_BOX_REASON_END
 };
 
 /* Zero what a verb does not take. */
@@ -30,6 +63,8 @@ struct yk_box_request {
     char name[YK_NAME_BYTES_MAX + 1]; /* adopt: of the screen */
     struct yk_box_key key;            /* adopt */
     int64_t time_s;                   /* adopt, start-site: Unix time */
+    json_t *arguments;                /* management; NULL: none */
+    struct yk_box_payload payload;    /* put */
 
     /* What the box's network service has observed. It overwrites what a peer sends here. */
     struct yk_box_origin {
@@ -41,20 +76,45 @@ struct yk_box_request {
 
 struct yk_box_reply {
     char error[YK_REFUSAL_MAX]; /* "": success */
-    char box[YK_BOX_ID_SIZE];   /* this and the next two: hello */
+    enum yk_box_reason reason;
+    char field[64];           /* the argument that the error is about, or "" */
+    char box[YK_BOX_ID_SIZE]; /* this and the next two: hello */
     char mac[YK_BOX_MAC_SIZE];
     char version[32];
-    char link[512]; /* start-site: where the browser goes next */
+    char link[512];                /* start-site: where the browser goes next */
+    json_t *result;                /* management: an object, or NULL */
+    struct yk_box_payload payload; /* thumbnail */
 };
 
 const char *yk_box_verb_name(enum yk_box_verb verb);
+const char *yk_box_reason_name(enum yk_box_reason reason);
 
-/* Texts must be valid UTF-8; the parser refuses what is written otherwise. */
-void yk_box_request_write(char line[YK_BOX_LINE_MAX], const struct yk_box_request *request);
-/* A refusal names the member, but never its value. */
-bool yk_box_request_parse(struct yk_box_request *request, const char *line, size_t size,
-                          struct yk_refusal *why);
+static inline bool yk_box_is_management(enum yk_box_verb verb)
+{
+    return verb >= YK_BOX_DESCRIBE;
+}
 
+static inline bool yk_box_is_content(enum yk_box_verb verb)
+{
+    return verb >= YK_BOX_FILES;
+}
+
+/* Texts must be valid UTF-8; the receiver refuses what is sent otherwise. */
+bool yk_box_request_send(FILE *out, const struct yk_box_request *request);
+/* A refusal names the member, but never its value. Clear the request in any case. */
+bool yk_box_request_receive(FILE *in, struct yk_box_request *request, struct yk_refusal *why);
+/* Frees arguments and payload, and wipes the rest. */
+void yk_box_request_clear(struct yk_box_request *request);
+
+/* Sets the reply's error and returns false. `field` may be NULL. */
+__attribute__((format(printf, 4, 5))) bool yk_box_fail(struct yk_box_reply *reply,
+                                                       enum yk_box_reason reason, const char *field,
+                                                       const char *format, ...);
+/* Writes only the reply's texts. */
 void yk_box_reply_write(char line[YK_BOX_LINE_MAX], const struct yk_box_reply *reply);
-bool yk_box_reply_parse(struct yk_box_reply *reply, const char *line, size_t size,
-                        struct yk_refusal *why);
+bool yk_box_reply_send(FILE *out, const struct yk_box_reply *reply);
+/* False if no complete message arrives. One with invalid members becomes an error. Only a
+ * successful reply to a management `verb` needs to be cleared. */
+bool yk_box_reply_receive(FILE *in, enum yk_box_verb verb, struct yk_box_reply *reply);
+/* Frees result and payload, and zeroes the rest. */
+void yk_box_reply_clear(struct yk_box_reply *reply);
