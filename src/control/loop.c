@@ -435,8 +435,8 @@ static void close_all(struct service *service)
     yk_notify_stopping(&service->notify);
     yk_alerting_cancel(&service->alerting);
     yk_preview_client_close(&service->previews);
-    yk_box_browser_close(&service->box_browser);
-    yk_box_worker_close(&service->box_worker);
+    yk_box_threads_close(&service->box_browser.threads);
+    yk_box_threads_close(&service->box_worker.threads);
     yk_surfaces_close(&service->surfaces);
     yk_notify_close(&service->notify);
     yk_monitoring_close(&service->monitoring);

@@ -11,6 +11,7 @@
 #include "control/body.h"
 #include "control/boxes/box_file.h"
 #include "control/core/model/values.h"
+#include "control/pieces.h"
 #include "control/preview_answer.h"
 #include "control/share.h"
 #include "monitor/metrics.h"
@@ -19,6 +20,7 @@
 #define STRANGERS_BODY_MAX 4096
 #define DROPPED_MAX (8 * BODY_MAX) /* read to its end, so that the client sees the refusal */
 #define PARSED_MAX (8 * BODY_MAX)  /* ten times that of the largest call */
+#define PIECE_TOO_LARGE "upload piece too large; send at most 4 MiB at a time"
 #define HEARTBEAT_MS 2000
 #define LINGER_HEARTBEATS 15 /* a feed waits this long for its next stream */
 #define WAKE_MS 20           /* events are collected, and a switch's answer leaves before them */
@@ -225,6 +227,10 @@ static void send_answer(struct yk_exchange *exchange, const struct yk_control_ef
         send_monitoring(exchange, NULL);
     } else if (yk_text_is(yk_text_of(answer, "type"), "preview")) {
         yk_preview_answer(exchange, answer);
+    } else if (yk_text_is(yk_text_of(answer, "type"), "thumbnail")) {
+        exchange->bytes = json_string_length(json_object_get(answer, "jpeg"));
+        exchange->server->table->answer_bytes(exchange->request, 200, "image/jpeg",
+                                              yk_text_of(answer, "jpeg"), exchange->bytes, NULL);
     } else if (yk_text_is(yk_text_of(answer, "type"), "backup")) {
         yk_backup_answer(exchange, yk_exchange_refuse);
     } else if (yk_text_is(yk_text_of(answer, "type"), "box-file") &&
@@ -304,7 +310,8 @@ static bool check_length(struct yk_exchange *exchange)
             "ambiguous request body length; send exactly one Content-Length header");
     }
     return size <= DROPPED_MAX ||
-           yk_exchange_refuse(exchange, 413, "too-large", YK_CONTROL_TOO_LARGE);
+           yk_exchange_refuse(exchange, 413, "too-large",
+                              exchange->is_piece ? PIECE_TOO_LARGE : YK_CONTROL_TOO_LARGE);
 }
 
 static bool check_share(struct yk_exchange *exchange)
@@ -312,6 +319,28 @@ static bool check_share(struct yk_exchange *exchange)
     return yk_share_has_room(exchange) ||
            yk_exchange_refuse(exchange, 429, "wait",
                               "too many requests in progress; read the pending responses first");
+}
+
+static const char *path_for_core(const char *path)
+{
+    return strncmp(path, YK_CONTROL_API "/", sizeof YK_CONTROL_API) == 0
+               ? path + strlen(YK_CONTROL_API)
+           : yk_text_is(path, YK_METRICS_PATH) ? "metrics"
+                                               : "";
+}
+
+/* Without permission the body is dropped, and the core then refuses the call. */
+static void begin_piece(struct yk_exchange *exchange)
+{
+    struct yk_http_request *request = exchange->request;
+
+    request->body_max = 0;
+    if (yk_control_may_upload(exchange->server->surface.all->core, &exchange->caller,
+                              path_for_core(request->path))) {
+        request->body_max = exchange->bytes;
+        yk_piece_begin(exchange);
+    }
+    exchange->bytes = 0;
 }
 
 static void begin_request(void *owner, struct yk_http_request *request)
@@ -323,17 +352,20 @@ static void begin_request(void *owner, struct yk_http_request *request)
     *exchange = (struct yk_exchange){
         .server = server,
         .request = request,
+        .is_piece = yk_control_is_piece(request->method, path_for_core(request->path)),
         .caller = {.surface = server->surface.name, .is_read_only = server->surface.is_read_only}};
     LIST_INSERT_HEAD(&server->exchanges, exchange, link);
     if (!server->identify(exchange)) {
         return;
     }
     account = yk_control_account_of(server->surface.all->core, &exchange->caller);
-    request->body_max = account != NULL ? BODY_MAX : STRANGERS_BODY_MAX;
+    request->body_max = exchange->is_piece ? YK_CONTROL_PIECE_MAX
+                        : account != NULL  ? BODY_MAX
+                                           : STRANGERS_BODY_MAX;
     exchange->share = (uint64_t)yk_checksum(
         account != NULL, yk_slice_of(account != NULL ? account : exchange->caller.address));
-    if (check_length(exchange)) {
-        check_share(exchange);
+    if (check_length(exchange) && check_share(exchange) && exchange->is_piece) {
+        begin_piece(exchange);
     }
 }
 
@@ -345,33 +377,26 @@ static void add_value(void *body, const char *name, const char *value)
     }
 }
 
-static const char *path_for_core(const char *path)
-{
-    return strncmp(path, YK_CONTROL_API "/", sizeof YK_CONTROL_API) == 0
-               ? path + strlen(YK_CONTROL_API)
-           : yk_text_is(path, YK_METRICS_PATH) ? "metrics"
-                                               : "";
-}
-
 static void make_call(void *owner, struct yk_http_request *request)
 {
     struct yk_exchange *exchange = request->data;
     struct yk_server *server = owner;
-    struct yk_control_input input = {.kind = YK_CONTROL_CALL,
-                                     .as.call = {.caller = exchange->caller,
-                                                 .method = request->method,
-                                                 .path = path_for_core(request->path),
-                                                 .is_too_large = request->size > request->body_max,
-                                                 .secret = yk_secret_make(exchange->secret),
-                                                 .watches = true}};
-    bool has_body = request->size > 0 && !input.as.call.is_too_large;
+    struct yk_control_input input = {
+        .kind = YK_CONTROL_CALL,
+        .as.call = {.caller = exchange->caller,
+                    .method = request->method,
+                    .path = path_for_core(request->path),
+                    .is_too_large = !exchange->is_piece && request->size > request->body_max,
+                    .secret = yk_secret_make(exchange->secret),
+                    .watches = true}};
+    bool has_body = request->size > 0 && !exchange->is_piece && !input.as.call.is_too_large;
     uint64_t began = yk_time_worked();
     struct yk_refusal why = {.text = ""};
 
     exchange->query = json_object();
     server->table->query(request, exchange->query, add_value);
     /* Logs keep queries, so what may have a password takes none. */
-    if (json_object_size(exchange->query) > 0 &&
+    if (json_object_size(exchange->query) > 0 && !exchange->is_piece &&
         (has_body || yk_text_is(request->method, "POST") || yk_text_is(request->method, "PUT"))) {
         yk_exchange_refuse(exchange, 400, "syntax",
                            "query parameters are not accepted here; use the request body");
@@ -386,12 +411,18 @@ static void make_call(void *owner, struct yk_http_request *request)
     if (!check_share(exchange)) {
         return;
     }
+    if (request->pace == YK_HTTP_STEADY && request->size > request->body_max) {
+        yk_exchange_refuse(exchange, 413, "too-large", PIECE_TOO_LARGE);
+        return;
+    }
+    input.as.call.piece = request->pace == YK_HTTP_STEADY ? yk_piece_take(exchange) : NULL;
     input.as.call.body =
         has_body ? yk_body_parse(request->body, request->size, &why) : json_incref(exchange->query);
     input.as.call.body_problem = why.text;
     input.as.call.ticket = exchange->ticket = yk_surface_ticket(&server->surface);
     yk_surface_step(&server->surface, &input);
     json_decref(input.as.call.body);
+    json_decref(input.as.call.piece);
     server->worked[exchange->share % YK_SERVER_SHARES] += yk_time_worked() - began;
 }
 
@@ -401,6 +432,9 @@ static void end_request(void *server, struct yk_http_request *request)
 
     (void)server;
     LIST_REMOVE(exchange, link);
+    if (request->pace != YK_HTTP_PROMPT) {
+        yk_piece_end(exchange);
+    }
     yk_backup_answer_abandon(exchange);
     json_decref(exchange->query);
     json_decref(exchange->digest);

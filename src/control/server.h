@@ -22,8 +22,10 @@ struct yk_exchange {
     char cookie[sizeof "yoke-65535"];          /* its name; "": there are none */
 
     LIST_ENTRY(yk_exchange) link;
-    uint64_t share; /* requests with the same number share their limits */
-    size_t bytes;   /* that it may hold */
+    bool is_piece;                       /* of an upload */
+    TAILQ_ENTRY(yk_exchange) piece_link; /* see pieces.h */
+    uint64_t share;                      /* requests with the same number share their limits */
+    size_t bytes;                        /* that it may hold */
     uint64_t ticket;
     char secret[YK_SECRET_TEXT];
     json_t *query;

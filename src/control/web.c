@@ -16,6 +16,7 @@
 
 #define BEARER "Bearer "
 #define JSON "application/json"
+#define BYTES "application/octet-stream"
 
 struct web {
     struct yk_server server;
@@ -141,6 +142,11 @@ static bool check_page(struct yk_exchange *exchange)
             "changes authenticated by cookie require an Origin header; send one, or use a token");
     } else if (exchange->caller.session == NULL) {
         return true;
+    }
+    if (exchange->is_piece) {
+        return type == NULL || strcasecmp(type, BYTES) == 0 ||
+               yk_exchange_refuse(exchange, 400, "syntax",
+                                  "unsupported Content-Type; expected " BYTES);
     }
     return type == NULL || strncasecmp(type, JSON, strlen(JSON)) == 0 ||
            yk_exchange_refuse(exchange, 400, "syntax", "unsupported Content-Type; expected " JSON);

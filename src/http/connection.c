@@ -9,6 +9,7 @@
 #define SURPLUS_LIMIT (2 * SECOND)  /* the same, of a surplus connection */
 #define ANSWER_LIMIT (30 * SECOND)  /* for the client to read an answer */
 #define STREAM_LIMIT (10 * SECOND)  /* for the client to read what its stream has */
+#define STEADY_LIMIT (30 * SECOND)  /* for the next step of a steady body */
 
 static void want_turn(struct yk_http *http)
 {
@@ -23,9 +24,10 @@ void connection_enter(struct connection *connection, enum phase phase)
     connection->http->counts.streams += (phase == STREAMING) - (connection->phase == STREAMING);
     connection->http->quiet_turns = 0;
     connection->phase = phase;
-    connection->deadline = yk_now() + (phase == STREAMING       ? STREAM_LIMIT
-                                       : phase >= WAITING       ? ANSWER_LIMIT
-                                       : connection->is_surplus ? SURPLUS_LIMIT
+    connection->deadline = yk_now() + (phase == STREAMING                           ? STREAM_LIMIT
+                                       : phase >= WAITING                           ? ANSWER_LIMIT
+                                       : connection->request.pace == YK_HTTP_STEADY ? STEADY_LIMIT
+                                       : connection->is_surplus                     ? SURPLUS_LIMIT
                                                                 : REQUEST_LIMIT);
     if (connection->is_suspended) {
         connection->is_suspended = false;
@@ -39,6 +41,16 @@ void connection_suspend(struct connection *connection)
     connection->deadline = NEVER;
     connection->is_suspended = true;
     MHD_suspend_connection(connection->mhd);
+}
+
+void connection_release(struct yk_http_request *request)
+{
+    struct connection *connection = (struct connection *)request;
+
+    request->pace = YK_HTTP_STEADY;
+    if (connection->phase == READING) {
+        connection_enter(connection, READING);
+    }
 }
 
 /* Libmicrohttpd notices the shutdown and closes the connection. */

@@ -50,12 +50,20 @@ struct yk_http_cursor {
     bool lost;
 };
 
+/* How a request's body is read. */
+enum yk_http_pace {
+    YK_HTTP_PROMPT, /* within one time limit */
+    YK_HTTP_STEADY, /* as long as the client keeps sending; `body_max` is allocated at once */
+    YK_HTTP_HELD    /* not before `release` */
+};
+
 /* A request. It and its texts are valid from the content's `begin` until its `end`. */
 struct yk_http_request {
     struct yk_http_cursor cursor; /* first: `stream_read` may take it for the request */
     const char *method, *path;    /* the path keeps its %-escapes */
     uint32_t client;              /* its IPv4 address; on a Unix socket its user */
     size_t body_max;              /* `begin` may set it; what is beyond is read and dropped */
+    enum yk_http_pace pace;       /* `begin` may set it */
     char *body;
     size_t size; /* of the body; above `body_max`: it was dropped */
     void *data;  /* for the user */
@@ -122,6 +130,8 @@ struct yk_http_table {
 
     /* True when the client has closed its side; the connection is cut then. */
     bool (*cut_if_gone)(struct yk_http_request *request);
+    /* Changes YK_HTTP_HELD to YK_HTTP_STEADY. */
+    void (*release)(struct yk_http_request *request);
     /* Returns the last header of this name, or NULL. `count`, unless NULL, gets their number. */
     const char *(*header)(struct yk_http_request *request, const char *name, unsigned *count);
     /* Returns the first cookie of this name with at most YK_HTTP_COOKIE_MAX bytes, or NULL. The

@@ -4,6 +4,7 @@
 #include "http/internal.h"
 
 #define SCHEME "http://"
+#define STEADY_STEP (32 * 1024) /* bytes that restart the time limit of a steady body */
 
 struct search {
     const char *name, *last;
@@ -171,6 +172,24 @@ static enum MHD_Result add_to_body(struct yk_http_request *request, const char *
     return MHD_YES;
 }
 
+static enum MHD_Result add_to_steady_body(struct connection *connection, const char *bytes,
+                                          size_t *size)
+{
+    struct yk_http_request *request = &connection->request;
+
+    if (request->body == NULL && (request->body = malloc(request->body_max)) == NULL) {
+        return MHD_NO;
+    }
+    if (request->size % STEADY_STEP + *size >= STEADY_STEP || request->size == 0) {
+        connection_enter(connection, READING);
+    }
+    connection->http->has_steady_body = true;
+    memcpy(request->body + request->size, bytes, *size);
+    request->size += *size;
+    *size = 0;
+    return MHD_YES;
+}
+
 /* Called after the headers, for each part of the body, after it, and when the connection resumes.
  * An answer to the first call closes the connection. */
 enum MHD_Result request_received(void *owner, struct MHD_Connection *mhd, const char *target,
@@ -196,8 +215,14 @@ enum MHD_Result request_received(void *owner, struct MHD_Connection *mhd, const 
         } else {
             begin_reading(connection);
         }
+    } else if (*size > 0 && connection->request.pace == YK_HTTP_HELD) {
+        connection_suspend(connection);
     } else if (*size > 0) {
-        return add_to_body(&connection->request, bytes, size);
+        struct yk_http_request *request = &connection->request;
+
+        return request->pace == YK_HTTP_STEADY && request->size + *size <= request->body_max
+                   ? add_to_steady_body(connection, bytes, size)
+                   : add_to_body(request, bytes, size);
     } else if (connection->phase == READING && (document = route(connection)) != NULL) {
         connection_enter(connection, ANSWERED);
     }

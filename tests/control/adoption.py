@@ -78,7 +78,7 @@ def test_a_discovered_box_is_adopted_by_its_code_and_no_secret_is_shown(lab: Lab
     boss = Client(control.host, api.token(control))
     stream = boss.call("GET", "/events")
     start_avahi(control.host)
-    until(stream, boxes={"id": "discovery", "waiting": [], "problem": None})
+    until(stream, boxes={"id": "discovery", "waiting": [], "problem": None, "adopted": []})
     refused(control.yoke("adopt", CODE, "--name", "Lobby"), 1, "no box is waiting")
     boot_announced(control, box, other)
     true(f"{box.id}  {box.host.address}\n" in control.yoke("adopt").out, "the list")

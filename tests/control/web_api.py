@@ -13,6 +13,7 @@ from fake_previews import FakePreviews
 from lab import wait_for
 
 PATIENT = {"timeout_ms": 60000}
+FORWARDED = [key for key in api.OPERATIONS if re.match(r"/boxes/|/sources/{id}/(files|uploads)", key[1])]
 
 
 def each_call():
@@ -87,6 +88,8 @@ def go_well_and_badly(control, boss):
             *((boss, method, path, None, 200) for method in ("GET", "DELETE") for path in ("/rooms/Den", "/salvos/a%2Fb", "/accounts/den")),
             *((boss, method, path, None, 404) for method, path in each_call() if "nothing" in path and method != "PUT"),
             *((boss, *call.split(), None, 404) for call in ("PUT /screens/nothing", "PUT /sources/nothing", "PATCH /state", "GET /")),
+            *((boss, "PUT", path, None, 404)
+              for path in ("/boxes/a/nodes/b", "/sources/sat/files", "/sources/sat/files/a", "/sources/sat/uploads/a?offset=0")),
             (anna, "DELETE", "/session", None, 200)):
         client.call(method, path, body, status)
     password = {"password": "the owner's own"}
@@ -126,7 +129,7 @@ def test_every_call_gives_every_status_of_the_openapi_document(lab):
     for method, path in each_call():
         true("control.db" not in boss.call(method, path, None, 503)["text"], "a stranger learns no path")
     equal({(*key, int(status)) for key, operation in api.OPERATIONS.items() for status in operation["responses"]} - Client.seen,
-          {("POST", "/boxes", 200)}, "not seen here, but in adoption.py")
+          {("POST", "/boxes", 200), *((*key, status) for key in FORWARDED for status in (200, 409))}, "what needs a box")
 
 
 def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
@@ -135,6 +138,8 @@ def test_the_document_has_the_calls_and_members_that_the_core_takes(lab):
     rows = re.findall(r'{"([A-Z]+)", "/?(.*?)"', (api.OPENAPI.parent / "core/api.c").read_text())
     equal({(method, "/" + path.replace("#", "nothing")) for method, path in rows} - set(each_call()), {("POST", "/link")}, "root's own")
     for call, operation in zip(each_call(), api.OPERATIONS.values()):
+        if operation["operationId"] == "putPiece":  # its members are in the query
+            call, operation = (call[0], call[1] + "?surplus=1"), {"parameters": operation["parameters"]}
         names = (operation["requestBody"]["content"]["application/json"]["schema"]["properties"] if "requestBody" in operation
                  else [parameter["name"] for parameter in operation.get("parameters", [{"name": "none"}])])
         equal(set(boss.call(*call, {"surplus": 1}, 400)["text"].split("valid fields: ")[1].split(", ")), set(names or ["none"]), call)

@@ -56,17 +56,13 @@ static bool publish(const struct session *session)
             qsort(found.boxes, found.count, sizeof *box, compare_boxes);
         }
     }
-    pthread_mutex_lock(&browser->mutex);
+    pthread_mutex_lock(&browser->threads.mutex);
 
-    bool is_open = !browser->is_closed;
+    bool has_changed = found.problem != browser->newest.problem ||
+                       memcmp(found.boxes, browser->newest.boxes, sizeof found.boxes) != 0;
 
-    if (is_open && (found.problem != browser->newest.problem ||
-                    memcmp(found.boxes, browser->newest.boxes, sizeof found.boxes) != 0)) {
-        browser->newest = found;
-        uv_async_send(&browser->woken);
-    }
-    pthread_mutex_unlock(&browser->mutex);
-    return is_open;
+    browser->newest = found;
+    return yk_box_threads_unlock(&browser->threads, has_changed);
 }
 
 /* The port is ignored: an announcement must not direct us to another service. */
@@ -205,33 +201,19 @@ static void on_woken(uv_async_t *woken)
 {
     struct yk_box_browser *browser = woken->data;
 
-    pthread_mutex_lock(&browser->mutex);
+    pthread_mutex_lock(&browser->threads.mutex);
 
     struct yk_box_discovery discovery = browser->newest;
 
-    pthread_mutex_unlock(&browser->mutex);
+    pthread_mutex_unlock(&browser->threads.mutex);
     browser->changed(browser->owner, &discovery);
 }
 
 void yk_box_browser_open(struct yk_box_browser *browser, uv_loop_t *loop)
 {
-    pthread_t thread;
-
-    pthread_mutex_init(&browser->mutex, NULL);
-    uv_async_init(loop, &browser->woken, on_woken);
-    browser->woken.data = browser;
-    if (pthread_create(&thread, NULL, run, browser) == 0) {
-        pthread_detach(thread);
-    } else {
+    yk_box_threads_open(&browser->threads, loop, browser, on_woken);
+    if (!yk_box_thread_start(run, browser)) {
         browser->newest.problem = NO_THREAD;
-        uv_async_send(&browser->woken);
+        uv_async_send(&browser->threads.woken);
     }
-}
-
-void yk_box_browser_close(struct yk_box_browser *browser)
-{
-    pthread_mutex_lock(&browser->mutex);
-    browser->is_closed = true;
-    pthread_mutex_unlock(&browser->mutex);
-    uv_close((uv_handle_t *)&browser->woken, NULL);
 }

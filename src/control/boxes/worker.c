@@ -7,13 +7,14 @@
 
 #include "base/clock.h"
 #include "cli/invitation.h"
-#include "control/core/model/values.h"
+#include "control/core/model/state.h"
 
-#define PEER_STACK_BYTES ((size_t)512 * 1024)
-
+_Static_assert(YK_CONTROL_PIECE_MAX == YK_BOX_PIECE_MAX, "a box accepts any piece");
 _Static_assert(YK_TOKEN_MAX <= YK_BOX_TOKEN_SIZE, "a request holds any token");
 
 struct yk_box_task {
+    struct yk_box_task *next;
+    struct yk_box_worker *worker;
     struct yk_box_job job;
     struct yk_box_results results;
     struct yk_box_secret proof;
@@ -109,12 +110,13 @@ static void call_peer(void *owner)
 /* In parallel, so that dead boxes cost one time limit together. */
 static void call_peers(struct yk_box_task *task)
 {
-    const uv_thread_options_t options = {UV_THREAD_HAS_STACK_SIZE, PEER_STACK_BYTES};
+    const uv_thread_options_t options = {UV_THREAD_HAS_STACK_SIZE, YK_BOX_STACK_BYTES};
     struct peer *end = task->peers + task->job.count;
 
     for (struct peer *peer = task->peers; peer < end; peer++) {
         peer->task = task;
-        peer->has_thread = uv_thread_create_ex(&peer->thread, &options, call_peer, peer) == 0;
+        peer->has_thread = task->job.count > 1 &&
+                           uv_thread_create_ex(&peer->thread, &options, call_peer, peer) == 0;
     }
     for (struct peer *peer = task->peers; peer < end; peer++) {
         if (peer->has_thread) {
@@ -125,10 +127,19 @@ static void call_peers(struct yk_box_task *task)
     }
 }
 
+static void end_task(struct yk_box_task *task)
+{
+    struct yk_box_worker *worker = task->worker;
+
+    pthread_mutex_lock(&worker->threads.mutex);
+    task->next = worker->ended;
+    worker->ended = task;
+    yk_box_threads_unlock(&worker->threads, true);
+}
+
 static void *run(void *owner)
 {
-    struct yk_box_worker *worker = owner;
-    struct yk_box_task *task = worker->task;
+    struct yk_box_task *task = owner;
     struct yk_refusal why;
 
     if (prepare(task, &why)) {
@@ -136,11 +147,7 @@ static void *run(void *owner)
     } else {
         memcpy(task->results.problem, why.text, sizeof why.text);
     }
-    pthread_mutex_lock(&worker->mutex);
-    if (!worker->is_closed) {
-        uv_async_send(&worker->ended);
-    }
-    pthread_mutex_unlock(&worker->mutex);
+    end_task(task);
     return NULL;
 }
 
@@ -150,51 +157,51 @@ static void on_ended(uv_async_t *ended)
 {
     struct yk_box_worker *worker = ended->data;
 
-    pthread_mutex_lock(&worker->mutex); /* orders the thread's writes before our reads */
+    pthread_mutex_lock(&worker->threads.mutex);
 
-    struct yk_box_task *task = worker->task;
+    struct yk_box_task *task = worker->ended;
 
-    worker->task = NULL;
-    pthread_mutex_unlock(&worker->mutex);
-    worker->done(worker->owner, &task->results); /* may begin the next job */
-    explicit_bzero(task, sizeof *task);
-    free(task);
+    worker->ended = NULL;
+    pthread_mutex_unlock(&worker->threads.mutex);
+    for (struct yk_box_task *next = NULL; task != NULL; task = next) {
+        next = task->next;
+        worker->done(worker->owner, &task->results); /* may begin other jobs */
+        for (size_t i = 0; i < task->job.count; i++) {
+            yk_box_reply_clear(&task->results.peers[i].reply);
+        }
+        json_decref(task->job.request.arguments);
+        json_decref(task->job.piece);
+        explicit_bzero(task, sizeof *task);
+        free(task);
+    }
 }
 
 void yk_box_worker_open(struct yk_box_worker *worker, uv_loop_t *loop)
 {
-    pthread_mutex_init(&worker->mutex, NULL);
-    uv_async_init(loop, &worker->ended, on_ended);
-    worker->ended.data = worker;
+    yk_box_threads_open(&worker->threads, loop, worker, on_ended);
 }
 
 void yk_box_worker_begin(struct yk_box_worker *worker, const struct yk_box_job *job)
 {
     struct yk_box_task *task = yk_allocate(sizeof *task);
-    pthread_t thread;
 
-    assert(worker->task == NULL && job->count <= YK_BOX_JOB_PEERS_MAX);
-    worker->task = task;
+    assert(job->count <= YK_BOX_JOB_PEERS_MAX);
+    task->worker = worker;
     task->job = *job;
+    task->job.request.arguments = json_deep_copy(job->request.arguments);
+    task->job.request.payload = (struct yk_box_payload){
+        (uint8_t *)json_string_value(json_incref(job->piece)), json_string_length(job->piece)};
+    task->results.number = job->number;
     task->access.network = worker->config->network;
     task->access.open = !worker->auth->key.set;
     task->is_rotating = worker->auth->next.set;
     memcpy(task->access.psk_file, worker->config->psk_file, sizeof task->access.psk_file);
     memcpy(task->fingerprint, worker->auth->key.fingerprint, sizeof task->fingerprint);
-    if (pthread_create(&thread, NULL, run, worker) == 0) {
-        pthread_detach(thread);
+    if (yk_box_thread_start(run, task)) {
         return;
     }
     yk_append(task->results.problem, sizeof task->results.problem, "",
               "cannot start a thread to contact the box; check the task and memory limits of "
               "yoke-control");
-    uv_async_send(&worker->ended);
-}
-
-void yk_box_worker_close(struct yk_box_worker *worker)
-{
-    pthread_mutex_lock(&worker->mutex);
-    worker->is_closed = true;
-    pthread_mutex_unlock(&worker->mutex);
-    uv_close((uv_handle_t *)&worker->ended, NULL);
+    end_task(task);
 }

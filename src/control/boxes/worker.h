@@ -1,11 +1,8 @@
-/* worker.h - sends the core's requests to boxes, one job at a time. A request can block for minutes,
- * so it runs in a thread that the server does not wait for when it stops. */
+/* worker.h - sends the core's requests to boxes, each job in its own thread. */
 #pragma once
 
-#include <pthread.h>
-#include <uv.h>
-
 #include "config/config.h"
+#include "control/boxes/threads.h"
 #include "control/core/model/box_job.h"
 
 /* Needs static storage, because the thread can outlive the loop. The owner fills the first four
@@ -16,16 +13,10 @@ struct yk_box_worker {
     void *owner;
     void (*done)(void *owner, const struct yk_box_results *results); /* called on the loop */
 
-    uv_async_t ended;
-    pthread_mutex_t mutex; /* for `is_closed` and `ended` */
-    bool is_closed;
-
-    /* The thread's, while it runs. */
-    struct yk_box_task *task;
+    struct yk_box_threads threads;
+    struct yk_box_task *ended; /* a list, under their mutex */
 };
 
 void yk_box_worker_open(struct yk_box_worker *worker, uv_loop_t *loop);
 /* Copies `job`. */
 void yk_box_worker_begin(struct yk_box_worker *worker, const struct yk_box_job *job);
-/* Abandons a job that is running. */
-void yk_box_worker_close(struct yk_box_worker *worker);

@@ -10,6 +10,7 @@
 #include "control/core/alerts/silences.h"
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/backup_call.h"
+#include "control/core/calls/box_calls.h"
 #include "control/core/calls/deferral_calls.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/exception_calls.h"
@@ -19,6 +20,7 @@
 #include "control/core/calls/site_settings.h"
 #include "control/core/calls/views.h"
 #include "control/core/calls/wall_calls.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/record_types.h"
 #include "control/core/switching/switching.h"
 #include "control/core/switching/wall_states.h"
@@ -109,8 +111,37 @@ static const struct yk_api_row rows[] = {
     {"GET", "/accounts", YK_RANK_ADMIN, STORE, yk_get_accounts, NULL, ""},
     {"GET", "/accounts/#", YK_RANK_VIEWER, MEMORY, yk_get_record, "accounts", ""},
     {"PUT", "/accounts/#", YK_RANK_VIEWER, STORE, yk_put_account, "accounts",
-     "role:s rooms:ln password:sn old_password:s token:b name:s create:b"},
+     "role:s rooms:ln content:ln password:sn old_password:s token:b name:s create:b"},
     {"DELETE", "/accounts/#", YK_RANK_ADMIN, STORE, yk_delete_account, "accounts", ""},
+};
+
+/* The box checks the values. */
+#define SOURCE "type:x url:x user:x password:x seconds:x device:x sound_input:x devices:x size:x"
+#define SCREEN "sound_output:x power:x power_host:x power_password:x power_input:x"
+#define TO_BOX YK_RANK_ADMIN, MEMORY, yk_forward_to_box, NULL
+#define TO_SOURCE YK_RANK_VIEWER, MEMORY, yk_forward_to_source, NULL
+
+static const struct {
+    struct yk_api_row row;
+    enum yk_box_verb verb;
+} forwarded[] = {
+    {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
+    {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x"}, YK_BOX_TRY},
+    {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE " name:x kept:x"}, YK_BOX_ADD},
+    {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE " revision:x " SCREEN}, YK_BOX_CHANGE},
+    {{"DELETE", "/boxes/#/nodes/#", TO_BOX, ""}, YK_BOX_REMOVE},
+    {{"GET", "/boxes/#/nodes/#/log", TO_BOX, ""}, YK_BOX_LOG},
+    {{"POST", "/boxes/#/scan", TO_BOX, "range:x"}, YK_BOX_SCAN},
+    {{"POST", "/boxes/#/import", TO_BOX, "appliances:x"}, YK_BOX_IMPORT},
+    {{"POST", "/boxes/#/report", TO_BOX, ""}, YK_BOX_REPORT},
+    {{"POST", "/boxes/#/restart", TO_BOX, ""}, YK_BOX_REBOOT},
+    {{"GET", "/sources/#/files", TO_SOURCE, ""}, YK_BOX_FILES},
+    {{"PUT", "/sources/#/files", TO_SOURCE, "revision:x order:x"}, YK_BOX_ARRANGE},
+    {{"PUT", "/sources/#/files/#", TO_SOURCE, "seconds:x last_day:sn"}, YK_BOX_EDIT},
+    {{"DELETE", "/sources/#/files/#", TO_SOURCE, ""}, YK_BOX_DELETE},
+    {{"GET", "/sources/#/files/#/picture", TO_SOURCE, "v:s"}, YK_BOX_THUMBNAIL},
+    {{"POST", "/sources/#/uploads", TO_SOURCE, "name:x bytes:x stamp:x"}, YK_BOX_UPLOAD},
+    {{"PUT", "/sources/#/uploads/#", TO_SOURCE, "offset:s"}, YK_BOX_PUT},
 };
 
 /* Reads a part of the path without its escapes. Returns what follows; NULL: it is no name. */
@@ -128,16 +159,56 @@ static const char *read_name(char name[YK_NAME_BYTES_MAX + 1], const char *at)
     return size > 0 && strlen(name) == size && yk_utf8_valid(yk_slice_of(name), NULL) ? at : NULL;
 }
 
-static bool has_path(const struct yk_api_row *row, const char *path,
-                     char name[YK_NAME_BYTES_MAX + 1])
+static bool matches(struct yk_call *call, const struct yk_api_row *row, const char *method,
+                    const char *path)
 {
-    size_t size = strcspn(row->path, "#");
+    char *name = call->name;
 
-    if (row->path[size] == 0) {
-        return yk_text_is(path, row->path);
+    call->api = row;
+    call->name[0] = call->item[0] = 0;
+    for (const char *at = row->path; *at != 0 && path != NULL; at++) {
+        if (*at == '#') {
+            path = read_name(name, path);
+            name = call->item;
+        } else {
+            path = *path == *at ? path + 1 : NULL;
+        }
     }
-    return strncmp(path, row->path, size) == 0 &&
-           yk_text_is(read_name(name, path + size), row->path + size + 1);
+    return yk_text_is(path, "") && yk_text_is(method, row->method);
+}
+
+/* Sets what follows from method and path. */
+static bool find_row(struct yk_call *call, const char *method, const char *path)
+{
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        if (matches(call, &rows[i], method, path)) {
+            call->table = rows[i].table;
+            return true;
+        }
+    }
+    for (size_t i = 0; i < sizeof forwarded / sizeof *forwarded; i++) {
+        if (matches(call, &forwarded[i].row, method, path)) {
+            call->verb = forwarded[i].verb;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool yk_control_is_piece(const char *method, const char *path)
+{
+    struct yk_call call = {0};
+
+    return find_row(&call, method, path) && call.verb == YK_BOX_PUT;
+}
+
+bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *caller,
+                           const char *path)
+{
+    struct yk_call call = {.rights = yk_rights_of(control, yk_control_account_of(control, caller))};
+
+    return !caller->is_read_only && find_row(&call, "PUT", path) &&
+           yk_manages_content(&call.rights, call.name);
 }
 
 struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input)
@@ -164,14 +235,10 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
     call->is_read_only = caller->is_read_only;
     call->body = json_incref(input->as.call.body);
     call->body_problem = yk_text_value(input->as.call.body_problem);
-    for (call->api = rows;
-         !input->as.call.is_too_large && call->api < rows + sizeof rows / sizeof *rows;
-         call->api++) {
-        if (yk_text_is(input->as.call.method, call->api->method) &&
-            has_path(call->api, input->as.call.path, call->name)) {
-            call->table = call->api->table;
-            return call;
-        }
+    call->piece = json_incref(input->as.call.piece);
+    if (!input->as.call.is_too_large &&
+        find_row(call, input->as.call.method, input->as.call.path)) {
+        return call;
     }
     if (!input->as.call.is_too_large) {
         yk_call_refuse(call, YK_ERROR_UNKNOWN,

@@ -7,6 +7,7 @@
 #include "control/core/alerts/destinations.h"
 #include "control/core/api.h"
 #include "control/core/calls/adoption.h"
+#include "control/core/calls/box_queue.h"
 #include "control/core/calls/events.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/views.h"
@@ -112,6 +113,7 @@ void yk_control_free(struct yk_control *control)
     json_decref(control->outcomes);
     json_decref(control->linked);
     yk_adoption_free(control->adoption);
+    yk_box_queue_free(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
     yk_events_free(control->events);
@@ -250,7 +252,11 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
         yk_boxes_set_discovery(control, input->as.box_discovery);
         break;
     case YK_CONTROL_BOX_RESULTS:
-        yk_adoption_job_ended(control, input->as.box_results);
+        if (input->as.box_results->number == 0) {
+            yk_adoption_job_ended(control, input->as.box_results);
+        } else {
+            yk_box_queue_job_ended(control, input->as.box_results);
+        }
         break;
     case YK_CONTROL_STOP:
         control->is_stopping = true;
@@ -268,6 +274,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_scheduler_advance(control);
     yk_alerts_advance(control);
     yk_adoption_advance(control);
+    yk_box_queue_expire(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);
     yk_alerts_post(control);

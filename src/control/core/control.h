@@ -18,6 +18,7 @@
 #define YK_PREVIEWS_MAX 256 /* sources whose previews are viewed at one time */
 #define YK_SECRET_TEXT 33   /* 128 bits in hex digits */
 
+#define YK_CONTROL_PIECE_MAX ((size_t)4 * 1024 * 1024) /* of an upload */
 #define YK_ALERT_AFTER_DEFAULT_S 60
 
 struct yk_box_discovery; /* this and the next two: see box_job.h */
@@ -127,6 +128,7 @@ struct yk_control_input {
             const char *secret;       /* new and random, for a call that makes a token or session */
             bool watches;             /* a state counts as a stream, and its answer has `account` */
             const char *body_problem; /* why `body` is NULL; may be NULL */
+            json_t *piece;            /* a string with the raw body; see yk_control_is_piece */
         } call;
         struct {
             const char *what, *text;
@@ -163,7 +165,7 @@ enum yk_control_effect_kind {
     YK_CONTROL_HASH,     /* hash `password` with the salt of `like`, or a new one; one at a time */
     YK_CONTROL_STORE,    /* do this job; one at a time */
     YK_CONTROL_POST,     /* send `json` through `channel`; one at a time for each */
-    YK_CONTROL_BOX_JOB,  /* do `box_job`; one at a time */
+    YK_CONTROL_BOX_JOB,  /* do `box_job` */
     YK_CONTROL_NOTE,     /* a string for the local log */
     YK_CONTROL_RECEIVED, /* for monitoring: the datagram `received` */
     YK_CONTROL_OBSERVED, /* for monitoring: the observer has reported `change` */
@@ -210,6 +212,11 @@ struct yk_problem_label yk_control_problem_group(const struct yk_control *contro
 json_t *yk_control_outcomes(const struct yk_control *control);
 /* The caller's account, valid until the next step; NULL: it is not signed in. */
 const char *yk_control_account_of(const struct yk_control *control, const struct yk_caller *caller);
+/* True for the call whose body is a piece of an upload, and whose members are in the query. */
+bool yk_control_is_piece(const char *method, const char *path);
+/* Whether such a body is worth reading. Without it, the call gets its refusal. */
+bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *caller,
+                           const char *path);
 struct yk_preview_source yk_control_preview_source(const struct yk_control *control,
                                                    const char *id);
 /* The stored destination of a channel, with its secrets; borrowed. NULL: there is none, or the

@@ -2,6 +2,7 @@
 
 #include "control/core/api.h"
 #include "control/core/calls/adoption.h"
+#include "control/core/calls/box_calls.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/record_types.h"
@@ -251,6 +252,7 @@ static void begin_own_job(struct yk_control *control)
 {
     struct yk_call *call = yk_adoption_next_save(control);
 
+    call = call != NULL ? call : yk_box_nodes_review(control);
     if (call != NULL) {
         begin_save(control, call);
     } else if (control->is_loaded && !control->is_stopping &&

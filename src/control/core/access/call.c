@@ -31,6 +31,8 @@ static const struct {
     [YK_ERROR_IN_USE] = {409, "in-use"},
     [YK_ERROR_NOTHING_TO_UNDO] = {409, "nothing-to-undo"},
     [YK_ERROR_NOT_ADOPTED] = {409, "not-adopted"},
+    [YK_ERROR_BOX_REFUSED] = {409, "box-refused"},
+    [YK_ERROR_BOX_OFFLINE] = {503, "box-offline"},
     [YK_ERROR_TOO_LARGE] = {413, "too-large"},
     [YK_ERROR_WAIT] = {429, "wait"},
     [YK_ERROR_DATABASE] = {503, "database"},
@@ -47,6 +49,7 @@ void yk_call_free(struct yk_call *call)
     json_decref(call->who);
     json_decref(call->body);
     json_decref(call->body_problem);
+    json_decref(call->piece);
     json_decref(call->hash);
     json_decref(call->checked_hash);
     json_decref(call->changes);
@@ -91,6 +94,7 @@ bool yk_call_refuse_with(struct yk_call *call, enum yk_error error, json_t *more
     json_t *document = yk_document_of("error", json_pack("{s:s}", "error", errors[error].word));
 
     json_object_update_new(document, more);
+    json_object_set_new(document, "field", json_string(call->field));
     if (call->refusal != NULL && *call->refusal == NULL) {
         *call->refusal = json_incref(json_object_get(document, "text"));
         call->ticket = 0;

@@ -1,6 +1,7 @@
 /* call.h - one call of the API, from its arrival until it is answered or has become a switch. */
 #pragma once
 
+#include "control/core/model/box_job.h"
 #include "control/core/model/rights.h"
 
 #define YK_LIST_MAX 1000  /* items of a list in a call */
@@ -23,6 +24,11 @@ struct yk_call {
     bool creates;            /* the name must be new */
     unsigned patterns;       /* that it has named so far */
     struct yk_rights rights; /* as they are when a handler runs */
+
+    const char *field;     /* the member of the body that a refusal is about; NULL: none */
+    enum yk_box_verb verb; /* as which it is forwarded to a box; 0: it is not */
+    char item[YK_NAME_BYTES_MAX + 1]; /* the second name in the path; "": none */
+    json_t *piece;                    /* as in the input */
 
     bool is_local_user;          /* as in struct yk_caller */
     bool is_remote;              /* its account follows from `digest` */
@@ -62,6 +68,8 @@ enum yk_error {
     YK_ERROR_IN_USE,
     YK_ERROR_NOTHING_TO_UNDO,
     YK_ERROR_NOT_ADOPTED,
+    YK_ERROR_BOX_REFUSED,
+    YK_ERROR_BOX_OFFLINE,
     YK_ERROR_TOO_LARGE,
     YK_ERROR_WAIT,
     YK_ERROR_DATABASE,

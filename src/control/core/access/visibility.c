@@ -1,5 +1,6 @@
 #include "control/core/access/visibility.h"
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/wall_record.h"
@@ -12,7 +13,8 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
     case YK_VISIBLE_ALWAYS:
         return true;
     case YK_VISIBLE_WITH_DEVICE:
-        return yk_sees_device(rights, yk_device_find(rights->control, key));
+        return yk_sees_device(rights, yk_device_find(rights->control, key)) ||
+               yk_manages_content(rights, key);
     case YK_VISIBLE_WITH_ROOM:
         return yk_has_room(rights, key);
     case YK_VISIBLE_WITH_LINES:

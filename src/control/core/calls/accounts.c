@@ -6,6 +6,7 @@
 #include "control/core/access/sessions.h"
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/views.h"
+#include "control/core/model/box_nodes.h"
 
 static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words)
 {
@@ -32,6 +33,30 @@ static bool set_rooms(struct yk_call *call, json_t *account, const json_t *words
             json_array_append_new(rooms, json_string(room));
         }
     }
+    return true;
+}
+
+/* A source that the account already has stays valid, whatever has become of its box. */
+static bool set_content(struct yk_call *call, json_t *account, const json_t *ids)
+{
+    json_t *content = json_array();
+
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const char *id = json_string_value(json_array_get(ids, i));
+
+        if (!yk_has_content(call->control, id) &&
+            !yk_list_has(json_object_get(account, "content"), id)) {
+            json_decref(content);
+            return yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                                  "content: no source of images and videos on a box has the ID %s; "
+                                  "add one under Devices",
+                                  id);
+        }
+        if (!yk_list_has(content, id)) {
+            json_array_append_new(content, json_string(id));
+        }
+    }
+    json_object_set_new(account, "content", content);
     return true;
 }
 
@@ -82,6 +107,7 @@ static void edit_account(struct yk_call *call)
 {
     json_t *account = yk_call_edit(call, "accounts", call->name),
            *rooms = json_object_get(call->body, "rooms");
+    const json_t *content = json_object_get(call->body, "content");
 
     json_object_set(account, "role", json_object_get(call->body, "role"));
     if (json_object_get(call->body, "password") != NULL ||
@@ -90,7 +116,8 @@ static void edit_account(struct yk_call *call)
     }
     if (check_reserved(call, call->name) && check_reserved(call, yk_text_of(call->body, "name")) &&
         yk_check_new_record(call) && yk_rename(call) && check_role(call, account) &&
-        (rooms == NULL || set_rooms(call, account, rooms))) {
+        (rooms == NULL || set_rooms(call, account, rooms)) &&
+        (content == NULL || set_content(call, account, content))) {
         yk_call_omit(call, "old_password");
         yk_keep_edit(call);
         set_secrets(call, account);

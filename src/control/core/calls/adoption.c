@@ -101,6 +101,7 @@ static void fail(struct yk_control *control, const char *reason, const char *tex
     struct yk_call call = end(control);
     json_t *valid = yk_text_value(text);
 
+    call.field = yk_text_is(reason, "wrong-code") ? "code" : NULL;
     log_failure(control, json_sprintf("could not adopt a box as %s: %s",
                                       control->adoption->order.name, json_string_value(valid)));
     yk_call_refuse_with(&call, reason != NULL ? YK_ERROR_NOT_ADOPTED : YK_ERROR_DATABASE,

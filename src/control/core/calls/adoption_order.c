@@ -120,6 +120,12 @@ static bool read_name(struct yk_adoption_order *order, struct yk_call *call, con
     return name != NULL;
 }
 
+static struct yk_call *about(struct yk_call *call, const char *field)
+{
+    call->field = field;
+    return call;
+}
+
 bool yk_adoption_order_read(struct yk_adoption_order *order, struct yk_call *call)
 {
     const char *address = yk_text_of(call->body, "address");
@@ -127,8 +133,9 @@ bool yk_adoption_order_read(struct yk_adoption_order *order, struct yk_call *cal
     const char *replaces = yk_text_of(call->body, "replaces");
 
     *order = (struct yk_adoption_order){0};
-    return read_code(order, call) && (address == NULL || read_address(order, call, address)) &&
-           (room == NULL || read_room(order, call, room)) &&
-           (replaces == NULL || read_replaces(order, call, replaces)) &&
-           read_name(order, call, yk_text_of(call->body, "name"));
+    return read_code(order, about(call, "code")) &&
+           (address == NULL || read_address(order, about(call, "address"), address)) &&
+           (room == NULL || read_room(order, about(call, "room"), room)) &&
+           (replaces == NULL || read_replaces(order, about(call, "replaces"), replaces)) &&
+           read_name(order, about(call, "name"), yk_text_of(call->body, "name"));
 }

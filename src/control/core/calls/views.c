@@ -4,6 +4,7 @@
 #include "control/core/calls/preset_view.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/problem_rows.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/device_place.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/edit_summary.h"
@@ -193,6 +194,9 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     if (device->kind == YK_KIND_USB) {
         json_object_set_new(view, "max_screens", json_integer(1));
     }
+    if (yk_manages_content(rights, yk_device_id(device))) {
+        json_object_set(view, "content", json_true());
+    }
     json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
     json_object_update_new(view,
                            json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
@@ -251,6 +255,7 @@ static json_t *view_device(const struct yk_rights *rights, const struct yk_devic
     if (rights->rank >= YK_RANK_OPERATOR) {
         json_object_set_new(view, "host", yk_text_value(yk_host_of(control, yk_device_id(device))));
     }
+    json_object_set_new(view, "box", json_string(yk_box_of(control, yk_device_id(device))));
     json_object_set_new(view, "verdict", yk_verdict_value(&verdict));
     json_object_set_new(view, "problem_group",
                         yk_text_value(yk_control_problem_group(control, &verdict).text));
@@ -286,10 +291,11 @@ json_t *yk_site_settings(const struct yk_control *control)
 
 static json_t *view_account(const json_t *record)
 {
-    return json_pack("{s:s?, s:O?, s:b, s:b}", "role", yk_text_of(record, "role"), "rooms",
+    return json_pack("{s:s?, s:O?, s:b, s:b, s:O*}", "role", yk_text_of(record, "role"), "rooms",
                      json_object_get(record, "rooms"), "has_password",
                      yk_text_of(record, "password") != NULL, "has_token",
-                     yk_text_of(record, "token") != NULL);
+                     yk_text_of(record, "token") != NULL, "content",
+                     json_object_get(record, "content"));
 }
 
 /* Returns a new object with the key and `members`, which it takes over. */
@@ -326,6 +332,10 @@ json_t *yk_view(const struct yk_rights *rights, const char *table, const char *k
         return with_key(type, key, yk_upcoming_view(rights));
     case YK_VIEW_AS_WALL:
         return with_key(type, key, json_incref(yk_record(rights->control, YK_WALL_STATES, key)));
+    case YK_VIEW_AS_BOXES:
+        record = json_copy(record);
+        json_object_set_new(record, "adopted", yk_boxes_adopted(rights->control));
+        return with_key(type, key, record);
     case YK_VIEW_AS_STORED:
         break;
     }

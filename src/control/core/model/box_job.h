@@ -18,6 +18,8 @@ struct yk_box_discovery {
 
 /* One request, to be sent to all addresses at once. */
 struct yk_box_job {
+    uint64_t number;               /* comes back with the results; 0: the job of an adoption */
+    json_t *piece;                 /* a string with the payload; NULL: none */
     struct yk_box_request request; /* without token, key and time, which the sender adds */
     struct yk_box_code code;       /* to prove; "": the key of `request.box` */
     struct yk_box_key secret;      /* from which box keys are derived; "" for hello */
@@ -26,6 +28,7 @@ struct yk_box_job {
 };
 
 struct yk_box_results {
+    uint64_t number;
     char problem[YK_REFUSAL_MAX];   /* why nothing was sent; "": `peers` is filled */
     struct yk_box_key fresh_secret; /* random, for a site that has none yet */
     struct yk_box_result {

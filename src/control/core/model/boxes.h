@@ -1,4 +1,4 @@
-/* boxes.h - the records of boxes. No view shows the first two tables.
+/* boxes.h - the records of boxes. No view shows a digest or the secret.
  *
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete)
  *   box_secrets    site: secret, from which each box's key is derived

@@ -26,6 +26,7 @@ enum yk_record_view {
     YK_VIEW_AS_SCHEDULE,
     YK_VIEW_AS_UPCOMING,
     YK_VIEW_AS_WALL,
+    YK_VIEW_AS_BOXES,
     YK_VIEW_AS_ACCOUNT /* without its secrets */
 };
 

@@ -31,7 +31,8 @@ struct yk_rights yk_rights_of(struct yk_control *control, const char *account)
                               .rank = yk_text_is(account, YK_CONTROL_ROOT)
                                           ? YK_RANK_ADMIN
                                           : yk_rank_from(yk_text_of(record, "role")),
-                              .rooms = json_object_get(record, "rooms")};
+                              .rooms = json_object_get(record, "rooms"),
+                              .content = json_object_get(record, "content")};
 }
 
 const char *yk_room_in(const char *word)

@@ -13,6 +13,7 @@ struct yk_rights {
     const char *account;
     enum yk_rank rank; /* its role; YK_RANK_NONE: there is no such account */
     json_t *rooms;     /* NULL: all */
+    json_t *content;   /* the sources whose files it was given */
 };
 
 struct yk_rights yk_rights_of(struct yk_control *control, const char *account);

@@ -9,7 +9,7 @@
  *   rooms     NAME: screens, sources, place
  *   salvos    NAME: lines, ask, place, by_room (see preset_part.h)
  *   accounts  NAME: role, rooms (missing: all), password (a hash), token (a digest),
- *             by_link (the admin link has created it)
+ *             by_link (the admin link has created it), content (source IDs)
  *   sessions  DIGEST: account, panel, lasts, used_ms, by_link
  *   locks     SCREEN: by, reason
  *   notices   SCREEN: account, text; tells an owner that an admin has ended the lock
@@ -90,6 +90,10 @@ struct yk_control {
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;
     struct yk_adoption *adoption;
+    struct yk_box_order *box_orders; /* oldest first; see box_queue.h */
+    uint64_t last_box_job;
+    uint64_t boxes_revision; /* at the last yk_box_nodes_review; 0: it has left work */
+    yk_time boxes_review_at; /* the earliest next one */
 
     /* See saving.h. */
     bool is_loaded, is_stopping;

@@ -1,6 +1,6 @@
 #include "control/core/switching/replacing.h"
 
-#include "control/core/model/boxes.h"
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/name_sync.h"
@@ -108,6 +108,36 @@ static void hand_over_links(struct yk_call *call, const struct yk_device *gone,
     }
 }
 
+static void hand_over_content(struct yk_call *call, const char *gone, const char *successor)
+{
+    const char *name;
+    json_t *account;
+
+    json_object_foreach (yk_records(call->control, "accounts"), name, account) {
+        const json_t *ids = json_object_get(account, "content");
+
+        if (yk_list_has(ids, gone)) {
+            json_object_set_new(yk_call_edit(call, "accounts", name), "content",
+                                yk_list_replace(ids, gone, successor));
+        }
+    }
+}
+
+/* A box is forgotten with its last device, so its sources can be managed without its screen. */
+static void leave_box(struct yk_call *call, const struct yk_device *gone)
+{
+    const char *id = yk_device_id(gone), *box = yk_box_of(call->control, id);
+
+    box = box != NULL ? box : id; /* its adoption may be unfinished */
+    if (yk_record(call->control, YK_BOXES, box) != NULL &&
+        yk_box_device(call->control, box, gone) == NULL) {
+        yk_call_put(call, YK_BOXES, box, NULL);
+    }
+    if (yk_record(call->control, YK_BOX_NODES, id) != NULL) {
+        yk_call_put(call, YK_BOX_NODES, id, NULL);
+    }
+}
+
 static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
                             const struct yk_device *successor)
 {
@@ -155,7 +185,8 @@ static void add_screen_lines(struct yk_call *call, const struct yk_device *gone,
              goal->tile, keys != 0 ? yk_settings_value(&values, keys) : NULL);
 }
 
-/* Without a successor the screens keep waiting for their source, but lose the fallback. */
+/* Without a successor the screens keep waiting for their source, but lose the fallback. A source
+ * that was deleted on its box cannot return, so they switch to their fallback, or to nothing. */
 static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
                              const char *successor)
 {
@@ -163,12 +194,14 @@ static void add_source_lines(struct yk_call *call, const struct yk_device *gone,
         struct yk_settings values = yk_settings_goal(&(*at)->setting_state);
         const struct yk_position *goal = yk_route_goal(call->control, *at);
         bool shows = yk_id_equal(&goal->source, &gone->entry.id);
+        bool is_fallback = yk_id_equal(&values.fallback, &gone->entry.id);
+        json_t *source = shows && successor != NULL ? json_string(successor) : NULL;
 
-        add_line(call->lines, *at, shows && successor != NULL ? json_string(successor) : NULL,
-                 goal->tile,
-                 yk_id_equal(&values.fallback, &gone->entry.id)
-                     ? json_pack("{s:s?}", "fallback", successor)
-                     : NULL);
+        if (shows && source == NULL && yk_box_node_is_deleted(call->control, yk_device_id(gone))) {
+            source = yk_text_value(is_fallback ? "" : values.fallback.text);
+        }
+        add_line(call->lines, *at, source, successor != NULL ? goal->tile : (struct yk_tile){0},
+                 is_fallback ? json_pack("{s:s?}", "fallback", successor) : NULL);
     }
 }
 
@@ -218,12 +251,12 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
     if (successor != NULL) {
         hand_over_place(call, gone, successor);
     }
-    if (gone->is_unplugged || gone->traits.device[0] != 0) {
+    if ((gone->is_unplugged || gone->traits.device[0] != 0) &&
+        !yk_box_node_is_deleted(call->control, id)) {
         yk_call_put(call, "replaced", id, json_pack("{s:s}", "device", gone->traits.device));
     }
-    if (yk_record(call->control, YK_BOXES, id) != NULL) {
-        yk_call_put(call, YK_BOXES, id, NULL);
-    }
+    hand_over_content(call, id, next);
+    leave_box(call, gone);
     yk_call_put(call, "settings", id, NULL);
     yk_call_put(call, "locks", id, NULL);
     yk_call_put(call, "devices", id, NULL);

@@ -1,0 +1,151 @@
+#include "control/core/calls/box_calls.h"
+
+#include <stdlib.h>
+
+#include "control/core/calls/box_queue.h"
+#include "control/core/schedules/calendar.h"
+#include "control/core/switching/replacing.h"
+
+#define OFFSET_DIGITS_MAX 15
+#define REVIEW_INTERVAL (500 * YK_MS)
+#define ASK_INTERVAL (20 * YK_SECOND) /* for a node that its box has not listed */
+
+void yk_forward_to_box(struct yk_call *call)
+{
+    if (!yk_text_is(yk_box_of(call->control, call->name), call->name)) {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "%s: no adopted box has this ID; adopt it under Devices", call->name);
+        return;
+    }
+
+    json_t *arguments = json_copy(call->body);
+
+    if (call->item[0] != 0) {
+        json_object_set_new(arguments, "node", json_string(call->item));
+    }
+    yk_box_queue_add(call, call->name, arguments);
+}
+
+static bool add_until(struct yk_call *call, json_t *arguments)
+{
+    const char *text = yk_text_of(arguments, "last_day");
+    int64_t day = text != NULL ? yk_date_parse(text) : 0;
+
+    if (day < 0) {
+        call->field = "last_day";
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "last_day: invalid date \"%s\"; expected one such as 2026-12-31",
+                              text);
+    }
+    if (text != NULL) {
+        int64_t end_ms = yk_zone_instant(call->control->zone, (day + 1) * YK_DAY_MINUTES);
+
+        json_object_set_new(arguments, "until", json_integer(end_ms / 1000));
+    }
+    return true;
+}
+
+static bool read_offset(struct yk_call *call, json_t *arguments)
+{
+    const char *text = yk_text_of(arguments, "offset");
+    size_t digits = text != NULL ? strspn(text, "0123456789") : 0;
+
+    if (digits == 0 || digits > OFFSET_DIGITS_MAX || text[digits] != 0) {
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                              "offset: invalid value \"%s\"; expected the number of bytes that "
+                              "the box has received",
+                              text != NULL ? text : "");
+    }
+    json_object_set_new(arguments, "offset", json_integer(strtoll(text, NULL, 10)));
+    return true;
+}
+
+static bool check_content(struct yk_call *call)
+{
+    if (yk_manages_content(&call->rights, call->name)) {
+        /* The caller may have had no permission yet when its piece began. */
+        return call->verb != YK_BOX_PUT || call->piece != NULL ||
+               yk_call_refuse(call, YK_ERROR_WAIT, "the piece was not read; send it again");
+    }
+    if (call->rights.rank == YK_RANK_ADMIN && call->rights.rooms == NULL) {
+        return yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                              "%s: no source of images and videos on a box has this ID; add one "
+                              "under Devices",
+                              call->name);
+    }
+    return yk_call_refuse(call, YK_ERROR_FORBIDDEN,
+                          "%s may not manage the content of %s; ask an admin for permission",
+                          call->rights.account, call->name);
+}
+
+void yk_forward_to_source(struct yk_call *call)
+{
+    json_t *arguments = json_copy(call->body);
+
+    json_object_del(arguments, "v"); /* only makes a thumbnail's URL unique */
+    json_object_update_new(arguments, json_pack("{s:s, s:s*}", "node", call->name, "file",
+                                                call->item[0] != 0 ? call->item : NULL));
+    if ((call->verb != YK_BOX_PUT || read_offset(call, arguments)) && add_until(call, arguments) &&
+        check_content(call)) {
+        yk_box_queue_add(call, yk_box_of(call->control, call->name), json_incref(arguments));
+    }
+    json_decref(arguments);
+}
+
+/* ---- the core's own calls */
+
+static void on_removed(struct yk_call *call, json_t *result)
+{
+    (void)result;
+    yk_hand_over_finish(call);
+}
+
+static struct yk_call *remove_device(struct yk_control *control, const struct yk_device *device)
+{
+    const json_t *record = yk_record(control, YK_BOX_NODES, yk_device_id(device));
+    struct yk_call *call = yk_allocate(sizeof *call);
+
+    *call = (struct yk_call){.control = control,
+                             .who = json_incref(json_object_get(record, "deleted")),
+                             .rights = yk_rights_of(control, YK_CONTROL_ROOT),
+                             .then = on_removed};
+    yk_append(call->name, sizeof call->name, "", "%s", yk_device_id(device));
+    if (yk_hand_over(call, device, NULL)) {
+        return call;
+    }
+    yk_call_free(call);
+    return NULL;
+}
+
+struct yk_call *yk_box_nodes_review(struct yk_control *control)
+{
+    struct yk_call *call = NULL;
+
+    if (control->boxes_revision == control->revision || control->is_stopping ||
+        json_object_size(yk_records(control, YK_BOXES)) == 0 ||
+        !yk_control_is_due(control, control->boxes_review_at)) {
+        return NULL;
+    }
+    control->boxes_revision = control->revision;
+    control->boxes_review_at = control->now + REVIEW_INTERVAL;
+    for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL && call == NULL;
+         at = yk_table_next(&control->devices, at)) {
+        const char *id = yk_device_id(at);
+        const char *box = yk_box_of(control, id);
+        bool is_live = yk_device_is_live(control, at);
+
+        if (!is_live && yk_box_node_is_deleted(control, id)) {
+            control->boxes_revision = 0;
+            call = remove_device(control, at);
+        } else if (is_live && box != NULL && !yk_text_is(box, id) &&
+                   yk_record(control, YK_BOX_NODES, id) == NULL) {
+            control->boxes_revision = 0;
+            if (control->now >= at->ask_box_at && yk_box_queue_is_idle(control, box)) {
+                at->ask_box_at = control->now + ASK_INTERVAL;
+                yk_box_queue_add(&(struct yk_call){.control = control, .verb = YK_BOX_DESCRIBE},
+                                 box, json_object());
+            }
+        }
+    }
+    return call;
+}

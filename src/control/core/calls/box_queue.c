@@ -1,0 +1,313 @@
+#include "control/core/calls/box_queue.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#define LANE_JOBS_MAX 8             /* on all boxes together */
+#define WAIT_LIMIT (60 * YK_SECOND) /* for the lane */
+
+enum lane { QUICK, THUMBNAILS, PIECES, CHANGES, SURVEYS };
+
+static const struct verb {
+    enum lane lane;
+    const char *action, *done; /* for the log; NULL: a failure, or a success, gets no entry */
+    const char *object;        /* of both, unless the request names one */
+} verbs[YK_BOX_VERB_END] = {
+    [YK_BOX_TRY] = {CHANGES, "try", "tried", "a source"},
+    [YK_BOX_ADD] = {CHANGES, "add", "added", "a source"},
+    [YK_BOX_CHANGE] = {CHANGES, "change", "changed", "a source"},
+    [YK_BOX_REMOVE] = {CHANGES, "remove", "removed", "a source"},
+    [YK_BOX_IMPORT] = {CHANGES, "import", "imported", "appliances"},
+    [YK_BOX_REBOOT] = {QUICK, "restart", "restarted", "the system"},
+    [YK_BOX_SCAN] = {SURVEYS, "scan", "scanned", "a range"},
+    [YK_BOX_REPORT] = {SURVEYS, "create", "created", "a report"},
+    [YK_BOX_UPLOAD] = {QUICK, "upload", NULL, "a file"},
+    [YK_BOX_PUT] = {PIECES, "upload", "uploaded", "a file"},
+    [YK_BOX_ARRANGE] = {QUICK, "reorder", "reordered", "the files"},
+    [YK_BOX_EDIT] = {QUICK, "change", "changed", "a file"},
+    [YK_BOX_DELETE] = {QUICK, "delete", "deleted", "a file"},
+    [YK_BOX_THUMBNAIL] = {.lane = THUMBNAILS},
+};
+
+static const struct reason {
+    const char *name;
+    enum yk_error error;
+    bool is_temporary; /* an upload continues after it */
+} reasons[] = {
+    {"invalid", YK_ERROR_SYNTAX, false},         {"unknown", YK_ERROR_UNKNOWN, false},
+    {"too-large", YK_ERROR_TOO_LARGE, false},    {"busy", YK_ERROR_WAIT, true},
+    {"conflict", YK_ERROR_BOX_REFUSED, true},    {"offline", YK_ERROR_BOX_OFFLINE, true},
+    {"interrupted", YK_ERROR_BOX_OFFLINE, true}, {NULL, YK_ERROR_BOX_REFUSED, false},
+};
+
+struct yk_box_order {
+    struct yk_box_order *next;
+    struct yk_box_job job; /* has its `number` once it is running */
+    uint64_t ticket;
+    json_t *who;
+    bool is_for_source;
+    yk_time deadline;
+};
+
+/* ---- the log */
+
+static const char *name_of(const struct yk_control *control, const char *node)
+{
+    const struct yk_device *device = yk_device_find(control, node);
+
+    return device != NULL ? yk_device_name(device) : node;
+}
+
+/* Of the arguments, only names and a scan's range are logged: the others can hold secrets. */
+static json_t *summarize(const struct yk_control *control, const struct yk_box_order *order,
+                         const json_t *result)
+{
+    const struct yk_box_request *request = &order->job.request;
+    const struct verb *verb = &verbs[request->verb];
+    const char *node = name_of(control, yk_text_of(request->arguments, "node"));
+    const char *const objects[] = {order->is_for_source ? yk_text_of(result, "name") : node,
+                                   yk_text_of(request->arguments, "name"),
+                                   yk_text_of(request->arguments, "range"), verb->object};
+    const char *const *object = objects;
+    char text[YK_REFUSAL_MAX] = "";
+
+    while (*object == NULL) {
+        object++;
+    }
+    yk_append(text, sizeof text, "", "%s%s %s on %s", result != NULL ? "" : "could not ",
+              result != NULL ? verb->done : verb->action, *object,
+              order->is_for_source ? node : yk_box_name(control, request->box));
+    return yk_text_value(text);
+}
+
+/* `result` is NULL for a refusal, and `cause` for a success. */
+static void log_order(struct yk_control *control, const struct yk_box_order *order,
+                      const json_t *result, const char *cause)
+{
+    const struct yk_box_request *request = &order->job.request;
+    struct yk_id node =
+        yk_id_from(yk_text_of(request->verb == YK_BOX_ADD ? result : request->arguments, "node"));
+    json_t *row = yk_row_new(control, order->who, "box");
+    char text[YK_REFUSAL_MAX] = "";
+
+    json_object_update_new(row, json_pack("{s:s, s:s, s:s*, s:o}", "box", request->box, "action",
+                                          yk_box_verb_name(request->verb), "node",
+                                          node.size > 0 ? node.text : NULL, "summary",
+                                          summarize(control, order, result)));
+    if (cause != NULL) {
+        yk_append(text, sizeof text, "", "%s", cause);
+        json_object_update_new(
+            row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(text)));
+    }
+    yk_clock_annotate(control, row);
+    yk_control_log(control, row);
+    json_array_append_new(control->new_rows, row);
+}
+
+/* ---- responses */
+
+static void drop(struct yk_control *control, struct yk_box_order *order)
+{
+    struct yk_box_order **at = &control->box_orders;
+
+    while (*at != order) {
+        at = &(*at)->next;
+    }
+    *at = order->next;
+    json_decref(order->job.request.arguments);
+    json_decref(order->job.piece);
+    json_decref(order->who);
+    free(order);
+}
+
+static void refuse(struct yk_control *control, struct yk_box_order *order, const char *reason,
+                   const char *field, const char *text)
+{
+    struct yk_call call = {.control = control, .ticket = order->ticket, .field = field};
+    enum yk_box_verb verb = order->job.request.verb;
+    const struct reason *known = reasons;
+
+    while (known->name != NULL && !yk_text_is(known->name, reason)) {
+        known++;
+    }
+    if (verbs[verb].action != NULL &&
+        !(known->is_temporary && (verb == YK_BOX_UPLOAD || verb == YK_BOX_PUT))) {
+        log_order(control, order, NULL, text);
+    }
+    yk_call_refuse_with(&call, known->error,
+                        json_pack("{s:s, s:o, s:o*}", "reason", reason, "text", yk_text_value(text),
+                                  "near", known->error == YK_ERROR_UNKNOWN ? json_array() : NULL));
+    drop(control, order);
+}
+
+static void succeed(struct yk_control *control, struct yk_box_order *order,
+                    const struct yk_box_reply *reply)
+{
+    /* The HTTP server acts on these members, so a box must not set them. */
+    static const char *const reserved[] = {"v", "type", "token", "me"};
+    const struct yk_box_request *request = &order->job.request;
+    struct yk_call call = {.control = control, .ticket = order->ticket};
+    json_t *result = json_object();
+
+    json_object_update(result, reply->result);
+    for (size_t i = 0; i < sizeof reserved / sizeof *reserved; i++) {
+        json_object_del(result, reserved[i]);
+    }
+    if (verbs[request->verb].done != NULL &&
+        (request->verb != YK_BOX_PUT || yk_flag_of(result, "done"))) {
+        log_order(control, order, result,
+                  yk_flag_of(result, "works") ? NULL : yk_text_of(result, "cause"));
+    }
+    if (request->verb == YK_BOX_REMOVE) {
+        yk_box_node_set_deleted(control, request->box, yk_text_of(request->arguments, "node"),
+                                order->who);
+    }
+    if (json_is_array(json_object_get(result, "nodes"))) {
+        yk_box_nodes_learn(control, request->box, order->job.addresses[0],
+                           json_object_get(result, "nodes"));
+    }
+    if (request->verb == YK_BOX_THUMBNAIL) {
+        json_object_set_new(
+            result, "jpeg",
+            json_stringn_nocheck(reply->payload.size > 0 ? (const char *)reply->payload.bytes : "",
+                                 reply->payload.size));
+    }
+    yk_call_answer(&call, request->verb == YK_BOX_THUMBNAIL ? "thumbnail" : "box", result);
+    drop(control, order);
+}
+
+/* If nothing could be sent, the requests that wait for this box fail too. */
+static void refuse_offline(struct yk_control *control, struct yk_box_order *order,
+                           const struct yk_box_result *result)
+{
+    const char *box = order->job.request.box;
+    bool was_sent = result->outcome == YK_BOX_INTERRUPTED;
+    char text[YK_REFUSAL_MAX] = "";
+
+    yk_append(text, sizeof text, "", "the box %s at %s %s (%.300s); check its power and network%s",
+              yk_box_name(control, box), order->job.addresses[0],
+              was_sent ? "stopped responding" : "is offline",
+              result->outcome == YK_BOX_WRONG_SECRET
+                  ? "another box has its address, or it was reset"
+                  : result->reply.error,
+              was_sent ? ", and whether the request took effect" : ", then try again");
+    for (struct yk_box_order *at = control->box_orders, *next = NULL; at != NULL; at = next) {
+        next = at->next;
+        if (!was_sent && at->job.number == 0 && yk_text_is(at->job.request.box, box)) {
+            refuse(control, at, "offline", NULL, text);
+        }
+    }
+    refuse(control, order, was_sent ? "interrupted" : "offline", NULL, text);
+}
+
+/* ---- lanes */
+
+static void start_waiting(struct yk_control *control, enum lane lane)
+{
+    json_t *busy = json_object(); /* its keys are boxes */
+
+    for (const struct yk_box_order *at = control->box_orders; at != NULL; at = at->next) {
+        if (at->job.number != 0 && verbs[at->job.request.verb].lane == lane) {
+            json_object_set(busy, at->job.request.box, json_true());
+        }
+    }
+    for (struct yk_box_order *at = control->box_orders;
+         at != NULL && json_object_size(busy) < LANE_JOBS_MAX; at = at->next) {
+        struct yk_box_job *job = &at->job;
+
+        if (verbs[job->request.verb].lane == lane &&
+            json_object_get(busy, job->request.box) == NULL) {
+            assert(job->number == 0);
+            json_object_set(busy, job->request.box, json_true());
+            job->number = ++control->last_box_job;
+            job->secret = yk_boxes_secret(control);
+            yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",
+                      yk_box_address(control, job->request.box));
+            yk_control_emit(control, YK_CONTROL_BOX_JOB, NULL)->box_job = job;
+        }
+    }
+    json_decref(busy);
+}
+
+void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
+{
+    struct yk_control *control = call->control;
+    struct yk_box_order **end = &control->box_orders;
+
+    assert(call->verb != 0 && !control->is_stopping);
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = yk_allocate(sizeof **end);
+    **end = (struct yk_box_order){.job = {.request = {.verb = call->verb, .arguments = arguments},
+                                          .piece = json_incref(call->piece)},
+                                  .ticket = call->ticket,
+                                  .who = json_incref(call->who),
+                                  .is_for_source = !yk_text_is(call->name, box),
+                                  .deadline = control->now + WAIT_LIMIT};
+    yk_append((*end)->job.request.box, YK_BOX_ID_SIZE, "", "%s", box);
+    yk_control_is_due(control, (*end)->deadline);
+    call->ticket = 0;
+    start_waiting(control, verbs[call->verb].lane);
+}
+
+bool yk_box_queue_is_idle(const struct yk_control *control, const char *box)
+{
+    const struct yk_box_order *at = control->box_orders;
+
+    while (at != NULL && !yk_text_is(at->job.request.box, box)) {
+        at = at->next;
+    }
+    return at == NULL;
+}
+
+void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_results *results)
+{
+    const struct yk_box_result *result = &results->peers[0];
+    const struct yk_box_reply *reply = &result->reply;
+    struct yk_box_order *order = control->box_orders;
+
+    while (order != NULL && order->job.number != results->number) {
+        order = order->next;
+    }
+    if (order == NULL) {
+        assert(control->is_stopping);
+        return;
+    }
+
+    enum lane lane = verbs[order->job.request.verb].lane;
+
+    if (results->problem[0] != 0) {
+        refuse(control, order, "failed", NULL, results->problem);
+    } else if (result->outcome == YK_BOX_DONE) {
+        succeed(control, order, reply);
+    } else if (result->outcome == YK_BOX_REFUSED) {
+        refuse(control, order, yk_box_reason_name(reply->reason),
+               reply->field[0] != 0 ? reply->field : NULL, reply->error);
+    } else {
+        refuse_offline(control, order, result);
+    }
+    start_waiting(control, lane);
+}
+
+void yk_box_queue_expire(struct yk_control *control)
+{
+    for (struct yk_box_order *at = control->box_orders, *next = NULL; at != NULL; at = next) {
+        next = at->next;
+        if (control->is_stopping) {
+            refuse(control, at, "interrupted", NULL,
+                   "the control server is shutting down; when it is back, check whether the "
+                   "request took effect");
+        } else if (at->job.number == 0 && yk_control_is_due(control, at->deadline)) {
+            refuse(control, at, "busy", NULL,
+                   "the box is still busy with earlier requests; try again later");
+        }
+    }
+}
+
+void yk_box_queue_free(struct yk_control *control)
+{
+    while (control->box_orders != NULL) {
+        drop(control, control->box_orders);
+    }
+}

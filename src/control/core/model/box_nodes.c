@@ -1,0 +1,164 @@
+#include "control/core/model/box_nodes.h"
+
+#include "control/core/model/hosts.h"
+
+#define NODES_MAX 1024 /* of one box */
+
+/* True if the node's ID is a box's ID, alone or with a suffix. */
+static bool read_prefix(char box[YK_BOX_ID_SIZE], const char *node)
+{
+    size_t size = strnlen(node, YK_BOX_ID_SIZE - 1);
+
+    memcpy(box, node, size);
+    box[size] = 0;
+    return yk_box_id_is_valid(box) && (node[size] == 0 || node[size] == '-');
+}
+
+const char *yk_box_of(const struct yk_control *control, const char *node)
+{
+    char prefix[YK_BOX_ID_SIZE];
+    const char *box = read_prefix(prefix, node)
+                          ? prefix
+                          : yk_text_of(yk_record(control, YK_BOX_NODES, node), "box");
+    void *entry = json_object_iter_at(yk_records(control, YK_BOXES), box);
+
+    return yk_flag_of(json_object_iter_value(entry), "adopted") ? json_object_iter_key(entry)
+                                                                : NULL;
+}
+
+const struct yk_device *yk_box_device(const struct yk_control *control, const char *box,
+                                      const struct yk_device *except)
+{
+    const struct yk_device *best = yk_device_find(control, box);
+    const char *id = NULL;
+    json_t *record = NULL;
+
+    best = best != except ? best : NULL;
+    json_object_foreach (yk_records(control, YK_BOX_NODES), id, record) {
+        const struct yk_device *device =
+            yk_text_is(yk_text_of(record, "box"), box) ? yk_device_find(control, id) : NULL;
+
+        if (best != NULL && yk_device_is_live(control, best)) {
+            break;
+        }
+        if (device != NULL && device != except &&
+            (best == NULL || yk_device_is_live(control, device))) {
+            best = device;
+        }
+    }
+    return best;
+}
+
+const char *yk_box_address(const struct yk_control *control, const char *box)
+{
+    const char *heard = yk_host_of(control, yk_device_id(yk_box_device(control, box, NULL)));
+    const char *stored = yk_text_of(yk_record(control, YK_BOXES, box), "address");
+
+    return heard != NULL ? heard : stored != NULL ? stored : "";
+}
+
+const char *yk_box_name(const struct yk_control *control, const char *box)
+{
+    const struct yk_device *screen = yk_device_find(control, box);
+
+    return screen != NULL ? yk_device_name(screen) : box; /* a replacement has taken its name */
+}
+
+json_t *yk_boxes_adopted(const struct yk_control *control)
+{
+    json_t *list = json_array();
+    json_t *record = NULL;
+    const char *id = NULL;
+
+    json_object_foreach (yk_records(control, YK_BOXES), id, record) {
+        if (yk_flag_of(record, "adopted")) {
+            json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "id", id, "name",
+                                                  yk_box_name(control, id), "address",
+                                                  yk_box_address(control, id)));
+        }
+    }
+    return list;
+}
+
+static void put_node(struct yk_control *control, const char *id, json_t *record)
+{
+    if (!json_equal(record, yk_record(control, YK_BOX_NODES, id))) {
+        json_object_set(yk_records(control, YK_BOX_NODES), id, record);
+        yk_record_save(control, YK_BOX_NODES, id);
+    }
+    json_decref(record);
+}
+
+static bool is_live_at(const struct yk_control *control, const char *id, const char *address)
+{
+    const struct yk_device *device = yk_device_find(control, id);
+
+    return device != NULL && yk_device_is_live(control, device) &&
+           yk_text_is(yk_host_of(control, id), address);
+}
+
+static bool may_claim(const struct yk_control *control, const char *box, const char *address,
+                      const char *id)
+{
+    const char *owner = yk_box_of(control, id);
+
+    return owner != NULL
+               ? yk_text_is(owner, box)
+               : !read_prefix((char[YK_BOX_ID_SIZE]){0}, id) && is_live_at(control, id, address);
+}
+
+void yk_box_nodes_learn(struct yk_control *control, const char *box, const char *address,
+                        const json_t *nodes)
+{
+    json_t *listed = json_object();
+    json_t *record = NULL;
+    const char *key = NULL;
+    void *next = NULL;
+
+    for (size_t i = 0; i < json_array_size(nodes) && i < NODES_MAX; i++) {
+        struct yk_id id = yk_id_from(yk_text_of(json_array_get(nodes, i), "id"));
+        struct yk_id type = yk_id_from(yk_text_of(json_array_get(nodes, i), "type"));
+
+        if (may_claim(control, box, address, id.text)) {
+            json_object_set(listed, id.text, json_true());
+            put_node(control, id.text, json_pack("{s:s, s:s}", "box", box, "type", type.text));
+        }
+    }
+    /* A list can be older than the reply that has added a node. */
+    json_object_foreach_safe (yk_records(control, YK_BOX_NODES), next, key, record) {
+        if (yk_text_is(yk_text_of(record, "box"), box) && json_object_get(listed, key) == NULL &&
+            !yk_box_node_is_deleted(control, key) && !is_live_at(control, key, address)) {
+            yk_record_drop(control, YK_BOX_NODES, key);
+        }
+    }
+    json_decref(listed);
+}
+
+void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
+                             json_t *who)
+{
+    const struct yk_device *device = yk_device_find(control, node);
+
+    if (device != NULL && yk_text_is(yk_box_of(control, node), box)) {
+        put_node(control, node, json_pack("{s:s, s:O}", "box", box, "deleted", who));
+        yk_host_set_removed(control, device, true);
+    }
+}
+
+bool yk_box_node_is_deleted(const struct yk_control *control, const char *node)
+{
+    return json_object_get(yk_record(control, YK_BOX_NODES, node), "deleted") != NULL;
+}
+
+bool yk_has_content(const struct yk_control *control, const char *source)
+{
+    return yk_text_is(yk_text_of(yk_record(control, YK_BOX_NODES, source), "type"), "files") &&
+           yk_box_of(control, source) != NULL;
+}
+
+bool yk_manages_content(const struct yk_rights *rights, const char *source)
+{
+    return ((rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
+            yk_list_has(rights->content, source)) &&
+           yk_has_content(rights->control, source);
+}

@@ -1,0 +1,36 @@
+/* box_nodes.h - which box runs which node.
+ *
+ * An ID that begins with a box's ID belongs to that box alone. A box gets any other ID by listing
+ * it, if that node is heard from the box's address and no other box has it.
+ *
+ *   box_nodes  ID: box, type (as the box lists it), deleted (by whom, until its device is removed) */
+#pragma once
+
+#include "control/core/model/boxes.h"
+#include "control/core/model/rights.h"
+
+#define YK_BOX_NODES "box_nodes"
+
+/* The ID of the adopted box that runs a node, valid until the records change; NULL: none. */
+const char *yk_box_of(const struct yk_control *control, const char *node);
+/* A device of the box other than `except`, a live one if possible; NULL: there is none. */
+const struct yk_device *yk_box_device(const struct yk_control *control, const char *box,
+                                      const struct yk_device *except);
+/* Where the box was last heard. */
+const char *yk_box_address(const struct yk_control *control, const char *box);
+const char *yk_box_name(const struct yk_control *control, const char *box);
+/* Returns a new list of the adopted boxes. */
+json_t *yk_boxes_adopted(const struct yk_control *control);
+
+/* Records the `nodes` of a reply from `address`. */
+void yk_box_nodes_learn(struct yk_control *control, const char *box, const char *address,
+                        const json_t *nodes);
+/* Notes that the box has removed a node on request. */
+void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
+                             json_t *who);
+bool yk_box_node_is_deleted(const struct yk_control *control, const char *node);
+
+/* True for a source that plays uploaded files. */
+bool yk_has_content(const struct yk_control *control, const char *source);
+/* True if it does, and the account may manage them. */
+bool yk_manages_content(const struct yk_rights *rights, const char *source);
