@@ -282,6 +282,8 @@ void bar_step(struct yk_control_input input)
         } else if (effect->kind == YK_CONTROL_HASH) {
             assert(hash == NULL);
             hash = json_sprintf("hash of %s", yk_text_of(effect->json, "password"));
+        } else if (effect->kind == YK_CONTROL_BOX_JOB && effect->box_job->number != 0) {
+            bar.on_box_request(effect->box_job);
         } else if (effect->kind == YK_CONTROL_BOX_JOB) {
             assert(box_job_ends == YK_TIME_NEVER);
             box_job = *effect->box_job;
@@ -416,8 +418,10 @@ uint64_t bar_call(const char *format, ...)
     input.as.call.watches = bar.watches;
     input.as.call.caller = caller_of(account, panel);
     input.as.call.body = line[used] != 0 ? json_loads(line + used, 0, NULL) : json_object();
+    input.as.call.piece = yk_control_is_piece(method, path) ? json_string("piece") : NULL;
     json_array_append(bar.answers, json_null());
     bar_step(input);
+    json_decref(input.as.call.piece);
     json_decref(input.as.call.body);
     return input.as.call.ticket;
 }
