@@ -12,13 +12,16 @@ import signal
 import socket
 
 import agent
+from avahi import start_bus
 from box import Box
+from control import Control
 from fake_systemd import CONTROL_UNIT, FakeSystemd, Unit
 from lab import BUILD, Lab, Process, wait_for
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
 PROGRAMS = ("yoke", "yoke-add", "yoke-box", "yoke-control", "yoke-http.so")
+PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan")
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.
 CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
 WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
@@ -55,27 +58,36 @@ class BoxSystemd(FakeSystemd):
 
 
 class BoxHost:
-    """`settings` is the content of its yoke.txt. Call boot(); it announces itself once the host runs Avahi."""
+    """`settings` is the content of its yoke.txt. Call boot(); it announces itself once the host runs Avahi.
 
-    def __init__(self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None) -> None:
+    `encoder` is installed as yoke-encoder for all boxes of the lab.
+    """
+
+    def __init__(self, lab: Lab, name: str = "box", *, settings: str | bytes | None = None,
+                 encoder: pathlib.Path | None = None) -> None:
         self.box = Box(lab, name)
         self.host = self.box.host
         self.etc = self.box.etc
         self.systemd = BoxSystemd(self.box)
         self.state_file = self.box.state.parent / "yoke-box/box.json"
+        self.media = self.box.state.parent / "yoke-media"
+        self.media.mkdir()
+        self.programs = lab.agent_dir / "box-programs"
         self.settings_file = self.host.root / "boot/yoke.txt"
         self.chrony_file = self.etc.parent / "chrony/conf.d/yoke-box.conf"
         self.service: Process | None = None
         self._admin: Process | None = None
         self._boots = 0
-        self._install(lab.agent_dir / "box-programs")
+        self._install(self.programs)
+        if encoder is not None and not (self.programs / "yoke-encoder").exists():
+            shutil.copy(encoder, self.programs / "yoke-encoder")
         if settings is not None:
             self.settings_file.write_bytes(settings.encode() if isinstance(settings, str) else settings)
 
     def _install(self, programs: pathlib.Path) -> None:
         if not programs.exists():
             programs.mkdir()
-            for name in PROGRAMS:
+            for name in (*PROGRAMS, *(name for name in PROGRAMS_IF_BUILT if (BUILD / name).exists())):
                 try:
                     os.link(BUILD / name, programs / name)
                 except OSError:
@@ -159,3 +171,13 @@ class BoxHost:
     def listens(self, port: int) -> bool:
         with self.host.entered(), socket.socket() as probe:
             return probe.connect_ex((self.host.address, port)) == 0
+
+
+def adopted_box(lab: Lab, encoder: pathlib.Path | None = None, **config: object) -> tuple[Control, BoxHost]:
+    """A control server with its web API, and its box "Bar TV" in the room Bar. `config` is for control.json."""
+    control = Control(lab.host("office"), **{"http": {}, **config})
+    start_bus(control.host)
+    control.start()
+    box = BoxHost(lab, encoder=encoder).boot()
+    control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+    return control, box
