@@ -61,7 +61,7 @@ install-box: programs
 	$(Q)install -D $(BUILD)/yoke-box '$(DESTDIR)$(LIBEXECDIR)/yoke-box'
 	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' $(BOX_UNITS)
 	$(Q)cd '$(DESTDIR)$(UNITDIR)' && sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' $(notdir $(BOX_UNITS))
-	$(Q)for unit in yoke-agent@ yoke-screen@; do \
+	$(Q)for unit in yoke-agent@ yoke-screen@ yoke-appliances; do \
 	    install -D -m 644 systemd/after-box-prepare.conf '$(DESTDIR)$(UNITDIR)'/$$unit.service.d/yoke-box.conf || exit; \
 	done
 	$(Q)install -D -m 644 systemd/sysusers-box.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-box.conf'

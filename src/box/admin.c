@@ -3,9 +3,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "box/first_box.h"
 #include "box/host.h"
+#include "box/nodes/cleanup.h"
+#include "box/nodes/requests.h"
 #include "box/site.h"
+#include "config/site_file.h"
 #include "service/log.h"
 
 #define INTERFACE_WAIT_S 15 /* for a USB adapter, or a driver that loads firmware */
@@ -45,14 +49,14 @@ static bool forget_original(struct yk_box_state *state, struct yk_refusal *why)
            "again",
            state->id);
     memcpy(state->mac, COPY, sizeof COPY);
-    if (!yk_box_state_save(state, why) || !yk_box_remove_copied_node(state->id, why) ||
-        (state->site == YK_BOX_SITE_STARTED && !yk_first_box_suspend(state, why))) {
+    if (!yk_box_state_save(state, why) || !yk_box_cleanup_copy(state->id, why) ||
+        (state->site == YK_BOX_SITE_STARTED && !yk_first_box_suspend(why))) {
         return false;
     }
     if (state->site == YK_BOX_SITE_JOINED) {
         yk_box_site_leave();
     }
-    sync();
+    yk_box_sync();
     return yk_box_configure_time(NULL, why) && yk_box_state_renew(state, why);
 }
 
@@ -67,6 +71,7 @@ bool yk_box_admin_prepare(struct yk_refusal *why)
     if (!await_own_interface(&wired, &state) && yk_wired_find(&wired, NULL)) {
         return forget_original(&state, why);
     }
+    yk_box_cleanup_run();
     return (state.site == YK_BOX_SITE_FOREIGN || yk_box_site_repair_interface(wired.name, why)) &&
            remove_unconfirmed_screen(&state, why);
 }
@@ -110,6 +115,8 @@ static bool join(const struct yk_box_state *state, const struct yk_box_request *
     char interface[IF_NAMESIZE];
     struct yk_box_command command = {.argv = {"yoke", "join", "--interface", interface},
                                      .input = request->token};
+    /* With site.json in place, `yoke join` creates nothing, so its status 73 means another site. */
+    bool has_own_site = state->site == YK_BOX_SITE_STARTED && yk_file_is_there(YK_SITE_FILE);
 
     if (state->site != YK_BOX_SITE_FOREIGN &&
         !yk_box_site_repair_interface(request->origin.interface, why)) {
@@ -117,7 +124,7 @@ static bool join(const struct yk_box_state *state, const struct yk_box_request *
     }
     yk_box_site_interface(interface, request->origin.interface);
     return yk_box_run(&command, why) ||
-           (state->site == YK_BOX_SITE_STARTED && strstr(why->text, "another site") != NULL &&
+           (has_own_site && command.status == YK_EXIT_CANNOT_MAKE &&
             yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                       "this box has started a site of its own, which adoption would destroy; to "
                       "use it here, write the image to its disk again"));
@@ -166,7 +173,7 @@ static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
     bool good = remove_unconfirmed_screen(state, why) && show_notice(false, why) &&
                 yk_box_add_node(state->id, state->name, NULL, why);
 
-    sync(); /* systemctl does not sync its links */
+    yk_box_sync();
     good = good && yk_box_state_save(&adopted, why);
     if (good) {
         *state = adopted;
@@ -177,11 +184,11 @@ static bool confirm(struct yk_box_state *state, struct yk_refusal *why)
     return good;
 }
 
-/* The proof is checked against the state under its lock: the network service's copy may be old. */
+/* The proof is checked against the saved state: the network service's copy may be old. */
 static bool check(const struct yk_box_state *state, const struct yk_box_request *request,
                   struct yk_refusal *why)
 {
-    bool needs_key = request->verb == YK_BOX_CONFIRM;
+    bool needs_key = request->verb == YK_BOX_CONFIRM || yk_box_is_management(request->verb);
 
     if (request->verb == YK_BOX_REFRESH) {
         return true;
@@ -190,6 +197,9 @@ static bool check(const struct yk_box_state *state, const struct yk_box_request 
                               needs_key ? state->key.hex : state->code.text)) {
         return yk_refuse(why, YK_EXIT_NO, "%s: needs the box's %s; adopt the box again",
                          yk_box_verb_name(request->verb), needs_key ? "key" : "code");
+    }
+    if (yk_box_is_management(request->verb) && state->stage != YK_BOX_ADOPTED) {
+        return yk_refuse(why, YK_EXIT_NO, "the box's adoption has not finished; adopt it again");
     }
     if (request->box[0] != '\0' && strcmp(request->box, state->id) != 0) {
         return yk_refuse(why, YK_EXIT_NO, "this is %s, not %s; try again", state->id, request->box);
@@ -211,9 +221,9 @@ static bool execute(struct yk_box_state *state, const struct yk_box_request *req
     case YK_BOX_START_SITE:
         return yk_first_box_start(state, request, reply, why);
     default:
-        break;
+        return yk_box_nodes_execute(state->id, request, reply) ||
+               yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
     }
-    return yk_refuse(why, YK_EXIT_USAGE, "request: not one for root");
 }
 
 /* The TV is the only place for such an error, unless a screen uses it. */
@@ -235,7 +245,9 @@ void yk_box_admin_serve(FILE *in, FILE *out)
     struct yk_box_state state;
     struct yk_refusal why;
 
-    if (!yk_box_request_receive(in, &request, &why) || !open_state(&state, &why) ||
+    if (!yk_box_request_receive(in, &request, &why) ||
+        !(yk_box_nodes_only_reads(request.verb) ? yk_box_state_read(&state, &why)
+                                                : open_state(&state, &why)) ||
         !check(&state, &request, &why) || !execute(&state, &request, &reply, &why)) {
         memcpy(reply.error, why.text, sizeof reply.error);
     }

@@ -10,6 +10,6 @@
 /* Reads one request from `in` and executes it. Writes two lines to `out`: the reply and, if it is
  * known, the state. */
 void yk_box_admin_serve(FILE *in, FILE *out);
-/* Runs at boot before any node does: detects a copied disk, and undoes an unfinished adoption's
- * screen. */
+/* Runs at boot before any node does: detects a copied disk, and undoes an unfinished adoption
+ * or request. */
 bool yk_box_admin_prepare(struct yk_refusal *why);

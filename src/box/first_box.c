@@ -8,7 +8,6 @@
 #include "base/build.h"
 #include "base/file.h"
 #include "base/interface.h"
-#include "base/module.h"
 #include "box/host.h"
 #include "box/site.h"
 #include "cli/control/client.h"
@@ -17,13 +16,6 @@
 #define CERTIFICATE_FOLDER "/etc/yoke-control"
 #define LISTEN_FILE CERTIFICATE_FOLDER "/listen"
 #define STARTING_FILE YK_BOX_STATE_FOLDER "/starting" /* exists while start_control is unfinished */
-
-#define SOURCE_ID(state) write_source_id((char[YK_ID_MAX]){0}, state)
-static const char *write_source_id(char out[YK_ID_MAX], const struct yk_box_state *state)
-{
-    snprintf(out, YK_ID_MAX, "%s-test", state->id);
-    return out;
-}
 
 /* ---- the control server's address */
 
@@ -68,7 +60,7 @@ static bool start_control(struct yk_refusal *why)
                     !YK_BOX_RUN(why, "systemctl", "restart", YK_BOX_CONTROL_UNIT)))) {
         return false;
     }
-    sync();
+    yk_box_sync();
     unlink(STARTING_FILE);
     return true;
 }
@@ -118,17 +110,6 @@ static bool provide_site(const char *interface, struct yk_refusal *why)
     return YK_BOX_RUN(why, "yoke", "keygen", "--interface", interface);
 }
 
-/* Without it, a site of boxes would have nothing to try its screens with. */
-static bool provide_test_source(const struct yk_box_state *state, struct yk_refusal *why)
-{
-    char encoder[YK_PATH_MAX];
-
-    return !yk_module_path(encoder, sizeof encoder, "yoke-encoder", why) ||
-           !yk_file_is_there(encoder) ||
-           (yk_box_remove_node(SOURCE_ID(state), why) &&
-            yk_box_add_node(SOURCE_ID(state), "Test pattern", "test", why));
-}
-
 enum owner { OWNER_UNKNOWN, OWNER_NONE, OWNER_EXISTS };
 
 /* Asks the control server whether an admin of all rooms can sign in. */
@@ -150,6 +131,16 @@ static enum owner find_owner(void)
     }
     json_decref(answer);
     return owner;
+}
+
+/* Gives a new site something to try its screens with. A site that continues has had its one. */
+static bool provide_test_source(const struct yk_box_state *state, struct yk_refusal *why)
+{
+    char id[YK_ID_MAX];
+
+    snprintf(id, sizeof id, "%s-test", state->id);
+    return !yk_box_can_encode() || find_owner() == OWNER_EXISTS ||
+           (yk_box_remove_node(id, why) && yk_box_add_node(id, "Test pattern", "test", why));
 }
 
 bool yk_first_box_check_owner(struct yk_refusal *why)
@@ -197,12 +188,11 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
         !provide_test_source(state, why)) {
         return false;
     }
-    sync(); /* systemctl does not sync its links */
+    yk_box_sync();
     return write_link(reply, why);
 }
 
-bool yk_first_box_suspend(const struct yk_box_state *state, struct yk_refusal *why)
+bool yk_first_box_suspend(struct yk_refusal *why)
 {
-    return YK_BOX_RUN(why, "systemctl", "disable", "--now", YK_BOX_CONTROL_UNIT) &&
-           yk_box_remove_copied_node(SOURCE_ID(state), why);
+    return YK_BOX_RUN(why, "systemctl", "disable", "--now", YK_BOX_CONTROL_UNIT);
 }

@@ -11,6 +11,6 @@ bool yk_first_box_start(struct yk_box_state *state, const struct yk_box_request 
 bool yk_first_box_check_owner(struct yk_refusal *why);
 /* Moves the web UI and its certificate to the box's address, if that has changed. */
 bool yk_first_box_follow_address(const struct yk_box_state *state, struct yk_refusal *why);
-/* Removes the test source and stops the control server, on a copied disk. Keeps key and database,
+/* Stops the control server, on a copied disk. Keeps key and database,
  * because this may be the only copy of them. */
-bool yk_first_box_suspend(const struct yk_box_state *state, struct yk_refusal *why);
+bool yk_first_box_suspend(struct yk_refusal *why);

@@ -1,6 +1,7 @@
 #include "box/host.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -13,10 +14,12 @@
 
 #include "base/atomic.h"
 #include "base/file.h"
-#include "box/wired.h"
+#include "base/module.h"
+#include "box/state.h"
 #include "config/site_file.h"
 #include "service/log.h"
 
+#define STREAM_MAX (768 * 1024) /* leaves room for JSON's escapes in a reply */
 #define CLOCK_TOLERANCE_S 10
 #define CHRONY_FOLDER "/etc/chrony/conf.d"
 
@@ -35,6 +38,19 @@ static void read_line(char out[YK_REFUSAL_MAX], int fd, bool is_last)
          line = strtok_r(NULL, "\r\n\t", &rest)) {
         snprintf(out, YK_REFUSAL_MAX, "%s", line + (strncmp(line, "yoke: ", 6) == 0 ? 6 : 0));
     }
+}
+
+static char *read_stream(int fd)
+{
+    char *text = calloc(1, STREAM_MAX + 1);
+
+    if (text == NULL) {
+        abort();
+    }
+    if (pread(fd, text, STREAM_MAX, 0) < 0) {
+        text[0] = '\0';
+    }
+    return text;
 }
 
 /* Returns 0 or an errno. */
@@ -67,7 +83,7 @@ static int run_with(struct yk_box_command *command, const int fds[3])
 bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
 {
     int fds[3];
-    char message[YK_REFUSAL_MAX];
+    char *message = command->message;
 
     for (int i = 0; i < 3; i++) {
         fds[i] = memfd_create("command", MFD_CLOEXEC);
@@ -78,6 +94,10 @@ bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
 
     read_line(command->output, fds[1], false);
     read_line(message, fds[2], true);
+    if (command->keeps_streams) {
+        command->out = read_stream(fds[1]);
+        command->errors = read_stream(fds[2]);
+    }
     for (int i = 0; i < 3; i++) {
         close(fds[i]);
     }
@@ -85,7 +105,8 @@ bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why)
         return true;
     }
     if (error != 0 || message[0] == '\0') {
-        snprintf(message, sizeof message, "%s", error != 0 ? strerror(error) : "no message");
+        snprintf(message, sizeof command->message, "%s",
+                 error != 0 ? strerror(error) : "no message");
     }
     yk_log(YK_LOG_INFO, "%s %s: status %d: %s", command->argv[0], command->argv[1], command->status,
            message);
@@ -105,9 +126,34 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
                      path, strerror(error), yk_file_remedy(error, "check its directory"));
 }
 
+void yk_box_sync(void)
+{
+    static const char *const folders[] = {YK_SITE_FOLDER, "/etc/systemd/system", YK_STATE_DIRECTORY,
+                                          YK_BOX_STATE_FOLDER, "/var/lib/yoke-media"};
+
+    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
+        int fd = open(folders[i], O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        if (fd >= 0) {
+            if (syncfs(fd) != 0) {
+                yk_log(YK_LOG_WARNING, "%s: cannot sync: %s", folders[i], strerror(errno));
+            }
+            close(fd);
+        }
+    }
+}
+
 /* ---- nodes */
 
-static bool has_node(const char *id)
+bool yk_box_can_encode(void)
+{
+    char path[YK_PATH_MAX];
+
+    return yk_module_path(path, sizeof path, "yoke-encoder", &(struct yk_refusal){0}) &&
+           yk_file_is_there(path);
+}
+
+bool yk_box_has_node(const char *id)
 {
     char path[YK_PATH_MAX];
 
@@ -122,17 +168,17 @@ bool yk_box_add_node(const char *id, const char *name, const char *from, struct 
                                           "--name", name, from != NULL ? "--from" : NULL, from,
                                           "--size=640x360"}};
 
-    return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && has_node(id));
+    return yk_box_run(&add, why) || (add.status == YK_EXIT_NOT_YET && yk_box_has_node(id));
 }
 
 bool yk_box_remove_node(const char *id, struct yk_refusal *why)
 {
-    return !has_node(id) || YK_BOX_RUN(why, "yoke", "remove", id);
+    return !yk_box_has_node(id) || YK_BOX_RUN(why, "yoke", "remove", id);
 }
 
 bool yk_box_remove_copied_node(const char *id, struct yk_refusal *why)
 {
-    return !has_node(id) || YK_BOX_RUN(why, "unshare", "--net", "yoke", "remove", id);
+    return !yk_box_has_node(id) || YK_BOX_RUN(why, "unshare", "--net", "yoke", "remove", id);
 }
 
 /* ---- time */

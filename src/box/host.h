@@ -11,10 +11,13 @@
 #define YK_BOX_NOTICE_UNIT "yoke-box-notice.service"
 
 struct yk_box_command {
-    const char *argv[10];
-    const char *input;           /* for standard input; NULL: none */
-    char output[YK_REFUSAL_MAX]; /* gets the first line of standard output */
-    int status;                  /* gets the exit status; -1: there is none */
+    const char *argv[16];
+    const char *input;            /* for standard input; NULL: none */
+    char output[YK_REFUSAL_MAX];  /* gets the first line of standard output */
+    char message[YK_REFUSAL_MAX]; /* gets the last line of standard error */
+    int status;                   /* gets the exit status; -1: there is none */
+    bool keeps_streams;           /* the next two get the streams' text, which the caller frees */
+    char *out, *errors;
 };
 
 /* Runs the command to its end. If it fails, the last line of its standard error is logged. `why`
@@ -25,6 +28,12 @@ bool yk_box_run(struct yk_box_command *command, struct yk_refusal *why);
 /* Creates or replaces a file that everybody may read, completely or not at all. */
 bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *why);
 
+/* Flushes the file systems that hold nodes, units and media. systemctl does not sync its links. */
+void yk_box_sync(void);
+
+bool yk_box_can_encode(void);
+/* True if the node has a file of its own in /etc/yoke. */
+bool yk_box_has_node(const char *id);
 /* Runs `yoke add`. A node that is online but not working yet, such as a screen whose TV is off,
  * counts as added. `from` is NULL for a screen. */
 bool yk_box_add_node(const char *id, const char *name, const char *from, struct yk_refusal *why);

@@ -98,6 +98,8 @@ class FakeSystemd:
                         client.sendall(error.encode())
 
     def _run(self, verb: str, *words: str) -> str:
+        if verb == "daemon-reload":
+            return ""
         unit = self.unit(words[-1])
         if verb == "enable":
             (self._wants / unit.id).touch()

@@ -1,0 +1,178 @@
+#include "box/nodes/edit.h"
+
+#include <assert.h>
+#include <string.h>
+
+#include "box/nodes/cleanup.h"
+#include "box/nodes/command.h"
+#include "box/nodes/media.h"
+#include "media/audio_output.h"
+
+#define OPTIONS_MAX 6
+#define VALUE_MAX 640
+
+/* A command line. Each value is joined to its option, so that it cannot be read as another. */
+struct line {
+    struct yk_box_command command;
+    size_t words, count;
+    char options[OPTIONS_MAX][32 + VALUE_MAX];
+    char resets[64];
+};
+
+/* NULL leaves the option out, and "" resets it. */
+static void set(struct line *line, const char *option, const char *value)
+{
+    if (value != NULL && value[0] == '\0') {
+        yk_append(line->resets, sizeof line->resets, ",", "%s", option);
+    } else if (value != NULL) {
+        assert(line->count < OPTIONS_MAX);
+        yk_append(line->options[line->count], sizeof *line->options, "", "--%s=%s", option, value);
+        line->command.argv[line->words++] = line->options[line->count++];
+    }
+}
+
+/* The input goes through standard input, where other users cannot see a password. */
+static void set_source(struct line *line, const struct yk_box_form *form)
+{
+    char seconds[24] = "", devices[VALUE_MAX] = "";
+
+    if (strcmp(form->source, form->stored.source) != 0) {
+        set(line, "from", "-");
+        line->command.input = form->source;
+    }
+    if (form->seconds.number != 0) {
+        snprintf(seconds, sizeof seconds, "%d", (int)form->seconds.number);
+    }
+    for (size_t i = 0; i < json_array_size(form->devices.array); i++) {
+        yk_append(devices, sizeof devices, ",", "%s",
+                  json_string_value(json_array_get(form->devices.array, i)));
+    }
+    set(line, "size", form->size.text);
+    set(line, "audio", form->sound_input.text);
+    set(line, "seconds", form->seconds.is_given ? seconds : NULL);
+    set(line, "device", form->devices.is_given ? devices : NULL);
+}
+
+static void set_screen(struct line *line, const struct yk_box_form *form)
+{
+    const char *output = form->sound_output.text;
+    char projector[VALUE_MAX];
+
+    set(line, "audio", output != NULL && output[0] == '\0' ? YK_AUDIO_OUTPUT_TV : output);
+    if (strcmp(YK_BOX_FORM_TEXT(form, power), "pjlink") != 0) {
+        set(line, "power", form->power.text);
+    } else if (form->power_host.is_given || form->power_password.is_given ||
+               form->power_input.is_given) {
+        snprintf(projector, sizeof projector, "pjlink:%s", YK_BOX_FORM_TEXT(form, power_host));
+        set(line, "power", projector);
+        set(line, "input", form->power_input.text);
+        line->command.input = form->power_password.text;
+    }
+}
+
+/* Both commands print to standard output only once the node is saved. It need not work yet: its
+ * folder may be empty, or its camera off. */
+static bool save(struct line *line, struct yk_box_reply *reply)
+{
+    bool is_saved = yk_box_command_run(&line->command, reply) ||
+                    (line->command.status == YK_EXIT_NOT_YET && line->command.output[0] != '\0');
+
+    yk_box_command_free(&line->command);
+    if (is_saved) {
+        yk_box_reply_clear(reply);
+    }
+    return is_saved;
+}
+
+static bool finish(const char *id, struct yk_box_reply *reply)
+{
+    struct yk_box_node node;
+
+    yk_box_cleanup_cancel();
+    if (!yk_box_node_read(&node, id, reply)) {
+        return false;
+    }
+    if (node.type == YK_BOX_NODE_FILES) {
+        yk_box_media_write_label(id, node.view);
+    }
+    json_decref(node.view);
+    reply->result = json_pack("{s:s, s:o}", "node", id, "nodes", yk_box_node_list());
+    return true;
+}
+
+static bool check_kept(const char *id, struct yk_box_reply *reply)
+{
+    struct yk_box_node node;
+    bool is_known = yk_box_node_read(&node, id, reply);
+
+    json_decref(node.view);
+    return is_known && (node.type == YK_BOX_NODE_KEPT ||
+                        yk_box_fail(reply, YK_BOX_INVALID, "kept",
+                                    "kept: \"%s\" is in use; choose a node of the type kept", id));
+}
+
+bool yk_box_add(const char *box, struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    bool is_usb = form->stored.type == YK_BOX_NODE_USB;
+    bool has_files = form->stored.type == YK_BOX_NODE_FILES;
+    const char *kept = form->kept.text;
+    struct yk_id id;
+    struct line line = {.command.argv = {"yoke", "add", is_usb ? "usb-device" : "source", id.text},
+                        .words = 4};
+
+    if ((kept != NULL && !check_kept(kept, reply)) || !yk_box_node_make_id(&id, box, reply) ||
+        !yk_box_cleanup_note(YK_BOX_CLEANUP_NODE, json_pack("[s]", id.text), reply)) {
+        return false;
+    }
+    if (has_files) {
+        snprintf(form->source, sizeof form->source, "file:%s", YK_BOX_MEDIA_PATH(id.text));
+    }
+    set(&line, "name", form->name.text);
+    set_source(&line, form);
+    line.command.argv[line.words] = is_usb ? "--encrypt" : NULL;
+    if ((!has_files || yk_box_media_provide(id.text, kept, reply)) && save(&line, reply)) {
+        return finish(id.text, reply);
+    }
+    if (kept != NULL) {
+        yk_box_media_provide(kept, id.text, &(struct yk_box_reply){0});
+    }
+    yk_box_cleanup_run();
+    return false;
+}
+
+/* `yoke change` replaces the node's file in one step, so a power cut needs no note. */
+bool yk_box_change(const struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    struct line line = {.command.argv = {"yoke", "change", form->stored.id.text}, .words = 3};
+
+    if (form->stored.type == YK_BOX_NODE_SCREEN) {
+        set_screen(&line, form);
+    } else {
+        set_source(&line, form);
+    }
+    set(&line, "reset", line.resets[0] != '\0' ? line.resets : NULL);
+    return (line.count == 0 || save(&line, reply)) && finish(form->stored.id.text, reply);
+}
+
+bool yk_box_remove(const char *box, const struct yk_box_node *node, struct yk_box_reply *reply)
+{
+    const char *id = node->id.text;
+    bool has_media = node->type == YK_BOX_NODE_FILES || node->type == YK_BOX_NODE_KEPT;
+    enum yk_box_cleanup what = has_media             ? YK_BOX_CLEANUP_NODE_AND_MEDIA
+                               : yk_box_has_node(id) ? YK_BOX_CLEANUP_NODE
+                                                     : YK_BOX_CLEANUP_APPLIANCES;
+    struct yk_refusal why;
+
+    if (strcmp(id, box) == 0) {
+        return yk_box_fail(reply, YK_BOX_INVALID, "node", "a box's own screen cannot be removed");
+    }
+    /* A disk that is too full for the note must not prevent the removal that frees it. */
+    yk_box_cleanup_note(what, json_pack("[s]", id), &(struct yk_box_reply){0});
+
+    bool good = (node->type == YK_BOX_NODE_KEPT || YK_BOX_RUN(&why, "yoke", "remove", id)) &&
+                (!has_media || yk_box_media_delete(id, &why));
+
+    yk_box_cleanup_cancel();
+    reply->result = good ? json_pack("{s:o}", "nodes", yk_box_node_list()) : NULL;
+    return good || yk_box_explain(reply, why.text, YK_BOX_REMEDY);
+}

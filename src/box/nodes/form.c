@@ -1,0 +1,249 @@
+#include "box/nodes/form.h"
+
+#include <string.h>
+
+#include "base/name.h"
+#include "box/host.h"
+#include "box/nodes/hardware.h"
+#include "box/nodes/login.h"
+#include "display/pjlink_auth.h"
+#include "media/source_kind.h"
+
+#define ARGUMENT(name, type, ...) \
+    YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, __VA_ARGS__)
+#define TEXT(name, max) ARGUMENT(name, TEXT, 0, max)
+#define INVALID(field, ...) yk_box_fail(reply, YK_BOX_INVALID, field, field ": " __VA_ARGS__)
+#define TYPE(name) (1U << YK_BOX_NODE_##name)
+#define VERB(name) (1U << YK_BOX_##name)
+#define ANY (~0U)
+#define COUNT (sizeof fields / sizeof *fields)
+
+static const struct field {
+    struct yk_box_argument argument;
+    unsigned types, verbs;
+    json_t *(*list)(void); /* of the devices that it may name; NULL: it names none */
+} fields[] = {
+    {TEXT(node, YK_ID_MAX), ANY, ~VERB(ADD), NULL},
+    {TEXT(revision, 64), ANY, ~VERB(ADD), NULL},
+    {TEXT(name, YK_NAME_BYTES_MAX), ANY, ~VERB(CHANGE), NULL},
+    {TEXT(type, 16), ANY, ANY, NULL},
+    {TEXT(kept, YK_ID_MAX), TYPE(FILES), VERB(ADD), NULL},
+    {TEXT(url, 2048), TYPE(STREAM), ANY, NULL},
+    {TEXT(user, 256), TYPE(STREAM), ANY, NULL},
+    {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
+    {TEXT(size, 16), TYPE(STREAM) | TYPE(FILES) | TYPE(CAPTURE) | TYPE(TEST), ANY, NULL},
+    {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
+    {TEXT(device, 256), TYPE(CAPTURE), ANY, yk_box_capture_devices},
+    {TEXT(sound_input, 127), TYPE(CAPTURE), ANY, yk_box_sound_inputs},
+    {ARGUMENT(devices, ARRAY, 0, YK_BOX_USB_DEVICES_MAX), TYPE(USB), ANY, yk_box_usb_devices},
+    {TEXT(sound_output, 127), TYPE(SCREEN), ANY, yk_box_sound_outputs},
+    {TEXT(power, 16), TYPE(SCREEN), ANY, NULL},
+    {TEXT(power_host, 64), TYPE(SCREEN), ANY, NULL},
+    {TEXT(power_password, YK_PJLINK_PASSWORD_MAX), TYPE(SCREEN), ANY, NULL},
+    {TEXT(power_input, 16), TYPE(SCREEN), ANY, NULL},
+};
+
+/* Finds the element that is `text`, or whose `member` is. */
+static const json_t *find(const json_t *list, const char *member, const char *text)
+{
+    for (size_t i = 0; text != NULL && i < json_array_size(list); i++) {
+        const json_t *item = json_array_get(list, i);
+
+        if (strcmp(text, json_is_string(item) ? json_string_value(item)
+                                              : yk_box_text_of(item, member)) == 0) {
+            return item;
+        }
+    }
+    return NULL;
+}
+
+static bool check_listed(const struct field *field, const struct yk_box_value *value,
+                         const json_t *stored, struct yk_box_reply *reply)
+{
+    json_t *list = field->list();
+    bool is_listed = value->text[0] == '\0' || find(list, "id", value->text) != NULL;
+
+    for (size_t i = 0; i < json_array_size(value->array); i++) {
+        const char *id = json_string_value(json_array_get(value->array, i));
+
+        is_listed = is_listed && (find(list, "id", id) != NULL || find(stored, "id", id) != NULL);
+    }
+    json_decref(list);
+    return is_listed || yk_box_fail(reply, YK_BOX_INVALID, field->argument.name,
+                                    "%s: not connected to this box; plug it in, and choose it from "
+                                    "the list",
+                                    field->argument.name);
+}
+
+static bool check_field(struct yk_box_form *form, const struct field *field,
+                        const struct yk_box_request *request, struct yk_box_reply *reply)
+{
+    const char *name = field->argument.name;
+    const json_t *stored = json_object_get(form->stored.view, name);
+    struct yk_box_value *value = (void *)((char *)form + field->argument.offset);
+
+    if (!value->is_given || json_equal(stored, json_object_get(request->arguments, name))) {
+        *value = (struct yk_box_value){0};
+        return true;
+    }
+    if (value->text == NULL || (value == &form->sound_output && strcmp(value->text, "auto") == 0)) {
+        value->text = "";
+    }
+    if ((field->types & (1U << form->stored.type)) == 0 ||
+        (field->verbs & (1U << request->verb)) == 0) {
+        return yk_box_fail(reply, YK_BOX_INVALID, name,
+                           "%s: \"%s\" does not take it for the type \"%s\"; remove it", name,
+                           yk_box_verb_name(request->verb), yk_box_node_types[form->stored.type]);
+    }
+    return field->list == NULL || check_listed(field, value, stored, reply);
+}
+
+static bool read_stored(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    struct yk_box_node *node = &form->stored;
+
+    if (!yk_box_node_read(node, form->node.text != NULL ? form->node.text : "", reply)) {
+        return false;
+    }
+    if (node->type > YK_BOX_NODE_SCREEN) {
+        return INVALID("node", "has no settings that the web UI can change");
+    }
+    if (form->type.text != NULL && strcmp(form->type.text, yk_box_node_types[node->type]) != 0) {
+        return INVALID("type", "cannot be changed; add a new source instead");
+    }
+    return form->revision.text == NULL ||
+           strcmp(form->revision.text, yk_box_text_of(node->view, "revision")) == 0 ||
+           yk_box_fail(reply, YK_BOX_CONFLICT, NULL,
+                       "somebody else has just changed these settings; open them again");
+}
+
+static bool read_type(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    for (; form->type.text != NULL && form->stored.type < YK_BOX_NODE_SCREEN; form->stored.type++) {
+        if (strcmp(form->type.text, yk_box_node_types[form->stored.type]) == 0) {
+            return true;
+        }
+    }
+    return INVALID("type", "use stream, files, capture, test or usb");
+}
+
+static bool check_name(const char *name, struct yk_box_reply *reply)
+{
+    size_t count = 0;
+
+    for (const char *at = name; *at != '\0'; at++) {
+        count += (*at & 0xc0) != 0x80;
+    }
+    if (count == 0 || count > YK_NAME_MAX) {
+        return INVALID("name", "enter 1 to %d characters", YK_NAME_MAX);
+    }
+    return yk_name_problem(name) == NULL || INVALID("name", "%s", yk_name_problem(name));
+}
+
+static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    char typed[YK_URL_MAX], url[YK_URL_MAX];
+    size_t size = 0;
+    const char *start = yk_name_trim(form->url.is_given ? form->url.text : form->source, &size);
+    const struct yk_source_kind *kind = yk_source_kind_of(start);
+
+    snprintf(typed, sizeof typed, "%.*s", (int)size, start);
+    if (kind == NULL || kind->type != YK_SOURCE_NETWORK) {
+        return INVALID("url", "must begin with rtsp://, rtsps://, rtmp://, rtmps://, srt://, "
+                              "http:// or https://");
+    }
+    if (!yk_url_normalize(url, typed) ||
+        !yk_box_url_set_login(form->source, url, form->stored.source, form->user.text,
+                              form->password.text)) {
+        return INVALID("url", "not valid; check host and port, and write an @ in the path as %%40");
+    }
+    if (strcmp(kind->prefix, "srt://") == 0 && yk_box_url_has_login(form->source)) {
+        return INVALID("user", "SRT has no login; add ?passphrase= and the passphrase to the URL");
+    }
+    return YK_BOX_FORM_TEXT(form, password)[0] == '\0' || yk_box_url_has_login(form->source) ||
+           INVALID("user", "enter the user name that belongs to the password");
+}
+
+static bool resolve_capture(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    const char *device = YK_BOX_FORM_TEXT(form, device);
+
+    if (device[0] == '\0') {
+        return INVALID("device", "choose a capture card");
+    }
+
+    json_t *nodes = yk_box_node_list();
+    const json_t *holder = find(nodes, "device", form->device.text);
+    bool is_free =
+        holder == NULL ||
+        yk_box_fail(reply, YK_BOX_CONFLICT, "device",
+                    "the source \"%s\" uses this card; remove it, or choose another card",
+                    yk_box_text_of(holder, "name"));
+
+    json_decref(nodes);
+    snprintf(form->source, sizeof form->source, YK_BOX_CAPTURE_PREFIX "%s", device);
+    return is_free;
+}
+
+static bool check_power(const struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    const char *power = YK_BOX_FORM_TEXT(form, power), *host = YK_BOX_FORM_TEXT(form, power_host);
+
+    if (strcmp(power, "pjlink") == 0) {
+        return (host[0] != '\0' && host[strspn(host, "0123456789.:")] == '\0') ||
+               INVALID("power_host", "enter the projector's IPv4 address, such as 10.0.5.9");
+    }
+    if (form->power_host.is_given && host[0] != '\0') {
+        return INVALID("power_host", "applies only if power is pjlink; remove it");
+    }
+    return !form->power.is_given || strcmp(power, "none") == 0 || strcmp(power, "cec") == 0 ||
+           INVALID("power", "use none, cec or pjlink");
+}
+
+static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    memcpy(form->source, form->stored.source, sizeof form->source);
+    switch (form->stored.type) {
+    case YK_BOX_NODE_STREAM:
+        return resolve_stream(form, reply);
+    case YK_BOX_NODE_CAPTURE:
+        return resolve_capture(form, reply);
+    case YK_BOX_NODE_TEST:
+        strcpy(form->source, "test");
+        return true;
+    case YK_BOX_NODE_USB:
+        return json_array_size(form->devices.array) > 0 ||
+               (!form->devices.is_given && form->stored.view != NULL) ||
+               INVALID("devices", "choose at least one");
+    case YK_BOX_NODE_SCREEN:
+        return check_power(form, reply);
+    default:
+        return true;
+    }
+}
+
+bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *request,
+                      struct yk_box_reply *reply)
+{
+    struct yk_box_argument table[COUNT + 1] = {0};
+
+    *form = (struct yk_box_form){0};
+    for (size_t i = 0; i < COUNT; i++) {
+        table[i] = fields[i].argument;
+    }
+
+    bool good =
+        yk_box_arguments_read(form, table, request->arguments, reply) &&
+        (form->node.text != NULL || request->verb == YK_BOX_CHANGE ? read_stored(form, reply)
+                                                                   : read_type(form, reply));
+
+    for (size_t i = 0; i < COUNT && good; i++) {
+        good = check_field(form, &fields[i], request, reply);
+    }
+    return good &&
+           (request->verb != YK_BOX_ADD || check_name(YK_BOX_FORM_TEXT(form, name), reply)) &&
+           resolve(form, reply) &&
+           (form->stored.type >= YK_BOX_NODE_USB || yk_box_can_encode() ||
+            yk_box_fail(reply, YK_BOX_FAILED, NULL,
+                        "this host lacks the package yoke-encoder; choose another box"));
+}

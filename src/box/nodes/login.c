@@ -1,0 +1,69 @@
+#include "box/nodes/login.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "base/refusal.h"
+#include "core/wire/types.h"
+
+#define JOINED_MAX (2 * YK_URL_MAX)
+
+struct parts {
+    struct yk_slice scheme, user, password, host;
+};
+
+static struct yk_slice take_until(const char **at, const char *ends, const char *skipped)
+{
+    struct yk_slice part = {(const uint8_t *)*at, strcspn(*at, ends)};
+
+    *at += part.size + strspn(*at + part.size, skipped);
+    return part;
+}
+
+static struct parts split(const char *at)
+{
+    struct parts parts = {.scheme = take_until(&at, "/", "/")};
+
+    parts.user = parts.password = yk_slice_of("");
+    if (at[strcspn(at, "@/?#")] == '@') {
+        parts.user = take_until(&at, ":@", "");
+        at += *at == ':';
+        parts.password = take_until(&at, "@", "@");
+    }
+    parts.host = take_until(&at, "/?#", "");
+    return parts;
+}
+
+bool yk_box_url_has_login(const char *url)
+{
+    return split(url).user.size + split(url).password.size > 0;
+}
+
+static void append(char url[JOINED_MAX], const char *plain, struct yk_slice otherwise,
+                   const char *end)
+{
+    for (const char *at = plain; at != NULL && *at != '\0'; at++) {
+        yk_append(url, JOINED_MAX, "", isalnum((unsigned char)*at) ? "%c" : "%%%02X",
+                  (unsigned char)*at);
+    }
+    yk_append(url, JOINED_MAX, "", "%.*s%s", plain == NULL ? (int)otherwise.size : 0,
+              (const char *)otherwise.data, end);
+}
+
+bool yk_box_url_set_login(char out[YK_URL_MAX], const char *url, const char *stored,
+                          const char *user, const char *password)
+{
+    struct parts parts = split(url), old = split(stored);
+    bool inherits = !yk_box_url_has_login(url) && yk_slice_equal(parts.scheme, old.scheme) &&
+                    yk_slice_equal(parts.host, old.host);
+    const struct parts *login = inherits ? &old : &parts;
+    char joined[JOINED_MAX] = "";
+
+    append(joined, NULL, parts.scheme, "//");
+    if (user != NULL ? user[0] != '\0' : yk_box_url_has_login(inherits ? stored : url)) {
+        append(joined, user, login->user, ":");
+        append(joined, password, login->password, "@");
+    }
+    yk_append(joined, sizeof joined, "", "%s", (const char *)parts.host.data);
+    return yk_url_normalize(out, joined) && strcmp(out, joined) == 0;
+}

@@ -1,0 +1,217 @@
+#include "box/nodes/node.h"
+
+#include <glob.h>
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/file.h"
+#include "box/nodes/hardware.h"
+#include "box/nodes/login.h"
+#include "box/nodes/media.h"
+#include "config/folder.h"
+#include "config/site_file.h"
+#include "media/audio_output.h"
+#include "media/encoder_config.h"
+
+const char *const yk_box_node_types[] = {"stream", "files",     "capture", "test", "usb",
+                                         "screen", "appliance", "other",   "kept"};
+
+const char *yk_box_text_of(const json_t *object, const char *member)
+{
+    const char *text = json_string_value(json_object_get(object, member));
+
+    return text != NULL ? text : "";
+}
+
+bool yk_box_node_make_id(struct yk_id *id, const char *box, struct yk_box_reply *reply)
+{
+    char random[YK_BOX_ID_SIZE], text[YK_ID_MAX];
+    struct yk_refusal why;
+
+    if (!yk_box_id_make(random, &why)) {
+        return yk_box_fail(reply, YK_BOX_FAILED, NULL, "%s", why.text);
+    }
+    snprintf(text, sizeof text, "%s%s", box, strchr(random, '-'));
+    return yk_id_parse(id, yk_slice_of(text));
+}
+
+static bool was_made_by_a_box(const char *id)
+{
+    char box[YK_BOX_ID_SIZE];
+
+    snprintf(box, sizeof box, "%.*s", (int)sizeof box - 1, id);
+    return yk_box_id_is_valid(box) && id[strlen(box)] == '-';
+}
+
+static void show(struct yk_box_node *node, const char *name, json_t *value)
+{
+    json_object_set_new(node->view, name, value != NULL ? value : json_null());
+}
+
+static json_t *copy(const json_t *object, const char *member)
+{
+    return json_incref(json_object_get(object, member));
+}
+
+static json_t *address_of(const json_t *object)
+{
+    int port = (int)json_integer_value(json_object_get(object, "port"));
+
+    return port != 0 ? json_sprintf("%s:%d", yk_box_text_of(object, "host"), port)
+                     : copy(object, "host");
+}
+
+static enum yk_box_node_type read_screen(struct yk_box_node *node, const json_t *driver,
+                                         const json_t *display)
+{
+    const char *output = yk_box_text_of(driver, "audio_output");
+    const char *power = display != NULL ? yk_box_text_of(display, "type") : "none";
+
+    show(node, "sound_output",
+         json_string(output[0] == '\0' || yk_audio_output_is_tv(output) ? "auto" : output));
+    show(node, "power", json_string(strcmp(power, "command") == 0 ? "other" : power));
+    show(node, "power_host", address_of(display));
+    show(node, "power_input", copy(display, "input"));
+    show(node, "has_power_password", json_boolean(json_object_get(display, "password_file")));
+    return YK_BOX_NODE_SCREEN;
+}
+
+static enum yk_box_node_type read_usb(struct yk_box_node *node, const json_t *exports)
+{
+    json_t *devices = json_array();
+
+    for (size_t i = 0; i < json_array_size(exports); i++) {
+        if (json_array_append_new(devices, copy(json_array_get(exports, i), "busid")) != 0) {
+            json_decref(devices);
+            return YK_BOX_NODE_OTHER;
+        }
+    }
+    show(node, "devices", devices);
+    return YK_BOX_NODE_USB;
+}
+
+static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t *driver)
+{
+    struct yk_encoder_settings input;
+    char host[YK_URL_REDACTED_MAX];
+
+    if (!yk_encoder_config_read(&input, driver, &(struct yk_refusal){0}) || input.kind == NULL) {
+        return YK_BOX_NODE_OTHER;
+    }
+    memcpy(node->source, input.source, sizeof node->source);
+    show(node, "size", copy(driver, "size"));
+    if (input.kind->type == YK_SOURCE_NETWORK) {
+        size_t scheme = strlen(input.kind->prefix);
+
+        yk_url_redact(host, input.source);
+        show(node, "host", json_stringn(host, scheme + strcspn(host + scheme, "/")));
+        show(node, "has_login", json_boolean(yk_box_url_has_login(input.source)));
+        return YK_BOX_NODE_STREAM;
+    }
+    if (input.kind->type == YK_SOURCE_FILE && was_made_by_a_box(node->id.text) &&
+        strcmp(input.source + strlen(input.kind->prefix), YK_BOX_MEDIA_PATH(node->id.text)) == 0) {
+        show(node, "seconds", copy(driver, "seconds"));
+        return YK_BOX_NODE_FILES;
+    }
+    if (strncmp(input.source, YK_BOX_CAPTURE_PREFIX, strlen(YK_BOX_CAPTURE_PREFIX)) == 0) {
+        show(node, "device", json_string(input.source + strlen(YK_BOX_CAPTURE_PREFIX)));
+        show(node, "sound_input", copy(driver, "audio"));
+        return YK_BOX_NODE_CAPTURE;
+    }
+    return input.kind->type == YK_SOURCE_TEST ? YK_BOX_NODE_TEST : YK_BOX_NODE_OTHER;
+}
+
+static enum yk_box_node_type read_document(struct yk_box_node *node, const json_t *document)
+{
+    const json_t *driver = json_object_get(document, "driver");
+    const json_t *exports = json_object_get(driver, "busids");
+    const char *role = yk_box_text_of(json_object_get(document, "node"), "role");
+
+    show(node, "name", copy(json_object_get(document, "node"), "name"));
+    if (strcmp(yk_box_text_of(driver, "type"), "jap") == 0) {
+        show(node, "host", address_of(driver));
+        show(node, "role", json_string(strcmp(role, "producer") == 0 ? "source" : "screen"));
+        return YK_BOX_NODE_APPLIANCE;
+    }
+    if (strcmp(yk_box_text_of(driver, "player"), "screen") == 0) {
+        return read_screen(node, driver, json_object_get(document, "display"));
+    }
+    return exports != NULL && json_object_get(driver, "sockets") == NULL
+               ? read_usb(node, exports)
+               : read_source(node, driver);
+}
+
+/* The revision is no hash of the content, which would allow guessing a password. */
+static bool read_file(struct yk_box_node *node, const char *folder)
+{
+    char path[YK_PATH_MAX];
+    struct stat facts;
+
+    snprintf(path, sizeof path, "%s/%s.json", folder, node->id.text);
+    if (stat(path, &facts) != 0 || !S_ISREG(facts.st_mode) || yk_site_file_is_relay(path)) {
+        return false;
+    }
+
+    json_t *document = json_load_file(path, 0, NULL);
+
+    node->view = json_object();
+    node->type = read_document(node, document);
+    show(node, "revision",
+         json_sprintf("%jx-%jx-%lx", (uintmax_t)facts.st_ino, (uintmax_t)facts.st_mtim.tv_sec,
+                      (unsigned long)facts.st_mtim.tv_nsec));
+    json_decref(document);
+    return true;
+}
+
+static bool read_kept(struct yk_box_node *node)
+{
+    node->type = YK_BOX_NODE_KEPT;
+    node->view = was_made_by_a_box(node->id.text) ? yk_box_media_read_label(node->id.text) : NULL;
+    return node->view != NULL;
+}
+
+bool yk_box_node_read(struct yk_box_node *node, const char *id, struct yk_box_reply *reply)
+{
+    *node = (struct yk_box_node){0};
+    if (!yk_id_parse(&node->id, yk_slice_of(id)) || id[0] == '-' || yk_site_file_reserves(id) ||
+        !(read_file(node, YK_SITE_FOLDER) || read_file(node, YK_APPLIANCE_FOLDER) ||
+          read_kept(node))) {
+        return yk_box_fail(reply, YK_BOX_UNKNOWN, NULL,
+                           "\"%s\" is not on this box, or was removed; reload the page", id);
+    }
+    show(node, "id", json_string(id));
+    show(node, "type", json_string(yk_box_node_types[node->type]));
+    if (yk_box_text_of(node->view, "name")[0] == '\0') {
+        show(node, "name", json_string(id));
+    }
+    return true;
+}
+
+static void list_matches(json_t *list, const char *pattern, bool are_kept)
+{
+    struct yk_box_node node;
+    glob_t found = {0};
+
+    (void)glob(pattern, 0, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        char *path = found.gl_pathv[i];
+
+        path[strlen(path) - strlen(strchr(pattern, '*') + 1)] = '\0';
+        if (yk_box_node_read(&node, yk_file_base(path), &(struct yk_box_reply){0}) &&
+            (node.type == YK_BOX_NODE_KEPT) == are_kept) {
+            json_array_append(list, node.view);
+        }
+        json_decref(node.view);
+    }
+    globfree(&found);
+}
+
+json_t *yk_box_node_list(void)
+{
+    json_t *list = json_array();
+
+    list_matches(list, YK_SITE_FOLDER "/*.json", false);
+    list_matches(list, YK_APPLIANCE_FOLDER "/*.json", false);
+    list_matches(list, YK_BOX_MEDIA_PATH("*"), true);
+    return list;
+}

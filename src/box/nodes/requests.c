@@ -1,0 +1,146 @@
+#include "box/nodes/requests.h"
+
+#include <assert.h>
+#include <string.h>
+#include <sys/statvfs.h>
+
+#include "base/escape.h"
+#include "base/file.h"
+#include "box/nodes/cleanup.h"
+#include "box/nodes/command.h"
+#include "box/nodes/edit.h"
+#include "box/nodes/hardware.h"
+#include "box/nodes/media.h"
+#include "box/nodes/rack.h"
+#include "config/folder.h"
+#include "display/settings.h"
+
+static bool describe(struct yk_box_reply *reply)
+{
+    struct statvfs disk = {0};
+
+    (void)statvfs(YK_BOX_MEDIA_PATH(""), &disk);
+    reply->result = json_pack(
+        "{s:s, s:I, s:I, s:b, s:b, s:o, s:o, s:o, s:o, s:o}", "version", YK_VERSION, "free_bytes",
+        (json_int_t)disk.f_bavail * (json_int_t)disk.f_frsize, "total_bytes",
+        (json_int_t)disk.f_blocks * (json_int_t)disk.f_frsize, "can_encode", yk_box_can_encode(),
+        "has_cec", yk_file_is_there(YK_CEC_DEVICE), "capture_devices", yk_box_capture_devices(),
+        "sound_inputs", yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(),
+        "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list());
+    return true;
+}
+
+static bool read_log(const struct yk_box_node *node, struct yk_box_reply *reply)
+{
+    char agent[2 * YK_ID_MAX] = "--unit=" YK_APPLIANCE_UNIT, player[2 * YK_ID_MAX], safe[1024];
+    struct yk_box_command journal = {.argv = {"journalctl", "--quiet", "--no-hostname",
+                                              "--output=short-iso", "--lines=200", agent, player}};
+
+    if (node->type != YK_BOX_NODE_APPLIANCE || yk_box_has_node(node->id.text)) {
+        snprintf(agent, sizeof agent, "--unit=yoke-agent@%s.service", node->id.text);
+    }
+    snprintf(player, sizeof player, "--unit=yoke-screen@%s.service", node->id.text);
+    if (yk_box_command_run(&journal, reply)) {
+        json_t *lines = json_array();
+
+        for (char *rest = journal.out; rest != NULL && *rest != '\0';) {
+            const char *line = strsep(&rest, "\n");
+
+            yk_escape(safe, sizeof safe, line, strlen(line));
+            json_array_append_new(lines, json_string(safe));
+        }
+        reply->result = json_pack("{s:o}", "lines", lines);
+    }
+    yk_box_command_free(&journal);
+    return reply->result != NULL;
+}
+
+static bool report(struct yk_box_reply *reply)
+{
+    struct yk_box_command command = {.argv = {"yoke", "report"}};
+
+    if (yk_box_command_run(&command, reply) &&
+        (reply->result = json_pack("{s:s}", "text", command.out)) == NULL) {
+        yk_box_explain(reply, "the report is not valid text", YK_BOX_REMEDY);
+    }
+    yk_box_command_free(&command);
+    return reply->result != NULL;
+}
+
+/* The delay lets the reply reach the browser, even if the control server runs on this box. */
+static bool restart(struct yk_box_reply *reply)
+{
+    struct yk_refusal why;
+
+    return YK_BOX_RUN(&why, "systemd-run", "--on-active=3", "--timer-property=AccuracySec=100ms",
+                      "systemctl", "reboot") ||
+           yk_box_explain(reply, why.text, "unplug the box, and plug it in again");
+}
+
+static bool execute_form(const char *box, const struct yk_box_request *request,
+                         struct yk_box_reply *reply)
+{
+    struct yk_box_form form;
+    bool good =
+        yk_box_form_read(&form, request, reply) &&
+        (request->verb == YK_BOX_ADD ? yk_box_add(box, &form, reply) : yk_box_change(&form, reply));
+
+    json_decref(form.stored.view);
+    return good;
+}
+
+static bool execute_for_node(const char *box, const struct yk_box_request *request,
+                             struct yk_box_reply *reply)
+{
+    static const struct yk_box_argument table[] = {
+        {"node", 0, YK_BOX_TEXT, YK_BOX_REQUIRED, 1, YK_ID_MAX}, {0}};
+    struct yk_box_value id;
+    struct yk_box_node node = {0};
+    bool good =
+        yk_box_arguments_read(&id, table, request->arguments, reply) &&
+        yk_box_node_read(&node, id.text, reply) &&
+        (request->verb == YK_BOX_LOG ? read_log(&node, reply) : yk_box_remove(box, &node, reply));
+
+    json_decref(node.view);
+    return good;
+}
+
+static bool has_no_arguments(const struct yk_box_request *request, struct yk_box_reply *reply)
+{
+    return yk_box_arguments_read(NULL, &(struct yk_box_argument){0}, request->arguments, reply);
+}
+
+bool yk_box_nodes_only_reads(enum yk_box_verb verb)
+{
+    return verb == YK_BOX_DESCRIBE || verb == YK_BOX_TRY || verb == YK_BOX_LOG ||
+           verb == YK_BOX_SCAN || verb == YK_BOX_REPORT;
+}
+
+bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
+                          struct yk_box_reply *reply)
+{
+    assert(yk_box_id_is_valid(box));
+    if (!yk_box_nodes_only_reads(request->verb)) {
+        yk_box_cleanup_run(); /* systemd may have ended the last request */
+    }
+    switch (request->verb) {
+    case YK_BOX_ADD:
+    case YK_BOX_CHANGE:
+        return execute_form(box, request, reply);
+    case YK_BOX_REMOVE:
+    case YK_BOX_LOG:
+        return execute_for_node(box, request, reply);
+    case YK_BOX_SCAN:
+        return yk_box_scan(request->arguments, reply);
+    case YK_BOX_IMPORT:
+        return yk_box_import(box, request->arguments, reply);
+    case YK_BOX_DESCRIBE:
+        return has_no_arguments(request, reply) && describe(reply);
+    case YK_BOX_REPORT:
+        return has_no_arguments(request, reply) && report(reply);
+    case YK_BOX_REBOOT:
+        return has_no_arguments(request, reply) && restart(reply);
+    default:
+        return yk_box_fail(reply, YK_BOX_INVALID, NULL, "request: not one for root");
+    }
+}
