@@ -92,7 +92,7 @@ include image/image.mk
 include tools/lint/lint.mk
 include tests/upgrade/upgrade.mk
 
-SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-replace $(BUILD)/yoke-scan
+SETUP_PROGRAMS := $(BUILD)/yoke-add $(BUILD)/yoke-change $(BUILD)/yoke-replace $(BUILD)/yoke-scan
 PROGRAMS := $(BUILD)/yoke $(SETUP_PROGRAMS) $(BUILD)/yoke-agent $(BUILD)/yoke-box $(BUILD)/yoke-control $(BUILD)/yoke-relay $(BUILD)/yoke-snoop $(BUILD)/yoke-screen $(BUILD)/yoke-usb-link
 # Loaded by a program when they are configured (ADR 13); each needs libraries of its own.
 MODULES := $(BUILD)/yoke-http.so $(BUILD)/yoke-jap.so $(BUILD)/yoke-webhook.so

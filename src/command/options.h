@@ -47,7 +47,9 @@ enum yk_takes {
     YK_TAKES_REPLACE = 1 << 23,
     YK_TAKES_RELAY = 1 << 24,
     YK_TAKES_BOX = 1 << 25,
-    YK_TAKES_ADOPT = 1 << 26
+    YK_TAKES_ADOPT = 1 << 26,
+    YK_TAKES_CHANGE = 1 << 27,
+    YK_TAKES_NODE = YK_TAKES_ADD | YK_TAKES_CHANGE /* for the options that both have */
 };
 
 /* The kind of a word or of an option's value, for completion. */
@@ -107,10 +109,10 @@ struct yk_options {
     bool dry_run;
     bool may_lack_key; /* the tool makes a key where there is none: no warning */
 
-    /* add; NULL: not given */
+    /* add and change; NULL: not given */
     const char *name, *from, *stream, *display, *devices, *host, *power, *input;
     const char *size, *frame_rate, *seconds, *audio, *program, *language, *certificate, *ttl;
-    const char *csv, *room, *sockets;
+    const char *csv, *room, *sockets, *reset;
     bool no_service, video_wall, preview, encrypt;
 
     /* control, and the verbs that call it; NULL and 0: not given */

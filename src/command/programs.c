@@ -1,4 +1,4 @@
-/* add, scan, replace, agent, control, relay, screen and snoop: verbs that separate programs run. */
+/* The verbs that separate programs run. */
 #include "command/verbs.h"
 
 const struct yk_verb yk_verb_add = {
@@ -66,6 +66,33 @@ const struct yk_verb yk_verb_add = {
         "  75  added but not working yet, or interrupted and rolled back\n"
         "  77  a configuration or key file has unsafe permissions or ownership\n"
         "  78  invalid value or CSV file, or a missing key, device, clock or systemd\n",
+};
+
+const struct yk_verb yk_verb_change = {
+    .name = "change",
+    .program = "yoke-change",
+    .words = "ID",
+    .word_values = {YK_VALUE_OWN_NODE},
+    .takes = YK_TAKES_CHANGE | YK_TAKES_DRY_RUN,
+    .summary = "change the options of a local node",
+    .about = "Changes the given options of a screen, source or USB node, and restarts it. The\n"
+             "node keeps its ID, multicast group, routes and all other settings. Must be run\n"
+             "as root. All changes are rolled back if a step fails.\n"
+             "\n"
+             "  yoke change camera-1 --from -\n"
+             "  yoke change adverts --seconds 15 --reset size\n"
+             "  yoke change bar-1 --power none --audio plughw:CARD=Device\n"
+             "\n"
+             "\"--from -\" reads the URL from standard input. So does --power for a projector's\n"
+             "password; an empty one keeps the password that is stored for that projector.\n",
+    .exit_statuses = "  0   success, or nothing to change\n"
+                     "  64  invalid command line, or no such node on this host\n"
+                     "  69  the node did not come online, and the change was rolled back\n"
+                     "  70  internal error, or cannot write to standard output\n"
+                     "  73  the name, stream or socket is taken, or a file cannot be changed\n"
+                     "  75  changed but not working yet, or interrupted and rolled back\n"
+                     "  77  a configuration or key file has unsafe permissions or ownership\n"
+                     "  78  invalid value, a missing key, device or package, or systemd failed\n",
 };
 
 const struct yk_verb yk_verb_scan = {

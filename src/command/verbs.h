@@ -3,9 +3,10 @@
 
 #include "command/options.h"
 
-/* Add, scan, replace, agent, box, control, relay, screen and snoop get `run` from their programs. */
+/* The verbs of programs.c get `run` from their programs. */
 extern const struct yk_verb yk_verb_add;
 extern const struct yk_verb yk_verb_scan;
+extern const struct yk_verb yk_verb_change;
 extern const struct yk_verb yk_verb_replace;
 extern const struct yk_verb yk_verb_agent;
 extern const struct yk_verb yk_verb_box;

@@ -7,8 +7,6 @@
 #include "command/print.h"
 #include "config/guard.h"
 #include "diagnosis/decoding.h"
-#include "diagnosis/trouble.h"
-#include "media/url.h"
 #include "setup/address.h"
 #include "setup/adopt.h"
 #include "setup/await.h"
@@ -16,6 +14,7 @@
 #include "setup/placement.h"
 #include "setup/power.h"
 #include "setup/setup.h"
+#include "setup/source.h"
 #include "setup/survey.h"
 #include "setup/usb_host.h"
 
@@ -125,33 +124,6 @@ static bool check_usb(struct adding *adding, struct yk_refusal *why)
                            !access->open || yk_plan_begins_site(&adding->plan), why);
 }
 
-static bool check_room(struct adding *adding, struct yk_refusal *why)
-{
-    const struct yk_draft *draft = &adding->draft;
-
-    if (draft->room[0] == '\0') {
-        return true;
-    }
-    yk_placements_open(&adding->room);
-    yk_placements_add(&adding->room, (struct yk_placement){.id = draft->id,
-                                                           .role = adding->config.site.role,
-                                                           .room = draft->room});
-    return yk_placements_check(&adding->room, NULL, NULL, why);
-}
-
-/* The output of a dry run ends up in logs and bug reports. */
-static void redact_url(json_t *driver)
-{
-    json_t *source = json_object_get(driver, "source");
-
-    if (yk_may_hold_password(json_string_value(source))) {
-        json_string_set(source, YK_URL_REDACTED(json_string_value(source)));
-        yk_print(
-            stdout,
-            "# The URL may contain a password and is shortened. Put the full URL in \"source\".");
-    }
-}
-
 static bool make_plan(struct adding *adding, struct yk_refusal *why)
 {
     const struct yk_draft *draft = &adding->draft;
@@ -161,8 +133,9 @@ static bool make_plan(struct adding *adding, struct yk_refusal *why)
     bool has_url = draft->source != NULL && draft->source->type == YK_SOURCE_NETWORK;
     size_t size;
 
-    if (has_url && adding->options->dry_run) {
-        redact_url(draft->driver);
+    if (has_url && adding->options->dry_run &&
+        yk_may_hold_password(json_string_value(json_object_get(draft->driver, "source")))) {
+        yk_source_redact_url(draft->driver);
     }
     size = json_dumpb(draft->document, text, sizeof text, flags);
     if (size == 0 || size + sizeof "\n" > sizeof text) {
@@ -200,7 +173,8 @@ static bool prepare(struct adding *adding, struct yk_refusal *why)
     return adding->context != NULL && check_usb(adding, why) &&
            yk_survey_site(adding->context, why) && check_appliance(adding, why) &&
            yk_survey_fit(adding->context, &adding->draft, why) && check_draft(adding, why) &&
-           check_room(adding, why) && make_plan(adding, why);
+           yk_placements_check_room(&adding->room, &adding->config, adding->draft.room, why) &&
+           make_plan(adding, why);
 }
 
 /* ---- afterwards */
@@ -215,20 +189,13 @@ static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
     }
 }
 
-/* A producer is pending until it sends, or knows why it cannot. */
-static bool is_starting(const struct yk_peer *peer)
-{
-    return peer == NULL || (peer->role == YK_ROLE_PRODUCER && peer->state != YK_STATE_ACTIVE &&
-                            peer->state != YK_STATE_ERROR);
-}
-
 static bool wait_for_node(struct adding *adding, struct yk_refusal *why)
 {
     yk_time until = yk_now() + YK_ONLINE_LIMIT;
 
     yk_peers_pin(&adding->context->observer->site.peers, &adding->config.id);
     yk_progress("%s: started; waiting until it is ready", adding->draft.id);
-    while (is_starting(adding->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
+    while (yk_await_is_starting(adding->peer) && yk_now() < until && yk_plan_may_go_on(why)) {
         yk_context_listen(adding->context, until, adding, on_frame);
     }
     return yk_plan_may_go_on(why) &&
@@ -275,27 +242,6 @@ static void print_next(const struct adding *adding)
     }
 }
 
-static int report_started(const struct adding *adding)
-{
-    const struct yk_site *site = &adding->context->observer->site;
-    const struct yk_peer *peer = adding->peer;
-    char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
-
-    yk_label(label, &site->peers, &peer->entry.id);
-    if (adding->pairing.producer.size > 0 && peer->state != YK_STATE_ERROR) {
-        yk_print(stdout, "added: %s is online",
-                 label); /* pending until its source next announces */
-        return YK_EXIT_OK;
-    }
-    yk_print(stdout, "added: %s is online %s%s", label,
-             peer->state == YK_STATE_ERROR ? "but " : "and ",
-             peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
-    if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
-        yk_print(stdout, "    %s", trouble);
-    }
-    return is_starting(peer) || peer->state == YK_STATE_ERROR ? YK_EXIT_NOT_YET : YK_EXIT_OK;
-}
-
 static void print_next_without_service(const struct yk_draft *draft)
 {
     const struct yk_service *service = &draft->service;
@@ -332,21 +278,6 @@ static void adopt_routes(struct adding *adding)
     }
 }
 
-/* False if the control server has failed to store the room. */
-static bool set_room(const struct adding *adding)
-{
-    struct yk_refusal why;
-
-    if (adding->room.count > 0 && adding->room.state == NULL) {
-        yk_print_error("warning: --room was not applied, because no control server runs on this "
-                       "host; set the room in the Devices tab");
-    } else if (!yk_placements_save(&adding->room, &why)) {
-        yk_print_error("--room was not applied: %s; set the room in the Devices tab", why.text);
-        return false;
-    }
-    return true;
-}
-
 static int finish(struct adding *adding)
 {
     int status = YK_EXIT_OK;
@@ -354,7 +285,8 @@ static int finish(struct adding *adding)
     if (adding->options->no_service) {
         yk_print(stdout, "added: %s (not started)", adding->draft.id);
     } else {
-        status = report_started(adding);
+        status = yk_await_report(adding->context, adding->peer, "added",
+                                 adding->pairing.producer.size > 0);
     }
     adopt_routes(adding);
     if (adding->options->no_service) {
@@ -362,7 +294,7 @@ static int finish(struct adding *adding)
     } else if (adding->pairing.producer.size == 0) {
         print_next(adding);
     }
-    return set_room(adding) ? status : YK_EXIT_NOT_YET;
+    return yk_placements_save_room(&adding->room) ? status : YK_EXIT_NOT_YET;
 }
 
 static int add(struct adding *adding)

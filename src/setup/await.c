@@ -1,6 +1,8 @@
 #include "setup/await.h"
 
 #include "cli/local.h"
+#include "command/print.h"
+#include "diagnosis/trouble.h"
 #include "setup/memory.h"
 #include "setup/plan.h"
 
@@ -78,4 +80,31 @@ const char *yk_await_explain(struct yk_context *context, const struct yk_id *id)
         }
     }
     return text;
+}
+
+bool yk_await_is_starting(const struct yk_peer *peer)
+{
+    return peer == NULL || (peer->role == YK_ROLE_PRODUCER && peer->state != YK_STATE_ACTIVE &&
+                            peer->state != YK_STATE_ERROR);
+}
+
+int yk_await_report(const struct yk_context *context, const struct yk_peer *peer, const char *done,
+                    bool is_paired)
+{
+    const struct yk_site *site = &context->observer->site;
+    char label[YK_LABEL_MAX], trouble[YK_TROUBLE_MAX];
+
+    yk_label(label, &site->peers, &peer->entry.id);
+    if (is_paired && peer->state != YK_STATE_ERROR) { /* pending until its source next announces */
+        yk_print(stdout, "%s: %s is online", done, label);
+        return YK_EXIT_OK;
+    }
+    yk_print(stdout, "%s: %s is online %s%s", done, label,
+             peer->state == YK_STATE_ERROR ? "but " : "and ",
+             peer->state == YK_STATE_ERROR ? "not working yet" : yk_state_name(peer->state));
+    if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
+        yk_print(stdout, "    %s", trouble);
+    }
+    return yk_await_is_starting(peer) || peer->state == YK_STATE_ERROR ? YK_EXIT_NOT_YET
+                                                                       : YK_EXIT_OK;
 }

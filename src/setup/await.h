@@ -13,3 +13,9 @@ bool yk_await_online(struct yk_context *context, const struct yk_id *ids, size_t
 /* Returns the likely reason why a node of this host is not online, with a remedy. The text is valid
  * until the next call. */
 const char *yk_await_explain(struct yk_context *context, const struct yk_id *id);
+
+/* True for NULL, and for a source until it sends or knows why it cannot. */
+bool yk_await_is_starting(const struct yk_peer *peer);
+/* Prints `done`, such as "added", with the node's state. Returns the command's exit status. */
+int yk_await_report(const struct yk_context *context, const struct yk_peer *peer, const char *done,
+                    bool is_paired);

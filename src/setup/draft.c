@@ -12,6 +12,7 @@
 #include "setup/appliance.h"
 #include "setup/ask.h"
 #include "setup/cell.h"
+#include "setup/option_list.h"
 #include "setup/source.h"
 #include "setup/usb.h"
 
@@ -21,9 +22,8 @@
 
 bool yk_draft_need_package(bool is_there, const char *package, struct yk_refusal *why)
 {
-    return is_there ||
-           yk_refuse(why, YK_EXIT_CONFIG,
-                     "add: this node requires the package %s; install it first", package);
+    return is_there || yk_refuse(why, YK_EXIT_CONFIG,
+                                 "this node requires the package %s; install it first", package);
 }
 
 static bool need_own_package(const char *file, const char *package, struct yk_refusal *why)
@@ -32,6 +32,18 @@ static bool need_own_package(const char *file, const char *package, struct yk_re
 
     return yk_module_path(path, sizeof path, file, why) &&
            yk_draft_need_package(yk_file_is_there(path), package, why);
+}
+
+json_t *yk_draft_before(const struct yk_draft *draft, const char *object, const char *member)
+{
+    return json_object_get(json_object_get(draft->before, object), member);
+}
+
+/* True unless a change leaves this option alone. */
+static bool sets(const struct yk_draft *draft, const struct yk_options *options, const char *option,
+                 const char *value)
+{
+    return draft->before == NULL || value != NULL || yk_option_is_reset(options, option);
 }
 
 /* ---- screens and sources */
@@ -60,6 +72,7 @@ static const char *find_display(void)
 
 static bool choose_display(struct yk_draft *draft, const char *given, struct yk_refusal *why)
 {
+    draft->service.sets_display = true;
     draft->service.display = given != NULL ? given : find_display();
     return given == NULL || is_local_display(given) ||
            yk_refuse(why, YK_EXIT_USAGE,
@@ -70,8 +83,7 @@ static bool refuse_no_display(const char *missing, struct yk_refusal *why)
 {
     return yk_refuse(
         why, YK_EXIT_CONFIG,
-        "add: this host has %s; start the desktop, or specify its display with --display :0",
-        missing);
+        "this host has %s; start the desktop, or specify its display with --display :0", missing);
 }
 
 /* Whoever wrote /etc/asound.conf has chosen the default device. */
@@ -90,19 +102,25 @@ static bool make_screen(struct yk_draft *draft, const struct yk_options *options
 {
     draft->service.has_screen = true;
     return need_own_package("yoke-player.so", "yoke-screen", why) &&
-           choose_display(draft, options->display, why) &&
-           (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
-            refuse_no_display("no X server and no graphics card", why)) &&
+           (!sets(draft, options, "--display", options->display) ||
+            (choose_display(draft, options->display, why) &&
+             (draft->service.display != NULL || yk_file_is_there("/dev/dri") ||
+              refuse_no_display("no X server and no graphics card", why)))) &&
            yk_answer_store(draft->driver, "player", "screen", why) &&
-           choose_audio_output(draft, options->audio, why);
+           (!sets(draft, options, "--audio", options->audio) ||
+            choose_audio_output(draft, options->audio, why));
 }
 
 static bool make_source(struct yk_draft *draft, const struct yk_options *options,
                         struct yk_refusal *why)
 {
+    const struct yk_source_kind *former = yk_source_before(draft);
+    bool had_display = former != NULL && former->needs_display;
+
     if (!yk_source_draft(draft, options, why)) {
         return false;
     }
+    draft->service.sets_display = had_display && draft->source != former;
     if (draft->source == NULL) {
         return true; /* its encoder sends by itself */
     }
@@ -110,7 +128,8 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
         return false;
     }
     draft->service.drop_in = "stream";
-    if (draft->source->needs_display) {
+    if (draft->source->needs_display &&
+        (!had_display || sets(draft, options, "--display", options->display))) {
         return choose_display(draft, options->display, why) &&
                (draft->service.display != NULL || refuse_no_display("no X server", why));
     }
@@ -132,7 +151,14 @@ static bool make_usb_device(struct yk_draft *draft, const struct yk_options *opt
 {
     draft->is_usb_source = true;
     draft->service = (struct yk_service){.drop_in = "usbip", .module = "usbip_host"};
-    return yk_usb_choose(draft->driver, options->devices, options->sockets, why);
+    if (yk_option_is_reset(options, "--device")) {
+        json_object_del(draft->driver, "busids");
+    }
+    if (yk_option_is_reset(options, "--socket")) {
+        json_object_del(draft->driver, "sockets");
+    }
+    return (draft->before != NULL && options->devices == NULL && options->sockets == NULL) ||
+           yk_usb_choose(draft->driver, options->devices, options->sockets, why);
 }
 
 /* ---- appliances */
@@ -189,7 +215,7 @@ static const struct recipe {
                           make_appliance},
 };
 
-/* Returns the first option that was given and is not in `allowed`; NULL: there is none. */
+/* Returns the first option that was given and is not in `allowed`, or is also reset; NULL: there is none. */
 static const char *find_option_outside(const char *allowed, const struct yk_options *options)
 {
     const char *const given[][2] = {{"--from", options->from},
@@ -213,7 +239,8 @@ static const char *find_option_outside(const char *allowed, const struct yk_opti
                                     {"--video-wall", options->video_wall ? "" : NULL}};
 
     for (size_t i = 0; i < sizeof given / sizeof *given; i++) {
-        if (given[i][1] != NULL && strstr(allowed, given[i][0]) == NULL) {
+        if (given[i][1] != NULL &&
+            (strstr(allowed, given[i][0]) == NULL || yk_option_is_reset(options, given[i][0]))) {
             return given[i][0];
         }
     }
@@ -279,11 +306,10 @@ static bool choose_id(struct yk_draft *draft, const struct yk_options *options,
     snprintf(draft->file, sizeof draft->file, YK_SITE_FOLDER "/%s.json", draft->id);
     snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", draft->id);
     return (!yk_file_is_there(draft->file) && !yk_file_is_there(in_folder)) ||
-           yk_refuse(
-               why, YK_EXIT_CANNOT_MAKE,
-               "%s: node already exists on this host; choose another ID, or run \"yoke remove "
-               "%s\" first",
-               draft->id, draft->id);
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: node already exists on this host; choose another ID, change it with "
+                     "\"yoke change %s\", or run \"yoke remove %s\" first",
+                     draft->id, draft->id, draft->id);
 }
 
 static bool read_room(struct yk_draft *draft, const char *room, struct yk_refusal *why)
@@ -310,4 +336,72 @@ bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options, str
     draft->driver = json_object_get(draft->document, "driver");
     return (name == NULL || yk_answer_store(draft->node, "name", name, why)) &&
            recipe->make(draft, options, why);
+}
+
+/* ---- existing nodes */
+
+static bool has_text(const json_t *object, const char *member, const char *text)
+{
+    const char *value = json_string_value(json_object_get(object, member));
+
+    return value != NULL && strcmp(value, text) == 0;
+}
+
+/* A node that yoke add cannot make, such as one with an external player, has few options. */
+static struct recipe recipe_of(const struct yk_draft *draft)
+{
+    bool is_screen =
+        has_text(draft->node, "role", "consumer") && has_text(draft->node, "kind", "hdmi");
+
+    for (const struct recipe *recipe = recipes; recipe < &recipes[YK_ADD_APPLIANCE]; recipe++) {
+        if (has_text(draft->node, "role", recipe->role) &&
+            has_text(draft->driver, "type", recipe->driver) &&
+            is_screen == has_text(draft->driver, "player", "screen")) {
+            return *recipe;
+        }
+    }
+    return (struct recipe){.options = is_screen ? "--power --input" : ""};
+}
+
+static bool check_changes(const char *id, const char *allowed, const struct yk_options *options,
+                          struct yk_refusal *why)
+{
+    const char *option = options->name != NULL && yk_option_is_reset(options, "--name")
+                             ? "--name"
+                             : find_option_outside(allowed, options);
+
+    for (const char *rest = options->reset; rest != NULL && *rest != '\0';) {
+        struct yk_slice name = yk_option_list_next(&rest);
+
+        if (yk_option_list_has("stream", name) ||
+            !(yk_option_list_has("name", name) || yk_option_list_has(allowed, name))) {
+            return yk_refuse(why, YK_EXIT_USAGE,
+                             "--reset: \"%.*s\" is not an option of %s that has a default; see "
+                             "yoke change --help",
+                             (int)name.size, (const char *)name.data, id);
+        }
+    }
+    if (option != NULL && yk_option_is_reset(options, option)) {
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: is also listed in --reset; omit one", option);
+    }
+    return option == NULL || yk_refuse(why, YK_EXIT_USAGE,
+                                       "%s: does not apply to %s; its options are --name --room %s",
+                                       option, id, allowed);
+}
+
+bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
+                     struct yk_refusal *why)
+{
+    struct recipe recipe;
+
+    draft->node = json_object_get(draft->document, "node");
+    draft->driver = json_object_get(draft->document, "driver");
+    recipe = recipe_of(draft);
+    if (yk_option_is_reset(options, "--name")) {
+        json_object_del(draft->node, "name");
+    }
+    return check_changes(draft->id, recipe.options, options, why) &&
+           read_room(draft, options->room, why) &&
+           (options->name == NULL || yk_answer_store(draft->node, "name", options->name, why)) &&
+           (recipe.make == NULL || recipe.make(draft, options, why));
 }

@@ -1,4 +1,4 @@
-/* draft.h - a node that is to be made: its configuration and what its services need. */
+/* draft.h - a node that is to be made or changed: its configuration and what its services need. */
 #pragma once
 
 #include "command/options.h"
@@ -12,6 +12,7 @@ struct yk_draft {
     char file[YK_PATH_MAX];
     json_t *document;      /* of the file; the caller releases it, also after a failure */
     json_t *node, *driver; /* its members */
+    json_t *before; /* the document before a change, with absolute paths; NULL: the node is new */
     struct yk_service service;
     const struct yk_source_kind *source;               /* NULL: it does not run yoke-encoder */
     char display_password[YK_PJLINK_PASSWORD_MAX + 1]; /* "": none */
@@ -31,3 +32,9 @@ bool yk_draft_need_package(bool is_there, const char *package, struct yk_refusal
  * themselves. Changes nothing. False and `why` when this host cannot have such a node. */
 bool yk_draft_make(struct yk_draft *draft, const struct yk_options *options,
                    struct yk_refusal *why);
+/* The same for an existing node, whose `id`, `file`, `document` and `before` the caller has set. */
+bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
+                     struct yk_refusal *why);
+
+/* Returns a member as it was before the change; NULL: there was none. */
+json_t *yk_draft_before(const struct yk_draft *draft, const char *object, const char *member);

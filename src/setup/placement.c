@@ -229,3 +229,31 @@ void yk_placements_preview(const struct yk_placements *placements)
         }
     }
 }
+
+/* ---- the option --room */
+
+bool yk_placements_check_room(struct yk_placements *placements, const struct yk_config *node,
+                              const char *room, struct yk_refusal *why)
+{
+    if (room[0] == '\0') {
+        return true;
+    }
+    yk_placements_open(placements);
+    yk_placements_add(placements, (struct yk_placement){
+                                      .id = node->id.text, .role = node->site.role, .room = room});
+    return yk_placements_check(placements, NULL, NULL, why);
+}
+
+bool yk_placements_save_room(const struct yk_placements *placements)
+{
+    struct yk_refusal why;
+
+    if (placements->count > 0 && placements->state == NULL) {
+        yk_print_error("warning: --room was not applied, because no control server runs on this "
+                       "host; set the room in the Devices tab");
+    } else if (!yk_placements_save(placements, &why)) {
+        yk_print_error("--room was not applied: %s; set the room in the Devices tab", why.text);
+        return false;
+    }
+    return true;
+}

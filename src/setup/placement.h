@@ -4,6 +4,7 @@
 #include <jansson.h>
 
 #include "base/refusal.h"
+#include "config/config.h"
 #include "core/wire/protocol.h"
 
 struct yk_placement {
@@ -46,3 +47,9 @@ const char *yk_placements_name_of(const struct yk_placements *placements, const 
                                   enum yk_role role);
 /* Changes members of one screen or source on the server, and owns `body`. */
 bool yk_placement_put(const char *id, enum yk_role role, json_t *body, struct yk_refusal *why);
+
+/* Opens and checks `placements` for the --room of one node, unless `room` is "". */
+bool yk_placements_check_room(struct yk_placements *placements, const struct yk_config *node,
+                              const char *room, struct yk_refusal *why);
+/* Stores it, or prints why not. False if the control server has failed. */
+bool yk_placements_save_room(const struct yk_placements *placements);

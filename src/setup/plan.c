@@ -120,6 +120,11 @@ void yk_plan_print(const struct yk_plan *plan)
         case YK_STEP_FORGET:
             yk_print(stdout, "rm -f %s{,.device,.display,.lock,.settings,.usbip}", step->what);
             break;
+        case YK_STEP_PROTECT:
+            yk_print(stdout, "chown -h --reference=" YK_STATE_DIRECTORY " %s", step->what);
+            yk_print(stdout, "chmod 600 %s", step->what);
+            break;
+        case YK_STEP_UNLINK:
         case YK_STEP_DELETE:
             yk_print(stdout, "rm -d %s", step->what);
             break;
@@ -207,19 +212,52 @@ static bool remove_path(const char *path, struct yk_refusal *why)
                      strerror(errno));
 }
 
-/* The file belongs to the owner of its folder. Where that is root, the agent needs the group. */
-static bool write_secret(const char *path, const char *text, struct yk_refusal *why)
+/* Uses a descriptor, because the folder's owner could put a link in the file's place. */
+static int set_access(const char *path, uid_t owner, gid_t group, mode_t mode)
+{
+    int fd = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    int error = fd >= 0 && fchown(fd, owner, group) == 0 && fchmod(fd, mode) == 0 ? 0 : errno;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return error;
+}
+
+/* A secret belongs to the owner of its folder. Where that is root, the agent needs the group. */
+static int protect(const char *path)
 {
     const struct group *agents = getgrnam("yoke");
-    const char *part;
     struct stat folder;
-    int error = yk_atomic_write(path, text, strlen(text), YK_ATOMIC_CREATE, &part);
 
-    if (error == 0 && agents != NULL && stat(YK_SITE_FOLDER, &folder) == 0 && folder.st_uid == 0 &&
-        (lchown(path, 0, agents->gr_gid) != 0 ||
-         fchmodat(AT_FDCWD, path, 0640, AT_SYMLINK_NOFOLLOW) != 0)) {
-        error = errno;
+    if (stat(YK_SITE_FOLDER, &folder) != 0) {
+        return errno;
+    }
+    return agents != NULL && folder.st_uid == 0
+               ? set_access(path, 0, agents->gr_gid, 0640)
+               : set_access(path, geteuid() == 0 ? folder.st_uid : (uid_t)-1, (gid_t)-1, 0600);
+}
+
+static bool write_file(const char *path, const char *text, enum yk_atomic_mode mode,
+                       struct yk_refusal *why)
+{
+    const char *part;
+    int error = yk_atomic_write(path, text, strlen(text), mode, &part);
+
+    if (error == 0 && mode != YK_ATOMIC_CREATE_PUBLIC && (error = protect(path)) != 0) {
         unlink(path);
+    }
+    return was_made(path, error, why);
+}
+
+/* For the `result` of mkdir or symlink. A later step must not reach the disk before this one. */
+static bool was_linked(const char *path, int result, struct yk_refusal *why)
+{
+    int error = result == 0 ? 0 : errno, folder = yk_file_open_directory(path, O_RDONLY);
+
+    if (folder >= 0) {
+        fsync(folder);
+        close(folder);
     }
     return was_made(path, error, why);
 }
@@ -325,7 +363,6 @@ static bool forget_state(const char *state, struct yk_refusal *why)
 
 static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_refusal *why)
 {
-    const char *part;
     bool good = false;
 
     if (step->kind == YK_STEP_FILE || step->kind == YK_STEP_SECRET || step->kind == YK_STEP_EDIT ||
@@ -336,12 +373,11 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     case YK_STEP_SITE:
         return yk_site_file_begin(&plan->site, why);
     case YK_STEP_FILE:
-        return was_made(step->what,
-                        yk_atomic_write(step->what, step->with, strlen(step->with),
-                                        YK_ATOMIC_CREATE_PUBLIC, &part),
-                        why);
+        return write_file(step->what, step->with, YK_ATOMIC_CREATE_PUBLIC, why);
     case YK_STEP_SECRET:
-        return write_secret(step->what, step->with, why);
+        return write_file(step->what, step->with, YK_ATOMIC_CREATE, why);
+    case YK_STEP_PROTECT:
+        return was_made(step->what, protect(step->what), why);
     case YK_STEP_EDIT:
         return edit_file(step->what, step->with, why);
     case YK_STEP_STATE:
@@ -353,11 +389,12 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     case YK_STEP_ON_UNDO:
         return true;
     case YK_STEP_FOLDER:
-        return was_made(step->what, mkdir(step->what, 0755) == 0 ? 0 : errno, why);
+        return was_linked(step->what, mkdir(step->what, 0755), why);
     case YK_STEP_LINK:
-        return was_made(step->what, symlink(step->with, step->what) == 0 ? 0 : errno, why);
+        return was_linked(step->what, symlink(step->with, step->what), why);
     case YK_STEP_RUN:
         return run_command(step->what, why);
+    case YK_STEP_UNLINK:
     case YK_STEP_DELETE:
         return remove_path(step->what, why);
     case YK_STEP_FORGET:
@@ -386,6 +423,15 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
         return edit_file(step->what, step->before, why);
     case YK_STEP_RECORD:
         return write_record(step->what, step->before, why);
+    case YK_STEP_PROTECT:
+        return was_made(step->what,
+                        set_access(step->what, step->facts.st_uid, step->facts.st_gid,
+                                   step->facts.st_mode & 0666),
+                        why);
+    case YK_STEP_UNLINK:
+        return step->before != NULL
+                   ? write_file(step->what, step->before, YK_ATOMIC_CREATE_PUBLIC, why)
+                   : was_linked(step->what, symlink(step->with, step->what), why);
     case YK_STEP_ON_UNDO:
         return run_command(step->what, why);
     case YK_STEP_RUN:
@@ -400,9 +446,14 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
 void yk_plan_undo(struct yk_plan *plan)
 {
     struct yk_refusal why;
+    bool has_failed = false;
 
     while (plan->done > 0) {
-        if (!undo_step(&plan->steps[--plan->done], &why)) {
+        const struct yk_step *step = &plan->steps[--plan->done];
+
+        /* After a failure, a protected file may still hold its secret. */
+        if ((!has_failed || step->kind != YK_STEP_PROTECT) && !undo_step(step, &why)) {
+            has_failed = true;
             yk_print_error("%s", why.text);
         }
     }

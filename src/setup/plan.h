@@ -10,6 +10,7 @@ enum yk_step_kind {
     YK_STEP_FILE,      /* makes the file `what` with the content `with` */
     YK_STEP_SECRET,    /* the same, but only the agent may read it */
     YK_STEP_EDIT,      /* replaces the content `before` of the file `what` by `with` */
+    YK_STEP_PROTECT,   /* gives the existing file `what` the permissions of a secret */
     YK_STEP_STATE,     /* commissions the configuration `with`: makes its state file `what` */
     YK_STEP_RECORD,    /* replaces the record `before` of a node's appliance, if any, by `with` */
     YK_STEP_FOLDER,    /* makes the folder `what` */
@@ -17,6 +18,7 @@ enum yk_step_kind {
     YK_STEP_LINK,      /* makes `what` a link to `with` */
     YK_STEP_RUN,       /* runs the command `what`; the command `with` undoes it, unless it is "" */
     YK_STEP_ON_UNDO,   /* does nothing; the command `what` runs when the plan is undone */
+    YK_STEP_UNLINK,    /* removes `what`: a file with the content `before`, else a link to `with` */
     YK_STEP_FORGET,    /* removes the state file `what` for good, unless an agent uses it */
     YK_STEP_DELETE     /* removes the file or empty folder `what` for good */
 };
@@ -26,7 +28,8 @@ struct yk_step {
     /* The words of a command are separated by blanks; no shell reads them. One after "; " may
      * fail. */
     char *what, *with;
-    char *before;              /* of YK_STEP_EDIT and YK_STEP_RECORD; the plan frees it */
+    char *before;              /* the plan frees it */
+    struct stat facts;         /* of YK_STEP_PROTECT: the file's owner and mode before */
     struct yk_pairing pairing; /* of YK_STEP_STATE: the node's first one */
 };
 

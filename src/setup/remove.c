@@ -82,7 +82,7 @@ static bool make_plan(struct yk_plan *plan, const char *id, struct yk_refusal *w
     snprintf(in_folder, sizeof in_folder, YK_APPLIANCE_FOLDER "/%s.json", id);
     if (yk_file_is_there(file) || yk_service_is_enabled(id)) {
         yk_service_remove(plan, id);
-        yk_power_plan_removal(plan, id);
+        yk_power_plan_removal(plan, id, NULL);
         if (yk_file_is_there(in_folder)) { /* the two share their state */
             yk_plan_add(plan, YK_STEP_DELETE, "", "%s", file);
         } else {

@@ -4,6 +4,7 @@
 
 #include "base/redact.h"
 #include "config/folder.h"
+#include "setup/memory.h"
 
 #ifndef YK_SHAREDIR
 #error "YK_SHAREDIR: where the folder of the drop-ins is installed"
@@ -15,6 +16,8 @@
 #define OWN "/10-yoke-add.conf"
 #define LINKED "/10-yoke-add-driver.conf"
 #define STOP "systemctl disable --now %s@%s.service; systemctl reset-failed %s@%s.service"
+#define DISPLAY_LINE "[Service]\nEnvironment=DISPLAY="
+#define DROP_IN YK_SHAREDIR "/drop-ins/%s.conf"
 #define TEXT_MAX 512
 
 bool yk_has_systemd(void)
@@ -22,7 +25,7 @@ bool yk_has_systemd(void)
     return yk_file_is_there("/run/systemd/system");
 }
 
-static bool is_unit_enabled(const char *unit)
+bool yk_service_is_unit_enabled(const char *unit)
 {
     char path[TEXT_MAX];
 
@@ -35,7 +38,7 @@ bool yk_service_is_enabled(const char *id)
     char unit[YK_UNIT_MAX];
 
     snprintf(unit, sizeof unit, "yoke-agent@%s.service", id);
-    return is_unit_enabled(unit);
+    return yk_service_is_unit_enabled(unit);
 }
 
 bool yk_service_check_id(const char *id, struct yk_refusal *why)
@@ -93,7 +96,7 @@ static void add_drop_ins(struct yk_plan *plan, const char *unit, const char *id,
                  "[Unit]\nWants=modprobe@%s.service\nAfter=modprobe@%s.service\n", service->module,
                  service->module);
     } else if (service->display != NULL) {
-        snprintf(text, sizeof text, "[Service]\nEnvironment=DISPLAY=%s\n", service->display);
+        snprintf(text, sizeof text, DISPLAY_LINE "%s\n", service->display);
     }
     snprintf(folder, sizeof folder, FOLDER, unit, id);
     if ((text[0] != 0 || service->drop_in != NULL) && !yk_file_is_there(folder)) {
@@ -103,7 +106,7 @@ static void add_drop_ins(struct yk_plan *plan, const char *unit, const char *id,
         yk_plan_add(plan, YK_STEP_FILE, text, "%s" OWN, folder);
     }
     if (service->drop_in != NULL) { /* a link, so that upgrades reach it */
-        snprintf(target, sizeof target, YK_SHAREDIR "/drop-ins/%s.conf", service->drop_in);
+        snprintf(target, sizeof target, DROP_IN, service->drop_in);
         yk_plan_add(plan, YK_STEP_LINK, target, "%s" LINKED, folder);
     }
 }
@@ -166,7 +169,7 @@ bool yk_service_find_unit(char unit[YK_UNIT_MAX], const char *file)
         yk_config_id_of(file, &id);
         snprintf(unit, YK_UNIT_MAX, "yoke-agent@%s.service", id.text);
     }
-    return yk_has_systemd() && is_unit_enabled(unit);
+    return yk_has_systemd() && yk_service_is_unit_enabled(unit);
 }
 
 bool yk_service_check_folder_unit(struct yk_refusal *why)
@@ -192,8 +195,58 @@ void yk_service_end_change(struct yk_plan *plan, const char *unit, const char *v
 
 void yk_service_enable_folder(struct yk_plan *plan)
 {
-    if (!is_unit_enabled(YK_APPLIANCE_UNIT)) {
+    if (!yk_service_is_unit_enabled(YK_APPLIANCE_UNIT)) {
         yk_plan_add(plan, YK_STEP_RUN, "systemctl disable " YK_APPLIANCE_UNIT,
                     "systemctl enable " YK_APPLIANCE_UNIT);
     }
+}
+
+/* ---- nodes whose needs change */
+
+/* Leaves `text` empty if there is none. */
+static void read_drop_in(char text[TEXT_MAX], const char *path)
+{
+    char cause[YK_CAUSE_MAX];
+    struct stat facts;
+    size_t size;
+    bool is_read = yk_file_read(path, false, (uint8_t *)text, TEXT_MAX - 1, &size, &facts, cause);
+
+    text[is_read ? size : 0] = '\0';
+}
+
+bool yk_service_change(struct yk_plan *plan, const char *id, const struct yk_service *before,
+                       const struct yk_service *after, enum yk_service_phase phase)
+{
+    const char *had = before->has_cec ? "cec" : before->drop_in;
+    const char *needs = after->has_cec ? "cec" : after->drop_in;
+    char own[TEXT_MAX], link[TEXT_MAX], old[TEXT_MAX], text[YK_PATH_MAX];
+    struct yk_service missing = {0};
+    size_t count = plan->count;
+
+    snprintf(own, sizeof own, FOLDER OWN, after->has_screen ? "yoke-screen" : "yoke-agent", id);
+    snprintf(link, sizeof link, FOLDER LINKED, "yoke-agent", id);
+    read_drop_in(old, own);
+    if (phase == YK_SERVICE_REVOKE) {
+        if (after->sets_display && after->display == NULL && old[0] != '\0') {
+            yk_plan_add(plan, YK_STEP_UNLINK, "", "%s", own)->before = yk_checked(strdup(old));
+        }
+        if (had != NULL && needs == NULL && yk_file_is_there(link)) {
+            snprintf(text, sizeof text, DROP_IN, had);
+            yk_plan_add(plan, YK_STEP_UNLINK, text, "%s", link);
+        }
+        return plan->count > count;
+    }
+    if (after->display != NULL && yk_file_is_there(own)) {
+        snprintf(text, sizeof text, DISPLAY_LINE "%s\n", after->display);
+        if (strcmp(text, old) != 0) {
+            yk_plan_add(plan, YK_STEP_EDIT, text, "%s", own)->before = yk_checked(strdup(old));
+        }
+    } else if (after->has_screen) {
+        add_drop_ins(plan, "yoke-screen", id, &(struct yk_service){.display = after->display});
+    } else {
+        missing.display = after->display;
+    }
+    missing.drop_in = had == NULL && !yk_file_is_there(link) ? needs : NULL;
+    add_drop_ins(plan, "yoke-agent", id, &missing);
+    return plan->count > count;
 }

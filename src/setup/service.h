@@ -8,6 +8,7 @@ struct yk_service {
     const char *drop_in; /* one that is installed: "stream" or "usbip" */
     const char *module;  /* of the kernel, with "_" for "-" */
     const char *display; /* the X server of its player, or else of its encoder */
+    bool sets_display;   /* in a change: `display` replaces the node's, even if it is NULL */
     bool has_cec;        /* the agent of a screen needs the CEC device */
     bool has_screen;     /* yoke-screen@ID runs too */
 };
@@ -16,6 +17,7 @@ struct yk_service {
 bool yk_has_systemd(void);
 /* True when the agent of this node starts at each boot. */
 bool yk_service_is_enabled(const char *id);
+bool yk_service_is_unit_enabled(const char *unit);
 /* Refuses a word that cannot be the id of a node with a file in /etc/yoke. */
 bool yk_service_check_id(const char *id, struct yk_refusal *why);
 /* Fails when a unit that the node needs is not in systemd's search path. */
@@ -41,3 +43,10 @@ void yk_service_begin_change(struct yk_plan *plan, const char *unit);
 void yk_service_end_change(struct yk_plan *plan, const char *unit, const char *verb);
 /* Appends the step that enables the unit of the appliance folder, unless it is enabled. */
 void yk_service_enable_folder(struct yk_plan *plan);
+
+/* Drop-ins are granted before a node's file changes, and revoked after it. Whichever file a power
+ * cut leaves then has what it needs. */
+enum yk_service_phase { YK_SERVICE_GRANT, YK_SERVICE_REVOKE };
+/* Appends the steps of one phase. False if there are none. */
+bool yk_service_change(struct yk_plan *plan, const char *id, const struct yk_service *before,
+                       const struct yk_service *after, enum yk_service_phase phase);

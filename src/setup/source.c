@@ -13,7 +13,9 @@
 #include "command/print.h"
 #include "media/encoder_config.h"
 #include "media/stream_url.h"
+#include "media/url.h"
 #include "setup/ask.h"
+#include "setup/option_list.h"
 
 #define BLANKS " \t\r\n"
 #define DIGITS "0123456789"
@@ -35,13 +37,21 @@ static bool as_usage_error(struct yk_refusal *why)
     return false;
 }
 
-static bool set_stream(struct yk_draft *draft, const struct yk_options *options,
+static json_t *media_of(struct yk_draft *draft)
+{
+    if (!json_is_object(json_object_get(draft->document, "media"))) {
+        json_object_set_new(draft->document, "media", json_object());
+    }
+    return json_object_get(draft->document, "media");
+}
+
+static bool set_stream(struct yk_draft *draft, const struct yk_options *options, bool is_external,
                        struct yk_refusal *why)
 {
     struct yk_stream_url url;
     const char *problem = yk_stream_url_parse(&url, options->stream);
 
-    if (problem == NULL && url.is_rtp && options->from != NULL) {
+    if (problem == NULL && url.is_rtp && !is_external) {
         problem = "--from sends plain UDP, not RTP";
     }
     if (problem != NULL) {
@@ -53,9 +63,10 @@ static bool set_stream(struct yk_draft *draft, const struct yk_options *options,
                              : YK_REDACTED(options->stream),
                          problem);
     }
-    json_object_set_new(draft->document, "media",
-                        json_pack("{s:s, s:i, s:s*}", "group", url.group, "port", url.port,
-                                  "sender", url.sender[0] != '\0' ? url.sender : NULL));
+    json_object_del(media_of(draft), "sender");
+    json_object_update_new(media_of(draft),
+                           json_pack("{s:s, s:i, s:s*}", "group", url.group, "port", url.port,
+                                     "sender", url.sender[0] != '\0' ? url.sender : NULL));
     return true;
 }
 
@@ -232,11 +243,66 @@ static bool prompt_for(json_t *object, struct yk_encoder_settings *settings, str
     return false;
 }
 
-static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
-                      const struct yk_options *options, struct yk_refusal *why)
+static bool has_format(const json_t *driver)
+{
+    return json_object_get(driver, "size") != NULL && json_object_get(driver, "frame_rate") != NULL;
+}
+
+const struct yk_source_kind *yk_source_before(const struct yk_draft *draft)
+{
+    const char *source = json_string_value(yk_draft_before(draft, "driver", "source"));
+
+    return source != NULL ? yk_source_kind_of(source) : NULL;
+}
+
+static bool keeps_type(const struct yk_draft *draft)
+{
+    const struct yk_source_kind *before = yk_source_before(draft);
+
+    return before != NULL && draft->source != NULL && before->type == draft->source->type;
+}
+
+static void drop(json_t *object, const char *member)
+{
+    if (json_object_del(object, member) == 0) {
+        yk_print_error("warning: \"%s\" does not apply to the new input and is removed", member);
+    }
+}
+
+/* Removes the members that only made sense for the former input. */
+static void drop_stale(struct yk_draft *draft, struct yk_encoder_settings settings)
+{
+    static const char *const members[] = {"size",       "frame_rate", "kbits_per_s",
+                                          "max_pixels", "seconds",    "audio",
+                                          "program",    "language",   "certificate"};
+    struct yk_refusal ignored;
+
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        const json_t *value = json_object_get(draft->driver, members[i]);
+
+        if (value != NULL &&
+            (settings.kind == NULL ||
+             !yk_encoder_config_member(&settings, members[i], value, "", &ignored))) {
+            drop(draft->driver, members[i]);
+        }
+    }
+    if (!keeps_type(draft)) { /* it means one thing for a folder, and another for a URL */
+        drop(draft->driver, "seconds");
+    }
+    if (draft->before != NULL && yk_source_before(draft) == NULL && settings.kind != NULL) {
+        drop(media_of(draft), "sender");
+        drop(media_of(draft), "program");
+        drop(media_of(draft), "language");
+    }
+}
+
+static bool apply_all(const struct yk_draft *draft, json_t *object,
+                      struct yk_encoder_settings *settings, const struct yk_options *options,
+                      struct yk_refusal *why)
 {
     const struct yk_source_kind *kind = settings->kind;
-    bool prompts = options->from == NULL && kind != NULL && kind->type != YK_SOURCE_TEST;
+    bool prompts = draft->before == NULL && options->from == NULL && kind != NULL &&
+                   kind->type != YK_SOURCE_TEST;
     bool has_images = prompts && is_folder(yk_source_kind_path(kind, settings->source));
     bool records = prompts && (kind->type == YK_SOURCE_CAPTURE || kind->type == YK_SOURCE_DESKTOP);
     bool follows = kind != NULL && yk_encoder_follows_content(settings);
@@ -260,12 +326,15 @@ static bool apply_all(json_t *object, struct yk_encoder_settings *settings,
     for (size_t i = 0; i < sizeof all / sizeof *all && is_valid; i++) {
         if (all[i].value != NULL) {
             is_valid = apply(object, settings, &all[i], why);
+        } else if (yk_option_is_reset(options, all[i].option)) {
+            json_object_del(object, all[i].member);
         } else if (prompts && all[i].prompt != NULL) {
             is_valid = prompt_for(object, settings, all[i], why);
         }
     }
-    if (follows && !(settings->has_size && settings->has_frame_rate)) {
-        json_object_set_new(object, "max_pixels", json_integer(NEW_SOURCE_PIXELS));
+    if (follows && !has_format(object) &&
+        (!keeps_type(draft) || has_format(json_object_get(draft->before, "driver")))) {
+        json_object_update_missing_new(object, json_pack("{s:i}", "max_pixels", NEW_SOURCE_PIXELS));
     }
     /* One spelling per language, so that duplicate sources are recognized. */
     return is_valid && (options->language == NULL ||
@@ -284,10 +353,7 @@ static bool set_ttl(struct yk_draft *draft, const char *text, struct yk_refusal 
                          "the number of routers on the way, such as 8",
                          text);
     }
-    if (json_object_get(draft->document, "media") == NULL) {
-        json_object_set_new(draft->document, "media", json_object());
-    }
-    json_object_set_new(json_object_get(draft->document, "media"), "ttl", json_integer(ttl));
+    json_object_set_new(media_of(draft), "ttl", json_integer(ttl));
     return true;
 }
 
@@ -295,17 +361,44 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why)
 {
     struct yk_encoder_settings settings = {.kind = NULL};
+    const char *stored = json_string_value(yk_draft_before(draft, "driver", "source"));
+    bool is_external =
+        options->from == NULL &&
+        (draft->before == NULL ? options->stream != NULL
+                               : stored == NULL || yk_option_is_reset(options, "--from"));
 
-    draft->needs_group = options->stream == NULL;
-    if (options->stream != NULL && !set_stream(draft, options, why)) {
+    draft->needs_group = draft->before == NULL && options->stream == NULL;
+    if (yk_option_is_reset(options, "--ttl")) {
+        json_object_del(media_of(draft), "ttl");
+    }
+    if (options->stream != NULL && !set_stream(draft, options, is_external, why)) {
         return false;
     }
     if (options->ttl != NULL && !set_ttl(draft, options->ttl, why)) {
         return false;
     }
-    if (options->stream != NULL && options->from == NULL) {
-        return apply_all(json_object_get(draft->document, "media"), &settings, options, why);
+    if (is_external) {
+        json_object_del(draft->driver, "source");
+        drop_stale(draft, settings);
+        return apply_all(draft, media_of(draft), &settings, options, why);
     }
-    return set_input(draft, &settings, options->from, why) &&
-           apply_all(draft->driver, &settings, options, why);
+    if (options->from == NULL && stored != NULL) { /* its device may be unplugged just now */
+        draft->source = yk_source_before(draft);
+        return yk_encoder_config_source(&settings, stored, "driver.source", why) &&
+               apply_all(draft, draft->driver, &settings, options, why);
+    }
+    if (!set_input(draft, &settings, options->from, why)) {
+        return false;
+    }
+    drop_stale(draft, settings);
+    return apply_all(draft, draft->driver, &settings, options, why);
+}
+
+void yk_source_redact_url(json_t *driver)
+{
+    json_t *source = json_object_get(driver, "source");
+
+    json_string_set(source, YK_URL_REDACTED(json_string_value(source)));
+    yk_print(stdout,
+             "# The URL may contain a password and is shortened. Put the full URL in \"source\".");
 }

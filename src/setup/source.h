@@ -1,4 +1,4 @@
-/* source.h - the options of "yoke add source". */
+/* source.h - the options of a source, for "yoke add" and "yoke change". */
 #pragma once
 
 #include "setup/draft.h"
@@ -7,3 +7,7 @@
  * prompt for the input, it prompts for those too. */
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why);
+/* Returns the kind of the input before a change; NULL: there was none. */
+const struct yk_source_kind *yk_source_before(const struct yk_draft *draft);
+/* Shortens the URL and says so, because the output of a dry run ends up in logs and bug reports. */
+void yk_source_redact_url(json_t *driver);

@@ -227,8 +227,8 @@ static bool is_called(const struct yk_peer *peer, const char *word)
 }
 
 /* A node that is off does not count: the new one may be its replacement. */
-static bool check_names(const struct yk_peers *peers, const struct yk_draft *draft,
-                        struct yk_refusal *why)
+static bool check_names(const struct yk_peers *peers, const struct yk_peer *self,
+                        const struct yk_draft *draft, struct yk_refusal *why)
 {
     const char *name = json_string_value(json_object_get(draft->node, "name"));
     const struct yk_peer *peer = NULL;
@@ -244,11 +244,13 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
         }
     }
     while ((peer = yk_peers_next_live(peers, peer)) != NULL) {
-        if (is_called(peer, draft->id) || is_called(peer, name)) {
+        bool has_id = draft->before == NULL && is_called(peer, draft->id);
+
+        if (peer != self && (has_id || is_called(peer, name))) {
             return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                              "%s: node already exists at %s; choose another %s",
                              yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer),
-                             is_called(peer, draft->id) ? "ID" : "--name");
+                             has_id ? "ID" : "--name");
         }
     }
     if (name != NULL && yk_id_parse(&id, yk_slice_of(draft->id))) {
@@ -260,13 +262,13 @@ static bool check_names(const struct yk_peers *peers, const struct yk_draft *dra
     return true;
 }
 
-static bool check_media(const struct yk_peers *peers, const struct yk_draft *draft,
-                        struct yk_refusal *why)
+static bool check_media(const struct yk_peers *peers, const struct yk_peer *self,
+                        const struct yk_draft *draft, struct yk_refusal *why)
 {
     char *media =
         json_dumps(json_object_get(draft->document, "media"), JSON_COMPACT | JSON_SORT_KEYS);
     const struct yk_peer *peer =
-        media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), NULL);
+        media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), self);
 
     free(media);
     return peer == NULL ||
@@ -316,9 +318,14 @@ static void choose_group(const struct yk_peers *peers, struct yk_draft *draft)
 bool yk_survey_fit(struct yk_context *context, struct yk_draft *draft, struct yk_refusal *why)
 {
     const struct yk_peers *peers = &context->observer->site.peers;
+    const struct yk_peer *self = NULL;
+    struct yk_id id;
 
+    if (draft->before != NULL && yk_id_parse(&id, yk_slice_of(draft->id))) {
+        self = yk_peers_find(peers, &id);
+    }
     if (draft->needs_group) {
         choose_group(peers, draft);
     }
-    return check_names(peers, draft, why) && check_media(peers, draft, why);
+    return check_names(peers, self, draft, why) && check_media(peers, self, draft, why);
 }

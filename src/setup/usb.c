@@ -108,7 +108,29 @@ static bool refuse_absent(struct search *search, struct yk_refusal *why)
                      search->word);
 }
 
-/* `chosen`: the devices so far, by their sockets. */
+/* Returns the entry of "busids" that the word spells; NULL: there is none. */
+static json_t *find_stored(const json_t *stored, const struct search *search)
+{
+    json_t *entry;
+    size_t i;
+
+    json_array_foreach (stored, i, entry) {
+        const char *busid = json_is_string(entry) ? json_string_value(entry) : "", *id = "",
+                   *serial = "";
+        struct yk_usbip_device device = {0};
+
+        json_unpack(entry, "{s?s, s?s, s?s}", "busid", &busid, "id", &id, "serial", &serial);
+        yk_usbip_device_id_parse(id, &device.vendor, &device.product);
+        snprintf(device.serial, sizeof device.serial, "%s", serial);
+        if (matches(search, busid, &device)) {
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+/* `chosen` has the devices so far in "busids", by their sockets, and the node's former ones in
+ * "stored". Those may be unplugged. */
 static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
 {
     struct search search = {.word = word};
@@ -120,7 +142,9 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
     }
     yk_usbip_devices_each(yk_usbip_paths->devices, &search, compare);
     if (search.count == 0) {
-        return refuse_absent(&search, why);
+        entry = find_stored(json_object_get(chosen, "stored"), &search);
+        return entry != NULL ? json_object_set(json_object_get(chosen, "busids"), word, entry) == 0
+                             : refuse_absent(&search, why);
     }
     if (search.count > 1) {
         return yk_refuse(
@@ -128,19 +152,13 @@ static bool add_device(json_t *chosen, const char *word, struct yk_refusal *why)
             "--device: %s matches several devices (%s); add the serial number or use the bus ID",
             word, search.all);
     }
-    if (strcmp(search.device.driver, YK_USBIP_HOST_DRIVER) == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "--device: %s is already exported; remove the node that uses it, or run "
-                         "\"usbip unbind -b %s\"",
-                         word, search.busid);
-    }
     entry = json_pack("{s:s}", "id", id_of(id, &search.device));
     if (strcmp(word, search.busid) == 0) {
         json_object_set_new(entry, "busid", json_string(word));
     } else if (search.device.serial[0] != 0) {
         json_object_set_new(entry, "serial", json_string(search.device.serial));
     }
-    json_object_set_new(chosen, search.busid, entry);
+    json_object_set_new(json_object_get(chosen, "busids"), search.busid, entry);
     return true;
 }
 
@@ -192,7 +210,7 @@ static bool add_answer(json_t *chosen, const char *word, struct yk_refusal *why)
     if (strncasecmp(word, YK_USB_SOCKET_PREFIX, size) == 0) {
         return add_each(json_object_get(chosen, "sockets"), word + size, add_socket, why);
     }
-    return add_device(json_object_get(chosen, "busids"), word, why);
+    return add_device(chosen, word, why);
 }
 
 static bool ask(json_t *chosen, struct yk_refusal *why)
@@ -212,13 +230,16 @@ static bool ask(json_t *chosen, struct yk_refusal *why)
 
 bool yk_usb_choose(json_t *driver, const char *devices, const char *sockets, struct yk_refusal *why)
 {
-    json_t *chosen = json_pack("{s:{}, s:{}}", "busids", "sockets"), *entries, *entry;
+    json_t *chosen = json_pack("{s:{}, s:{}, s:O*}", "busids", "sockets", "stored",
+                               json_object_get(driver, "busids"));
+    json_t *entries, *entry;
     const char *member, *busid;
     bool good = devices == NULL && sockets == NULL
                     ? ask(chosen, why)
-                    : add_each(json_object_get(chosen, "busids"), devices, add_device, why) &&
+                    : add_each(chosen, devices, add_device, why) &&
                           add_each(json_object_get(chosen, "sockets"), sockets, add_socket, why);
 
+    json_object_del(chosen, "stored");
     json_object_foreach (chosen, member, entries) {
         if (json_object_size(entries) > 0) {
             json_object_set_new(driver, member, json_array());

@@ -14,11 +14,12 @@
 #include "drivers/usbip/sysfs.h"
 #include "setup/inventory.h"
 #include "setup/memory.h"
+#include "setup/option_list.h"
 #include "setup/usb_socket.h"
 
 #define PORTS_MAX 64 /* that are tried */
 #define DAEMON_UNITS "/etc/systemd/system/*.wants/usbipd*"
-#define HOW_TO_ENCRYPT "replace \"usbipd\": true with \"encrypt\": true in %s and restart its agent"
+#define HOW_TO_ENCRYPT "run \"yoke change %s --encrypt\""
 
 struct source {
     struct yk_id id;
@@ -31,6 +32,7 @@ struct source {
 struct host {
     const struct yk_network *network;
     struct source added, *others;
+    struct source former; /* the same node before a change; else zeroed */
     size_t other_count;
     struct yk_refusal *why;
     bool is_refused; /* by check_device */
@@ -71,13 +73,15 @@ static void add_other(struct host *host, const struct yk_known_node *node)
     json_decref(root);
 }
 
-static bool load_others(struct host *host)
+static bool load_others(struct host *host, const char *own_file)
 {
     struct yk_inventory inventory;
     bool good = yk_inventory_load(&inventory, NULL, host->why);
 
     for (size_t i = 0; good && i < inventory.count; i++) {
-        add_other(host, &inventory.nodes[i]);
+        if (strcmp(inventory.nodes[i].file, own_file) != 0) {
+            add_other(host, &inventory.nodes[i]);
+        }
     }
     yk_inventory_free(&inventory);
     return good;
@@ -122,7 +126,7 @@ static bool names_device(const struct source *source, const char *busid,
 static bool refuse_overlap(const struct host *host, const char *busid, const struct source *other)
 {
     return yk_refuse(host->why, YK_EXIT_CANNOT_MAKE,
-                     "add: %s would also belong to the USB source %s; leave it out, or run \"yoke "
+                     "%s would also belong to the USB source %s; leave it out, or run \"yoke "
                      "remove %s\" first",
                      busid, other->id.text, other->id.text);
 }
@@ -189,6 +193,13 @@ static void check_device(void *owner, const char *busid, const struct yk_usbip_d
     struct host *host = owner;
     bool is_named = names_device(&host->added, busid, device);
 
+    if (!host->is_refused && is_named && strcmp(device->driver, YK_USBIP_HOST_DRIVER) == 0 &&
+        !names_device(&host->former, busid, device) && !has_in_socket(&host->former, busid)) {
+        host->is_refused = !yk_refuse(host->why, YK_EXIT_CONFIG,
+                                      "--device: the device in %s is already exported; remove the "
+                                      "node that uses it, or run \"usbip unbind -b %s\"",
+                                      busid, busid);
+    }
     if (!host->is_refused && (is_named || has_in_socket(&host->added, busid))) {
         host->is_refused = !check_sharing(host, busid, device) || !check_use(host, busid, is_named);
     }
@@ -261,7 +272,7 @@ static void warn_of_daemons(void)
     globfree(&units);
 }
 
-static bool check_encrypted(const struct host *host, bool has_key)
+static bool check_encrypted(const struct host *host, bool has_key, bool is_new)
 {
     const struct source *plain = find_other(host, false);
 
@@ -271,12 +282,19 @@ static bool check_encrypted(const struct host *host, bool has_key)
             "--encrypt: this site has no key; create one with \"yoke keygen FILE\" and "
             "set \"psk_file\" on every host");
     }
+    if (!is_new) { /* one of several sources has to be the first */
+        if (plain != NULL) {
+            yk_print_error("warning: this source exports nothing until you also " HOW_TO_ENCRYPT,
+                           plain->id.text);
+        }
+        return true;
+    }
     if (plain != NULL) {
         return yk_refuse(
             host->why, YK_EXIT_CONFIG,
             "--encrypt: the USB source %s is not encrypted, and its usbipd would serve "
             "all devices of this host; first " HOW_TO_ENCRYPT,
-            plain->id.text, plain->file);
+            plain->id.text, plain->id.text);
     }
     warn_of_daemons();
     return true;
@@ -287,14 +305,33 @@ static bool check_plain(const struct host *host)
     const struct source *encrypted = find_other(host, true);
 
     if (encrypted != NULL) {
-        return yk_refuse(
-            host->why, YK_EXIT_CONFIG,
-            "add: the USB source %s is encrypted, and a usbipd would serve its devices "
-            "to anyone; add --encrypt, or first replace \"encrypt\": true with "
-            "\"usbipd\": true in %s and restart its agent",
-            encrypted->id.text, encrypted->file);
+        return yk_refuse(host->why, YK_EXIT_CONFIG,
+                         "the USB source %s is encrypted, and a usbipd would serve its devices "
+                         "to anyone; add --encrypt, or first replace \"encrypt\": true with "
+                         "\"usbipd\": true in %s and restart its agent",
+                         encrypted->id.text, encrypted->file);
     }
     return yk_draft_need_package(yk_file_is_program(yk_usbip_paths->tool), "usbip", host->why);
+}
+
+/* The source keeps its port. The caller has locked the inventory. */
+static bool fit_change(struct host *host, struct yk_draft *draft, const struct yk_options *options,
+                       bool has_key)
+{
+    bool was_encrypted = json_is_true(yk_draft_before(draft, "driver", "encrypt"));
+    struct yk_refusal ignored;
+
+    read_settings(&host->former, json_object_get(draft->before, "driver"), &ignored);
+    if ((options->devices != NULL || options->sockets != NULL) && !check_devices(host)) {
+        return false;
+    }
+    if (was_encrypted ? !yk_option_is_reset(options, "--encrypt") : !options->encrypt) {
+        return true;
+    }
+    json_object_del(draft->driver, was_encrypted ? "encrypt" : "usbipd");
+    json_object_set_new(draft->driver, was_encrypted ? "usbipd" : "encrypt", json_true());
+    yk_usb_host_warn_plain(draft);
+    return was_encrypted ? check_plain(host) : check_encrypted(host, has_key, false);
 }
 
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
@@ -306,10 +343,13 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
     if (!draft->is_usb_source) {
         return true;
     }
-    good = read_settings(&host.added, draft->driver, why) && yk_inventory_lock(why) &&
-           load_others(&host) && check_devices(&host);
-    if (good) {
-        good = options->encrypt ? check_encrypted(&host, has_key) : check_plain(&host);
+    good = read_settings(&host.added, draft->driver, why) &&
+           (draft->before != NULL || yk_inventory_lock(why)) && load_others(&host, draft->file);
+    if (good && draft->before != NULL) {
+        good = fit_change(&host, draft, options, has_key);
+    } else if (good) {
+        good = check_devices(&host) &&
+               (options->encrypt ? check_encrypted(&host, has_key, true) : check_plain(&host));
         json_object_update_new(draft->driver,
                                json_pack("{s:b, s:i}", options->encrypt ? "encrypt" : "usbipd",
                                          true, "port", find_port(&host)));
@@ -324,6 +364,6 @@ void yk_usb_host_warn_plain(const struct yk_draft *draft)
         yk_print_error(
             "warning: without --encrypt, anyone on the network can attach and read these "
             "devices; to encrypt later, " HOW_TO_ENCRYPT,
-            draft->file);
+            draft->id);
     }
 }

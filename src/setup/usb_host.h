@@ -1,4 +1,4 @@
-/* usb_host.h - fits a new USB source to this host: its other sources, its usbipd, and the devices
+/* usb_host.h - fits a USB source to this host: its other sources, its usbipd, and the devices
  * that it depends on. */
 #pragma once
 

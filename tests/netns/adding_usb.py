@@ -115,7 +115,7 @@ def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
 def test_encryption_needs_a_key_and_excludes_plain_sources(lab):
     box = desk(lab)
     configure(box, "old", busids=["1-1"], usbipd=True)
-    refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "old is not encrypted", '"encrypt": true in /etc/yoke/old.json')
+    refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "old is not encrypted", "yoke change old --encrypt")
     configure(box, "old", busids=["1-1"], encrypt=True)
     refused(source(box, "a", "--socket", "1-2"), 78, "old is encrypted", "add --encrypt")
     box.write("site.json", {"network": {"interface": "eth0"}})

@@ -10,7 +10,8 @@ import agent
 import case
 from lab import BUILD, ROOT, command, wait_for
 
-PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-control", "yoke-relay", "yoke-replace", "yoke-scan", "yoke-snoop", "yoke-screen")
+PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-change", "yoke-control", "yoke-relay",
+            "yoke-replace", "yoke-scan", "yoke-snoop", "yoke-screen")
 OTHER_USER = 1234
 
 
