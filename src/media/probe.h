@@ -1,0 +1,14 @@
+/* probe.h - how yoke-encoder checks an input without sending it:
+ *
+ *   yoke-encoder --probe SIZE        the first packet on standard input holds the source
+ *   yoke-encoder --probe-file NAME   standard input is the file; only NAME's extension matters
+ *
+ * Each write to standard output is a result that replaces the previous one: a JSON line with
+ * "fault" and "cause", or one with "is_image", "width", "height" and "duration_ms" that a JPEG
+ * follows. The caller limits the time. */
+#pragma once
+
+#define YK_PROBE_INPUT "--probe"
+#define YK_PROBE_FILE "--probe-file"
+#define YK_PROBE_JPEG_MAX 131072
+#define YK_PROBE_LINE_MAX 1024
