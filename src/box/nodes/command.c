@@ -21,7 +21,6 @@ bool yk_box_explain(struct yk_box_reply *reply, const char *message, const char 
         const char *prefix, *field, *remedy;
     } places[] = {
         {"--from: ", "url", "check the address"},
-        {"--size: ", "size", "choose another size"},
         {"--device: ", "devices", "choose another device"},
         {"--power: display.input: ", "power_input", "use a PJLink input code, such as 31"},
         {"--power: display.host: ", "power_host", "use an IPv4 address, such as 10.0.5.9"},

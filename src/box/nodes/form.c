@@ -7,7 +7,7 @@
 #include "box/nodes/hardware.h"
 #include "box/nodes/login.h"
 #include "display/pjlink_auth.h"
-#include "media/source_kind.h"
+#include "media/encoder_config.h"
 
 #define ARGUMENT(name, type, ...) \
     YK_BOX_ARGUMENT(struct yk_box_form, name, type, OPTIONAL, __VA_ARGS__)
@@ -140,6 +140,16 @@ static bool check_name(const char *name, struct yk_box_reply *reply)
     return yk_name_problem(name) == NULL || INVALID("name", "%s", yk_name_problem(name));
 }
 
+static bool check_size(const struct yk_box_form *form, const json_t *size,
+                       struct yk_box_reply *reply)
+{
+    struct yk_refusal why;
+
+    return !form->size.is_given || form->size.text[0] == '\0' ||
+           yk_encoder_config_member(&(struct yk_encoder_settings){0}, "size", size, "size", &why) ||
+           yk_box_fail(reply, YK_BOX_INVALID, "size", "%s", why.text);
+}
+
 static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     char typed[YK_URL_MAX], url[YK_URL_MAX];
@@ -242,6 +252,7 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     }
     return good &&
            (request->verb != YK_BOX_ADD || check_name(YK_BOX_FORM_TEXT(form, name), reply)) &&
+           check_size(form, json_object_get(request->arguments, "size"), reply) &&
            resolve(form, reply) &&
            (form->stored.type >= YK_BOX_NODE_USB || yk_box_can_encode() ||
             yk_box_fail(reply, YK_BOX_FAILED, NULL,

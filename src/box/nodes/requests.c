@@ -1,6 +1,7 @@
 #include "box/nodes/requests.h"
 
 #include <assert.h>
+#include <openssl/evp.h>
 #include <string.h>
 #include <sys/statvfs.h>
 
@@ -12,6 +13,7 @@
 #include "box/nodes/hardware.h"
 #include "box/nodes/media.h"
 #include "box/nodes/rack.h"
+#include "box/probe.h"
 #include "config/folder.h"
 #include "display/settings.h"
 
@@ -27,6 +29,32 @@ static bool describe(struct yk_box_reply *reply)
         "has_cec", yk_file_is_there(YK_CEC_DEVICE), "capture_devices", yk_box_capture_devices(),
         "sound_inputs", yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(),
         "usb_devices", yk_box_usb_devices(), "nodes", yk_box_node_list());
+    return true;
+}
+
+static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    static struct yk_probe probe; /* a process serves one request */
+    static unsigned char picture[EVP_ENCODE_LENGTH(YK_PROBE_JPEG_MAX)];
+    const char *size = YK_BOX_FORM_TEXT(form, size);
+
+    if (form->stored.type == YK_BOX_NODE_FILES || form->source[0] == '\0') {
+        return yk_box_fail(reply, YK_BOX_INVALID, "type",
+                           "type: only stream, capture and test can be tried");
+    }
+    if (form->stored.type == YK_BOX_NODE_CAPTURE && !form->device.is_given) {
+        reply->result = json_pack("{s:b, s:n, s:s}", "works", true, "picture", "cause",
+                                  "This source holds the card, so it was not tried. The source's "
+                                  "preview shows its picture.");
+    } else if (yk_probe_input(&probe, form->source, size[0] != '\0' ? size : NULL)) {
+        EVP_EncodeBlock(picture, probe.jpeg, (int)probe.jpeg_size);
+        reply->result = json_pack("{s:b, s:s, s:i, s:i}", "works", true, "picture", picture,
+                                  "width", probe.width, "height", probe.height);
+    } else {
+        reply->result =
+            json_pack("{s:b, s:s, s:s}", "works", false, "fault",
+                      yk_fault_info(probe.fault.code)->code, "cause", probe.fault.detail);
+    }
     return true;
 }
 
@@ -81,9 +109,10 @@ static bool execute_form(const char *box, const struct yk_box_request *request,
                          struct yk_box_reply *reply)
 {
     struct yk_box_form form;
-    bool good =
-        yk_box_form_read(&form, request, reply) &&
-        (request->verb == YK_BOX_ADD ? yk_box_add(box, &form, reply) : yk_box_change(&form, reply));
+    bool good = yk_box_form_read(&form, request, reply) &&
+                (request->verb == YK_BOX_TRY   ? try_input(&form, reply)
+                 : request->verb == YK_BOX_ADD ? yk_box_add(box, &form, reply)
+                                               : yk_box_change(&form, reply));
 
     json_decref(form.stored.view);
     return good;
@@ -124,6 +153,7 @@ bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
         yk_box_cleanup_run(); /* systemd may have ended the last request */
     }
     switch (request->verb) {
+    case YK_BOX_TRY:
     case YK_BOX_ADD:
     case YK_BOX_CHANGE:
         return execute_form(box, request, reply);
