@@ -5,6 +5,7 @@
 
 #include "base/interface.h"
 #include "box/admin_client.h"
+#include "box/content/content.h"
 #include "box/link/link.h"
 
 static void observe(struct yk_box_origin *origin, const struct yk_box_peer *peer, const char *proof)
@@ -27,6 +28,8 @@ static void manage(const struct yk_box_request *request, const struct yk_box_sta
         yk_box_fail(reply, YK_BOX_FAILED, NULL,
                     "%s: needs an adopted box and its key; adopt the box first",
                     yk_box_verb_name(request->verb));
+    } else if (yk_box_is_content(request->verb)) {
+        yk_content_serve(request, reply);
     } else {
         yk_box_admin_call(request, reply);
     }

@@ -9,6 +9,7 @@
 #include "base/handle.h"
 #include "base/listen.h"
 #include "box/admin_client.h"
+#include "box/content/store.h"
 #include "box/host.h"
 #include "box/link/link.h"
 #include "box/notice.h"
@@ -20,6 +21,7 @@
 #define PEERS_MAX 24
 #define PEERS_OF_ADDRESS_MAX 8 /* so that one stuck host cannot take all */
 #define TICK_MS 1000
+#define SWEEP_INTERVAL (3600 * YK_SECOND)
 #define RETRY_TIME (10 * YK_SECOND)
 #define RETRY_DOUBLINGS_MAX 8 /* about 43 minutes */
 
@@ -44,6 +46,9 @@ struct service {
     struct yk_work refresh_work;
     struct yk_box_reply refresh_reply; /* the thread's, while it runs */
     char host_problem[YK_REFUSAL_MAX], adoption_problem[YK_REFUSAL_MAX];
+
+    yk_time sweep_at; /* YK_TIME_NEVER: it is running */
+    struct yk_work sweep_work;
 
     bool is_announced;
     struct yk_mdns *mdns;
@@ -97,7 +102,7 @@ static void update(struct service *service)
     }
 }
 
-/* ---- following the network */
+/* ---- periodic work */
 
 static void refresh(void *owner)
 {
@@ -124,6 +129,17 @@ static void on_refreshed(void *owner)
     update(service);
 }
 
+static void sweep(void *owner)
+{
+    (void)owner;
+    yk_content_sweep_all();
+}
+
+static void on_swept(void *owner)
+{
+    ((struct service *)owner)->sweep_at = yk_now() + SWEEP_INTERVAL;
+}
+
 static void on_tick(uv_timer_t *timer)
 {
     struct service *service = timer->data;
@@ -136,6 +152,10 @@ static void on_tick(uv_timer_t *timer)
         service->refresh_at = YK_TIME_NEVER;
         service->refreshed_for = service->wired;
         yk_work_begin(&service->refresh_work, &service->loop, service, refresh, on_refreshed);
+    }
+    if (yk_now() >= service->sweep_at) {
+        service->sweep_at = YK_TIME_NEVER;
+        yk_work_begin(&service->sweep_work, &service->loop, service, sweep, on_swept);
     }
     update(service);
     yk_log_flush(yk_now());

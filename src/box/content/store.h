@@ -1,0 +1,74 @@
+/* store.h - a source's folder of uploaded files. Its two lists are replaced atomically, and a file
+ * that neither names is deleted, so a change can be interrupted anywhere. */
+#pragma once
+
+#include "box/link/request.h"
+
+#define YK_CONTENT_FOLDER "/var/lib/yoke-media"
+#define YK_CONTENT_FILES_MAX 200
+#define YK_CONTENT_NAME_MAX 255
+#define YK_CONTENT_STAMP_MAX 128
+#define YK_CONTENT_ID_LENGTH 16
+#define YK_CONTENT_PATH_SIZE 160
+
+/* A file or an unfinished upload. */
+struct yk_content_item {
+    char id[YK_CONTENT_ID_LENGTH + 1];
+    char name[YK_CONTENT_NAME_MAX + 1]; /* a label, never a path */
+    json_int_t bytes;
+
+    /* A file. 0 and "": not set. */
+    char kind[sizeof "image"];
+    char last_day[sizeof "2030-12-31"];
+    json_int_t width, height, duration_ms, seconds, until;
+
+    /* An upload. */
+    char stamp[YK_CONTENT_STAMP_MAX + 1];
+    json_int_t synced; /* bytes that survive a power cut */
+    json_int_t writer; /* the run of the service that may trust the bytes after those */
+    json_int_t size;   /* on disk; not saved */
+};
+
+struct yk_content_list {
+    const char *file_name;
+    json_int_t revision;
+    size_t count;
+    struct yk_content_item items[YK_CONTENT_FILES_MAX];
+};
+
+struct yk_content_store {
+    char folder[sizeof YK_CONTENT_FOLDER "/" + YK_ID_MAX];
+    int fd; /* of the folder, locked */
+    struct yk_content_list files, uploads;
+    struct yk_box_reply *reply; /* gets all errors */
+};
+
+enum yk_content_form { YK_CONTENT_PUBLISHED, YK_CONTENT_PARTIAL, YK_CONTENT_THUMBNAIL };
+
+/* Locks the folder and reads its lists. Returns NULL after an error. */
+struct yk_content_store *yk_content_open(const char *node, struct yk_box_reply *reply);
+void yk_content_close(struct yk_content_store *store);
+/* Lets other requests in during slow work. Locking again reloads the lists. */
+void yk_content_unlock(struct yk_content_store *store);
+bool yk_content_lock(struct yk_content_store *store);
+/* Writes one list with a new revision, and deletes the files that are no longer listed. */
+bool yk_content_save(struct yk_content_store *store, struct yk_content_list *list);
+/* Deletes abandoned uploads and unlisted files of all sources. */
+void yk_content_sweep_all(void);
+
+struct yk_content_item *yk_content_find(struct yk_content_list *list, const char *id);
+void yk_content_drop(struct yk_content_list *list, struct yk_content_item *item);
+bool yk_content_has_expired(const struct yk_content_item *file);
+
+/* Returns `out`. */
+const char *yk_content_path(char out[YK_CONTENT_PATH_SIZE], const struct yk_content_store *store,
+                            const struct yk_content_item *item, enum yk_content_form form);
+#define YK_CONTENT_PATH(store, item, form) \
+    yk_content_path((char[YK_CONTENT_PATH_SIZE]){0}, store, item, YK_CONTENT_##form)
+/* The bytes that the unfinished uploads of all sources still need. */
+json_int_t yk_content_pending_bytes(void);
+
+/* True if the errno of a disk operation is 0; otherwise fails the reply. */
+bool yk_content_check(const struct yk_content_store *store, int error);
+/* Fails the reply because an ID is not listed. */
+bool yk_content_fail_unknown(const struct yk_content_store *store);
