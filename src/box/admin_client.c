@@ -35,7 +35,7 @@ static void exchange(FILE *admin, const struct yk_box_request *request, struct y
     if (!yk_box_request_send(admin, request) ||
         !yk_box_reply_receive(admin, request->verb, reply)) {
         yk_box_fail(reply, YK_BOX_FAILED, NULL, "the box was interrupted; try again");
-    } else if (!yk_box_is_management(request->verb) && fgets(line, sizeof line, admin) != NULL) {
+    } else if (fgets(line, sizeof line, admin) != NULL && !yk_box_is_management(request->verb)) {
         pthread_mutex_lock(&copying);
         yk_box_state_parse(&last_state, line, strlen(line), &(struct yk_refusal){0});
         pthread_mutex_unlock(&copying);
