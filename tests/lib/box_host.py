@@ -12,6 +12,7 @@ import signal
 import socket
 
 import agent
+import fake_encoder
 from avahi import start_bus
 from box import Box
 from control import Control
@@ -20,8 +21,10 @@ from lab import BUILD, Lab, Process, wait_for
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
-PROGRAMS = ("yoke", "yoke-add", "yoke-box", "yoke-control", "yoke-http.so")
-PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan")
+PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-box", "yoke-control", "yoke-http.so")
+PROGRAMS_IF_BUILT = ("yoke-change", "yoke-report", "yoke-scan", "yoke-usb-link",
+                     *(module.name for module in BUILD.glob("yoke-*.so") if module.name not in (*PROGRAMS, "yoke-player.so")))
+FAKE_ENCODER = pathlib.Path(fake_encoder.__file__)
 # The tests must never set the clock: these only record their arguments, and the service loses the capability.
 CLOCK_TOOL = '#!/bin/sh\necho "${0##*/} $*" >>/run/clock.log\n[ "${0##*/}" != chronyc ]\n'
 WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
@@ -79,8 +82,8 @@ class BoxHost:
         self._admin: Process | None = None
         self._boots = 0
         self._install(self.programs)
-        if encoder is not None and not (self.programs / "yoke-encoder").exists():
-            shutil.copy(encoder, self.programs / "yoke-encoder")
+        if encoder is not None:
+            self._install_encoder(encoder)
         if settings is not None:
             self.settings_file.write_bytes(settings.encode() if isinstance(settings, str) else settings)
 
@@ -109,6 +112,12 @@ class BoxHost:
         for name in ("date", "hwclock", "chronyc"):
             (run / "bin" / name).write_text(CLOCK_TOOL)
             (run / "bin" / name).chmod(0o755)
+
+    def _install_encoder(self, encoder: pathlib.Path) -> None:
+        if not (self.programs / "yoke-encoder").exists():
+            shutil.copy(encoder, self.programs / "yoke-encoder")
+        self.programs.parent.chmod(0o711)  # a probe does not run as root
+        self.host.run(["mount", "--bind", self.programs, BUILD])  # this host's agents look for it beside themselves
 
     def yoke(self, *words: str) -> agent.Result:
         return agent.Result(self.host.call([*WITHOUT_CLOCK, self._yoke, *words], env=self.env), 0)
@@ -173,7 +182,7 @@ class BoxHost:
             return probe.connect_ex((self.host.address, port)) == 0
 
 
-def adopted_box(lab: Lab, encoder: pathlib.Path | None = None, **config: object) -> tuple[Control, BoxHost]:
+def adopted_box(lab: Lab, encoder: pathlib.Path | None = FAKE_ENCODER, **config: object) -> tuple[Control, BoxHost]:
     """A control server with its web API, and its box "Bar TV" in the room Bar. `config` is for control.json."""
     control = Control(lab.host("office"), **{"http": {}, **config})
     start_bus(control.host)
