@@ -126,7 +126,7 @@ static const struct {
     enum yk_box_verb verb;
 } forwarded[] = {
     {{"GET", "/boxes/#", TO_BOX, ""}, YK_BOX_DESCRIBE},
-    {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x"}, YK_BOX_TRY},
+    {{"POST", "/boxes/#/try", TO_BOX, SOURCE " node:x name:x revision:x"}, YK_BOX_TRY},
     {{"POST", "/boxes/#/nodes", TO_BOX, SOURCE " name:x kept:x"}, YK_BOX_ADD},
     {{"PUT", "/boxes/#/nodes/#", TO_BOX, SOURCE " revision:x " SCREEN}, YK_BOX_CHANGE},
     {{"DELETE", "/boxes/#/nodes/#", TO_BOX, ""}, YK_BOX_REMOVE},
@@ -286,6 +286,7 @@ bool yk_api_admit(struct yk_call *call)
 {
     bool is_use = call->api->handle != yk_get_events && call->api->handle != yk_get_preview &&
                   call->api->handle != yk_get_week && call->api->handle != yk_get_exceptions &&
+                  call->verb != YK_BOX_FILES && call->verb != YK_BOX_THUMBNAIL &&
                   json_object_get(call->body, "all") == NULL;
 
     return call->api->rank == YK_RANK_NONE ||
