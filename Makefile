@@ -131,7 +131,7 @@ encoder: ## build: build the encoder (installs FFmpeg's libraries first)
 
 screen-test: screen encoder preview deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES))
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(filter $(BUILD)/tests/preload/%,$(TEST_MODULES)) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run
 
 check: ## test: run the unit, vector and network tests, and print the totals
@@ -323,7 +323,7 @@ endef
 
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 $(BUILD)/yoke-encoder: $(call objects,encoder) $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass libcrypto zlib libseccomp srt gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(shell pkg-config --libs alsa xcb xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass jansson libcrypto zlib libseccomp srt gnutls) -lyuv -lm
 
 $(eval $(call module,http,http,libmicrohttpd))
 $(eval $(call module,jap,drivers/jap,libcurl))
@@ -371,6 +371,8 @@ $(BUILD)/tests/%: tests/vectors/%.c $(ARCHIVES)
 $(BUILD)/tests/%: tests/netns/%.c $(ARCHIVES)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP $(ALL_LDFLAGS) -o $@ $< $(LIBS) $(PKG_LIBS)
+
+$(BUILD)/tests/probe_input: private LIBS := $(BUILD)/libbox.a $(LIBS)
 
 COMPILE_COMMANDS ?= compile_commands.json
 compile_commands.json: force ## maintenance: write the compilation database for clangd and other tools

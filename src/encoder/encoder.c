@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "encoder/probe.h"
 #include "encoder/source.h"
+#include "media/probe.h"
 
 #define RETRY_US 1000000
 
@@ -40,18 +42,39 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     }
 }
 
+static _Noreturn void probe(const char *size)
+{
+    struct yk_encoder_settings settings;
+    struct yk_source source = {.settings = &settings, .output = yk_output_new(NULL)};
+    struct yk_failure failure = {.fault = YK_FAULT_NONE};
+
+    if (!yk_encoder_settings_read_probe(&settings, size, STDIN_FILENO)) {
+        yk_probe_refuse(YK_FAULT_INPUT_FAILED,
+                        "invalid address or picture size; use an RTSP, RTMP, SRT or HTTP address");
+    }
+    source.path = yk_source_kind_path(settings.kind, settings.source);
+    yk_probe_attach(&source);
+    run(&source, &failure);
+    yk_probe_refuse(failure.fault, failure.text);
+}
+
 int main(int argc, char **argv)
 {
     struct yk_encoder_settings settings;
     struct yk_source source = {.settings = &settings};
     struct yk_failure failure = {.fault = YK_FAULT_NONE};
 
+    av_log_set_level(AV_LOG_QUIET); /* its messages are meant for developers */
+    avdevice_register_all();
+    if (argc == 3 && strcmp(argv[1], YK_PROBE_INPUT) == 0) {
+        probe(argv[2]);
+    } else if (argc == 3 && strcmp(argv[1], YK_PROBE_FILE) == 0) {
+        yk_file_probe(argv[2]);
+    }
     if (!yk_encoder_settings_read(&settings, argc, argv, STDIN_FILENO)) {
         fputs(YK_ENCODER_USAGE, stderr);
         return YK_EXIT_USAGE;
     }
-    av_log_set_level(AV_LOG_QUIET); /* its messages are meant for developers */
-    avdevice_register_all();
     yk_status_init();
     source.path = yk_source_kind_path(settings.kind, settings.source);
     source.sender = yk_sender_open(&settings.group, settings.interface, settings.ttl, &failure);

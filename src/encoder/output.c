@@ -28,6 +28,7 @@ struct observed {
 struct yk_output {
     pthread_mutex_t lock;
     struct yk_sender *sender;
+    int (*on_frame)(const AVFrame *frame);
     struct yk_output_format format;
     struct observed observed;
     AVCodecContext *encoder;
@@ -56,6 +57,11 @@ struct yk_output *yk_output_new(struct yk_sender *sender)
         return NULL;
     }
     return output;
+}
+
+void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *frame))
+{
+    output->on_frame = on_frame;
 }
 
 static void release(struct yk_output *output)
@@ -132,7 +138,7 @@ static int open_encoder(struct yk_output *output)
 
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format)
 {
-    AVCodecParameters *video = avcodec_parameters_alloc();
+    AVCodecParameters *video;
     struct yk_marker marker = {.has_whole_frames = true,
                                .sends_key_frames = true,
                                .has_own_shape = format->has_own_shape,
@@ -141,6 +147,10 @@ int yk_output_start(struct yk_output *output, const struct yk_output_format *for
     int result;
 
     assert(format->video.frame_rate > 0);
+    if (output->on_frame != NULL) {
+        return 0;
+    }
+    video = avcodec_parameters_alloc();
     pthread_mutex_lock(&output->lock);
     release(output);
     output->format = *format;
@@ -283,6 +293,9 @@ int yk_output_video(struct yk_output *output, const AVFrame *frame)
 {
     int result;
 
+    if (output->on_frame != NULL) {
+        return output->on_frame(frame);
+    }
     pthread_mutex_lock(&output->lock);
     assert(output->encoder != NULL || output->format.follows_frames != NULL);
     result = output->format.follows_frames != NULL ? follow(output, frame) : 0;

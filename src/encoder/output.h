@@ -28,6 +28,8 @@ struct yk_output;
 /* NULL when out of memory. */
 struct yk_output *yk_output_new(struct yk_sender *sender);
 void yk_output_free(struct yk_output *output);
+/* Passes video to `on_frame` and encodes nothing, so the sender may be NULL. */
+void yk_output_divert(struct yk_output *output, int (*on_frame)(const AVFrame *frame));
 
 /* Call this each time a source was opened, before its first frame. Starts with a keyframe. */
 int yk_output_start(struct yk_output *output, const struct yk_output_format *format);

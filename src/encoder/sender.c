@@ -110,7 +110,7 @@ int64_t yk_sender_now(const struct yk_sender *sender)
 {
     int64_t now = av_gettime_relative();
 
-    return FFMAX(now, sender->last_video_at + 1000);
+    return sender == NULL ? now : FFMAX(now, sender->last_video_at + 1000);
 }
 
 /* ---- packets */

@@ -11,7 +11,7 @@ struct yk_source {
     const struct yk_encoder_settings *settings;
     const char *path;         /* of the device, file or folder; NULL for other kinds */
     struct yk_output *output; /* takes decoded frames */
-    struct yk_sender *sender; /* takes packets that are copied */
+    struct yk_sender *sender; /* takes packets that are copied; NULL in a probe */
     void *state;              /* belongs to the kind of source; kept between runs */
 };
 

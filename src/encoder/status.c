@@ -17,6 +17,7 @@ static struct {
     struct yk_encoder_problem failure, concerns[YK_CONCERN_COUNT];
     bool is_sending;
     int64_t reported_at;
+    void (*on_failure)(const struct yk_failure *failure);
 } agent = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 bool yk_fail(struct yk_failure *failure, enum yk_fault fault, const char *format, ...)
@@ -34,6 +35,11 @@ bool yk_fail(struct yk_failure *failure, enum yk_fault fault, const char *format
 void yk_status_init(void)
 {
     yk_encoder_link_init(&agent.link, STDIN_FILENO);
+}
+
+void yk_status_divert(void (*on_failure)(const struct yk_failure *failure))
+{
+    agent.on_failure = on_failure;
 }
 
 static void report(void)
@@ -56,6 +62,10 @@ static void report(void)
 
 void yk_status_failed(const struct yk_failure *failure)
 {
+    if (agent.on_failure != NULL) {
+        agent.on_failure(failure);
+        return;
+    }
     pthread_mutex_lock(&agent.lock);
     agent.is_sending = false;
     agent.concerns[YK_CONCERN_OVERLOAD] = (struct yk_encoder_problem){.code = YK_FAULT_NONE};

@@ -31,6 +31,8 @@ __attribute__((format(printf, 3, 4))) bool yk_fail(struct yk_failure *failure, e
 
 /* Call this once, before entering the sandbox. */
 void yk_status_init(void);
+/* Replaces yk_status_init where there is no agent. */
+void yk_status_divert(void (*on_failure)(const struct yk_failure *failure));
 /* Reports that nothing can be sent. Holds until video is sent again. */
 void yk_status_failed(const struct yk_failure *failure);
 /* Reports a problem that does not stop the video. Holds until it is replaced; NULL clears it. */

@@ -82,14 +82,19 @@ static bool read_source(struct yk_encoder_settings *settings, char *argument, in
     return is_valid;
 }
 
+static bool read_size(struct yk_encoder_settings *settings, const char *text)
+{
+    settings->has_size = strcmp(text, YK_ENCODER_AUTO) != 0;
+    return !settings->has_size ||
+           (sscanf(text, "%5dx%5d", &settings->width, &settings->height) == 2 &&
+            settings->width > 0 && settings->height > 0);
+}
+
 static bool read_video(struct yk_encoder_settings *settings, char **argv)
 {
-    settings->has_size = strcmp(argv[SIZE], YK_ENCODER_AUTO) != 0;
     settings->has_frame_rate = strcmp(argv[FRAME_RATE], YK_ENCODER_AUTO) != 0;
     settings->has_kbits_per_s = strcmp(argv[KBITS_PER_S], YK_ENCODER_AUTO) != 0;
-    return (!settings->has_size ||
-            (sscanf(argv[SIZE], "%5dx%5d", &settings->width, &settings->height) == 2 &&
-             settings->width > 0 && settings->height > 0)) &&
+    return read_size(settings, argv[SIZE]) &&
            (!settings->has_frame_rate || read_rate(&settings->frame_rate, argv[FRAME_RATE])) &&
            (!settings->has_kbits_per_s || read_positive(&settings->kbits_per_s, argv[KBITS_PER_S]));
 }
@@ -147,4 +152,16 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
     }
     yk_encoder_settings_set_defaults(settings);
     return true;
+}
+
+bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const char *size,
+                                    int input)
+{
+    *settings = (struct yk_encoder_settings){.has_kbits_per_s = true}; /* so nothing is copied */
+    if (!read_source(settings, (char[]){YK_ENCODER_SOURCE_ON_INPUT}, input) ||
+        !read_size(settings, size)) {
+        return false;
+    }
+    yk_encoder_settings_set_defaults(settings);
+    return settings->kind->type != YK_SOURCE_FILE && settings->kind->type != YK_SOURCE_DESKTOP;
 }

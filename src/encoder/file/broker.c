@@ -43,8 +43,8 @@ static int open_entry(const struct yk_broker *broker, const char *name)
     struct stat info;
 
     errno = EINVAL;
-    if (name[0] == '.' || strchr(name, '/') != NULL || !yk_broker_path(broker, name, path) ||
-        stat(path, &info) != 0 ||
+    if ((name[0] == '.' && strcmp(name, YK_PLAYLIST_NAME) != 0) || strchr(name, '/') != NULL ||
+        !yk_broker_path(broker, name, path) || stat(path, &info) != 0 ||
         !(S_ISREG(info.st_mode) || (S_ISDIR(info.st_mode) && name[0] == '\0'))) {
         return -1;
     }

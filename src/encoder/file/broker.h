@@ -6,6 +6,8 @@
 #include <limits.h>
 #include <stdbool.h>
 
+#define YK_PLAYLIST_NAME ".playlist.json" /* the only hidden file that the broker opens */
+
 struct yk_broker {
     const char *path; /* of the source's file or folder */
     int socket;

@@ -11,6 +11,7 @@
 #include "encoder/file/signature.h"
 #include "encoder/frame_rate.h"
 
+#define ANIMATIONS "gif,apng"
 #define FIRST_FRAME_READS_MAX 200
 #define SLIDE_MIN_US 1000000 /* a video of one frame that is no longer than this is an image */
 
@@ -23,10 +24,12 @@ struct track {
 struct yk_clip {
     char path[PATH_MAX];
     int fd;
+    int seconds;
     const struct yk_encoder_settings *settings;
     struct track video, audio;
     struct yk_clip_subtitles subtitles;
     struct yk_rate_meter meter;
+    struct yk_content content; /* of the first frame */
     struct yk_video_format format;
     struct yk_filter deinterlacer, converter;
     AVFrame *due;      /* the frame to show; empty once it was taken */
@@ -42,7 +45,7 @@ static bool has_data(const AVFrame *frame)
 
 static int64_t image_duration(const struct yk_clip *clip)
 {
-    return clip->settings->seconds * (int64_t)AV_TIME_BASE;
+    return (clip->seconds != 0 ? clip->seconds : clip->settings->seconds) * (int64_t)AV_TIME_BASE;
 }
 
 static struct yk_video_format format_for(const struct yk_clip *clip, const AVFrame *frame,
@@ -72,7 +75,7 @@ static int read_repeating(struct yk_clip *clip, AVFrame *frame)
     int result = yk_reader_read(reader, frame);
 
     if (result == AVERROR_EOF && !clip->is_still &&
-        yk_container_is(&reader->container, "gif,apng") && reader->end > 0 &&
+        yk_container_is(&reader->container, ANIMATIONS) && reader->end > 0 &&
         clip->offset + reader->end < image_duration(clip)) {
         clip->offset += reader->end;
         yk_reader_close(reader);
@@ -187,6 +190,7 @@ static int load(struct yk_clip *clip)
         yk_reader_close(&clip->video.reader); /* its decoder holds the full-size image */
         clip->meter.rate = 0;
     }
+    clip->content = yk_content_of(clip->due, 0, false);
     return convert(clip);
 }
 
@@ -242,9 +246,24 @@ void yk_clip_close(struct yk_clip *clip)
 
 /* ---- state */
 
+void yk_clip_set_seconds(struct yk_clip *clip, int seconds)
+{
+    clip->seconds = seconds;
+}
+
 const char *yk_clip_path(const struct yk_clip *clip)
 {
     return clip->path;
+}
+
+struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip)
+{
+    const struct yk_reader *reader = &clip->video.reader;
+    int64_t duration = clip->is_still ? reader->end : reader->container.input->duration;
+    bool is_image =
+        clip->is_still ? duration <= SLIDE_MIN_US : yk_container_is(&reader->container, ANIMATIONS);
+
+    return (struct yk_probe_facts){clip->content, is_image, is_image ? 0 : FFMAX(duration, 0)};
 }
 
 bool yk_clip_is_still(const struct yk_clip *clip)

@@ -5,6 +5,7 @@
 
 #include "encoder/damage.h"
 #include "encoder/file/clip_subtitles.h"
+#include "encoder/probe.h"
 #include "encoder/status.h"
 #include "encoder/video_format.h"
 
@@ -15,8 +16,12 @@ struct yk_clip *yk_clip_open(int fd, const char *path, const struct yk_encoder_s
                              struct yk_failure *failure);
 /* Accepts NULL. */
 void yk_clip_close(struct yk_clip *clip);
+/* How long an image is shown; 0: as the settings say. */
+void yk_clip_set_seconds(struct yk_clip *clip, int seconds);
 
 const char *yk_clip_path(const struct yk_clip *clip);
+/* Call this before playing. */
+struct yk_probe_facts yk_clip_facts(const struct yk_clip *clip);
 /* True for a single frame without audio. */
 bool yk_clip_is_still(const struct yk_clip *clip);
 bool yk_clip_has_audio(const struct yk_clip *clip);

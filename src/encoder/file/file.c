@@ -94,11 +94,14 @@ static int start_output(struct player *player)
 }
 
 /* A new version of an image only gets the remaining time, or one that is updated regularly would
- * never give way to the next file. */
-static bool is_update(const struct yk_clip *old, const struct yk_clip *new)
+ * never give way to the next file. In a playlist file, different images may have the same label. */
+static bool is_update(const struct player *player, const struct yk_clip *new)
 {
+    const struct yk_clip *old = player->clip;
+
     return yk_clip_is_still(old) && yk_clip_is_still(new) &&
-           strcmp(yk_clip_path(old), yk_clip_path(new)) == 0;
+           strcmp(yk_clip_path(old), yk_clip_path(new)) == 0 &&
+           (player->state.is_outdated || !player->state.has_playlist);
 }
 
 static int switch_if_due(struct player *player, int64_t time)
@@ -118,7 +121,7 @@ static int switch_if_due(struct player *player, int64_t time)
     if (next == NULL) {
         return 0;
     }
-    if (!is_update(player->clip, next)) {
+    if (!is_update(player, next)) {
         player->video_start = time;
         player->audio_start = llabs(end - time) <= player->period ? end : time;
     }
@@ -189,6 +192,7 @@ static int play_tick(struct player *player)
     bool is_new;
     int result;
 
+    yk_clip_set_seconds(player->clip, player->state.seconds);
     decode_until(player, time);
     result = send_audio(player, time + player->period / 2);
     if (result < 0 || (result = switch_if_due(player, time)) < 0 ||

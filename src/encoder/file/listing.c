@@ -9,6 +9,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "encoder/file/playlist_file.h"
+
 #define DIGITS "0123456789"
 #define GROWTH 64 /* entries */
 
@@ -83,6 +85,12 @@ size_t yk_listing_position(const struct yk_listing *listing, const char *name)
 {
     size_t low = 0, high = listing->count;
 
+    if (listing->has_playlist) {
+        while (low < high && strcmp(listing->entries[low].file.name, name) != 0) {
+            low++;
+        }
+        return low;
+    }
     while (low < high) {
         size_t middle = (low + high) / 2;
 
@@ -165,17 +173,20 @@ int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker
     int error = stat(broker->path, &file.info) == 0 ? 0 : errno;
 
     *listing = (struct yk_listing){.is_folder = S_ISDIR(file.info.st_mode)};
-    if (error == 0) {
+    if (error == 0 && !(listing->is_folder && yk_playlist_file_read(listing, broker))) {
         error = listing->is_folder ? read_folder(listing, broker) : add(listing, &file);
     }
-    if (error != 0) {
+    if (error != 0 || listing->damage.fault != YK_FAULT_NONE) {
         listing->count = 0;
     }
     for (size_t i = 0; i < old.count; i++) {
         struct yk_entry *entry = yk_listing_find(listing, &old.entries[i].file);
 
-        if (entry != NULL) {
-            *entry = old.entries[i];
+        if (entry != NULL && !entry->is_expired &&
+            strcmp(entry->file.label, old.entries[i].file.label) == 0) {
+            entry->is_checked = old.entries[i].is_checked;
+            entry->failure = old.entries[i].failure;
+            entry->retry_at = old.entries[i].retry_at;
         } else {
             free(old.entries[i].failure);
         }

@@ -11,20 +11,23 @@
 
 /* One version of a file. */
 struct yk_file {
-    char name[NAME_MAX + 1]; /* "" if the source is a single file */
-    struct stat info;        /* zeroed for a dangling link */
+    char name[NAME_MAX + 1];  /* "" if the source is a single file */
+    struct stat info;         /* zeroed for a dangling link */
+    char label[NAME_MAX + 1]; /* from a playlist file; otherwise "" */
+    int seconds;              /* the same, or 0 */
 };
 
 struct yk_entry {
     struct yk_file file;
-    bool is_checked;
+    bool is_expired, is_checked;
     struct yk_failure *failure; /* owned; NULL unless it cannot be played */
     int64_t retry_at;           /* when to try again although it has not changed */
 };
 
 /* Starts zeroed. */
 struct yk_listing {
-    bool is_folder;
+    bool is_folder, has_playlist;
+    struct yk_failure damage; /* of the playlist file, or YK_FAULT_NONE */
     struct yk_entry *entries;
     size_t count;
 };
@@ -38,7 +41,8 @@ bool yk_same_file(const struct yk_file *a, const struct yk_file *b);
 /* Lists the source again, and keeps what is known about unchanged files. Returns 0, or an errno
  * with an empty listing: E2BIG for too many files. */
 int yk_listing_update(struct yk_listing *listing, const struct yk_broker *broker);
-/* The index of the first entry that does not sort before `name`; may be the count. */
+/* The index of the first entry that does not sort before `name`; may be the count. With a
+ * playlist file, that of the entry with this name, or else the count. */
 size_t yk_listing_position(const struct yk_listing *listing, const char *name);
 /* NULL if the file was changed or removed. */
 struct yk_entry *yk_listing_find(const struct yk_listing *listing, const struct yk_file *file);

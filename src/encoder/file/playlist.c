@@ -29,6 +29,7 @@ struct yk_playlist {
     struct yk_broker broker;
     const struct yk_encoder_settings *settings;
     struct yk_listing listing;
+    size_t place;              /* where the current file was last seen in the listing */
     int64_t started_at;        /* wall clock */
     struct yk_failure restart; /* a failure that a new process may not have */
 
@@ -47,6 +48,11 @@ static int64_t microseconds(struct timespec time)
 
 /* ---- opening a file */
 
+static const char *label_or(const struct yk_file *file, const char *otherwise)
+{
+    return file->label[0] != '\0' ? file->label : otherwise;
+}
+
 static bool is_new(const struct yk_playlist *playlist, const struct stat *info)
 {
     int64_t changed_at = microseconds(info->st_ctim);
@@ -59,18 +65,19 @@ static bool is_new(const struct yk_playlist *playlist, const struct stat *info)
 static void explain_open_error(struct yk_playlist *playlist, const struct yk_file *file,
                                const char *path, struct yk_failure *failure)
 {
+    const char *shown = label_or(file, path);
     int error = errno;
 
     if (file->info.st_mode != 0 && !S_ISREG(file->info.st_mode)) {
-        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path,
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, shown,
                    "not a regular file; use a video, an image or a folder");
     } else if (error == EACCES && access(path, R_OK) == 0) {
-        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, path,
+        yk_fail_at(failure, YK_FAULT_FILE_UNREADABLE, shown,
                    "blocked by the sandbox; keep media in a folder of its own, apart from the key, "
                    "state and configuration");
         failure->needs_restart = true;
     } else {
-        yk_fail_file(failure, path, AVERROR(error));
+        yk_fail_file(failure, shown, AVERROR(error));
     }
     if (failure->needs_restart && is_new(playlist, &file->info)) {
         playlist->restart = *failure;
@@ -114,11 +121,11 @@ static struct yk_clip *open_entry(struct yk_playlist *playlist, struct yk_entry 
         record_check(entry, &failure, RETRY_OPEN_US);
         return NULL;
     }
-    clip = yk_clip_open(fd, path, playlist->settings, &failure);
+    clip = yk_clip_open(fd, label_or(&entry->file, path), playlist->settings, &failure);
     if (clip != NULL && !yk_clip_is_still(clip) && is_being_written(&entry->file, path)) {
         yk_clip_close(clip);
         clip = NULL;
-        yk_fail_file(&failure, path, YK_ERROR_CHANGED);
+        yk_fail_file(&failure, label_or(&entry->file, path), YK_ERROR_CHANGED);
     }
     record_check(entry, clip == NULL ? &failure : NULL, RETRY_US);
     malloc_trim(0); /* or the memory of a large photo stays with the process */
@@ -147,23 +154,30 @@ static bool needs_opening(struct yk_playlist *playlist, const struct position *p
 
     pthread_mutex_lock(&playlist->lock);
     is_needed = playlist->position.turn == position->turn &&
-                (playlist->next == NULL || !yk_same_file(&playlist->next_file, file));
+                (playlist->next == NULL || !yk_same_file(&playlist->next_file, file) ||
+                 playlist->next_file.seconds != file->seconds);
     pthread_mutex_unlock(&playlist->lock);
     return is_needed;
 }
 
-/* A file that was replaced while it played is followed by its new version. */
+/* A file that was replaced while it played is followed by its new version, and one that has left a
+ * playlist file by the entry that took its place. */
 static void prepare_next(struct yk_playlist *playlist, const struct position *position)
 {
     const struct yk_listing *listing = &playlist->listing;
     const struct yk_entry *current = yk_listing_find(listing, &position->file);
-    size_t first = yk_listing_position(listing, position->file.name) + (current != NULL);
+    size_t place = yk_listing_position(listing, position->file.name), first;
 
+    if (place < listing->count || !listing->has_playlist) {
+        playlist->place = place;
+    }
+    first = FFMIN(playlist->place, listing->count) + (current != NULL);
     for (size_t i = 0; i < listing->count; i++) {
         struct yk_entry *entry = &listing->entries[(first + i) % listing->count];
         struct yk_clip *clip;
 
-        if (entry->failure != NULL && av_gettime_relative() < entry->retry_at) {
+        if (entry->is_expired ||
+            (entry->failure != NULL && av_gettime_relative() < entry->retry_at)) {
             continue;
         }
         if (entry == current && position->shows_still) {
@@ -186,7 +200,7 @@ static void check_new_files(struct yk_playlist *playlist)
     int64_t deadline = av_gettime_relative() + CHECK_BUDGET_US;
 
     for (size_t i = 0; i < playlist->listing.count && av_gettime_relative() < deadline; i++) {
-        if (!playlist->listing.entries[i].is_checked) {
+        if (!playlist->listing.entries[i].is_checked && !playlist->listing.entries[i].is_expired) {
             yk_clip_close(open_entry(playlist, &playlist->listing.entries[i]));
         }
     }
@@ -199,25 +213,35 @@ static void describe_files(const struct yk_playlist *playlist, struct yk_playlis
     const struct yk_listing *listing = &playlist->listing;
     const struct yk_failure *first = NULL;
     char others[YK_REFUSAL_MAX] = "";
-    size_t bad = 0;
+    size_t bad = 0, expired = 0;
 
     for (size_t i = 0; i < listing->count; i++) {
         const struct yk_entry *entry = &listing->entries[i];
 
-        if (entry->failure != NULL && bad++ == 0) {
+        if (entry->is_expired) {
+            expired++;
+        } else if (entry->failure != NULL && bad++ == 0) {
             first = entry->failure;
         } else if (entry->failure != NULL) {
             yk_append(others, sizeof others, ", ", "%s%s", bad == 2 ? "; also skipped: " : "",
-                      entry->file.name);
+                      label_or(&entry->file, entry->file.name));
         }
     }
-    if (listing->count == 0) {
+    if (listing->damage.fault != YK_FAULT_NONE) {
+        state->failure = listing->damage;
+    } else if (listing->has_playlist && expired == listing->count) {
+        yk_fail(
+            &state->failure, YK_FAULT_FOLDER_EMPTY,
+            expired == 0
+                ? "the playlist is empty; add an image or a video"
+                : "all files in the playlist have expired; add a new one, or set a later last day");
+    } else if (listing->count == 0) {
         yk_fail_at(
             &state->failure, YK_FAULT_FOLDER_EMPTY, playlist->broker.path,
             "the folder is empty; copy videos or images into it (subfolders are not played)");
     } else if (first != NULL && !listing->is_folder) {
         state->failure = *first;
-    } else if (first != NULL && bad == listing->count) {
+    } else if (first != NULL && bad + expired == listing->count) {
         yk_fail(&state->failure, YK_FAULT_FOLDER_EMPTY, "no playable file: %s%s", first->text,
                 others);
         state->failure.needs_restart = first->needs_restart;
@@ -231,10 +255,16 @@ static void publish(struct yk_playlist *playlist, const struct position *positio
 {
     const struct yk_entry *current = yk_listing_find(&playlist->listing, &position->file);
 
+    state->has_playlist = playlist->listing.has_playlist;
     state->is_folder = playlist->listing.is_folder;
     pthread_mutex_lock(&playlist->lock);
-    state->is_outdated =
-        playlist->position.turn == position->turn && (current == NULL || current->failure != NULL);
+    state->seconds = playlist->state.seconds;
+    /* A playlist file that is being saved in place must not end the clip. */
+    if (playlist->position.turn == position->turn &&
+        playlist->listing.damage.fault == YK_FAULT_NONE) {
+        state->is_outdated = current == NULL || current->is_expired || current->failure != NULL;
+        state->seconds = current != NULL ? current->file.seconds : state->seconds;
+    }
     playlist->state = *state;
     pthread_mutex_unlock(&playlist->lock);
 }
@@ -329,6 +359,7 @@ struct yk_clip *yk_playlist_next(struct yk_playlist *playlist)
                                                .file = playlist->next_file,
                                                .shows_still = yk_clip_is_still(clip)};
         playlist->state.is_outdated = false;
+        playlist->state.seconds = playlist->next_file.seconds;
         sem_post(&playlist->wakeup);
     }
     pthread_mutex_unlock(&playlist->lock);

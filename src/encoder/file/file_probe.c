@@ -1,0 +1,34 @@
+/* Probes a file by playing its start. */
+#include <unistd.h>
+
+#include "encoder/file/clip.h"
+#include "encoder/file/file_error.h"
+#include "encoder/probe.h"
+
+#define PICTURE_AT_US 1000000 /* many videos fade in from black */
+#define DECODING_MAX_US 3000000
+
+void yk_file_probe(const char *name)
+{
+    const struct yk_encoder_settings settings = {.max_pixels = YK_PROBE_PIXELS};
+    const char *extension = strrchr(name, '.');
+    AVFrame *frame = av_frame_alloc();
+    struct yk_failure failure;
+    struct yk_clip *clip;
+    char path[16];
+
+    snprintf(path, sizeof path, "file%.8s", extension != NULL ? extension : "");
+    yk_source_confine(YK_SANDBOX_ENCODER, (const char *const[]){NULL});
+    yk_oversize_watch();
+    yk_fail_file(&failure, path, AVERROR(ENOMEM));
+    if (frame != NULL && (clip = yk_clip_open(STDIN_FILENO, path, &settings, &failure)) != NULL) {
+        struct yk_probe_facts facts = yk_clip_facts(clip);
+
+        (void)yk_clip_advance(clip, FFMIN(facts.duration_us / 2, PICTURE_AT_US), DECODING_MAX_US);
+        (void)yk_clip_next_video(clip, frame);
+        if (!yk_clip_failed(clip, &failure)) {
+            yk_probe_accept(frame, facts);
+        }
+    }
+    yk_probe_refuse(failure.fault, failure.text + strlen(path) + strlen(": "));
+}

@@ -1,0 +1,109 @@
+#include "encoder/file/playlist_file.h"
+
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/document.h"
+
+#define BYTES_MAX (1 << 20)
+#define FILES_MAX 1000
+#define SECONDS_MAX 86400
+#define UNTIL_MAX 300000000000 /* after the year 9999; rejects milliseconds */
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+#define DAMAGE(listing, format, ...)                      \
+    yk_fail(&(listing)->damage, YK_FAULT_FILE_UNREADABLE, \
+            YK_PLAYLIST_NAME ": " format "; correct or delete the playlist", __VA_ARGS__)
+
+static bool is_optional_integer(const json_t *value, json_int_t max)
+{
+    return value == NULL || json_is_null(value) ||
+           (json_is_integer(value) && json_integer_value(value) >= 0 &&
+            json_integer_value(value) <= max);
+}
+
+static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker, const json_t *row)
+{
+    const char *name = json_string_value(json_object_get(row, "file"));
+    const char *label = json_string_value(json_object_get(row, "name"));
+    const json_t *seconds = json_object_get(row, "seconds"), *until = json_object_get(row, "until");
+    struct yk_entry *entry = &listing->entries[listing->count];
+    size_t number = ++listing->count;
+    char path[PATH_MAX];
+
+    if (name == NULL || name[0] == '\0' || name[0] == '.' || strchr(name, '/') != NULL ||
+        strlen(name) > NAME_MAX || !yk_broker_path(broker, name, path)) {
+        return DAMAGE(listing, "entry %zu: \"file\" must name a visible file in this folder",
+                      number);
+    }
+    for (const struct yk_entry *other = listing->entries; other < entry; other++) {
+        if (strcmp(other->file.name, name) == 0) {
+            return DAMAGE(listing, "entry %zu: \"%s\" is listed twice", number, name);
+        }
+    }
+    if (!is_optional_integer(seconds, SECONDS_MAX)) {
+        return DAMAGE(listing, "entry %zu: \"seconds\" must be an integer from 1 to %d", number,
+                      SECONDS_MAX);
+    }
+    if (!is_optional_integer(until, UNTIL_MAX)) {
+        return DAMAGE(listing, "entry %zu: \"until\" must be a Unix time in whole seconds", number);
+    }
+    snprintf(entry->file.name, sizeof entry->file.name, "%s", name);
+    snprintf(entry->file.label, sizeof entry->file.label, "%s", label != NULL ? label : "");
+    entry->file.seconds = (int)json_integer_value(seconds);
+    entry->is_expired = json_integer_value(until) != 0 && json_integer_value(until) <= time(NULL);
+    (void)stat(path, &entry->file.info); /* a missing file is reported when it is opened */
+    return true;
+}
+
+static void parse(struct yk_listing *listing, const struct yk_broker *broker, const char *text,
+                  size_t size)
+{
+    size_t start = size >= 3 && memcmp(text, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
+    json_error_t error;
+    json_t *document = yk_document_parse(text + start, size - start, &error);
+    const json_t *rows = json_object_get(document, "files");
+    size_t count = json_array_size(rows);
+
+    if (document == NULL) { /* error.text quotes the file, and the whole site sees a fault */
+        DAMAGE(listing, "line %d, column %d: not valid JSON in UTF-8", error.line, error.column);
+    } else if (!json_is_array(rows) || count > FILES_MAX) {
+        DAMAGE(listing, "\"files\" must be an array of at most %d entries", FILES_MAX);
+    } else if ((listing->entries = calloc(count + 1, sizeof *listing->entries)) == NULL) {
+        DAMAGE(listing, "%s", strerror(ENOMEM));
+    } else {
+        for (size_t i = 0; i < count && add_entry(listing, broker, json_array_get(rows, i)); i++) {}
+    }
+    json_decref(document);
+}
+
+bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *broker)
+{
+    static char text[BYTES_MAX + 1]; /* only the playlist's thread reads */
+    char path[PATH_MAX];
+
+    if (!yk_broker_path(broker, YK_PLAYLIST_NAME, path) || lstat(path, &(struct stat){0}) != 0) {
+        return false;
+    }
+
+    int fd = yk_broker_open(broker, YK_PLAYLIST_NAME);
+    ssize_t size = fd < 0 ? -1 : read(fd, text, sizeof text);
+
+    listing->has_playlist = true;
+    if (size < 0) {
+        int error = errno;
+
+        DAMAGE(listing, "%s", error == EINVAL ? "not a regular file" : strerror(error));
+        listing->damage.needs_restart = error == EPIPE; /* the broker has exited */
+    } else if (size > BYTES_MAX) {
+        DAMAGE(listing, "larger than %d MiB", BYTES_MAX >> 20);
+    } else {
+        parse(listing, broker, text, (size_t)size);
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return true;
+}

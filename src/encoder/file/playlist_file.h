@@ -1,0 +1,7 @@
+/* playlist_file.h - reads a folder's .playlist.json (docs/reference/inputs.md). */
+#pragma once
+
+#include "encoder/file/listing.h"
+
+/* Fills an empty listing, or its `damage`. False if the folder has no such file. */
+bool yk_playlist_file_read(struct yk_listing *listing, const struct yk_broker *broker);

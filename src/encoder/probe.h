@@ -1,0 +1,20 @@
+/* probe.h - the results of a probe (media/probe.h). A final one ends the process. */
+#pragma once
+
+#include "encoder/source.h"
+
+#define YK_PROBE_PIXELS (640 * 360)
+
+struct yk_probe_facts {
+    struct yk_content content;
+    bool is_image;
+    int64_t duration_us;
+};
+
+/* `frame` comes from yk_convert. */
+_Noreturn void yk_probe_accept(AVFrame *frame, struct yk_probe_facts facts);
+_Noreturn void yk_probe_refuse(enum yk_fault fault, const char *cause);
+/* Makes the source's first frame or failure the result. */
+void yk_probe_attach(struct yk_source *source);
+/* Probes the file on standard input. */
+_Noreturn void yk_file_probe(const char *name);

@@ -1,0 +1,89 @@
+"""Folders with a .playlist.json."""
+
+import json
+import pathlib
+import time
+
+import case
+from file_source import FileSource, expect_runs, ffmpeg, image
+from lab import Lab
+
+
+def make_folder(lab: Lab, *colours: str) -> pathlib.Path:
+    folder = lab.dir / "media"
+    folder.mkdir()
+    for colour in colours:
+        (folder / colour).write_bytes(image(colour))
+    return folder
+
+
+def save(folder: pathlib.Path, *rows: str | dict[str, object]) -> None:
+    (folder / ".new").write_text(json.dumps({"revision": 1, "files": [{"file": row} if isinstance(row, str) else row for row in rows]}))
+    (folder / ".new").rename(folder / ".playlist.json")
+
+
+def test_the_list_gives_order_and_times(lab: Lab) -> None:
+    folder = make_folder(lab, "red", "lime", "blue", "white", "yellow")
+    save(folder, {"file": "red", "name": "Menu", "seconds": 2}, {"file": "blue", "name": "Menu", "seconds": None, "until": 0},
+         {"file": "white", "until": 1}, {"file": "lime", "until": 253402387200, "bytes": 5})
+    with FileSource(folder, "seconds=1") as source:
+        expect_runs(source.colours(7), [("red", 2), ("blue", 1), ("lime", 1), ("red", 2)], "the loop")
+        source.wait_healthy()
+
+
+def test_only_a_change_to_the_current_item_ends_it(lab: Lab) -> None:
+    folder = make_folder(lab, "red", "lime", "blue", "white", "yellow")
+    save(folder, "red", "white")
+    with FileSource(folder, "seconds=3600") as source:
+        source.wait_colour("red")
+        save(folder, "white", {"file": "red", "name": "Renamed"}, "lime", {"file": "missing", "name": "Café.png"})
+        source.wait_status("sending", "skipped Café.png: ")
+        case.equal([colour for colour, _ in source.colours(len(source.times) / 10 + 1)], ["red"], "after reordering")
+        save(folder, "white", "blue", "lime", "yellow")
+        source.wait_colour("blue")  # replaced
+        save(folder, "white", "lime", "yellow")
+        source.wait_colour("lime")  # removed
+        until = int(time.time()) + 4
+        save(folder, "white", {"file": "lime", "until": until}, "yellow")
+        source.wait_colour("yellow")
+        case.true(time.time() >= until, "it played until it expired")
+        save(folder, "white", {"file": "yellow", "seconds": 1})
+        source.wait_colour("white")
+        case.equal([colour for colour, _ in source.colours()], ["red", "blue", "lime", "yellow", "white"], "all that was shown")
+
+
+def test_a_list_with_nothing_to_play_names_the_cause(lab: Lab) -> None:
+    folder = make_folder(lab, "red")
+    (folder / "0001").write_bytes(b"%PDF-1.7")
+    with FileSource(folder) as source:
+        for rows, *words in (
+                ([], "folder-empty", "the playlist is empty"),
+                ([{"file": "red", "until": 1}], "folder-empty", "have expired"),
+                ([{"file": "red", "until": 1}, {"file": "0001", "name": "Menu.pdf"}], "folder-empty", "Menu.pdf: unsupported format (PDF)"),
+                (["red", "../media/red"], "file-unreadable", 'entry 2: "file"'),
+                (["red", "red"], "listed twice"),
+                ([{"file": "red", "seconds": "8"}], 'entry 1: "seconds"'),
+                ([{"file": "red", "until": 1800000000000}], 'entry 1: "until"'),
+                (["red"] * 1001, "at most 1000 entries")):
+            save(folder, *rows)
+            source.wait_status("waiting", *words)
+        (folder / ".playlist.json").write_text('{"files":\n[')
+        source.wait_status("file-unreadable", ".playlist.json: line 2")
+        (folder / ".playlist.json").write_text('{"files": [{"file": "red"}]}\r\n', encoding="utf-8-sig")
+        source.wait_healthy()
+        (folder / ".playlist.json").unlink()
+        source.wait_status("sending", "file-skipped", "media/0001")
+
+
+def test_an_empty_source_shows_its_first_menu_upright_and_sharp(lab: Lab) -> None:
+    folder = make_folder(lab)
+    stripes = b"\0\xff" * 540 * 1920  # one pixel wide, so any scaling blurs them
+    with FileSource(folder, f"max_pixels={1920 * 1080}", size="auto", rate="auto", kbits="auto") as source:
+        source.wait_status("folder-empty")
+        (folder / "0001").write_bytes(ffmpeg("-i - -c:v png -f image2pipe", data=b"P5\n1080 1920\n255\n" + stripes))
+        save(folder, "0001")
+        recording = source.recording(1)
+    _, size, _, pixels = ffmpeg("-f mpegts -i - -ss 0.5 -frames:v 1 -c:v pgm -f image2pipe", data=recording).split(b"\n", 3)
+    case.equal(size, b"1080 1920", "size of the stream")
+    error = sum(abs(a - b) for a, b in zip(pixels, stripes, strict=True)) / len(stripes)
+    case.true(error < 3, f"mean error of {error} levels")
