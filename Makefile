@@ -286,7 +286,7 @@ $(BUILD)/programs/commit.o: ALL_CPPFLAGS += -DYK_COMMIT='"$(COMMIT)"' -DYK_BUILD
 $(BUILD)/setup/service.o: ALL_CPPFLAGS += -DYK_SHAREDIR='"$(SHAREDIR)"'
 $(BUILD)/programs/commit.o $(BUILD)/programs/yoke.o $(BUILD)/setup/service.o: $(BUILD)/facts
 
-$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call objects,report) $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS)
 
 $(SETUP_PROGRAMS): $(BUILD)/yoke-%: $(BUILD)/programs/%.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)

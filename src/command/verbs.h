@@ -23,6 +23,7 @@ extern const struct yk_verb yk_verb_identify;
 extern const struct yk_verb yk_verb_keygen;
 extern const struct yk_verb yk_verb_invite;
 extern const struct yk_verb yk_verb_join;
+extern const struct yk_verb yk_verb_report;
 extern const struct yk_verb yk_verb_version;
 extern const struct yk_verb yk_verb_switch;
 extern const struct yk_verb yk_verb_undo;

@@ -45,7 +45,7 @@ static const struct yk_verb *const verbs[] = {
     &yk_verb_switch,  &yk_verb_undo,    &yk_verb_preset,   &yk_verb_salvo,    &yk_verb_lock,
     &yk_verb_log,     &yk_verb_account, &yk_verb_schedule, &yk_verb_alert,    &yk_verb_previews,
     &yk_verb_control, &yk_verb_agent,   &yk_verb_screen,   &yk_verb_relay,    &yk_verb_box,
-    &yk_verb_keygen,  &yk_verb_version, &verb_complete,
+    &yk_verb_keygen,  &yk_verb_report,  &yk_verb_version,  &verb_complete,
 };
 #define VERB_COUNT (sizeof verbs / sizeof verbs[0])
 

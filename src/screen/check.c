@@ -163,9 +163,13 @@ static void print_output(mpv_handle *mpv)
     bool has_server = display != NULL && display[0] != '\0';
     char output[64], width[64], height[64];
 
-    printf("output: %s, %sx%s, %s%s\n", read_property(mpv, "current-vo", output),
-           read_property(mpv, "osd-width", width), read_property(mpv, "osd-height", height),
-           has_server ? "X server " : "DRM/KMS", has_server ? display : "");
+    if (strcmp(read_property(mpv, "current-vo", output), "null") == 0) {
+        printf("output: null; no window was opened, so the display was not tested\n");
+        return;
+    }
+    printf("output: %s, %sx%s, %s%s\n", output, read_property(mpv, "osd-width", width),
+           read_property(mpv, "osd-height", height), has_server ? "X server " : "DRM/KMS",
+           has_server ? display : "");
 }
 
 /* A desktop's settings belong to its user, so the player can neither read nor change them. */

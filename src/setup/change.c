@@ -70,8 +70,9 @@ static bool check_draft(struct changing *changing, struct yk_refusal *why)
 {
     struct yk_draft announced = changing->draft;
     json_t *after = json_deep_copy(announced.document);
-    bool concerns_site =
-        differs(announced.before, after, "node") || differs(announced.before, after, "media");
+    const struct yk_options *options = changing->options;
+    bool concerns_site = options->name != NULL || options->stream != NULL ||
+                         (announced.source == NULL && differs(announced.before, after, "media"));
 
     yk_config_resolve_paths(announced.file, after, NULL);
     changing->is_edited = !json_equal(announced.before, after);

@@ -1,0 +1,148 @@
+"""yoke change, with real agents and stand-ins for systemd, the encoder and the player."""
+
+import json
+import pathlib
+import shutil
+import subprocess
+from typing import Any
+
+import agent
+from box import Box
+from case import equal, exits, refused, true
+from fake_systemd import FakeSystemd
+from lab import BUILD, Lab, environment
+from projector import PASSWORD, Model, Projector
+
+SECRET = "s3cret-w0rd"
+MEDIA = {"group": "239.10.7.7", "port": 5004, "hold_ms": 300}
+DISPLAY, DRIVER = "10-yoke-add.conf", "10-yoke-add-driver.conf"
+
+
+class Host(Box):
+    """Has its own copy of the command, which only looks whether encoder and player exist."""
+
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(lab, "one")
+        self.systemd = FakeSystemd(self)
+        self.program = lab.dir / "bin/yoke-change"
+        self.program.parent.mkdir()
+        shutil.copy(BUILD / "yoke-change", self.program)
+        for name in ("yoke-player.so", "yoke-encoder"):
+            (self.program.parent / name).touch()
+        exits(self.yoke("keygen", "--interface", "eth0"), 0, "keygen")
+
+    def configure(self, role: str, driver: dict[str, Any], **more: object) -> None:
+        kind = "usb" if driver["type"] == "usbip" else "hdmi"
+        self.write("a.json", {"node": {"role": role, "kind": kind}, "driver": driver, **more})
+
+    def change(self, *words: str, given: str = "") -> agent.Result:
+        done = subprocess.run(self.host.inside([self.program, "a", *words]), input=given, capture_output=True, text=True,
+                              check=False, timeout=120, env=environment({**agent.SANITIZER_ENV, **self.systemd.env}))
+        true(not any(secret in done.stdout + done.stderr for secret in (SECRET, PASSWORD)), f"a password is printed: {done}")
+        return agent.Result(done, 0)
+
+    def changed(self, *words: str, given: str = "") -> dict[str, Any]:
+        exits(self.change(*words, given=given), 0, f"change {words}")
+        return dict(json.loads((self.etc / "a.json").read_text()))
+
+    def files(self) -> dict[pathlib.Path, tuple[int, object]]:
+        return {path: (path.lstat().st_mode, path.readlink() if path.is_symlink() else path.is_file() and path.read_bytes())
+                for path in self.etc.parent.rglob("*")}
+
+    def drop_ins(self) -> set[str]:
+        return {path.name for path in self.files() if path.suffix == ".conf"}
+
+    def check_rollback(self, failing: str, *words: str, given: str = "") -> None:
+        before = self.files()
+        self.systemd.before_command = lambda line: "planted failure" if line.startswith(failing) else None
+        refused(self.change(*words, given=given), 78, "planted failure")
+        self.systemd.before_command = lambda _: None
+        equal(self.files(), before, f"the files after {words} has failed")
+
+
+def test_a_source_changes_its_kind_and_keeps_the_rest(lab: Lab) -> None:
+    host = Host(lab)
+    host.configure("producer", {"type": "igmp"}, media={**MEDIA, "sender": "10.0.0.9"}, state_file="own.state")
+    host.check_rollback("daemon-reload", "--from", "desktop", "--display", ":3")
+    script = exits(host.change("--from", "test", "--dry-run"), 0, "dry run").out
+    true(script.index(DRIVER) < script.index("cat >/etc/yoke/a.json"), f"a drop-in comes before the file that needs it: {script}")
+    host.changed("--from", "desktop", "--display", ":3", "--audio", "hw:1", "--size", "640x360", "--ttl", "4")
+    equal(host.changed("--frame-rate", "29.97")["driver"],
+          {"type": "igmp", "source": "desktop", "audio": "hw:1", "size": "640x360", "frame_rate": 29.97}, "the driver")
+    equal(host.drop_ins(), {DISPLAY, DRIVER}, "the drop-ins of a desktop")
+
+    url = f"rtsp://admin:{SECRET}@127.0.0.1/main"
+    host.check_rollback("daemon-reload", "--from", "-", given=url)
+    host.check_rollback("daemon-reload", "--display", ":4")
+    config = host.changed("--from", "-", "--reset", "frame-rate,ttl,language", given=f"{url}\n")
+    equal(config["driver"], {"type": "igmp", "source": url, "size": "640x360", "max_pixels": 1920 * 1080}, "the driver")
+    equal((config["media"], config["state_file"], host.drop_ins()), (MEDIA, "own.state", {DRIVER}), "what is kept")
+    equal((host.etc / "a.json").stat().st_mode & 0o007, 0, "access of others to the URL")
+
+    before = host.files()
+    for words, said in (("", "no option"), ("--size 3x3", "invalid size"), ("--power cec", "does not apply"),
+                        ("--reset frame", '"frame"'), ("--reset stream", "default"), ("--audio hw:1", "applies only"),
+                        ("--size 640x360 --reset size", "omit one"), ("--from -", "unknown"),
+                        ("--stream rtp://239.10.1.1:5004", "not RTP")):
+        refused(host.change(*words.split()), 64, said)
+    refused(host.yoke("change", "b", "--name", "B"), 64, "no such node")
+    true("unchanged" in exits(host.change("--size", "640x360"), 0, "the same size").out, "nothing to do")
+    true("320x180" in exits(host.change("--size", "320x180", "--dry-run"), 0, "dry run").out, "the new file")
+    script = exits(host.change("--reset", "from", "--dry-run"), 0, "dry run").out
+    true(script.index("cat >/etc/yoke/a.json") < script.index(DRIVER), f"a drop-in outlasts the file that needs it: {script}")
+    equal(host.files(), before, "the files after refusals and dry runs")
+    host.check_rollback("daemon-reload", "--reset", "from")
+    equal((host.changed("--reset", "from")["driver"], host.drop_ins()), ({"type": "igmp"}, set()), "an external stream")
+
+
+def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) -> None:
+    host = Host(lab)
+    Projector(host.host, Model(PASSWORD))
+    Projector(host.host, Model(SECRET), port=5000)
+    host.configure("consumer", {"type": "igmp", "player": "screen", "words": False})
+    equal(host.changed("--audio", "hw:2")["driver"],
+          {"type": "igmp", "player": "screen", "words": False, "audio_output": "hw:2"}, "the driver")
+    host.configure("consumer", {"type": "null"})
+    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
+    host.host.run(["/run/bin/systemctl", "enable", "--now", "yoke-agent@a.service"])
+    unit = host.systemd.unit("yoke-agent@a.service")
+    host.node("news", "producer", media={"n": 1}).commission().start()
+    exits(host.yoke("pair", "a", "news"), 0, "pair")
+    refused(host.change("--name", "News"), 73, "another --name")
+
+    first = host.changed("--name", "Hall", "--power", "pjlink:127.0.0.1", "--input", "32", given=PASSWORD)
+    equal(host.changed("--power", "pjlink:127.0.0.1"), first, "without a new password")
+    equal(unit.starts, 2, "starts of the agent")
+    other = ("--power", "pjlink:127.0.0.1:5000")
+    refused(host.change(*other), 78, "requires a password")
+    host.check_rollback("restart", *other, given=SECRET)
+    true(unit.is_active(), "the old node runs again")
+    host.write("a.pjlink2", b"left by a power cut")
+    equal(host.changed(*other, given=SECRET)["display"],
+          {**first["display"], "port": 5000, "password_file": "/etc/yoke/a.pjlink2"}, "the display")
+    equal([path.read_text() for path in host.etc.glob("a.pjlink*")], [f"{SECRET}\n"], "the passwords")
+    equal(host.changed("--input", "31")["display"]["input"], "31", "the input")
+    equal((host.changed("--power", "none").get("display"), list(host.etc.glob("a.pjlink*"))), (None, []), "no display control")
+    equal(json.loads((host.state / "a.json").read_text())["pairing"]["producer"], "news", "the route")
+
+
+def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
+    host = Host(lab)
+    host.host.run(["mount", "-t", "tmpfs", "tmpfs", "/sys/bus"])
+    for busid, product in (("1-1", "c31c"), ("1-2", "c077")):
+        folder = host.host.root / "sys/bus/usb/devices" / busid
+        folder.mkdir(parents=True)
+        (folder / "driver").symlink_to("../usbip-host")
+        for name, text in (("devnum", "2"), ("idVendor", "046d"), ("idProduct", product)):
+            (folder / name).write_text(f"{text}\n")
+    own, unplugged = {"id": "046d:c31c"}, {"id": "046d:0001", "serial": "X1"}
+    host.configure("producer", {"type": "usbip", "busids": [own, unplugged, "2-1"], "usbipd": True, "port": 3250})
+    refused(host.change("--device", "046d:c077"), 78, "already exported")
+    refused(host.change("--device", "046d:0002"), 78, "not plugged in")
+    refused(host.change("--reset", "device"), 78, "busids")
+    equal(host.changed("--device", "046d:c31c,046d:0001:X1", "--encrypt")["driver"],
+          {"type": "usbip", "busids": [own, unplugged], "encrypt": True, "port": 3250}, "the driver")
+    host.changed("--socket", "1-1", "--reset", "device")
+    (host.host.root / "run/bin/usbip").touch(0o755)
+    equal(host.changed("--socket", "1-1,1-4", "--reset", "encrypt")["driver"],
+          {"type": "usbip", "sockets": ["1-1", "1-4"], "usbipd": True, "port": 3250}, "the driver")
