@@ -95,10 +95,9 @@ static void describe_host(void)
     COMMAND("Time", "date", "--iso-8601=seconds");
 
     yk_report_section("Hardware", 6, 64);
-    FILES(
-        "Computer",
-        "/sys/{class/dmi/id/{sys_vendor,product_name,bios_version},firmware/devicetree/base/model}",
-        "/sys/devices/system/cpu/online", "/proc/{uptime,loadavg}", "/sys/class/thermal/*/temp");
+    FILES("Computer", "/sys/class/dmi/id/{sys_vendor,product_name,bios_version}",
+          "/proc/device-tree/model", "/sys/devices/system/cpu/online", "/proc/{uptime,loadavg}",
+          "/sys/class/thermal/*/temp");
     COMMAND("Processor and memory", "grep", "-hE", "-m2",
             "^(model name|cpu cores|CPU part|MemTotal|MemAvailable)", "/proc/cpuinfo",
             "/proc/meminfo");

@@ -59,6 +59,7 @@ static void check_player(const char *const *words)
     if (is_sound_in_use) {
         puts("not tested: sound, because an output is playing");
     }
+    (void)!nice(5); /* a playing screen comes first */
     unsetenv("DISPLAY");
     yk_report_exec(YK_WORDS("yoke", "screen", "--check", "--audio", audio_output, "--mpv",
                             "vo=null", is_sound_in_use ? "--mpv=audio=no" : NULL));

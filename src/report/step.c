@@ -14,7 +14,6 @@
 
 #define STEP_BYTES_MAX (48 * 1024)
 #define LINE_BYTES_MAX 4096
-#define NICENESS 10 /* a player comes first */
 
 static struct section {
     yk_time until, step_time;
@@ -90,7 +89,6 @@ void yk_report_step(const char *title, void (*run)(const char *const *words),
         setsid();
         alarm((unsigned)(section.step_time / YK_SECOND) +
               2); /* in case the report is interrupted */
-        (void)!nice(NICENESS);
         dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
         dup2(ends[1], STDOUT_FILENO);
         dup2(ends[1], STDERR_FILENO);

@@ -105,6 +105,10 @@ int yk_await_report(const struct yk_context *context, const struct yk_peer *peer
     if (yk_trouble_of(trouble, site, peer, yk_now()) || yk_source_warning(trouble, peer)) {
         yk_print(stdout, "    %s", trouble);
     }
+    if (yk_verdict_of(&site->peers, peer).fault == YK_FAULT_LOGIN_REFUSED) {
+        yk_print(stdout, "next, to enter the URL again: yoke change %s --from -",
+                 peer->entry.id.text);
+    }
     return yk_await_is_starting(peer) || peer->state == YK_STATE_ERROR ? YK_EXIT_NOT_YET
                                                                        : YK_EXIT_OK;
 }
