@@ -88,7 +88,7 @@ const contentTab = (() => {
     if (addressPart() && addressPart() !== sourceId) {
       setNotice(view.notice, "info", "That source is not available", `These are the files of ${sourceName(sourceId)}.`);
     } else {
-      setNotice(view.notice, "amber", playlist.problem && "Cannot load the files", playlist.problem + " Retrying automatically.");
+      setNotice(view.notice, "amber", playlist.problem && "Cannot load the files", playlist.problem);
     }
     renderList();
     contentPanel.render(playlist);

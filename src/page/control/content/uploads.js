@@ -16,6 +16,7 @@ const contentUploads = (() => {
   // A piece should take about a second on any link, because progress is known only between pieces.
   const PIECE = { leastBytes: 64 * 1024, firstBytes: 512 * 1024, mostBytes: 4 * 1024 * 1024, limitMs: 90000 };
   const RETRY_MS = 2000;
+  const TEMPORARY_ERRORS = new Map([["no-answer", "No connection to the server."], ["box-offline", "The box is offline."], ["wait", "The box is busy."]]);
 
   /** @type {Set<Upload>} */
   const uploads = new Set();
@@ -27,9 +28,6 @@ const contentUploads = (() => {
 
   /** @param {string} sourceId */
   const of = (sourceId) => [...uploads].filter((upload) => upload.sourceId === sourceId);
-
-  /** @param {{error: string, reason?: string}} answer */
-  const isTemporary = ({ error, reason }) => ["no-answer", "wait", "offline", "interrupted", "busy", "conflict"].includes(reason ?? error);
 
   /** @param {Upload} upload */
   async function sendPiece(upload) {
@@ -48,32 +46,46 @@ const contentUploads = (() => {
   }
 
   /**
-   * Asks the box where to continue, and sends until the end or the first error. Resolves to the last answer.
+   * Creates the upload on the box, or learns where it continues.
    * @param {Upload} upload
    */
-  async function sendRest(upload) {
+  async function begin(upload) {
     const { name, size, lastModified } = upload.file;
-    let answer = await api("POST", contentPath(upload.sourceId, "uploads"), { name, bytes: size, stamp: String(lastModified) });
-    upload.id = answer.error ? upload.id : answer.id;
-    while (!answer.error && !answer.done && isActive(upload)) {
-      Object.assign(upload, { state: "sending", offset: answer.offset });
-      wantBatch();
-      answer = await sendPiece(upload);
-    }
+    const answer = await api("POST", contentPath(upload.sourceId, "uploads"), { name, bytes: size, stamp: String(lastModified) });
+    upload.id = answer.id ?? upload.id;
     return answer;
   }
 
-  /** @param {Upload} upload */
+  /**
+   * A file that was completed unnoticed may have replaced another, so it stays. If this fails, the part gets a row.
+   * @param {Upload} upload
+   */
+  async function discardPart({ sourceId, id }) {
+    const listing = await api("GET", contentPath(sourceId, "files"));
+    if (listing.uploads?.some((/** @type {PartialFile} */ part) => part.id === id)) {
+      await api("DELETE", contentPath(sourceId, "files", id));
+    }
+  }
+
+  /**
+   * An unanswered piece is repeated. If it had arrived, the box reports a conflict, or that the file is complete.
+   * @param {Upload} upload
+   */
   async function run(upload) {
     const name = nameText(upload.file.name);
     while (isActive(upload)) {
-      const answer = await sendRest(upload);
+      const sent = upload.id && await sendPiece(upload);
+      const answer = sent && sent.reason !== "conflict" ? sent : await begin(upload);
+      wantBatch();
       if (answer.done) {
-        say(isActive(upload) ? "Uploaded" : "Too late to cancel", `Added ${name} to ${sourceName(upload.sourceId)}.`, isActive(upload) ? "good" : "waiting");
+        if (!frame.said?.offers.length) { // keep a switch's Undo
+          say(isActive(upload) ? "Uploaded" : "Too late to cancel", `Added ${name} to ${sourceName(upload.sourceId)}.`, isActive(upload) ? "good" : "waiting");
+        }
         upload.state = "done";
-      } else if (isActive(upload) && isTemporary(answer)) {
-        Object.assign(upload, { state: "retrying", problem: sentence(answer.text) });
-        wantBatch();
+      } else if (isActive(upload) && !answer.error) {
+        Object.assign(upload, { state: "sending", offset: answer.offset });
+      } else if (isActive(upload) && TEMPORARY_ERRORS.has(answer.error)) {
+        Object.assign(upload, { state: "retrying", problem: TEMPORARY_ERRORS.get(answer.error) });
         await new Promise((resolve) => { setTimeout(resolve, RETRY_MS); });
       } else if (isActive(upload)) {
         Object.assign(upload, { state: "failed", problem: sentence(answer.text) });
@@ -81,8 +93,7 @@ const contentUploads = (() => {
       }
     }
     if (upload.state === "cancelled" && upload.id) {
-      // If this fails, the box still lists the part, and its row can remove it.
-      await api("DELETE", contentPath(upload.sourceId, "files", upload.id));
+      await discardPart(upload);
     }
     await contentTab.reload(upload.sourceId);
     if (upload.state !== "failed") {
