@@ -1,0 +1,169 @@
+"""The Content tab, with a real box service. YOKE_SHOTS names a folder for screenshots."""
+
+import os
+import pathlib
+import random
+
+from box_host import FAKE_ENCODER, BoxHost
+from browser import ELEMENT
+from case import equal, true
+from engineer import dialog, press, write
+from lab import Lab, wait_for
+from venue import SIZES, Person, Venue
+from week_view import fill
+
+IMAGE = b"\x89PNG, for the stand-in encoder"
+VIDEO = b"\0\0\0\x18ftyp" + random.Random(1).randbytes(700_000)  # two pieces
+MARKUP = "<img src=x>.png"
+NAMES = "return [...document.querySelectorAll('.file:not(.upload) .cut')].map((e) => e.textContent)"
+# Records each piece's offset. While `loses` is "request" or "response", that half of every piece but the first is lost.
+LOSSY_NETWORK = """Object.assign(window, {loses: arguments[0], offsets: []});
+const send = window.realFetch ??= fetch;
+window.fetch = async (url, options) => {
+  const offset = Number(url.split('?offset=')[1]), lost = offset > 0 && loses;
+  if (offset >= 0) offsets.push(offset);
+  const response = lost !== 'request' && await send(url, options);
+  if (lost) throw new TypeError('Failed to fetch');
+  return response;
+}"""
+
+
+def choose_files(person: Person, *paths: pathlib.Path) -> None:
+    person.find("Upload")
+    chooser = person.run("return byId('content-chooser')")[ELEMENT]
+    person.command("POST", f"/element/{chooser}/value", {"text": "\n".join(map(str, paths))})
+
+
+def drop_files(person: Person, *paths: pathlib.Path) -> None:
+    place = person.find(".file-drop")
+    for kind in ("dragEnter", "dragOver", "drop"):
+        person.devtools("Input.dispatchDragEvent", type=kind, data={"items": [], "files": list(map(str, paths)), "dragOperationsMask": 1}, **place)
+
+
+def take_shot(person: Person, name: str) -> None:
+    if os.environ.get("YOKE_SHOTS"):
+        person.settle()
+        person.picture(pathlib.Path(os.environ["YOKE_SHOTS"], f"{name}.png"))
+
+
+class Menu:
+    """A site whose box has the sources Menu, which this stands for, and Adverts."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.venue, self.box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
+        self.call = self.venue.control.call
+        self.call("POST", "/boxes", {"code": self.box.code, "name": "TV 1", "room": "Bar", "address": self.box.host.address})
+        self.id, self.other = (self.call("POST", f"/boxes/{self.box.id}/nodes", {"type": "files", "name": name})["node"]
+                               for name in ("Menu", "Adverts"))
+        self.path = f"/sources/{self.id}/files"
+
+    def file(self, name: str, data: bytes) -> pathlib.Path:
+        path = self.venue.lab.dir / name
+        path.write_bytes(data)
+        return path
+
+    def stored(self, member: str, table: str = "files") -> list[object]:
+        return [file[member] for file in self.call("GET", self.path)[table]]
+
+    def wait_order(self, person: Person, *names: str) -> None:
+        person.wait(f"{names}, as the box has them", lambda: self.stored("name") == person.run(NAMES) == list(names))
+
+
+def upload_and_resume(menu: Menu, admin: Person) -> None:
+    admin.wait_text("#tab-content", "No files yet")
+    admin.run(LOSSY_NETWORK, "request")
+    video = menu.file("tour.mp4", VIDEO)
+    drop_files(admin, video, menu.file("lunch.png", IMAGE), menu.file(MARKUP, IMAGE), menu.file("drinks.pdf", b"%PDF-1.7"))
+    admin.wait_text(".upload", "drinks.pdf Not added. Unsupported format (PDF)")
+    admin.wait_text(".upload", "tour.mp4 74 % Paused")
+    admin.wait("thumbnails", lambda: len(admin.texts(".file-picture img")) == 2)
+    admin.wait_text("#tab-content .detail", "B free of")
+    take_shot(admin, "content-uploads")
+    admin.audit("uploads")
+
+    admin.command("POST", "/refresh")
+    admin.wait_text(".upload", "tour.mp4 74 % Not finished")
+    admin.run(LOSSY_NETWORK, "response")
+    choose_files(admin, video)
+    admin.wait_text(".upload", "Paused")
+    admin.tab("setup/accounts")
+    admin.wait_text("#pages", "Content 1 left")
+    admin.run("loses = null")
+    admin.wait_answer("Added tour.mp4 to Menu")
+    equal(set(admin.run("return offsets")), {512 << 10}, "where the upload resumed")
+    true(any(path.read_bytes() == VIDEO for path in (menu.box.media / menu.id).iterdir()), "the box has the video intact")
+
+
+def edit_and_cancel(menu: Menu, admin: Person) -> None:
+    admin.run(LOSSY_NETWORK, "request")
+    choose_files(admin, menu.file("mistake.mp4", VIDEO))
+    admin.wait_text(".upload", "Paused")
+    admin.press("Cancel the upload of mistake.mp4")
+    admin.press("Move tour.mp4", to=f"Move {MARKUP}")
+    menu.wait_order(admin, "tour.mp4", MARKUP, "lunch.png")
+    admin.run("document.querySelector('.file-handle').focus()")
+    admin.keys("Down", "Down")
+    menu.wait_order(admin, MARKUP, "lunch.png", "tour.mp4")
+    write(admin, "[aria-label='Seconds for lunch.png']", "soon", "Enter")
+    admin.wait_answer("Not saved")
+    write(admin, "[aria-label='Seconds for lunch.png']", "17", "Enter")
+    admin.press("More time for lunch.png")
+    with dialog(admin, "No last day: lunch.png"):
+        fill(admin, "Last day", "2020-02-29")
+    admin.wait_text(".file", "Ended 29 Feb 2020")
+    equal(menu.stored("seconds"), [None, 20, None], "the seconds")
+    wait_for("the cancelled part is deleted", lambda: not menu.stored("id", "uploads"))
+
+
+def manage_on_a_phone(menu: Menu, chef: Person) -> None:
+    def drag(name: str, to: str) -> None:
+        for kind, place in (("touchStart", chef.find(f"Move {name}")), ("touchMove", chef.find(f"Move {to}"))):
+            chef.devtools("Input.dispatchTouchEvent", type=kind, touchPoints=[place])
+
+    chef.tab(f"content/{menu.other}")
+    chef.wait_text(".notice", "That source is not available")
+    equal(chef.run("return [...document.querySelectorAll('#pages a, #tools-content .segments button')].map((e) => e.textContent)"),
+          ["Menu", "Screens", "Content"], "what the account is offered")
+    chef.tab("content")
+    drag("lunch.png", MARKUP)
+    menu.call("PUT", menu.path, {"revision": menu.call("GET", menu.path)["revision"], "order": menu.stored("id")[::-1]})
+    chef.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
+    chef.wait_answer("Someone else has changed the list")
+    menu.wait_order(chef, "tour.mp4", "lunch.png", MARKUP)
+    drag("tour.mp4", MARKUP)
+    chef.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
+    menu.wait_order(chef, "lunch.png", MARKUP, "tour.mp4")
+    press(chef, f"Remove {MARKUP}", "Remove")
+    menu.wait_order(chef, "lunch.png", "tour.mp4")
+    chef.audit("a phone")
+
+    menu.box.cut_power()
+    choose_files(chef, menu.file("dinner.png", IMAGE))
+    chef.press("More time for lunch.png")
+    chef.wait_text(".notice", "Cannot load the files")
+    chef.wait_text(".upload", "dinner.png 0 % Paused")
+    take_shot(chef, "content-phone-offline")
+    menu.box.boot()
+    menu.wait_order(chef, "lunch.png", "tour.mp4", "dinner.png")
+    equal(chef.text("#tab-content .notice"), None, "the notice once the box is back")
+
+
+def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
+    menu = Menu(lab)
+    link = menu.venue.control.link("Chef", "staff", ["Bar"])
+    with menu.venue.page("admin") as person:
+        person.tab(f"content/{menu.id}")
+        upload_and_resume(menu, person)
+        with dialog(person, ("Chef", "Edit")):
+            person.press("Menu")
+            take_shot(person, "content-grant")
+        person.wait_text("tr", "Chef Staff, manages Menu")
+        person.tab(f"content/{menu.id}")
+        edit_and_cancel(menu, person)
+        person.open(link)
+        person.wait("itself as Chef", lambda: person.run("return model.me?.account") == "Chef")
+        person.resize(SIZES[2])
+        person.set_theme("dark")
+        manage_on_a_phone(menu, person)
+        menu.venue.put("accounts", "Chef", content=[])
+        person.wait("no Content tab", lambda: person.text("#tab-content") is None)
