@@ -1,25 +1,26 @@
 #include "control/pieces.h"
 
-#include <stdlib.h>
+#include "control/core/model/values.h"
 
-#define ALL_BYTES (4 * YK_CONTROL_PIECE_MAX)
-#define SHARE_BYTES (2 * YK_CONTROL_PIECE_MAX) /* of one account */
+/* Each takes a buffer of the full size, because mixed sizes would fragment the heap. */
+#define PIECES_MAX 4
+#define SHARE_PIECES_MAX 2 /* of one account */
 
 static TAILQ_HEAD(, yk_exchange) pieces = TAILQ_HEAD_INITIALIZER(pieces); /* oldest first */
 
 static bool has_room(const struct yk_exchange *exchange)
 {
-    size_t all = exchange->request->body_max;
-    size_t own = all;
+    size_t all = 0;
+    size_t own = 0;
     const struct yk_exchange *other = NULL;
 
     TAILQ_FOREACH (other, &pieces, piece_link) {
-        size_t bytes = other->request->pace == YK_HTTP_STEADY ? other->request->body_max : 0;
-
-        all += bytes;
-        own += other->share == exchange->share ? bytes : 0;
+        if (other->request->pace == YK_HTTP_STEADY) {
+            all++;
+            own += other->share == exchange->share;
+        }
     }
-    return all <= ALL_BYTES && own <= SHARE_BYTES;
+    return all < PIECES_MAX && own < SHARE_PIECES_MAX;
 }
 
 void yk_piece_begin(struct yk_exchange *exchange)
@@ -28,14 +29,14 @@ void yk_piece_begin(struct yk_exchange *exchange)
     TAILQ_INSERT_TAIL(&pieces, exchange, piece_link);
 }
 
-json_t *yk_piece_take(struct yk_exchange *exchange)
+struct yk_piece *yk_piece_take(struct yk_exchange *exchange)
 {
     struct yk_http_request *request = exchange->request;
-    json_t *piece = json_stringn_nocheck(request->size > 0 ? request->body : "", request->size);
+    struct yk_piece *piece = yk_allocate(sizeof *piece);
 
-    free(request->body);
+    piece->payload = (struct yk_box_payload){(uint8_t *)request->body, request->size};
     request->body = NULL;
-    return piece;
+    return yk_piece_hold(piece);
 }
 
 void yk_piece_end(struct yk_exchange *exchange)

@@ -334,11 +334,11 @@ static void begin_piece(struct yk_exchange *exchange)
 {
     struct yk_http_request *request = exchange->request;
 
-    request->body_max = 0;
     if (yk_control_may_upload(exchange->server->surface.all->core, &exchange->caller,
                               path_for_core(request->path))) {
-        request->body_max = exchange->bytes;
         yk_piece_begin(exchange);
+    } else {
+        request->body_max = 0;
     }
     exchange->bytes = 0;
 }
@@ -422,7 +422,7 @@ static void make_call(void *owner, struct yk_http_request *request)
     input.as.call.ticket = exchange->ticket = yk_surface_ticket(&server->surface);
     yk_surface_step(&server->surface, &input);
     json_decref(input.as.call.body);
-    json_decref(input.as.call.piece);
+    yk_piece_drop(input.as.call.piece);
     server->worked[exchange->share % YK_SERVER_SHARES] += yk_time_worked() - began;
 }
 

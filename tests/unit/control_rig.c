@@ -418,10 +418,12 @@ uint64_t bar_call(const char *format, ...)
     input.as.call.watches = bar.watches;
     input.as.call.caller = caller_of(account, panel);
     input.as.call.body = line[used] != 0 ? json_loads(line + used, 0, NULL) : json_object();
-    input.as.call.piece = yk_control_is_piece(method, path) ? json_string("piece") : NULL;
+    input.as.call.piece = yk_control_is_piece(method, path)
+                              ? yk_piece_hold(yk_allocate(sizeof(struct yk_piece)))
+                              : NULL;
     json_array_append(bar.answers, json_null());
     bar_step(input);
-    json_decref(input.as.call.piece);
+    yk_piece_drop(input.as.call.piece);
     json_decref(input.as.call.body);
     return input.as.call.ticket;
 }

@@ -170,7 +170,7 @@ static void on_ended(uv_async_t *ended)
             yk_box_reply_clear(&task->results.peers[i].reply);
         }
         json_decref(task->job.request.arguments);
-        json_decref(task->job.piece);
+        yk_piece_drop(task->job.piece);
         explicit_bzero(task, sizeof *task);
         free(task);
     }
@@ -189,8 +189,9 @@ void yk_box_worker_begin(struct yk_box_worker *worker, const struct yk_box_job *
     task->worker = worker;
     task->job = *job;
     task->job.request.arguments = json_deep_copy(job->request.arguments);
-    task->job.request.payload = (struct yk_box_payload){
-        (uint8_t *)json_string_value(json_incref(job->piece)), json_string_length(job->piece)};
+    if (job->piece != NULL) {
+        task->job.request.payload = yk_piece_hold(job->piece)->payload;
+    }
     task->results.number = job->number;
     task->access.network = worker->config->network;
     task->access.open = !worker->auth->key.set;

@@ -235,7 +235,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
     call->is_read_only = caller->is_read_only;
     call->body = json_incref(input->as.call.body);
     call->body_problem = yk_text_value(input->as.call.body_problem);
-    call->piece = json_incref(input->as.call.piece);
+    call->piece = yk_piece_hold(input->as.call.piece);
     if (!input->as.call.is_too_large &&
         find_row(call, input->as.call.method, input->as.call.path)) {
         return call;

@@ -25,6 +25,7 @@ struct yk_box_discovery; /* this and the next two: see box_job.h */
 struct yk_box_job;
 struct yk_box_results;
 struct yk_control;
+struct yk_piece;
 struct yk_refusal;
 
 /* A way in which alerts are delivered. */
@@ -128,7 +129,7 @@ struct yk_control_input {
             const char *secret;       /* new and random, for a call that makes a token or session */
             bool watches;             /* a state counts as a stream, and its answer has `account` */
             const char *body_problem; /* why `body` is NULL; may be NULL */
-            json_t *piece;            /* a string with the raw body; see yk_control_is_piece */
+            struct yk_piece *piece;   /* the raw body; see yk_control_is_piece */
         } call;
         struct {
             const char *what, *text;

@@ -49,7 +49,7 @@ void yk_call_free(struct yk_call *call)
     json_decref(call->who);
     json_decref(call->body);
     json_decref(call->body_problem);
-    json_decref(call->piece);
+    yk_piece_drop(call->piece);
     json_decref(call->hash);
     json_decref(call->checked_hash);
     json_decref(call->changes);

@@ -28,7 +28,7 @@ struct yk_call {
     const char *field;     /* the member of the body that a refusal is about; NULL: none */
     enum yk_box_verb verb; /* as which it is forwarded to a box; 0: it is not */
     char item[YK_NAME_BYTES_MAX + 1]; /* the second name in the path; "": none */
-    json_t *piece;                    /* as in the input */
+    struct yk_piece *piece;           /* as in the input */
 
     bool is_local_user;          /* as in struct yk_caller */
     bool is_remote;              /* its account follows from `digest` */

@@ -115,7 +115,7 @@ static void drop(struct yk_control *control, struct yk_box_order *order)
     }
     *at = order->next;
     json_decref(order->job.request.arguments);
-    json_decref(order->job.piece);
+    yk_piece_drop(order->job.piece);
     json_decref(order->who);
     free(order);
 }
@@ -240,7 +240,7 @@ void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
     }
     *end = yk_allocate(sizeof **end);
     **end = (struct yk_box_order){.job = {.request = {.verb = call->verb, .arguments = arguments},
-                                          .piece = json_incref(call->piece)},
+                                          .piece = yk_piece_hold(call->piece)},
                                   .ticket = call->ticket,
                                   .who = json_incref(call->who),
                                   .is_for_source = !yk_text_is(call->name, box),

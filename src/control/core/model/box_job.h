@@ -2,6 +2,7 @@
 #pragma once
 
 #include "box/link/link.h"
+#include "control/core/model/piece.h"
 
 #define YK_WAITING_BOXES_MAX 64
 #define YK_BOX_JOB_PEERS_MAX (YK_WAITING_BOXES_MAX + 1) /* and an unfinished adoption's box */
@@ -19,7 +20,7 @@ struct yk_box_discovery {
 /* One request, to be sent to all addresses at once. */
 struct yk_box_job {
     uint64_t number;               /* comes back with the results; 0: the job of an adoption */
-    json_t *piece;                 /* a string with the payload; NULL: none */
+    struct yk_piece *piece;        /* the payload; NULL: none */
     struct yk_box_request request; /* without token, key and time, which the sender adds */
     struct yk_box_code code;       /* to prove; "": the key of `request.box` */
     struct yk_box_key secret;      /* from which box keys are derived; "" for hello */
