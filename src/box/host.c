@@ -15,6 +15,7 @@
 #include "base/atomic.h"
 #include "base/file.h"
 #include "base/module.h"
+#include "box/content/store.h"
 #include "box/state.h"
 #include "config/site_file.h"
 #include "service/log.h"
@@ -129,7 +130,7 @@ bool yk_box_write_file(const char *path, const char *text, struct yk_refusal *wh
 void yk_box_sync(void)
 {
     static const char *const folders[] = {YK_SITE_FOLDER, "/etc/systemd/system", YK_STATE_DIRECTORY,
-                                          YK_BOX_STATE_FOLDER, "/var/lib/yoke-media"};
+                                          YK_BOX_STATE_FOLDER, YK_CONTENT_FOLDER};
 
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
         int fd = open(folders[i], O_RDONLY | O_DIRECTORY | O_CLOEXEC);

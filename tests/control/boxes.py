@@ -1,5 +1,6 @@
 """The box service alone, with `openssl s_client` as its peer. adoption.py tests it with the control server."""
 
+import fcntl
 import hashlib
 import http.client
 import json
@@ -12,7 +13,7 @@ import time
 
 import agent
 from api import Client
-from box_host import NOTICE_UNIT, PORT, BoxHost
+from box_host import FAKE_ENCODER, NOTICE_UNIT, PORT, BoxHost
 from case import early, equal, exits, refused, true
 from fake_systemd import CONTROL_UNIT
 from installer import Installer
@@ -90,6 +91,14 @@ def test_adoption_sets_the_clock_and_replaces_the_code_with_a_key(lab):
     equal(box.settings_file.read_bytes().decode("utf-16"), f"# mine\r\n{'#' * 21}\r\ndns = 10.0.9.1\r\n", "yoke.txt")
     wait_for("the setup page is closed", lambda: not box.listens(443) and not box.listens(80))
     equal((box.shows_notice(), site.send(box, {"request": "hello"}, CODE)), (False, None), "the code after its use")
+    equal(site.send(box, {"request": "describe"}, key=agent.KEY.ljust(32)[:32].hex()), None, "the site key as the box key")
+    for verb in ("add", "change", "remove", "import"):
+        equal(site.send(box, {"request": verb, "arguments": {"command": "true"}})["field"], "command", f"the error of {verb}")
+    lock = os.open(box.state_file.parent, os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    for verb in ("describe", "try", "log", "scan", "report"):
+        equal(site.send(box, {"request": verb, "arguments": {"path": "/"}})["field"], "path", f"{verb} while the state is locked")
+    os.close(lock)
 
     box.cut_power()
     box.host.link_down()
@@ -120,6 +129,9 @@ def test_each_request_needs_its_own_secret_and_valid_arguments(lab):
     equal(site.offer(box), {}, "a valid request")
     again = {"request": "adopt", "box": box.id, "token": site.token, "name": "X", "key": BOX_KEY, "time": 1}
     true("needs the box's code" in site.send(box, again)["error"], "the key cannot adopt")
+    for verb in ("describe", "files"):
+        for code in (box.code, None):
+            true("needs an adopted box" in site.send(box, {"request": verb}, code)["error"], f"{verb} before the confirmation")
 
     idle = []
     with lab.host("stuck").entered():
@@ -165,7 +177,7 @@ def test_a_copied_disk_leaves_the_site_and_waits_with_a_new_code(lab):
 
 @early
 def test_the_first_box_starts_a_site_and_follows_its_address(lab):
-    box, laptop = BoxHost(lab).boot(), lab.host("laptop")
+    box, laptop = BoxHost(lab, encoder=FAKE_ENCODER).boot(), lab.host("laptop")
     status, reply, certificate = start_site(laptop, box, CODE)
     true(status == 400 and "not the box's code" in reply["error"], reply)
     true(hashlib.sha256(certificate).digest()[:12].hex(":").upper() in box.notice(), f"the fingerprint: {box.notice()}")
@@ -180,6 +192,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     link = start_site(laptop, box, box.code.lower().replace("-", " "))[1]["link"]
     equal((box.etc / "site.psk").read_bytes(), key, "the key after the step was repeated")
     true("local stratum" in box.chrony_file.read_text(), "the box serves its time")
+    true((box.etc / f"{box.id}-test.json").exists(), "a new site has a test pattern")
 
     def client():
         authority = (box.etc.parent / "yoke-control/authority.crt").read_text()
@@ -201,6 +214,7 @@ def test_the_first_box_starts_a_site_and_follows_its_address(lab):
     box.boot()
     equal((box.listens(9755), (box.etc / "site.psk").read_bytes()), (False, key), "the disk in another PC")
     equal(start_site(laptop, box, box.code)[1], {"link": "https://10.77.0.99:9755/"}, "its site continues")
+    equal(list(box.etc.glob("*-test.json")), [], "test patterns of a site that continues")
     client().sign_in(name="admin", password="correct horse battery")
 
     exits(box.yoke("adopt", box.code, "--name", "Bar", "--address", box.host.address), 0, "adoption of the first box")

@@ -16,7 +16,7 @@ import fake_encoder
 from avahi import start_bus
 from box import Box
 from control import Control
-from fake_systemd import CONTROL_UNIT, FakeSystemd, Unit
+from fake_systemd import CONTROL_UNIT, FOLDER_UNIT, FakeSystemd, Unit
 from lab import BUILD, Lab, Process, wait_for
 
 PORT = 9757
@@ -51,7 +51,7 @@ class IdleUnit:
 
 class BoxSystemd(FakeSystemd):
     def unit(self, name: str = "") -> Unit:
-        if not name.startswith("yoke-agent@") and name != CONTROL_UNIT:
+        if not name.startswith("yoke-agent@") and name not in (CONTROL_UNIT, FOLDER_UNIT):
             self.units.setdefault(name, IdleUnit(name))
         return super().unit(name)
 

@@ -2,11 +2,13 @@
 
 #include <string.h>
 
+#include "base/file.h"
 #include "base/name.h"
 #include "box/host.h"
 #include "box/nodes/hardware.h"
 #include "box/nodes/login.h"
 #include "display/pjlink_auth.h"
+#include "display/settings.h"
 #include "media/encoder_config.h"
 
 #define ARGUMENT(name, type, ...) \
@@ -206,7 +208,11 @@ static bool check_power(const struct yk_box_form *form, struct yk_box_reply *rep
     if (form->power_host.is_given && host[0] != '\0') {
         return INVALID("power_host", "applies only if power is pjlink; remove it");
     }
-    return !form->power.is_given || strcmp(power, "none") == 0 || strcmp(power, "cec") == 0 ||
+    if (form->power.is_given && strcmp(power, "cec") == 0) {
+        return yk_file_is_there(YK_CEC_DEVICE) ||
+               INVALID("power", "this box has no CEC adapter; connect one, or choose none");
+    }
+    return !form->power.is_given || strcmp(power, "none") == 0 ||
            INVALID("power", "use none, cec or pjlink");
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "box/content/store.h"
 #include "box/host.h"
 #include "service/log.h"
 
@@ -15,7 +16,7 @@
 
 const char *yk_box_media_path(char out[YK_BOX_MEDIA_PATH_MAX], const char *id, const char *rest)
 {
-    snprintf(out, YK_BOX_MEDIA_PATH_MAX, "/var/lib/yoke-media/%s%s", id, rest);
+    snprintf(out, YK_BOX_MEDIA_PATH_MAX, YK_CONTENT_FOLDER "/%s%s", id, rest);
     return out;
 }
 
