@@ -10,7 +10,9 @@
 #include "box/content/upload.h"
 #include "box/link/arguments.h"
 
+/* The encoder would refuse a playlist with larger values. */
 #define SECONDS_MAX 86400
+#define UNTIL_MAX 300000000000
 
 struct arguments {
     struct yk_box_value node, file, name, bytes, stamp, offset, revision, order, seconds, last_day,
@@ -218,7 +220,7 @@ static const struct handler {
     [YK_BOX_EDIT] = {edit,
                      {NODE_ID, FILE_ID, ARGUMENT(seconds, INTEGER, OPTIONAL, 1, SECONDS_MAX),
                       ARGUMENT(last_day, TEXT, OPTIONAL, 1, 10),
-                      ARGUMENT(until, INTEGER, OPTIONAL, 1, INT64_MAX)}},
+                      ARGUMENT(until, INTEGER, OPTIONAL, 1, UNTIL_MAX)}},
     [YK_BOX_DELETE] = {delete_item, {NODE_ID, FILE_ID}},
     [YK_BOX_THUMBNAIL] = {read_thumbnail, {NODE_ID, FILE_ID}},
 };

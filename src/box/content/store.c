@@ -119,6 +119,9 @@ static bool is_orphan(struct yk_content_store *store, const char *name)
     if (fnmatch("..*.j*.tmp", name, 0) == 0) {
         return true; /* from yk_atomic_write, for a list or thumbnail */
     }
+    if (id == name && store->files.revision == 0) {
+        return false; /* without a playlist, all visible files play */
+    }
     return starts_with_id(id) && (id != name || id[YK_CONTENT_ID_LENGTH] == '\0') &&
            yk_content_find(id[YK_CONTENT_ID_LENGTH] == '-' ? &store->uploads : &store->files, id) ==
                NULL;
