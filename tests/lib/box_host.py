@@ -116,6 +116,8 @@ class BoxHost:
     def _install_encoder(self, encoder: pathlib.Path) -> None:
         if not (self.programs / "yoke-encoder").exists():
             shutil.copy(encoder, self.programs / "yoke-encoder")
+        if encoder != FAKE_ENCODER:  # some of FFmpeg's libraries are found through these links
+            shutil.copytree("/etc/alternatives", self.etc.parent / "alternatives", symlinks=True)
         self.programs.parent.chmod(0o711)  # a probe does not run as root
         self.host.run(["mount", "--bind", self.programs, BUILD])  # this host's agents look for it beside themselves
 

@@ -1,0 +1,153 @@
+"""A box's uploaded files, through the web API. tests/screen/box_uploads.py uses the real encoder."""
+
+import concurrent.futures
+import json
+import os
+import threading
+
+import api
+from api import Client
+from box_host import BoxHost, adopted_box
+from case import equal, true
+from fake_encoder import JPEG
+from lab import DEADLINE_S, Lab, wait_for
+from uploads import FileSource, Json
+
+MIB = 1 << 20
+VIDEO = b"\0\0\0\0ftyp" + os.urandom(5 * MIB)
+NAMES = ["../x", "-rf", "\N{SLICE OF PIZZA}" * 63 + "png", ".playlist.json", '%s "$(id)" <b>']
+
+
+def start(lab: Lab) -> tuple[BoxHost, FileSource]:
+    """The box has 20 MiB beyond its reserve."""
+    control, box = adopted_box(lab)
+    box.host.run(["mount", "-t", "tmpfs", "-o", "size=276m,mode=755", "tmpfs", "/var/lib/yoke-media"])
+    return box, FileSource(Client(control.host, api.token(control)), box)
+
+
+def resize_disk(box: BoxHost, size: int) -> None:
+    box.host.run(["mount", "--options-mode=ignore", "-o", f"remount,size={size}", "/var/lib/yoke-media"])
+
+
+def playlist(source: FileSource) -> list[Json]:
+    return json.loads((source.folder / ".playlist.json").read_bytes())["files"]
+
+
+def leftovers(source: FileSource) -> set[str]:
+    listed = {name for row in playlist(source) for name in (row["file"], f".{row['file']}.jpg")}
+    return set(os.listdir(source.folder)) ^ {*listed, ".playlist.json", ".uploads.json", ".source"}
+
+
+def check_editing(menu: FileSource) -> None:
+    ids = [menu.upload(name, JPEG)["id"] for name in NAMES]
+    listing = menu.listing()
+    equal(([file["name"] for file in listing["files"]], os.listdir(menu.folder.parent)), (NAMES, [menu.id]), "names are labels")
+    equal(menu.call("GET", f"/files/{ids[0]}/picture"), JPEG, "the thumbnail")
+    for order in (ids[1:], [ids[1], *ids[1:]], [ids[0] + "0", *ids[1:]]):
+        equal(menu.call("PUT", "/files", {"revision": listing["revision"], "order": order}, 400)["field"], "order", order)
+    menu.call("PUT", "/files", {"revision": listing["revision"], "order": ids[::-1]})
+    equal(menu.call("PUT", "/files", {"revision": listing["revision"], "order": ids}, 409)["reason"], "conflict", "a second admin")
+
+    for file, day, expired in ((ids[0], "2020-02-29", True), (ids[1], "2099-01-01", False)):
+        menu.call("PUT", f"/files/{file}", {"seconds": 7})
+        row = next(row for row in menu.call("PUT", f"/files/{file}", {"last_day": day})["files"] if row["id"] == file)
+        equal((row["seconds"], row["last_day"], row["expired"]), (7, day, expired), "an edited file")
+    for body in ({"seconds": 0}, {"seconds": "7"}, {"seconds": 1.5}, {"last_day": "2030-02-30"}, {"path": "/"}):
+        true(next(iter(body)) in menu.call("PUT", f"/files/{ids[0]}", body, 400)["text"], body)
+    new = [menu.upload(name, JPEG + b"2")["id"] for name in NAMES[:2]]
+    equal([(row["file"], row["seconds"], "until" in row) for row in playlist(menu)[3:]], [(new[1], 7, True), (new[0], 7, False)],
+          "replaced files")
+    menu.call("PUT", f"/files/{new[1]}", {"seconds": None, "last_day": None})
+    equal(playlist(menu)[3].keys() & {"seconds", "last_day", "until"}, set(), "cleared times")
+    menu.call("DELETE", f"/files/{ids[0]}", status=404)
+    equal(len(menu.call("DELETE", f"/files/{ids[4]}")["files"]), 4, "files after a deletion")
+
+
+def check_refusals(menu: FileSource) -> None:
+    before = (menu.folder / ".playlist.json").stat().st_mtime_ns
+    for data, words in ((b"%PDF-1.7", "PDF"), (b"crash", "crashed")):
+        error = menu.upload(NAMES[0], data, 409)
+        equal((error["reason"], words in error["text"]), ("unplayable", True), error)
+    for name, size, reason in (("x" * 256, 1, "invalid"), ("a\nb", 1, "invalid"), ("a", 0, "unplayable"), ("a", 21 * MIB, "full"),
+                               ("a", 8 * 10**9 + 1, "too-large"), ("a", 2**63 - 1, "too-large")):
+        equal(menu.begin(name, size, status=None).get("reason"), reason, (name, size))
+    parts = [menu.begin("a", 4, stamp=str(number))["id"] for number in range(16)]
+    true("16 unfinished" in menu.begin("b", 4, status=409)["text"], "the limit of uploads")
+    equal((menu.put(parts[0], 1, b"x", 409)["reason"], menu.put(parts[0], 0, b"12345", 413)["reason"]), ("conflict", "too-large"), "pieces")
+    for part in parts:
+        menu.call("DELETE", f"/files/{part}")
+    menu.put(parts[0], 0, b"x", 404)
+    equal((menu.folder / ".playlist.json").stat().st_mtime_ns, before, "the playlist after refusals")
+
+
+def check_parallel_requests(box: BoxHost, menu: FileSource) -> FileSource:
+    """Two writers send the same pieces while root is stuck in adding a source, which is returned."""
+    stuck, released = threading.Event(), threading.Event()
+
+    def hold(_: str) -> None:
+        stuck.set()
+        released.wait(2 * DEADLINE_S)
+    box.systemd.before_command = hold
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
+        adding = pool.submit(FileSource, menu.client, box, "Adverts")
+        true(stuck.wait(DEADLINE_S), "root runs systemctl")
+        file = menu.begin("film", len(VIDEO))["id"]
+        for begin, end, outcomes in ((0, 2 * MIB, {False, "conflict"}), (2 * MIB, None, {True})):
+            writers = [pool.submit(menu.put, file, begin, VIDEO[begin:end], None) for _ in range(2)]
+            equal({writer.result().get("reason") or writer.result()["done"] for writer in writers}, outcomes, "two writers")
+        true((menu.folder / file).read_bytes() == VIDEO and not adding.done(), "the file is complete before root is")
+        released.set()
+    return adding.result()
+
+
+def check_full_disk(box: BoxHost, menu: FileSource, adverts: FileSource) -> None:
+    part = adverts.begin("large", 10 * MIB)["id"]
+    equal(menu.begin("large", 10 * MIB, status=409)["reason"], "full", "space that another source's upload needs")
+    resize_disk(box, 256 * MIB)
+    equal(adverts.put(part, 0, b"x", 409)["reason"], "full", "a disk that has filled up since")
+    disk = os.statvfs(menu.folder)
+    resize_disk(box, (disk.f_blocks - disk.f_bfree) * disk.f_frsize)
+    adverts.call("DELETE", f"/files/{part}")
+    menu.call("DELETE", f"/files/{playlist(menu)[-1]['file']}")
+    resize_disk(box, 276 * MIB)
+
+
+def check_power_cut(box: BoxHost, menu: FileSource) -> None:
+    film, old, image = (menu.begin(name, size)["id"] for name, size in (("film", len(VIDEO)), ("old", 9), ("image", len(JPEG))))
+    for offset in (0, 1000):
+        menu.put(film, offset, VIDEO[offset:offset + 1000])
+    equal(menu.begin("film", len(VIDEO)), {"v": 1, "type": "box", "id": film, "offset": 2000}, "resuming")
+    (box.programs / "yoke-encoder").chmod(0o644)
+    equal(menu.upload("image", JPEG, 409)["reason"], "failed", "a check that cannot run")
+    (box.programs / "yoke-encoder").chmod(0o755)
+    equal(menu.upload("image", JPEG)["id"], image, "the kept upload")
+
+    box.cut_power()
+    # What a cut can leave: a size without its data, and a publication before and after the playlist was written.
+    next(menu.folder.glob(f".{film}*")).write_bytes(VIDEO[:1000] + bytes(1000))
+    os.link(menu.folder / image, menu.folder / f".{image}-{len(JPEG)}.part")
+    for name in ("0" * 16, f".{'0' * 16}.jpg", f".{'0' * 16}-9.part", f"..playlist.json.{'0' * 16}.tmp"):
+        (menu.folder / name).touch()
+    os.utime(next(menu.folder.glob(f".{old}*")), (0, 0))
+    box.boot()
+    wait_for("the folder is cleaned up", lambda: leftovers(menu) == {f".{film}-{len(VIDEO)}.part"}, explain=lambda: str(leftovers(menu)))
+    equal([(part["id"], part["offset"]) for part in menu.listing()["uploads"]], [(film, 1000)], "the uploads")
+    equal(menu.put(film, 2000, b"x", 409)["reason"], "conflict", "a client that has missed the cut")
+    menu.upload("film", VIDEO)
+    true([(menu.folder / row["file"]).read_bytes() for row in playlist(menu)] == [JPEG, VIDEO], "both files are intact")
+
+    (menu.folder / ".playlist.json").write_text("{")
+    true("damaged" in menu.begin("new", 1, status=409)["text"] and (menu.folder / film).exists(), "a damaged list deletes nothing")
+
+
+def test_files_survive_bad_input_a_full_disk_and_a_power_cut(lab: Lab) -> None:
+    box, menu = start(lab)
+    check_editing(menu)
+    check_refusals(menu)
+    adverts = check_parallel_requests(box, menu)
+    check_full_disk(box, menu, adverts)
+    equal((leftovers(menu), "Problem" in box.notice()), (set(), False), "the folder and the TV")
+    assert box.service is not None
+    log = box.service.log()
+    true("arrange from" in log and not any(name in log for name in NAMES), f"requests are logged without arguments: {log}")
+    check_power_cut(box, adverts)
