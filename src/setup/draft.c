@@ -34,11 +34,6 @@ static bool need_own_package(const char *file, const char *package, struct yk_re
            yk_draft_need_package(yk_file_is_there(path), package, why);
 }
 
-json_t *yk_draft_before(const struct yk_draft *draft, const char *object, const char *member)
-{
-    return json_object_get(json_object_get(draft->before, object), member);
-}
-
 /* True unless a change leaves this option alone. */
 static bool sets(const struct yk_draft *draft, const struct yk_options *options, const char *option,
                  const char *value)

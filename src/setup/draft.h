@@ -37,4 +37,8 @@ bool yk_draft_change(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why);
 
 /* Returns a member as it was before the change; NULL: there was none. */
-json_t *yk_draft_before(const struct yk_draft *draft, const char *object, const char *member);
+static inline json_t *yk_draft_before(const struct yk_draft *draft, const char *object,
+                                      const char *member)
+{
+    return json_object_get(json_object_get(draft->before, object), member);
+}
