@@ -29,7 +29,7 @@ void yk_piece_begin(struct yk_exchange *exchange)
     TAILQ_INSERT_TAIL(&pieces, exchange, piece_link);
 }
 
-struct yk_piece *yk_piece_take(struct yk_exchange *exchange)
+struct yk_piece *yk_piece_acquire(struct yk_exchange *exchange)
 {
     struct yk_http_request *request = exchange->request;
     struct yk_piece *piece = yk_allocate(sizeof *piece);

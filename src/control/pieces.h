@@ -8,5 +8,5 @@
 /* Reads the body now or when its turn has come. */
 void yk_piece_begin(struct yk_exchange *exchange);
 /* Moves the complete body to a new piece. */
-struct yk_piece *yk_piece_take(struct yk_exchange *exchange);
+struct yk_piece *yk_piece_acquire(struct yk_exchange *exchange);
 void yk_piece_end(struct yk_exchange *exchange);

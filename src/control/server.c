@@ -415,7 +415,7 @@ static void make_call(void *owner, struct yk_http_request *request)
         yk_exchange_refuse(exchange, 413, "too-large", PIECE_TOO_LARGE);
         return;
     }
-    input.as.call.piece = request->pace == YK_HTTP_STEADY ? yk_piece_take(exchange) : NULL;
+    input.as.call.piece = request->pace == YK_HTTP_STEADY ? yk_piece_acquire(exchange) : NULL;
     input.as.call.body =
         has_body ? yk_body_parse(request->body, request->size, &why) : json_incref(exchange->query);
     input.as.call.body_problem = why.text;

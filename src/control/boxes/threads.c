@@ -23,11 +23,11 @@ bool yk_box_thread_start(void *(*run)(void *argument), void *argument)
     return has_started;
 }
 
-bool yk_box_threads_unlock(struct yk_box_threads *threads, bool has_news)
+bool yk_box_threads_unlock(struct yk_box_threads *threads, bool wakes_loop)
 {
     bool is_open = !threads->is_closed;
 
-    if (is_open && has_news) {
+    if (is_open && wakes_loop) {
         uv_async_send(&threads->woken);
     }
     pthread_mutex_unlock(&threads->mutex);

@@ -18,6 +18,6 @@ struct yk_box_threads {
 void yk_box_threads_open(struct yk_box_threads *threads, uv_loop_t *loop, void *owner,
                          uv_async_cb on_woken);
 bool yk_box_thread_start(void *(*run)(void *argument), void *argument);
-/* Releases the mutex, and wakes the loop if there is news. False: the loop has closed. */
-bool yk_box_threads_unlock(struct yk_box_threads *threads, bool has_news);
+/* Releases the mutex, and optionally wakes the loop. False: the loop has closed. */
+bool yk_box_threads_unlock(struct yk_box_threads *threads, bool wakes_loop);
 void yk_box_threads_close(struct yk_box_threads *threads);
