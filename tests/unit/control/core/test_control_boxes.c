@@ -26,7 +26,7 @@ static json_t *parse(const char *text)
     char copy[512] = "";
 
     for (size_t i = 0; text[i] != 0; i++) {
-        copy[i] = text[i] == '\'' ? '"' : text[i];
+        copy[i] = (char)(text[i] == '\'' ? '"' : text[i]);
     }
     return json_loads(copy, 0, NULL);
 }
