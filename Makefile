@@ -298,7 +298,7 @@ $(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUIL
 $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libcrypt libssl sqlite3)
 
-$(BUILD)/yoke-box: $(BUILD)/programs/box.o $(BUILD)/programs/commit.o $(BUILD)/libbox.a $(BUILD)/libscreen.a $(BUILD)/libcli.a $(LIBS)
+$(BUILD)/yoke-box: $(BUILD)/programs/box.o $(BUILD)/programs/commit.o $(BUILD)/report/filter.o $(BUILD)/report/files.o $(BUILD)/libbox.a $(BUILD)/libscreen.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(shell pkg-config --libs avahi-client libssl)
 
 $(BUILD)/yoke-relay: $(BUILD)/programs/relay.o $(BUILD)/programs/commit.o $(call objects,relay) $(LIBS)

@@ -3,9 +3,7 @@
 #pragma once
 
 #include "box/wired.h"
-
-#define YK_BOX_STATE_FOLDER "/var/lib/yoke-box"
-#define YK_BOX_STATE_FILE YK_BOX_STATE_FOLDER "/box.json"
+#include "config/site_file.h"
 
 enum yk_box_stage {
     YK_BOX_WAITING,  /* has a code */

@@ -7,6 +7,8 @@
 
 #define YK_SITE_FOLDER "/etc/yoke" /* of YK_SITE_FILE */
 #define YK_SITE_KEY YK_SITE_FOLDER "/site.psk"
+#define YK_BOX_STATE_FOLDER "/var/lib/yoke-box"
+#define YK_BOX_STATE_FILE YK_BOX_STATE_FOLDER "/box.json"
 
 struct yk_site_file {
     const char *folder; /* YK_SITE_FOLDER */

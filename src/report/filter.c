@@ -5,10 +5,9 @@
 #include <string.h>
 
 #include "base/escape.h"
-#include "box/state.h"
 #include "report/files.h"
 
-#define SHOWN_MAX 1000 /* bytes of a line */
+#define REMOVED "[removed]"
 /* A shorter password may be an ordinary word, and the gaps in the report would give it away. */
 #define STORED_MIN 8
 #define HOST "[][a-z0-9.:_-]*"
@@ -93,11 +92,10 @@ void yk_filter_close(void)
     json_decref(stored);
 }
 
-int yk_filter_print(const char *line)
+const char *yk_filter_line(char out[YK_FILTER_LINE_MAX], const char *line)
 {
     bool is_encoder = strstr(line, " yoke-encoder ") != NULL;
     size_t size = strlen(line);
-    char shown[SHOWN_MAX];
     const char *secret;
     json_t *unused;
 
@@ -114,6 +112,12 @@ int yk_filter_print(const char *line)
 
         size = found != NULL && found < line + size ? 0 : size; /* its context could give it away */
     }
-    yk_escape(shown, sizeof shown, line, size);
-    return printf("    %s%s\n", shown, line[size] != '\0' ? "[removed]" : "");
+    yk_escape(out, YK_FILTER_LINE_MAX - strlen(REMOVED), line, size);
+    yk_append(out, YK_FILTER_LINE_MAX, "", "%s", line[size] != '\0' ? REMOVED : "");
+    return out;
+}
+
+int yk_filter_print(const char *line)
+{
+    return printf("    %s\n", yk_filter_line((char[YK_FILTER_LINE_MAX]){0}, line));
 }

@@ -30,6 +30,7 @@ RECORDER = '#!/bin/sh\necho "${0##*/} $*" >>/run/commands.log\n'
 JOURNALCTL = """#!/bin/sh
 unit=$(echo "$*" | grep -o 'yoke-agent@[a-z0-9-]*' | head -n 1)
 cat {logs}/box-"$unit"*.log
+echo "a command of the user printed rtsp://me:Planted0@camera/"
 """
 
 

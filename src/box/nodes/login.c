@@ -12,7 +12,7 @@ struct parts {
     struct yk_slice scheme, user, password, host;
 };
 
-static struct yk_slice take_until(const char **at, const char *ends, const char *skipped)
+static struct yk_slice next_part(const char **at, const char *ends, const char *skipped)
 {
     struct yk_slice part = {(const uint8_t *)*at, strcspn(*at, ends)};
 
@@ -22,15 +22,15 @@ static struct yk_slice take_until(const char **at, const char *ends, const char 
 
 static struct parts split(const char *at)
 {
-    struct parts parts = {.scheme = take_until(&at, "/", "/")};
+    struct parts parts = {.scheme = next_part(&at, "/", "/")};
 
     parts.user = parts.password = yk_slice_of("");
     if (at[strcspn(at, "@/?#")] == '@') {
-        parts.user = take_until(&at, ":@", "");
+        parts.user = next_part(&at, ":@", "");
         at += *at == ':';
-        parts.password = take_until(&at, "@", "@");
+        parts.password = next_part(&at, "@", "@");
     }
-    parts.host = take_until(&at, "/?#", "");
+    parts.host = next_part(&at, "/?#", "");
     return parts;
 }
 

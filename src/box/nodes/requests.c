@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/statvfs.h>
 
-#include "base/escape.h"
 #include "base/file.h"
 #include "box/nodes/cleanup.h"
 #include "box/nodes/command.h"
@@ -16,6 +15,7 @@
 #include "box/probe.h"
 #include "config/folder.h"
 #include "display/settings.h"
+#include "report/filter.h"
 
 static bool describe(struct yk_box_reply *reply)
 {
@@ -60,7 +60,7 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
 
 static bool read_log(const struct yk_box_node *node, struct yk_box_reply *reply)
 {
-    char agent[2 * YK_ID_MAX] = "--unit=" YK_APPLIANCE_UNIT, player[2 * YK_ID_MAX], safe[1024];
+    char agent[2 * YK_ID_MAX] = "--unit=" YK_APPLIANCE_UNIT, player[2 * YK_ID_MAX];
     struct yk_box_command journal = {.argv = {"journalctl", "--quiet", "--no-hostname",
                                               "--output=short-iso", "--lines=200", agent, player}};
 
@@ -70,13 +70,13 @@ static bool read_log(const struct yk_box_node *node, struct yk_box_reply *reply)
     snprintf(player, sizeof player, "--unit=yoke-screen@%s.service", node->id.text);
     if (yk_box_command_run(&journal, reply)) {
         json_t *lines = json_array();
+        char safe[YK_FILTER_LINE_MAX];
 
+        yk_filter_open();
         for (char *rest = journal.out; rest != NULL && *rest != '\0';) {
-            const char *line = strsep(&rest, "\n");
-
-            yk_escape(safe, sizeof safe, line, strlen(line));
-            json_array_append_new(lines, json_string(safe));
+            json_array_append_new(lines, json_string(yk_filter_line(safe, strsep(&rest, "\n"))));
         }
+        yk_filter_close();
         reply->result = json_pack("{s:o}", "lines", lines);
     }
     yk_box_command_free(&journal);
