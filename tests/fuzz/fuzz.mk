@@ -23,7 +23,7 @@ $(FUZZ_TARGETS:%=fuzz-%): fuzz-%:
 fuzz_programs = $(foreach target,$(1),$(BUILD)/fuzzers/$(target) $(BUILD)/corpus/$(target))
 $(call fuzz_programs,api line videohub): $(BUILD)/corpus/control/site.o $(BUILD)/tests/unit/control_rig.o $(BUILD)/box/link/code.o $(BUILD)/libcontrol.a
 $(call fuzz_programs,line videohub): $(BUILD)/corpus/control/session.o
-$(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settings.o state.o wired.o link/code.o link/members.o link/request.o)
+$(call fuzz_programs,box_request box_settings): $(addprefix $(BUILD)/box/,settings.o state.o wired.o link/arguments.o link/code.o link/members.o link/message.o link/request.o)
 $(call fuzz_programs,invitation): $(BUILD)/cli/token.o
 $(call fuzz_programs,sheet): $(addprefix $(BUILD)/setup/,roster.o sheet.o sheet_text.o cell.o address.o)
 $(call fuzz_programs,capture): $(BUILD)/snooper/capture_read.o $(BUILD)/snooper/capture_blocks.o
