@@ -11,7 +11,7 @@ from venue import SIZES, Venue
 
 PROBLEM = "dialog form > .form-problem"
 TYPED = "return ['code', 'name', 'room'].map((field) => byId('adopt-' + field).value)"
-OFFERS = "#adopt-open, .waiting-boxes, .first-box, #pages .badge"
+OFFERS = ".add-button, .waiting-boxes, .first-box, #pages .badge"
 SHOWN_OFFERS = f"return [...document.querySelectorAll('{OFFERS}')].filter((e) => e.checkVisibility()).length"
 COUNT_ADOPTIONS = """window.adoptions = 0;
 const send = fetch;
@@ -48,8 +48,11 @@ def adopt_by_keyboard(venue, admin, box):
     admin.run(COUNT_ADOPTIONS)
     admin.press("Enter code")
     admin.wait_text("dialog", f"1 new box is waiting at {box.host.address}")
-    admin.keys("0000-0000-0000", "Tab", "Lobby", "Tab", "Hall", "Enter")
+    admin.keys("0000-0000-0000", "Enter")
+    admin.wait("the error for an empty name", lambda: admin.text(PROBLEM) == "Enter a name for the new screen.")
+    admin.keys("Lobby", "Tab", "Hall", "Enter")
     admin.wait_text(PROBLEM, "does not accept the code")
+    equal(admin.run("return document.activeElement.id"), "adopt-code", "the focus after a wrong code")
     equal(admin.run(TYPED), ["0000-0000-0000", "Lobby", "Hall"], "the fields after a failure")
     admin.audit("a wrong code")
 
@@ -57,7 +60,7 @@ def adopt_by_keyboard(venue, admin, box):
     write(admin, "#adopt-code", box.code.lower(), "Enter")
     admin.wait_text(".adopt-progress", "Adopting the box")
     admin.keys("Enter")
-    equal((admin.run("return adoptions"), admin.text(PROBLEM) or ""), (2, ""), "requests and message while it runs")
+    equal((admin.run("return adoptions"), admin.text(PROBLEM) or ""), (3, ""), "requests and message while it runs")
     released.set()
     admin.wait_answer("Done Adopted Lobby")
     admin.wait_text(".detail h2", "Lobby")

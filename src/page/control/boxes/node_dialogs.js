@@ -58,7 +58,7 @@ const boxNodes = (() => {
     }
     const listed = model.sources.get(answer.node);
     if (dialog.open && listed) {
-      location.hash = listed.content ? contentLink(listed).href : deviceHref(listed.id);
+      location.hash = listed.content ? contentHref(listed.id) : deviceHref(listed.id);
     }
     say("Added " + nameText(source.name), listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.", "good");
     return answer;

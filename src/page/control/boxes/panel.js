@@ -91,13 +91,14 @@ const boxPanel = (() => {
   function renderDescription() {
     const { box, device, description } = shown;
     const isBox = device.id === box;
+    const owner = isBox ? null : deviceAddress(box);
     const node = description && shownNode(description);
     const facts = node ? factsOf(description, node) : [];
     const others = isBox && node ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b))) : [];
     setText(view.title, isBox || device.device ? "Box" : "Input");
     setText(view.status, node ? "" : !description ? "Contacting the box." : description.error ? sentence(description.text) : "The box no longer has this device.");
     setParts(view.facts, JSON.stringify(facts), () => facts.map(([label, value]) => settingRow(label, value)));
-    setParts(view.owner, isBox ? "" : box + screenName(box), () => isBox ? [] : [textLink("Runs on " + screenName(box), deviceHref(box))]);
+    setParts(view.owner, owner + screenName(box), () => owner ? [textLink("Runs on " + screenName(box), owner)] : []);
     setRows(view.nodes, others, (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(), nodeRow, () => {});
     setHidden(view.nodesTitle, others.length === 0);
     setHidden(view.retry, !description?.error);

@@ -1,7 +1,7 @@
 // remedies.js - remedies for devices on a box. The general ones name commands and files, and a box has no shell.
 
 /** @param {Device} source */
-const contentLink = ({ id }) => ({ text: "Manage images and videos", href: "#content/" + encodeURIComponent(id) });
+const contentLink = ({ id }) => ({ text: "Manage images and videos", href: contentHref(id) });
 
 /**
  * Undefined where the general remedy applies.
@@ -39,7 +39,7 @@ const boxRemedy = (() => {
   ];
 
   return (device, code) => {
-    const remedy = (device.box || boxOf(device)) && REMEDIES.find(([codes]) => codes.includes(code));
+    const remedy = device.box && REMEDIES.find(([codes]) => codes.includes(code));
     return remedy ? { text: remedy[1], link: remedy[2]?.(device) } : undefined;
   };
 })();

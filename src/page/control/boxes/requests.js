@@ -17,10 +17,13 @@ const adoptedBoxes = () => (maySetUp() && model.boxes?.adopted) || [];
  * The box that runs a device, if this account may manage it.
  * @param {Device} [device]
  */
-const boxOf = (device) => device && adoptedBoxes().find(({ id }) => id === (device.box ?? device.id));
+const boxOf = (device) => device && adoptedBoxes().find(({ id }) => id === device.box);
 
-/** @param {string} box */
-const isBoxOffline = (box) => Boolean(model.screens.get(box)?.replaceable);
+/**
+ * A box stays adopted after its screen was removed, for as long as it has other devices.
+ * @param {string} box
+ */
+const isBoxOffline = (box) => ![...model.screens.values(), ...model.sources.values()].some((device) => device.box === box && !device.replaceable);
 
 /** @type {(method: string, box: string, path?: string, body?: object) => Promise<any>} */
 const askBox = (method, box, path = "", body = undefined) => api(method, pathOf("boxes", box) + path, body, BOX_LIMIT_MS);

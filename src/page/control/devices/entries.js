@@ -66,7 +66,7 @@ const soundText = ({ settings: { mute, volume } }) => mute ? "Muted" : volume ==
  */
 function screenEntry(screen) {
   const isVideo = isPicture(screen);
-  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device ? "receiver" : boxOf(screen) && "box";
+  const place = wallOf(screen.id)?.name ? wallPlaceText(screen.id) : screen.device ? "receiver" : screen.box === screen.id && "box";
   return {
     key: screen.id, table: "screens", group: isVideo ? "screens" : "usb", device: screen, name: nameText(screen.name),
     kind: isVideo ? "Screen" + (place ? " \u00b7 " + place : "") : "USB port",

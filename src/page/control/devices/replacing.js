@@ -4,8 +4,8 @@ const deviceDialogs = (() => {
    * An appliance's agent keeps running, and the server cannot stop it.
    * @param {Device} gone
    */
-  const leftToDo = ({ id, device, host, box }) => box && box !== id ? ` To finish, remove it in the panel of ${screenName(box)}.`
-    : device ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
+  const leftToDo = ({ id, device, host, box }) => box !== id && model.screens.has(box) ? ` To finish, remove it in the panel of ${screenName(box)}.`
+    : device && !box ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.` : "";
 
   /**
    * Any other online node can take over from a host, but only a spare can take over from an appliance.
