@@ -51,7 +51,7 @@ const boxAppliances = (() => {
       ({ id, host, added, name: added ? known : name.value.trim() || null, role: role.value || null }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
-      return { ...answer, field: answer.text.match(/^[\d.]+(:\d+)?/)?.[0] };
+      return { ...answer, field: appliances[answer.field?.split(".")[1]]?.host };
     }
     const rooms = await assignRooms(rows, idsOf(answer.imported));
     say("Imported " + count(rows.length, "appliance"), rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "", rooms.error ? "bad" : "good");

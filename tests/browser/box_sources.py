@@ -1,0 +1,118 @@
+"""An admin manages the sources, settings and appliances of a real box, whose encoder is a stand-in."""
+
+from appliance_rack import Rack
+from box_host import FAKE_ENCODER, BoxHost
+from case import equal, true
+from engineer import choose, write
+from lab import wait_for
+from venue import SIZES, Venue
+
+PROBLEM = "dialog form > .form-problem"
+SUBMIT = ".form-dialog form > .toolbar > :last-child"
+CAMERA = "<b>Door</b>"
+
+
+def field(member):
+    return f"[data-member='{member}']"
+
+
+def wait_focus(admin, member):
+    admin.wait(f"the focus on {member}", lambda: admin.run("return document.activeElement.dataset.member") == member)
+
+
+def add(admin, kind):
+    admin.press("Add a device")
+    admin.press(kind)
+
+
+def node_files(box):
+    return "".join(file.read_text(errors="replace") for file in box.etc.rglob("*") if file.is_file())
+
+
+def add_a_camera_and_correct_its_password(admin, box):
+    add(admin, "Camera or stream")
+    admin.keys(CAMERA, "Tab", "Tab", "file:/etc/passwd", "Tab", "viewer", "Tab", "wrong-secret", "Enter")
+    admin.wait_text(PROBLEM, "Address: ")
+    wait_focus(admin, "url")
+    admin.chord("Control", "a")
+    admin.keys("rtsp://127.0.0.1/stream1", "Enter")
+    admin.wait_text(".box-trial", "No picture Wrong or missing user name or password")
+    true("rtsp:" not in node_files(box), "trying saves nothing")
+    admin.audit("a camera that refuses the login")
+    admin.does("Add anyway", answer=f"Done Added {CAMERA}")
+
+    admin.press("Change the login")
+    wait_focus(admin, "password")
+    admin.keys("new-secre", "Enter")
+    admin.wait_text(SUBMIT, "Save")
+    admin.keys("t")
+    equal(admin.text(SUBMIT), "Try", "the action after the input has changed")
+    admin.keys("Enter")
+    admin.wait("the picture", lambda: admin.run("return document.querySelector('.box-trial img')?.naturalWidth"))
+    admin.keys("Enter")
+    admin.wait_answer(f"Changed {CAMERA}")
+    admin.wait_text(".device-now", "Not in use")
+    true("rtsp://viewer:new-secret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
+
+
+def maintain_the_box(venue, admin, box):
+    admin.press("Runs on Bar TV")
+    admin.wait_text(".box-panel", f"On this box {CAMERA} Camera or stream")
+    admin.press("Change")
+    choose(admin, "PJLink projector", field("power"))
+    admin.keys("Tab", "127.0.0.1", "Enter")
+    admin.wait_text(".box-panel", "Display control PJLink projector")
+    admin.audit("a box's panel")
+    admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(venue.lab.dir))
+    admin.does("Download report", SUBMIT, answer="Done Report ready")
+    report = venue.lab.dir / f"yoke-report-{box.id}.txt"
+    wait_for("the report", lambda: report.exists() and box.id in report.read_text())
+
+
+def remove_the_camera(admin, box):
+    admin.does(".box-panel .wall-members a", "More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {CAMERA}")
+    admin.wait("no source", lambda: admin.run("return model.sources.size") == 0)
+    true("new-secret" not in node_files(box), "the login is deleted")
+
+
+def import_a_rack_on_a_phone(venue, admin, rack):
+    rack.encoder(channel=1, name="Sky 1")
+    receiver = rack.decoder(channel=1, name="Left")
+    rack.decoder(name="Odd", flexible=True)
+    admin.resize(SIZES[2])
+    admin.set_theme("dark")
+    add(admin, "Appliances")
+    admin.keys("10.78.0.0/29", "Enter")
+    admin.wait_text("dialog tbody", "Flexible")
+    equal(admin.text(SUBMIT), "Import 2", "what is selected")
+    admin.audit("the review on a phone")
+    write(admin, field(receiver.address), "Sky 1", "Tab", "Terrace")
+    admin.press(SUBMIT)
+    wait_focus(admin, receiver.address)
+    admin.chord("Control", "a")
+    admin.keys("Terrace TV")
+    admin.does(SUBMIT, answer="Done Imported 2 appliances")
+    wait_for("the appliances", lambda: {device["name"]: device.get("room") for device in venue.control.devices().values()} ==
+             {"Bar TV": "Bar", "Sky 1": None, "Terrace TV": "Terrace"})
+
+
+def test_an_admin_manages_a_box_without_a_shell(lab):
+    venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER)
+    rack = Rack(lab.host("rack"))
+    box.boot()
+    with venue.page("admin") as admin:
+        admin.tab("devices")
+        equal(admin.text(".add-menu"), None, "the menu of a site without boxes")
+        venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address})
+        add_a_camera_and_correct_its_password(admin, box)
+        maintain_the_box(venue, admin, box)
+        remove_the_camera(admin, box)
+        import_a_rack_on_a_phone(venue, admin, rack)
+        admin.tab("log")
+        admin.wait_text("#tab-log", f"Added {CAMERA} on Bar TV")
+        true("secret" not in admin.text("#tab-log"), "the log has no password")
+        box.systemd.unit(f"yoke-agent@{box.id}.service").stop()
+        box.cut_power()
+        admin.tab("devices/" + box.id)
+        admin.wait_text(".detail .notice", "Check the box's power and network cable")
+        admin.wait_text(".box-panel", "Check again")
