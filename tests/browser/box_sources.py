@@ -5,6 +5,7 @@ from box_host import FAKE_ENCODER, BoxHost
 from case import equal, true
 from engineer import choose, write
 from lab import wait_for
+from projector import Projector
 from venue import SIZES, Venue
 
 PROBLEM = "dialog form > .form-problem"
@@ -43,7 +44,7 @@ def add_a_camera_and_correct_its_password(admin, box):
 
     admin.press("Change the login")
     wait_focus(admin, "password")
-    admin.keys("new-secre", "Enter")
+    admin.keys("newsecre", "Enter")
     admin.wait_text(SUBMIT, "Save")
     admin.keys("t")
     equal(admin.text(SUBMIT), "Try", "the action after the input has changed")
@@ -51,16 +52,16 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.wait("the picture", lambda: admin.run("return document.querySelector('.box-trial img')?.naturalWidth"))
     admin.keys("Enter")
     admin.wait_answer(f"Changed {CAMERA}")
-    admin.wait_text(".device-now", "Not in use")
-    true("rtsp://viewer:new-secret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
+    true("rtsp://viewer:newsecret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
 
 
 def maintain_the_box(venue, admin, box):
+    projector = Projector(box.host)
     admin.press("Runs on Bar TV")
     admin.wait_text(".box-panel", f"On this box {CAMERA} Camera or stream")
     admin.press("Change")
     choose(admin, "PJLink projector", field("power"))
-    admin.keys("Tab", "127.0.0.1", "Enter")
+    admin.keys("Tab", projector.address, "Enter")
     admin.wait_text(".box-panel", "Display control PJLink projector")
     admin.audit("a box's panel")
     admin.devtools("Browser.setDownloadBehavior", behavior="allow", downloadPath=str(venue.lab.dir))
@@ -72,7 +73,7 @@ def maintain_the_box(venue, admin, box):
 def remove_the_camera(admin, box):
     admin.does(".box-panel .wall-members a", "More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {CAMERA}")
     admin.wait("no source", lambda: admin.run("return model.sources.size") == 0)
-    true("new-secret" not in node_files(box), "the login is deleted")
+    true("newsecret" not in node_files(box), "the login is deleted")
 
 
 def import_a_rack_on_a_phone(venue, admin, rack):

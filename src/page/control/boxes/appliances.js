@@ -6,7 +6,7 @@ const boxAppliances = (() => {
    * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement}} ReviewRow
    */
 
-  const ROLES = [["", "Select a type"], ["receiver", "Receiver"], ["transmitter", "Transmitter"]];
+  const ROLES = [["", "Select a type"], ["screen", "Receiver"], ["source", "Transmitter"]];
 
   // What was typed outlives the dialogs, so that a second scan does not discard a rack's names.
   const range = forMember("range", inputOf({ placeholder: "10.0.5.0/24", required: true, spellcheck: false }));
@@ -41,7 +41,7 @@ const boxAppliances = (() => {
    * @type {(rows: ReviewRow[], ids: string[]) => Promise<FormAnswer>}
    */
   async function assignRooms(rows, ids) {
-    const devices = rows.map(({ room, role }, index) => ({ id: ids[index], role: "screen", room: role.value === "receiver" && room.value.trim() })).filter(({ room }) => room);
+    const devices = rows.map(({ room, role }, index) => ({ id: ids[index], role: "screen", room: role.value === "screen" && room.value.trim() })).filter(({ room }) => room);
     return devices.length > 0 ? api("PUT", "/devices", { devices }) : {};
   }
 
@@ -76,7 +76,7 @@ const boxAppliances = (() => {
     function render() {
       all.checked = picked().length === rows.length;
       all.indeterminate = !all.checked && picked().length > 0;
-      rows.forEach(({ room, role }) => setHidden(room, role.value !== "receiver"));
+      rows.forEach(({ room, role }) => setHidden(room, role.value !== "screen"));
       setText(dialog.querySelector(".primary"), "Import " + picked().length);
     }
     all.addEventListener("change", () => rows.forEach(({ chosen }) => { chosen.checked = all.checked; }));

@@ -23,7 +23,7 @@ const boxNodes = (() => {
    */
   function hardwareCheck(type, select, fields) {
     const warning = make("p", "form-warning");
-    const root = nest(make("div", "box-check"), warning, button("Check again", check));
+    const root = nest(make("div", "box-check"), warning, button(type.needs ? "Refresh devices" : "Check again", check));
     async function check() {
       const id = select.value;
       setText(warning, "");

@@ -102,7 +102,7 @@ const boxPanel = (() => {
     setRows(view.nodes, others, (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(), nodeRow, () => {});
     setHidden(view.nodesTitle, others.length === 0);
     setHidden(view.retry, !description?.error);
-    setHidden(view.change, !node || !nodeTypeOf(node).fields);
+    setHidden(view.change, !isBox || !node); // a source has it in the panel's footer
     setHidden(view.log, !node);
     [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
     root.disabled = !mayOperate();

@@ -10,11 +10,12 @@ const devicePanel = (() => {
 
   function buildFooter() {
     view.identify = iconButton("eye", "Identify", () => identify(idsOf(screensOf(shown))));
+    view.change = iconButton("edit", "Change", () => boxPanel.change());
     view.replace = iconButton("swap", "Replace", () => deviceDialogs.replace(shown.device));
     view.editWall = iconButton("edit", "Edit wall", () => editWall(shown.wall));
     view.remove = button("Remove", () => boxPanel.canRemove() ? boxNodes.remove(boxOf(shown.device).id, shown.device, shown.device.content) : deviceDialogs.remove(shown.device));
     view.more = moreMenu("More actions for this device", view.remove);
-    nest(view.panel.footer, view.identify, view.replace, view.editWall, view.more);
+    nest(view.panel.footer, view.identify, view.change, view.replace, view.editWall, view.more);
   }
 
   function build() {
@@ -72,10 +73,11 @@ const devicePanel = (() => {
 
   /** @param {DeviceEntry} entry */
   function renderFooter(entry) {
-    const actions = [view.identify, view.replace, view.editWall, view.more];
-    const offered = [screensOf(entry).length > 0, !entry.wall && maySetUp(), Boolean(entry.wall), !entry.wall && maySetUp()];
+    const actions = [view.identify, view.change, view.replace, view.editWall, view.more];
+    const offered = [screensOf(entry).length > 0, entry.table === "sources" && Boolean(boxOf(entry.device)) && !entry.device.device,
+      !entry.wall && maySetUp(), Boolean(entry.wall), !entry.wall && maySetUp()];
     actions.forEach((action, index) => setHidden(action, !offered[index]));
-    [view.replace, view.editWall, view.remove].forEach((action) => setUsable(action, mayOperate()));
+    [view.change, view.replace, view.editWall, view.remove].forEach((action) => setUsable(action, mayOperate()));
     setUsable(view.identify, mayOperate() && screensOf(entry).some((/** @type {Device} */ screen) => !screen.replaceable));
   }
 

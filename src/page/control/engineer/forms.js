@@ -192,7 +192,7 @@ function showFormError(dialog, { text, field: named }) {
   const worded = label ? text.replace(/^(\w+): (missing; )?/, (start, word, missing) => word !== member ? start : missing ? "" : label + ": ") : text;
   setText(dialog.querySelector("form > .form-problem"), sentence(worded));
   field?.closest("details")?.setAttribute("open", "");
-  field?.focus();
+  (field?.querySelector("input") ?? field)?.focus();
 }
 
 // Stays open, with the error, until submit() resolves to a good answer. Without `action` it only shows something.
