@@ -104,7 +104,7 @@
     return (lines.length > 0 ? lines : [{}]).map((line) => csvLine([
       new Date(row.time * 1000).toISOString(), row.request, whoOf(row), row.panel, row.surface, row.address, row.what, row.salvo,
       line.screen, model.screens.get(line.screen)?.name, line.source, model.sources.get(line.source)?.name,
-      line.before, line.outcome, line.text ?? row.text ?? row.summary, row.past_lock, line.set && settingsText(line.set), line.was && settingsText(line.was), row.schedule,
+      line.before, line.outcome, line.text ?? (row.what === "box" && row.text ? `${row.summary}: ${row.text}` : row.text ?? row.summary), row.past_lock, line.set && settingsText(line.set), line.was && settingsText(line.was), row.schedule,
       line.tile && `${layoutText(line.tile)} ${tileText(line.tile)}`]));
   }
 
