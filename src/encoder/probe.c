@@ -8,7 +8,7 @@
 #include "encoder/convert.h"
 #include "media/probe.h"
 
-#define PATIENCE_US 6000000 /* for a camera or card that is still starting */
+#define START_TIMEOUT_US 6000000 /* for a camera or card that is still starting */
 #define QUANTIZER_BEST 3
 #define QUANTIZER_WORST 31
 #define TO_JPEG_COLOURS                                                            \
@@ -117,7 +117,7 @@ static void on_failure(const struct yk_failure *failure)
     bool may_pass =
         failure->fault == YK_FAULT_NO_SIGNAL || failure->fault == YK_FAULT_SERVER_STALLED;
 
-    if (!may_pass || av_gettime_relative() - started_at > PATIENCE_US) {
+    if (!may_pass || av_gettime_relative() - started_at > START_TIMEOUT_US) {
         yk_probe_refuse(failure->fault, failure->text);
     }
     print_fault(failure->fault, failure->text);

@@ -68,3 +68,4 @@ def test_pieces_need_permission_and_wait_their_turn(lab: Lab) -> None:
     true(f"Bar TV at {box.host.address} is offline" in boss.call("POST", f"/boxes/{box.id}/report", None, 503)["text"], "the cause")
     equal([row["summary"] for row in boss.call("GET", "/log")["rows"] if row["what"] == "box"],
           ["could not create a report on Bar TV", "removed Menu on Bar TV", "added Menu on Bar TV"], "the log")
+    true(f"Bar TV at {box.host.address} is offline" in control.yoke("log").out, "yoke log prints the cause")

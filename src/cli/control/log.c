@@ -150,6 +150,10 @@ static void print_row(const json_t *row, const struct selection *selection, bool
     } else if (is_wanted) {
         print_head(row);
         yk_log_problem_print(problem);
+        if (strcmp(yk_client_text(row, "what", ""), "box") == 0 &&
+            json_is_true(json_object_get(row, "failed"))) {
+            yk_print(stdout, "    %s", yk_client_text(row, "text", ""));
+        }
         json_array_foreach (lines, i, line) {
             bool is_switch = json_object_get(line, "source") != NULL;
 
