@@ -40,6 +40,7 @@ void yk_box_site_leave(void)
     if (!yk_box_site_has_nodes() && !yk_box_site_has_control()) {
         unlink(YK_SITE_FILE);
         unlink(YK_SITE_KEY);
+        unlink(YK_BOX_NEXT_KEY);
     }
 }
 

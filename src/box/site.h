@@ -6,6 +6,8 @@
 
 #include "base/refusal.h"
 
+#define YK_BOX_NEXT_KEY "/etc/yoke/next.psk" /* the second key, during a rotation */
+
 /* True if one of the two exists. */
 bool yk_box_site_has_files(void);
 bool yk_box_site_has_nodes(void);

@@ -421,7 +421,7 @@ static void open_alerting(struct service *service, const struct yk_alert_config 
 }
 
 static void open_boxes(struct service *service, const struct yk_config *config,
-                       const struct yk_auth *auth)
+                       struct yk_auth *auth)
 {
     service->box_worker = (struct yk_box_worker){
         .config = config, .auth = auth, .owner = service, .done = on_box_results};
@@ -458,7 +458,7 @@ static void close_all(struct service *service)
     yk_control_free(service->core);
 }
 
-bool yk_control_run(const struct yk_control_config *config, const struct yk_auth *auth,
+bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth,
                     struct yk_refusal *why)
 {
     static struct service service; /* too large for the stack; this function runs once */

@@ -6,5 +6,5 @@
 
 /* Runs until SIGTERM or SIGINT. False and `why` when it cannot begin; the process has to end
  * then. */
-bool yk_control_run(const struct yk_control_config *config, const struct yk_auth *auth,
+bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth,
                     struct yk_refusal *why);

@@ -36,6 +36,7 @@ CONTROL_STYLES += control/devices/tab.css
 # Boxes
 CONTROL_SCRIPTS += $(addprefix control/boxes/,requests.js waiting.js adoption.js node_fields.js trial.js node_dialogs.js maintenance.js panel.js remedies.js appliances.js add_menu.js)
 CONTROL_STYLES += control/boxes/boxes.css
+CONTROL_SCRIPTS += control/boxes/key_rotation.js
 
 # Schedules
 CONTROL_SCRIPTS += $(addprefix control/schedules/,words.js editor.js exception_editor.js layout.js week.js column.js tab.js)

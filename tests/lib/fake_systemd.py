@@ -4,6 +4,7 @@ tests/screen/services.py runs the same commands under the real systemd.
 """
 
 import contextlib
+import fnmatch
 import os
 import signal
 import socket
@@ -99,6 +100,11 @@ class FakeSystemd:
 
     def _run(self, verb: str, *words: str) -> str:
         if verb == "daemon-reload":
+            return ""
+        if verb == "try-reload-or-restart":
+            for one in list(self.units.values()):
+                if one.process is not None and one.is_active() and any(fnmatch.fnmatch(one.id, word) for word in words):
+                    one.process.signal(signal.SIGHUP)
             return ""
         unit = self.unit(words[-1])
         if verb == "enable":

@@ -28,6 +28,7 @@ static const char *const verb_names[YK_BOX_VERB_END] = {
     [YK_BOX_LOG] = "log",
     [YK_BOX_SCAN] = "scan",
     [YK_BOX_IMPORT] = "import",
+    [YK_BOX_KEY] = "key",
     [YK_BOX_REPORT] = "report",
     [YK_BOX_REBOOT] = "reboot",
     [YK_BOX_FILES] = "files",

@@ -29,6 +29,7 @@ enum yk_box_verb {
     YK_BOX_LOG,
     YK_BOX_SCAN,
     YK_BOX_IMPORT,
+    YK_BOX_KEY,
     YK_BOX_REPORT,
     YK_BOX_REBOOT,
     /* The network service executes those for content: */

@@ -12,6 +12,7 @@
 #include "box/nodes/hardware.h"
 #include "box/nodes/media.h"
 #include "box/nodes/rack.h"
+#include "box/nodes/site_key.h"
 #include "box/probe.h"
 #include "config/folder.h"
 #include "display/settings.h"
@@ -164,6 +165,8 @@ bool yk_box_nodes_execute(const char *box, const struct yk_box_request *request,
         return yk_box_scan(request->arguments, reply);
     case YK_BOX_IMPORT:
         return yk_box_import(box, request->arguments, reply);
+    case YK_BOX_KEY:
+        return yk_box_key_round(request, reply);
     case YK_BOX_DESCRIBE:
         return has_no_arguments(request, reply) && describe(reply);
     case YK_BOX_REPORT:

@@ -20,6 +20,7 @@ struct yk_box_task {
     struct yk_box_secret proof;
     struct yk_access access; /* without the keys */
     char fingerprint[YK_FINGERPRINT_SIZE];
+    struct yk_box_key rotated_key; /* replaces the credential, which dates from the start */
     bool is_rotating;
     struct peer {
         struct yk_box_task *task;
@@ -45,10 +46,14 @@ static bool make_token(const struct yk_box_task *task, char text[YK_TOKEN_MAX],
     if (task->is_rotating) {
         return yk_refuse(why, YK_EXIT_NOT_YET,
                          "key rotation is in progress (psk_file_next); finish it before adopting "
-                         "a box");
+                         "a box (Settings > Site key)");
     }
     if (!yk_invitation_fill(&token, &task->access, NULL, why)) {
         return false;
+    }
+    if (task->rotated_key.hex[0] != 0) {
+        token.key_size = strlen(task->rotated_key.hex);
+        memcpy(token.key, task->rotated_key.hex, token.key_size);
     }
     yk_auth_init(&auth, (struct yk_slice){token.key, token.key_size}, (struct yk_slice){NULL, 0});
 
@@ -184,6 +189,7 @@ void yk_box_worker_open(struct yk_box_worker *worker, uv_loop_t *loop)
 void yk_box_worker_begin(struct yk_box_worker *worker, const struct yk_box_job *job)
 {
     struct yk_box_task *task = yk_allocate(sizeof *task);
+    struct yk_refusal why;
 
     assert(job->count <= YK_BOX_JOB_PEERS_MAX);
     task->worker = worker;
@@ -198,6 +204,13 @@ void yk_box_worker_begin(struct yk_box_worker *worker, const struct yk_box_job *
     task->is_rotating = worker->auth->next.set;
     memcpy(task->access.psk_file, worker->config->psk_file, sizeof task->access.psk_file);
     memcpy(task->fingerprint, worker->auth->key.fingerprint, sizeof task->fingerprint);
+    task->rotated_key = worker->own_key.current;
+    if (job->request.verb == YK_BOX_KEY &&
+        !yk_own_key_prepare(&worker->own_key, worker->auth, &task->job, &why)) {
+        memcpy(task->results.problem, why.text, sizeof why.text);
+        end_task(task);
+        return;
+    }
     if (yk_box_thread_start(run, task)) {
         return;
     }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/config.h"
+#include "control/boxes/own_key.h"
 #include "control/boxes/threads.h"
 #include "control/core/model/box_job.h"
 
@@ -9,10 +10,11 @@
  * members. */
 struct yk_box_worker {
     const struct yk_config *config; /* the site's network and key file */
-    const struct yk_auth *auth;
+    struct yk_auth *auth;           /* a key rotation changes it */
     void *owner;
     void (*done)(void *owner, const struct yk_box_results *results); /* called on the loop */
 
+    struct yk_own_key own_key;
     struct yk_box_threads threads;
     struct yk_box_task *ended; /* a list, under their mutex */
 };

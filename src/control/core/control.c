@@ -9,6 +9,7 @@
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/box_queue.h"
 #include "control/core/calls/events.h"
+#include "control/core/calls/key_rotation.h"
 #include "control/core/calls/previews.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/boxes.h"
@@ -114,6 +115,7 @@ void yk_control_free(struct yk_control *control)
     json_decref(control->linked);
     yk_adoption_free(control->adoption);
     yk_box_queue_free(control);
+    yk_key_rotation_free(control);
     yk_alerts_free(control->alerts);
     yk_destinations_free(control);
     yk_events_free(control->events);
@@ -254,7 +256,7 @@ static void on_input(struct yk_control *control, const struct yk_control_input *
     case YK_CONTROL_BOX_RESULTS:
         if (input->as.box_results->number == 0) {
             yk_adoption_job_ended(control, input->as.box_results);
-        } else {
+        } else if (!yk_key_rotation_job_ended(control, input->as.box_results)) {
             yk_box_queue_job_ended(control, input->as.box_results);
         }
         break;
@@ -274,6 +276,7 @@ const struct yk_control_effect *yk_control_step(struct yk_control *control,
     yk_scheduler_advance(control);
     yk_alerts_advance(control);
     yk_adoption_advance(control);
+    yk_key_rotation_advance(control);
     yk_box_queue_expire(control);
     yk_saving_advance(control);
     yk_scheduler_collect(control);

@@ -4,6 +4,7 @@
 #include "control/core/calls/adoption.h"
 #include "control/core/calls/box_calls.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/calls/key_rotation.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/record_types.h"
 #include "control/core/schedules/scheduler.h"
@@ -164,6 +165,7 @@ static void load(struct yk_control *control, const json_t *result)
     apply(control, records);
     yk_hosts_loaded(control);
     yk_scheduler_loaded(control);
+    yk_key_rotation_loaded(control);
 }
 
 static void serve(struct yk_call *call, const char *problem, json_t *result)

@@ -408,12 +408,22 @@ void yk_adoption_advance(struct yk_control *control)
     }
 }
 
+bool yk_adoption_is_running(const struct yk_control *control)
+{
+    return control->adoption->stage != IDLE || control->adoption->has_job;
+}
+
 void yk_post_box(struct yk_call *call)
 {
     struct yk_control *control = call->control;
     struct yk_adoption *adoption = control->adoption;
 
-    if (adoption->stage != IDLE || adoption->has_job) {
+    if (control->key_rotation != NULL) {
+        yk_call_refuse(call, YK_ERROR_WAIT,
+                       "the site key is being replaced; try again when that has finished");
+        return;
+    }
+    if (yk_adoption_is_running(control)) {
         yk_call_refuse(call, YK_ERROR_WAIT,
                        "another box is being adopted; try again when that has finished");
         return;

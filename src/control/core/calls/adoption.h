@@ -8,6 +8,7 @@
 
 struct yk_adoption *yk_adoption_new(void);
 void yk_adoption_free(struct yk_adoption *adoption);
+bool yk_adoption_is_running(const struct yk_control *control);
 
 void yk_post_box(struct yk_call *call);
 /* Only says whether the caller may have the file; the shell draws the code. */

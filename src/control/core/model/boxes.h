@@ -2,6 +2,7 @@
  *
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete)
  *   box_secrets    site: secret, from which each box's key is derived
+ *   key_rotation   status: of the last one, as in the API; who: started it
  *   box_discovery  discovery: waiting, problem; never saved */
 #pragma once
 
@@ -11,6 +12,7 @@
 #define YK_BOXES "boxes"
 #define YK_BOX_SECRETS "box_secrets"
 #define YK_BOX_SECRET_RECORD "site"
+#define YK_KEY_ROTATION "key_rotation"
 #define YK_BOX_DISCOVERY "box_discovery"
 #define YK_BOX_DISCOVERY_RECORD "discovery"
 

@@ -90,7 +90,8 @@ struct yk_control {
     bool has_channel[YK_CHANNELS];
     struct yk_preview_service previews;
     struct yk_adoption *adoption;
-    struct yk_box_order *box_orders; /* oldest first; see box_queue.h */
+    struct yk_key_rotation *key_rotation; /* NULL: none is running */
+    struct yk_box_order *box_orders;      /* oldest first; see box_queue.h */
     uint64_t last_box_job;
     uint64_t boxes_revision; /* at the last yk_box_nodes_review; 0: it has left work */
     yk_time boxes_review_at; /* the earliest next one */
