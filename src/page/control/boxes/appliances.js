@@ -28,10 +28,12 @@ const boxAppliances = (() => {
     return row;
   }
 
-  /** @param {ReviewRow} row */
-  function cellsOf({ appliance, chosen, name, room, role }) {
+  /** @type {(box: string, row: ReviewRow) => HTMLElement[]} */
+  function cellsOf(box, { appliance, chosen, name, room, role }) {
+    const known = appliance.added && (model.screens.get(appliance.id) ?? model.sources.get(appliance.id));
     const facts = [appliance.model, appliance.channel !== null && "channel " + appliance.channel, appliance.added && "already added"].filter(Boolean).join(" \u00b7 ");
     const device = nest(make("div"), appliance.role ? role.selectedOptions[0].text : role, make("small", "", plain(facts)),
+      known && known.box !== box ? make("p", "form-warning", "Another host controls it. Import it only if that host will not return.") : "",
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "");
     return [labelled(plain(appliance.host), chosen), device, name, room];
   }
@@ -47,8 +49,8 @@ const boxAppliances = (() => {
 
   /** @type {(box: string, rows: ReviewRow[]) => Promise<FormAnswer>} */
   async function importRows(box, rows) {
-    const appliances = rows.map(({ appliance: { id, host, added, name: known }, name, role }) =>
-      ({ id, host, added, name: added ? known : name.value.trim() || null, role: role.value || null }));
+    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role }) =>
+      ({ id, host, mac, added, name: added ? known : name.value.trim() || null, role: role.value || null }));
     const answer = await askBox("POST", box, "/import", { appliances });
     if (answer.error) {
       return { ...answer, field: appliances[answer.field?.split(".")[1]]?.host };
@@ -68,7 +70,7 @@ const boxAppliances = (() => {
     const rooms = setOptions(Object.assign(make("datalist"), { id: "appliance-rooms" }), idsOf(inOrder(model.rooms)).map((/** @type {string} */ id) => [id, ""]));
     const all = checkbox();
     const hint = make("p", "quiet", "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.");
-    table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
+    table.body.append(...rows.map((row) => table.row(...cellsOf(box, row))));
     const dialog = openBoxDialog("Import appliances", [hint, labelled(`All ${rows.length} found`, all), table.root, rooms], "Import", async (showProgress) => {
       showProgress("Importing. This can take a few minutes.");
       return picked().length > 0 ? importRows(box, picked()) : pageError("select at least one appliance");
