@@ -43,7 +43,7 @@ bool yk_box_scan(const json_t *arguments, struct yk_box_reply *reply)
 }
 
 struct row {
-    struct yk_box_value host, name, id, role;
+    struct yk_box_value host, name, id, role, mac;
     struct yk_id node;
     bool is_new;
 };
@@ -56,6 +56,7 @@ static bool read_row(struct row *row, const json_t *object, const char *box,
         YK_BOX_ARGUMENT(struct row, name, TEXT, OPTIONAL, 0, YK_NAME_BYTES_MAX),
         YK_BOX_ARGUMENT(struct row, id, TEXT, OPTIONAL, 0, YK_ID_MAX),
         YK_BOX_ARGUMENT(struct row, role, TEXT, OPTIONAL, 0, 16),
+        YK_BOX_ARGUMENT(struct row, mac, TEXT, OPTIONAL, 0, 32),
         {0}};
     json_t *known = json_object(); /* a scan's row has more members */
     struct yk_box_node node = {0};
@@ -96,11 +97,12 @@ static char *make_sheet(const struct row *rows, size_t count)
     if (sheet == NULL) {
         abort();
     }
-    fputs("id,name,host,role\n", sheet);
+    fputs("id,name,host,mac,role\n", sheet);
     for (const struct row *row = rows; row < rows + count; row++) {
         write_cell(sheet, row->node.text, ',');
         write_cell(sheet, row->name.text, ',');
         write_cell(sheet, row->host.text, ',');
+        write_cell(sheet, row->mac.text, ',');
         write_cell(sheet, row->role.text, '\n');
     }
     fclose(sheet);
@@ -125,6 +127,9 @@ static void explain_row(struct yk_box_reply *reply, const char *errors, const st
     if (index >= count) {
         return;
     }
+
+    bool is_name = memmem(end, strcspn(end, ":"), "(name)", strlen("(name)")) != NULL;
+
     yk_append(text, sizeof text, "", "%s", rows[index].host.text);
     for (at = end + strcspn(end, ":"); *at != '\0' && *at != '\n';) {
         size_t other =
@@ -137,7 +142,9 @@ static void explain_row(struct yk_box_reply *reply, const char *errors, const st
             yk_append(text, sizeof text, "", "%c", *at++);
         }
     }
-    yk_box_explain(reply, text, "leave it out, or correct the device and scan again");
+    yk_box_explain(reply, text,
+                   is_name ? "choose another name"
+                           : "leave it out, or correct the device and scan again");
     blame_row(reply, index);
 }
 

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "control/core/model/box_nodes.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
 #include "diagnosis/location.h"
@@ -97,6 +98,10 @@ static const char *write_remedy(char out[YK_REFUSAL_MAX], const struct yk_contro
     }
     yk_append(out, YK_REFUSAL_MAX, "", "%s)",
               json_array_size(nodes) > 1 ? "; the same for the others" : "");
+    if (yk_box_of(control, id) != NULL) {
+        yk_append(out, YK_REFUSAL_MAX, "; ",
+                  "on a box without a shell, open Devices in the web UI");
+    }
     return out;
 }
 

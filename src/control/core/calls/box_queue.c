@@ -64,7 +64,8 @@ static json_t *summarize(const struct yk_control *control, const struct yk_box_o
 {
     const struct yk_box_request *request = &order->job.request;
     const struct verb *verb = &verbs[request->verb];
-    const char *node = name_of(control, yk_text_of(request->arguments, "node"));
+    const char *id = yk_text_of(request->arguments, "node");
+    const char *node = yk_text_is(id, request->box) ? "the screen" : name_of(control, id);
     const char *const objects[] = {order->is_for_source ? yk_text_of(result, "name") : node,
                                    yk_text_of(request->arguments, "name"),
                                    yk_text_of(request->arguments, "range"), verb->object};

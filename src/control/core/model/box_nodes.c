@@ -119,7 +119,8 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
         struct yk_id id = yk_id_from(yk_text_of(json_array_get(nodes, i), "id"));
         struct yk_id type = yk_id_from(yk_text_of(json_array_get(nodes, i), "type"));
 
-        if (may_claim(control, box, address, id.text)) {
+        /* Also the folder of a source that is being added or removed is listed as "kept". */
+        if (!yk_text_is(type.text, "kept") && may_claim(control, box, address, id.text)) {
             json_object_set(listed, id.text, json_true());
             put_node(control, id.text, json_pack("{s:s, s:s}", "box", box, "type", type.text));
         }

@@ -144,6 +144,7 @@ START_TEST(a_grant_opens_one_sources_files_and_nothing_else)
     CALL("chef GET /sources/sat/files", "403 forbidden");
     CALL("chef PUT /sources/" MENU " {'note':'x'}", "404 unknown");
     CALL("chef PUT /accounts/chef {'content':[]}", "403 forbidden");
+    CALL("anna PUT /accounts/anna {'content':['" MENU "']}", "403 forbidden");
     CALL("root PUT /accounts/chef {'content':['sat']}", "404 unknown");
     CALL("root PUT /accounts/chef {'name':'cook'}", "ok");
     forward("cook GET" FILES, "{}");
@@ -163,6 +164,8 @@ START_TEST(a_source_stays_with_its_box_wherever_that_moves)
     ck_assert_ptr_null(json_object_get(answer, "token"));
     forward("root DELETE /boxes/" OTHER "/nodes/" MENU, "{'nodes':[]}");
     CALL("root GET /sources/sat/files", "404 unknown");
+    forward("root GET /boxes/" BOX, "{'nodes':[{'id':'" MENU "','type':'kept'}]}");
+    forward("chef GET" FILES, "{}");
     bar_node(BOX)->host = bar_node(MENU)->host = 51;
     bar_pass(30 * YK_SECOND);
     trace_switch_off(MENU);
@@ -216,6 +219,8 @@ START_TEST(changes_are_logged_once_and_without_their_settings)
     LOGGED("uploaded a.png on Menu");
     ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "account"), "chef");
     ck_assert_uint_eq(json_array_size(trace_get("root GET /log", "rows")), rows + 2);
+    forward("root PUT /boxes/" BOX "/nodes/" BOX " {'power_password':'hush'}", "{}");
+    LOGGED("changed the screen on Patio");
 
     char *stored = json_dumps(bar.disk, 0);
 
@@ -257,6 +262,8 @@ START_TEST(a_box_is_forgotten_with_its_last_device)
 {
     open_site();
     trace_switch_off(BOX);
+    bar_pass(2 * YK_ALERT_AFTER_DEFAULT_S * YK_SECOND);
+    MENTIONS(yk_text_of(json_object_get(NEWEST_ROW("root"), "problem"), "remedy"), "open Devices");
     CALL("root PUT /screens/" BOX " {'number':null}", "ok");
     forward("chef GET" FILES, "{}");
     ck_assert_str_eq(jobs[1].addresses[0], "10.0.0.50");
