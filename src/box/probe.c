@@ -31,6 +31,7 @@ struct job {
     const char *source; /* NULL for a file */
     int file;
     int seconds;
+    const char *certificate; /* NULL: none */
 };
 
 /* A source's user, and the one of its groups that opens capture cards. */
@@ -79,7 +80,7 @@ static pid_t start(const char *program, const struct job *job, int socket)
         dup2(socket, STDOUT_FILENO) >= 0 && (geteuid() != 0 || leave_root(user)) &&
         prctl(PR_SET_PDEATHSIG, SIGKILL) == 0) {
         closefrom(STDERR_FILENO + 1);
-        execl(program, program, job->mode, job->argument, (char *)NULL);
+        execl(program, program, job->mode, job->argument, job->certificate, (char *)NULL);
     }
     _exit(EXIT_NO_EXEC);
 }
@@ -87,12 +88,16 @@ static pid_t start(const char *program, const struct job *job, int socket)
 /* The encoder has parsed media, so its result is not trusted. */
 static void read_result(struct yk_probe *probe, const char *packet, size_t size)
 {
-    const char *end = memchr(packet, '\n', size), *fault, *cause;
+    const char *end = memchr(packet, '\n', size), *fault, *cause, *certificate = "";
     size_t line = end == NULL ? size : (size_t)(end + 1 - packet);
     json_t *result = json_loadb(packet, line, 0, NULL);
     int is_image;
 
-    if (json_unpack(result, "{s:s, s:s}", "fault", &fault, "cause", &cause) == 0) {
+    if (json_unpack(result, "{s:s, s:s, s?s}", "fault", &fault, "cause", &cause, "certificate",
+                    &certificate) == 0) {
+        if (!yk_fingerprint_parse(probe->certificate, certificate)) {
+            probe->certificate[0] = '\0';
+        }
         yk_encoder_problem_set(&probe->fault, yk_fault_parse(yk_slice_of(fault)), "%s", cause);
     } else if (json_unpack(result, "{s:b, s:i, s:i, s:i}", "is_image", &is_image, "width",
                            &probe->width, "height", &probe->height, "duration_ms",
@@ -186,10 +191,12 @@ static bool run(struct yk_probe *probe, const struct job *job)
     return probe->jpeg_size > 0;
 }
 
-bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size)
+bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
+                    const char *certificate)
 {
-    return run(probe, &(struct job){YK_PROBE_INPUT, size != NULL ? size : YK_ENCODER_AUTO, source,
-                                    -1, INPUT_SECONDS});
+    return run(probe,
+               &(struct job){YK_PROBE_INPUT, size[0] != '\0' ? size : YK_ENCODER_AUTO, source, -1,
+                             INPUT_SECONDS, certificate[0] != '\0' ? certificate : NULL});
 }
 
 bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label)
@@ -200,7 +207,7 @@ bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label)
     if (file < 0) {
         return fail_to_start(probe, strerror(errno));
     }
-    plays = run(probe, &(struct job){YK_PROBE_FILE, label, NULL, file, FILE_SECONDS});
+    plays = run(probe, &(struct job){YK_PROBE_FILE, label, NULL, file, FILE_SECONDS, NULL});
     close(file);
     return plays;
 }

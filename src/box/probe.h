@@ -3,12 +3,15 @@
 #pragma once
 
 #include "media/encoder_status.h"
+#include "media/fingerprint.h"
 #include "media/probe.h"
 
 struct yk_probe {
     /* The detail has cause and remedy for an owner without a shell, and no secret or file name.
      * YK_FAULT_PROCESS_FAILED means that the check failed, and the input may be fine. */
     struct yk_encoder_problem fault;
+    char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the one that was rejected; "": none */
+
     bool is_image;     /* a file to which "seconds" applies, which may be animated */
     int width, height; /* of the content: upright, in square pixels */
     int duration_ms;   /* of a video file; 0: unknown */
@@ -16,7 +19,9 @@ struct yk_probe {
     uint8_t jpeg[YK_PROBE_JPEG_MAX]; /* the content's shape, within the pixel count of 640x360 */
 };
 
-/* `source` is a stream URL, "capture:/dev/..." or "test". `size` is "WxH" or NULL. Takes up to 20 s. */
-bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size);
+/* `source` is a stream URL, "capture:/dev/..." or "test". `size` is "WxH" or "", and `certificate`
+ * the fingerprint to trust or "". Takes up to 20 s. */
+bool yk_probe_input(struct yk_probe *probe, const char *source, const char *size,
+                    const char *certificate);
 /* `label` is the user's name of the file at `path`. Takes up to 60 s. */
 bool yk_probe_file(struct yk_probe *probe, const char *path, const char *label);

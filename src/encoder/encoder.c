@@ -42,13 +42,13 @@ static void run(struct yk_source *source, struct yk_failure *failure)
     }
 }
 
-static _Noreturn void probe(const char *size)
+static _Noreturn void probe(const char *size, const char *certificate)
 {
     struct yk_encoder_settings settings;
     struct yk_source source = {.settings = &settings, .output = yk_output_new(NULL)};
     struct yk_failure failure = {.fault = YK_FAULT_NONE};
 
-    if (!yk_encoder_settings_read_probe(&settings, size, STDIN_FILENO)) {
+    if (!yk_encoder_settings_read_probe(&settings, size, certificate, STDIN_FILENO)) {
         yk_probe_refuse(YK_FAULT_INPUT_FAILED,
                         "invalid address or picture size; use an RTSP, RTMP, SRT or HTTP address");
     }
@@ -66,8 +66,8 @@ int main(int argc, char **argv)
 
     av_log_set_level(AV_LOG_QUIET); /* its messages are meant for developers */
     avdevice_register_all();
-    if (argc == 3 && strcmp(argv[1], YK_PROBE_INPUT) == 0) {
-        probe(argv[2]);
+    if ((argc == 3 || argc == 4) && strcmp(argv[1], YK_PROBE_INPUT) == 0) {
+        probe(argv[2], argv[3]);
     } else if (argc == 3 && strcmp(argv[1], YK_PROBE_FILE) == 0) {
         yk_file_probe(argv[2]);
     }

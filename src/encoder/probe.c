@@ -9,6 +9,7 @@
 #include "media/probe.h"
 
 #define START_TIMEOUT_US 6000000 /* for a camera or card that is still starting */
+#define BEFORE_FINGERPRINT "driver.certificate to "
 #define QUANTIZER_BEST 3
 #define QUANTIZER_WORST 31
 #define TO_JPEG_COLOURS                                                            \
@@ -20,7 +21,8 @@ static const struct {
     const char *words, *replacement;
 } remedies[] = {
     {"correct the login", "correct the login"},
-    {"driver.certificate", "give the server a valid certificate, or use its address without TLS"},
+    {BEFORE_FINGERPRINT,
+     "check the address, and trust the certificate only if the device is yours"},
     {"yoke add", "use the channel's HLS, RTSP, RTMP or SRT address"},
     {"-movflags", "upload the file instead"},
     {"(ls ", "plug it in, or choose another one"},
@@ -51,12 +53,14 @@ static void print(json_t *result, uint8_t *jpeg, size_t size)
 static void print_fault(enum yk_fault fault, const char *cause)
 {
     const char *end = strstr(cause, "; "), *old = end != NULL ? end + 2 : cause, *remedy = old;
+    const char *offer = strstr(old, BEFORE_FINGERPRINT);
 
     for (size_t i = 0; i < FF_ARRAY_ELEMS(remedies) && remedy == old; i++) {
         remedy = strstr(old, remedies[i].words) != NULL ? remedies[i].replacement : old;
     }
-    print(json_pack("{s:s, s:s#+}", "fault", yk_fault_info(fault)->code, "cause", cause,
-                    (int)(old - cause), remedy),
+    print(json_pack("{s:s, s:s#+, s:s}", "fault", yk_fault_info(fault)->code, "cause", cause,
+                    (int)(old - cause), remedy, "certificate",
+                    offer != NULL ? offer + strlen(BEFORE_FINGERPRINT) : ""),
           NULL, 0);
 }
 

@@ -155,11 +155,12 @@ bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, ch
 }
 
 bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const char *size,
-                                    int input)
+                                    const char *certificate, int input)
 {
     *settings = (struct yk_encoder_settings){.has_kbits_per_s = true}; /* so nothing is copied */
     if (!read_source(settings, (char[]){YK_ENCODER_SOURCE_ON_INPUT}, input) ||
-        !read_size(settings, size)) {
+        !read_size(settings, size) ||
+        (certificate != NULL && !yk_fingerprint_parse(settings->certificate, certificate))) {
         return false;
     }
     yk_encoder_settings_set_defaults(settings);

@@ -56,6 +56,7 @@ void yk_encoder_settings_set_defaults(struct yk_encoder_settings *settings);
  * `argv`. False on a usage error. */
 bool yk_encoder_settings_read(struct yk_encoder_settings *settings, int argc, char **argv,
                               int input);
-/* The same for a probe (probe.h), whose source must not be a file or a desktop. */
+/* The same for a probe (probe.h), whose source must not be a file or a desktop.
+ * `certificate` may be NULL. */
 bool yk_encoder_settings_read_probe(struct yk_encoder_settings *settings, const char *size,
-                                    int input);
+                                    const char *certificate, int input);

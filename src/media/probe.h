@@ -1,11 +1,11 @@
 /* probe.h - how yoke-encoder checks an input without sending it:
  *
- *   yoke-encoder --probe SIZE        the first packet on standard input holds the source
- *   yoke-encoder --probe-file NAME   standard input is the file; only NAME's extension matters
+ *   yoke-encoder --probe SIZE [FINGERPRINT]   the first packet on standard input holds the source
+ *   yoke-encoder --probe-file NAME            standard input is the file; NAME gives its extension
  *
  * Each write to standard output is a result that replaces the previous one: a JSON line with
- * "fault" and "cause", or one with "is_image", "width", "height" and "duration_ms" that a JPEG
- * follows. The caller limits the time. */
+ * "fault", "cause" and "certificate" (the fingerprint of a rejected one, or ""), or one with
+ * "is_image", "width", "height" and "duration_ms" that a JPEG follows. The caller limits the time. */
 #pragma once
 
 #define YK_PROBE_INPUT "--probe"

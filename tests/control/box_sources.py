@@ -169,6 +169,18 @@ def test_only_valid_settings_and_listed_devices_are_accepted(lab):
     equal((box.host.root / "run/commands.log").read_text().count("systemctl reboot"), 1, "restarts")
 
 
+def trust_certificate(admin: Admin, node: str) -> None:
+    url, before = "rtsps://127.0.0.1/", admin.driver(node)
+    certificate = admin.call("POST", "/try", {"node": node, "url": url})["certificate"]
+    for body in ({"url": url, "certificate": "/etc/ssl/certs/ca-certificates.crt"}, {"certificate": certificate}):
+        admin.refuse("PUT", f"/nodes/{node}", body, "invalid", "certificate")
+    admin.change(node, url=url, certificate=certificate)
+    true(admin.call("POST", "/try", {"node": node, "user": "me"})["works"], "a try with the stored certificate")
+    true(not admin.call("POST", "/try", {"node": node, "url": "rtsps://127.0.0.2/"})["works"], "a try of another address")
+    admin.change(node, url=before["source"])
+    equal(admin.driver(node), before, "the source at its former address")
+
+
 @early
 def test_passwords_can_be_corrected_and_appear_nowhere(lab):
     admin = Admin(lab)
@@ -183,6 +195,7 @@ def test_passwords_can_be_corrected_and_appear_nowhere(lab):
           (CAMERA, True, f"rtsp://Planted4:{urllib.parse.quote(password, safe='')}@127.0.0.1:8554/Planted2?token=Planted3"), "the camera")
     for url in ("rtps://me:Planted6@127.0.0.1/", "rtsp://me:Planted6", "rtmp://0.0.0.0/Planted6", "Planted6"):
         admin.refuse("PUT", f"/nodes/{door}", {"url": url}, "invalid", "url")
+    trust_certificate(admin, door)
 
     Projector(box.host, Model(password="Planted7"))
     power = {"power": "pjlink", "power_host": "127.0.0.1"}
@@ -230,8 +243,11 @@ def import_rack(admin: Admin, rack: Rack) -> None:
     sky, patio = admin.call("POST", "/scan", {"range": "10.78.0.0/29"})["appliances"]
     before = admin.files()
     admin.refuse("POST", "/import", {"appliances": []}, "invalid", "appliances")
-    for row in (7, {**patio, "name": "a\nb"}, {**patio, "name": "Sky"}, {"host": "10.78.0.5"}):
-        admin.refuse("POST", "/import", {"appliances": [sky, row]}, "invalid", "appliances.1")
+    for row in (7, {**patio, "name": "a\nb"}, {"host": "10.78.0.5"}, {**patio, "name": "Sky"}):
+        text = admin.refuse("POST", "/import", {"appliances": [sky, row]}, "invalid", "appliances.1")
+    true(text.endswith("; choose another name"), text)
+    swapped = [{**sky, "mac": patio["mac"]}, {**patio, "mac": sky["mac"]}]
+    true("scan again" in admin.refuse("POST", "/import", {"appliances": swapped}, "invalid", "appliances.0"), "an outdated scan")
     rows = {"appliances": [sky, {**patio, "name": '=Patio, 55"; left'}]}
     admin.cut_power_at("enable", "POST", "/import", rows)
     equal(admin.files(), before, "the box after failed imports")

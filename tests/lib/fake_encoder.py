@@ -19,6 +19,7 @@ JPEG = base64.b64decode(
     "/9j/4AAQSkZJRgABAgAAAQABAAD/2wBDAAg+Pkk+SVVVVVVVVWRdZGhoaGRkZGRoaGhwcHCDg4NwcHBoaHBwfHyDg4+Tj4eHg4eTk5ubm7q6sr"
     "LZ2eD/////xABNAAEBAAAAAAAAAAAAAAAAAAAABgEBAQEAAAAAAAAAAAAAAAAAAAUHEAEAAAAAAAAAAAAAAAAAAAAAEQEAAAAAAAAAAAAAAAAA"
     "AAAA/8AAEQgAEgAgAwEiAAIRAAMRAP/aAAwDAQACEQMRAD8AmQFZn4AAAAAD/9k=")
+FINGERPRINT = "5e" * 32  # a probe of rtsps:// must trust it
 SOURCE_FAULTS = {
     "wrong": ("login-refused", "wrong or missing user name or password (status 401); correct the login"),
     "unreachable": ("server-unreachable", "connection refused; check the port and that the server is running"),
@@ -38,8 +39,8 @@ def accept(width: int, height: int, *, is_image: bool = False, duration_ms: int 
     os.write(1, json.dumps(facts).encode() + b"\n" + JPEG)
 
 
-def refuse(fault: str, cause: str) -> None:
-    os.write(1, json.dumps({"fault": fault, "cause": cause}).encode() + b"\n")
+def refuse(fault: str, cause: str, certificate: str = "") -> None:
+    os.write(1, json.dumps({"fault": fault, "cause": cause, "certificate": certificate}).encode() + b"\n")
 
 
 def probe_file(head: bytes) -> None:
@@ -68,6 +69,8 @@ def main(first: str) -> None:
         with contextlib.suppress(ConnectionError):
             while os.write(0, "\n".join([*status, "ok", ""]).encode()):
                 time.sleep(1)
+    elif source.startswith("rtsps:") and sys.argv[3:] != [FINGERPRINT]:
+        refuse("server-error", "the TLS certificate is untrusted or expired", FINGERPRINT)
     elif fault:
         refuse(*fault)
     else:

@@ -12,7 +12,7 @@ from encoding import need_encoder
 from file_source import X264, ffmpeg, image, solid
 from lab import BUILD, DEADLINE_S, Host, Lab, command
 from media_capture import Camera, row
-from servers import H264, VIDEO, WebServer, rtp_video, start_rtsp
+from servers import H264, VIDEO, WebServer, make_certificate, rtp_video, start_rtsp
 
 ORANGE = (224, 96, 32)
 
@@ -70,6 +70,14 @@ def test_a_stream_gives_a_picture_or_a_cause_and_no_local_file(lab: Lab) -> None
     start_rtsp(camera, {"/live": rtp_video(clip)}, "--login", "admin:s3cret")
     case.equal(prober.run(f"rtsp://admin:s3cret@{camera.address}:8554/live"), "video 160x90 0 ms", "a camera")
     prober.expect_picture("160x90", (0, 0, 255))
+    secure = lab.host("secure")
+    start_rtsp(secure, {"/live": rtp_video(clip)}, "--login", "admin:s3cret",
+               "--certificate", make_certificate(lab.dir / "camera.pem", "localhost"))
+    url = f"rtsps://admin:s3cret@{secure.address}:8554/live"
+    cause, fingerprint = prober.run(url).rsplit(" ", 1)
+    case.true("trust the certificate" in cause and "driver." not in cause, cause)
+    case.equal(prober.run(url, TRUST=fingerprint), "video 160x90 0 ms", "a trusted self-signed certificate")
+    case.true("not the trusted one" in prober.run(url, TRUST="0" * 64), "another certificate")
     (lab.dir / "still.png").write_bytes(image("red"))
     (lab.dir / "list.m3u").write_text(f"#EXTM3U\nfile://{clip}\n")
     (lab.dir / "hls.m3u8").write_text(f"#EXTM3U\n#EXT-X-TARGETDURATION:20\n#EXTINF:20,\nfile://{clip}\n#EXT-X-ENDLIST\n")

@@ -4,9 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* An import has rooms only in a shell. */
 static bool needs_shell(const char *text)
 {
-    static const char *const signs[] = {"yoke ", "--", " /", "run \"", "option", "input", " ID"};
+    static const char *const signs[] = {"yoke ",  "--",    " /",  "run \"",
+                                        "option", "input", " ID", "rooms"};
     bool found = false;
 
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++) {
@@ -21,6 +23,7 @@ bool yk_box_explain(struct yk_box_reply *reply, const char *message, const char 
         const char *prefix, *field, *remedy;
     } places[] = {
         {"--from: ", "url", "check the address"},
+        {"--certificate: ", "certificate", "use an address with TLS"},
         {"--device: ", "devices", "choose another device"},
         {"--power: display.input: ", "power_input", "use a PJLink input code, such as 31"},
         {"--power: display.host: ", "power_host", "use an IPv4 address, such as 10.0.5.9"},

@@ -40,6 +40,9 @@ static void set_source(struct line *line, const struct yk_box_form *form)
         set(line, "from", "-");
         line->command.input = form->source;
     }
+    if (strcmp(form->fingerprint, form->stored.fingerprint) != 0) {
+        set(line, "certificate", form->fingerprint);
+    }
     if (form->seconds.number != 0) {
         snprintf(seconds, sizeof seconds, "%d", (int)form->seconds.number);
     }

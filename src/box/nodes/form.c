@@ -33,6 +33,7 @@ static const struct field {
     {TEXT(url, 2048), TYPE(STREAM), ANY, NULL},
     {TEXT(user, 256), TYPE(STREAM), ANY, NULL},
     {TEXT(password, 256), TYPE(STREAM), ANY, NULL},
+    {TEXT(certificate, 128), TYPE(STREAM), ANY, NULL},
     {TEXT(size, 16), TYPE(STREAM) | TYPE(FILES) | TYPE(CAPTURE) | TYPE(TEST), ANY, NULL},
     {ARGUMENT(seconds, INTEGER, 1, 86400), TYPE(FILES), ANY, NULL},
     {TEXT(device, 256), TYPE(CAPTURE), ANY, yk_box_capture_devices},
@@ -176,6 +177,17 @@ static bool resolve_stream(struct yk_box_form *form, struct yk_box_reply *reply)
            INVALID("user", "enter the user name that belongs to the password");
 }
 
+/* Only the parsed fingerprint is passed on, because --certificate also takes a path. */
+static bool resolve_certificate(struct yk_box_form *form, struct yk_box_reply *reply)
+{
+    const char *text = form->certificate.is_given ? form->certificate.text
+                       : form->url.is_given       ? ""
+                                                  : form->stored.fingerprint;
+
+    return text[0] == '\0' || yk_fingerprint_parse(form->fingerprint, text) ||
+           INVALID("certificate", "use its SHA-256 fingerprint, which has 64 hex digits");
+}
+
 static bool resolve_capture(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     const char *device = YK_BOX_FORM_TEXT(form, device);
@@ -221,7 +233,7 @@ static bool resolve(struct yk_box_form *form, struct yk_box_reply *reply)
     memcpy(form->source, form->stored.source, sizeof form->source);
     switch (form->stored.type) {
     case YK_BOX_NODE_STREAM:
-        return resolve_stream(form, reply);
+        return resolve_stream(form, reply) && resolve_certificate(form, reply);
     case YK_BOX_NODE_CAPTURE:
         return resolve_capture(form, reply);
     case YK_BOX_NODE_TEST:

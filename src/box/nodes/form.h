@@ -10,11 +10,13 @@
  * the text "". */
 struct yk_box_form {
     struct yk_box_value node, revision, name, type, kept;
-    struct yk_box_value url, user, password, size, seconds, device, sound_input, devices;
+    struct yk_box_value url, user, password, certificate;
+    struct yk_box_value size, seconds, device, sound_input, devices;
     struct yk_box_value sound_output, power, power_host, power_password, power_input;
 
     struct yk_box_node stored; /* of a new node, only the type; the caller frees the view */
     char source[YK_URL_MAX];   /* the resulting "driver.source"; "" for new files, or none */
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* the resulting "driver.certificate" */
 };
 
 bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *request,

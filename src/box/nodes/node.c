@@ -99,6 +99,7 @@ static enum yk_box_node_type read_source(struct yk_box_node *node, const json_t 
         return YK_BOX_NODE_OTHER;
     }
     memcpy(node->source, input.source, sizeof node->source);
+    memcpy(node->fingerprint, input.certificate, sizeof node->fingerprint);
     show(node, "size", copy(driver, "size"));
     if (input.kind->type == YK_SOURCE_NETWORK) {
         size_t scheme = strlen(input.kind->prefix);

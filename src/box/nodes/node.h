@@ -2,6 +2,7 @@
 #pragma once
 
 #include "box/link/request.h"
+#include "media/fingerprint.h"
 #include "media/url.h"
 
 enum yk_box_node_type {
@@ -23,6 +24,7 @@ struct yk_box_node {
     enum yk_box_node_type type;
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
+    char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* "driver.certificate" */
 };
 
 /* Makes a new ID that begins with the box's, so that no other box can make the same. */

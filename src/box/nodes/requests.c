@@ -47,14 +47,15 @@ static bool try_input(const struct yk_box_form *form, struct yk_box_reply *reply
         reply->result = json_pack("{s:b, s:n, s:s}", "works", true, "picture", "cause",
                                   "This source holds the card, so it was not tried. The source's "
                                   "preview shows its picture.");
-    } else if (yk_probe_input(&probe, form->source, size[0] != '\0' ? size : NULL)) {
+    } else if (yk_probe_input(&probe, form->source, size, form->fingerprint)) {
         EVP_EncodeBlock(picture, probe.jpeg, (int)probe.jpeg_size);
         reply->result = json_pack("{s:b, s:s, s:i, s:i}", "works", true, "picture", picture,
                                   "width", probe.width, "height", probe.height);
     } else {
         reply->result =
-            json_pack("{s:b, s:s, s:s}", "works", false, "fault",
-                      yk_fault_info(probe.fault.code)->code, "cause", probe.fault.detail);
+            json_pack("{s:b, s:s, s:s, s:s*}", "works", false, "fault",
+                      yk_fault_info(probe.fault.code)->code, "cause", probe.fault.detail,
+                      "certificate", probe.certificate[0] != '\0' ? probe.certificate : NULL);
     }
     return true;
 }
