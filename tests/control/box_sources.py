@@ -288,7 +288,7 @@ def test_uploads_survive_power_cuts_two_admins_and_a_moved_disk(lab):
     equal((admin.files(), box.systemd.unit(f"yoke-agent@{menu}.service").is_active()), (before, True), "after two power cuts")
     box.host.run(["sh", "-ec", "cd /var/lib/yoke-box; mount -t tmpfs -o size=1 tmpfs $PWD; cp box.json $PWD"])
     admin.refuse("POST", "/nodes", {"name": "Adverts", "type": "files"}, "full")
-    box.host.run(["umount", "/var/lib/yoke-box"])
+    box.host.run(["umount", "--lazy", "/var/lib/yoke-box"])
 
     boot_as_copy(box)
     equal(list(box.etc.iterdir()), [], "the original's nodes and key")
