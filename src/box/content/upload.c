@@ -266,6 +266,7 @@ static bool append(struct yk_content_store *store, struct yk_content_item *uploa
     if (!sync_part(store, upload, fd)) {
         return false;
     }
+    posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED); /* leaves the cache to what is playing */
     upload->synced = end;
     upload->writer = this_run;
     return yk_content_save(store, &store->uploads);

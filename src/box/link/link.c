@@ -17,6 +17,7 @@
 #define CODE_IDENTITY "code:" /* followed by the salt in hex */
 #define KEY_IDENTITY "key"
 #define SALT_BYTES 16
+#define READ_AHEAD_BYTES 131072
 #define SCRYPT_N 32768
 #define SCRYPT_R 8
 #define SCRYPT_MEMORY_MAX (UINT64_C(64) * 1024 * 1024)
@@ -145,6 +146,8 @@ static SSL *open_tls(int fd, bool is_box, const void *owner)
         SSL_set_connect_state(tls);
     }
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    SSL_set_read_ahead(tls, 1);
+    SSL_set_default_read_buffer_len(tls, READ_AHEAD_BYTES);
     ERR_clear_error();
     return tls;
 }
@@ -177,13 +180,16 @@ static ssize_t read_stream(void *owner, char *bytes, size_t size)
     return result > 0 ? result : -1;
 }
 
+/* The cork lets the kernel send several records at a time. */
 static ssize_t write_stream(void *owner, const char *bytes, size_t size)
 {
     struct yk_box_stream *stream = owner;
     int result = 0;
 
+    setsockopt(SSL_get_fd(stream->tls), IPPROTO_TCP, TCP_CORK, &(int){1}, sizeof(int));
     while ((result = SSL_write(stream->tls, bytes, (int)size)) <= 0 &&
            should_retry(stream->tls, result, stream->deadline)) {}
+    setsockopt(SSL_get_fd(stream->tls), IPPROTO_TCP, TCP_CORK, &(int){0}, sizeof(int));
     return result > 0 ? result : 0;
 }
 
