@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-usb bench-usb-link bench-compare
+.PHONY: bench bench-network bench-sources bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -46,6 +46,11 @@ bench-usb-link: ## benchmark: compare the encrypted USB link with plain TCP, wit
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/usb-link $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
+
+bench-upload: encoder ## benchmark: compare an upload to a box with curl and nginx [MB=1000 ROUNDS=3]
+	$(Q)tools/deps bench-upload
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) bench/upload $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --mb ,$(MB))
 
 bench-compare: $(BENCH_CORE) ## benchmark: benchmark this tree against another commit: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))
