@@ -135,7 +135,7 @@ static void sweep(void *owner)
     yk_content_sweep_all();
 }
 
-static void on_swept(void *owner)
+static void on_sweep_done(void *owner)
 {
     ((struct service *)owner)->sweep_at = yk_now() + SWEEP_INTERVAL;
 }
@@ -155,7 +155,7 @@ static void on_tick(uv_timer_t *timer)
     }
     if (yk_now() >= service->sweep_at) {
         service->sweep_at = YK_TIME_NEVER;
-        yk_work_begin(&service->sweep_work, &service->loop, service, sweep, on_swept);
+        yk_work_begin(&service->sweep_work, &service->loop, service, sweep, on_sweep_done);
     }
     update(service);
     yk_log_flush(yk_now());
