@@ -133,6 +133,7 @@ static void give_place(struct yk_http *http, struct connection *newcomer)
         connection_cut(oldest);
     }
     newcomer->is_surplus = safe * 4 >= most * 3 || own * 2 >= most;
+    setsockopt(newcomer->fd, SOL_SOCKET, SO_BUF_LOCK, &http->buffer_locks, sizeof(int));
     TAILQ_INSERT_TAIL(&http->connections, newcomer, link);
     http->counts.connections++;
     http->counts.connections_total++;

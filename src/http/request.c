@@ -180,6 +180,9 @@ static enum MHD_Result add_to_steady_body(struct connection *connection, const c
     if (request->body == NULL && (request->body = malloc(request->body_max)) == NULL) {
         return MHD_NO;
     }
+    if (request->size == 0) {
+        unlock_receive_buffer(connection->http, connection->fd);
+    }
     if (request->size % STEADY_STEP + *size >= STEADY_STEP || request->size == 0) {
         connection_enter(connection, READING);
     }
