@@ -36,9 +36,10 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.wait_text(PROBLEM, "Address: ")
     wait_focus(admin, "url")
     admin.chord("Control", "a")
-    admin.keys("rtsp://127.0.0.1/stream1", "Enter")
+    admin.keys("rtsps://127.0.0.1/stream1", "Enter")
+    admin.press("Trust this certificate")
     admin.wait_text(".box-trial", "No picture Wrong or missing user name or password")
-    true("rtsp:" not in node_files(box), "trying saves nothing")
+    true("rtsps:" not in node_files(box), "trying saves nothing")
     admin.audit("a camera that refuses the login")
     admin.does("Add anyway", answer=f"Done Added {CAMERA}")
 
@@ -52,7 +53,7 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.wait("the picture", lambda: admin.run("return document.querySelector('.box-trial img')?.naturalWidth"))
     admin.keys("Enter")
     admin.wait_answer(f"Changed {CAMERA}")
-    true("rtsp://viewer:newsecret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
+    true("rtsps://viewer:newsecret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
 
 
 def maintain_the_box(venue, admin, box):

@@ -71,7 +71,7 @@ const boxNodes = (() => {
     const settings = () => ({ type: typeId, ...fields.read() });
     /** @type {HTMLDialogElement} */
     const dialog = openForm(type, {
-      title: type.adding.heading, action: "Add",
+      title: type.adding.heading, action: "Add", trust: fields.trust,
       parts: [nest(make("div", "field-row"), labelled("Name", name), labelled("Box", box)), fields.root, hardwareCheck(type, box, fields)],
       input: () => [box.value, settings()],
       save: (showProgress) => create(dialog, box.value, { name: name.value.trim(), ...settings() }, showProgress),
@@ -93,7 +93,7 @@ const boxNodes = (() => {
     const fields = type.fields(node);
     fields.offer(description);
     const dialog = openForm(type, {
-      title: "Change " + boxNodeName(node), action: "Save",
+      title: "Change " + boxNodeName(node), action: "Save", trust: fields.trust,
       parts: [fields.root, make("p", "quiet", "Saving restarts it briefly. Its routes and presets are kept.")],
       input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
       async save(showProgress) {

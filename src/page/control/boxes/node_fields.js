@@ -5,6 +5,7 @@
  * @property {HTMLElement} root
  * @property {() => Record<string, unknown>} read the settings that differ from the stored ones
  * @property {(box: BoxDescription) => void} [offer] lists the box's hardware
+ * @property {(fingerprint: string) => void} [trust] accepts a certificate until the address is edited
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
@@ -71,7 +72,10 @@ const NODE_TYPES = (() => {
     const forget = checkbox();
     const removal = { root: labelled("Remove the stored login", forget), read: () => forget.checked ? { user: "" } : {} };
     forget.addEventListener("input", () => setHidden(login.root, forget.checked));
-    return rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])));
+    const all = rows(address, login, row(size(stored), ...(stored.has_login ? [removal] : [])));
+    let trusted = {};
+    address.control.addEventListener("input", () => { trusted = {}; });
+    return { ...all, read: () => ({ ...all.read(), ...trusted }), trust(/** @type {string} */ certificate) { trusted = { certificate }; } };
   }
 
   /** @param {Stored} stored */

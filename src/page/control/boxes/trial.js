@@ -1,12 +1,13 @@
 // trial.js - a dialog that tries an input on a box, and shows its picture or the cause before it saves.
 
 /**
- * @typedef {FormAnswer & {works?: boolean, picture?: string | null, width?: number, height?: number, cause?: string}} Trial
+ * @typedef {FormAnswer & {works?: boolean, picture?: string | null, width?: number, height?: number, cause?: string, certificate?: string}} Trial
  * @typedef {object} NodeForm
  * @property {string} title
  * @property {HTMLElement[]} parts
  * @property {string} action
  * @property {() => [box: string, settings: object]} input what to try
+ * @property {NodeFields["trust"]} trust
  * @property {(showProgress: (text: string) => void) => Promise<FormAnswer>} save
  */
 
@@ -28,7 +29,7 @@ function trialParts(trial) {
 }
 
 /** @param {NodeForm} form */
-function openTrialDialog({ title, parts, action, input, save }) {
+function openTrialDialog({ title, parts, action, input, trust, save }) {
   /** @type {{input: string, trial: Trial} | null} */
   let last = null;
   let skipsTrial = false;
@@ -41,10 +42,15 @@ function openTrialDialog({ title, parts, action, input, save }) {
     confirm.click();
     skipsTrial = false;
   });
+  const trusting = button("Trust this certificate", () => {
+    trust(current().certificate);
+    confirm.focus();
+    confirm.click();
+  });
 
   function render() {
     const trial = current();
-    setParts(result, trial, () => trialParts(trial));
+    setParts(result, trial, () => [...trialParts(trial), ...(trial?.certificate ? [make("small", "", "SHA-256: " + trial.certificate.replace(/.{8}/g, "$& ")), trusting] : [])]);
     setText(confirm, trial?.works ? action : trial ? "Try again" : "Try");
     setHidden(anyway, !trial || trial.works);
   }
