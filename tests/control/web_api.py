@@ -114,7 +114,7 @@ def test_every_call_gives_every_status_of_the_openapi_document(lab):
     until(stream, account={"id": "den", "name": "den", "gone": True})
     for method, path in each_call():
         stranger.call(method, path, {"token": "0" * 32}, 401)
-        boss.call(method, path, {"surplus": 1}, 400)
+        boss.call(method, path + "?surplus=1" * ("/uploads/" in path), {"surplus": 1}, 400)  # a piece has its members in the query
         boss.call(method, path, None, 403, Origin="http://evil.example")
         boss.call(method, path, None, 413, Content_Length="100000000")
         boss.call(method, path, None, 421, Host="evil.example")

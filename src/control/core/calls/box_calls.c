@@ -85,8 +85,8 @@ void yk_forward_to_source(struct yk_call *call)
     json_object_del(arguments, "v"); /* only makes a thumbnail's URL unique */
     json_object_update_new(arguments, json_pack("{s:s, s:s*}", "node", call->name, "file",
                                                 call->item[0] != 0 ? call->item : NULL));
-    if ((call->verb != YK_BOX_PUT || read_offset(call, arguments)) && add_until(call, arguments) &&
-        check_content(call)) {
+    if (check_content(call) && (call->verb != YK_BOX_PUT || read_offset(call, arguments)) &&
+        add_until(call, arguments)) {
         yk_box_queue_add(call, yk_box_of(call->control, call->name), json_incref(arguments));
     }
     json_decref(arguments);
